@@ -27,7 +27,8 @@
 //! - [`start_over`]: a guest whose state is ahead of its host's gives it up;
 //! - [`keep_alive`]: pings, and the end of links that fell silent; [`suspicion`]: a host that did;
 //! - [`leadership`]: how a player becomes the host, and what happens when the host is lost;
-//! - [`terms`]: which host a player follows; [`host_search`]: how it finds the host;
+//! - [`terms`]: which host a player follows; [`incumbency`]: when it keeps the one that it has;
+//!   [`host_search`]: how it finds the host;
 //! - [`rounds`]: presses, seals, and the stages that the host calls; [`stages`]: which one may follow;
 //! - [`scores`]: the scores of the match so far; [`rhythm`]: whether a program presses the keys;
 //! - [`snapshot`] and [`statistics`]: what there is to show.
@@ -40,6 +41,7 @@ mod gestures;
 mod handshake;
 mod host_search;
 mod ice_restart;
+mod incumbency;
 mod keep_alive;
 mod leadership;
 mod links;
@@ -278,6 +280,7 @@ impl Session {
             self.close_lost_offers(now);
             self.advance_links(now);
             self.advance_ice_restarts(now);
+            self.advance_deferred_claims(now);
             self.advance_role(now);
             self.advance_own_entries(now);
             self.advance_round(now);

@@ -58,6 +58,8 @@ impl Socket {
 struct HostSockets {
     /// The socket under the address that this host has.
     held: Option<Socket>,
+    /// Whether the server's last answer about the first address was that this host has it.
+    has_first: bool,
     /// An attempt at an address with a lower index.
     wanted: Option<Socket>,
     /// When the next attempt is due.
@@ -113,6 +115,11 @@ impl Signalling {
     /// Whether the server has registered the player's own address.
     pub(crate) fn is_open(&self) -> bool {
         self.own.as_ref().is_some_and(|socket| socket.is_open)
+    }
+
+    /// Whether this player holds the first host address, or held it when it last reached the server.
+    pub(crate) fn has_first_host_address(&self) -> bool {
+        self.host.as_ref().is_some_and(|host| host.has_first)
     }
 
     /// Whether the server was reached at any time.
@@ -289,6 +296,7 @@ impl Signalling {
             && let Some(socket) = host.wanted.take_if(|socket| socket.id == id)
         {
             host.failures = 0;
+            host.has_first = socket.host_index() == Some(0);
             if let Some(former) = host.held.replace(socket) {
                 self.commands.push(Command::CloseSocket { socket: former.id });
             }
@@ -303,6 +311,7 @@ impl Signalling {
             return Notice::AddressTaken;
         }
         let Some(host) = &mut self.host else { return Notice::Nothing };
+        host.has_first = false;
         if host.held.take_if(|socket| socket.id == id).is_some() {
             // An address that the server had given this host before. It is asked for again.
             host.retry_at = Some(now + limits::HOST_ADDRESS_RETRY);

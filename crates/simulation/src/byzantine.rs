@@ -398,10 +398,16 @@ impl ByzantinePlayers {
                 let delta = Delta { profiles, ..Delta::default() };
                 ("byzantine: profile of another player", Message::Delta(delta))
             }
-            // A claim for itself would be accepted: that is how the hosts of separated groups meet.
             8 if victim.player != me.player => {
                 let term = Term { number: high, host: victim };
                 ("byzantine: claim for another player", Message::Claim(term))
+            }
+            8 => {
+                // A host that is not the incumbent accepts this.
+                self.hosts.insert(tab);
+                let known = scene.tabs[tab].session().and_then(|it| it.state().host_term());
+                let term = Term { number: known.map_or(1, |it| it.number + 1), host: me };
+                ("byzantine: claim of the next term", Message::Claim(term))
             }
             9 => ("byzantine: push without a pull", push(Delta::default(), false)),
             10 => ("byzantine: presence", alone(me.player)),

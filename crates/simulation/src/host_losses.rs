@@ -67,6 +67,8 @@ pub fn run_with_silent_host(seed: u64) -> (Report, HostLosses) {
 #[derive(Default)]
 struct Watch {
     host: Option<TabId>,
+    /// The host before this one.
+    former: Option<TabId>,
     /// When the host's page last stood still.
     stalled_at: Moment,
     /// When the host died, until all others have one again.
@@ -90,7 +92,9 @@ impl Watch {
             }
         } else if self.died_at.is_none() {
             let former = core::mem::replace(&mut self.host, host);
-            if let Some(former) = former.filter(|_| is_in_round(scene)) {
+            // An incumbent that some guest still follows takes its place back. No alarm is the cause of that.
+            let is_back = core::mem::replace(&mut self.former, former) == host && host.is_some();
+            if let Some(former) = former.filter(|_| is_in_round(scene) && !is_back) {
                 self.record_loss(now, &scene.tabs[former]);
             }
         }

@@ -24,9 +24,12 @@ fn a_host_that_invents_presses_loses_its_guests() -> Result<()> {
         ana.browser().add_preload_script(&format!("{{ {INVENT_PRESSES} }}")).await?;
         gather_in_lobby(players).await?;
         start_match(players, 1, round_length::MANY_PRESSES).await?;
+        // Cat follows Ben only if Ana has lied to her too.
+        ben.press_alternately(2).await?;
+        cat.round().await?.wait_for_score("Ben", Score::of(2, 2)).await?;
         cat.press_alternately(12).await?;
         ben.wait_for_announcement("You are the host now").await?;
-        ben.press_alternately(5).await?;
+        ben.press_alternately(3).await?;
         for_each_player(players, async |player| {
             let round = player.round().await?;
             round.wait_for_score("Cat", Score::of(12, 12)).await?;

@@ -100,7 +100,9 @@ impl Session {
         let Some(link) = self.links.get_mut(id) else { return };
         let said_it_hosts = was_member && hello.host_term.is_some_and(|term| term.host == replica);
         let proved_code = is_invited.then_some(self.invite_codes.present());
-        link.establish(Peer::new(replica, said_it_hosts, proved_code, now));
+        let mut peer = Peer::new(replica, said_it_hosts, proved_code, now);
+        peer.named_term = hello.host_term;
+        link.establish(peer);
         if !self.has_host() && !was_member && !is_invited {
             // The peer only knows the game's id, or an older link than this player.
             self.end_dial(id, DialEnd::Refused(Ending::Uninvited));
@@ -123,6 +125,8 @@ impl Session {
         if let Some(term) = hello.host_term
             && self.is_entitled(was_member, term)
             && !self.ignores_lone_host(hello)
+            && !self.is_incumbent_against(replica.player)
+            && !self.has_host_besides(replica.player)
         {
             self.learn_host_term(now, id, term);
         }
@@ -310,9 +314,9 @@ impl Session {
     /// - while this player looks for the host: the peer at an address where it has dialled the host, if
     ///   the refusal answers this player's hello, and the peer has proved who it is;
     /// - if this player hosts: a member that hosts as well, and that answers this player's hello with a
-    ///   refusal. The refusal counts if it says that this player was removed. If it says that the link
-    ///   was replaced, it counts only while nobody else is connected, because the member may not know
-    ///   yet that the others have replaced its own link.
+    ///   refusal. The refusal counts if it says that this player was removed, unless this player is the
+    ///   incumbent. If it says that the link was replaced, it counts only while nobody else is connected,
+    ///   because the member may not know yet that the others have replaced its own link.
     fn has_authority(&self, id: LinkId, refusal: Refusal) -> bool {
         let Some(link) = self.links.get(id) else { return false };
         let answers_hello = link.peer().is_none_or(|peer| !peer.has_answered());
@@ -327,7 +331,7 @@ impl Session {
             Role::Host(_) => {
                 let host = link.peer().filter(|peer| peer.said_it_hosts() && answers_hello);
                 host.is_some_and(|host| match refusal {
-                    Refusal::Removed => true,
+                    Refusal::Removed => !self.is_incumbent_against(host.player()),
                     Refusal::Uninvited => !self.has_guests_besides(host.player()),
                     _ => false,
                 })

@@ -114,24 +114,23 @@ impl Session {
         let known = self.known_number();
         let number = rival.number.saturating_add(1);
         let is_higher = self.is_host() && Some(rival) > self.state().host_term();
-        if !is_higher || self.is_over(rival) || !self.numbers.take_term(now, known, number) {
+        if !is_higher || !self.numbers.take_term(now, known, number) {
             return;
         }
         let term = Term { number, host: self.me };
         self.merge(&Delta { host_term: Some(term), ..Delta::default() }, None);
-        for id in self.links.established() {
+        // The guests get the term with the next delta. Claims for all would let rivals flood them.
+        let follows_other = |link: &Link| link.peer().is_some_and(|peer| !peer.follows(term.host));
+        for id in self.links.find_all(&follows_other) {
             self.outbox.send(id, Channel::Control, &Message::Claim(term));
-            let player = self.links.peer(id).map(Peer::player);
-            if player.is_some_and(|player| self.presence.contains(player)) {
-                self.send_presence(id);
-            }
         }
     }
 
     /// As the host: asks a connected player to host in its place.
     pub(super) fn ask_to_host(&mut self, player: PlayerId) {
-        let is_fit = self.is_host() && !self.state().is_display(player);
-        if let Some(id) = self.links.with_player(player).filter(|_| is_fit) {
+        let link = self.links.with_player(player).filter(|_| !self.state().is_display(player));
+        if let (Role::Host(hosting), Some(id)) = (&mut self.role, link) {
+            hosting.asked = Some(player);
             self.outbox.send(id, Channel::Control, &Message::HandOver);
         }
     }

@@ -66,6 +66,8 @@ pub(super) struct Hosting {
     step: u32,
     /// The former host, whose place this player took because it was lost.
     pub(super) former: Option<FormerHost>,
+    /// The player that this host has last asked to take its place.
+    pub(super) asked: Option<PlayerId>,
     /// The players who were lost without a goodbye.
     lost: Vec<PlayerId>,
     /// The players for whom this host waits until it calls a stage by itself, and until when.
@@ -214,6 +216,11 @@ impl Guest {
 }
 
 impl Hosting {
+    /// Whether this player may take the host's place: the host has asked it to, or only stands in for it.
+    pub(super) fn yields_to(&self, player: PlayerId) -> bool {
+        [self.asked, self.former.map(FormerHost::player)].contains(&Some(player))
+    }
+
     /// A player was lost without a goodbye.
     pub(super) fn record_loss(&mut self, player: PlayerId) {
         if !self.lost.contains(&player) && self.lost.len() < PLAYERS {

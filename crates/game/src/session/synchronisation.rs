@@ -47,6 +47,9 @@ impl Session {
     fn merge_from_guest(&mut self, now: Instant, id: LinkId, mut delta: Delta, delivery: Delivery) {
         if delivery == Delivery::CatchUp {
             self.leave_out_lone_stage(id, &mut delta);
+            if self.links.peer(id).is_some_and(|peer| self.is_incumbent_against(peer.player())) {
+                delta.removed.retain(|&player| !self.presence.contains(player));
+            }
         }
         let mut delta = match self.check_delta(now, id, delta, delivery) {
             Ok(delta) => delta,

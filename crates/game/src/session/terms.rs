@@ -1,7 +1,8 @@
 //! Host terms: which of them this player believes, and what it does when it learns of one.
 //!
 //! The host of the game is the holder of the highest term that is known. When two hosts meet, the one with
-//! the lower term steps down, unless the other one has no guests.
+//! the lower term steps down, unless the other one has no guests or it is itself the
+//! [incumbent](super::incumbency).
 
 use alloc::vec::Vec;
 
@@ -26,6 +27,8 @@ enum ClaimVerdict {
     Accept,
     /// Do nothing: the term is known, or it is for this player's host to judge.
     Ignore,
+    /// Go on hosting, in a term that is higher still.
+    KeepPlace,
     /// Tell the peer of this term, which is higher.
     Answer(Term),
     /// Refuse the message: the peer claims a term that it cannot have.
@@ -92,8 +95,10 @@ impl Session {
 impl Session {
     /// A peer says that a player hosts from now on.
     pub(super) fn receive_claim(&mut self, now: Instant, id: LinkId, term: Term) {
+        self.record_named_term(id, term);
         match self.judge_claim(now, id, term) {
             ClaimVerdict::Accept => self.learn_host_term(now, id, term),
+            ClaimVerdict::KeepPlace => self.keep_place(now, term),
             ClaimVerdict::Answer(higher) => {
                 self.outbox.send(id, Channel::Control, &Message::Claim(higher));
             }
@@ -122,7 +127,13 @@ impl Session {
         if self.numbers.is_term_possible(now, self.known_number(), term.number)
             && ((is_from_holder && is_entitled) || host_link == Some(id))
         {
-            ClaimVerdict::Accept
+            if self.is_incumbent_against(peer.player()) {
+                ClaimVerdict::KeepPlace
+            } else if self.has_host_besides(peer.player()) {
+                ClaimVerdict::Ignore
+            } else {
+                ClaimVerdict::Accept
+            }
         } else if is_from_holder && is_entitled {
             ClaimVerdict::Refuse
         } else if host_link.is_none() {
@@ -135,6 +146,9 @@ impl Session {
     /// The peer's digest names the term that it follows. If one of the two knows a higher term, it
     /// tells the other.
     pub(super) fn compare_terms(&mut self, now: Instant, id: LinkId, theirs: Option<Term>) {
+        if let Some(theirs) = theirs {
+            self.record_named_term(id, theirs);
+        }
         let ours = self.state().host_term();
         if let Some(theirs) = theirs.filter(|theirs| ours.is_none_or(|ours| *theirs > ours)) {
             self.receive_claim(now, id, theirs);
@@ -174,6 +188,10 @@ impl Session {
         }
         self.merge(&Delta { host_term: Some(term), ..Delta::default() }, None);
         if !is_over {
+            if let Some(former) = host_link.filter(|&link| link != id) {
+                // If the former host is still there, it must not count on this guest.
+                self.outbox.send(former, Channel::Control, &Message::Claim(term));
+            }
             self.follow_host_term(now, known);
         } else if self.is_host() || is_leaderless {
             self.claim(now);

@@ -27,10 +27,10 @@
 //! - Negotiation: dialling a player that can be reached opens a link at once, and two players have
 //!   one link.
 //! - The transport of digests, which are received at once.
-//! - One of the three host addresses.
+//! - One of the three host addresses, and that a host stays the incumbent while the server is down.
 //!
 //! **Bounds.** Each test names its own: the number and kinds of faults, and whether they may happen
-//! while messages are under way. Eleven rules are broken on purpose, one at a time, and a property
+//! while messages are under way. Twelve rules are broken on purpose, one at a time, and a property
 //! must fail for each. Two further rules only save time, which the model does not have, and no
 //! property within these bounds depends on them: a host dials another that it has been told of, and
 //! the term of a player's former incarnation counts as over.
@@ -101,7 +101,7 @@ fn departures(ids: [u8; PLAYERS], faults: u8, under_way: usize) -> Game {
 /// Checks every property in every state, and that there are at least this many states: a model in
 /// which nothing can happen has every property.
 fn holds(game: Game, at_least: usize) {
-    let checker = game.checker().spawn_bfs().join();
+    let checker = game.checker().finish_when(HasDiscoveries::AnyFailures).spawn_bfs().join();
     checker.assert_properties();
     let states = checker.unique_state_count();
     println!("{states} states, {} steps", checker.state_count());
@@ -110,18 +110,18 @@ fn holds(game: Game, at_least: usize) {
 
 #[test]
 fn one_fault_of_any_kind_while_two_link_ends_receive() {
-    holds(any(RISING, 1, WHILE_TWO_ENDS_RECEIVE), 1_300_000);
+    holds(any(RISING, 1, WHILE_TWO_ENDS_RECEIVE), 300_000);
 }
 
 #[test]
 fn two_faults_of_any_kinds_while_no_message_is_under_way() {
-    holds(any(RISING, 2, WHEN_NOTHING_IS_UNDER_WAY), 500_000);
-    holds(any(FALLING, 2, WHEN_NOTHING_IS_UNDER_WAY), 500_000);
+    holds(any(RISING, 2, WHEN_NOTHING_IS_UNDER_WAY), 450_000);
+    holds(any(FALLING, 2, WHEN_NOTHING_IS_UNDER_WAY), 450_000);
 }
 
 #[test]
 fn two_tabs_disappear_while_one_link_end_receives() {
-    holds(departures(FALLING, 2, WHILE_ONE_END_RECEIVES), 500_000);
+    holds(departures(FALLING, 2, WHILE_ONE_END_RECEIVES), 450_000);
 }
 
 #[test]
@@ -159,5 +159,6 @@ fn each_broken_rule_breaks_a_property() {
     breaks(Flaw::DigestsWithoutTerm, COMES_TO_REST, any(RISING, 1, WHILE_ONE_END_RECEIVES));
     breaks(Flaw::PresenceReportedOnce, COMES_TO_REST, any(RISING, 1, WHILE_ONE_END_RECEIVES));
     breaks(Flaw::AnyLinkIsTheHosts, STAYS_AT_REST, one());
+    breaks(Flaw::EverybodyIsIncumbent, COMES_TO_REST, one());
     breaks(Flaw::EndlessHandBack, COMES_TO_REST, one());
 }

@@ -1,9 +1,10 @@
 //! The rules of a change of host: those of `leadership.rs`, `terms.rs`, `discovery.rs`, `host_search.rs`,
-//! `handshake.rs`, `connect.rs` and `presence.rs` in `crates/game/src/session`, function by
+//! `incumbency.rs`, `handshake.rs`, `connect.rs` and `presence.rs` in `crates/game/src/session`, function by
 //! function, reduced to what a change of host depends on. Each function has the name of the one
 //! that it models, so that the two can be read side by side.
 
 use crate::model::{Game, NO_HOST_STEPS_DOWN_ON_HEARSAY, TERMS_RISE};
+use crate::steps::is_dead;
 use crate::world::{
     HostAddress, Life, Message, PlayerIndex, Players, Progress, Replica, Role, Term, World,
 };
@@ -33,6 +34,8 @@ pub(crate) enum Flaw {
     AnyLinkIsTheHosts,
     /// A host that got its place back gives it back in turn.
     EndlessHandBack,
+    /// Every host keeps its place, as the incumbent does.
+    EverybodyIsIncumbent,
 }
 
 /// Terms.
@@ -97,9 +100,10 @@ impl Game {
         if world.tabs[me].role == Role::Guest(peer) && is_former_incarnation {
             self.lose_host(world, me, peer);
         }
-        if gives_way && world.is_host(me) {
+        let stays = world.is_host(me) && self.has(Flaw::NobodyStepsDown);
+        if (gives_way && world.is_host(me)) || self.is_incumbent_against(world, me, peer) {
             self.keep_place(world, me, host_term);
-        } else if !(world.is_host(me) && self.has(Flaw::NobodyStepsDown)) {
+        } else if !stays && !hears_host_besides(world, me, peer) {
             self.learn_host_term(world, me, host_term);
         }
         let host = world.tabs[me].host_term.host;
@@ -123,7 +127,12 @@ impl Game {
         let was_host = world.is_host(me);
         let from_holder = term.host.player == peer;
         let from_host = world.tabs[me].role == Role::Guest(peer);
-        if from_holder || from_host || self.has(Flaw::HostsBelieveHearsay) {
+        if hears_host_besides(world, me, peer) {
+            return;
+        }
+        if from_holder && self.is_incumbent_against(world, me, peer) {
+            self.keep_place(world, me, term);
+        } else if from_holder || from_host || self.has(Flaw::HostsBelieveHearsay) {
             self.learn_host_term(world, me, term);
         } else if !matches!(world.tabs[me].role, Role::Guest(_)) {
             meet(world, me, term.host.player);
@@ -185,9 +194,18 @@ impl Game {
         }
     }
 
+    /// `Session::is_incumbent_against` (incumbency.rs). The host knows at once whom its peers follow.
+    fn is_incumbent_against(&self, world: &World, me: PlayerIndex, rival: PlayerIndex) -> bool {
+        let follows = |peer: PlayerIndex| world.tabs[peer].host_term.host == world.replica(me);
+        let is_incumbent = world.addresses[0] == HostAddress::Held(me)
+            && world.tabs[me].former != Some(rival)
+            && world.established(me).without(rival).iter().any(follows);
+        world.is_host(me) && (is_incumbent || self.has(Flaw::EverybodyIsIncumbent))
+    }
+
     /// `Session::keep_place` (leadership.rs).
     fn keep_place(&self, world: &mut World, me: PlayerIndex, term: Term) {
-        if !self.is_lower(world.tabs[me].host_term, term) || Self::is_over(world, me, term) {
+        if !self.is_lower(world.tabs[me].host_term, term) {
             return;
         }
         let term = Term { number: term.number + 1, host: world.replica(me) };
@@ -298,6 +316,12 @@ impl Game {
             world.tabs[me].role = Role::Discovering(rest);
         }
     }
+}
+
+/// `Session::has_host_besides` (incumbency.rs), unless that host is silent, as in
+/// `Session::advance_deferred_claims`. A claim that is put off comes again with its holder's next digest.
+pub(crate) fn hears_host_besides(world: &World, me: PlayerIndex, rival: PlayerIndex) -> bool {
+    matches!(world.tabs[me].role, Role::Guest(host) if host != rival && !is_dead(world, me, host))
 }
 
 /// `Presence::successor` (presence.rs).

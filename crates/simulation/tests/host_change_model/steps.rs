@@ -2,7 +2,7 @@
 //! recoveries from them.
 
 use crate::model::Game;
-use crate::rules::{Flaw, dials, heir, successor};
+use crate::rules::{Flaw, dials, hears_host_besides, heir, successor};
 use crate::world::{
     HOST_ADDRESSES, HostAddress, Life, PlayerIndex, Players, Progress, Role, World,
 };
@@ -79,7 +79,9 @@ impl Game {
             steps.extend(better_address(world, me).map(|address| Step::Register { me, address }));
         }
         for (me, peer) in world.pairs() {
-            if has_news(world, me, peer) && !self.has(Flaw::DigestsWithoutTerm) {
+            let is_put_off = hears_host_besides(world, peer, me)
+                && self.is_lower(world.tabs[peer].host_term, world.tabs[me].host_term);
+            if has_news(world, me, peer) && !is_put_off && !self.has(Flaw::DigestsWithoutTerm) {
                 steps.push(Step::Digest { from: me, to: peer });
             }
             if is_idle(world, me, peer) {
@@ -198,7 +200,14 @@ impl Game {
                     world.tabs[me].role = Role::Discovering(Players::NOBODY.with(me));
                 }
             }
-            Fault::HandOver(me) => self.claim(world, me),
+            Fault::HandOver(me) => {
+                if let Role::Guest(host) = world.tabs[me].role
+                    && world.is_host(host)
+                {
+                    world.tabs[host].former = Some(me);
+                }
+                self.claim(world, me);
+            }
         }
     }
 
@@ -228,7 +237,7 @@ fn leave(world: &mut World, me: PlayerIndex, life: Life, its_address: HostAddres
 }
 
 /// Whether a player no longer receives anything on a link.
-fn is_dead(world: &World, me: PlayerIndex, peer: PlayerIndex) -> bool {
+pub(crate) fn is_dead(world: &World, me: PlayerIndex, peer: PlayerIndex) -> bool {
     let is_over =
         world.ends[peer][me].progress == Progress::Closed || !world.receives_from(me, peer);
     world.ends[me][peer].progress != Progress::Closed && is_over
@@ -283,14 +292,18 @@ fn has_news(world: &World, me: PlayerIndex, peer: PlayerIndex) -> bool {
     sends_digests && can_receive && is_next && (tab.host_term != other.host_term || lacks_presence)
 }
 
-/// Whether a guest dialled this link and no longer needs it.
+/// Whether a guest dialled this link and no longer needs it. It closes the link after its last message has
+/// arrived.
 fn is_idle(world: &World, me: PlayerIndex, peer: PlayerIndex) -> bool {
     let end = &world.ends[me][peer];
     let serves = match world.tabs[me].role {
         Role::Guest(host_link) => host_link == peer || successor(world, me) == Some(peer),
         Role::Host | Role::Discovering(_) => true,
     };
-    end.progress != Progress::Closed && end.offered && !serves
+    end.progress != Progress::Closed
+        && end.offered
+        && !serves
+        && world.ends[peer][me].inbox.is_empty()
 }
 
 /// Whether a discovering player may stop waiting. If its line is empty, it waits until the server

@@ -98,7 +98,8 @@ pub(crate) struct Tab {
     pub(crate) host_term: Term,
     /// The players that the host is connected with, as far as the tab knows.
     pub(crate) presence: Players,
-    /// As the host: the former host, whose place this player took because it was lost.
+    /// As the host: the former host, whose place this player took because it was lost, or the guest
+    /// that it has asked to take over.
     pub(crate) former: Option<PlayerIndex>,
     /// The players from which it receives nothing. They may still receive from it.
     pub(crate) receives_nothing_from: Players,

@@ -147,6 +147,11 @@ impl Link {
             self.refusals > limits::REFUSALS
         }
     }
+
+    /// Whether a message was refused, other than a late count.
+    pub(crate) fn has_refusals(&self) -> bool {
+        self.refusals > 0
+    }
 }
 
 /// Progress.

@@ -2,6 +2,7 @@
 
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteCode;
+use protocol::stage::Term;
 use protocol::time::Instant;
 
 use super::anti_entropy::AntiEntropy;
@@ -17,6 +18,8 @@ pub(crate) struct Peer {
     proved_code: Option<InviteCode>,
     has_answered: bool,
     is_confirmed: bool,
+    /// The term that the peer has last named as the highest that it knows.
+    pub(crate) named_term: Option<Term>,
     /// Whether the peer has said that it leaves.
     pub(crate) said_goodbye: bool,
     /// Pings, and when the peer was last heard.
@@ -42,6 +45,7 @@ impl Peer {
             proved_code,
             has_answered: false,
             is_confirmed: false,
+            named_term: None,
             said_goodbye: false,
             liveness: Liveness::new(now),
             deltas: DeltaQueue::new(now),
@@ -60,6 +64,11 @@ impl Peer {
     /// Whether the peer was a member when it said in its hello that it hosts.
     pub(crate) fn said_it_hosts(&self) -> bool {
         self.said_it_hosts
+    }
+
+    /// Whether the peer has last named this replica as the host.
+    pub(crate) fn follows(&self, host: Replica) -> bool {
+        self.named_term.is_some_and(|term| term.host == host)
     }
 
     /// Whether the peer has proved that it knows this invite code of the game.

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Ending, Phase, limits};
+use game::{Connection, Control, Phase, limits};
 use practice::Clients;
 use practice::clients::{key, player};
 use practice::entries;
@@ -164,20 +164,22 @@ fn a_guest_that_was_away_brings_a_stage_that_cannot_be() {
     }
 }
 
-/// A group that was parted from this host removed a player, and began the next match.
+/// A group that was parted from this host let a player in, removed it, and began the next match.
 #[test]
 fn an_honest_guest_that_was_away_brings_what_its_group_did() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     let lobby = RoundId { match_no: 2, round_no: 0 };
     let entered = Member { player: PlayerId::from_random(99), seat: 3 };
-    let delta =
-        Delta { members: vec![entered], removed: vec![player(1)], ..stage(lobby, Stage::Lobby) };
+    let delta = Delta {
+        members: vec![entered],
+        removed: vec![entered.player],
+        ..stage(lobby, Stage::Lobby)
+    };
     bring(&mut clients, guest, delta);
     let held = state(&clients, 0);
     assert_eq!(held.stage().map(|record| record.round), Some(lobby));
-    assert!(held.is_removed(player(1)) && held.is_member(entered.player));
-    assert_eq!(clients.snapshot(1).connection, Connection::Ended(Ending::Removed));
+    assert!(held.remembers(entered.player) && held.is_removed(entered.player));
 }
 
 #[test]

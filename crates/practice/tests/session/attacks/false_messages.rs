@@ -171,6 +171,10 @@ fn one_false_message_parts_nobody_from_the_others() {
         for message in false_messages(&clients) {
             // The host, its successor and another guest speak to each other.
             for (from, to) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
+                // A guest leaves a host for good if that host says that it was itself removed.
+                if from == 0 && dismisses(&message, false, player(0)) {
+                    continue;
+                }
                 assert_agreement(clients.clone(), from, &[(to, &message, Duration::ZERO)], false);
             }
         }

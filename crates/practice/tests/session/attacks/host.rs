@@ -366,8 +366,10 @@ fn the_host_invents_presses_again_and_again() {
     let seen = clients.session(0).state().whole().rounds.remove(0).counts;
     let seen = seen.into_iter().find(|count| count.replica == replica(2)).expect("it has pressed");
     let invented = counts(ROUND, vec![Count { positive: 9, ..seen }]);
+    let message = entries::live(clients.session(0).state(), &invented);
+    // One lie is enough for the other guest to follow the successor.
+    clients.forge(0, 2, Channel::Live, &message);
     for _ in 0..=limits::REFUSALS {
-        let message = entries::live(clients.session(0).state(), &invented);
         clients.forge(0, 1, Channel::Live, &message);
     }
     clients.pass(SECOND);

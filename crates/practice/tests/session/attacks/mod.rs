@@ -14,6 +14,7 @@ mod keys_ed25519;
 mod link;
 mod seals;
 mod signalling;
+mod takeover;
 mod terms;
 
 use std::time::Duration;

@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Event, Opening, RefusalReason, limits};
+use game::{Connection, Control, Event, Input, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{config, key, player};
 use protocol::delta::Digest;
 use protocol::gesture::{Gesture, Reaction};
 use protocol::id::Replica;
-use protocol::peer::{Channel, Message, Vote};
+use protocol::peer::{self, Channel, Message, Vote};
 use protocol::stage::{StageRecord, Term};
 
-use super::{hello, impostor, playing, refusals, replica, returning_guest, term, told};
+use super::{hello, playing, refusals, replica, returning_guest, term, told};
 use crate::SECOND;
 
 fn hosts(clients: &Clients, client: usize) -> Term {
@@ -134,20 +134,21 @@ fn a_guest_floods_the_host_with_claims() {
     assert_eq!(told(&clients, 0).len(), 1, "it is told why");
 }
 
-/// Two groups were parted, and each has a host that the other group has never heard of. They must
-/// still become one.
+/// Two groups that were parted must become one, so one of their hosts has to step down.
 #[test]
-fn honest_hosts_that_are_strangers_to_each_other_become_one_group() {
-    let mut clients = playing();
-    let stranger = impostor(&mut clients, 7, 0);
-    clients.vanish(stranger);
-    clients.pass(3 * SECOND);
-    let own = Replica { player: player(7), incarnation: 1 };
-    let mut config = config(7, Opening::Join);
-    config.incarnation = 1;
-    let back = clients.join_mute(config);
-    let claimed = Term { number: term(&clients).number + 3, host: own };
-    clients.greet(back, 0, &hello(key(7), 1, Some(claimed)));
-    clients.pass(Duration::from_millis(100));
-    assert!(!clients.snapshot(0).is_host(), "a member that hosts a parted group is followed");
+fn a_host_without_the_first_address_follows_the_host_of_another_group() {
+    let mut clients = Clients::connected(4);
+    clients.pass(SECOND);
+    clients.stop_server();
+    clients.control(0, Control::HandOver(player(1)));
+    clients.pass(SECOND);
+    let claimed = Term { number: term(&clients).number + 1, host: replica(3) };
+    clients.handle(1, claim_from(&clients, 3, 1, claimed));
+    assert!(!clients.session(1).is_host());
+}
+
+fn claim_from(clients: &Clients, from: usize, to: usize, term: Term) -> Input {
+    let link = clients.link(to, from).expect("the two are linked");
+    let bytes = peer::encode(&Message::Claim(term)).expect("a claim is small");
+    Input::Received { link, channel: Channel::Control, bytes }
 }

@@ -1,0 +1,138 @@
+//! A member wants the place of a host whose game works, or wants to remove its players (ADR 0026).
+
+use game::{Connection, Control, Event, Opening, limits};
+use practice::Clients;
+use practice::clients::{config, key, player};
+use protocol::delta::{Delta, Digest};
+use protocol::id::Replica;
+use protocol::peer::{Channel, Message, Refusal};
+use protocol::stage::Term;
+
+use super::{bring, hello, playing, replica, returning_guest, term};
+use crate::SECOND;
+
+/// The term after that of client 0.
+fn next_term(clients: &Clients, host: Replica) -> Term {
+    Term { number: term(clients).number + 1, host }
+}
+
+/// Player 2 loads its page again, and greets the host as if it came from the group of another host.
+fn return_from_group_of(clients: &mut Clients, host: Replica) -> usize {
+    clients.vanish(2);
+    clients.pass(4 * SECOND);
+    let client = clients.join_mute(game::Config { incarnation: 1, ..config(2, Opening::Join) });
+    clients.greet(client, 0, &hello(key(2), 1, Some(next_term(clients, host))));
+    client
+}
+
+fn reloaded() -> Replica {
+    Replica { incarnation: 1, ..replica(2) }
+}
+
+/// Client 0 has been the host of this guest all along.
+#[track_caller]
+fn assert_undisturbed(clients: &mut Clients, guest: usize) {
+    clients.pass(SECOND);
+    for client in [0, guest] {
+        let snapshot = clients.snapshot(client);
+        assert_eq!(snapshot.host, Some(player(0)), "client {client}");
+        assert!(matches!(snapshot.connection, Connection::Connected { .. }), "client {client}");
+        let is_change = |event: &Event| matches!(event, Event::HostChanged { .. });
+        assert!(!clients.events(client).iter().any(is_change), "client {client}");
+    }
+    assert_eq!(clients.session(0).state(), clients.session(guest).state());
+}
+
+/// Player 1 is the successor.
+#[test]
+fn a_guest_claims_the_next_term() {
+    let digest = |term| Message::Digest(Digest { host_term: Some(term), sections: vec![] });
+    for (attacker, guest) in [(1, 2), (2, 1)] {
+        for message in [Message::Claim, digest] {
+            let mut clients = playing();
+            let claim = message(next_term(&clients, replica(attacker)));
+            for to in [guest, 0] {
+                clients.forge(attacker, to, Channel::Control, &claim);
+            }
+            assert_undisturbed(&mut clients, guest);
+        }
+    }
+}
+
+#[test]
+fn a_guest_claims_the_next_term_while_the_server_is_down() {
+    let mut clients = playing();
+    clients.stop_server();
+    clients.drop_sockets(0);
+    let claim = Message::Claim(next_term(&clients, replica(2)));
+    clients.forge(2, 0, Channel::Control, &claim);
+    assert_undisturbed(&mut clients, 1);
+}
+
+#[test]
+fn a_member_says_that_it_comes_from_the_group_of_another_host() {
+    for host in [reloaded(), replica(1)] {
+        let mut clients = playing();
+        return_from_group_of(&mut clients, host);
+        assert_undisturbed(&mut clients, 1);
+    }
+}
+
+#[test]
+fn a_member_greets_a_guest_as_its_new_host() {
+    let mut clients = playing();
+    clients.vanish(2);
+    let client = clients.join_mute(game::Config { incarnation: 1, ..config(2, Opening::Join) });
+    clients.dial(client, 1);
+    clients.greet(client, 1, &hello(key(2), 1, Some(next_term(&clients, reloaded()))));
+    assert_undisturbed(&mut clients, 1);
+}
+
+/// A guest leaves a host that sends it too many claims.
+#[test]
+fn guests_make_the_host_flood_another_guest_with_claims() {
+    let mut clients = Clients::connected(5);
+    for attacker in 2..5 {
+        for _ in 0..limits::CLAIMS.burst / 2 {
+            let claim = Message::Claim(next_term(&clients, replica(attacker)));
+            clients.forge(attacker, 0, Channel::Control, &claim);
+        }
+    }
+    assert_undisturbed(&mut clients, 1);
+}
+
+#[test]
+fn a_member_returns_and_removes_a_guest_and_the_host() {
+    let mut clients = playing();
+    let client = returning_guest(&mut clients);
+    bring(&mut clients, client, Delta { removed: vec![player(1), player(0)], ..Delta::default() });
+    assert_undisturbed(&mut clients, 1);
+}
+
+#[test]
+fn a_member_tells_the_host_that_another_group_has_removed_it() {
+    let mut clients = playing();
+    let client = return_from_group_of(&mut clients, reloaded());
+    clients.forge(client, 0, Channel::Control, &Message::Refused(Refusal::Removed));
+    assert_undisturbed(&mut clients, 1);
+}
+
+#[test]
+fn a_guest_takes_the_place_that_the_host_has_offered_to_another() {
+    let mut clients = Clients::connected(4);
+    clients.vanish(3);
+    clients.control(0, Control::HandOver(player(3)));
+    let claim = Message::Claim(next_term(&clients, replica(2)));
+    clients.forge(2, 0, Channel::Control, &claim);
+    assert_undisturbed(&mut clients, 1);
+}
+
+/// The term is higher than the host's, so the player would never follow the host.
+#[test]
+fn an_honest_player_returns_with_the_term_of_its_former_page() {
+    let mut clients = playing();
+    let claimed = next_term(&clients, replica(2));
+    return_from_group_of(&mut clients, claimed.host);
+    assert_undisturbed(&mut clients, 1);
+    assert!(term(&clients) > claimed);
+}
