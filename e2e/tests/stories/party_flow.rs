@@ -140,7 +140,7 @@ fn the_own_row_and_place_are_visible_among_many() -> Result<()> {
         ana.wait_for_text(" of 14, ").await?;
         for size in SIZES {
             resize(&ana, size).await?;
-            let visible = wait_until_visible(&ana, &["h1", ".place"]).await;
+            let visible = wait_until_visible(&ana, &["h1", ".actions .place"]).await;
             visible.with_context(|| format!("after the round, {size:?}"))?;
             ana.check_fits_viewport("the result of many").await?;
         }
