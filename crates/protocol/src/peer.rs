@@ -294,8 +294,10 @@ pub struct TooLongError {
 ///
 /// If `data` serialises a map or a sequence of unknown length, which postcard does not support.
 pub fn plain_bytes(data: &impl Serialize) -> Vec<u8> {
+    /// Room for a ping, a checksum or two live counts, so that most messages take one allocation.
+    const USUAL_BYTES: usize = 64;
     // Not `expect`, which would bring the names of all errors into the app.
-    let Ok(bytes) = postcard::to_allocvec(data) else {
+    let Ok(bytes) = postcard::to_extend(data, Vec::with_capacity(USUAL_BYTES)) else {
         panic!("plain data is always encodable");
     };
     bytes

@@ -61,8 +61,8 @@ impl Outbox {
 
     /// Sends a delta on the control channel, in as many messages as it needs.
     pub(super) fn send_delta(&mut self, link: LinkId, delta: Delta) {
-        for part in chunks(delta, limits::ENTRIES_PER_MESSAGE) {
-            if !part.is_empty() {
+        if !delta.is_empty() {
+            for part in chunks(delta, limits::ENTRIES_PER_MESSAGE) {
                 self.send(link, Channel::Control, &Message::Delta(part));
             }
         }
