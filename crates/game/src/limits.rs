@@ -315,6 +315,10 @@ pub const DIGESTS_AHEAD: u32 = 6;
 /// than a second.
 pub const TERMS: Rate = Rate { burst: 256, per_second: 1 };
 
+/// How many times more slowly than [`TERMS`] a host raises its own term to stay above rivals. So rivals can't
+/// raise it beyond what its guests believe, nor a guest that was away for ten minutes.
+pub const OWN_TERM_COST: u32 = 4;
+
 /// The highest number of a term that a player believes if it knows of no term: half of all numbers, so
 /// that there are enough for a century.
 pub const FIRST_TERM: u32 = u32::MAX / 2;

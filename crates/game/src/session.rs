@@ -71,9 +71,10 @@ mod wake_timer;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use crdt::GSet;
 use proof::key::{PublicKey, Secret};
 use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::id::{GameId, Replica};
+use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::{Invitation, InviteCodes};
 use protocol::limits::PROTOCOL_VERSION;
 use protocol::peer::{Channel, DecodeError, Message, Refusal, Vote};
@@ -134,6 +135,8 @@ pub struct Session {
     lone_terms: LoneTerms,
     /// The host that last took this player's place, and when.
     relieved_by: Option<(Replica, Instant)>,
+    /// The players who have been the host of this session, and so may have removed its player.
+    followed: GSet<PlayerId>,
     votes: Votes,
     gestures: Gestures,
     unproved_counts: UnprovedCounts,
@@ -176,6 +179,7 @@ impl Session {
             absences: Absences::new(),
             lone_terms: LoneTerms::default(),
             relieved_by: None,
+            followed: GSet::new(),
             votes: Votes::new(now),
             gestures: Gestures::new(now),
             unproved_counts: UnprovedCounts::default(),

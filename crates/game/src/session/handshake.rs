@@ -35,6 +35,8 @@ impl Session {
         let random = hash(Purpose::Nonce, &[&self.secret.0, &id.0.to_be_bytes()]);
         let mut nonce = Nonce::default();
         nonce.as_flattened_mut().copy_from_slice(&random[..16]);
+        let is_guest =
+            |peer: &Peer| peer.follows(self.me) && peer.liveness.has_answered_since_wake();
         Hello {
             version: PROTOCOL_VERSION,
             game: self.game,
@@ -43,7 +45,7 @@ impl Session {
             incarnation: self.me.incarnation,
             profile: self.profile.clone(),
             host_term: self.state().host_term(),
-            has_guests: self.is_host() && self.has_guests_besides(self.me.player),
+            has_guests: self.is_host() && self.links.peers().any(is_guest),
         }
     }
 
@@ -314,9 +316,9 @@ impl Session {
     /// - while this player looks for the host: the peer at an address where it has dialled the host, if
     ///   the refusal answers this player's hello, and the peer has proved who it is;
     /// - if this player hosts: a member that hosts as well, and that answers this player's hello with a
-    ///   refusal. The refusal counts if it says that this player was removed, unless this player is the
-    ///   incumbent. If it says that the link was replaced, it counts only while nobody else is connected,
-    ///   because the member may not know yet that the others have replaced its own link.
+    ///   refusal. The refusal counts if it says that this player was removed. The incumbent believes that
+    ///   only of a former host. If it says that the link was replaced, it counts only while nobody else is
+    ///   connected, because the member may not know yet that the others have replaced its own link.
     fn has_authority(&self, id: LinkId, refusal: Refusal) -> bool {
         let Some(link) = self.links.get(id) else { return false };
         let answers_hello = link.peer().is_none_or(|peer| !peer.has_answered());
@@ -331,7 +333,10 @@ impl Session {
             Role::Host(_) => {
                 let host = link.peer().filter(|peer| peer.said_it_hosts() && answers_hello);
                 host.is_some_and(|host| match refusal {
-                    Refusal::Removed => !self.is_incumbent_against(host.player()),
+                    Refusal::Removed => {
+                        self.followed.contains(&host.player())
+                            || !self.is_incumbent_against(host.player())
+                    }
                     Refusal::Uninvited => !self.has_guests_besides(host.player()),
                     _ => false,
                 })

@@ -18,11 +18,7 @@ impl Session {
     /// Whether this player is the incumbent, and stays the host whatever `rival` says.
     pub(super) fn is_incumbent_against(&self, rival: PlayerId) -> bool {
         let Role::Host(hosting) = &self.role else { return false };
-        let is_follower = |peer: &Peer| {
-            peer.player() != rival
-                && peer.follows(self.me)
-                && peer.liveness.has_answered_since_wake()
-        };
+        let is_follower = |peer: &Peer| peer.player() != rival && peer.follows(self.me);
         self.signalling.has_first_host_address()
             && !hosting.yields_to(rival)
             && self.links.peers().any(is_follower)
@@ -45,10 +41,10 @@ impl Session {
         }
     }
 
-    /// Follows a claim that this player has put off because it had a host: that of the successor as soon as
-    /// the host is silent or has lied, and that of any member once the host is lost.
+    /// Follows a claim that this player has put off because it had a host: in a round that of the successor
+    /// as soon as the host is silent or has lied, and that of any member once the host is lost.
     pub(super) fn advance_deferred_claims(&mut self, now: Instant) {
-        if self.is_host() {
+        if self.is_host() || (self.has_host() && !self.state().is_in_round()) {
             return;
         }
         let host_link = self.role.host_link().and_then(|id| self.links.get(id));
@@ -60,7 +56,7 @@ impl Session {
         let has_claim = |peer: &Peer| {
             let is_next =
                 |host: &Peer| self.presence.successor(host.player()) == Some(peer.player());
-            peer.follows(peer.replica())
+            peer.claims_to_host()
                 && peer.named_term > self.state().host_term()
                 && self.state().is_member(peer.player())
                 && host.is_none_or(is_next)

@@ -114,7 +114,7 @@ impl Session {
         let known = self.known_number();
         let number = rival.number.saturating_add(1);
         let is_higher = self.is_host() && Some(rival) > self.state().host_term();
-        if !is_higher || !self.numbers.take_term(now, known, number) {
+        if !is_higher || !self.numbers.take_own_term(now, known, number) {
             return;
         }
         let term = Term { number, host: self.me };

@@ -45,16 +45,19 @@ impl Session {
 
     /// A host takes what its guest may write.
     fn merge_from_guest(&mut self, now: Instant, id: LinkId, mut delta: Delta, delivery: Delivery) {
+        let mut is_incumbent = false;
         if delivery == Delivery::CatchUp {
             self.leave_out_lone_stage(id, &mut delta);
-            if self.links.peer(id).is_some_and(|peer| self.is_incumbent_against(peer.player())) {
-                delta.removed.retain(|&player| !self.presence.contains(player));
-            }
+            is_incumbent =
+                self.links.peer(id).is_some_and(|peer| self.is_incumbent_against(peer.player()));
+            delta.removed.retain(|&player| !(is_incumbent && self.presence.contains(player)));
         }
         let mut delta = match self.check_delta(now, id, delta, delivery) {
             Ok(delta) => delta,
             // An honest guest that has followed another host may report what this host has yet to learn.
             Err(_) if delivery == Delivery::CatchUp || self.is_catching_up(id) => return,
+            // It hosts as well and passes on the entries of its guests, until it learns of this host's term.
+            Err(_) if self.links.peer(id).is_some_and(Peer::claims_to_host) => return,
             // It may host by now. Its claim comes on the control channel, which may be slower.
             Err(reason @ RefusalReason::ForeignCount) if delivery == Delivery::Live => {
                 return self.report_refusal(id, reason);
@@ -68,7 +71,13 @@ impl Session {
             // Its rounds would take the place of those that are played.
             delta.rounds.clear();
         }
+        let is_new_stage = delta.stage.as_ref() > self.state().stage();
         let is_refuted = self.merge(&delta, Some(id));
+        if is_incumbent && is_new_stage && self.state().is_in_round() {
+            // The guest has chosen the stage's tag. If it were that of another roster, this host's live counts
+            // would seem false to guests that still hold that one.
+            self.call(self.state().stage().cloned());
+        }
         self.dismiss_removed(now, &delta.removed);
         if !is_refuted {
             return;

@@ -98,7 +98,13 @@ impl Session {
         self.record_named_term(id, term);
         match self.judge_claim(now, id, term) {
             ClaimVerdict::Accept => self.learn_host_term(now, id, term),
-            ClaimVerdict::KeepPlace => self.keep_place(now, term),
+            ClaimVerdict::KeepPlace => {
+                self.keep_place(now, term);
+                if let Some(peer) = self.links.peer_mut(id) {
+                    // It may have let players in, or called a stage.
+                    peer.anti_entropy.set_catching_up(true);
+                }
+            }
             ClaimVerdict::Answer(higher) => {
                 self.outbox.send(id, Channel::Control, &Message::Claim(higher));
             }
@@ -233,6 +239,9 @@ impl Session {
             // A former host may no longer relay the entries of others. Anti-entropy brings them.
             peer.deltas.retain_written_by(self.me.player);
             peer.anti_entropy.set_catching_up(false);
+            if self.followed.len() < limits::MEMBERS {
+                self.followed.insert(peer.player());
+            }
         }
         self.send_digest(now, host_link);
     }

@@ -196,10 +196,9 @@ impl Game {
 
     /// `Session::is_incumbent_against` (incumbency.rs). The host knows at once whom its peers follow.
     fn is_incumbent_against(&self, world: &World, me: PlayerIndex, rival: PlayerIndex) -> bool {
-        let follows = |peer: PlayerIndex| world.tabs[peer].host_term.host == world.replica(me);
         let is_incumbent = world.addresses[0] == HostAddress::Held(me)
             && world.tabs[me].former != Some(rival)
-            && world.established(me).without(rival).iter().any(follows);
+            && world.followers(me).without(rival) != Players::NOBODY;
         world.is_host(me) && (is_incumbent || self.has(Flaw::EverybodyIsIncumbent))
     }
 

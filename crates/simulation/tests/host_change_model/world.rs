@@ -229,6 +229,12 @@ impl World {
         Players::ALL.iter().filter(is_established).collect()
     }
 
+    /// The peers of a player that take it for the host.
+    pub(crate) fn followers(&self, me: PlayerIndex) -> Players {
+        let follows = |&peer: &PlayerIndex| self.tabs[peer].host_term.host == self.replica(me);
+        self.established(me).iter().filter(follows).collect()
+    }
+
     pub(crate) fn receives_from(&self, me: PlayerIndex, peer: PlayerIndex) -> bool {
         !self.tabs[me].receives_nothing_from.contains(peer)
     }
@@ -256,8 +262,7 @@ impl World {
     pub(crate) fn connect(&mut self, from: PlayerIndex, to: PlayerIndex) {
         for (me, peer) in [(from, to), (to, from)] {
             let Tab { incarnation, host_term, .. } = self.tabs[peer];
-            let has_guests =
-                self.is_host(peer) && self.tabs[peer].presence.without(peer) != Players::NOBODY;
+            let has_guests = self.is_host(peer) && self.followers(peer) != Players::NOBODY;
             let inbox = vec![Message::Hello { incarnation, host_term, has_guests }];
             self.ends[me][peer] = End { progress: Progress::Open, offered: me == from, inbox };
         }

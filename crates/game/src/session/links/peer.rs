@@ -71,6 +71,11 @@ impl Peer {
         self.named_term.is_some_and(|term| term.host == host)
     }
 
+    /// Whether the peer has last named itself as the host.
+    pub(crate) fn claims_to_host(&self) -> bool {
+        self.follows(self.replica)
+    }
+
     /// Whether the peer has proved that it knows this invite code of the game.
     pub(crate) fn is_invited(&self, code: InviteCode) -> bool {
         self.proved_code == Some(code)

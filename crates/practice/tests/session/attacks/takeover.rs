@@ -1,14 +1,14 @@
 //! A member wants the place of a host whose game works, or wants to remove its players (ADR 0026).
 
-use game::{Connection, Control, Event, Opening, limits};
+use game::{Connection, Control, Event, Input, Opening, limits};
 use practice::Clients;
 use practice::clients::{config, key, player};
-use protocol::delta::{Delta, Digest};
+use protocol::delta::{Delta, Digest, Member, Section};
 use protocol::id::Replica;
-use protocol::peer::{Channel, Message, Refusal};
-use protocol::stage::Term;
+use protocol::peer::{self, Channel, Message, Refusal};
+use protocol::stage::{StageRecord, Term};
 
-use super::{bring, hello, playing, replica, returning_guest, term};
+use super::{bring, hello, playing, refusals, replica, returning_guest, term};
 use crate::SECOND;
 
 /// The term after that of client 0.
@@ -67,6 +67,55 @@ fn a_guest_claims_the_next_term_while_the_server_is_down() {
     let claim = Message::Claim(next_term(&clients, replica(2)));
     clients.forge(2, 0, Channel::Control, &claim);
     assert_undisturbed(&mut clients, 1);
+}
+
+/// The host has pinged its guests, and has no answer yet.
+#[test]
+fn a_guest_claims_the_next_term_as_the_host_s_tab_becomes_visible() {
+    let mut clients = playing();
+    let link = clients.link(0, 2).expect("they are linked");
+    let claim = Message::Claim(next_term(&clients, replica(2)));
+    let bytes = peer::encode(&claim).expect("a claim is small");
+    clients.handle(0, Input::Resumed);
+    clients.input(0, Input::Received { link, channel: Channel::Control, bytes });
+    assert_undisturbed(&mut clients, 1);
+}
+
+#[test]
+fn the_successor_claims_the_next_term_in_the_lobby_and_waits_for_a_late_pong() {
+    let mut clients = Clients::connected(3);
+    clients.pass(SECOND);
+    let claim = Message::Claim(next_term(&clients, replica(1)));
+    clients.forge(1, 2, Channel::Control, &claim);
+    clients.fall_asleep(0);
+    clients.pass(SECOND * 7 / 5);
+    clients.wake_up(0);
+    assert_undisturbed(&mut clients, 2);
+}
+
+#[test]
+fn a_guest_raises_the_host_s_term_beyond_what_an_absent_player_believes() {
+    let mut clients = Clients::connected(4);
+    clients.input(3, Input::Unloading);
+    for leap in [250, 60, 20, 20] {
+        let claimed = Term { number: term(&clients).number + leap, host: replica(2) };
+        clients.forge(2, 0, Channel::Control, &Message::Claim(claimed));
+        clients.pass(30 * SECOND);
+    }
+    clients.input(3, Input::Resumed);
+    assert_undisturbed(&mut clients, 3);
+}
+
+#[test]
+fn a_member_brings_another_stage_with_the_tag_of_the_one_that_runs() {
+    let mut clients = playing();
+    let client = return_from_group_of(&mut clients, reloaded());
+    let stage = |clients: &Clients| clients.session(0).state().stage().cloned().expect("a round");
+    let before = stage(&clients);
+    let brought = StageRecord { step: before.step + 256, ..before.clone() };
+    assert_eq!(brought.tag(), before.tag());
+    bring(&mut clients, client, Delta { stage: Some(brought), ..Delta::default() });
+    assert_ne!(stage(&clients).tag(), before.tag());
 }
 
 #[test]
@@ -135,4 +184,19 @@ fn an_honest_player_returns_with_the_term_of_its_former_page() {
     return_from_group_of(&mut clients, claimed.host);
     assert_undisturbed(&mut clients, 1);
     assert!(term(&clients) > claimed);
+}
+
+/// It has not heard yet that the incumbent keeps its place.
+#[test]
+fn an_honest_rival_brings_its_new_member_and_goes_on_hosting_for_a_moment() {
+    let mut clients = playing();
+    clients.vanish(2);
+    let claimed = next_term(&clients, replica(2));
+    let digest = Digest { host_term: Some(claimed), sections: vec![(Section::Members, 7)] };
+    clients.forge(2, 0, Channel::Control, &Message::Digest(digest));
+    let delta = Delta { members: vec![Member { player: player(7), seat: 3 }], ..Delta::default() };
+    clients.forge(2, 0, Channel::Control, &Message::Push { delta: delta.clone(), last: true });
+    assert!(clients.session(0).state().is_member(player(7)));
+    clients.forge(2, 0, Channel::Control, &Message::Delta(delta));
+    assert_eq!(refusals(&clients, 0), []);
 }
