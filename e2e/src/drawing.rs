@@ -82,6 +82,14 @@ impl Player {
         })
     }
 
+    /// How often this player's page was laid out up to now.
+    ///
+    /// # Errors
+    /// If this is Firefox.
+    pub async fn layouts(&self) -> Result<u64> {
+        Ok(whole(self.browser().metrics().await?("LayoutCount")?))
+    }
+
     /// Records presses on this screen from now on, and when it shows those of `name`.
     pub async fn record_presses(&self, name: &str) -> Result<()> {
         self.browser().script::<()>(RECORD_PRESSES, vec![name.into()]).await

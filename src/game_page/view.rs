@@ -14,7 +14,7 @@ use crate::components::{
 use crate::memory::{person, preferences};
 use crate::pages;
 use crate::text::{self, Failure, Remedy, words};
-use crate::view_model::{self, Page};
+use crate::view_model::{self, Emphasis, Page};
 
 impl GamePage {
     /// The whole page: the bars around it, its content, and what lies above it. A display has the content alone.
@@ -49,7 +49,7 @@ impl GamePage {
             State::Playing { shown, .. } => {
                 return match shown.snapshot() {
                     None => pages::connecting(words().reaching_server()),
-                    Some(snapshot) => self.page(ctx, snapshot, shown.glow()),
+                    Some(snapshot) => self.page(ctx, snapshot, shown.emphasis()),
                 };
             }
             State::Keyless => text::failure(Ending::ServerUnreachable, self.is_online),
@@ -59,8 +59,8 @@ impl GamePage {
         page_of_failure(ctx, failure)
     }
 
-    /// The page of a running session. `glow` is that of the player's streak.
-    fn page(&self, ctx: &Context<Self>, snapshot: &Snapshot, glow: usize) -> Html {
+    /// The page of a running session.
+    fn page(&self, ctx: &Context<Self>, snapshot: &Snapshot, emphasis: Emphasis) -> Html {
         let on_control = ctx.link().callback(Msg::Control);
         let on_press = ctx.link().callback(Msg::Pressed);
         let on_preference = &ctx.props().on_preference;
@@ -80,7 +80,7 @@ impl GamePage {
                 pages::lobby(snapshot, &link, sounds, reactions(), &on_control, &on_press)
             }
             Page::Countdown | Page::Playing | Page::Tally => {
-                pages::round(snapshot, glow, &on_press)
+                pages::round(snapshot, emphasis, &on_press)
             }
             Page::Result => {
                 // In a practice many players leave here.

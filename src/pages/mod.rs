@@ -15,7 +15,7 @@ mod sharing;
 mod tv;
 
 pub use crate::components::SharedLink;
-pub use crate::view_model::{Best, Recording};
+pub use crate::view_model::{Best, Emphasis, Recording};
 pub(crate) use connecting::connecting;
 pub(crate) use failure::failure;
 pub(crate) use landing::{join, landing};

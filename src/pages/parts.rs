@@ -21,12 +21,6 @@ pub(super) fn course_of(snapshot: &Snapshot, table: Vec<Html>, chart: Option<Htm
     element("div", "course", parts)
 }
 
-/// The value of `data-hop` after this number of presses. The two values have the same animation under two
-/// names, so that each press starts it again.
-pub(super) fn hop(presses: u64) -> Option<&'static str> {
-    (presses > 0).then_some(if presses.is_multiple_of(2) { "even" } else { "odd" })
-}
-
 /// A message about the connection, if something is wrong with it.
 pub(super) fn trouble(snapshot: &Snapshot) -> Html {
     status("trouble", text::trouble(snapshot.connection).unwrap_or_default())

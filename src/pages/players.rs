@@ -4,7 +4,7 @@ use game::{Control, PlayerSnapshot, Snapshot};
 use protocol::delta::{Profile, Team};
 use yew::prelude::*;
 
-use super::parts::{hop, profile};
+use super::parts::profile;
 use crate::components::{
     button, choices, control_button, dialog, element, floating, mark, name_form, nodes, signal,
     text_in,
@@ -81,6 +81,12 @@ pub(super) fn toy(player: &PlayerSnapshot) -> Html {
             { mark(player.colour.into()) }
         </span>
     }
+}
+
+/// The value of `data-hop` after this number of presses. The two values have the same animation under two
+/// names, so that each press starts it again.
+fn hop(presses: u64) -> Option<&'static str> {
+    (presses > 0).then_some(if presses.is_multiple_of(2) { "even" } else { "odd" })
 }
 
 /// The button for the dialog in which the player changes its name and colour, and the dialog. They are apart because

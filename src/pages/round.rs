@@ -4,21 +4,24 @@ use game::{Direction, Phase, Snapshot};
 use yew::prelude::*;
 
 use super::commentary::commentary;
-use super::parts::{hop, trouble};
+use super::parts::trouble;
 use crate::components::{
     ScoreRow, element, frame, heading, nodes, paddles, seesaw, status, text_in, timer, with_role,
 };
 use crate::text::{self, words};
-use crate::view_model::{self, Balance, Page, PlayerRow};
+use crate::view_model::{self, Balance, Emphasis, Page, PlayerRow};
 
 /// From this number of players on the rows are closer together: a laptop's window has no room for
 /// more ordinary ones.
 const CROWD: usize = 12;
 
-/// The clock, the seesaw, all players' counts and the paddles. `glow`, from 0 to 3, is that of the
-/// player's streak. `on_press` takes the direction of the paddle that was touched, and the time stamp
-/// of the event in milliseconds.
-pub fn round(snapshot: &Snapshot, glow: usize, on_press: &Callback<(Direction, f64)>) -> Html {
+/// The clock, the seesaw, all players' counts and the paddles. `on_press` takes the direction of the paddle
+/// that was touched, and the time stamp of the event in milliseconds.
+pub fn round(
+    snapshot: &Snapshot,
+    emphasis: Emphasis,
+    on_press: &Callback<(Direction, f64)>,
+) -> Html {
     let me = snapshot.player(snapshot.me);
     let plays = me.is_some_and(|me| me.plays);
     let team = text::team(me.and_then(|me| me.team));
@@ -30,7 +33,7 @@ pub fn round(snapshot: &Snapshot, glow: usize, on_press: &Callback<(Direction, f
     let mut content = vec![
         heading(round),
         trouble(snapshot),
-        board(snapshot, plays, is_blind, glow),
+        board(snapshot, plays, is_blind, emphasis),
         seesaw(&Balance::of(snapshot)),
         scores(snapshot),
         commentary(snapshot, plays),
@@ -43,10 +46,12 @@ pub fn round(snapshot: &Snapshot, glow: usize, on_press: &Callback<(Direction, f
     frame(Page::of(snapshot), content)
 }
 
-/// The player's own score, which hops at each balanced press, the clock and the pot.
-fn board(snapshot: &Snapshot, plays: bool, is_blind: bool, glow: usize) -> Html {
+/// The player's own score, the clock and the pot.
+fn board(snapshot: &Snapshot, plays: bool, is_blind: bool, emphasis: Emphasis) -> Html {
+    let Emphasis { glow, is_enlarged } = emphasis;
     let own = snapshot.player(snapshot.me).filter(|_| plays && !is_blind).map(|me| {
-        let count = html! { <strong data-hop={hop(me.balanced)}>{ me.balanced }</strong> };
+        let count =
+            text_in("strong", if is_enlarged { "enlarged" } else { "" }, me.balanced.to_string());
         nodes(vec![words().score().into(), count])
     });
     let pot = vec![words().pot().into(), text_in("strong", "", snapshot.pot.to_string())];

@@ -14,7 +14,7 @@ use super::connection::ConnectionHistory;
 use super::news::{News, news};
 use super::page::Page;
 use super::player::colour_to_take;
-use super::rhythm::{Feedback, Rhythm};
+use super::rhythm::{Emphasis, Feedback, Rhythm};
 use super::sounds::{Note, notes};
 
 /// Something that the game page does.
@@ -75,10 +75,10 @@ impl Shown {
         self.snapshot.as_ref()
     }
 
-    /// The strength, from 0 to 3, with which this player's streak glows.
+    /// How this player's score stands out.
     #[must_use]
-    pub(crate) fn glow(&self) -> usize {
-        self.rhythm.glow()
+    pub(crate) fn emphasis(&self) -> Emphasis {
+        self.rhythm.emphasis()
     }
 
     /// The effects of a new snapshot. `practice` says whether the game is against bots.

@@ -34,6 +34,7 @@ pub(crate) use player::{
 };
 pub(crate) use press_log::{PlayedRound, PressLog};
 pub use recording::Recording;
+pub use rhythm::Emphasis;
 pub(crate) use round::{
     Balance, bar_scale, count, is_blind, is_running, is_swapped, look_alike, missing_side,
     next_change, permille, remaining_permille, seconds, takes_presses,

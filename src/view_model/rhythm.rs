@@ -31,6 +31,17 @@ pub(crate) struct Rhythm {
     interval_ms: u64,
     /// The balanced presses since the player last leaned to one side.
     streak: u64,
+    /// Whether the player's last press was a balanced one.
+    has_scored: bool,
+}
+
+/// How the player's own score stands out in a round.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Emphasis {
+    /// The strength with which the player's streak glows, from 0 to 3.
+    pub(crate) glow: usize,
+    /// Whether the score is enlarged: from a balanced press until the next press that is none.
+    pub(crate) is_enlarged: bool,
 }
 
 /// The sound and the vibration of a balanced press.
@@ -42,7 +53,7 @@ pub(crate) struct Feedback {
 
 impl Default for Rhythm {
     fn default() -> Self {
-        Self { last: Duration::MAX, interval_ms: SLOW_MS, streak: 0 }
+        Self { last: Duration::MAX, interval_ms: SLOW_MS, streak: 0, has_scored: false }
     }
 }
 
@@ -60,15 +71,19 @@ impl Rhythm {
             next.interval_ms = (2 * self.interval_ms + interval) / 3;
             next.last = *left;
         }
+        let earlier = before.and_then(|before| before.player(me.id));
+        next.has_scored =
+            pairs > 0 || (self.has_scored && earlier.is_some_and(|it| it.value == me.value));
         let leans = me.value.unsigned_abs() > STREAK_LEAN;
         next.streak = if leans { 0 } else { self.streak.saturating_add(pairs) };
         next
     }
 
-    /// The strength of the glow, from 0 to 3.
+    /// How the player's score stands out.
     #[must_use]
-    pub(crate) fn glow(self) -> usize {
-        GLOWS.iter().filter(|&&length| self.streak >= length).count()
+    pub(crate) fn emphasis(self) -> Emphasis {
+        let glow = GLOWS.iter().filter(|&&length| self.streak >= length).count();
+        Emphasis { glow, is_enlarged: self.has_scored }
     }
 
     /// The feedback on a new snapshot; `self` is the rhythm after it. `None` without a new balanced
@@ -151,6 +166,15 @@ mod tests {
     }
 
     #[test]
+    fn the_score_is_enlarged_from_a_balanced_press_until_the_next_press() {
+        let snapshots =
+            [playing(900, 0, 1), playing(800, 1, 0), playing(700, 1, 0), playing(600, 1, 1)];
+        let is_enlarged =
+            [1, 2, 3, 4].map(|seen| play(&snapshots[..seen]).0.emphasis().is_enlarged);
+        assert_eq!(is_enlarged, [false, true, true, false]);
+    }
+
+    #[test]
     fn to_overtake_somebody_sounds_different() {
         let (_, feedback) = play(&[playing(900, 5, 0), playing(800, 6, 0)]);
         assert_eq!(feedback.unwrap().notes, OVERTAKING);
@@ -160,7 +184,7 @@ mod tests {
 
     #[test]
     fn a_streak_glows_until_the_player_leans_to_one_side() {
-        let glow = |snapshots: &[Snapshot]| play(snapshots).0.glow();
+        let glow = |snapshots: &[Snapshot]| play(snapshots).0.emphasis().glow;
         let steady = [playing(900, 0, 0), playing(800, 9, 1), playing(700, 10, -2)];
         assert_eq!([glow(&steady[..2]), glow(&steady)], [0, 1]);
         let [start, _, _] = steady.clone();

@@ -47,7 +47,7 @@ fn Page(props: &PageProps) -> Html {
             let [more, reactions] = Default::default();
             pages::podium(snapshot, Some(&link()), more, reactions, on_control)
         }
-        _ => pages::round(snapshot, 0, &Callback::noop()),
+        _ => pages::round(snapshot, pages::Emphasis::default(), &Callback::noop()),
     }
 }
 
