@@ -16,7 +16,8 @@ use fs_err as fs;
 use crate::{
     compress,
     files::fingerprint,
-    process::run_quietly,
+    first_styles,
+    process::{capture, run_quietly},
     program::{self, Build, SERVER},
     progress::{self, Step},
     rust::{self, WASM_TARGET},
@@ -37,6 +38,18 @@ const ED25519_FILES: &str = "ed25519";
 
 /// The app's binary.
 const APP: &str = "seesaw-app";
+
+/// Options of LLVM that make the app smaller. The first three copy and fill memory by one instruction in place of
+/// several loads and stores. The others leave out optimisations that add code to save time: loop strength
+/// reduction, and partial redundancy elimination.
+const LLVM_OPTIONS: [(&str, &str); 6] = [
+    ("--max-store-memcpy", "1"),
+    ("--max-store-memmove", "1"),
+    ("--max-store-memset", "1"),
+    ("--disable-lsr", "true"),
+    ("--enable-pre", "false"),
+    ("--enable-load-pre", "false"),
+];
 
 /// Installs the build tools and builds the app in release into `dist/`, unless it is up to date.
 ///
@@ -63,6 +76,7 @@ fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox) -> Result<()>
     // wasm-opt orders functions by their names. In this order they compress best.
     let users = env::var("RUSTFLAGS").unwrap_or_default();
     let flags = with_short_paths(format!("{users} -C symbol-mangling-version=v0"));
+    let flags = flags + &size_flags(&llvm_help(workspace)?);
     let features = if split::is_possible(tools) { split::FEATURE } else { "" };
     // Trunk repeats this command, which then has nothing to do.
     let line = format!("build --profile {PROFILE} --target {WASM_TARGET} --bin {APP} --features");
@@ -86,6 +100,7 @@ fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox) -> Result<()>
     }
     step.note("shrinking");
     shrink::shrink(step, tools, &workspace.dist())?;
+    first_styles::inline(&workspace.dist())?;
     ed25519.write(step, tools, &workspace.dist())?;
     step.note("compressing");
     compress::compress_below(&workspace.dist())?;
@@ -142,6 +157,21 @@ fn trunk(workspace: &Workspace, tools: &Toolbox) -> Result<Command> {
     Ok(trunk)
 }
 
+/// The text in which the compiler's LLVM lists its options.
+fn llvm_help(workspace: &Workspace) -> Result<String> {
+    let mut rustc = Command::new("rustc");
+    rustc.current_dir(workspace.root()).arg("-Cllvm-args=--help-hidden");
+    capture(rustc)
+}
+
+/// The compiler's flags for those of [`LLVM_OPTIONS`] that `help` lists. They are not stable, and the app must
+/// also build with a compiler that lacks one.
+fn size_flags(help: &str) -> String {
+    let is_listed = |name| help.split([' ', '=']).any(|word| word == name);
+    let listed = LLVM_OPTIONS.into_iter().filter(|&(name, _)| is_listed(name));
+    listed.map(|(name, value)| format!(" -Cllvm-args={name}={value}")).collect()
+}
+
 /// The compiler's `flags`, with more that shorten the file names in panic messages. Without them the app
 /// would contain the path of cargo's registry on this machine. Cargo's own `trim-paths` is not stable
 /// yet.
@@ -171,4 +201,16 @@ fn current(workspace: &Workspace, tools: &Toolbox) -> Result<String> {
     let mut paths = vec![wasm, ed25519, env::current_exe()?, workspace.dist()];
     paths.extend(sources);
     fingerprint(versions, &paths)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_options_that_llvm_knows_are_passed() {
+        let help =
+            "  --max-store-memcpy=<uint>  - Override\n  --enable-precise  - Another option\n";
+        assert_eq!(size_flags(help), " -Cllvm-args=--max-store-memcpy=1");
+    }
 }

@@ -18,6 +18,7 @@ mod dead_data;
 mod dist;
 mod e2e;
 mod files;
+mod first_styles;
 mod fuzz;
 mod invariants;
 mod lighthouse;

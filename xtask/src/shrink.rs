@@ -41,8 +41,9 @@ const WASM_FEATURES: [&str; 6] = [
 /// wasm-opt's passes, chosen by the size after brotli. Functions are ordered by name, because similar
 /// functions compress best side by side. A large function compresses worse inside its only caller
 /// than by itself, and a tiny one better inside of all callers. The last passes order the locals by
-/// their use.
-const PASSES: &str = "--low-memory-unused --one-caller-inline-max-function-size=30 \
+/// their use. A repeated expression compresses better than the local that `local-cse` would make of it.
+const PASSES: &str = "--low-memory-unused --skip-pass=local-cse \
+                      --one-caller-inline-max-function-size=30 \
                       --always-inline-max-function-size=6 -Oz --flatten --rereloop -Oz \
                       --dae-optimizing -Oz -Oz --reorder-functions-by-name --strip-producers \
                       --strip-target-features --coalesce-locals-learning --reorder-locals";

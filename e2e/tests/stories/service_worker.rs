@@ -33,6 +33,7 @@ fn the_page_loads_without_the_server() -> Result<()> {
         // Nothing else may fail to load.
         ana.browser().ignore_console("WebSocket connection");
         ana.browser().ignore_console("invite.json");
+        ana.browser().ignore_console("/ice?");
         testbed.server().kill()?;
         ana.browser().reload().await?;
         // A game with others needs the server, and the page says so.
@@ -101,7 +102,7 @@ fn the_next_visit_loads_the_newest_version() -> Result<()> {
         }
         // The worker caches two versions: the newest, and the one before for another open tab.
         let cached = cached(&ana).await?;
-        let styles = cached.iter().filter(|address| address.contains("/style-")).count();
+        let styles = cached.iter().filter(|address| address.contains(".css")).count();
         ensure!(styles == 2, "these are cached: {cached:?}");
         Ok(())
     })
@@ -169,9 +170,9 @@ impl Build {
     fn restyle(&self, hash: &str) -> Result<String> {
         let dist = &self.0;
         let page = fs::read_to_string(dist.join("index.html"))?;
-        let start = page.find("style-").context("the page has no style sheet")?;
+        let start = page.find("game-").context("the page has no style sheet")?;
         let (old, _) = page[start..].split_once('"').context("the attribute has no end")?;
-        let new = format!("style-{hash}.css");
+        let new = format!("game-{hash}.css");
         let style = fs::read_to_string(dist.join(old))?;
         fs::write(dist.join(&new), format!("{style}\n/* {hash} */\n"))?;
         fs::remove_file(dist.join(old))?;
