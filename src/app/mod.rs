@@ -16,7 +16,7 @@ use protocol::id::GameId;
 use protocol::invitation::{Invitation, InviteCode};
 use yew::prelude::*;
 
-use self::second_part::SecondPart;
+use self::second_part::{GameCode, SecondPart};
 
 use crate::browser;
 use crate::browser::address;
@@ -109,6 +109,8 @@ struct App {
     /// The wish to go on as that player, if there was one.
     takeover: Option<Takeover>,
     second_part: SecondPart,
+    /// The token of the new player whose connection is prepared.
+    prepared: Option<String>,
     /// The profile that the forms start with.
     suggestion: Profile,
     page_focus: PageFocus,
@@ -139,6 +141,7 @@ impl Component for App {
             other_player: parked_player(content),
             takeover: None,
             second_part: SecondPart::Coming,
+            prepared: None,
             suggestion,
             page_focus: PageFocus::default(),
             statistics: false,
@@ -169,7 +172,9 @@ impl Component for App {
                 self.follow_address(ctx)
             }
             Msg::GameJoined(game, profile) => {
-                enter_game(game, Opening::Join, profile);
+                let fresh = Identity::fresh(Opening::Join, profile);
+                let token = self.prepared.take().unwrap_or(fresh.token);
+                enter_game(game, &Identity { token, ..fresh });
                 self.follow_address(ctx)
             }
             Msg::GameLeft => {
@@ -182,6 +187,7 @@ impl Component for App {
             }
             Msg::SecondPart(part) => {
                 self.second_part = part;
+                self.prepare();
                 self.content.is_game()
             }
             // A parked player can be taken without an answer.
@@ -330,8 +336,17 @@ impl App {
             self.probe = ask_other_tabs(ctx, content);
             (self.other_player, self.takeover) = (parked_player(content), None);
             (self.content, self.key) = (content, key);
+            self.prepare();
         }
         is_new
+    }
+
+    /// Prepares the connection of a new player, while it is asked for its name.
+    fn prepare(&mut self) {
+        self.prepared = None;
+        if let (Content::Join(game), SecondPart::Loaded(code)) = (self.content, self.second_part) {
+            (code.prepare)(game, self.prepared.insert(random::token()).clone());
+        }
     }
 
     fn choose(&mut self, ctx: &Context<Self>, preference: Preference) {
@@ -378,7 +393,7 @@ impl App {
             Content::Game { game, is_display } => match self.second_part {
                 SecondPart::Coming => pages::connecting(words().loading_game()),
                 SecondPart::Missing => failure(text::not_loaded()),
-                SecondPart::Loaded(draw) => {
+                SecondPart::Loaded(GameCode { draw, .. }) => {
                     let props = GamePageProps {
                         game,
                         is_display,
@@ -406,13 +421,13 @@ fn is_player(game: GameId) -> bool {
 fn create_game(profile: Profile) -> Invitation {
     let [game, code] = [random::bits(), random::bits()];
     let (game, code) = (GameId::from_random(game), InviteCode::from_random(code));
-    enter_game(game, Opening::Create, profile);
+    enter_game(game, &Identity::fresh(Opening::Create, profile));
     Invitation { game, code }
 }
 
 /// Stores for this tab who the player is in a game. The game page finds that, as it does after a
 /// reload.
-fn enter_game(game: GameId, opening: Opening, profile: Profile) {
-    person::remember(&profile);
-    Identity::fresh(opening, profile).save(game);
+fn enter_game(game: GameId, identity: &Identity) {
+    person::remember(&identity.profile);
+    identity.save(game);
 }

@@ -7,31 +7,39 @@
 #[cfg(not(feature = "split"))]
 use core::convert::Infallible as LoadError;
 
+use protocol::id::GameId;
 #[cfg(feature = "split")]
 use wasm_split_helpers::SplitLoaderError as LoadError;
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 
+use crate::driver::prepare;
 use crate::game_page::{GamePage, GamePageProps};
 
-/// Draws a game. Another key makes it a new component.
-pub(super) type DrawGame = fn(Key, GamePageProps) -> Html;
+/// The functions of the second part.
+#[derive(Clone, Copy)]
+pub(super) struct GameCode {
+    /// Draws a game. Another key makes it a new component.
+    pub(super) draw: fn(Key, GamePageProps) -> Html,
+    /// Prepares the connection of a new player with this token to a game.
+    pub(super) prepare: fn(GameId, String),
+}
 
 /// How much of the second part is there.
 #[derive(Clone, Copy)]
 pub(super) enum SecondPart {
     /// It is being loaded.
     Coming,
-    Loaded(DrawGame),
+    Loaded(GameCode),
     /// The last attempt to load it has failed.
     Missing,
 }
 
-/// The function that draws the game page. With the feature `split` the attribute makes this function
+/// The functions of the second part. With the feature `split` the attribute makes this function
 /// asynchronous, and it first loads the second part.
 #[cfg_attr(feature = "split", wasm_split_helpers::wasm_split(game, fallible))]
-fn game_page() -> Result<DrawGame, LoadError> {
-    Ok(|key, props| html! { <GamePage {key} ..props /> })
+fn game_page() -> Result<GameCode, LoadError> {
+    Ok(GameCode { draw: |key, props| html! { <GamePage {key} ..props /> }, prepare })
 }
 
 /// Loads the second part, unless it is there.

@@ -33,7 +33,7 @@ pub(crate) fn listen(
 
 /// Calls `act` when the network comes back and when the tab becomes visible, until the listeners are
 /// dropped.
-pub(super) fn when_awake(act: impl Fn() + Clone + 'static) -> [EventListener; 2] {
+pub(crate) fn when_awake(act: impl Fn() + Clone + 'static) -> [EventListener; 2] {
     let [online] = browser::listen(["online"], act.clone());
     [online, when_visible(act)]
 }

@@ -5,12 +5,25 @@ use std::rc::Rc;
 
 use game::{Command, Input, LinkId};
 use practice::Practice;
-use protocol::id::GameId;
+use protocol::id::{Address, GameId, PlayerId};
 use protocol::time::Instant;
 
 use crate::browser::keys::KeyPair;
-use crate::memory::identity;
-use crate::net::{Network, Sink};
+use crate::memory::identity::{self, Identity};
+use crate::net::{self, Network, Sink};
+
+/// Does ahead of time what the backend of a new player needs first, while that player types its name.
+/// `token` is the one that it will have in the game.
+pub(crate) fn prepare(game: GameId, token: String) {
+    net::warm_up();
+    KeyPair::open(&token.clone(), move |keys| {
+        // If the player has joined meanwhile, a second socket would take the address from its session.
+        if let Some(keys) = keys.filter(|_| Identity::load(game).is_none()) {
+            let player = PlayerId::of(game, keys.public());
+            net::preconnect(Address::Player { game, player }, &token);
+        }
+    });
+}
 
 /// The network or the practice in which a session plays.
 pub(crate) enum Backend {

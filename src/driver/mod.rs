@@ -13,7 +13,9 @@ mod screen;
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use game::{Command, Config, Control, Direction, Event, Input, Output, Phase, Session, Snapshot};
+use game::{
+    Command, Config, Control, Direction, Event, Input, Opening, Output, Phase, Session, Snapshot,
+};
 use gloo::events::EventListener;
 use practice::Practice;
 use yew::Callback;
@@ -29,7 +31,10 @@ use crate::driver::backend::Backend;
 use crate::driver::queue::InputQueue;
 use crate::driver::screen::Screen;
 use crate::memory::preferences;
+use crate::net;
 use crate::view_model::{self, Page, Statistics, Traffic};
+
+pub(crate) use backend::prepare;
 
 /// The functions that the driver calls.
 #[derive(Clone)]
@@ -129,6 +134,9 @@ impl Core {
             let backend = match backend {
                 BackendChoice::Practice(practice) => Backend::Practice(practice),
                 BackendChoice::Browser(keys) => {
+                    if config.opening == Opening::Create {
+                        net::warm_up();
+                    }
                     let sink = Rc::new(weak_callback(this, Self::feed));
                     Backend::of_browser(config.invitation.game, keys, sink)
                 }

@@ -7,7 +7,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::RtcPeerConnection;
 
 use super::json::Reader;
-use crate::browser::{fetch, window};
+use crate::browser::{fetch, spawn, window};
 
 /// The file beside the page that holds an `RTCConfiguration`. Our server makes it, with credentials
 /// for the TURN servers; on static hosting it may be missing.
@@ -22,6 +22,18 @@ pub(super) fn connection() -> Result<RtcPeerConnection, JsValue> {
     let configuration = Object::new();
     choose_policy(&configuration)?;
     RtcPeerConnection::new_with_configuration(configuration.unchecked_ref())
+}
+
+/// Makes a connection and closes it, so that the first link finds the browser's WebRTC started and the
+/// configuration in the HTTP cache. The connection gathers no candidates, and so contacts nobody.
+pub(crate) fn warm_up() {
+    spawn(async {
+        // The first link meets the same errors, and deals with them.
+        if let Ok(connection) = connection() {
+            let _ = configure(&connection).await;
+            connection.close();
+        }
+    });
 }
 
 /// With `relay` in the query a connection leads through relays only, also if the file says nothing of it or

@@ -7,19 +7,29 @@ mod channel;
 mod ice;
 mod json;
 mod link;
+mod preconnection;
 mod socket;
 mod table;
 
 use std::rc::Rc;
 
 use game::{Command, Input, LinkId, SocketId};
+use protocol::id::Address;
 
+pub(crate) use ice::warm_up;
 use link::{ClosingLink, Link};
 use socket::Socket;
 use table::Table;
 
 /// The function that takes each [`Input`] of the network, as it happens.
 pub type Sink = Rc<dyn Fn(Input)>;
+
+/// Opens the socket that a session is going to ask for, with this address and token.
+pub(crate) fn preconnect(address: Address, token: &str) {
+    if let Ok(url) = socket::url(address, token) {
+        preconnection::open(&url);
+    }
+}
 
 /// All open sockets and links.
 pub struct Network {

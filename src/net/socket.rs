@@ -11,8 +11,7 @@ use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CloseEvent, MessageEvent, Url, WebSocket};
 
-use super::Sink;
-use super::json;
+use super::{Sink, json, preconnection};
 use crate::browser::{meta, window};
 
 /// The name of the `meta` element with the server's address: that of a `PeerServer`'s WebSocket with
@@ -34,14 +33,18 @@ struct Shared {
 }
 
 impl Socket {
-    /// Starts to open a socket.
+    /// Starts to open a socket, or takes over the one that was opened ahead.
     pub(super) fn open(
         id: SocketId,
         address: Address,
         token: &str,
         sink: &Sink,
     ) -> Result<Self, JsValue> {
-        let socket = WebSocket::new(&url(address, token)?)?;
+        let url = url(address, token)?;
+        let (socket, answer) = match preconnection::take(&url) {
+            Some(opened) => opened,
+            None => (WebSocket::new(&url)?, None),
+        };
         let waiting = RefCell::default();
         let shared = Rc::new(Shared { id, sink: Rc::clone(sink), socket, waiting });
         let on = |kind, handle: fn(&Shared, &JsValue)| {
@@ -56,6 +59,9 @@ impl Socket {
             on("error", |shared, _| shared.report_closed()),
             on("close", Shared::on_close),
         ];
+        if let Some(answer) = answer {
+            shared.on_message(&answer);
+        }
         Ok(Self { shared, _listeners: listeners })
     }
 
@@ -121,7 +127,7 @@ impl Shared {
 }
 
 /// The address of a new socket, by the protocol of `PeerServer`.
-fn url(address: Address, token: &str) -> Result<String, JsValue> {
+pub(super) fn url(address: Address, token: &str) -> Result<String, JsValue> {
     let server = meta(META).unwrap_or_default();
     let server = Url::new_with_base(&server, &window().location().href()?)?.href();
     // `http` and `https` become `ws` and `wss`, as WebSocket itself does it in newer browsers.

@@ -13,6 +13,8 @@ fn a_changed_link_leads_to_the_game_and_a_wrong_one_is_explained() -> Result<()>
         ana.browser().ignore_console("404 (Not Found)");
         // On static hosting only our server's answers are missing.
         ana.browser().ignore_console("invite.json");
+        // The static site of this story has no signalling server.
+        ana.browser().ignore_console("/games/seesaw/peerjs");
         let site = StaticSite::start(&testbed.path("site"), "peerjs?key=peerjs").await?;
         let home = testbed.server().address();
         ana.browser().open(&format!("{home}#{}", &INVITATION[1..])).await?;

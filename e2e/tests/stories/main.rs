@@ -16,6 +16,7 @@ mod membership;
 mod page_checks;
 mod party_flow;
 mod peerjs;
+mod preconnection;
 mod redraws;
 mod service_worker;
 mod static_hosting;

@@ -32,6 +32,7 @@ const ROWS: &[Row] = &[
         &[
             "crate::browser",
             "crate::components",
+            "crate::driver::prepare",
             "crate::game_page",
             "crate::memory",
             "crate::pages",

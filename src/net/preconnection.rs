@@ -1,0 +1,80 @@
+//! A WebSocket to the signalling server that is opened before there is a session, while a player types its name.
+//! The session's socket takes it over, and saves the round trips of TCP, TLS and the WebSocket handshake.
+
+use core::cell::Cell;
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use gloo::timers::callback::Interval;
+use protocol::limits::SIGNAL_HEARTBEAT;
+use protocol::signalling::{Envelope, Kind};
+use web_sys::{Event, WebSocket};
+
+use super::json;
+use crate::browser::page_lifecycle;
+
+/// How many heartbeats keep the socket open: those of a minute. A page on which nobody joins then costs the
+/// server nothing more.
+const HEARTBEATS: u32 = 12;
+
+#[expect(clippy::cast_possible_truncation, reason = "it is five seconds")]
+const HEARTBEAT_MS: u32 = SIGNAL_HEARTBEAT.as_millis() as u32;
+
+thread_local! {
+    /// The socket that waits for a session.
+    static WAITING: Cell<Option<Preconnection>> = const { Cell::new(None) };
+}
+
+struct Preconnection {
+    socket: WebSocket,
+    /// The event with the server's answer, once it has arrived.
+    answer: Rc<Cell<Option<Event>>>,
+    _on_message: EventListener,
+    _heartbeats: Interval,
+    _when_awake: [EventListener; 2],
+}
+
+/// Opens a socket, and closes the one that waited before.
+pub(super) fn open(url: &str) {
+    close();
+    // The session reports the error when its own attempt fails.
+    let Ok(socket) = WebSocket::new(url) else { return };
+    let answer = Rc::new(Cell::new(None));
+    let on_message = EventListener::new(&socket, "message", {
+        let answer = Rc::clone(&answer);
+        move |event| answer.set(Some(event.clone()))
+    });
+    let (beating, mut beats) = (socket.clone(), 0..HEARTBEATS);
+    let heartbeats = Interval::new(HEARTBEAT_MS, move || {
+        let heartbeat = json::encode(&Envelope::bare(Kind::Heartbeat));
+        let is_open = beating.ready_state() == WebSocket::OPEN;
+        if beats.next().is_none() || !is_open || beating.send_with_str(&heartbeat).is_err() {
+            close();
+        }
+    });
+    WAITING.set(Some(Preconnection {
+        socket,
+        answer,
+        _on_message: on_message,
+        _heartbeats: heartbeats,
+        // After a sleep or a change of network, a socket can be dead and still seem open.
+        _when_awake: page_lifecycle::when_awake(close),
+    }));
+}
+
+/// Takes the socket that waits, if it has this URL and is not closed, and the event with the server's answer.
+/// Closes any other.
+pub(super) fn take(url: &str) -> Option<(WebSocket, Option<Event>)> {
+    let Preconnection { socket, answer, .. } = WAITING.take()?;
+    if socket.url() == url && socket.ready_state() < WebSocket::CLOSING {
+        return Some((socket, answer.take()));
+    }
+    // It throws only for an invalid code or reason, and none is given.
+    let _ = socket.close();
+    None
+}
+
+fn close() {
+    // No socket has an empty URL.
+    take("");
+}
