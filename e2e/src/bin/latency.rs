@@ -1,6 +1,6 @@
 //! Measures how soon a press is on the others' screens while everybody presses, for `cargo xtask bench
 //! latency`: with two, four and eight pages, and beside them with as many pages that have no game. It also
-//! measures how long two players need to prove to each other who they are.
+//! measures how long two players need to prove to each other who they are, and a player for its hash chains.
 
 use std::{iter::repeat_n, rc::Rc, time::Duration};
 
@@ -40,12 +40,32 @@ const RECORD_HANDSHAKES: &str = "{
     };
 }";
 
+/// How often the hash chains are measured, each time in a new browser.
+const CHAINS: usize = 5;
+
+/// Records the time from the last message to the last request for a signature, in milliseconds. A guest that is
+/// told of a round makes its hash chains, and then has their roots signed.
+const RECORD_CHAINS: &str = "{
+    let receivedAt;
+    const create = RTCPeerConnection.prototype.createDataChannel;
+    RTCPeerConnection.prototype.createDataChannel = function (...options) {
+        const channel = create.apply(this, options);
+        channel.addEventListener('message', () => { receivedAt = performance.now(); });
+        return channel;
+    };
+    const sign = crypto.subtle.sign.bind(crypto.subtle);
+    crypto.subtle.sign = (...parts) => {
+        window.chains = performance.now() - receivedAt;
+        return sign(...parts);
+    };
+}";
+
 /// The columns of the table.
 const COLUMNS: [&str; 4] =
     ["what takes the time", "median, in ms", "99 %, in ms", "processor of all browsers, in cores"];
 
 fn main() -> Result<()> {
-    let mut rows = vec![measure_handshakes()?];
+    let mut rows = vec![measure_handshakes()?, measure_chains()?];
     for players in PLAYERS {
         for has_game in [false, true] {
             rows.extend(measure_presses(players, has_game)?);
@@ -74,6 +94,21 @@ fn measure_handshakes() -> Result<Value> {
         ensure!(delays.len() >= HANDSHAKES, "only {} handshakes were seen", delays.len());
         Ok(row("handshake of two players", &delays, None))
     })
+}
+
+/// A guest is told of its first round, which is as long as rounds can be.
+fn measure_chains() -> Result<Value> {
+    let measure = |_| {
+        named_story("latency", async |testbed| {
+            let players @ [_, ben] = &testbed.players(["Ana", "Ben"]).await?;
+            ben.browser().add_preload_script(RECORD_CHAINS).await?;
+            gather_in_lobby(players).await?;
+            start_match(players, 1, round_length::LONGEST).await?;
+            ben.browser().script("return chains", vec![]).await
+        })
+    };
+    let times = (0..CHAINS).map(measure).collect::<Result<Vec<f64>>>()?;
+    Ok(row("hash chains for a round of 60 s", &times, None))
 }
 
 /// Measures pages that play a part of a round, or pages without a game.

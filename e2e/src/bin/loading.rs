@@ -1,11 +1,12 @@
 //! Measures how soon a visitor can use the first page and is in a lobby, and what the browser loads until
-//! then, for `cargo xtask bench loading`.
+//! then, and how soon an invited player is in the game, for `cargo xtask bench loading`.
 
 use std::{iter, time::Duration};
 
 use anyhow::Result;
 use e2e::{Device, Network, Player, SlowNetwork, named_story, percentile, print_table};
 use serde_json::{Value, json};
+use tokio::time::sleep;
 
 /// How often each visit is measured.
 const RUNS: usize = 5;
@@ -32,6 +33,16 @@ const START_AT_ONCE: &str = "window.shownAt = {};
         if (page === 'landing') document.querySelector('form').requestSubmit();
     }).observe(document, { subtree: true, attributeFilter: ['data-page'] });";
 
+/// How long an invited player takes to type its name.
+const TYPING: Duration = Duration::from_secs(3);
+
+/// Records when a form is submitted, and when the page first shows Ben, in milliseconds since 1970.
+const RECORD_JOINING: &str =
+    "addEventListener('submit', () => { window.submittedAt = Date.now(); }, true);
+    new MutationObserver(() => {
+        if (document.querySelector('[data-player-name=Ben]')) window.joinedAt ??= Date.now();
+    }).observe(document, { subtree: true, childList: true });";
+
 /// The time until the landing page works and until the lobby is shown, in milliseconds, and the kilobytes
 /// that were loaded.
 type Visit = [f64; 3];
@@ -52,7 +63,46 @@ fn main() -> Result<()> {
     let columns =
         ["visit", "first page works, in ms", "lobby, in ms", "loaded until the lobby, in kB"];
     print_table(&columns, &rows);
+    print_joining()
+}
+
+fn print_joining() -> Result<()> {
+    let mut rows = Vec::new();
+    for (device, network, slowdown) in DEVICES {
+        let runs = iter::repeat_with(|| join(network, slowdown)).take(RUNS);
+        let runs = runs.collect::<Result<Vec<_>>>()?;
+        let median =
+            |at: usize| percentile(&runs.iter().map(|run| run[at]).collect::<Vec<_>>(), 50);
+        rows.push(json!([device, median(0), median(1)]));
+    }
+    print_table(
+        &["invited player", "Join → the host's screen, in ms", "Join → own lobby, in ms"],
+        &rows,
+    );
     Ok(())
+}
+
+/// The time from the button "Join" until the host and the new player show that player, in milliseconds.
+fn join(network: Network, slowdown: u8) -> Result<[f64; 2]> {
+    named_story("loading", async |testbed| {
+        let network = SlowNetwork::start(testbed.server(), network).await?;
+        let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        for player in players {
+            player.browser().add_preload_script(RECORD_JOINING).await?;
+        }
+        ana.browser().add_preload_script(START_AT_ONCE).await?;
+        visit(ana, &network).await?;
+        ben.browser().slow_processor_down(slowdown).await?;
+        ben.browser().open(&ana.browser().address().await?).await?;
+        ben.join_page().await?;
+        sleep(TYPING).await;
+        ben.join_as("Ben").await?;
+        ana.wait_for_text("Ben").await?;
+        let at_host: f64 = ana.browser().script("return joinedAt", vec![]).await?;
+        let times = "return [submittedAt, joinedAt]";
+        let [submitted, joined]: [f64; 2] = ben.browser().script(times, vec![]).await?;
+        Ok([at_host - submitted, joined - submitted])
+    })
 }
 
 /// Visits the page with a new browser, and again when the service worker has cached it.
