@@ -6,25 +6,24 @@
 //! They tell lies that honest sessions can recognise, so that every promise to honest players must
 //! hold. Among these are presses, seals and names of others that could be true, and are not. Lies that
 //! nothing can refute are left out (ADR 0017): a member that brings a removal or a stage of a parted
-//! group that never was, or claims the next term. For the same reason the damage spares claims and pushes,
-//! which may be believed; pushes are replaced by lies instead. The one exception is the time: guests of a new
-//! host can't tell whether it is true, but once that host is gone their clocks must agree.
+//! group that never was. For the same reason the damage spares claims and pushes, which may be believed; pushes
+//! are replaced by lies instead. There are two exceptions. A member claims the next term, which a host accepts
+//! unless it is the incumbent (ADR 0026). And guests of a new host can't tell whether its time is true, but once
+//! that host is gone their clocks must agree.
+
+mod clock;
+mod lies;
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
 use game::{Input, LinkId, SocketId, Writer};
 use proof::chain::Element;
-use proof::ideal;
-use proof::key::{Secret, SignedBy};
-use protocol::delta::{
-    Count, Delta, Digest, LiveCount, Member, PlacedReplica, Profile, RoundDelta, Seal, Section,
-    StampedProfile,
-};
+use protocol::delta::{Delta, Digest, LiveCount, Member, PlacedReplica, RoundDelta, Section};
 use protocol::gesture::{Gesture, REACTIONS, Reaction};
 use protocol::id::{Address, PlayerId, Replica};
 use protocol::limits::MESSAGE_BYTES;
-use protocol::peer::{self, Channel, Hello, Message, Present, Refusal, Vote};
+use protocol::peer::{self, Channel, Hello, Message, Refusal, Vote};
 use protocol::signalling::{Description, Envelope, Kind, Payload};
 use protocol::stage::{RoundId, Stage, StageRecord, Term};
 use protocol::time::GameTime;
@@ -33,6 +32,10 @@ use crate::event::Delivery;
 use crate::ids::TabId;
 use crate::scene::Scene;
 use crate::tab::Tab;
+use clock::FalseClock;
+use lies::{
+    alone, contradiction, count, counts, encode, more_presses, profile, proved, push, seal,
+};
 use practice::random::Rng;
 
 const FIRST_ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
@@ -70,38 +73,6 @@ pub(crate) struct ByzantinePlayers {
     hosts: BTreeSet<TabId>,
     /// The clock of each of them, as a guest and as the host.
     clocks: BTreeMap<(TabId, bool), FalseClock>,
-}
-
-/// The clock by which a byzantine player answers pings.
-#[derive(Debug)]
-struct FalseClock {
-    is_behind: bool,
-    /// How far it is ahead or behind.
-    error: Duration,
-    /// By how much the error grows with each answer.
-    step: Duration,
-    /// How many answers are false. Later ones are true.
-    left: u32,
-}
-
-impl FalseClock {
-    fn new(rng: &mut Rng) -> Self {
-        let steps = [0, 10, 2_000, 3_600_000, u64::MAX].map(Duration::from_millis);
-        Self {
-            is_behind: rng.percent(30),
-            error: Duration::ZERO,
-            step: rng.pick(&steps),
-            left: rng.pick(&[2, 16, u32::MAX]),
-        }
-    }
-
-    /// The time in its next answer.
-    fn read(&mut self, now: GameTime) -> GameTime {
-        let Some(left) = self.left.checked_sub(1) else { return now };
-        self.left = left;
-        self.error = self.error.saturating_add(self.step);
-        if self.is_behind { now - self.error } else { now + self.error }
-    }
 }
 
 impl ByzantinePlayers {
@@ -513,73 +484,4 @@ impl ByzantinePlayers {
         }
         Message::Delta(delta)
     }
-}
-
-fn counts(round: RoundId, replica: Replica, positive: u32, negative: u32) -> Message {
-    let counts = vec![Count { replica, positive, negative, elements: Default::default() }];
-    let round = RoundDelta { counts, ..RoundDelta::new(round) };
-    Message::Delta(Delta { rounds: vec![round], ..Delta::default() })
-}
-
-fn push(delta: Delta, last: bool) -> Message {
-    Message::Push { delta, last }
-}
-
-/// Presence as a host sends it that has no guests.
-fn alone(player: PlayerId) -> Message {
-    let players = vec![Present { player, round_trip_ms: None, ready: false }];
-    Message::Presence { pause: None, players }
-}
-
-fn profile(player: PlayerId) -> (PlayerId, StampedProfile) {
-    let profile: Profile = game::profile("mallory", 3).expect("a visible name");
-    (player, StampedProfile { stamp: u32::MAX, profile, signed_by: None })
-}
-
-fn count(round: RoundId, replica: Replica, presses: u32) -> RoundDelta {
-    let elements = Default::default();
-    let counts = vec![Count { replica, positive: presses, negative: presses, elements }];
-    RoundDelta { counts, ..RoundDelta::new(round) }
-}
-
-fn seal(round: RoundId, replica: Replica) -> RoundDelta {
-    let seals = vec![Seal { replica, unused: 1, element: Element::from([7; 8]) }];
-    RoundDelta { seals, ..RoundDelta::new(round) }
-}
-
-/// A little more than another replica has pressed, with the last proof that `me` has seen.
-fn more_presses(scene: &Scene, me: Replica, victim: Replica, more: u32) -> Option<RoundDelta> {
-    let state = scene.tabs.of_player(me.player)?.session()?.state();
-    let mut round = state.whole().rounds.pop()?;
-    round.counts.retain(|count| count.replica == victim && victim.player != me.player);
-    let count = round.counts.first_mut()?;
-    count.positive = count.positive.saturating_add(more);
-    Some(RoundDelta { counts: round.counts, ..RoundDelta::new(round.round) })
-}
-
-/// More presses of a player in a round that it has sealed, by the chains to which it has committed itself
-/// or by others.
-fn contradiction(page: &Tab, is_committed: bool) -> Option<RoundDelta> {
-    let state = page.session()?.state();
-    let (record, replica) = (state.stage()?, page.replica());
-    let round = state.rounds().filter(|&round| state.is_sealed(round, replica.player)).last()?;
-    let length = record.settings.round_length();
-    let secret = if is_committed { page.secret().clone() } else { Secret([7; 32]) };
-    let writer = Writer::new(round, replica, &secret, length);
-    let (positive, negative) = state.count(round, replica);
-    Some(proved(page, &writer, positive + 5, negative + 5))
-}
-
-/// A count of the player in a tab, with all that proves it.
-fn proved(page: &Tab, writer: &Writer, positive: u32, negative: u32) -> RoundDelta {
-    let round = writer.round();
-    let mut commitment = *writer.commitment();
-    let signature = ideal::sign(page.key(), commitment.statement(round));
-    commitment.signed_by = Some(SignedBy { key: page.key(), signature });
-    let counts = writer.count(positive, negative).into_iter().collect();
-    RoundDelta { commitments: vec![commitment], counts, ..RoundDelta::new(round) }
-}
-
-fn encode(message: &Message) -> Vec<u8> {
-    peer::encode(message).unwrap_or_default()
 }

@@ -1,0 +1,87 @@
+//! The false entries and messages that need no random choice.
+
+use game::Writer;
+use proof::chain::Element;
+use proof::ideal;
+use proof::key::{Secret, SignedBy};
+use protocol::delta::{Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
+use protocol::id::{PlayerId, Replica};
+use protocol::peer::{self, Message, Present};
+use protocol::stage::RoundId;
+
+use crate::scene::Scene;
+use crate::tab::Tab;
+
+pub(super) fn counts(round: RoundId, replica: Replica, positive: u32, negative: u32) -> Message {
+    let counts = vec![Count { replica, positive, negative, elements: Default::default() }];
+    let round = RoundDelta { counts, ..RoundDelta::new(round) };
+    Message::Delta(Delta { rounds: vec![round], ..Delta::default() })
+}
+
+pub(super) fn push(delta: Delta, last: bool) -> Message {
+    Message::Push { delta, last }
+}
+
+/// Presence as a host sends it that has no guests.
+pub(super) fn alone(player: PlayerId) -> Message {
+    let players = vec![Present { player, round_trip_ms: None, ready: false }];
+    Message::Presence { pause: None, players }
+}
+
+pub(super) fn profile(player: PlayerId) -> (PlayerId, StampedProfile) {
+    let profile: Profile = game::profile("mallory", 3).expect("a visible name");
+    (player, StampedProfile { stamp: u32::MAX, profile, signed_by: None })
+}
+
+pub(super) fn count(round: RoundId, replica: Replica, presses: u32) -> RoundDelta {
+    let elements = Default::default();
+    let counts = vec![Count { replica, positive: presses, negative: presses, elements }];
+    RoundDelta { counts, ..RoundDelta::new(round) }
+}
+
+pub(super) fn seal(round: RoundId, replica: Replica) -> RoundDelta {
+    let seals = vec![Seal { replica, unused: 1, element: Element::from([7; 8]) }];
+    RoundDelta { seals, ..RoundDelta::new(round) }
+}
+
+/// A little more than another replica has pressed, with the last proof that `me` has seen.
+pub(super) fn more_presses(
+    scene: &Scene,
+    me: Replica,
+    victim: Replica,
+    more: u32,
+) -> Option<RoundDelta> {
+    let state = scene.tabs.of_player(me.player)?.session()?.state();
+    let mut round = state.whole().rounds.pop()?;
+    round.counts.retain(|count| count.replica == victim && victim.player != me.player);
+    let count = round.counts.first_mut()?;
+    count.positive = count.positive.saturating_add(more);
+    Some(RoundDelta { counts: round.counts, ..RoundDelta::new(round.round) })
+}
+
+/// More presses of a player in a round that it has sealed, by the chains to which it has committed itself
+/// or by others.
+pub(super) fn contradiction(page: &Tab, is_committed: bool) -> Option<RoundDelta> {
+    let state = page.session()?.state();
+    let (record, replica) = (state.stage()?, page.replica());
+    let round = state.rounds().filter(|&round| state.is_sealed(round, replica.player)).last()?;
+    let length = record.settings.round_length();
+    let secret = if is_committed { page.secret().clone() } else { Secret([7; 32]) };
+    let writer = Writer::new(round, replica, &secret, length);
+    let (positive, negative) = state.count(round, replica);
+    Some(proved(page, &writer, positive + 5, negative + 5))
+}
+
+/// A count of the player in a tab, with all that proves it.
+pub(super) fn proved(page: &Tab, writer: &Writer, positive: u32, negative: u32) -> RoundDelta {
+    let round = writer.round();
+    let mut commitment = *writer.commitment();
+    let signature = ideal::sign(page.key(), commitment.statement(round));
+    commitment.signed_by = Some(SignedBy { key: page.key(), signature });
+    let counts = writer.count(positive, negative).into_iter().collect();
+    RoundDelta { commitments: vec![commitment], counts, ..RoundDelta::new(round) }
+}
+
+pub(super) fn encode(message: &Message) -> Vec<u8> {
+    peer::encode(message).unwrap_or_default()
+}
