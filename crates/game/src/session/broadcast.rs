@@ -1,4 +1,7 @@
-//! The counts of a game with many players, which the host sends to all guests at once.
+//! The counts of a game with many players, which the host sends to many guests at once.
+//!
+//! A browser takes tens of milliseconds to send a hundred messages. The last guest would get old counts, and new
+//! presses would wait. So the guests of a large game are in groups, which get their messages one after the other.
 //!
 //! The proofs of everybody's counts would be most of what such a host sends. So each message proves only a tenth
 //! of the counts in it, in turns. Guests show the others, and merge none of them: they never decide a result.
@@ -23,9 +26,20 @@ use crate::state::GameState;
 /// Each message proves the counts of one in this many players.
 const TURNS: u8 = 10;
 
-/// The counts that the next message brings.
+/// A game has a group for every so many players, and one for the rest.
+const GROUP_SIZE: usize = 25;
+
+/// The counts that wait to be sent.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Broadcast {
+    groups: Vec<Group>,
+    /// The index of the group that got the last message.
+    last: usize,
+}
+
+/// The counts that the next message to a group of guests brings.
+#[derive(Clone, Debug, Default)]
+struct Group {
     risen: GSet<(RoundId, Replica)>,
     sent_at: Option<Instant>,
     /// The players in every tenth place from this one on have their counts proved.
@@ -33,50 +47,69 @@ pub(super) struct Broadcast {
 }
 
 impl Broadcast {
-    /// Moves the counts of the round that runs out of `changes` into the next message.
+    /// Moves the counts of the round that runs out of `changes` into the next messages.
     pub(super) fn take_counts(&mut self, state: &GameState, changes: &mut Changes) {
-        let running = state.round_span().map(|span| span.round);
+        let Some(span) = state.round_span() else { return };
+        self.groups.resize_with(state.roster().len().div_ceil(GROUP_SIZE), Group::default);
         for key in core::mem::take(&mut changes.counts) {
-            let counts = if Some(key.0) == running { &mut self.risen } else { &mut changes.counts };
-            counts.insert(key);
+            if key.0 == span.round {
+                self.groups.iter_mut().for_each(|group| _ = group.risen.insert(key));
+            } else {
+                changes.counts.insert(key);
+            }
         }
+    }
+
+    /// The index of the group that gets the next message, and when that is due. `None` if no counts wait.
+    fn next(&self, now: Instant, interval: Duration) -> Option<(usize, Instant)> {
+        let index = (self.last + 1).checked_rem(self.groups.len())?;
+        let after = |index: usize, wait| Some(self.groups.get(index)?.sent_at? + wait);
+        // The gaps add up to half of the interval, so that late timers do not lengthen it.
+        let gap = interval / u32::try_from(2 * self.groups.len()).ok()?;
+        let due = after(index, interval).max(after(self.last, gap)).unwrap_or(now);
+        (!self.groups[index].risen.is_empty()).then_some((index, due))
     }
 }
 
-impl Session {
-    /// As the host: sends the counts that rose to all guests, if they are due.
-    pub(super) fn broadcast_counts(&mut self, now: Instant, interval: Duration) {
-        let Role::Host(hosting) = &mut self.role else { return };
-        let Broadcast { risen, sent_at, turn } = &mut hosting.broadcast;
-        if risen.is_empty() {
-            return;
-        }
-        let due = sent_at.map_or(now, |at| at + interval);
-        if due > now {
-            return self.wake.wake_at(due);
-        }
-        *sent_at = Some(now);
-        *turn = (*turn + 1) % TURNS;
-        let changes = Changes { counts: core::mem::take(risen), ..Changes::default() };
-        let state = self.replicated.state();
-        let mut delta = state.delta(&changes);
-        let Some((stage, counts)) = take_running_counts(state, &mut delta) else { return };
+impl Group {
+    /// Takes the counts out, as an encoded message. `None` if their round is over.
+    fn take_message(&mut self, now: Instant, state: &GameState) -> Option<Vec<u8>> {
+        self.sent_at = Some(now);
+        self.turn = (self.turn + 1) % TURNS;
+        let changes = Changes { counts: core::mem::take(&mut self.risen), ..Changes::default() };
+        let (stage, counts) = take_running_counts(state, &mut state.delta(&changes))?;
         let (mut proved, mut unproved) = (Vec::new(), Vec::new());
         for count in &counts {
             let Some(live) = live_count(state.roster(), count) else { continue };
-            if live.replica.place() % TURNS == *turn {
+            if live.replica.place() % TURNS == self.turn {
                 proved.push((live, count.elements));
             } else {
                 unproved.push(live);
             }
         }
-        let message = Message::Broadcast { stage, proved, unproved };
-        let Ok(bytes) = peer::encode(&message) else { return };
-        for (link, peer) in self.links.peers_mut() {
-            // Anti-entropy brings the counts to a peer whose link is congested.
-            if !peer.deltas.is_congested() {
-                let (channel, bytes) = (Channel::Live, bytes.clone());
-                self.outbox.command(Command::Send { link, channel, bytes });
+        peer::encode(&Message::Broadcast { stage, proved, unproved }).ok()
+    }
+}
+
+impl Session {
+    /// As the host: sends the counts that rose to the next group of guests, if they are due.
+    pub(super) fn broadcast_counts(&mut self, now: Instant, interval: Duration) {
+        let Role::Host(hosting) = &mut self.role else { return };
+        let broadcast = &mut hosting.broadcast;
+        while let Some((index, due)) = broadcast.next(now, interval) {
+            if due > now {
+                return self.wake.wake_at(due);
+            }
+            broadcast.last = index;
+            let message = broadcast.groups[index].take_message(now, self.replicated.state());
+            let Some(bytes) = message else { continue };
+            for (link, peer) in self.links.peers_mut() {
+                let is_in_group = link.0 as usize % broadcast.groups.len() == index;
+                // Anti-entropy brings the counts to a peer whose link is congested.
+                if is_in_group && !peer.deltas.is_congested() {
+                    let (channel, bytes) = (Channel::Live, bytes.clone());
+                    self.outbox.command(Command::Send { link, channel, bytes });
+                }
             }
         }
     }

@@ -74,7 +74,7 @@ pub(super) struct Hosting {
     awaited: Option<(Vec<PlayerId>, Instant)>,
     /// When the player that should host is asked next.
     pub(super) ask_at: Option<Instant>,
-    /// The counts that wait to be sent to all guests at once.
+    /// The counts that wait to be sent to many guests at once.
     pub(super) broadcast: Broadcast,
 }
 

@@ -54,6 +54,21 @@ fn with_a_hundred_players_a_guest_gets_a_delta_ten_times_a_second() {
     assert!(bits < 8_000_000, "{bits} bits a second");
 }
 
+#[test]
+fn a_hundred_guests_hear_of_a_press_in_groups_within_a_tenth_of_a_second() {
+    let mut clients = Clients::connected(100);
+    clients.control(0, Control::Start);
+    clients.pass(5 * SECOND);
+    let informed = |clients: &Clients| {
+        let shown = |guest| clients.snapshot(guest).player(player(0)).map(|host| host.positive);
+        (1..100).filter(|&guest| shown(guest) == Some(1)).count()
+    };
+    clients.press(0, Direction::Right, 1);
+    assert!((20..30).contains(&informed(&clients)), "{} at once", informed(&clients));
+    clients.pass(SECOND / 10);
+    assert_eq!(informed(&clients), 99);
+}
+
 /// The bytes of all messages of five seconds, without proofs, for each press and each player that hears of it.
 /// Everybody presses ten times a second.
 fn bytes_a_press(players: usize) -> f64 {
