@@ -373,13 +373,7 @@ impl ByzantinePlayers {
                 let term = Term { number: high, host: victim };
                 ("byzantine: claim for another player", Message::Claim(term))
             }
-            8 => {
-                // A host that is not the incumbent accepts this.
-                self.hosts.insert(tab);
-                let known = scene.tabs[tab].session().and_then(|it| it.state().host_term());
-                let term = Term { number: known.map_or(1, |it| it.number + 1), host: me };
-                ("byzantine: claim of the next term", Message::Claim(term))
-            }
+            8 => self.claim_next_term(&scene.tabs[tab]),
             9 => ("byzantine: push without a pull", push(Delta::default(), false)),
             10 => ("byzantine: presence", alone(me.player)),
             11 if victim.player != me.player => {
@@ -414,6 +408,14 @@ impl ByzantinePlayers {
             _ => return ("byzantine: empty message", Vec::new()),
         };
         (kind, encode(&message))
+    }
+
+    /// Claims the next term, which a host accepts unless it is the incumbent.
+    fn claim_next_term(&mut self, page: &Tab) -> (&'static str, Message) {
+        self.hosts.insert(page.id());
+        let known = page.session().and_then(|session| session.state().host_term());
+        let term = Term { number: known.map_or(1, |known| known.number + 1), host: page.replica() };
+        ("byzantine: claim of the next term", Message::Claim(term))
     }
 
     /// Draws one of the player's incarnations, and proves as many presses of each key as a round of a minute has
