@@ -131,6 +131,7 @@ const ROWS: &[Row] = &[
         &[
             "crate::browser::fetch",
             "crate::browser::meta",
+            "crate::browser::page_lifecycle",
             "crate::browser::spawn",
             "crate::browser::window",
             "game",
