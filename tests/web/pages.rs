@@ -86,6 +86,7 @@ fn player(bits: u64, name: &str, positive: u64, negative: u64) -> PlayerSnapshot
         points: bits * 7,
         total_balanced: balanced,
         is_proved: true,
+        is_mechanical: false,
         total_presses: positive + negative,
         rank: 1,
     }
