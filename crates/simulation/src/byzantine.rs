@@ -360,8 +360,7 @@ impl ByzantinePlayers {
             5 => ("byzantine: stage", self.false_stage(stage, victim)),
             6 if victim.player != me.player && !self.hosts.contains(&tab) => {
                 self.removals.entry(tab).or_default().push(victims_tab);
-                let removed = vec![victim.player];
-                let delta = Delta { removed, ..Delta::default() };
+                let delta = Delta { removed: vec![victim.player], ..Delta::default() };
                 ("byzantine: removal of another player", Message::Delta(delta))
             }
             7 if victim.player != me.player => {
