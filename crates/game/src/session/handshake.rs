@@ -35,8 +35,6 @@ impl Session {
         let random = hash(Purpose::Nonce, &[&self.secret.0, &id.0.to_be_bytes()]);
         let mut nonce = Nonce::default();
         nonce.as_flattened_mut().copy_from_slice(&random[..16]);
-        let is_guest =
-            |peer: &Peer| peer.follows(self.me) && peer.liveness.has_answered_since_wake();
         Hello {
             version: PROTOCOL_VERSION,
             game: self.game,
@@ -45,7 +43,7 @@ impl Session {
             incarnation: self.me.incarnation,
             profile: self.profile.clone(),
             host_term: self.state().host_term(),
-            has_guests: self.is_host() && self.links.peers().any(is_guest),
+            has_guests: self.is_host() && self.has_guests_besides(self.me.player),
         }
     }
 

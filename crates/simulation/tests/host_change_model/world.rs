@@ -262,7 +262,8 @@ impl World {
     pub(crate) fn connect(&mut self, from: PlayerIndex, to: PlayerIndex) {
         for (me, peer) in [(from, to), (to, from)] {
             let Tab { incarnation, host_term, .. } = self.tabs[peer];
-            let has_guests = self.is_host(peer) && self.followers(peer) != Players::NOBODY;
+            let has_guests =
+                self.is_host(peer) && self.tabs[peer].presence.without(peer) != Players::NOBODY;
             let inbox = vec![Message::Hello { incarnation, host_term, has_guests }];
             self.ends[me][peer] = End { progress: Progress::Open, offered: me == from, inbox };
         }
