@@ -51,6 +51,8 @@ fn no_fault_leads_to_a_violation() {
 /// - 140152: a newcomer rejected the host's successor, which it did not know.
 /// - 150299: a newcomer had played the same round with a parted group, and the host took its presses there
 ///   for more than hands can make.
+/// - 150621: a byzantine host announced a term for its guest, and then refused the guest. Any host may do the
+///   latter, so the checker was too strict.
 /// - 171781: two hosts met. One of them had removed the other, and was not at the host address at
 ///   which the other looked for it.
 /// - 220770: two answers to pings were lost after the host's clock had stood still.
@@ -91,11 +93,11 @@ fn no_fault_leads_to_a_violation() {
 /// - 2005931: a host crashed after its hello to a newcomer, whom no later host made a member.
 /// - 4002920: a byzantine host answered pings with the last time that there is, and left. The clocks of the
 ///   others then differed for good.
-const FOUND: [u64; 37] = [
+const FOUND: [u64; 38] = [
     11_888, 13_184, 26_646, 28_182, 67_508, 72_835, 82_975, 128_223, 139_838, 140_152, 150_299,
-    171_781, 220_770, 256_779, 267_384, 302_967, 309_760, 310_426, 311_329, 320_730, 329_385,
-    336_087, 338_168, 344_325, 382_163, 415_531, 420_981, 421_720, 613_864, 631_701, 722_843,
-    751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
+    150_621, 171_781, 220_770, 256_779, 267_384, 302_967, 309_760, 310_426, 311_329, 320_730,
+    329_385, 336_087, 338_168, 344_325, 382_163, 415_531, 420_981, 421_720, 613_864, 631_701,
+    722_843, 751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
 ];
 
 #[test]

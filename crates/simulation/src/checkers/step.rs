@@ -94,7 +94,7 @@ impl StepChecker {
             return Err(Violation::QueueOver { tab });
         }
         if session.next_wake().is_none() {
-            check_end(page, session, scene)?;
+            check_end(page, session, scene, &self.hosts)?;
         }
         Ok(())
     }
@@ -184,7 +184,12 @@ impl Seen {
 }
 
 /// The session of an honest player ends for valid reasons only.
-fn check_end(page: &Tab, session: &Session, scene: &Scene) -> Result<(), Violation> {
+fn check_end(
+    page: &Tab,
+    session: &Session,
+    scene: &Scene,
+    hosts: &BTreeMap<Term, (TabId, Replica)>,
+) -> Result<(), Violation> {
     let snapshot = session.snapshot(page.local(scene.env.now()));
     let Connection::Ended(ending) = snapshot.connection else { return Ok(()) };
     let allowed = match ending {
@@ -199,11 +204,12 @@ fn check_end(page: &Tab, session: &Session, scene: &Scene) -> Result<(), Violati
         Ending::ServerUnreachable => {
             session.state().stage().is_none_or(|record| record.stage == Stage::Lobby)
         }
-        // A dishonest host takes whom it wants.
-        Ending::Refused => {
-            let host = session.state().host_term().map(|term| term.host.player);
-            host.is_some_and(|host| scene.tabs.is_byzantine(host))
-        }
+        // A dishonest host refuses whom it wants. It may have announced a term for this guest before, which
+        // the guest has never claimed.
+        Ending::Refused => session.state().host_term().is_some_and(|term| {
+            let is_unclaimed = term.host == session.replica() && !hosts.contains_key(&term);
+            is_unclaimed || scene.tabs.is_byzantine(term.host.player)
+        }),
         _ => false,
     };
     if allowed || page.is_byzantine() {
