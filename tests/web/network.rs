@@ -141,7 +141,7 @@ impl Pair {
 
     fn send(&mut self, from: End, channel: Channel, bytes: &[u8]) {
         let bytes = bytes.to_vec();
-        self.end(from).carry_out(Command::Send { link: LINK, channel, bytes });
+        self.end(from).carry_out(Command::Send { link: LINK, channel, bytes: bytes.into() });
     }
 
     /// The next report that is not a candidate.

@@ -57,7 +57,7 @@ impl Network {
                 self.command(link, LinkCommand::TakeCandidate(candidate));
             }
             Command::Send { link, channel, bytes } => {
-                self.command(link, LinkCommand::Send(channel, bytes));
+                self.command(link, LinkCommand::Send(channel, bytes.into_vec()));
             }
             Command::Close { link } => self.forget(link),
             // The player answers the former two, and nobody loads its page again.

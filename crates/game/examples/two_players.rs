@@ -173,6 +173,7 @@ impl Relay {
                 self.pass_on(index, link, |link| Input::LinkUp { link });
             }
             Command::Send { link, channel, bytes } => {
+                let bytes = bytes.into_vec();
                 self.pass_on(index, link, |link| Input::Received { link, channel, bytes });
             }
             Command::Close { link } => {

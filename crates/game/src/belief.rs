@@ -5,11 +5,8 @@
 //! Nobody can check whether what can be true *is* true. A signature would only prove who said it. See
 //! ADR 0017 and ADR 0023.
 
-use alloc::vec::Vec;
-
 use protocol::delta::{Delta, RoundDelta};
-use protocol::id::{PlayerId, Replica};
-use protocol::limits::INCARNATIONS;
+use protocol::id::PlayerId;
 use protocol::stage::{StageRecord, Term};
 use protocol::time::{GameTime, Instant};
 
@@ -29,42 +26,34 @@ pub(crate) struct Belief<'a> {
 }
 
 impl Belief<'_> {
-    /// The part of the host's delta that can be true, and why the rest can't. What merely arrived too
+    /// Leaves out of the host's delta what can't be true, and returns why. What merely arrived too
     /// early is left out without a reason.
-    pub(crate) fn admit(
-        &self,
-        delta: Delta,
-        numbers: &mut Numbers,
-    ) -> (Delta, Option<RefusalReason>) {
+    pub(crate) fn admit(&self, delta: &mut Delta, numbers: &mut Numbers) -> Option<RefusalReason> {
         let mut refused = false;
         let mut keeps = |is_kept: bool| {
             refused |= !is_kept;
             is_kept
         };
+        let Delta { host_term, stage, members, removed, profiles, rounds } = delta;
         let known = self.held.host_term();
-        let host_term = delta.host_term.filter(|&term| {
+        *host_term = host_term.filter(|&term| {
             keeps(
                 known >= Some(term)
                     || numbers.take_term(self.now, known.map(|known| known.number), term.number),
             )
         });
-        let highest = known.max(host_term);
-        let stage = delta.stage.filter(|record| keeps(self.believes(record, highest, numbers)));
-        let mut members = delta.members;
+        let highest = known.max(*host_term);
+        stage.take_if(|record| !keeps(self.believes(record, highest, numbers)));
         members.retain(|member| keeps(plausible::is_seat_possible(member)));
-        let is_member = |player: PlayerId| self.held.remembers_with(&members, player);
-        let mut removed = delta.removed;
+        let is_member = |player: PlayerId| self.held.remembers_with(members, player);
         removed.retain(|&player| is_member(player));
-        let mut profiles = delta.profiles;
         profiles.retain(|(player, _)| is_member(*player));
         let current = stage.as_ref().max(self.held.stage());
-        let mut rounds = delta.rounds;
-        for round in &mut rounds {
+        for round in rounds {
             self.retain(round, current, &is_member, &mut keeps);
         }
-        rounds.retain(|round| !round.is_empty());
-        let admitted = Delta { host_term, stage, members, removed, profiles, rounds };
-        (admitted, refused.then_some(RefusalReason::Impossible))
+        delta.drop_empty_rounds();
+        refused.then_some(RefusalReason::Impossible)
     }
 
     /// Whether a stage can be true: it was called in a term that is known, and its match is not too
@@ -97,19 +86,15 @@ impl Belief<'_> {
             let length = stage.settings.round_length();
             pace::playing_time(stage, round, now).map(|time| time + length)
         });
-        let most = time.map(pace::most_presses);
-        let mut kept = Vec::new();
-        for &count in &delta.counts {
-            let Some(most) = most.filter(|_| is_member(count.replica.player)) else { continue };
-            let (presses, incarnations) = pace::presses_with(self.held, round, count, &kept);
-            if keeps(presses <= most && incarnations <= INCARNATIONS) {
-                kept.push(count);
-            }
-        }
-        delta.counts = kept;
-        let is_kept = |replica: Replica| most.is_some() && is_member(replica.player);
-        delta.commitments.retain(|commitment| is_kept(commitment.replica));
-        delta.seals.retain(|seal| is_kept(seal.replica));
+        let Some(most) = time.map(pace::most_presses) else {
+            *delta = RoundDelta::new(round);
+            return;
+        };
+        delta.retain_members(is_member);
+        pace::retain_counts(&mut delta.counts, &mut |count, kept| {
+            let presses = pace::presses_with(self.held, round, count, kept);
+            keeps(presses.is_some_and(|presses| presses <= most))
+        });
     }
 }
 
@@ -120,6 +105,7 @@ mod tests {
     use proof::chain::Element;
     use protocol::commitment::Commitment;
     use protocol::delta::{Member, Seal};
+    use protocol::id::Replica;
     use protocol::settings::Settings;
     use protocol::stage::{RoundId, Stage};
 
@@ -138,7 +124,7 @@ mod tests {
 
     /// The part of a delta that a guest believes, and why it refuses the rest. The guest knows players 1
     /// and 2 and the result of the first round.
-    fn believed(delta: Delta) -> (Delta, Option<RefusalReason>) {
+    fn believed(mut delta: Delta) -> (Delta, Option<RefusalReason>) {
         let mut held = GameState::default();
         let members = [1, 2].map(|bits| Member { player: replica(bits).player, seat: 0 }).to_vec();
         let stage = StageRecord::new(ROUND, term(5), 1, Settings::default(), Stage::Result);
@@ -146,7 +132,8 @@ mod tests {
         let _ = held.merge(&Delta { host_term, stage, members, ..Delta::default() });
         let now = Instant::from_micros(0);
         let belief = Belief { held: &held, game_time: None, now };
-        belief.admit(delta, &mut Numbers::new(now))
+        let refused = belief.admit(&mut delta, &mut Numbers::new(now));
+        (delta, refused)
     }
 
     fn entries(round: RoundId, replicas: [u64; 2]) -> Delta {

@@ -1,9 +1,13 @@
 //! The keys of the entries of the replicated state that changed. [`Changes`] holds keys without values:
 //! an entry that changes ten times before it is sent is sent once, with its latest value.
 
-use crdt::GSet;
 use protocol::id::{PlayerId, Replica};
 use protocol::stage::RoundId;
+
+use crate::keys::Keys;
+
+/// The key of a commitment, a count or a seal.
+pub(crate) type EntryKey = (RoundId, Replica);
 
 /// The keys of entries that changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -11,15 +15,15 @@ pub struct Changes {
     /// Whether the host's term or the stage changed.
     pub stage: bool,
     /// Members that joined, were removed, or whose seat changed.
-    pub members: GSet<PlayerId>,
+    pub members: Keys<PlayerId>,
     /// Players whose profile changed.
-    pub profiles: GSet<PlayerId>,
+    pub profiles: Keys<PlayerId>,
     /// Replicas that made a commitment.
-    pub commitments: GSet<(RoundId, Replica)>,
+    pub commitments: Keys<EntryKey>,
     /// Counts that rose.
-    pub counts: GSet<(RoundId, Replica)>,
+    pub counts: Keys<EntryKey>,
     /// Counts that became final.
-    pub sealed: GSet<(RoundId, Replica)>,
+    pub sealed: Keys<EntryKey>,
 }
 
 /// The outcome of merging a delta into the state.
@@ -57,39 +61,33 @@ impl Changes {
     /// Adds the keys of `other`.
     pub fn extend(&mut self, other: &Self) {
         self.stage |= other.stage;
-        add(&mut self.members, other.members.iter().copied());
-        add(&mut self.profiles, other.profiles.iter().copied());
-        add(&mut self.commitments, other.commitments.iter().copied());
-        add(&mut self.counts, other.counts.iter().copied());
-        add(&mut self.sealed, other.sealed.iter().copied());
+        self.members.extend(&other.members);
+        self.profiles.extend(&other.profiles);
+        self.commitments.extend(&other.commitments);
+        self.counts.extend(&other.counts);
+        self.sealed.extend(&other.sealed);
     }
 
     /// The part that a player writes itself. A guest sends only this part to its host.
     #[must_use]
-    pub fn of(&self, player: PlayerId) -> Self {
-        self.written_by(|writer| writer == player)
+    pub fn of(self, player: PlayerId) -> Self {
+        self.written_by(&|writer| writer == player)
     }
 
     /// The part that is written by the players for whom `writes` returns true.
     #[must_use]
-    pub fn written_by(&self, writes: impl Fn(PlayerId) -> bool) -> Self {
-        let profiles = self.profiles.iter().filter(|&&player| writes(player));
-        let written = |entries: &GSet<(RoundId, Replica)>| {
-            set_of(entries.iter().filter(|(_, replica)| writes(replica.player)).copied())
-        };
-        Self {
-            profiles: set_of(profiles.copied()),
-            commitments: written(&self.commitments),
-            counts: written(&self.counts),
-            sealed: written(&self.sealed),
-            ..Self::default()
+    pub fn written_by(mut self, writes: &dyn Fn(PlayerId) -> bool) -> Self {
+        self.profiles.retain(&mut |&player| writes(player));
+        for entries in [&mut self.commitments, &mut self.counts, &mut self.sealed] {
+            entries.retain(&mut |(_, replica)| writes(replica.player));
         }
+        Self { stage: false, members: Keys::default(), ..self }
     }
 
-    /// Takes out the counts, which may be sent on the live channel.
-    #[must_use]
-    pub fn take_live(&mut self) -> Self {
-        Self { counts: core::mem::take(&mut self.counts), ..Self::default() }
+    /// No changes, with the memory that these have for counts.
+    pub(crate) fn cleared(mut self) -> Self {
+        self.counts.drain();
+        Self { counts: self.counts, ..Self::default() }
     }
 
     /// Takes out everything that must be sent on the control channel. A seal takes its player's
@@ -101,7 +99,7 @@ impl Changes {
         let mut control = core::mem::take(self);
         for &(round, replica) in &counts {
             let is_of_count =
-                |&(other, of): &(RoundId, Replica)| other == round && of.player == replica.player;
+                |&(other, of): &EntryKey| other == round && of.player == replica.player;
             if control.stage || control.sealed.iter().chain(&control.commitments).any(is_of_count) {
                 control.counts.insert((round, replica));
             } else {
@@ -109,21 +107,6 @@ impl Changes {
             }
         }
         control
-    }
-}
-
-/// A set of keys, which should come in order.
-pub(crate) fn set_of<K: Ord>(keys: impl Iterator<Item = K>) -> GSet<K> {
-    let mut set = GSet::new();
-    add(&mut set, keys);
-    set
-}
-
-/// Inserts one key after the other. The set's own `extend` sorts and its `merge` walks along both
-/// sets, for which the app would need 4 kB more of each type; keys come in order, and are few.
-fn add<K: Ord>(set: &mut GSet<K>, keys: impl Iterator<Item = K>) {
-    for key in keys {
-        set.insert(key);
     }
 }
 
@@ -139,14 +122,14 @@ mod tests {
             (RoundId { match_no: 1, round_no: round }, Replica { player, incarnation: 0 })
         };
         let keys = [key(1, 1), key(1, 2), key(1, 3), key(2, 1)];
-        let mut changes = Changes { counts: set_of(keys.into_iter()), ..Changes::default() };
+        let mut changes = Changes { counts: Keys::from_iter(keys), ..Changes::default() };
         changes.sealed.insert(key(1, 1));
         changes.commitments.insert(key(1, 2));
         let control = changes.take_control();
-        assert_eq!(control.counts, set_of([key(1, 1), key(1, 2)].into_iter()));
+        assert_eq!(control.counts, Keys::from_iter([key(1, 1), key(1, 2)]));
         assert_eq!((control.sealed.len(), control.commitments.len()), (1, 1));
         let rest =
-            Changes { counts: set_of([key(1, 3), key(2, 1)].into_iter()), ..Changes::default() };
+            Changes { counts: Keys::from_iter([key(1, 3), key(2, 1)]), ..Changes::default() };
         assert_eq!(changes, rest);
     }
 }

@@ -11,7 +11,7 @@ use core::time::Duration;
 
 use protocol::delta::{Count, Delta, Member, RoundDelta};
 use protocol::id::{PlayerId, Replica};
-use protocol::limits::{INCARNATIONS, PLAYERS};
+use protocol::limits::PLAYERS;
 use protocol::stage::{RoundId, StageRecord, Term};
 use protocol::time::GameTime;
 
@@ -61,50 +61,44 @@ pub struct Guard<'a> {
 }
 
 impl Guard<'_> {
-    /// The part of the delta that the guest may write.
+    /// Leaves out of the delta what the guest may not write.
     ///
     /// # Errors
     ///
-    /// A [`RefusalReason`] if the delta holds something that no honest guest sends.
-    pub fn admit(&self, delta: Delta, delivery: Delivery) -> Result<Delta, RefusalReason> {
-        if delivery != Delivery::CatchUp
-            && (delta.host_term.is_some()
-                || delta.stage.is_some()
-                || !delta.members.is_empty()
-                || !delta.removed.is_empty())
-        {
+    /// A [`RefusalReason`] if the delta holds something that no honest guest sends. Nothing of it may be
+    /// merged then.
+    pub fn admit(&self, delta: &mut Delta, delivery: Delivery) -> Result<(), RefusalReason> {
+        let Delta { host_term, stage, members, removed, profiles, rounds } = delta;
+        let is_hosts =
+            host_term.is_some() || stage.is_some() || !members.is_empty() || !removed.is_empty();
+        if is_hosts && delivery != Delivery::CatchUp {
             return Err(RefusalReason::HostOnly);
         }
-        let stage = delta.stage.filter(|record| self.is_credible(record));
-        let members = self.admit_members(delta.members);
-        let is_member = |player: PlayerId| self.held.remembers_with(&members, player);
-        let mut removed = delta.removed;
+        *host_term = None;
+        stage.take_if(|record| !self.is_credible(record));
+        self.admit_members(members);
+        let is_member = |player: PlayerId| self.held.remembers_with(members, player);
         removed.retain(|&player| is_member(player));
-        let mut profiles = Vec::new();
-        for (player, profile) in delta.profiles {
-            let is_own = player == self.guest.player;
-            // A profile is signed by its player, so any guest may pass it on if it is asked.
-            if is_own || (delivery.is_asked() && is_member(player)) {
-                profiles.push((player, profile));
-            } else if !delivery.is_asked() {
-                return Err(RefusalReason::ForeignProfile);
-            }
+        // A profile is signed by its player, so any guest may pass it on if it is asked.
+        let is_own = |player| player == self.guest.player;
+        if !delivery.is_asked() && !profiles.iter().all(|&(player, _)| is_own(player)) {
+            return Err(RefusalReason::ForeignProfile);
         }
-        let mut rounds = Vec::new();
-        if let Some(current) = stage.as_ref().max(self.held.stage()) {
-            for round in delta.rounds {
-                let round = self.admit_round(current, round, delivery, &is_member)?;
-                if !round.is_empty() {
-                    rounds.push(round);
-                }
-            }
+        profiles.retain(|&(player, _)| is_own(player) || is_member(player));
+        let Some(current) = stage.as_ref().max(self.held.stage()) else {
+            rounds.clear();
+            return Ok(());
+        };
+        for round in rounds.iter_mut() {
+            self.admit_round(current, round, delivery, &is_member)?;
         }
-        Ok(Delta { host_term: None, stage, members, removed, profiles, rounds })
+        delta.drop_empty_rounds();
+        Ok(())
     }
 
-    /// The members that a guest may bring: known ones, and others until the game remembers [`PLAYERS`]
+    /// Keeps the members that a guest may bring: known ones, and others until the game remembers [`PLAYERS`]
     /// players, so that newcomers still find places.
-    fn admit_members(&self, mut members: Vec<Member>) -> Vec<Member> {
+    fn admit_members(&self, members: &mut Vec<Member>) {
         let mut places = PLAYERS.saturating_sub(self.held.remembered());
         members.retain(|member| {
             if self.held.remembers(member.player) {
@@ -114,48 +108,39 @@ impl Guard<'_> {
             places -= usize::from(is_admitted);
             is_admitted
         });
-        members
     }
 
     fn admit_round(
         &self,
         stage: &StageRecord,
-        delta: RoundDelta,
+        delta: &mut RoundDelta,
         delivery: Delivery,
         is_member: &dyn Fn(PlayerId) -> bool,
-    ) -> Result<RoundDelta, RefusalReason> {
-        let mut admitted = RoundDelta::new(delta.round);
-        let asked = delivery.is_asked();
-        if delta.round > stage.round {
-            return if asked { Ok(admitted) } else { Err(RefusalReason::ClosedRound) };
+    ) -> Result<(), RefusalReason> {
+        let (round, is_asked) = (delta.round, delivery.is_asked());
+        if round > stage.round {
+            *delta = RoundDelta::new(round);
+            return if is_asked { Ok(()) } else { Err(RefusalReason::ClosedRound) };
         }
         let is_own = |replica| self.is_guests_own(replica);
         let are_own = delta.commitments.iter().all(|commitment| is_own(commitment.replica))
+            && delta.counts.iter().all(|count| is_own(count.replica))
             && delta.seals.iter().all(|seal| is_own(seal.replica));
-        if !asked && !are_own {
+        if !is_asked && !are_own {
             return Err(RefusalReason::ForeignCount);
         }
-        for count in delta.counts {
-            let is_own = is_own(count.replica);
-            if !is_own && !asked {
-                return Err(RefusalReason::ForeignCount);
+        delta.retain_members(is_member);
+        let mut verdict = Ok(());
+        pace::retain_counts(&mut delta.counts, &mut |count, kept| {
+            let checked = self.check_pace(stage, round, count, kept);
+            // The guest is not to blame for a count that it passes on, nor for its own if this
+            // host has slept, and its clock with it.
+            if is_own(count.replica) && delivery != Delivery::CatchUp {
+                verdict = verdict.and(checked);
             }
-            if !is_own && !is_member(count.replica.player) {
-                continue;
-            }
-            match self.check_pace(stage, delta.round, count, &admitted.counts) {
-                Ok(()) => admitted.counts.push(count),
-                // The guest is not to blame for a count that it passes on, nor for its own if this
-                // host has slept, and its clock with it.
-                Err(_) if !is_own || delivery == Delivery::CatchUp => {}
-                Err(reason) => return Err(reason),
-            }
-        }
-        admitted.commitments = delta.commitments;
-        admitted.commitments.retain(|commitment| is_member(commitment.replica.player));
-        admitted.seals = delta.seals;
-        admitted.seals.retain(|seal| is_member(seal.replica.player));
-        Ok(admitted)
+            checked.is_ok()
+        });
+        verdict
     }
 
     /// Whether a stage that a guest reports can be an earlier host's. A host without other
@@ -185,10 +170,8 @@ impl Guard<'_> {
         count: Count,
         others: &[Count],
     ) -> Result<(), RefusalReason> {
-        let (presses, incarnations) = pace::presses_with(self.held, round, count, others);
-        if incarnations > INCARNATIONS {
-            return Err(RefusalReason::OverBound);
-        }
+        let presses = pace::presses_with(self.held, round, count, others);
+        let presses = presses.ok_or(RefusalReason::OverBound)?;
         let mut time = pace::playing_time(stage, round, self.now).unwrap_or_default();
         if round == stage.round {
             let away = (self.away)(count.replica.player);

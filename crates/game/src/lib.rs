@@ -57,6 +57,7 @@ mod clock;
 mod config;
 pub mod guard;
 mod input;
+mod keys;
 pub mod limits;
 #[doc(hidden)]
 pub mod mutants;
@@ -76,6 +77,7 @@ pub use changes::{Changes, MergeOutcome};
 pub use clock::{Clock, ClockJump};
 pub use config::{Config, Opening, profile};
 pub use input::{Control, Direction, Input, LinkId, SocketId};
+pub use keys::Keys;
 pub use output::{Command, Event, Output, RefusalReason};
 pub use pace::most_presses;
 pub use session::{Leadership, LeadershipRole, LinkStatistics, Session, SessionStatistics};

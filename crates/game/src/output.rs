@@ -7,7 +7,7 @@ use proof::key::{Check, Statement};
 use protocol::gesture::Reaction;
 use protocol::id::{Address, PlayerId};
 use protocol::name::Name;
-use protocol::peer::{Channel, Refusal};
+use protocol::peer::{Bytes, Channel, Refusal};
 use protocol::signalling::{Candidate, Description, Envelope, Payload};
 
 use crate::input::{LinkId, SocketId};
@@ -89,7 +89,7 @@ pub enum Command {
         /// The channel of the link.
         channel: Channel,
         /// The bytes of the message.
-        bytes: Vec<u8>,
+        bytes: Bytes,
     },
     /// Close a link once everything sent on it has left. The session expects no further input from
     /// it.

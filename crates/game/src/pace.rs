@@ -1,11 +1,10 @@
 //! How many presses hands can have made: the bound on everybody's counts.
 
+use alloc::vec::Vec;
 use core::time::Duration;
 
-use litemap::LiteMap;
 use protocol::delta::Count;
-use protocol::id::Replica;
-use protocol::limits::{PRESS_BURST, PRESSES_PER_SECOND};
+use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::GameTime;
 
@@ -31,32 +30,47 @@ pub(crate) fn playing_time(stage: &StageRecord, round: RoundId, now: GameTime) -
     }
 }
 
-/// The presses of a player in a round over all its incarnations, and how many incarnations it has there,
-/// once this count is merged after `others` of the same delta.
+/// The presses of a player in a round over all its incarnations, once this count is merged after `others` of the
+/// same delta. `None` if the player would have more than [`INCARNATIONS`] there.
 pub(crate) fn presses_with(
     state: &GameState,
     round: RoundId,
     count: Count,
     others: &[Count],
-) -> (u64, usize) {
-    let mut merged = LiteMap::<Replica, (u32, u32)>::new();
+) -> Option<u64> {
+    let mut merged = [(None, 0, 0); INCARNATIONS];
     let others = others.iter().chain([&count]);
     let others = others.map(|other| (other.replica, (other.positive, other.negative)));
     for (replica, (positive, negative)) in state.counts(round).chain(others) {
         if replica.player == count.replica.player {
-            let most = merged.entry(replica).or_default();
-            *most = (most.0.max(positive), most.1.max(negative));
+            let own = Some(replica.incarnation);
+            let most = merged.iter_mut().find(|most| most.0 == own || most.0.is_none())?;
+            *most = (own, most.1.max(positive), most.2.max(negative));
         }
     }
-    let presses = |&(positive, negative): &(u32, u32)| u64::from(positive) + u64::from(negative);
-    (merged.values().map(presses).sum(), merged.len())
+    Some(merged.iter().map(|most| u64::from(most.1) + u64::from(most.2)).sum())
+}
+
+/// Keeps the counts for which `is_kept` returns true. It gets each count, and those that were kept before it.
+pub(crate) fn retain_counts(
+    counts: &mut Vec<Count>,
+    is_kept: &mut dyn FnMut(Count, &[Count]) -> bool,
+) {
+    let mut kept = 0;
+    for at in 0..counts.len() {
+        if is_kept(counts[at], &counts[..kept]) {
+            counts[kept] = counts[at];
+            kept += 1;
+        }
+    }
+    counts.truncate(kept);
 }
 
 #[cfg(test)]
 mod tests {
     use alloc::vec;
 
-    use protocol::id::PlayerId;
+    use protocol::id::{PlayerId, Replica};
     use protocol::settings::Settings;
     use protocol::stage::Term;
 
@@ -85,7 +99,7 @@ mod tests {
         };
         let round = RoundId { match_no: 1, round_no: 1 };
         let both = |one, other| presses_with(&GameState::default(), round, one, &[other]);
-        assert_eq!(both(count(7, 2), count(3, 5)), (12, 1));
-        assert_eq!(both(count(3, 5), count(7, 2)), (12, 1));
+        assert_eq!(both(count(7, 2), count(3, 5)), Some(12));
+        assert_eq!(both(count(3, 5), count(7, 2)), Some(12));
     }
 }

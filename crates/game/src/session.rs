@@ -11,6 +11,7 @@
 //! - [`presence`] and [`absences`]: the players who are connected, and since when others are away;
 //! - [`pauses`] and [`gestures`]: who is ready to go on, and what players show each other meanwhile;
 //! - [`outbox`] and [`wake_timer`]: what the shell must do, and when to wake the session;
+//! - [`buffers`]: the memory that every press needs;
 //! - [`persistence`] and [`page_lifecycle`]: what a reload brings back, and whether the page sleeps.
 //!
 //! The other files say how the session acts on them. Their functions are named by what they react
@@ -35,6 +36,7 @@
 
 mod absences;
 mod broadcast;
+mod buffers;
 mod connect;
 mod discovery;
 mod gestures;
@@ -94,6 +96,7 @@ use crate::state::GameState;
 use crate::token_bucket::TokenBucket;
 use crate::writer::Writer;
 use absences::Absences;
+use buffers::Buffers;
 use discovery::Discovery;
 use gestures::Gestures;
 use links::{Links, Peer};
@@ -146,6 +149,7 @@ pub struct Session {
     strangers: TokenBucket,
     signalling: Signalling,
     outbox: Outbox,
+    buffers: Buffers,
     wake: WakeTimer,
     persistence: Persistence,
     /// Whether this player was in the game with another version of the page, whose state this one can't read.
@@ -189,6 +193,7 @@ impl Session {
             // A xorshift generator with a seed of 0 would only ever give 0.
             signalling: Signalling::new(game, player, token, seed | 1, now),
             outbox: Outbox::new(),
+            buffers: Buffers::default(),
             wake: WakeTimer::new(),
             persistence: Persistence::new(),
             has_old_state: false,
@@ -328,7 +333,7 @@ impl Session {
         self.has_old_state = Saved::is_of_other_version(bytes, game, player);
         if let Some(saved) = Saved::decode(bytes, game, player) {
             self.clock = Clock::set(now, saved.now + saved_age);
-            self.replicated.merge(&saved.state);
+            self.replicated.merge(Changes::default(), &saved.state);
             self.presence = Presence::new(saved.presence);
             // The link with which the page was opened may be older than the state, or newer.
             let link = self.invite_codes.present();
@@ -435,11 +440,13 @@ impl Session {
     fn merge(&mut self, delta: &Delta, from: Option<LinkId>) -> bool {
         let codes_of = |state: &GameState| state.stage().map(|record| record.invite_codes);
         let held = codes_of(self.state());
-        let MergeOutcome { changes, refuted } = self.replicated.merge(delta);
+        let MergeOutcome { changes, refuted } =
+            self.replicated.merge(self.buffers.take_changes(), delta);
         if let Some(codes) = codes_of(self.state()).filter(|&codes| Some(codes) != held) {
             self.invite_codes = codes;
         }
-        self.queue_changes(changes, from);
+        let changes = self.queue_changes(changes, from);
+        self.buffers.give_back_changes(changes);
         if from.is_some() && delta.profiles.iter().any(|&(player, _)| player == self.me.player) {
             // An earlier page of this player may have chosen another profile, which this page never saw.
             self.set_profile(self.profile.profile.clone());
@@ -453,10 +460,10 @@ impl Session {
     }
 
     /// Queues changes: as the host for every guest, as a guest for the host. The peer that they
-    /// came from knows them already.
-    fn queue_changes(&mut self, mut changes: Changes, from: Option<LinkId>) {
+    /// came from knows them already. Returns what is left of the changes, for their memory.
+    fn queue_changes(&mut self, mut changes: Changes, from: Option<LinkId>) -> Changes {
         if changes.is_empty() {
-            return;
+            return changes;
         }
         self.persistence.mark_unsaved();
         for (_, peer) in self.links.peers_mut() {
@@ -466,7 +473,8 @@ impl Session {
             if from != Some(host_link)
                 && let Some(peer) = self.links.peer_mut(host_link)
             {
-                peer.deltas.extend(&changes.of(self.me.player));
+                changes = changes.of(self.me.player);
+                peer.deltas.extend(&changes);
             }
         } else if let Role::Host(hosting) = &mut self.role {
             if self.presence.has_many() {
@@ -479,6 +487,7 @@ impl Session {
                 }
             }
         }
+        changes
     }
 }
 

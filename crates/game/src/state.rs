@@ -17,12 +17,12 @@ use crdt::{GSet, LwwRegister, Max, Min};
 use litemap::LiteMap;
 use proof::key::SignedBy;
 use protocol::commitment::Commitment;
-use protocol::delta::{Delta, Member, Profile, RoundDelta, StampedProfile};
+use protocol::delta::{Count, Delta, Member, Profile, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::ROUNDS;
 use protocol::stage::{RoundId, StageRecord, Term};
 
-use crate::changes::{Changes, MergeOutcome, set_of};
+use crate::changes::{Changes, MergeOutcome};
 use crate::limits;
 use crate::rules::Tally;
 use round::{Merged, Round};
@@ -174,6 +174,11 @@ impl GameState {
         self.rounds.get(&round).into_iter().flat_map(Round::counts)
     }
 
+    /// The count of a replica in a round with its proofs, if it has one that others can check.
+    pub(crate) fn proved_count(&self, round: RoundId, replica: Replica) -> Option<Count> {
+        self.rounds.get(&round)?.proved_count(replica)
+    }
+
     /// The commitments of a replica in a round: one, unless it has contradicted itself.
     #[must_use]
     pub fn commitments(&self, round: RoundId, replica: Replica) -> &[Commitment] {
@@ -233,7 +238,11 @@ impl GameState {
 impl GameState {
     /// Merges a delta into the state.
     pub fn merge(&mut self, delta: &Delta) -> MergeOutcome {
-        let mut changes = Changes::default();
+        self.merge_after(Changes::default(), delta)
+    }
+
+    /// Merges a delta into the state, and adds the keys of what it raises to `changes`.
+    pub(crate) fn merge_after(&mut self, mut changes: Changes, delta: &Delta) -> MergeOutcome {
         let mut refuted = 0;
         changes.stage |= self.host_term.raise(delta.host_term);
         if self.stage.value() < &delta.stage {
@@ -319,7 +328,7 @@ impl GameState {
                 return;
             }
             match round.raise(count) {
-                Merged::Changed => _ = changes.counts.insert((id, count.replica)),
+                Merged::Changed => changes.counts.insert((id, count.replica)),
                 Merged::Refuted => *refuted += 1,
                 Merged::Unchanged => {}
             }
@@ -329,7 +338,7 @@ impl GameState {
                 return;
             }
             match round.seal(seal) {
-                Merged::Changed => _ = changes.sealed.insert((id, seal.replica)),
+                Merged::Changed => changes.sealed.insert((id, seal.replica)),
                 Merged::Refuted => *refuted += 1,
                 Merged::Unchanged => {}
             }
@@ -373,7 +382,9 @@ fn insert_least<T: Ord + Copy>(set: &mut GSet<T>, value: T, most: usize) -> bool
     }
     match set.iter().next_back().copied() {
         Some(last) if value < last => {
-            *set = set_of(set.iter().copied().filter(|&held| held != last));
+            for held in core::mem::take(set).into_iter().filter(|&held| held != last) {
+                set.insert(held);
+            }
             set.insert(value)
         }
         _ => false,

@@ -97,12 +97,17 @@ impl Writer {
     /// The present entries.
     #[must_use]
     pub fn entries(&self) -> Delta {
-        let [positive, negative] = self.presses;
         let mut entries = RoundDelta::new(self.round);
+        self.write(&mut entries);
+        Delta { rounds: Vec::from([entries]), ..Delta::default() }
+    }
+
+    /// Adds the present entries to those of the round.
+    pub(crate) fn write(&self, entries: &mut RoundDelta) {
+        let [positive, negative] = self.presses;
         entries.commitments.push(self.commitment);
         entries.counts.extend(self.count(positive, negative));
         entries.seals.extend(self.seal(positive, negative).filter(|_| self.is_closed));
-        Delta { rounds: Vec::from([entries]), ..Delta::default() }
     }
 
     /// The count of `positive` increments and `negative` decrements, with its proofs. `None` if hands

@@ -39,7 +39,7 @@ fn state(stage: Stage) -> GameState {
 fn admit(
     held: &GameState,
     now: GameTime,
-    delta: Delta,
+    mut delta: Delta,
     delivery: Delivery,
 ) -> Result<Delta, RefusalReason> {
     let guest = replica(2, 1);
@@ -51,7 +51,7 @@ fn admit(
         has_others: true,
         away: &|_| Duration::ZERO,
     };
-    guard.admit(delta, delivery)
+    guard.admit(&mut delta, delivery).map(|()| delta)
 }
 
 /// The counts that the host admits when the guest answers a pull with these.

@@ -60,7 +60,7 @@ impl Loopback {
             Command::TakeAnswer { link, .. } => self.link_up(End { client, link }),
             Command::Send { link, channel, bytes } => {
                 if let Some(End { client, link }) = self.other(End { client, link }) {
-                    self.post(client, Input::Received { link, channel, bytes });
+                    self.post(client, Input::Received { link, channel, bytes: bytes.into_vec() });
                 }
             }
             Command::Close { link } => self.close(End { client, link }),
@@ -272,7 +272,7 @@ mod tests {
         assert_eq!(loopback.link(1, 0), Some(theirs));
         loopback.poll_input();
 
-        let send = Command::Send { link: theirs, channel: Channel::Live, bytes: vec![7] };
+        let send = Command::Send { link: theirs, channel: Channel::Live, bytes: vec![7].into() };
         let received = Input::Received { link, channel: Channel::Live, bytes: vec![7] };
         loopback.carry_out(1, send.clone());
         assert_eq!(loopback.poll_input(), Some((0, received)));

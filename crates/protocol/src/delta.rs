@@ -42,6 +42,11 @@ impl Delta {
             && self.profiles.is_empty()
             && self.rounds.is_empty()
     }
+
+    /// Drops the rounds that have no entries.
+    pub fn drop_empty_rounds(&mut self) {
+        self.rounds.retain(|round| !round.is_empty());
+    }
 }
 
 /// The entries of one round that changed.
@@ -69,6 +74,13 @@ impl RoundDelta {
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.commitments.is_empty() && self.counts.is_empty() && self.seals.is_empty()
+    }
+
+    /// Keeps the entries of the players for whom `is_member` returns true.
+    pub fn retain_members(&mut self, is_member: &dyn Fn(PlayerId) -> bool) {
+        self.commitments.retain(|commitment| is_member(commitment.replica.player));
+        self.counts.retain(|count| is_member(count.replica.player));
+        self.seals.retain(|seal| is_member(seal.replica.player));
     }
 }
 

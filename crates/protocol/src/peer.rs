@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 use proof::chain::Element;
 use proof::key::{PublicKey, Signature};
 use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 
 use crate::delta::{Checksum, Delta, Digest, LiveCount, Section, StampedProfile};
 use crate::gesture::Gesture;
@@ -18,6 +19,13 @@ use crate::invitation::InviteProof;
 use crate::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
 use crate::stage::{RoundId, StageTag, Term};
 use crate::time::GameTime;
+
+/// An encoded message. One with as many counts as [`ProvedCounts`] holds in place takes no memory on the heap.
+pub type Bytes = SmallVec<[u8; 160]>;
+
+/// Counts, each with the proofs of both numbers ([`Count::elements`](crate::delta::Count::elements)). Those of
+/// seven players take no memory on the heap. A host of more than eight sends a [`Message::Broadcast`].
+pub type ProvedCounts = SmallVec<[(LiveCount, [Element; 2]); 7]>;
 
 /// The two data channels of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -140,8 +148,8 @@ pub enum Message {
     Counts {
         /// The stage in which the round runs, and whose roster the counts name.
         stage: StageTag,
-        /// The counts, each with the proofs of both numbers ([`Count::elements`](crate::delta::Count::elements)).
-        counts: Vec<(LiveCount, [Element; 2])>,
+        /// The counts.
+        counts: ProvedCounts,
     },
     /// From the host of many players, the same to all guests: counts that changed in the round that runs. On
     /// the live channel.
@@ -149,7 +157,7 @@ pub enum Message {
         /// As in [`Message::Counts`].
         stage: StageTag,
         /// Some of the counts, with their proofs.
-        proved: Vec<(LiveCount, [Element; 2])>,
+        proved: ProvedCounts,
         /// Counts whose proofs come later. Until then they are only to be shown.
         unproved: Vec<LiveCount>,
     },
@@ -294,10 +302,13 @@ pub struct TooLongError {
 ///
 /// If `data` serialises a map or a sequence of unknown length, which postcard does not support.
 pub fn plain_bytes(data: &impl Serialize) -> Vec<u8> {
-    /// Room for a ping, a checksum or two live counts, so that most messages take one allocation.
-    const USUAL_BYTES: usize = 64;
+    append(Vec::new(), data)
+}
+
+/// Appends the encoding of plain data to `bytes`.
+fn append(bytes: Vec<u8>, data: &impl Serialize) -> Vec<u8> {
     // Not `expect`, which would bring the names of all errors into the app.
-    let Ok(bytes) = postcard::to_extend(data, Vec::with_capacity(USUAL_BYTES)) else {
+    let Ok(bytes) = postcard::to_extend(data, bytes) else {
         panic!("plain data is always encodable");
     };
     bytes
@@ -308,13 +319,20 @@ pub fn plain_bytes(data: &impl Serialize) -> Vec<u8> {
 /// # Errors
 ///
 /// [`TooLongError`] if the message is longer than [`MESSAGE_BYTES`].
-///
-/// # Panics
-///
-/// Never: a message is plain data.
 pub fn encode(message: &Message) -> Result<Vec<u8>, TooLongError> {
-    let bytes = plain_bytes(message);
-    if bytes.len() > MESSAGE_BYTES { Err(TooLongError { len: bytes.len() }) } else { Ok(bytes) }
+    let mut bytes = Vec::new();
+    encode_into(message, &mut bytes).map(|()| bytes)
+}
+
+/// Encodes a message into a buffer, in place of what the buffer holds.
+///
+/// # Errors
+///
+/// [`TooLongError`] if the message is longer than [`MESSAGE_BYTES`].
+pub fn encode_into(message: &Message, bytes: &mut Vec<u8>) -> Result<(), TooLongError> {
+    bytes.clear();
+    *bytes = append(core::mem::take(bytes), message);
+    if bytes.len() > MESSAGE_BYTES { Err(TooLongError { len: bytes.len() }) } else { Ok(()) }
 }
 
 /// Decodes a message.

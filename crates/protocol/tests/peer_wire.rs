@@ -148,7 +148,7 @@ fn golden() -> Vec<(Message, String)> {
         (Message::Gesture(warm_up()), "0e0002c801".into()),
         (Message::Gestures(vec![(PLAYER, react())]), format!("0f01{P}0105")),
         (
-            Message::Counts { stage: TAG, counts: vec![(live_count(0), count().elements)] },
+            Message::Counts { stage: TAG, counts: vec![(live_count(0), count().elements)].into() },
             format!("11 abcd 01 0702c801{counted}"),
         ),
         (broadcast(vec![live_count(3)]), "12 abcd 00 01 870602c801".into()),
@@ -159,8 +159,8 @@ fn golden() -> Vec<(Message, String)> {
 
 const TAG: StageTag = StageTag::new([0xab, 0xcd]);
 
-const fn broadcast(unproved: Vec<LiveCount>) -> Message {
-    Message::Broadcast { stage: TAG, proved: vec![], unproved }
+fn broadcast(unproved: Vec<LiveCount>) -> Message {
+    Message::Broadcast { stage: TAG, proved: Default::default(), unproved }
 }
 
 const fn presence(pause: Option<RoundId>, players: Vec<Present>) -> Message {

@@ -1,6 +1,9 @@
 //! Lets a session press, or relay presses, in the function [`measured`], for callgrind to count the
 //! instructions, and prints how often it allocated memory: `session-bench <operation>`. `cargo xtask bench
 //! --short` runs this for every operation; without arguments it prints their names.
+//!
+//! The counts include one comparison of states and one save, which a session does once a second. All allocations
+//! are theirs: the tests below show that the presses take none.
 
 use std::env;
 use std::process::ExitCode;
@@ -8,7 +11,7 @@ use std::time::Duration;
 
 use game::{Command, Control, Direction, Input, Output, Session};
 use practice::Clients;
-use protocol::peer::{Channel, Message, decode};
+use protocol::peer::{Bytes, Channel, Message, decode};
 use protocol::time::Instant;
 
 const GUEST: &str = "20 presses of a guest, from the key to the bytes";
@@ -38,7 +41,7 @@ struct Alone {
     session: Session,
     now: Instant,
     /// The messages that it has sent on live channels, with room for all of them.
-    sent: Vec<Vec<u8>>,
+    sent: Vec<Bytes>,
 }
 
 impl Alone {
@@ -50,6 +53,10 @@ impl Alone {
     /// Hands an input to the session after [`PAUSE`], and takes what it sends.
     fn handle(&mut self, input: impl FnOnce(Instant) -> Input) {
         self.now = self.now + PAUSE;
+        self.handle_now(input);
+    }
+
+    fn handle_now(&mut self, input: impl FnOnce(Instant) -> Input) {
         self.session.handle_input(self.now, input(self.now));
         while let Some(output) = self.session.poll_output() {
             if let Output::Command(Command::Send { channel: Channel::Live, bytes, .. }) = output {
@@ -59,13 +66,20 @@ impl Alone {
     }
 
     fn press(&mut self) {
-        self.handle(|at| Input::Press { direction: Direction::Left, at });
+        self.handle(left);
     }
 
     /// The messages with counts among those that it has sent. The others are pings.
     fn counts(self) -> impl Iterator<Item = Vec<u8>> {
-        self.sent.into_iter().filter(|bytes| matches!(decode(bytes), Ok(Message::Counts { .. })))
+        self.sent
+            .into_iter()
+            .map(Bytes::into_vec)
+            .filter(|bytes| matches!(decode(bytes), Ok(Message::Counts { .. })))
     }
+}
+
+fn left(at: Instant) -> Input {
+    Input::Press { direction: Direction::Left, at }
 }
 
 fn press() -> u64 {
@@ -78,18 +92,23 @@ fn press() -> u64 {
 }
 
 fn relay() -> u64 {
-    let clients = playing(8);
+    let (mut host, presses) = host_and_presses(8, PRESSES);
+    let allocations = measured(|| presses.into_iter().for_each(|press| host.handle(|_| press)));
+    assert_eq!(host.counts().count(), 6 * (1 + PRESSES), "each press is sent on at once");
+    allocations
+}
+
+/// The host of a game, which has just relayed a press of a guest, and the messages with that guest's next presses.
+fn host_and_presses(players: usize, presses: usize) -> (Alone, Vec<Input>) {
+    let clients = playing(players);
     let (mut guest, mut host) = (Alone::new(&clients, 1), Alone::new(&clients, 0));
-    (0..=PRESSES).for_each(|_| guest.press());
+    (0..=presses).for_each(|_| guest.press());
     let link = clients.link(0, 1).expect("they are connected");
     let mut presses =
         guest.counts().map(|bytes| Input::Received { link, channel: Channel::Live, bytes });
     let first = presses.next().expect("each press is sent at once");
     host.handle(|_| first);
-    let presses: Vec<Input> = presses.collect();
-    let allocations = measured(|| presses.into_iter().for_each(|press| host.handle(|_| press)));
-    assert_eq!(host.counts().count(), 6 * (1 + PRESSES), "each press is sent on at once");
-    allocations
+    (host, presses.collect())
 }
 
 /// A host and its guests, in a round in which everybody has pressed for half a second.
@@ -110,4 +129,37 @@ fn playing(players: usize) -> Clients {
 #[inline(never)]
 fn measured(work: impl FnOnce()) -> u64 {
     allocation_counter::measure(work).count_total
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The presses of a second and a half, in which the session also compares its state and saves it.
+    const MANY: usize = 60;
+
+    /// How often an input allocates memory, after a tick has done what was due at its time.
+    fn allocations(alone: &mut Alone, input: impl FnOnce(Instant) -> Input) -> u64 {
+        alone.handle(|_| Input::Tick);
+        measured(|| alone.handle_now(input))
+    }
+
+    #[test]
+    fn a_press_allocates_nothing_from_the_key_to_the_bytes() {
+        for (players, client) in [(2, 1), (8, 0)] {
+            let mut alone = Alone::new(&playing(players), client);
+            alone.press();
+            assert_eq!([(); MANY].map(|()| allocations(&mut alone, left)), [0; MANY]);
+            let recipients = if client == 0 { players - 1 } else { 1 };
+            assert_eq!(alone.counts().count(), recipients * (1 + MANY));
+        }
+    }
+
+    #[test]
+    fn a_host_of_eight_allocates_nothing_to_relay_a_press() {
+        let (mut host, presses) = host_and_presses(8, MANY);
+        let counted = presses.into_iter().map(|press| allocations(&mut host, |_| press));
+        assert_eq!(counted.collect::<Vec<_>>(), [0; MANY]);
+        assert_eq!(host.counts().count(), 6 * (1 + MANY));
+    }
 }

@@ -332,7 +332,7 @@ impl World<'_> {
                 env.trace.mix_bytes(&bytes);
                 let checked = self.checkers.sends(&self.scene, tab, link, &bytes);
                 self.fail_on(checked);
-                let bytes = self.byzantine.damage(&mut self.scene, tab, bytes);
+                let bytes = self.byzantine.damage(&mut self.scene, tab, bytes.into_vec());
                 let Scene { env, connections, .. } = &mut self.scene;
                 connections.send(env, tab, link, channel, bytes);
             }

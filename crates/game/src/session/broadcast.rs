@@ -10,16 +10,14 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use crdt::GSet;
-use protocol::id::Replica;
-use protocol::peer::{self, Channel, Message};
-use protocol::stage::RoundId;
+use protocol::peer::{Channel, Message, ProvedCounts};
 use protocol::time::Instant;
 
 use super::Session;
-use super::live_counts::{live_count, take_running_counts};
+use super::live_counts::{live_count, running_stage};
 use super::role::Role;
-use crate::changes::Changes;
+use crate::changes::{Changes, EntryKey};
+use crate::keys::Keys;
 use crate::output::Command;
 use crate::state::GameState;
 
@@ -40,7 +38,7 @@ pub(super) struct Broadcast {
 /// The counts that the next message to a group of guests brings.
 #[derive(Clone, Debug, Default)]
 struct Group {
-    risen: GSet<(RoundId, Replica)>,
+    risen: Keys<EntryKey>,
     sent_at: Option<Instant>,
     /// The players in every tenth place from this one on have their counts proved.
     turn: u8,
@@ -51,13 +49,13 @@ impl Broadcast {
     pub(super) fn take_counts(&mut self, state: &GameState, changes: &mut Changes) {
         let Some(span) = state.round_span() else { return };
         self.groups.resize_with(state.roster().len().div_ceil(GROUP_SIZE), Group::default);
-        for key in core::mem::take(&mut changes.counts) {
-            if key.0 == span.round {
-                self.groups.iter_mut().for_each(|group| _ = group.risen.insert(key));
-            } else {
-                changes.counts.insert(key);
+        changes.counts.retain(&mut |&key| {
+            let is_running = key.0 == span.round;
+            if is_running {
+                self.groups.iter_mut().for_each(|group| group.risen.insert(key));
             }
-        }
+            !is_running
+        });
     }
 
     /// The index of the group that gets the next message, and when that is due. `None` if no counts wait.
@@ -72,22 +70,21 @@ impl Broadcast {
 }
 
 impl Group {
-    /// Takes the counts out, as an encoded message. `None` if their round is over.
-    fn take_message(&mut self, now: Instant, state: &GameState) -> Option<Vec<u8>> {
+    /// Takes the counts out, as a message. `None` if their round is over.
+    fn take_message(&mut self, now: Instant, state: &GameState) -> Option<Message> {
         self.sent_at = Some(now);
         self.turn = (self.turn + 1) % TURNS;
-        let changes = Changes { counts: core::mem::take(&mut self.risen), ..Changes::default() };
-        let (stage, counts) = take_running_counts(state, &mut state.delta(&changes))?;
-        let (mut proved, mut unproved) = (Vec::new(), Vec::new());
-        for count in &counts {
-            let Some(live) = live_count(state.roster(), count) else { continue };
-            if live.replica.place() % TURNS == self.turn {
-                proved.push((live, count.elements));
+        let (mut proved, mut unproved) = (ProvedCounts::new(), Vec::new());
+        for (count, elements) in self.risen.drain().filter_map(|key| live_count(state, key)) {
+            if count.replica.place() % TURNS == self.turn {
+                proved.push((count, elements));
             } else {
-                unproved.push(live);
+                unproved.push(count);
             }
         }
-        peer::encode(&Message::Broadcast { stage, proved, unproved }).ok()
+        let stage = running_stage(state)?.tag();
+        let has_counts = !proved.is_empty() || !unproved.is_empty();
+        has_counts.then_some(Message::Broadcast { stage, proved, unproved })
     }
 }
 
@@ -102,7 +99,9 @@ impl Session {
             }
             broadcast.last = index;
             let message = broadcast.groups[index].take_message(now, self.replicated.state());
-            let Some(bytes) = message else { continue };
+            let Some(bytes) = message.and_then(|message| self.outbox.encode(&message)) else {
+                continue;
+            };
             for (link, peer) in self.links.peers_mut() {
                 let is_in_group = link.0 as usize % broadcast.groups.len() == index;
                 // Anti-entropy brings the counts to a peer whose link is congested.

@@ -2,20 +2,18 @@
 //! roster, which takes one byte in place of nine.
 //! A host of many players proves only some of them ([`broadcast`](super::broadcast)).
 
-use alloc::vec::Vec;
-
 use litemap::LiteMap;
 use proof::chain::Element;
-use protocol::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
+use protocol::delta::{Count, LiveCount, PlacedReplica, RoundDelta};
 use protocol::id::{PlayerId, Replica};
-use protocol::peer::{Channel, Message};
+use protocol::peer::{Channel, Message, ProvedCounts};
 use protocol::stage::{RoundId, StageRecord, StageTag};
 use protocol::time::Instant;
 
 use super::Session;
 use super::outbox::Outbox;
 use super::role::Relation;
-use crate::changes::Changes;
+use crate::changes::{Changes, EntryKey};
 use crate::guard::Delivery;
 use crate::input::LinkId;
 use crate::output::RefusalReason;
@@ -50,34 +48,40 @@ impl UnprovedCounts {
 impl Outbox {
     /// Sends the counts that changed on the live channel, and those of earlier rounds on the control
     /// channel.
-    pub(super) fn send_counts(&mut self, link: LinkId, state: &GameState, changes: &Changes) {
-        let mut delta = state.delta(changes);
-        if let Some((stage, counts)) = take_running_counts(state, &mut delta) {
-            for chunk in counts.chunks(limits::COUNTS_PER_PACKET) {
-                let live =
-                    |count: &Count| Some((live_count(state.roster(), count)?, count.elements));
-                let counts = chunk.iter().filter_map(live).collect();
-                self.send(link, Channel::Live, &Message::Counts { stage, counts });
+    pub(super) fn send_counts(&mut self, link: LinkId, state: &GameState, keys: &[EntryKey]) {
+        let running = running_stage(state);
+        if let Some(stage) = running.map(StageRecord::tag) {
+            for keys in keys.chunks(limits::COUNTS_PER_PACKET) {
+                let mut counts = ProvedCounts::new();
+                for count in keys.iter().filter_map(|&key| live_count(state, key)) {
+                    counts.push(count);
+                }
+                if !counts.is_empty() {
+                    self.send(link, Channel::Live, &Message::Counts { stage, counts });
+                }
             }
         }
-        self.send_delta(link, delta);
+        let running = running.map(|record| record.round);
+        let counts = keys.iter().copied().filter(|key| Some(key.0) != running).collect();
+        self.send_delta(link, state.delta(&Changes { counts, ..Changes::default() }));
     }
 }
 
-/// Takes the counts of the round that runs out of a delta.
-pub(super) fn take_running_counts(
-    state: &GameState,
-    delta: &mut Delta,
-) -> Option<(StageTag, Vec<Count>)> {
-    let record = state.stage().filter(|record| !record.stage.is_pause())?;
-    let at = delta.rounds.iter().position(|of| of.round == record.round)?;
-    Some((record.tag(), delta.rounds.remove(at).counts))
+/// The stage, if a round runs in it.
+pub(super) fn running_stage(state: &GameState) -> Option<&StageRecord> {
+    state.stage().filter(|record| !record.stage.is_pause())
 }
 
-/// The short form of a count; `None` if its player is not in the roster, and so has no count.
-pub(super) fn live_count(roster: &[PlayerId], count: &Count) -> Option<LiveCount> {
-    let &Count { replica, positive, negative, .. } = count;
-    Some(LiveCount { replica: PlacedReplica::new(replica, roster)?, positive, negative })
+/// The short form of a count, and its proofs. `None` if it is not of the round that runs, or if its player is not
+/// in the roster and so has no count.
+pub(super) fn live_count(
+    state: &GameState,
+    (round, replica): EntryKey,
+) -> Option<(LiveCount, [Element; 2])> {
+    running_stage(state).filter(|record| record.round == round)?;
+    let Count { positive, negative, elements, .. } = state.proved_count(round, replica)?;
+    let replica = PlacedReplica::new(replica, state.roster())?;
+    Some((LiveCount { replica, positive, negative }, elements))
 }
 
 impl Session {
@@ -93,24 +97,25 @@ impl Session {
         unproved: &[LiveCount],
     ) {
         let state = self.replicated.state();
-        let is_known = |record: &&StageRecord| record.tag() == stage && !record.stage.is_pause();
-        let Some(round) = state.stage().filter(is_known).map(|record| record.round) else {
+        let Some(record) = running_stage(state).filter(|record| record.tag() == stage) else {
             if relation == Relation::Guest {
                 self.refuse(now, id, RefusalReason::ClosedRound);
             }
             return;
         };
-        let mut delta = RoundDelta::new(round);
-        for &(LiveCount { replica, positive, negative }, elements) in proved {
-            if let Some(replica) = replica.resolve(state.roster()) {
-                delta.counts.push(Count { replica, positive, negative, elements });
+        let round = record.round;
+        let mut delta = self.buffers.take_delta(round, |entries| {
+            for &(LiveCount { replica, positive, negative }, elements) in proved {
+                if let Some(replica) = replica.resolve(state.roster()) {
+                    entries.counts.push(Count { replica, positive, negative, elements });
+                }
             }
-        }
+        });
         self.show_unproved(now, round, unproved);
-        if !delta.is_empty() {
-            let delta = Delta { rounds: Vec::from([delta]), ..Delta::default() };
-            self.receive_delta(now, id, relation, delta, Delivery::Live);
+        if !delta.rounds.iter().all(RoundDelta::is_empty) {
+            self.receive_delta(now, id, relation, &mut delta, Delivery::Live);
         }
+        self.buffers.give_back_delta(delta);
     }
 
     /// Shows counts that the host will prove later, unless hands can't have made them.

@@ -137,8 +137,8 @@ impl Session {
             Message::Pong { nonce, now: game } => self.receive_pong(now, id, nonce, game),
             Message::Claim(term) => self.receive_claim(now, id, term),
             Message::Suspect(term) => self.receive_suspicion(now, id, term),
-            Message::Delta(delta) => {
-                self.receive_delta(now, id, relation, delta, Delivery::Control);
+            Message::Delta(mut delta) => {
+                self.receive_delta(now, id, relation, &mut delta, Delivery::Control);
             }
             Message::Counts { stage, counts } => {
                 self.receive_counts(now, id, relation, stage, &counts, &[]);

@@ -5,7 +5,7 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use protocol::delta::Delta;
-use protocol::peer::{self, Channel, Message};
+use protocol::peer::{self, Bytes, Channel, Message};
 
 use crate::chunks::chunks;
 use crate::input::LinkId;
@@ -18,11 +18,13 @@ pub(super) struct Outbox {
     outputs: VecDeque<Output>,
     /// How many of the outputs are events.
     events: usize,
+    /// The last message that was encoded, whose memory the next one takes.
+    encoded: Vec<u8>,
 }
 
 impl Outbox {
     pub(super) const fn new() -> Self {
-        Self { outputs: VecDeque::new(), events: 0 }
+        Self { outputs: VecDeque::new(), events: 0, encoded: Vec::new() }
     }
 
     pub(super) fn poll(&mut self) -> Option<Output> {
@@ -51,12 +53,17 @@ impl Outbox {
 
     /// Sends a message to a peer.
     pub(super) fn send(&mut self, link: LinkId, channel: Channel, message: &Message) {
-        match peer::encode(message) {
-            Ok(bytes) => self.command(Command::Send { link, channel, bytes }),
-            // Deltas and pushes are cut to size, and every other message is small. Should a bound
-            // be wrong after all, the message is lost, and anti-entropy repairs what is missing.
-            Err(_) => debug_assert!(false, "a message of our own is over the bound"),
+        if let Some(bytes) = self.encode(message) {
+            self.command(Command::Send { link, channel, bytes });
         }
+    }
+
+    /// Encodes a message. Deltas and pushes are cut to size, and every other message is small. Should a bound
+    /// be wrong after all, the message is lost, and anti-entropy repairs what is missing.
+    pub(super) fn encode(&mut self, message: &Message) -> Option<Bytes> {
+        let fits = peer::encode_into(message, &mut self.encoded).is_ok();
+        debug_assert!(fits, "a message of our own is over the bound");
+        fits.then(|| Bytes::from_slice(&self.encoded))
     }
 
     /// Sends a delta on the control channel, in as many messages as it needs.

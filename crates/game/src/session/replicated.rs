@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use protocol::delta::{Checksum, Delta, Digest, Section};
 
-use crate::changes::MergeOutcome;
+use crate::changes::{Changes, MergeOutcome};
 use crate::state::GameState;
 
 /// The replicated state and, until the state changes, the digest that was last computed of it.
@@ -22,9 +22,9 @@ impl Replicated {
         &self.state
     }
 
-    /// Merges a delta into the state.
-    pub(super) fn merge(&mut self, delta: &Delta) -> MergeOutcome {
-        let outcome = self.state.merge(delta);
+    /// Merges a delta into the state. The keys of what it raises are added to `changes`.
+    pub(super) fn merge(&mut self, changes: Changes, delta: &Delta) -> MergeOutcome {
+        let outcome = self.state.merge_after(changes, delta);
         let changes = &outcome.changes;
         if !changes.is_empty() {
             if let Some(digest) = self.digest.take() {

@@ -109,8 +109,10 @@ impl Session {
     pub(super) fn merge_own(&mut self, round: RoundId) {
         let writer = self.writers.iter().map(|(_, writer)| writer).find(|it| it.round() == round);
         let missing = writer.filter(|writer| !writer.is_known_to(self.state()));
-        if let Some(entries) = missing.map(Writer::entries) {
-            self.merge(&entries, None);
+        if let Some(writer) = missing {
+            let delta = self.buffers.take_delta(round, |entries| writer.write(entries));
+            self.merge(&delta, None);
+            self.buffers.give_back_delta(delta);
         }
     }
 }

@@ -7,7 +7,7 @@ use core::time::Duration;
 use protocol::delta::{Checksum, Delta, Digest, Section};
 use protocol::id::PlayerId;
 use protocol::limits::SECTIONS_IN_PULL;
-use protocol::peer::{self, Channel, Message};
+use protocol::peer::{Bytes, Channel, Message};
 use protocol::stage::StageRecord;
 use protocol::time::Instant;
 
@@ -25,13 +25,13 @@ use crate::snapshot::Ending;
 
 /// Deltas.
 impl Session {
-    /// A part of the peer's state arrived.
+    /// A part of the peer's state arrived. What the peer may not write is left out of `delta`.
     pub(super) fn receive_delta(
         &mut self,
         now: Instant,
         id: LinkId,
         relation: Relation,
-        delta: Delta,
+        delta: &mut Delta,
         delivery: Delivery,
     ) {
         match relation {
@@ -44,16 +44,22 @@ impl Session {
     }
 
     /// A host takes what its guest may write.
-    fn merge_from_guest(&mut self, now: Instant, id: LinkId, mut delta: Delta, delivery: Delivery) {
+    fn merge_from_guest(
+        &mut self,
+        now: Instant,
+        id: LinkId,
+        delta: &mut Delta,
+        delivery: Delivery,
+    ) {
         let mut is_incumbent = false;
         if delivery == Delivery::CatchUp {
-            self.leave_out_lone_stage(id, &mut delta);
+            self.leave_out_lone_stage(id, delta);
             is_incumbent =
                 self.links.peer(id).is_some_and(|peer| self.is_incumbent_against(peer.player()));
             delta.removed.retain(|&player| !(is_incumbent && self.presence.contains(player)));
         }
-        let mut delta = match self.check_delta(now, id, delta, delivery) {
-            Ok(delta) => delta,
+        match self.check_delta(now, id, delta, delivery) {
+            Ok(()) => {}
             // An honest guest that has followed another host may report what this host has yet to learn.
             Err(_) if delivery == Delivery::CatchUp || self.is_catching_up(id) => return,
             // It hosts as well and passes on the entries of its guests, until it learns of this host's term.
@@ -63,7 +69,7 @@ impl Session {
                 return self.report_refusal(id, reason);
             }
             Err(reason) => return self.refuse(now, id, reason),
-        };
+        }
         let known = self.state().stage().map(|held| held.round.match_no);
         let numbers = &mut self.numbers;
         let is_leap = |it: &mut StageRecord| !numbers.take_match(now, known, it.round.match_no);
@@ -72,7 +78,7 @@ impl Session {
             delta.rounds.clear();
         }
         let is_new_stage = delta.stage.as_ref() > self.state().stage();
-        let is_refuted = self.merge(&delta, Some(id));
+        let is_refuted = self.merge(delta, Some(id));
         if is_incumbent && is_new_stage && self.state().is_in_round() {
             // The guest has chosen the stage's tag. If it were that of another roster, this host's live counts
             // would seem false to guests that still hold that one.
@@ -111,12 +117,12 @@ impl Session {
     }
 
     /// A guest takes whatever its host says, if it can be true.
-    fn merge_from_host(&mut self, now: Instant, id: LinkId, delta: Delta) {
+    fn merge_from_host(&mut self, now: Instant, id: LinkId, delta: &mut Delta) {
         let host_term = self.state().host_term();
         let game_time = (self.clock.samples() > 0).then(|| self.clock.game(now));
         let belief = Belief { held: self.replicated.state(), game_time, now };
-        let (delta, refused) = belief.admit(delta, &mut self.numbers);
-        let is_refuted = self.merge(&delta, Some(id));
+        let refused = belief.admit(delta, &mut self.numbers);
+        let is_refuted = self.merge(delta, Some(id));
         if let Some(reason) = refused {
             self.report_refusal(id, reason);
         }
@@ -136,14 +142,14 @@ impl Session {
         self.links.peer(id).is_some_and(|peer| peer.anti_entropy.is_catching_up())
     }
 
-    /// As the host: the part of a guest's delta that the guest may write.
+    /// As the host: leaves out of a guest's delta what the guest may not write.
     fn check_delta(
         &self,
         now: Instant,
         id: LinkId,
-        delta: Delta,
+        delta: &mut Delta,
         delivery: Delivery,
-    ) -> Result<Delta, RefusalReason> {
+    ) -> Result<(), RefusalReason> {
         let (Some(peer), Some(term)) = (self.links.peer(id), self.state().host_term()) else {
             return Err(RefusalReason::OutOfPlace);
         };
@@ -174,7 +180,7 @@ impl Session {
                 self.outbox.send_delta(id, state.delta(&keys));
             }
             if let Some(keys) = due.live {
-                self.outbox.send_counts(id, state, &keys);
+                self.outbox.send_counts(id, state, keys.as_slice());
             }
         }
         self.broadcast_counts(now, interval);
@@ -193,7 +199,7 @@ impl Session {
         if let Some(span) = state.round_span() {
             let counts = state.section(Section::Counts(span.round));
             let writes = |player| self.role.is_host() || player == self.me.player;
-            keys.extend(&counts.written_by(writes));
+            keys.extend(&counts.written_by(&writes));
         }
         if !keys.is_empty() {
             self.outbox.send_delta(id, state.delta(&keys));
@@ -352,15 +358,17 @@ impl Session {
         }
         if !everything {
             let me = self.me.player;
-            keys = keys.written_by(|player| player == me || !self.presence.contains(player));
+            keys = keys.written_by(&|player| player == me || !self.presence.contains(player));
         }
         let parts = chunks(state.delta(&keys), limits::ENTRIES_PER_MESSAGE);
         let last = parts.len().saturating_sub(1);
         let parts = parts.into_iter().enumerate();
-        let parts: Vec<Vec<u8>> = parts
-            .filter_map(|(at, delta)| peer::encode(&Message::Push { delta, last: at == last }).ok())
+        let parts: Vec<Bytes> = parts
+            .filter_map(|(at, delta)| {
+                self.outbox.encode(&Message::Push { delta, last: at == last })
+            })
             .collect();
-        let bytes = parts.iter().map(Vec::len).sum();
+        let bytes = parts.iter().map(Bytes::len).sum();
         let Some(player) = self.links.peer(id).map(Peer::player) else { return };
         if !self.links.account(now, player).admit_answer(now, bytes) {
             return self.refuse(now, id, RefusalReason::Flood);
@@ -376,7 +384,7 @@ impl Session {
         now: Instant,
         id: LinkId,
         relation: Relation,
-        delta: Delta,
+        mut delta: Delta,
         is_last: bool,
     ) {
         let Some(peer) = self.links.peer_mut(id) else { return };
@@ -388,7 +396,7 @@ impl Session {
             self.refuse(now, id, RefusalReason::OutOfPlace);
             return;
         };
-        self.receive_delta(now, id, relation, delta, delivery);
+        self.receive_delta(now, id, relation, &mut delta, delivery);
     }
 }
 

@@ -10,7 +10,7 @@ use protocol::stage::RoundId;
 
 use super::GameState;
 use super::round::Round;
-use crate::changes::{Changes, set_of};
+use crate::changes::Changes;
 
 impl GameState {
     /// A delta with the present values of these keys.
@@ -41,7 +41,7 @@ impl GameState {
         for &(id, replica) in &changes.sealed {
             self.write_entry(id, &mut delta, |round, delta| round.write_seal(replica, delta));
         }
-        delta.rounds.retain(|round| !round.is_empty());
+        delta.drop_empty_rounds();
         delta
     }
 
@@ -68,7 +68,7 @@ impl GameState {
         let result = self.stage().filter(|record| changes.stage && record.stage.is_pause());
         if let Some(record) = result {
             let is_open = |player| !self.is_sealed(record.round, player);
-            counts.extend(&self.section(Section::Counts(record.round)).written_by(is_open));
+            counts.extend(&self.section(Section::Counts(record.round)).written_by(&is_open));
         }
         changes.extend(&counts);
     }
@@ -84,16 +84,16 @@ impl GameState {
                     changes.members.insert(player);
                 }
             }
-            Section::Profiles => changes.profiles = set_of(self.profiles.keys().copied()),
+            Section::Profiles => changes.profiles = self.profiles.keys().copied().collect(),
             Section::Commitments(id) => {
                 if let Some(round) = self.rounds.get(&id) {
-                    changes.commitments = set_of(round.committed().map(|replica| (id, replica)));
+                    changes.commitments = round.committed().map(|replica| (id, replica)).collect();
                 }
             }
             Section::Counts(id) => {
                 if let Some(round) = self.rounds.get(&id) {
-                    changes.counts = set_of(round.counts().map(|(replica, _)| (id, replica)));
-                    changes.sealed = set_of(round.sealed().map(|replica| (id, replica)));
+                    changes.counts = round.counts().map(|(replica, _)| (id, replica)).collect();
+                    changes.sealed = round.sealed().map(|replica| (id, replica)).collect();
                 }
             }
         }

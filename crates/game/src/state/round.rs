@@ -274,13 +274,14 @@ impl Round {
 
     /// Adds the count of a replica, if it has one.
     pub(super) fn write_count(&self, replica: Replica, delta: &mut RoundDelta) {
+        delta.counts.extend(self.proved_count(replica));
+    }
+
+    /// The count of a replica with its proofs, if it has one.
+    pub(super) fn proved_count(&self, replica: Replica) -> Option<Count> {
         let (positive, negative) = self.counts.counts(&replica);
-        if let Some(Proofs { elements, .. }) = self.published(replica)
-            && (positive, negative) != (0, 0)
-        {
-            let elements = *elements;
-            delta.counts.push(Count { replica, positive, negative, elements });
-        }
+        let elements = self.published(replica)?.elements;
+        ((positive, negative) != (0, 0)).then_some(Count { replica, positive, negative, elements })
     }
 
     /// Adds the seal of a replica, if it has one.

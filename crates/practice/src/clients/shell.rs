@@ -64,7 +64,7 @@ impl Clients {
             _ => {}
         }
         if let Command::Send { link, channel, bytes } = command {
-            self.send(client, link, channel, bytes);
+            self.send(client, link, channel, bytes.into_vec());
         } else {
             self.loopback.carry_out(client, command);
         }
@@ -97,7 +97,7 @@ impl Clients {
             _ => 1,
         };
         for _ in 0..times {
-            let bytes = bytes.clone();
+            let bytes = bytes.as_slice().into();
             self.loopback.carry_out(client, Command::Send { link, channel, bytes });
         }
     }

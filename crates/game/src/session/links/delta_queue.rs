@@ -3,12 +3,13 @@
 //! The queue holds keys, not values: what changes ten times before it is sent is sent once, with
 //! its latest value. It therefore never grows beyond the state itself.
 
+use alloc::vec::Drain;
 use core::time::Duration;
 
 use protocol::id::PlayerId;
 use protocol::time::Instant;
 
-use crate::changes::Changes;
+use crate::changes::{Changes, EntryKey};
 use crate::limits;
 use crate::token_bucket::TokenBucket;
 
@@ -28,11 +29,11 @@ pub(crate) struct DeltaQueue {
 
 /// The changes that are due, and when more will be.
 #[derive(Debug, Default)]
-pub(crate) struct Due {
+pub(crate) struct Due<'a> {
     /// To be sent now on the control channel.
     pub(crate) control: Option<Changes>,
-    /// To be sent now on the live channel.
-    pub(crate) live: Option<Changes>,
+    /// The counts to be sent now on the live channel.
+    pub(crate) live: Option<Drain<'a, EntryKey>>,
     /// When the rest is due.
     pub(crate) rest_at: Option<Instant>,
 }
@@ -55,7 +56,7 @@ impl DeltaQueue {
 
     /// Keeps only the entries that this player writes itself.
     pub(crate) fn retain_written_by(&mut self, player: PlayerId) {
-        self.keys = self.keys.of(player);
+        self.keys = self.take_all().of(player);
     }
 
     pub(crate) fn set_congested(&mut self, is_congested: bool) {
@@ -74,7 +75,7 @@ impl DeltaQueue {
     /// Takes out what is due: at once what must not be lost, within [`limits::URGENT`], and the rest once in an
     /// interval. Commitments come in crowds before a round, so they wait for it too. While the live channel
     /// is congested, counts wait.
-    pub(crate) fn take_due(&mut self, now: Instant, interval: Duration) -> Due {
+    pub(crate) fn take_due(&mut self, now: Instant, interval: Duration) -> Due<'_> {
         let mut due = Due::default();
         let next = |last: Option<Instant>, interval| last.map_or(now, |at| at + interval);
         let control_at = next(self.control_at, interval);
@@ -96,7 +97,7 @@ impl DeltaQueue {
             return due;
         }
         self.live_at = Some(now);
-        due.live = Some(self.keys.take_live());
+        due.live = Some(self.keys.counts.drain());
         due
     }
 
@@ -133,8 +134,8 @@ mod tests {
     /// The number of counts in each kind of message that is due, and when more are.
     fn due(queue: &mut DeltaQueue, ms: u64) -> ([usize; 2], Option<Instant>) {
         let due = queue.take_due(at(ms), INTERVAL);
-        let counts = |changes: Option<Changes>| changes.map_or(0, |changes| changes.counts.len());
-        ([due.control, due.live].map(counts), due.rest_at)
+        let control = due.control.map_or(0, |changes| changes.counts.len());
+        ([control, due.live.map_or(0, Iterator::count)], due.rest_at)
     }
 
     #[test]
@@ -187,6 +188,7 @@ mod tests {
         queue.extend(&commitment);
         let due = queue.take_due(at(19), INTERVAL);
         assert!(due.control.is_none() && due.rest_at == Some(at(20)));
+        drop(due);
         assert!(queue.take_due(at(20), INTERVAL).control.is_some());
     }
 }

@@ -344,7 +344,7 @@ fn the_host_reports_counts_that_it_never_proves() {
     };
     let unproved = vec![early(1, 40), early(2, 40), early(3, 5_000)];
     let record = clients.session(0).state().stage().cloned().expect("a round runs");
-    let message = Message::Broadcast { stage: record.tag(), proved: vec![], unproved };
+    let message = Message::Broadcast { stage: record.tag(), proved: Default::default(), unproved };
     clients.forge(0, 1, Channel::Live, &message);
     let shown = |clients: &Clients, index| {
         clients.snapshot(1).player(player(index)).expect("a player").balanced

@@ -1,0 +1,45 @@
+//! The memory that every press needs. It is kept from one press to the next, so that a press allocates nothing.
+
+use protocol::delta::{Delta, RoundDelta};
+use protocol::stage::RoundId;
+
+use crate::changes::Changes;
+
+/// A delta and a set of changes that are taken, filled, and given back. While one of them is taken, a new one is
+/// given in its place.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Buffers {
+    delta: Delta,
+    changes: Changes,
+}
+
+impl Buffers {
+    /// A delta with the entries of one round, which `write` adds.
+    pub(super) fn take_delta(
+        &mut self,
+        round: RoundId,
+        write: impl FnOnce(&mut RoundDelta),
+    ) -> Delta {
+        let mut delta = core::mem::take(&mut self.delta);
+        let mut entries = delta.rounds.pop().unwrap_or(RoundDelta::new(round));
+        entries.round = round;
+        entries.retain_members(&|_| false);
+        write(&mut entries);
+        delta.rounds.push(entries);
+        delta
+    }
+
+    /// Keeps a delta of [`take_delta`](Self::take_delta), to which nothing was added since.
+    pub(super) fn give_back_delta(&mut self, delta: Delta) {
+        self.delta = delta;
+    }
+
+    /// An empty set of changes.
+    pub(super) fn take_changes(&mut self) -> Changes {
+        core::mem::take(&mut self.changes)
+    }
+
+    pub(super) fn give_back_changes(&mut self, changes: Changes) {
+        self.changes = changes.cleared();
+    }
+}
