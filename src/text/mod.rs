@@ -142,6 +142,7 @@ pub(crate) fn event(event: &Event, snapshot: &Snapshot) -> Option<String> {
         }
         Event::HostChanged { host } => (words().hosts(), &snapshot.player(*host)?.name),
         Event::StartedOver => return Some(words().started_over().into()),
+        Event::Crowded => return Some(words().crowded().into()),
         Event::Reacted { .. } | Event::Refused { .. } => return None,
     };
     Some(fill(template, &[name.as_str()]))

@@ -389,6 +389,7 @@ catalogue! {
         team_average: "{0}: {1}",
         close_door: "Let nobody new in",
         door_is_closed: "The host lets nobody new in at the moment.",
+        crowded: "So many have joined that nobody new is let in now.",
         replace_link: "Replace the link",
         link_replaced: "The game has a new link. The old one lets nobody new in.",
         /// The names of the reactions.

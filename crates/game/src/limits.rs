@@ -235,6 +235,11 @@ pub const PROMPT_REPORTS: usize = 16;
 /// groups' members those with the lowest seats are kept.
 pub const MEMBERS: usize = 4 * PLAYERS;
 
+/// The host closes the door when the game remembers this many players, and again after each further
+/// [`PLAYERS`]. Somebody with the link could otherwise use up [`MEMBERS`] by joining again and again, and a new
+/// link would not help. An honest game gets here only after twice as many players as can be connected.
+pub const CROWDED: usize = 2 * PLAYERS;
+
 /// The most rounds that a replica holds at once: those of the match, and of another one that a parted
 /// group may have begun. The latest ones are kept.
 pub const ROUNDS_HELD: usize = 2 * ROUNDS as usize;

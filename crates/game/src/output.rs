@@ -142,6 +142,9 @@ pub enum Event {
         /// The new host.
         host: PlayerId,
     },
+    /// This player hosts, and lets nobody new in from now on, because very many players have joined
+    /// ([`limits::CROWDED`](crate::limits::CROWDED)).
+    Crowded,
     /// A player, perhaps this one, has shown a reaction.
     Reacted {
         /// The player.

@@ -137,6 +137,11 @@ impl GameState {
         self.seats.len()
     }
 
+    /// Whether the game remembers as many players as it can.
+    pub(crate) fn is_full(&self) -> bool {
+        self.remembered() >= limits::MEMBERS
+    }
+
     /// The seat of the next player who joins. Players with the last one are in the order of their ids.
     #[must_use]
     pub fn next_seat(&self) -> u32 {
@@ -280,7 +285,7 @@ impl GameState {
 
     /// Enters a new member. At the bound, the members with the lowest seats are kept.
     fn enter(&mut self, player: PlayerId, seat: u32) -> bool {
-        if self.seats.len() >= limits::MEMBERS {
+        if self.is_full() {
             let seats = self.seats.iter().map(|(&player, seat)| (*seat.value(), player));
             match seats.max() {
                 Some(last) if (seat, player) < last => self.seats.remove(&last.1),

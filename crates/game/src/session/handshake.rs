@@ -25,7 +25,7 @@ use super::links::{Greeting, Link, Peer};
 use super::role::Role;
 use crate::input::LinkId;
 use crate::limits;
-use crate::output::{Command, RefusalReason};
+use crate::output::{Command, Event, RefusalReason};
 use crate::snapshot::Ending;
 
 impl Session {
@@ -233,6 +233,9 @@ impl Session {
         self.update_presence(now);
         self.send_presence(id);
         self.send_digest(now, id);
+        if is_new {
+            self.close_door_if_crowded();
+        }
     }
 
     /// As the host: makes the peer of a link a member if it may come in and there is room, and refuses
@@ -246,8 +249,7 @@ impl Session {
         }
         let is_new = !state.remembers(player);
         let is_closed = state.stage().is_some_and(|record| record.door_closed);
-        let is_full =
-            self.presence.players().len() >= PLAYERS || state.remembered() >= limits::MEMBERS;
+        let is_full = self.presence.players().len() >= PLAYERS || state.is_full();
         let refused = if state.is_removed(player) {
             Some(RefusalReason::Removed)
         } else if is_new && !peer.is_invited(self.invite_codes.present()) {
@@ -266,6 +268,15 @@ impl Session {
         self.merge(&Delta { members, ..Delta::default() }, None);
         self.queue_game(id);
         true
+    }
+
+    /// As the host: keeps places for the players whom it invites after it has replaced the link.
+    fn close_door_if_crowded(&mut self) {
+        let beyond = self.state().remembered().checked_sub(limits::CROWDED);
+        if beyond.is_some_and(|beyond| beyond % PLAYERS == 0) && !self.state().is_full() {
+            self.handle_door(true);
+            self.outbox.event(Event::Crowded);
+        }
     }
 
     /// Sends a new member the game along with its membership. A member may have to host at any moment.

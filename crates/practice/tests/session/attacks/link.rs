@@ -4,11 +4,12 @@
 
 use std::time::Duration;
 
-use game::{Config, Connection, Control, Ending, Opening, RefusalReason};
+use game::{Config, Connection, Control, Ending, Event, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{GAME, config, key, player};
 use protocol::delta::Section;
 use protocol::invitation::{Invitation, InviteCode};
+use protocol::limits::PLAYERS;
 use protocol::peer::{Channel, Message, Refusal};
 use protocol::settings::Settings;
 use protocol::stage::Term;
@@ -55,6 +56,37 @@ fn to_join_with_a_link_that_was_replaced() {
     assert_eq!(state(&clients, 0), before);
 
     let friend = join(&mut clients, 6, new);
+    assert_eq!(connection(&clients, friend), Connection::Connected { server: true });
+}
+
+/// Joins as a new player and leaves, again and again. Returns why that has ended.
+fn come_and_go(clients: &mut Clients, code: InviteCode) -> Ending {
+    loop {
+        let client = clients.join(page(clients.count(), Opening::Join, code), Duration::ZERO);
+        clients.pass(SECOND / limits::STRANGERS.per_second);
+        if let Connection::Ended(ending) = connection(clients, client) {
+            return ending;
+        }
+        clients.control(client, Control::Leave);
+    }
+}
+
+#[test]
+fn to_use_up_the_places_by_joining_again_and_again() {
+    let mut clients = Clients::connected(2);
+    let old = clients.snapshot(0).invitation.code;
+    assert_eq!(come_and_go(&mut clients, old), Ending::Closed);
+    assert_eq!(state(&clients, 0).remembered(), limits::CROWDED);
+    assert!(clients.events(0).contains(&Event::Crowded), "the host is told");
+
+    clients.control(0, Control::CloseDoor(false));
+    assert_eq!(come_and_go(&mut clients, old), Ending::Closed);
+    assert_eq!(state(&clients, 0).remembered(), limits::CROWDED + PLAYERS);
+
+    let new = replace_link(&mut clients).1;
+    clients.control(0, Control::CloseDoor(false));
+    assert_eq!(come_and_go(&mut clients, old), Ending::Uninvited);
+    let friend = join(&mut clients, 1_000, new);
     assert_eq!(connection(&clients, friend), Connection::Connected { server: true });
 }
 
