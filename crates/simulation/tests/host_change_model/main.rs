@@ -12,7 +12,7 @@
 //! server stops, a timeout fires too early. A player that is away may return at any time or never,
 //! and each cut may be repaired at any time or never.
 //!
-//! **Properties.** [`model`] has six. Among them: no two hosts hold the same term, and from each
+//! **Properties.** [`model`] has seven. Among them: no two hosts hold the same term, and from each
 //! state in which every fault is over the game comes to rest, with one host at the first host
 //! address and every other player its guest. The latter is shown for one order of steps from each
 //! such state. Since a game at rest stays at rest, a game whose steps come in random order, within

@@ -21,6 +21,13 @@ pub(crate) const COMES_TO_REST: &str = "the game comes to rest once every fault 
 /// A game at rest stays so without a fault.
 pub(crate) const STAYS_AT_REST: &str = "a game at rest stays at rest";
 
+/// The number of a term stays at or below [`HIGHEST_TERM`]. If terms rose without end, so would the number of
+/// states, and the check would use up the memory in place of failing.
+pub(crate) const TERMS_ARE_BOUNDED: &str = "terms are bounded";
+
+/// More than any order of the faults in these tests brings about.
+const HIGHEST_TERM: u8 = 16;
+
 /// A game that is not at rest after this many steps without a fault counts as one that never comes
 /// to rest. The longest way to rest in these tests has 44 steps.
 const STEPS_TO_REST: usize = 100;
@@ -74,6 +81,9 @@ impl Model for Game {
                 let knows_of_none_above =
                     |host: PlayerIndex| world.tabs[host].host_term.host == world.replica(host);
                 world.broken != Some(TERMS_RISE) && world.hosts().all(knows_of_none_above)
+            }),
+            Property::always(TERMS_ARE_BOUNDED, |_, world: &World| {
+                world.tabs.iter().all(|tab| tab.host_term.number <= HIGHEST_TERM)
             }),
             Property::always(NO_HOST_STEPS_DOWN_ON_HEARSAY, |_, world: &World| {
                 world.broken != Some(NO_HOST_STEPS_DOWN_ON_HEARSAY)
