@@ -8,7 +8,8 @@
 
 const STORE = 'keys';
 
-// Each game of each tab has a key of its own. The keys that were used last are kept.
+// Each game of each tab has a key of its own. The keys that were used last are kept. A page that asks for a name
+// makes a key ahead, and its visitor may never join. So keys that have signed nothing are counted apart.
 const MOST_KEYS = 64;
 
 // Some browsers never answer a request to IndexedDB, such as Safari 14. The player then gets a new key.
@@ -96,12 +97,12 @@ async function withStore(use) {
   }
 }
 
-// Keeps a pair, and drops those that were not used for the longest time.
+// Keeps a pair, and drops those of its kind that were not used for the longest time.
 async function keep(store, name, pair) {
   store.put({ ...pair, usedAt: Date.now() }, name);
   const [names, kept] = await Promise.all([result(store.getAllKeys()), result(store.getAll())]);
-  const byAge = names.map((name, at) => [kept[at].usedAt, name]).sort(([a], [b]) => b - a);
-  for (const [, oldest] of byAge.slice(MOST_KEYS)) store.delete(oldest);
+  const alike = names.map((name, at) => ({ ...kept[at], name })).filter((it) => it.isSpare === pair.isSpare);
+  for (const oldest of alike.sort((a, b) => b.usedAt - a.usedAt).slice(MOST_KEYS)) store.delete(oldest.name);
 }
 
 // The pair of this name, if there is one, and else the new one. It counts as used now.
@@ -119,9 +120,14 @@ async function choose(name, fresh) {
 // The pair that is stored under this name, or a new one: its public key, and the functions to sign and
 // to verify. `src/browser/keys.rs` calls them.
 export const open = async (name) => {
-  const { privateKey, publicKey } = await choose(name, await generate());
+  let { privateKey, publicKey, isSpare } = await choose(name, { ...(await generate()), isSpare: true });
   const ways = ArrayBuffer.isView(privateKey) ? await loadModule() : webCrypto;
-  const sign = async (statement) => ways.sign(privateKey, statement);
+  const sign = async (statement) => {
+    // If this fails, the pair is still stored as a spare one.
+    if (isSpare) withStore((store) => keep(store, name, { privateKey, publicKey })).catch(() => {});
+    isSpare = false;
+    return ways.sign(privateKey, statement);
+  };
   const verify = async (checks) => {
     const signatureAt = KEY_BYTES + STATEMENT_BYTES;
     const bytes = signatureAt + SIGNATURE_BYTES;

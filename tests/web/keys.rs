@@ -29,10 +29,11 @@ async fn call(function: &JsValue, argument: &[u8]) -> JsValue {
     JsFuture::from(promise.unchecked_into::<Promise>()).await.unwrap()
 }
 
-/// A new key pair, as the script returns it: the public key, and the functions `sign` and `verify`.
-async fn open() -> [JsValue; 3] {
+/// The key pair of this name, as the script returns it: the public key, and the functions `sign` and `verify`.
+async fn open(name: &str) -> [JsValue; 3] {
     let script = js_sys::encode_uri_component(SCRIPT);
-    let load = format!("import(\"data:text/javascript,{script}\").then(keys => keys.open('test'))");
+    let load =
+        format!("import(\"data:text/javascript,{script}\").then(keys => keys.open('{name}'))");
     let opening = js_sys::eval(&load).unwrap().unchecked_into::<Promise>();
     let parts = JsFuture::from(opening).await.unwrap().unchecked_into::<Array>();
     [0, 1, 2].map(|at| parts.get(at))
@@ -40,7 +41,7 @@ async fn open() -> [JsValue; 3] {
 
 #[wasm_bindgen_test]
 async fn the_signature_of_a_key_is_valid_for_its_statement() {
-    let [public, sign, verify] = open().await;
+    let [public, sign, verify] = open("test").await;
     let public = public.unchecked_into::<Uint8Array>().to_vec();
     let signature = call(&sign, &[7; 32]).await.unchecked_into::<Uint8Array>().to_vec();
     let check = |statement| [&public, &[statement; 32][..], &signature].concat();
@@ -51,7 +52,7 @@ async fn the_signature_of_a_key_is_valid_for_its_statement() {
 /// Everybody can sign for such a key, at least some statements, and Chromium takes the signatures to be valid.
 #[wasm_bindgen_test]
 async fn a_key_of_small_order_has_no_valid_signature() {
-    let [_, _, verify] = open().await;
+    let [_, _, verify] = open("test").await;
     let order_8 = [
         "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05",
         "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a",
@@ -84,6 +85,20 @@ async fn a_signature_with_a_point_of_small_order_is_invalid() {
         0xf9, 0x64, 0x23, 0x3b, 0x06, 0xca, 0xbd, 0xba, 0x3f, 0x09, 0xa3, 0x94, 0xf8, 0x24, 0x89,
         0x71, 0x05,
     ];
-    let [_, _, verify] = open().await;
+    let [_, _, verify] = open("test").await;
     assert_eq!(call(&verify, &[BASE, [0; 32], ONE, SCALAR].concat()).await, false);
+}
+
+#[wasm_bindgen_test]
+async fn the_key_of_a_player_outlasts_those_of_pages_on_which_nobody_joined() {
+    let public = async |name: &str| Uint8Array::new(&open(name).await[0]).to_vec();
+    let [played, sign, _] = open("played").await;
+    call(&sign, &[7; 32]).await;
+    let first_spare = public("spare").await;
+    // The script keeps 64 keys of each kind.
+    for view in 0..70 {
+        open(&format!("view {view}")).await;
+    }
+    assert_eq!(public("played").await, Uint8Array::new(&played).to_vec());
+    assert_ne!(public("spare").await, first_spare, "spare keys are bounded too");
 }
