@@ -85,15 +85,19 @@ pub const GUEST_QUIET: Duration = Duration::from_millis(1_200);
 /// the host is lost.
 pub const STANDBY_QUIET: Duration = Duration::from_secs(4);
 
-/// For how long a host may be silent after a ping before its guests ask each other whether it is there.
-/// A ping and its answer take a tenth of a second between continents, so this allows for two lost ones.
-/// `cargo xtask sim --suspicion` compares it with other values.
+/// For how long a host on a quick path may be silent after a ping before a guest suspects it. The first half is
+/// for the answer, and is longer on a path whose answers take longer. The second half is for two more pings, in
+/// case that one was lost. `cargo xtask sim --suspicion` compares it with other values.
 pub const SUSPICION: Duration = Duration::from_millis(350);
 
 /// How soon the host's successor pings the host in a round if it hears nothing.
 pub const WATCH_QUIET: Duration = Duration::from_millis(200);
 
-/// How often the successor pings the host while it hears nothing.
+/// The same if it is the only guest. Nobody can confirm its suspicion, so it waits for [`PING_TIMEOUT`] in any
+/// case, and frequent pings would gain little.
+pub const LONE_WATCH_QUIET: Duration = Duration::from_millis(800);
+
+/// How often the successor pings the host while it hears nothing, and so does a guest that it has asked.
 pub const WATCH_RETRY: Duration = Duration::from_millis(80);
 
 /// A session with a host or guests asks to be woken sooner, so after a longer gap the machine has

@@ -38,7 +38,7 @@ pub struct HostLosses {
 pub struct Death {
     /// The time until every player that was left hosted, or was connected with a host whose page ran.
     pub replaced_after: Duration,
-    /// The longest round trip between the new host and another player, without jitter.
+    /// The longest round trip between the dead or the new host and another player, without jitter.
     pub round_trip: Duration,
 }
 
@@ -81,7 +81,10 @@ impl Watch {
         let (now, host) = (scene.env.now(), scene.tabs.host());
         if let (Some(died_at), Some(host)) = (self.died_at, host) {
             if have_a_host(scene) {
-                let (replaced_after, round_trip) = (now.since(died_at), round_trip(scene, host));
+                let hosts = self.former.into_iter().chain([host]);
+                let round_trip =
+                    hosts.map(|host| round_trip(scene, host)).max().unwrap_or_default();
+                let replaced_after = now.since(died_at);
                 self.losses.deaths.push(Death { replaced_after, round_trip });
                 self.died_at = None;
                 self.host = Some(host);

@@ -12,6 +12,7 @@ mod link;
 mod liveness;
 mod negotiation;
 mod peer;
+mod round_trip;
 mod unverified;
 
 use alloc::vec::Vec;

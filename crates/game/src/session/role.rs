@@ -188,6 +188,16 @@ impl Guest {
         self.asked_by = Some(link);
     }
 
+    /// Whether the successor waits for this guest's answer.
+    pub(super) const fn is_asked(self) -> bool {
+        self.asked_by.is_some()
+    }
+
+    /// The host was heard, so the successor gets no answer.
+    pub(super) const fn forget_question(&mut self) {
+        self.asked_by = None;
+    }
+
     /// Nothing is heard of the host. Returns whom this guest has to tell so now.
     pub(super) fn take_suspicion(&mut self, now: Instant, is_successor: bool) -> Tell {
         if !is_successor {

@@ -2,9 +2,12 @@
 //!
 //! A guest gives its host up after two seconds of silence, because pages and networks often stand still
 //! for a moment. In a round that is too long. Two guests that both hear nothing know more than one: the
-//! successor, who pings the host most often, asks the others when it suspects something, and takes over as
-//! soon as one of them hears nothing either. A path that died, or a page that stood still itself, concerns
-//! one guest only, so it does not change the host.
+//! successor, who pings the host most often, asks the others when an answer is overdue. They ping the host
+//! too, and the successor takes over as soon as it and one of them suspect the host. A path that died, or a page
+//! that stood still itself, concerns one guest only, so it does not change the host. Each guest waits as long as
+//! its own path to the host needs ([`Liveness`](super::links)).
+
+use core::time::Duration;
 
 use protocol::peer::{Channel, Message};
 use protocol::stage::Term;
@@ -13,7 +16,7 @@ use protocol::time::Instant;
 use super::Session;
 use super::role::{Relation, Role, Tell};
 use crate::input::LinkId;
-use crate::mutants;
+use crate::{limits, mutants};
 
 impl Session {
     /// Whether this guest takes over if the host is lost.
@@ -22,20 +25,30 @@ impl Session {
         host.and_then(|host| self.presence.successor(host)) == Some(self.me.player)
     }
 
+    /// As a guest that watches its host: for how long it may hear nothing before it sends a ping.
+    pub(super) fn watch_quiet(&self) -> Option<Duration> {
+        let is_asked = matches!(self.role, Role::Guest(guest) if guest.is_asked());
+        let is_only_guest = self.presence.players().len() <= 2;
+        let quiet = if is_only_guest { limits::LONE_WATCH_QUIET } else { limits::WATCH_QUIET };
+        (self.state().is_in_round() && (is_asked || self.is_successor())).then_some(quiet)
+    }
+
     /// As a guest in a round: tells the others that the host is silent. The successor asks all of them,
     /// and they answer the successor if it has asked.
     pub(super) fn advance_suspicion(&mut self, now: Instant, host_link: LinkId) {
-        let Some(peer) = self.links.peer(host_link) else { return };
-        let Some(at) = peer.liveness.suspicious_from() else { return };
-        let Some(term) = self.state().host_term() else { return };
-        if !self.state().is_in_round() {
+        let (is_successor, state) = (self.is_successor(), self.replicated.state());
+        let Role::Guest(guest) = &mut self.role else { return };
+        let (Some(host), Some(term)) = (self.links.peer(host_link), state.host_term()) else {
             return;
-        }
+        };
+        let liveness = &host.liveness;
+        let due = if is_successor { liveness.overdue_from() } else { liveness.suspicious_from() };
+        let Some(at) = due.filter(|_| state.is_in_round()) else {
+            return guest.forget_question();
+        };
         if at > now {
             return self.wake.wake_at(at);
         }
-        let is_successor = self.is_successor();
-        let Role::Guest(guest) = &mut self.role else { return };
         let tell = guest.take_suspicion(now, is_successor);
         if tell == Tell::Nobody {
             return;

@@ -415,7 +415,8 @@ fn a_host_that_vanishes_is_replaced_within_a_second() {
         begin(&mut clients);
         clients.pass(SECOND + Duration::from_millis(offset));
         let time = time_to_another_host(&mut clients);
-        assert!(time < SECOND, "{time:?}");
+        // Messages take no time here. The rest of the second is for those between the guests.
+        assert!(time < SECOND * 4 / 5, "{time:?}");
         clients.press(3, Direction::Right, 2);
         clients.pass(Duration::from_millis(50));
         assert_eq!(clients.snapshot(1).player(player(3)).unwrap().positive, 2);

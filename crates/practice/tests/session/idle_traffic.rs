@@ -39,6 +39,15 @@ fn eight_players_who_do_nothing_send_few_messages() {
     }
 }
 
+#[test]
+fn the_only_guest_pings_its_host_about_once_a_second_in_a_round() {
+    let mut clients = Clients::connected(2);
+    clients.control(0, Control::Start);
+    clients.pass(5 * SECOND);
+    let kinds = idle_messages(&mut clients);
+    assert!(kinds["Ping"] < 2.0, "{kinds:?}");
+}
+
 /// A digest does not name what its sender lacks. The other side has to send its own, or the sender would never
 /// learn what to ask for.
 #[test]

@@ -8,6 +8,7 @@ use core::time::Duration;
 
 use protocol::time::Instant;
 
+use super::round_trip::RoundTrips;
 use crate::{limits, mutants};
 
 /// The most pings that a pong may still answer; further ones push out the oldest. A session sends
@@ -27,6 +28,8 @@ pub(crate) struct Liveness {
     /// Whether the peer has answered a ping since this page woke up, or was met after that.
     has_answered_since_wake: bool,
     round_trip: Option<Duration>,
+    /// The round trips of this side's own pings.
+    measured: RoundTrips,
 }
 
 /// How often a peer is pinged.
@@ -36,8 +39,9 @@ pub(crate) enum PingPace {
     WhenQuiet(Duration),
     /// It is the host: also to keep the clock.
     Clock,
-    /// It is the host, a round runs, and this player takes over if the host is lost.
-    Watch,
+    /// It is the host, and a round runs. This player takes over if the host is lost, or was asked whether it is.
+    /// The host is also pinged when nothing was heard of it for this long.
+    Watch(Duration),
     /// It is the host, and the clock has too few samples yet.
     ClockBurst,
 }
@@ -48,7 +52,7 @@ impl PingPace {
         match self {
             Self::WhenQuiet(_) => limits::PING_RETRY,
             Self::Clock => limits::CLOCK_RETRY,
-            Self::Watch => limits::WATCH_RETRY,
+            Self::Watch(_) => limits::WATCH_RETRY,
             Self::ClockBurst => limits::CLOCK_BURST_INTERVAL,
         }
     }
@@ -56,7 +60,7 @@ impl PingPace {
 
 impl Liveness {
     /// A peer that was heard just now.
-    pub(crate) const fn new(now: Instant) -> Self {
+    pub(crate) fn new(now: Instant) -> Self {
         Self {
             heard_at: now,
             silent_since: None,
@@ -64,6 +68,7 @@ impl Liveness {
             pinged_at: None,
             has_answered_since_wake: true,
             round_trip: None,
+            measured: RoundTrips::default(),
         }
     }
 
@@ -87,7 +92,9 @@ impl Liveness {
     pub(crate) fn record_pong(&mut self, nonce: u32, now: Instant) -> Option<Instant> {
         let position = self.pings.iter().position(|&(sent, _)| sent == nonce)?;
         let (_, sent) = self.pings.remove(position);
-        self.round_trip = Some(now.saturating_since(sent));
+        let round_trip = now.saturating_since(sent);
+        self.round_trip = Some(round_trip);
+        self.measured.record(round_trip.min(limits::PING_TIMEOUT));
         self.has_answered_since_wake = true;
         Some(sent)
     }
@@ -124,10 +131,10 @@ impl Liveness {
             }
             PingPace::WhenQuiet(quiet) => return last + quiet,
             PingPace::ClockBurst => limits::CLOCK_BURST_INTERVAL,
-            PingPace::Watch if self.silent_since.is_some() => limits::WATCH_RETRY,
-            PingPace::Watch => {
+            PingPace::Watch(_) if self.silent_since.is_some() => limits::WATCH_RETRY,
+            PingPace::Watch(quiet) => {
                 let clock = self.pinged_at.map_or(now, |at| at + limits::CLOCK_INTERVAL);
-                return clock.min(last + limits::WATCH_QUIET);
+                return clock.min(last + quiet);
             }
             PingPace::Clock if self.awaits_pong() => limits::CLOCK_RETRY,
             PingPace::Clock => limits::CLOCK_INTERVAL,
@@ -151,9 +158,15 @@ impl Liveness {
         self.silent_since.map(|pinged_at| pinged_at + limits::PING_TIMEOUT)
     }
 
-    /// From when on the peer's silence is suspicious; `None` if it was heard since the last ping.
+    /// From when on the answer to a ping is overdue; `None` if the peer was heard since the last ping.
+    pub(crate) fn overdue_from(&self) -> Option<Instant> {
+        Some(self.silent_since? + self.measured.timeout().max(mutants::suspicion() / 2))
+    }
+
+    /// From when on the peer's silence is suspicious: the answers to several pings are overdue. `None` if it was
+    /// heard since the last ping.
     pub(crate) fn suspicious_from(&self) -> Option<Instant> {
-        self.silent_since.map(|pinged_at| pinged_at + mutants::suspicion())
+        Some(self.overdue_from()? + mutants::suspicion() / 2)
     }
 
     /// The round trip of the last answered ping, or what the peer has measured.
@@ -178,7 +191,7 @@ mod tests {
     /// When the next ping is due at each pace, after the one that was sent at 1 s.
     fn next(peer: &Liveness) -> [Instant; 4] {
         let quiet = PingPace::WhenQuiet(limits::STANDBY_QUIET);
-        [quiet, PingPace::Clock, PingPace::Watch, PingPace::ClockBurst]
+        [quiet, PingPace::Clock, PingPace::Watch(limits::WATCH_QUIET), PingPace::ClockBurst]
             .map(|pace| peer.next_ping(at(5_000), pace))
     }
 
@@ -216,6 +229,22 @@ mod tests {
         assert_eq!(peer.deadline(), None);
         assert_eq!(peer.next_ping(at(1_600), PingPace::Clock), at(1_600), "it is due at once");
         assert_eq!(peer.record_pong(2, at(1_700)), None);
+    }
+
+    #[test]
+    fn silence_is_suspicious_later_on_a_slow_path() {
+        let after_ms = |round_trip_ms: u64| {
+            let mut peer = Liveness::new(at(0));
+            for second in 0..40 {
+                peer.record_ping(second, at(u64::from(second) * 1_000));
+                peer.record_pong(second, at(u64::from(second) * 1_000 + round_trip_ms));
+            }
+            peer.record_message(at(40_000));
+            peer.record_ping(40, at(40_000));
+            let times = [peer.overdue_from(), peer.suspicious_from()];
+            times.map(|time| time.unwrap().saturating_since(at(40_000)).as_millis())
+        };
+        assert_eq!([2, 100, 480].map(after_ms), [[175, 350], [175, 350], [480, 655]]);
     }
 
     /// It may go on to send messages, as a guest does each second.
