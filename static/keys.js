@@ -118,8 +118,8 @@ async function choose(name, fresh) {
 }
 
 // The pair that is stored under this name, or a new one: its public key, and the functions to sign and
-// to verify. `src/browser/keys.rs` calls them.
-export const open = async (name) => {
+// to verify.
+async function load(name) {
   let { privateKey, publicKey, isSpare } = await choose(name, { ...(await generate()), isSpare: true });
   const ways = ArrayBuffer.isView(privateKey) ? await loadModule() : webCrypto;
   const sign = async (statement) => {
@@ -140,4 +140,13 @@ export const open = async (name) => {
     return true;
   };
   return [publicKey, sign, verify];
+}
+
+// The pair that was opened last. A page opens it while its player types a name, and again when the player joins.
+let last;
+
+// The same as `load`. `src/browser/keys.rs` calls this, and the functions that it returns.
+export const open = async (name) => {
+  if (last?.name !== name) last = { name, pair: await load(name) };
+  return last.pair;
 };

@@ -16,6 +16,7 @@ use crate::net::{self, Network, Sink};
 /// `token` is the one that it will have in the game.
 pub(crate) fn prepare(game: GameId, token: String) {
     net::warm_up();
+    net::prepare_offer();
     KeyPair::open(&token.clone(), move |keys| {
         // If the player has joined meanwhile, a second socket would take the address from its session.
         if let Some(keys) = keys.filter(|_| Identity::load(game).is_none()) {

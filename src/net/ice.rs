@@ -39,11 +39,15 @@ pub(crate) fn warm_up() {
 /// With `relay` in the query a connection leads through relays only, also if the file says nothing of it or
 /// can't be had.
 fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
-    let is_relay = |part: &str| part.split('=').next() == Some("relay");
-    if query().split('&').any(is_relay) {
+    if wants_relay() {
         Reflect::set(configuration, &"iceTransportPolicy".into(), &"relay".into())?;
     }
     Ok(())
+}
+
+/// Whether the query of the page's address has `relay` in it.
+pub(super) fn wants_relay() -> bool {
+    query().split('&').any(|part| part.split('=').next() == Some("relay"))
 }
 
 /// The query of the page's address. Behind a link to a game it is a part of the fragment.

@@ -17,6 +17,7 @@ use std::rc::Rc;
 use game::{Input, LinkId};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
+use js_sys::Promise;
 use protocol::peer::Channel;
 use protocol::signalling::{Candidate, Description};
 use wasm_bindgen::{JsCast, JsValue};
@@ -49,12 +50,36 @@ pub(super) struct Link {
     listeners: Vec<EventListener>,
 }
 
+/// A new peer connection with both channels.
+pub(super) struct Connection {
+    pub(super) peer: RtcPeerConnection,
+    /// Its first offer, if that is made ahead.
+    pub(super) offer: Option<Promise>,
+    control: DataChannel,
+    live: DataChannel,
+}
+
+impl Connection {
+    /// A connection without ICE servers and without an offer.
+    ///
+    /// # Errors
+    ///
+    /// The browser's exception: it makes no more connections.
+    pub(super) fn new() -> Result<Self, JsValue> {
+        let peer = ice::connection()?;
+        let [control, live] = Channel::ALL.map(|which| DataChannel::new(&peer, which));
+        Ok(Self { peer, offer: None, control, live })
+    }
+}
+
 struct Shared {
     id: LinkId,
     sink: Sink,
     connection: RtcPeerConnection,
     control: DataChannel,
     live: DataChannel,
+    /// The offer that was made ahead, until it is set.
+    offer: Cell<Option<Promise>>,
     /// Whether it was reported that both channels are open.
     up: Cell<bool>,
     /// Whether it was reported that the link is down.
@@ -66,13 +91,14 @@ struct Shared {
 }
 
 impl Link {
-    pub(super) fn new(id: LinkId, sink: &Sink) -> Result<Self, JsValue> {
-        let connection = ice::connection()?;
+    pub(super) fn new(id: LinkId, connection: Connection, sink: &Sink) -> Self {
+        let Connection { peer: connection, offer, control, live } = connection;
         let shared = Rc::new(Shared {
             id,
             sink: Rc::clone(sink),
-            control: DataChannel::new(&connection, Channel::Control),
-            live: DataChannel::new(&connection, Channel::Live),
+            control,
+            live,
+            offer: Cell::new(offer),
             connection,
             up: Cell::new(false),
             down: Cell::new(false),
@@ -80,7 +106,7 @@ impl Link {
             late: Cell::default(),
         });
         let listeners = shared.listen();
-        Ok(Self { shared, listeners })
+        Self { shared, listeners }
     }
 
     /// Makes an offer, and reports it. On a link that exists already, ICE is restarted by it and
@@ -242,13 +268,14 @@ impl Shared {
         if self.late.take().is_none() {
             return;
         }
-        let connection = self.connection.clone();
+        let (connection, ahead) = (self.connection.clone(), self.offer.take());
         let described = async move {
-            let made = match kind {
+            let made = match (kind, ahead) {
+                (Kind::Offer, Some(offer)) => offer,
                 // For a new connection the restart means nothing.
-                Kind::Offer => connection
+                (Kind::Offer, None) => connection
                     .create_offer_with_rtc_offer_options(json::ice_restart().unchecked_ref()),
-                Kind::Answer => connection.create_answer(),
+                (Kind::Answer, _) => connection.create_answer(),
             };
             let description: RtcSessionDescriptionInit =
                 JsFuture::from(made).await?.unchecked_into();

@@ -7,6 +7,7 @@ mod channel;
 mod ice;
 mod json;
 mod link;
+mod offer;
 mod preconnection;
 mod socket;
 mod table;
@@ -17,7 +18,8 @@ use game::{Command, Input, LinkId, SocketId};
 use protocol::id::Address;
 
 pub(crate) use ice::warm_up;
-use link::{ClosingLink, Link};
+use link::{ClosingLink, Connection, Link};
+pub(crate) use offer::prepare as prepare_offer;
 use socket::Socket;
 use table::Table;
 
@@ -62,9 +64,9 @@ impl Network {
                     socket.send(&envelope);
                 }
             }
-            Command::MakeOffer { link } => self.connect(link, Link::make_offer),
+            Command::MakeOffer { link } => self.connect(link, offer::take, Link::make_offer),
             Command::MakeAnswer { link, offer } => {
-                self.connect(link, |link| link.make_answer(&offer));
+                self.connect(link, || None, |link| link.make_answer(&offer));
             }
             Command::TakeAnswer { link, answer } => self.on(link, |link| link.take_answer(&answer)),
             Command::TakeCandidate { link, candidate } => {
@@ -105,13 +107,20 @@ impl Network {
         links.chain(sockets.into_ids().map(|socket| Input::SocketClosed { socket })).collect()
     }
 
-    /// Starts an exchange of descriptions on a link, and makes its peer connection if it is new.
-    fn connect(&mut self, id: LinkId, start: impl FnOnce(&Link)) {
+    /// Starts an exchange of descriptions on a link, which may be new. A new one gets the peer connection that
+    /// was made ahead, if `ahead` returns one.
+    fn connect(
+        &mut self,
+        id: LinkId,
+        ahead: fn() -> Option<Connection>,
+        start: impl FnOnce(&Link),
+    ) {
         if let Some(link) = self.links.get(id) {
             return start(link);
         }
-        match Link::new(id, &self.sink) {
-            Ok(link) => {
+        match ahead().map_or_else(Connection::new, Ok) {
+            Ok(connection) => {
+                let link = Link::new(id, connection, &self.sink);
                 start(&link);
                 self.links.insert(id, link);
             }

@@ -1,8 +1,8 @@
-//! The socket to the signalling server that a page opens while its player types a name.
+//! The socket to the signalling server and the offer that a page prepares while its player types a name.
 
 use anyhow::{Result, ensure};
 use e2e::{
-    story,
+    Player, story,
     wait::{Poll, until},
 };
 
@@ -39,6 +39,51 @@ fn a_player_joins_through_the_socket_that_was_opened_ahead_unless_it_may_be_dead
             let sockets: u64 = browser.script("return sockets.length", vec![]).await?;
             ensure!(sockets == expected, "{} has opened {sockets} sockets", player.name());
         }
+        Ok(())
+    })
+}
+
+/// Keeps the connections for which the page has made an offer in `offered`.
+const RECORD_OFFERS: &str = "window.offered = [];
+    const createOffer = RTCPeerConnection.prototype.createOffer;
+    RTCPeerConnection.prototype.createOffer = async function (...options) {
+        const offer = await createOffer.apply(this, options);
+        offered.push(this);
+        return offer;
+    };";
+
+/// Opens a game's link, and waits until the page has made an offer.
+async fn open_with_offer(player: &Player, link: &str) -> Result<()> {
+    player.browser().add_preload_script(RECORD_OFFERS).await?;
+    player.browser().open(link).await?;
+    wait_until(player, "offered.length > 0").await
+}
+
+async fn wait_until(player: &Player, condition: &str) -> Result<()> {
+    until(condition, async || Ok(Poll::ready_if(holds(player, condition).await?, "not yet"))).await
+}
+
+async fn holds(player: &Player, condition: &str) -> Result<bool> {
+    player.browser().script(&format!("return {condition}"), vec![]).await
+}
+
+#[test]
+fn a_player_joins_with_the_offer_that_was_made_ahead_unless_it_has_asked_for_relays() -> Result<()>
+{
+    const IS_USED: &str = "offered[0].localDescription !== null";
+    story(async |testbed| {
+        let [ana, ben, cat] = testbed.players(["Ana", "Ben", "Cat"]).await?;
+        let link = ana.start_game().await?;
+        open_with_offer(&ben, &link).await?;
+        ensure!(holds(&ben, "offered[0].iceGatheringState === 'new'").await?, "it is too early");
+        ben.join_as("Ben").await?;
+        ensure!(holds(&ben, IS_USED).await?, "Ben has made another offer");
+
+        open_with_offer(&cat, &link).await?;
+        cat.browser().script::<()>("location.hash += '?relay'", vec![]).await?;
+        cat.join_page().await?.join("Cat").await?;
+        wait_until(&cat, "offered.some(connection => connection.localDescription)").await?;
+        ensure!(holds(&cat, "offered[0].iceGatheringState === 'new'").await?, "Cat's offer is old");
         Ok(())
     })
 }

@@ -1,0 +1,51 @@
+//! A peer connection and its offer, made before there is a session, while a player types its name. The session's
+//! first dial takes them over. Only then does the connection get its ICE servers, whose credentials may expire, and
+//! its description. So until then it gathers no candidates and contacts nobody.
+
+use core::cell::Cell;
+
+use gloo::timers::callback::Timeout;
+
+use super::ice;
+use super::link::Connection;
+
+/// How long an offer waits. A page on which nobody joins keeps no connection for longer.
+const LIFETIME_MS: u32 = 60_000;
+
+thread_local! {
+    /// The offer that waits for a session.
+    static WAITING: Cell<Option<Waiting>> = const { Cell::new(None) };
+}
+
+struct Waiting {
+    connection: Connection,
+    /// Whether the connection was made to lead through relays only.
+    is_relayed: bool,
+    _lifetime: Timeout,
+}
+
+/// Makes a connection and its offer, in place of those that waited before.
+pub(crate) fn prepare() {
+    discard();
+    // The first link meets the same error, and deals with it.
+    let Ok(mut connection) = Connection::new() else { return };
+    connection.offer = Some(connection.peer.create_offer());
+    let lifetime = Timeout::new(LIFETIME_MS, discard);
+    WAITING.set(Some(Waiting { connection, is_relayed: ice::wants_relay(), _lifetime: lifetime }));
+}
+
+/// Takes the connection that waits, unless the player has asked for relays since it was made.
+pub(super) fn take() -> Option<Connection> {
+    let Waiting { connection, is_relayed, .. } = WAITING.take()?;
+    if is_relayed == ice::wants_relay() {
+        return Some(connection);
+    }
+    connection.peer.close();
+    None
+}
+
+fn discard() {
+    if let Some(connection) = take() {
+        connection.peer.close();
+    }
+}
