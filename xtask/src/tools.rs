@@ -117,13 +117,10 @@ pub(crate) const BUILD: [&Tool; 5] = [&TRUNK, &WASM_BINDGEN, &BINARYEN, &ESBUILD
 /// wasm-bindgen's test runner, through which cargo runs tests in a browser.
 pub(crate) const WASM_RUNNER: &str = "wasm-bindgen-test-runner";
 
-/// The profile in which `cargo install` compiles a tool: link-time optimisation and a high level of
-/// optimisation would take a quarter more time, and the tools run for a second in each build.
-const COMPILE_PROFILE: [(&str, &str); 3] = [
-    ("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16"),
-    ("CARGO_PROFILE_RELEASE_LTO", "off"),
-    ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1"),
-];
+/// The profile in which `cargo install` compiles a tool, apart from its [level of optimisation](Tool::opt_level).
+/// Link-time optimisation would take more time than it saves: the tools run for seconds in each build.
+const COMPILE_PROFILE: [(&str, &str); 2] =
+    [("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16"), ("CARGO_PROFILE_RELEASE_LTO", "off")];
 
 /// Options of curl that give up early: after 5 s without a connection, or 20 s below 10 kB/s.
 const CURL: &str = "--fail --silent --show-error --location --connect-timeout 5 --speed-time 20 \
@@ -211,7 +208,7 @@ impl Tool {
             match self.source {
                 Source::Crates(package, flags) => {
                     install_prebuilt(step, workspace, package, &version, &home)
-                        .or_else(|_| compile(step, package, &version, flags, &home))
+                        .or_else(|_| self.compile(step, package, &version, flags, &home))
                 }
                 Source::Npm => npm_install(step, name, &version, &home),
             }
@@ -219,6 +216,27 @@ impl Tool {
             step.outcome(&format!("{name} {version} installed"));
         }
         Ok(Installed { name, version, folder: self.programs_below(&home) })
+    }
+
+    /// The level of optimisation with which the tool is compiled. Level 0 takes half as long as level 1, which is
+    /// for the tools that work through megabytes of WebAssembly.
+    fn opt_level(&self) -> &'static str {
+        if [WASM_BINDGEN.name, WASM_SPLIT.name].contains(&self.name) { "1" } else { "0" }
+    }
+
+    fn compile(
+        &self,
+        step: &Step,
+        package: &str,
+        version: &str,
+        flags: &str,
+        home: &Path,
+    ) -> Result<()> {
+        step.note(&format!("compiling {package} (once, some minutes)"));
+        let mut cargo = command("cargo", &format!("install {package} --version {version} {flags}"));
+        cargo.arg("--root").arg(home).envs(COMPILE_PROFILE);
+        cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", self.opt_level());
+        run_quietly(step, cargo).map(drop)
     }
 
     /// The pinned version. Trunk and wasm-opt are pinned in `Trunk.toml`, where trunk reads them
@@ -323,13 +341,6 @@ fn trunk_toml(
 fn states(text: &str, version: &str) -> bool {
     let mut words = text.split_whitespace();
     words.any(|word| word == version || Some(word) == version.strip_suffix(".0.0"))
-}
-
-fn compile(step: &Step, package: &str, version: &str, flags: &str, home: &Path) -> Result<()> {
-    step.note(&format!("compiling {package} (once, some minutes)"));
-    let mut cargo = command("cargo", &format!("install {package} --version {version} {flags}"));
-    cargo.arg("--root").arg(home).envs(COMPILE_PROFILE);
-    run_quietly(step, cargo).map(drop)
 }
 
 fn install_prebuilt(
