@@ -92,8 +92,8 @@ fn message(choices: &mut Choices) -> Vec<u8> {
             let replica = Replica { player: player(choices.below(4)), incarnation: 0 };
             let profile = game::profile("Ben", 1).expect("a name");
             let profile = protocol::delta::StampedProfile { stamp: 0, profile, signed_by: None };
-            let host_term = choices.below(2) == 0;
-            let host_term = host_term.then_some(protocol::stage::Term { number: 1, host: replica });
+            let term = protocol::stage::Term { number: 1, host: replica };
+            let claim = (choices.below(2) == 0).then(|| practice::entries::claim(term));
             Message::Hello(Hello {
                 version: PROTOCOL_VERSION,
                 game: GAME,
@@ -101,7 +101,7 @@ fn message(choices: &mut Choices) -> Vec<u8> {
                 nonce: Default::default(),
                 incarnation: 0,
                 profile,
-                host_term,
+                claim,
                 has_guests: choices.below(2) == 0,
             })
         }

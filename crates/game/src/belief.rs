@@ -7,7 +7,7 @@
 
 use protocol::delta::{Delta, RoundDelta};
 use protocol::id::PlayerId;
-use protocol::stage::{StageRecord, Term};
+use protocol::stage::{Claim, StageRecord, Term};
 use protocol::time::{GameTime, Instant};
 
 use crate::numbers::Numbers;
@@ -34,15 +34,15 @@ impl Belief<'_> {
             refused |= !is_kept;
             is_kept
         };
-        let Delta { host_term, stage, members, removed, profiles, rounds } = delta;
+        let Delta { claim, stage, members, removed, profiles, rounds } = delta;
         let known = self.held.host_term();
-        *host_term = host_term.filter(|&term| {
-            keeps(
+        claim.take_if(|&mut Claim { term, .. }| {
+            !keeps(
                 known >= Some(term)
                     || numbers.take_term(self.now, known.map(|known| known.number), term.number),
             )
         });
-        let highest = known.max(*host_term);
+        let highest = known.max(claim.map(|claim| claim.term));
         stage.take_if(|record| !keeps(self.believes(record, highest, numbers)));
         members.retain(|member| keeps(plausible::is_seat_possible(member)));
         let is_member = |player: PlayerId| self.held.remembers_with(members, player);
@@ -122,14 +122,18 @@ mod tests {
         Term { number, host: replica(1) }
     }
 
+    fn claim(number: u32) -> Option<Claim> {
+        Some(Claim { term: term(number), signed_by: None })
+    }
+
     /// The part of a delta that a guest believes, and why it refuses the rest. The guest knows players 1
     /// and 2 and the result of the first round.
     fn believed(mut delta: Delta) -> (Delta, Option<RefusalReason>) {
         let mut held = GameState::default();
         let members = [1, 2].map(|bits| Member { player: replica(bits).player, seat: 0 }).to_vec();
         let stage = StageRecord::new(ROUND, term(5), 1, Settings::default(), Stage::Result);
-        let (host_term, stage) = (Some(term(5)), Some(stage));
-        let _ = held.merge(&Delta { host_term, stage, members, ..Delta::default() });
+        let (claim, stage) = (claim(5), Some(stage));
+        let _ = held.merge(&Delta { claim, stage, members, ..Delta::default() });
         let now = Instant::from_micros(0);
         let belief = Belief { held: &held, game_time: None, now };
         let refused = belief.admit(&mut delta, &mut Numbers::new(now));
@@ -174,7 +178,7 @@ mod tests {
 
     #[test]
     fn the_term_rises_step_by_step() {
-        let host_term = |number| Delta { host_term: Some(term(number)), ..Delta::default() };
+        let host_term = |number| Delta { claim: claim(number), ..Delta::default() };
         for number in [4, 5, 6] {
             assert_eq!(believed(host_term(number)), (host_term(number), None));
         }

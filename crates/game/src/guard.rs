@@ -68,13 +68,13 @@ impl Guard<'_> {
     /// A [`RefusalReason`] if the delta holds something that no honest guest sends. Nothing of it may be
     /// merged then.
     pub fn admit(&self, delta: &mut Delta, delivery: Delivery) -> Result<(), RefusalReason> {
-        let Delta { host_term, stage, members, removed, profiles, rounds } = delta;
+        let Delta { claim, stage, members, removed, profiles, rounds } = delta;
         let is_hosts =
-            host_term.is_some() || stage.is_some() || !members.is_empty() || !removed.is_empty();
+            claim.is_some() || stage.is_some() || !members.is_empty() || !removed.is_empty();
         if is_hosts && delivery != Delivery::CatchUp {
             return Err(RefusalReason::HostOnly);
         }
-        *host_term = None;
+        *claim = None;
         stage.take_if(|record| !self.is_credible(record));
         self.admit_members(members);
         let is_member = |player: PlayerId| self.held.remembers_with(members, player);

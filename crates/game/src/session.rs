@@ -79,7 +79,7 @@ use protocol::delta::{Delta, Profile, StampedProfile};
 use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::{Invitation, InviteCodes};
 use protocol::limits::PROTOCOL_VERSION;
-use protocol::peer::{Channel, DecodeError, Message, Refusal, Vote};
+use protocol::peer::{DecodeError, Message, Refusal, Vote};
 use protocol::stage::Stage;
 use protocol::time::{GameTime, Instant};
 
@@ -334,6 +334,7 @@ impl Session {
         if let Some(saved) = Saved::decode(bytes, game, player) {
             self.clock = Clock::set(now, saved.now + saved_age);
             self.replicated.merge(Changes::default(), &saved.state);
+            self.sign_own_claim();
             self.presence = Presence::new(saved.presence);
             // The link with which the page was opened may be older than the state, or newer.
             let link = self.invite_codes.present();
@@ -423,10 +424,10 @@ impl Session {
     fn say_goodbye(&mut self) {
         for id in self.links.established() {
             self.flush_reliably(id);
-            self.outbox.send(id, Channel::Control, &Message::Bye);
+            self.outbox.send(id, Message::Bye);
         }
         for id in self.links.take_all() {
-            self.outbox.command(Command::Close { link: id });
+            self.outbox.close(id);
         }
         self.signalling.close();
     }
@@ -514,7 +515,7 @@ impl Session {
 
     /// Tells the peer why the link ends, and closes it.
     fn dismiss(&mut self, now: Instant, id: LinkId, refusal: Refusal) {
-        self.outbox.send(id, Channel::Control, &Message::Refused(refusal));
+        self.outbox.send(id, Message::Refused(refusal));
         self.close_link(now, id);
     }
 }

@@ -20,7 +20,7 @@ use protocol::commitment::Commitment;
 use protocol::delta::{Count, Delta, Member, Profile, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::ROUNDS;
-use protocol::stage::{RoundId, StageRecord, Term};
+use protocol::stage::{Claim, RoundId, StageRecord, Term};
 
 use crate::changes::{Changes, MergeOutcome};
 use crate::limits;
@@ -64,7 +64,7 @@ type Appearance = (Profile, Option<SignedBy>);
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GameState {
-    host_term: Max<Option<Term>>,
+    claim: Max<Option<Claim>>,
     stage: Max<Option<StageRecord>>,
     /// Everybody who was ever a member, with its seat. With [`removed`](Self::removed), it is a
     /// two-phase set.
@@ -77,7 +77,7 @@ pub struct GameState {
 impl Default for GameState {
     fn default() -> Self {
         Self {
-            host_term: Max::new(None),
+            claim: Max::new(None),
             stage: Max::new(None),
             seats: LiteMap::new(),
             removed: GSet::new(),
@@ -92,7 +92,13 @@ impl GameState {
     /// The highest term that is known. Its holder is the host.
     #[must_use]
     pub fn host_term(&self) -> Option<Term> {
-        *self.host_term.value()
+        self.claim.value().as_ref().map(|claim| claim.term)
+    }
+
+    /// The highest term that is known, with its host's signature.
+    #[must_use]
+    pub fn claim(&self) -> Option<Claim> {
+        *self.claim.value()
     }
 
     /// The stage that the match is in.
@@ -249,7 +255,7 @@ impl GameState {
     /// Merges a delta into the state, and adds the keys of what it raises to `changes`.
     pub(crate) fn merge_after(&mut self, mut changes: Changes, delta: &Delta) -> MergeOutcome {
         let mut refuted = 0;
-        changes.stage |= self.host_term.raise(delta.host_term);
+        changes.stage |= self.claim.raise(delta.claim);
         if self.stage.value() < &delta.stage {
             changes.stage |= self.stage.raise(delta.stage.clone());
             self.prune();

@@ -11,7 +11,7 @@ use protocol::id::{PlayerId, Replica};
 use protocol::limits::{PLAYERS, PRESS_BURST, PRESSES_PER_SECOND};
 use protocol::name::Name;
 use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
+use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 use protocol::time::GameTime;
 
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
@@ -30,8 +30,8 @@ fn state(stage: Stage) -> GameState {
     let member = |seat: u32| Member { player: replica(u64::from(seat) + 1, 0).player, seat };
     let members = (0..4).map(member).collect();
     let mut state = GameState::default();
-    let (host_term, stage) = (Some(term), Some(record));
-    let _ = state.merge(&Delta { host_term, stage, members, ..Delta::default() });
+    let (claim, stage) = (Some(Claim { term, signed_by: None }), Some(record));
+    let _ = state.merge(&Delta { claim, stage, members, ..Delta::default() });
     state
 }
 

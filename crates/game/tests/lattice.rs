@@ -10,7 +10,7 @@ use protocol::commitment::Commitment;
 use protocol::delta::{Delta, Member, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
+use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 use protocol::time::GameTime;
 
 fn player() -> impl Strategy<Value = PlayerId> {
@@ -80,21 +80,22 @@ fn round_delta() -> impl Strategy<Value = RoundDelta> {
 }
 
 fn delta() -> impl Strategy<Value = Delta> {
+    let claim = (term(), 1..3_u8).prop_map(|(term, by)| Claim { term, signed_by: signed_by(by) });
     let member = (player(), 0..9_u32).prop_map(|(player, seat)| Member { player, seat });
     let profile = (player(), 0..4_u32, "[a-d]", 1..3_u8).prop_map(|(player, stamp, name, by)| {
         let profile = game::profile(&name, 0).expect("a letter is a name");
         (player, StampedProfile { stamp, profile, signed_by: signed_by(by) })
     });
     (
-        prop::option::of(term()),
+        prop::option::of(claim),
         prop::option::of(stage()),
         prop::collection::vec(member, 0..3),
         prop::collection::vec(player(), 0..2),
         prop::collection::vec(profile, 0..3),
         prop::collection::vec(round_delta(), 0..3),
     )
-        .prop_map(|(host_term, stage, members, removed, profiles, rounds)| Delta {
-            host_term,
+        .prop_map(|(claim, stage, members, removed, profiles, rounds)| Delta {
+            claim,
             stage,
             members,
             removed,

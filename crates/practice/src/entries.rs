@@ -13,7 +13,7 @@ use protocol::delta::{
 };
 use protocol::id::{PlayerId, Replica};
 use protocol::peer::{self, Message};
-use protocol::stage::{RoundId, StageRecord};
+use protocol::stage::{Claim, RoundId, StageRecord, Term};
 
 use crate::clients::{config, key, player};
 
@@ -84,6 +84,7 @@ pub fn bytes_without_proofs(message: &Message) -> usize {
             2 * proved.len()
         }
         Message::Delta(delta) | Message::Push { delta, .. } => {
+            delta.claim.iter_mut().for_each(|claim| claim.signed_by = None);
             delta.profiles.iter_mut().for_each(|(_, profile)| profile.signed_by = None);
             delta.rounds.iter_mut().for_each(|round| round.commitments.clear());
             delta.rounds.iter().map(|round| 2 * round.counts.len() + round.seals.len()).sum()
@@ -124,7 +125,15 @@ pub fn profile(player: PlayerId, stamp: u32, profile: Profile) -> (PlayerId, Sta
     (player, StampedProfile { signed_by, ..unsigned })
 }
 
-fn sign(player: PlayerId, statement: Statement) -> Option<SignedBy> {
+/// A term with the signature of its host, if it has a key.
+#[must_use]
+pub fn claim(term: Term) -> Claim {
+    Claim { term, signed_by: sign(term.host.player, term.statement()) }
+}
+
+/// A player's signature, if it has a key.
+#[must_use]
+pub fn sign(player: PlayerId, statement: Statement) -> Option<SignedBy> {
     let key = key(number(player)?);
     Some(SignedBy { key, signature: ideal::sign(key, statement) })
 }

@@ -27,6 +27,8 @@ pub enum Purpose {
     Profile,
     /// The statement that a replica proves its counts of a round with these hash chains.
     Commitment,
+    /// The statement that a replica hosts in a term.
+    Claim,
     /// A key or a signature of [`ideal`](crate::ideal).
     Ideal,
 }
@@ -46,6 +48,7 @@ impl Purpose {
             Self::InviteCode => b"seesaw:link.",
             Self::Profile => b"seesaw:looks",
             Self::Commitment => b"seesaw:count",
+            Self::Claim => b"seesaw:claim",
             Self::Ideal => b"seesaw:ideal",
         }
     }

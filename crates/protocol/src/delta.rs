@@ -12,13 +12,13 @@ use serde::{Deserialize, Serialize};
 use crate::commitment::Commitment;
 use crate::id::{PlayerId, Replica};
 use crate::name::Name;
-use crate::stage::{RoundId, StageRecord, Term};
+use crate::stage::{Claim, RoundId, StageRecord};
 
 /// A part of the replicated state; merging it is idempotent, commutative and associative.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Delta {
     /// The highest term that the sender knows; its holder is the host.
-    pub host_term: Option<Term>,
+    pub claim: Option<Claim>,
     /// The stage that the host called.
     pub stage: Option<StageRecord>,
     /// Members that were entered, each with its seat.
@@ -35,7 +35,7 @@ impl Delta {
     /// Whether the delta has no entries.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.host_term.is_none()
+        self.claim.is_none()
             && self.stage.is_none()
             && self.members.is_empty()
             && self.removed.is_empty()
@@ -183,7 +183,7 @@ pub enum Section {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Digest {
     /// The highest term that the replica knows; it accepts the holder as its host.
-    pub host_term: Option<Term>,
+    pub claim: Option<Claim>,
     /// A hash for each section that the replica holds. Sections with equal hashes are taken to be
     /// equal.
     pub sections: Vec<(Section, u64)>,

@@ -7,6 +7,7 @@ use proof::key::Statement;
 
 use crate::base32;
 use crate::peer::Hello;
+use crate::stage::Claim;
 
 /// The hash of one part of a [`Transcript`].
 pub type PartHash = [u8; 32];
@@ -69,10 +70,13 @@ pub fn hash_description(sdp: &str) -> PartHash {
     hash(Purpose::Transcript, &[b"description", sdp.as_bytes()])
 }
 
-/// The hash of a hello.
+/// The hash of a hello. It leaves out the signature of the claim, which is verified by itself, and for which the
+/// sender may still be waiting.
 #[must_use]
 pub fn hash_hello(hello: &Hello) -> PartHash {
-    hash(Purpose::Transcript, &[b"hello", &crate::peer::plain_bytes(hello)])
+    let claim = hello.host_term().map(|term| Claim { term, signed_by: None });
+    let hello = Hello { claim, ..hello.clone() };
+    hash(Purpose::Transcript, &[b"hello", &crate::peer::plain_bytes(&hello)])
 }
 
 /// Digits of the number of a restart in its proof: 35 bits.

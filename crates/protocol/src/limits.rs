@@ -5,7 +5,7 @@ use core::time::Duration;
 
 /// The version of the peer protocol. It rises with every change that an older page would misread. A
 /// peer of another version is refused, and its player reads why.
-pub const PROTOCOL_VERSION: u32 = 13;
+pub const PROTOCOL_VERSION: u32 = 14;
 
 /// The largest message on a data channel, in bytes. 16 KiB is the size that every browser accepts
 /// in one piece (RFC 8831 section 6.6 and practice). The link to the sender of a larger message is

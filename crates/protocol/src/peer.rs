@@ -17,7 +17,7 @@ use crate::gesture::Gesture;
 use crate::id::{GameId, PlayerId, Replica};
 use crate::invitation::InviteProof;
 use crate::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
-use crate::stage::{RoundId, StageTag, Term};
+use crate::stage::{Claim, RoundId, StageTag, Term};
 use crate::time::GameTime;
 
 /// An encoded message. One with as many counts as [`ProvedCounts`] holds in place takes no memory on the heap.
@@ -107,7 +107,7 @@ pub enum Message {
     },
     /// Announces the host's term: the sender's own, when it takes over as host, or another's, when
     /// the sender knows a higher term than the receiver. On the control channel.
-    Claim(Term),
+    Claim(Claim),
     /// From the host, on the control channel: who is connected, and in a pause who is ready.
     Presence {
         /// The present pause ([`StageRecord::pause_id`](crate::stage::StageRecord::pause_id)); `None` in a
@@ -165,6 +165,20 @@ pub enum Message {
     Checksum(Checksum),
 }
 
+impl Message {
+    /// The claim that the message carries.
+    pub const fn claim_mut(&mut self) -> Option<&mut Claim> {
+        match self {
+            Self::Claim(claim) => Some(claim),
+            Self::Hello(Hello { claim, .. })
+            | Self::Digest(Digest { claim, .. })
+            | Self::Delta(Delta { claim, .. })
+            | Self::Push { delta: Delta { claim, .. }, .. } => claim.as_mut(),
+            _ => None,
+        }
+    }
+}
+
 /// A player's wish for the end of a pause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Vote {
@@ -205,7 +219,7 @@ pub struct Hello {
     /// The sender's profile.
     pub profile: StampedProfile,
     /// The highest term that the sender knows.
-    pub host_term: Option<Term>,
+    pub claim: Option<Claim>,
     /// Whether the sender hosts, and other players are connected with it.
     pub has_guests: bool,
 }
@@ -219,6 +233,12 @@ impl Hello {
     pub fn replica(&self) -> Replica {
         let player = PlayerId::of(self.game, self.key);
         Replica { player, incarnation: self.incarnation }
+    }
+
+    /// The highest term that the sender knows.
+    #[must_use]
+    pub fn host_term(&self) -> Option<Term> {
+        self.claim.map(|claim| claim.term)
     }
 }
 

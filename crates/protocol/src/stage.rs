@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use proof::hash::Purpose;
+use proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 
 use crate::delta::Team;
@@ -19,6 +21,25 @@ pub struct Term {
     pub number: u32,
     /// The replica that claimed the term and hosts in it.
     pub host: Replica,
+}
+
+impl Term {
+    /// The statement with which the host claims this term. Its id is made of the game, so the statement counts in
+    /// no other game.
+    #[must_use]
+    pub fn statement(&self) -> Statement {
+        Statement::new(Purpose::Claim, &[&crate::peer::plain_bytes(self)])
+    }
+}
+
+/// A term, signed by its host. So anybody can pass a term on, and nobody can invent one for another player.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Claim {
+    /// The term.
+    pub term: Term,
+    /// The host's signature of [`Term::statement`]. A host that is waiting for it sends no message that names
+    /// the term.
+    pub signed_by: Option<SignedBy>,
 }
 
 /// A round of the game. Matches are numbered from 1, and so are the rounds of each. Parted groups may each play

@@ -7,7 +7,7 @@ use protocol::id::{GameId, PlayerId, Replica};
 use protocol::limits::PROTOCOL_VERSION;
 use protocol::name::Name;
 use protocol::peer::Hello;
-use protocol::stage::Term;
+use protocol::stage::{Claim, Term};
 
 fn hello() -> Hello {
     let name = Name::clean("Ana").expect("a name");
@@ -19,7 +19,7 @@ fn hello() -> Hello {
         nonce: [[3; 8]; 2],
         incarnation: 4,
         profile: StampedProfile { stamp: 5, profile, signed_by: None },
-        host_term: None,
+        claim: None,
         has_guests: false,
     }
 }
@@ -67,7 +67,7 @@ fn the_hash_of_a_hello_covers_each_field() {
         |hello: &mut Hello| hello.profile.stamp += 1,
         |hello: &mut Hello| {
             let host = Replica { player: PlayerId::from_random(1), incarnation: 0 };
-            hello.host_term = Some(Term { number: 1, host });
+            hello.claim = Some(Claim { term: Term { number: 1, host }, signed_by: None });
         },
         |hello: &mut Hello| hello.has_guests = true,
     ] {

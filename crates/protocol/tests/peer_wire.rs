@@ -16,7 +16,7 @@ use protocol::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
 use protocol::name::Name;
 use protocol::peer::{DecodeError, Hello, Message, Present, Refusal, Vote, decode, encode};
 use protocol::settings::{Settings, Twist};
-use protocol::stage::{RoundId, Stage, StageRecord, StageTag, Term};
+use protocol::stage::{Claim, RoundId, Stage, StageRecord, StageTag, Term};
 use protocol::time::GameTime;
 
 const PLAYER: PlayerId = PlayerId::from_random(0x0102_0304_0506_0708);
@@ -27,6 +27,10 @@ const ROUND: RoundId = RoundId { match_no: 1, round_no: 2 };
 fn signed_by() -> Option<SignedBy> {
     let (key, signature) = (PublicKey::from([0xaa; 32]), Signature::from([0xbb; 64]));
     Some(SignedBy { key, signature })
+}
+
+fn claim() -> Claim {
+    Claim { term: TERM, signed_by: signed_by() }
 }
 
 fn element(byte: u8) -> Element {
@@ -77,7 +81,7 @@ fn delta() -> Delta {
         seals: vec![Seal { replica: REPLICA, unused: 98, element: element(0x33) }],
     };
     Delta {
-        host_term: Some(TERM),
+        claim: Some(claim()),
         stage: Some(stage()),
         members: vec![Member { player: PLAYER, seat: 1 }],
         removed: vec![PLAYER],
@@ -88,7 +92,7 @@ fn delta() -> Delta {
 
 const COUNTS: (Section, u64) = (Section::Counts(ROUND), 7);
 
-/// One message of each kind, with its bytes since protocol version 13.
+/// One message of each kind, with its bytes since protocol version 14.
 fn golden() -> Vec<(Message, String)> {
     const P: &str = "0102030405060708";
     let hello = Hello {
@@ -98,7 +102,7 @@ fn golden() -> Vec<(Message, String)> {
         nonce: [[0xdd; 8]; 2],
         incarnation: 3,
         profile: profile(),
-        host_term: Some(TERM),
+        claim: Some(claim()),
         has_guests: true,
     };
     let signature = Signature::from([0xcc; 64]);
@@ -111,14 +115,14 @@ fn golden() -> Vec<(Message, String)> {
     let profile = format!("0503416e6104010101010102 {signed}");
     let codes = "00".repeat(32);
     let whole = format!(
-        "0102{P}03 010102 02{P}03 01 030f010800 0101 00 {codes} 0105 01{P}01 01{P}04 ac02 01ac0201{P} 01{P}01 01{P} 01{P}{profile} \
+        "0102{P}03{signed} 010102 02{P}03 01 030f010800 0101 00 {codes} 0105 01{P}01 01{P}04 ac02 01ac0201{P} 01{P}01 01{P} 01{P}{profile} \
          010102 01{P}03ac02{roots}{signed} 01{P}0302c801{counted} 01{P}0362{sealed}"
     );
     vec![
         (
             Message::Hello(hello),
             format!(
-                "000d 0000000000000abc {} {} 03 {profile} 0102{P}03 01",
+                "000e 0000000000000abc {} {} 03 {profile} 0102{P}03{signed} 01",
                 "ee".repeat(32),
                 "dd".repeat(16),
             ),
@@ -131,7 +135,7 @@ fn golden() -> Vec<(Message, String)> {
         (Message::Delta(live), format!("05 0000000000 01 0102 00 01{P}0302c801{counted} 00")),
         (Message::Delta(delta()), format!("05 {whole}")),
         (
-            Message::Digest(Digest { host_term: None, sections: vec![COUNTS] }),
+            Message::Digest(Digest { claim: None, sections: vec![COUNTS] }),
             "06 00 01 040102 07".into(),
         ),
         (
@@ -139,7 +143,7 @@ fn golden() -> Vec<(Message, String)> {
             "07020001 01".into(),
         ),
         (Message::Push { delta: delta(), last: true }, format!("08 {whole} 01")),
-        (Message::Claim(TERM), format!("0902{P}03")),
+        (Message::Claim(claim()), format!("0902{P}03{signed}")),
         (presence(None, vec![present(None)]), format!("0a00 01{P}0001")),
         (presence(Some(ROUND), vec![present(Some(300))]), format!("0a010102 01{P}01ac0201")),
         (proof, format!("0b{}{}", "cc".repeat(64), "00".repeat(64))),

@@ -6,7 +6,7 @@
 //! They tell lies that honest sessions can recognise, so that every promise to honest players must
 //! hold. Among these are presses, seals and names of others that could be true, and are not. Lies that
 //! nothing can refute are left out (ADR 0017): a member that brings a removal or a stage of a parted
-//! group that never was. For the same reason the damage spares claims and pushes, which may be believed; pushes
+//! group that never was. For the same reason the damage spares pushes, which may be believed; they
 //! are replaced by lies instead. There are two exceptions. A member claims the next term, which a host accepts
 //! unless it is the incumbent (ADR 0026). And guests of a new host can't tell whether its time is true, but once
 //! that host is gone their clocks must agree.
@@ -34,7 +34,8 @@ use crate::scene::Scene;
 use crate::tab::Tab;
 use clock::FalseClock;
 use lies::{
-    alone, contradiction, count, counts, encode, more_presses, profile, proved, push, seal,
+    alone, claim, contradiction, count, counts, encode, more_presses, next_number, profile, proved,
+    push, seal,
 };
 use practice::random::Rng;
 
@@ -68,8 +69,7 @@ pub(crate) struct ByzantinePlayers {
     rng: Rng,
     /// The players of whom each one has said, as a guest, that they were removed.
     removals: BTreeMap<TabId, Vec<TabId>>,
-    /// The byzantine players who have hosted, and everybody of whom a byzantine host has said so.
-    /// Others believe their removals and refusals (ADR 0017).
+    /// The byzantine players who have hosted. Others believe their removals and refusals (ADR 0017).
     hosts: BTreeSet<TabId>,
     /// The clock of each of them, as a guest and as the host.
     clocks: BTreeMap<(TabId, bool), FalseClock>,
@@ -101,18 +101,17 @@ impl ByzantinePlayers {
         }
         let link = self.rng.pick(&links);
         if self.rng.percent(10) {
-            return Some(Act::Send(self.flood(link)));
+            return Some(Act::Send(self.flood(&scene.tabs[tab], link)));
         }
         let stage = session.state().stage();
-        let me = scene.tabs[tab].replica();
         let (kind, bytes) = if session.is_host() {
             let (kind, message) = match self.rng.below(10) {
-                0 => self.name_host(scene, session),
+                0 => self.name_host(scene, &scene.tabs[tab]),
                 1 | 2 => ("byzantine: a host's live counts", self.live_counts(stage, 20)),
                 3 | 4 => self.contradict(&scene.tabs[tab]),
                 5 => ("byzantine: a host says goodbye, and stays", Message::Bye),
                 _ => {
-                    let delta = self.impossible(scene, me, stage);
+                    let delta = self.impossible(scene, tab, stage);
                     ("byzantine: a host's delta that can't be true", Message::Delta(delta))
                 }
             };
@@ -132,19 +131,16 @@ impl ByzantinePlayers {
         Some(Act::Send(Forgery { kind, link, channel, bytes, times: 1 }))
     }
 
-    /// Draws a guest that has not claimed the host's place, and says that it hosts.
-    fn name_host(&mut self, scene: &Scene, session: &game::Session) -> (&'static str, Message) {
-        let number = session.state().host_term().map_or(1, |term| term.number.saturating_add(1));
-        let tab = TabId::new(self.rng.index(scene.tabs.len()));
-        self.hosts.insert(tab);
-        let host = scene.tabs[tab].replica();
-        ("byzantine: a guest is said to host", Message::Claim(Term { number, host }))
+    /// Draws a player, and says that it hosts in the next term.
+    fn name_host(&mut self, scene: &Scene, page: &Tab) -> (&'static str, Message) {
+        let host = scene.tabs[TabId::new(self.rng.index(scene.tabs.len()))].replica();
+        let term = Term { number: next_number(page), host };
+        ("byzantine: a guest is said to host", Message::Claim(claim(page, term)))
     }
 
     /// Draws a message that is small to send and large to answer, many times.
-    fn flood(&mut self, link: LinkId) -> Forgery {
+    fn flood(&mut self, page: &Tab, link: LinkId) -> Forgery {
         let sections = vec![Section::Stage, Section::Members, Section::Profiles];
-        let host_term = None;
         let (kind, channel, message) = match self.rng.below(7) {
             0 => (
                 "byzantine: flood of pings",
@@ -159,7 +155,7 @@ impl ByzantinePlayers {
             2 => (
                 "byzantine: flood of digests",
                 Channel::Control,
-                Message::Digest(Digest { host_term, sections: vec![(Section::Stage, 1)] }),
+                Message::Digest(Digest { claim: None, sections: vec![(Section::Stage, 1)] }),
             ),
             3 => {
                 let vote = Message::Vote { pause: FIRST_ROUND, vote: Vote::Hold };
@@ -174,8 +170,7 @@ impl ByzantinePlayers {
                 ("byzantine: flood of reactions", Channel::Live, react)
             }
             _ => {
-                let host = Replica { player: PlayerId::from_random(1), incarnation: 0 };
-                let claim = Message::Claim(Term { number: 1, host });
+                let claim = Message::Claim(claim(page, Term { number: 0, host: page.replica() }));
                 ("byzantine: flood of claims", Channel::Control, claim)
             }
         };
@@ -210,7 +205,8 @@ impl ByzantinePlayers {
     }
 
     /// Draws a delta of which nothing can be true, whoever says it.
-    fn impossible(&mut self, scene: &Scene, me: Replica, stage: Option<&StageRecord>) -> Delta {
+    fn impossible(&mut self, scene: &Scene, tab: TabId, stage: Option<&StageRecord>) -> Delta {
+        let (page, me) = (&scene.tabs[tab], scene.tabs[tab].replica());
         let victim = TabId::new(self.rng.index(scene.tabs.len()));
         let victim = scene.tabs[victim].replica();
         let nobody = PlayerId::from_random(self.rng.bits());
@@ -219,7 +215,7 @@ impl ByzantinePlayers {
             0 => delta.members.push(Member { player: nobody, seat: u32::MAX }),
             1 => delta.removed.push(nobody),
             2 => delta.profiles.push(profile(victim.player)),
-            3 => delta.host_term = Some(Term { number: u32::MAX, host: me }),
+            3 => delta.claim = Some(claim(page, Term { number: u32::MAX, host: me })),
             4 => delta.stage = stage.map(|record| self.impossible_stage(record, nobody)),
             5 => {
                 let replica = Replica { player: nobody, incarnation: 0 };
@@ -283,11 +279,7 @@ impl ByzantinePlayers {
             }
             return encode(&Message::Pong { nonce, now: told });
         }
-        // A damaged claim could still be a valid one, and make a byzantine player the host.
-        if is_host
-            || matches!(message, Ok(Message::Claim(_)) | Err(_))
-            || !self.rng.per_million(2_000)
-        {
+        if is_host || message.is_err() || !self.rng.per_million(2_000) {
             return bytes;
         }
         let at = self.rng.index(bytes.len());
@@ -298,8 +290,8 @@ impl ByzantinePlayers {
             bytes[at] ^= 1 << self.rng.below(8);
             scene.env.tally.fault("byzantine: bit flipped");
         }
-        // The damage may have turned it into a claim.
-        if matches!(peer::decode(&bytes), Ok(Message::Claim(_) | Message::Push { .. })) {
+        // The damage may have turned it into a push.
+        if matches!(peer::decode(&bytes), Ok(Message::Push { .. })) {
             bytes.clear();
         }
         bytes
@@ -314,14 +306,14 @@ impl ByzantinePlayers {
         let stage = scene.tabs[tab].session().and_then(|session| session.state().stage()).cloned();
         let (kind, message) = match peer::decode(&bytes) {
             Ok(Message::Hello(hello)) if !is_host => {
-                let host_term = Some(Term { number: u32::MAX, host: me });
+                let claim = Some(claim(&scene.tabs[tab], Term { number: u32::MAX, host: me }));
                 (
                     "byzantine: hello that its sender has not signed",
-                    Message::Hello(Hello { host_term, ..hello }),
+                    Message::Hello(Hello { claim, ..hello }),
                 )
             }
             Ok(Message::Push { last, .. }) if !is_host => {
-                let delta = self.impossible(scene, me, stage.as_ref());
+                let delta = self.impossible(scene, tab, stage.as_ref());
                 ("byzantine: push that can't be true", push(delta, last))
             }
             _ => return bytes,
@@ -337,7 +329,7 @@ impl ByzantinePlayers {
         tab: TabId,
         stage: Option<&StageRecord>,
     ) -> (&'static str, Vec<u8>) {
-        let me = scene.tabs[tab].replica();
+        let (page, me) = (&scene.tabs[tab], scene.tabs[tab].replica());
         let victims_tab = TabId::new(self.rng.index(scene.tabs.len()));
         let victim = scene.tabs[victims_tab].replica();
         let round = stage.map_or(FIRST_ROUND, |record| record.round);
@@ -349,7 +341,7 @@ impl ByzantinePlayers {
                 ("byzantine: count of another player", counts(round, victim, high, high))
             }
             3 => {
-                let rounds = vec![self.too_many_presses(&scene.tabs[tab], round, high / 4)];
+                let rounds = vec![self.too_many_presses(page, round, high / 4)];
                 let delta = Delta { rounds, ..Delta::default() };
                 ("byzantine: more presses than humanly possible", Message::Delta(delta))
             }
@@ -357,7 +349,7 @@ impl ByzantinePlayers {
                 let other = RoundId { round_no: round.round_no.wrapping_add(1), ..round };
                 ("byzantine: count of another round", counts(other, me, 3, 3))
             }
-            5 => ("byzantine: stage", self.false_stage(stage, victim)),
+            5 => ("byzantine: stage", self.false_stage(page, stage, victim)),
             6 if victim.player != me.player && !self.hosts.contains(&tab) => {
                 self.removals.entry(tab).or_default().push(victims_tab);
                 let delta = Delta { removed: vec![victim.player], ..Delta::default() };
@@ -370,9 +362,9 @@ impl ByzantinePlayers {
             }
             8 if victim.player != me.player => {
                 let term = Term { number: high, host: victim };
-                ("byzantine: claim for another player", Message::Claim(term))
+                ("byzantine: claim for another player", Message::Claim(claim(page, term)))
             }
-            8 => self.claim_next_term(&scene.tabs[tab]),
+            8 => self.claim_next_term(page),
             9 => ("byzantine: push without a pull", push(Delta::default(), false)),
             10 => ("byzantine: presence", alone(me.player)),
             11 if victim.player != me.player => {
@@ -383,13 +375,13 @@ impl ByzantinePlayers {
                 ("byzantine: refusal", Message::Refused(Refusal::Removed))
             }
             13 | 14 => {
-                let delta = self.impossible(scene, me, stage);
+                let delta = self.impossible(scene, tab, stage);
                 ("byzantine: delta that can't be true", Message::Delta(delta))
             }
             15 => {
                 let number = self.rng.pick(&[u32::MAX, u32::MAX / 2, 1_000_000]);
                 let term = Term { number, host: me };
-                ("byzantine: claim of a term out of reach", Message::Claim(term))
+                ("byzantine: claim of a term out of reach", Message::Claim(claim(page, term)))
             }
             16 => ("byzantine: digest", self.digest()),
             17 => {
@@ -402,7 +394,7 @@ impl ByzantinePlayers {
                 let term = stage.map_or(Term { number: 1, host: victim }, |record| record.term);
                 ("byzantine: suspicion of the host", Message::Suspect(term))
             }
-            21..24 => self.contradict(&scene.tabs[tab]),
+            21..24 => self.contradict(page),
             24 => ("byzantine: a guest says goodbye, and stays", Message::Bye),
             _ => return ("byzantine: empty message", Vec::new()),
         };
@@ -412,9 +404,8 @@ impl ByzantinePlayers {
     /// Claims the next term, which a host accepts unless it is the incumbent.
     fn claim_next_term(&mut self, page: &Tab) -> (&'static str, Message) {
         self.hosts.insert(page.id());
-        let known = page.session().and_then(|session| session.state().host_term());
-        let term = Term { number: known.map_or(1, |known| known.number + 1), host: page.replica() };
-        ("byzantine: claim of the next term", Message::Claim(term))
+        let term = Term { number: next_number(page), host: page.replica() };
+        ("byzantine: claim of the next term", Message::Claim(claim(page, term)))
     }
 
     /// Draws one of the player's incarnations, and proves as many presses of each key as a round of a minute has
@@ -458,7 +449,7 @@ impl ByzantinePlayers {
     fn digest(&mut self) -> Message {
         let round = Section::Counts(RoundId { match_no: u16::MAX, round_no: 7 });
         let sections = vec![(Section::Members, self.rng.bits()), (round, self.rng.bits())];
-        Message::Digest(Digest { host_term: None, sections })
+        Message::Digest(Digest { claim: None, sections })
     }
 
     fn reaction(&mut self) -> Gesture {
@@ -472,7 +463,7 @@ impl ByzantinePlayers {
         (0..len).map(|_| u8::try_from(self.rng.below(256)).unwrap_or(0)).collect()
     }
 
-    fn false_stage(&mut self, stage: Option<&StageRecord>, host: Replica) -> Message {
+    fn false_stage(&mut self, page: &Tab, stage: Option<&StageRecord>, host: Replica) -> Message {
         let mut delta = Delta::default();
         let number = u32::try_from(self.rng.between(1, 50)).unwrap_or(1);
         if let Some(record) = stage {
@@ -481,7 +472,7 @@ impl ByzantinePlayers {
                 Some(StageRecord { term, stage: Stage::Podium { last: 1 }, ..record.clone() });
         }
         if self.rng.percent(50) {
-            delta.host_term = Some(Term { number, host });
+            delta.claim = Some(claim(page, Term { number, host }));
         }
         Message::Delta(delta)
     }

@@ -197,6 +197,9 @@ pub enum Forgery {
     /// A stage that no host has called, or that none can call.
     #[error("a stage of {0:?}")]
     Stage(RoundId),
+    /// A term in which its honest host has never hosted.
+    #[error("{0:?}, which nobody has claimed")]
+    Term(Term),
     /// More entries than the bounds, or a number out of reach.
     #[error("more than the bounds allow")]
     Bounds,

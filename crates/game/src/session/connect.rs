@@ -229,7 +229,7 @@ impl Session {
         let hello = self.hello(id);
         let link = self.links.get_mut(id);
         let Some(early) = link.and_then(|link| link.open(now, &hello)) else { return };
-        self.outbox.send(id, Channel::Control, &Message::Hello(hello));
+        self.outbox.send(id, Message::Hello(hello));
         for bytes in early {
             self.take_message(now, id, Channel::Control, &bytes);
         }
@@ -246,7 +246,7 @@ impl Session {
 
     /// Closes a link.
     pub(super) fn close_link(&mut self, now: Instant, id: LinkId) {
-        self.outbox.command(Command::Close { link: id });
+        self.outbox.close(id);
         self.drop_link(now, id);
     }
 

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use protocol::gesture::{Gesture, Reaction};
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
-use protocol::peer::{Channel, Message};
+use protocol::peer::Message;
 use protocol::stage::Stage;
 use protocol::time::Instant;
 
@@ -142,12 +142,12 @@ impl Session {
             // A former host may still have gestures of others.
             for (_, gesture) in gestures.into_iter().filter(|&(player, _)| player == self.me.player)
             {
-                self.outbox.send(host_link, Channel::Live, &Message::Gesture(gesture));
+                self.outbox.send_live(host_link, &Message::Gesture(gesture));
             }
         } else if self.is_host() {
             let message = Message::Gestures(gestures);
             for id in self.links.established() {
-                self.outbox.send(id, Channel::Live, &message);
+                self.outbox.send_live(id, &message);
             }
         }
     }

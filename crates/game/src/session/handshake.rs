@@ -42,7 +42,7 @@ impl Session {
             nonce,
             incarnation: self.me.incarnation,
             profile: self.profile.clone(),
-            host_term: self.state().host_term(),
+            claim: self.state().claim(),
             has_guests: self.is_host() && self.has_guests_besides(self.me.player),
         }
     }
@@ -64,7 +64,7 @@ impl Session {
     pub(super) fn receive_proof(&mut self, now: Instant, id: LinkId, invitation: InviteProof) {
         let greeting = self.links.get(id).and_then(Link::greeting);
         let Some((hello, statement)) = greeting.and_then(Greeting::awaited_proof) else { return };
-        let peer_hosts = hello.host_term.is_some_and(|term| term.host == hello.replica());
+        let peer_hosts = hello.host_term().is_some_and(|term| term.host == hello.replica());
         let code = self.invite_codes.present();
         // If one of two hosts has replaced the link, neither takes the other in.
         let is_invited = if self.is_host() && peer_hosts {
@@ -98,20 +98,16 @@ impl Session {
         let replica = hello.replica();
         let was_member = self.state().is_member(replica.player);
         let Some(link) = self.links.get_mut(id) else { return };
-        let said_it_hosts = was_member && hello.host_term.is_some_and(|term| term.host == replica);
+        let said_it_hosts =
+            was_member && hello.host_term().is_some_and(|term| term.host == replica);
         let proved_code = is_invited.then_some(self.invite_codes.present());
         let mut peer = Peer::new(replica, said_it_hosts, proved_code, now);
-        peer.named_term = hello.host_term;
+        peer.claim = hello.claim;
         link.establish(peer);
         if !self.has_host() && !was_member && !is_invited {
             // The peer only knows the game's id, or an older link than this player.
             self.end_dial(id, DialEnd::Refused(Ending::Uninvited));
             return self.close_link(now, id);
-        }
-        let is_newcomer = !self.is_host() && !self.state().is_member(self.me.player);
-        if is_newcomer && hello.host_term.is_some_and(|term| term.host == self.me) {
-            // A dishonest host has named this player, which is not in the game, as the next host.
-            return self.dismiss(now, id, Refusal::NotHost);
         }
         for (other, peer) in self.links.peers_mut() {
             if other != id && peer.player() == replica.player {
@@ -122,13 +118,13 @@ impl Session {
         if self.links.get(id).is_none() {
             return;
         }
-        if let Some(term) = hello.host_term
-            && self.is_entitled(was_member, term)
+        if let Some(claim) = hello.claim
+            && self.is_entitled(was_member, claim.term)
             && !self.ignores_lone_host(hello)
             && !self.is_incumbent_against(replica.player)
             && !self.has_host_besides(replica.player)
         {
-            self.learn_host_term(now, id, term);
+            self.learn_claim(now, id, claim);
         }
         if self.is_host() {
             self.admit(now, id, hello, was_member);
@@ -146,7 +142,7 @@ impl Session {
         if let Some(discovery) = self.role.discovery_mut() {
             discovery.end_dial(id, DialEnd::MetGuest);
         }
-        if hello.host_term.is_none() || !is_known {
+        if hello.host_term().is_none() || !is_known {
             // A stranger took this player for the host; this side's hello has told it who hosts. A
             // player that knows of a host and the invite code is in the game, and its link stays, even
             // if one of the two has not heard of its membership yet.
@@ -211,7 +207,7 @@ impl Session {
         if !self.enrol(now, id) {
             return;
         }
-        if is_new && hello.host_term.is_none() {
+        if is_new && hello.host_term().is_none() {
             // It has played nowhere else.
             self.absences.record_newcomer(player);
         }
@@ -220,10 +216,10 @@ impl Session {
             let profiles = Vec::from([(player, hello.profile.clone())]);
             self.merge(&Delta { profiles, ..Delta::default() }, None);
         }
-        if let Some(peer) = self.links.peer_mut(id).filter(|_| hello.host_term.is_some()) {
+        if let Some(peer) = self.links.peer_mut(id).filter(|_| hello.host_term().is_some()) {
             peer.anti_entropy.expect_news(was_member);
         }
-        if let Some(term) = hello.host_term {
+        if let Some(term) = hello.host_term() {
             let goes_on = self.has_guests_besides(player) || self.holds_pause();
             if goes_on && hosts_alone(hello) {
                 self.lone_terms.push(term);
@@ -314,7 +310,7 @@ impl Session {
             None => self.close_link(now, id),
         }
         if refusal == Refusal::NotHost && is_from_host && !self.is_host() {
-            // The term that this player follows is a lie of an earlier host. Others may follow it too.
+            // The term that this player follows is one that its host has signed and does not hold. Others may follow it too.
             self.claim(now);
         }
     }
@@ -357,7 +353,7 @@ impl Session {
 
 /// Whether a player hosts, and nobody else is there.
 pub(super) fn hosts_alone(hello: &Hello) -> bool {
-    hello.host_term.is_some_and(|term| term.host == hello.replica()) && !hello.has_guests
+    hello.host_term().is_some_and(|term| term.host == hello.replica()) && !hello.has_guests
 }
 
 /// Whether the first of two links to one player outlasts the second. The link to the later incarnation

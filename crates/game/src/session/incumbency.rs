@@ -6,7 +6,7 @@
 //! the game's first host address stays: it is the *incumbent*.
 
 use protocol::id::PlayerId;
-use protocol::stage::Term;
+use protocol::stage::Claim;
 use protocol::time::Instant;
 
 use super::Session;
@@ -31,10 +31,10 @@ impl Session {
     }
 
     /// A peer names the highest term that it knows.
-    pub(super) fn record_named_term(&mut self, id: LinkId, term: Term) {
+    pub(super) fn record_claim(&mut self, id: LinkId, claim: Claim) {
         let Some(peer) = self.links.peer_mut(id) else { return };
-        let is_new_follower = term.host == self.me && !peer.follows(self.me);
-        peer.named_term = Some(term);
+        let is_new_follower = claim.term.host == self.me && !peer.follows(self.me);
+        peer.claim = Some(claim);
         if is_new_follower && self.is_host() {
             // It has ignored the reports that it got while it followed another host.
             self.send_presence(id);
@@ -57,15 +57,15 @@ impl Session {
             let is_next =
                 |host: &Peer| self.presence.successor(host.player()) == Some(peer.player());
             peer.claims_to_host()
-                && peer.named_term > self.state().host_term()
+                && peer.claim.map(|claim| claim.term) > self.state().host_term()
                 && self.state().is_member(peer.player())
                 && host.is_none_or(is_next)
         };
         for id in self.links.find_all(&|link: &Link| link.peer().is_some_and(has_claim)) {
             if due > now {
                 self.wake.wake_at(due);
-            } else if let Some(term) = self.links.peer(id).and_then(|peer| peer.named_term) {
-                self.learn_host_term(now, id, term);
+            } else if let Some(claim) = self.links.peer(id).and_then(|peer| peer.claim) {
+                self.learn_claim(now, id, claim);
             }
         }
     }

@@ -6,7 +6,7 @@
 
 use core::time::Duration;
 
-use protocol::peer::{Channel, Message};
+use protocol::peer::Message;
 use protocol::time::{GameTime, Instant};
 
 use super::Session;
@@ -53,7 +53,7 @@ impl Session {
         let Some(peer) = self.links.peer_mut(id) else { return };
         peer.liveness.record_ping(nonce, now);
         let round_trip_ms = peer.liveness.round_trip().map(in_millis);
-        self.outbox.send(id, Channel::Live, &Message::Ping { nonce, round_trip_ms });
+        self.outbox.send_live(id, &Message::Ping { nonce, round_trip_ms });
         self.wake.wake_at(now + pace.shortest_interval());
     }
 
@@ -75,7 +75,7 @@ impl Session {
             peer.liveness.set_round_trip(Duration::from_millis(ms.into()));
         }
         let pong = Message::Pong { nonce, now: self.clock.game(now) };
-        self.outbox.send(id, Channel::Live, &pong);
+        self.outbox.send_live(id, &pong);
     }
 
     /// The answer to a ping; the host's is also a sample of its clock.

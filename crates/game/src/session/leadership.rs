@@ -10,9 +10,9 @@ use alloc::vec::Vec;
 use protocol::delta::{Delta, Member};
 use protocol::id::{Address, PlayerId, Replica};
 use protocol::invitation::InviteCodes;
-use protocol::peer::{Channel, Message};
+use protocol::peer::Message;
 use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
+use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 use protocol::time::Instant;
 
 use super::Session;
@@ -57,11 +57,12 @@ impl Session {
         // A host that returns by an old link does not make that link valid again.
         self.invite_codes = self.known_invite_codes();
         self.merge(&first_delta_of(term, self.state(), self.invite_codes), None);
+        self.sign_own_claim();
         if former.is_some() {
             self.outbox.event(Event::HostChanged { host: self.me.player });
         }
         for id in self.links.established() {
-            self.take_over_guest(now, id, term);
+            self.take_over_guest(now, id);
         }
         self.update_presence(now);
     }
@@ -81,13 +82,13 @@ impl Session {
     }
 
     /// As a new host: makes the peer of a link its guest.
-    fn take_over_guest(&mut self, now: Instant, id: LinkId, term: Term) {
+    fn take_over_guest(&mut self, now: Instant, id: LinkId) {
         let player = self.links.peer(id).map(Peer::player);
         let was_member = player.is_some_and(|player| self.state().is_member(player));
         if !self.enrol(now, id) {
             return;
         }
-        self.outbox.send(id, Channel::Control, &Message::Claim(term));
+        self.send_claim(id);
         self.send_presence(id);
         if let Some(peer) = self.links.peer_mut(id) {
             peer.anti_entropy.set_catching_up(was_member);
@@ -118,11 +119,12 @@ impl Session {
             return;
         }
         let term = Term { number, host: self.me };
-        self.merge(&Delta { host_term: Some(term), ..Delta::default() }, None);
+        self.merge(&unsigned_claim(term), None);
+        self.sign_own_claim();
         // The guests get the term with the next delta. Claims for all would let rivals flood them.
         let follows_other = |link: &Link| link.peer().is_some_and(|peer| !peer.follows(term.host));
         for id in self.links.find_all(&follows_other) {
-            self.outbox.send(id, Channel::Control, &Message::Claim(term));
+            self.send_claim(id);
         }
     }
 
@@ -131,7 +133,7 @@ impl Session {
         let link = self.links.with_player(player).filter(|_| !self.state().is_display(player));
         if let (Role::Host(hosting), Some(id)) = (&mut self.role, link) {
             hosting.asked = Some(player);
-            self.outbox.send(id, Channel::Control, &Message::HandOver);
+            self.outbox.send(id, Message::HandOver);
         }
     }
 
@@ -248,8 +250,8 @@ impl Session {
         }
     }
 
-    /// Whether the highest term names this player as the host, although it has not claimed that term.
-    /// That is a lie of the host, but others may follow it.
+    /// Whether the highest term names this player as the host, although it is a guest. A dishonest host
+    /// can show an old claim to a guest that has started over, and others may follow that claim.
     fn is_said_to_host(&self) -> bool {
         self.state().host_term().is_some_and(|term| term.host == self.me)
     }
@@ -317,10 +319,14 @@ impl Session {
     }
 }
 
+fn unsigned_claim(term: Term) -> Delta {
+    Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() }
+}
+
 /// The first delta of a new host: its term, its own membership if it has none yet, and the lobby if the
 /// game has just been made.
 fn first_delta_of(term: Term, state: &GameState, invite_codes: InviteCodes) -> Delta {
-    let mut delta = Delta { host_term: Some(term), ..Delta::default() };
+    let mut delta = unsigned_claim(term);
     if !state.is_member(term.host.player) {
         delta.members.push(Member { player: term.host.player, seat: state.next_seat() });
     }

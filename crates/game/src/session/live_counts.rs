@@ -6,7 +6,7 @@ use litemap::LiteMap;
 use proof::chain::Element;
 use protocol::delta::{Count, LiveCount, PlacedReplica, RoundDelta};
 use protocol::id::{PlayerId, Replica};
-use protocol::peer::{Channel, Message, ProvedCounts};
+use protocol::peer::{Message, ProvedCounts};
 use protocol::stage::{RoundId, StageRecord, StageTag};
 use protocol::time::Instant;
 
@@ -57,7 +57,7 @@ impl Outbox {
                     counts.push(count);
                 }
                 if !counts.is_empty() {
-                    self.send(link, Channel::Live, &Message::Counts { stage, counts });
+                    self.send_live(link, &Message::Counts { stage, counts });
                 }
             }
         }

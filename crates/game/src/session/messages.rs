@@ -135,7 +135,7 @@ impl Session {
                 self.receive_ping(now, id, nonce, round_trip_ms);
             }
             Message::Pong { nonce, now: game } => self.receive_pong(now, id, nonce, game),
-            Message::Claim(term) => self.receive_claim(now, id, term),
+            Message::Claim(claim) => self.receive_claim(now, id, claim),
             Message::Suspect(term) => self.receive_suspicion(now, id, term),
             Message::Delta(mut delta) => {
                 self.receive_delta(now, id, relation, &mut delta, Delivery::Control);

@@ -1,9 +1,14 @@
 //! The outputs of the session, in order: commands that the shell must carry out, and events that it
 //! may show.
+//!
+//! A message that names a term of this player waits here until the shell has signed the term, and the control
+//! messages after it on its link wait too. To the peer that is a delay of the network. So the rest of the session
+//! goes on as if signatures took no time.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use proof::key::{SignedBy, Statement};
 use protocol::delta::Delta;
 use protocol::peer::{self, Bytes, Channel, Message};
 
@@ -18,13 +23,15 @@ pub(super) struct Outbox {
     outputs: VecDeque<Output>,
     /// How many of the outputs are events.
     events: usize,
+    /// The control messages that wait for a signature, in order.
+    waiting: Vec<(LinkId, Message)>,
     /// The last message that was encoded, whose memory the next one takes.
     encoded: Vec<u8>,
 }
 
 impl Outbox {
     pub(super) const fn new() -> Self {
-        Self { outputs: VecDeque::new(), events: 0, encoded: Vec::new() }
+        Self { outputs: VecDeque::new(), events: 0, waiting: Vec::new(), encoded: Vec::new() }
     }
 
     pub(super) fn poll(&mut self) -> Option<Output> {
@@ -51,11 +58,47 @@ impl Outbox {
         }
     }
 
-    /// Sends a message to a peer.
-    pub(super) fn send(&mut self, link: LinkId, channel: Channel, message: &Message) {
+    /// Sends a message on the control channel.
+    pub(super) fn send(&mut self, link: LinkId, mut message: Message) {
+        if lacks_signature(&mut message) || self.waiting.iter().any(|(other, _)| *other == link) {
+            self.waiting.push((link, message));
+        } else {
+            self.send_now(link, Channel::Control, &message);
+        }
+    }
+
+    /// Sends a message on the live channel.
+    pub(super) fn send_live(&mut self, link: LinkId, message: &Message) {
+        self.send_now(link, Channel::Live, message);
+    }
+
+    fn send_now(&mut self, link: LinkId, channel: Channel, message: &Message) {
         if let Some(bytes) = self.encode(message) {
             self.command(Command::Send { link, channel, bytes });
         }
+    }
+
+    /// Adds a signature to the messages that wait for it, and sends those that need no other.
+    pub(super) fn sign(&mut self, statement: Statement, signed_by: SignedBy) {
+        for (link, mut message) in core::mem::take(&mut self.waiting) {
+            if let Some(claim) = message.claim_mut().filter(|it| it.term.statement() == statement) {
+                claim.signed_by = Some(signed_by);
+            }
+            self.send(link, message);
+        }
+    }
+
+    /// Closes a link. Of the messages that wait, it still carries those that lack no signature themselves, such as
+    /// the last presses and a goodbye.
+    pub(super) fn close(&mut self, link: LinkId) {
+        for (other, mut message) in core::mem::take(&mut self.waiting) {
+            if other != link {
+                self.waiting.push((other, message));
+            } else if !lacks_signature(&mut message) {
+                self.send_now(link, Channel::Control, &message);
+            }
+        }
+        self.command(Command::Close { link });
     }
 
     /// Encodes a message. Deltas and pushes are cut to size, and every other message is small. Should a bound
@@ -70,8 +113,77 @@ impl Outbox {
     pub(super) fn send_delta(&mut self, link: LinkId, delta: Delta) {
         if !delta.is_empty() {
             for part in chunks(delta, limits::ENTRIES_PER_MESSAGE) {
-                self.send(link, Channel::Control, &Message::Delta(part));
+                self.send(link, Message::Delta(part));
             }
         }
+    }
+}
+
+fn lacks_signature(message: &mut Message) -> bool {
+    message.claim_mut().is_some_and(|claim| claim.signed_by.is_none())
+}
+
+#[cfg(test)]
+mod tests {
+    use proof::ideal;
+    use protocol::id::{PlayerId, Replica};
+    use protocol::stage::{Claim, Term};
+
+    use super::*;
+
+    const LINK: LinkId = LinkId(1);
+    const OTHER: LinkId = LinkId(2);
+
+    fn term(number: u32) -> Term {
+        Term { number, host: Replica { player: PlayerId::from_random(1), incarnation: 0 } }
+    }
+
+    fn signed_by(number: u32) -> SignedBy {
+        let key = ideal::key(1);
+        SignedBy { key, signature: ideal::sign(key, term(number).statement()) }
+    }
+
+    fn claim(number: u32, is_signed: bool) -> Message {
+        let signed_by = is_signed.then(|| signed_by(number));
+        Message::Claim(Claim { term: term(number), signed_by })
+    }
+
+    /// The messages that leave now.
+    fn sent(outbox: &mut Outbox) -> Vec<(LinkId, Message)> {
+        let message = |output| match output {
+            Output::Command(Command::Send { link, bytes, .. }) => {
+                Some((link, peer::decode(&bytes).unwrap()))
+            }
+            _ => None,
+        };
+        core::iter::from_fn(|| outbox.poll()).filter_map(message).collect()
+    }
+
+    #[test]
+    fn messages_keep_their_order_on_a_link_in_whatever_order_signatures_arrive() {
+        let mut outbox = Outbox::new();
+        for message in [claim(1, false), Message::HandOver, claim(2, false)] {
+            outbox.send(LINK, message);
+        }
+        outbox.send(OTHER, Message::Bye);
+        assert_eq!(sent(&mut outbox), [(OTHER, Message::Bye)]);
+        outbox.sign(term(2).statement(), signed_by(2));
+        assert_eq!(sent(&mut outbox), []);
+        outbox.sign(term(1).statement(), signed_by(1));
+        let expected = [claim(1, true), Message::HandOver, claim(2, true)];
+        assert_eq!(sent(&mut outbox), expected.map(|message| (LINK, message)));
+    }
+
+    #[test]
+    fn a_goodbye_does_not_wait_for_a_signature() {
+        let mut outbox = Outbox::new();
+        for link in [LINK, OTHER] {
+            outbox.send(link, claim(1, false));
+        }
+        outbox.send(LINK, Message::Bye);
+        outbox.close(LINK);
+        assert_eq!(sent(&mut outbox), [(LINK, Message::Bye)]);
+        outbox.sign(term(1).statement(), signed_by(1));
+        assert_eq!(sent(&mut outbox), [(OTHER, claim(1, true))]);
     }
 }

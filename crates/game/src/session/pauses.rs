@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use protocol::id::PlayerId;
-use protocol::peer::{Channel, Message, Vote};
+use protocol::peer::{Message, Vote};
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Instant;
 
@@ -89,7 +89,7 @@ impl Session {
         if self.is_host() {
             self.count_vote(self.me.player, pause, vote);
         } else if let Some(host_link) = self.role.host_link() {
-            self.outbox.send(host_link, Channel::Control, &Message::Vote { pause, vote });
+            self.outbox.send(host_link, Message::Vote { pause, vote });
         }
     }
 

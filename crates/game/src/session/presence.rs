@@ -7,7 +7,7 @@ use core::time::Duration;
 use protocol::delta::Delta;
 use protocol::id::PlayerId;
 use protocol::name::Name;
-use protocol::peer::{Channel, Message, Present, Refusal};
+use protocol::peer::{Message, Present, Refusal};
 use protocol::stage::{RoundId, StageRecord};
 use protocol::time::Instant;
 
@@ -128,7 +128,7 @@ impl Session {
             Present { player, round_trip_ms, ready: self.votes.is_ready(pause, player) }
         };
         let players = self.presence.players.iter().map(present).collect();
-        self.outbox.send(id, Channel::Control, &Message::Presence { pause, players });
+        self.outbox.send(id, Message::Presence { pause, players });
     }
 
     /// As the host: reports at once who is ready. In a large game that is too much data; there it

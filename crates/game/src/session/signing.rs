@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use proof::key::{Signature, SignedBy, Statement};
 use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::peer::{Channel, Message};
-use protocol::stage::RoundId;
+use protocol::peer::Message;
+use protocol::stage::{Claim, RoundId};
 use protocol::time::Instant;
 
 use super::Session;
@@ -17,7 +17,7 @@ use crate::state::Span;
 use crate::writer::Writer;
 
 impl Session {
-    /// A statement of this player was signed: of a handshake, of its profile, or of its commitment.
+    /// A statement of this player was signed: of a handshake, a claim, its profile or a commitment.
     pub(super) fn handle_signed(
         &mut self,
         now: Instant,
@@ -27,12 +27,16 @@ impl Session {
         if let Some(id) = self.links.record_own_proof(statement) {
             let invitation = self.invite_codes.prove(statement);
             let proof = Message::Proof { signature, invitation };
-            self.outbox.send(id, Channel::Control, &proof);
+            self.outbox.send(id, proof);
             self.conclude_handshake(now, id);
             return;
         }
         let signed_by = SignedBy { key: self.key, signature };
-        if self.profile.statement(self.me.player) == statement {
+        self.outbox.sign(statement, signed_by);
+        if let Some(term) = self.state().host_term().filter(|term| term.statement() == statement) {
+            let claim = Some(Claim { term, signed_by: Some(signed_by) });
+            self.merge(&Delta { claim, ..Delta::default() }, None);
+        } else if self.profile.statement(self.me.player) == statement {
             self.profile.signed_by = Some(signed_by);
             self.merge_own_profile();
         } else if let Some((_, writer)) =
@@ -41,6 +45,13 @@ impl Session {
             writer.sign(signed_by);
             let round = writer.round();
             self.merge_own(round);
+        }
+    }
+
+    /// Has the highest term signed, if it lacks its signature. Only a term of this player can lack it.
+    pub(super) fn sign_own_claim(&mut self) {
+        if let Some(Claim { term, signed_by: None }) = self.state().claim() {
+            self.outbox.command(Command::Sign { statement: term.statement() });
         }
     }
 

@@ -7,7 +7,7 @@
 use alloc::vec::Vec;
 
 use protocol::delta::Section;
-use protocol::peer::{Channel, Message};
+use protocol::peer::Message;
 
 use super::Session;
 use super::replicated::Replicated;
@@ -40,7 +40,7 @@ impl Session {
             peer.anti_entropy.start_pull();
         }
         let pull = Message::Pull { sections, everything: true };
-        self.outbox.send(id, Channel::Control, &pull);
+        self.outbox.send(id, pull);
     }
 }
 

@@ -9,7 +9,7 @@
 
 use core::time::Duration;
 
-use protocol::peer::{Channel, Message};
+use protocol::peer::Message;
 use protocol::stage::Term;
 use protocol::time::Instant;
 
@@ -56,7 +56,7 @@ impl Session {
         for id in self.links.established() {
             let is_told = tell == Tell::Everybody || tell == Tell::Asker(id);
             if is_told && self.role.relation_to(id) == Relation::Other {
-                self.outbox.send(id, Channel::Control, &Message::Suspect(term));
+                self.outbox.send(id, Message::Suspect(term));
             }
         }
         if is_successor {

@@ -7,7 +7,7 @@ use core::time::Duration;
 use protocol::delta::{Checksum, Delta, Digest, Section};
 use protocol::id::PlayerId;
 use protocol::limits::SECTIONS_IN_PULL;
-use protocol::peer::{Bytes, Channel, Message};
+use protocol::peer::Message;
 use protocol::stage::StageRecord;
 use protocol::time::Instant;
 
@@ -20,7 +20,7 @@ use crate::chunks::chunks;
 use crate::guard::{Delivery, Guard};
 use crate::input::LinkId;
 use crate::limits;
-use crate::output::{Command, RefusalReason};
+use crate::output::RefusalReason;
 use crate::snapshot::Ending;
 
 /// Deltas.
@@ -226,7 +226,7 @@ impl Session {
     /// Sends a digest as an answer. The next comparison is due as before.
     fn answer_with_digest(&mut self, id: LinkId) {
         let digest = self.replicated.digest().clone();
-        self.outbox.send(id, Channel::Control, &Message::Digest(digest));
+        self.outbox.send(id, Message::Digest(digest));
     }
 
     /// Sends a checksum or a digest of the state on a link if one is due.
@@ -248,7 +248,7 @@ impl Session {
             }
             if is_near {
                 let checksum = self.replicated.checksum();
-                self.outbox.send(id, Channel::Control, &Message::Checksum(checksum));
+                self.outbox.send(id, Message::Checksum(checksum));
                 if let Some(peer) = self.links.peer_mut(id) {
                     peer.anti_entropy.record_summary_sent(now);
                 }
@@ -279,7 +279,7 @@ impl Session {
     /// The peer says what it holds in each section.
     pub(super) fn receive_digest(&mut self, now: Instant, id: LinkId, digest: &Digest) {
         // This may change the host.
-        self.compare_terms(now, id, digest.host_term);
+        self.compare_terms(now, id, digest.claim);
         let (ours, theirs) = (self.replicated.checksum(), self.replicated.checksum_of(digest));
         let differing = self.replicated.differing_from(digest);
         self.pull_differing(now, id, [ours, theirs], differing);
@@ -334,7 +334,7 @@ impl Session {
             // ask everybody for everything: another player may know more of a reloaded player's earlier
             // incarnation.
             let everything = is_trusted || !self.state().is_in_round();
-            self.outbox.send(id, Channel::Control, &Message::Pull { sections, everything });
+            self.outbox.send(id, Message::Pull { sections, everything });
         }
     }
 
@@ -362,19 +362,16 @@ impl Session {
         }
         let parts = chunks(state.delta(&keys), limits::ENTRIES_PER_MESSAGE);
         let last = parts.len().saturating_sub(1);
-        let parts = parts.into_iter().enumerate();
-        let parts: Vec<Bytes> = parts
-            .filter_map(|(at, delta)| {
-                self.outbox.encode(&Message::Push { delta, last: at == last })
-            })
-            .collect();
-        let bytes = parts.iter().map(Bytes::len).sum();
+        let push = |(at, delta)| Message::Push { delta, last: at == last };
+        let parts: Vec<Message> = parts.into_iter().enumerate().map(push).collect();
+        let bytes =
+            parts.iter().filter_map(|part| self.outbox.encode(part)).map(|it| it.len()).sum();
         let Some(player) = self.links.peer(id).map(Peer::player) else { return };
         if !self.links.account(now, player).admit_answer(now, bytes) {
             return self.refuse(now, id, RefusalReason::Flood);
         }
-        for bytes in parts {
-            self.outbox.command(Command::Send { link: id, channel: Channel::Control, bytes });
+        for part in parts {
+            self.outbox.send(id, part);
         }
     }
 

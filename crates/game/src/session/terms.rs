@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 
 use protocol::delta::Delta;
 use protocol::id::{Address, PlayerId, Replica};
-use protocol::peer::{Channel, Hello, Message, Refusal};
-use protocol::stage::Term;
+use protocol::peer::{Hello, Message};
+use protocol::stage::{Claim, Term};
 use protocol::time::Instant;
 
 use super::Session;
@@ -29,12 +29,10 @@ enum ClaimVerdict {
     Ignore,
     /// Go on hosting, in a term that is higher still.
     KeepPlace,
-    /// Tell the peer of this term, which is higher.
-    Answer(Term),
+    /// Tell the peer of the known term, which is higher.
+    Answer,
     /// Refuse the message: the peer claims a term that it cannot have.
     Refuse,
-    /// End the link: the peer follows this player, which does not host.
-    Deny,
     /// Connect with the player that is said to host.
     MeetHolder,
 }
@@ -94,10 +92,11 @@ impl Session {
 /// Following another host.
 impl Session {
     /// A peer says that a player hosts from now on.
-    pub(super) fn receive_claim(&mut self, now: Instant, id: LinkId, term: Term) {
-        self.record_named_term(id, term);
+    pub(super) fn receive_claim(&mut self, now: Instant, id: LinkId, claim: Claim) {
+        let term = claim.term;
+        self.record_claim(id, claim);
         match self.judge_claim(now, id, term) {
-            ClaimVerdict::Accept => self.learn_host_term(now, id, term),
+            ClaimVerdict::Accept => self.learn_claim(now, id, claim),
             ClaimVerdict::KeepPlace => {
                 self.keep_place(now, term);
                 if let Some(peer) = self.links.peer_mut(id) {
@@ -105,12 +104,9 @@ impl Session {
                     peer.anti_entropy.set_catching_up(true);
                 }
             }
-            ClaimVerdict::Answer(higher) => {
-                self.outbox.send(id, Channel::Control, &Message::Claim(higher));
-            }
+            ClaimVerdict::Answer => self.send_claim(id),
             ClaimVerdict::Refuse => self.refuse(now, id, RefusalReason::HostOnly),
             ClaimVerdict::MeetHolder => self.meet(now, term.host.player),
-            ClaimVerdict::Deny => self.dismiss(now, id, Refusal::NotHost),
             ClaimVerdict::Ignore => {}
         }
     }
@@ -121,10 +117,7 @@ impl Session {
     fn judge_claim(&self, now: Instant, id: LinkId, term: Term) -> ClaimVerdict {
         let Some(peer) = self.links.peer(id) else { return ClaimVerdict::Ignore };
         if let Some(known) = self.state().host_term().filter(|&known| known >= term) {
-            return if known > term { ClaimVerdict::Answer(known) } else { ClaimVerdict::Ignore };
-        }
-        if term.host == self.me && !self.is_host() && self.role.host_link() != Some(id) {
-            return ClaimVerdict::Deny;
+            return if known > term { ClaimVerdict::Answer } else { ClaimVerdict::Ignore };
         }
         let is_from_holder = term.host.player == peer.player();
         let host_link = self.role.host_link();
@@ -151,16 +144,22 @@ impl Session {
 
     /// The peer's digest names the term that it follows. If one of the two knows a higher term, it
     /// tells the other.
-    pub(super) fn compare_terms(&mut self, now: Instant, id: LinkId, theirs: Option<Term>) {
-        if let Some(theirs) = theirs {
-            self.record_named_term(id, theirs);
+    pub(super) fn compare_terms(&mut self, now: Instant, id: LinkId, claim: Option<Claim>) {
+        if let Some(claim) = claim {
+            self.record_claim(id, claim);
         }
-        let ours = self.state().host_term();
-        if let Some(theirs) = theirs.filter(|theirs| ours.is_none_or(|ours| *theirs > ours)) {
-            self.receive_claim(now, id, theirs);
-        } else if let Some(ours) = ours.filter(|&ours| theirs != Some(ours) && !self.is_over(ours))
-        {
-            self.outbox.send(id, Channel::Control, &Message::Claim(ours));
+        let (ours, theirs) = (self.state().host_term(), claim.map(|claim| claim.term));
+        if let Some(claim) = claim.filter(|_| theirs > ours) {
+            self.receive_claim(now, id, claim);
+        } else if ours.is_some_and(|ours| theirs != Some(ours) && !self.is_over(ours)) {
+            self.send_claim(id);
+        }
+    }
+
+    /// Tells a peer the highest term that is known.
+    pub(super) fn send_claim(&mut self, id: LinkId) {
+        if let Some(claim) = self.state().claim() {
+            self.outbox.send(id, Message::Claim(claim));
         }
     }
 
@@ -178,7 +177,8 @@ impl Session {
     }
 
     /// Takes in a term from a peer that is entitled to tell it, and follows it if it is the highest.
-    pub(super) fn learn_host_term(&mut self, now: Instant, id: LinkId, term: Term) {
+    pub(super) fn learn_claim(&mut self, now: Instant, id: LinkId, claim: Claim) {
+        let term = claim.term;
         let known = self.state().host_term();
         let is_over = self.is_over(term);
         let host_link = self.role.host_link();
@@ -192,11 +192,11 @@ impl Session {
         if !self.numbers.take_term(now, self.known_number(), term.number) {
             return;
         }
-        self.merge(&Delta { host_term: Some(term), ..Delta::default() }, None);
+        self.merge(&Delta { claim: Some(claim), ..Delta::default() }, None);
         if !is_over {
             if let Some(former) = host_link.filter(|&link| link != id) {
                 // If the former host is still there, it must not count on this guest.
-                self.outbox.send(former, Channel::Control, &Message::Claim(term));
+                self.send_claim(former);
             }
             self.follow_host_term(now, known);
         } else if self.is_host() || is_leaderless {
@@ -217,7 +217,7 @@ impl Session {
             self.relieved_by = Some((term.host, now));
             self.signalling.stop_hosting();
             for id in self.links.established() {
-                self.outbox.send(id, Channel::Control, &Message::Claim(term));
+                self.send_claim(id);
             }
         }
         match self.links.with_replica(term.host) {

@@ -5,8 +5,9 @@ use alloc::vec::Vec;
 
 use proof::key::{Check, SignedBy, Statement};
 use protocol::delta::{Delta, RoundDelta, Seal, StampedProfile};
-use protocol::id::PlayerId;
-use protocol::peer::Message;
+use protocol::id::{GameId, PlayerId};
+use protocol::peer::{Hello, Message};
+use protocol::stage::Claim;
 use protocol::time::Instant;
 
 use super::Session;
@@ -14,6 +15,7 @@ use super::links::{Greeting, Link, Peer};
 use crate::input::LinkId;
 use crate::limits;
 use crate::output::{Command, RefusalReason};
+use crate::state::GameState;
 
 /// A message that carries no signature, or whose signatures were all found valid.
 #[derive(Debug)]
@@ -66,40 +68,21 @@ impl Session {
 
     /// The signatures that a message carries.
     fn checks(&self, id: LinkId, message: &Message) -> Result<Vec<Check>, RefusalReason> {
+        let mut checks = Checks { game: self.game, held: self.state(), list: Vec::new() };
         match message {
             Message::Proof { signature, .. } => {
                 let greeting = self.links.get(id).and_then(Link::greeting);
                 let awaited = greeting.and_then(Greeting::awaited_proof);
                 let (hello, statement) = awaited.ok_or(RefusalReason::OutOfPlace)?;
-                let proof = Check { key: hello.key, statement, signature: *signature };
-                let mut checks = Vec::from([proof]);
-                if hello.profile.signed_by.is_some() {
-                    checks.extend(self.check_profile(hello.replica().player, &hello.profile)?);
-                }
-                Ok(checks)
+                checks.list.push(Check { key: hello.key, statement, signature: *signature });
+                checks.add_hello(hello)?;
             }
-            Message::Delta(delta) | Message::Push { delta, .. } => self.checks_of_delta(delta),
-            _ => Ok(Vec::new()),
+            Message::Claim(claim) => checks.add_claim(Some(*claim))?,
+            Message::Digest(digest) => checks.add_claim(digest.claim)?,
+            Message::Delta(delta) | Message::Push { delta, .. } => checks.add_delta(delta)?,
+            _ => {}
         }
-    }
-
-    /// The signatures of a delta, but for those of entries that are known.
-    fn checks_of_delta(&self, delta: &Delta) -> Result<Vec<Check>, RefusalReason> {
-        let mut checks = Vec::new();
-        for (player, profile) in &delta.profiles {
-            checks.extend(self.check_profile(*player, profile)?);
-        }
-        for round in &delta.rounds {
-            for commitment in &round.commitments {
-                let player = commitment.replica.player;
-                let known = self.state().commitments(round.round, commitment.replica);
-                if !known.contains(commitment) {
-                    let statement = commitment.statement(round.round);
-                    checks.push(self.check(player, statement, commitment.signed_by)?);
-                }
-            }
-        }
-        Ok(checks)
+        Ok(checks.list)
     }
 
     /// How many hashes it takes to check the seals of a message.
@@ -113,28 +96,73 @@ impl Session {
         let hashes = delta.rounds.iter().map(seals).fold(0, u32::saturating_add);
         usize::try_from(hashes).unwrap_or(usize::MAX)
     }
+}
 
-    fn check_profile(
-        &self,
-        player: PlayerId,
-        profile: &StampedProfile,
-    ) -> Result<Option<Check>, RefusalReason> {
-        if self.state().stamped_profile(player).as_ref() == Some(profile) {
-            return Ok(None);
+/// Collects the signatures of entries, but for those that the state holds already.
+struct Checks<'a> {
+    game: GameId,
+    held: &'a GameState,
+    list: Vec<Check>,
+}
+
+impl Checks<'_> {
+    fn add_hello(&mut self, hello: &Hello) -> Result<(), RefusalReason> {
+        if hello.profile.signed_by.is_some() {
+            self.add_profile(hello.replica().player, &hello.profile)?;
         }
-        self.check(player, profile.statement(player), profile.signed_by).map(Some)
+        self.add_claim(hello.claim)
     }
 
-    /// The check of a player's signature under a statement. A missing signature counts as false, and so does
-    /// one with another player's key.
-    fn check(
-        &self,
+    fn add_delta(&mut self, delta: &Delta) -> Result<(), RefusalReason> {
+        self.add_claim(delta.claim)?;
+        for (player, profile) in &delta.profiles {
+            self.add_profile(*player, profile)?;
+        }
+        for round in &delta.rounds {
+            for commitment in &round.commitments {
+                if !self.held.commitments(round.round, commitment.replica).contains(commitment) {
+                    let statement = commitment.statement(round.round);
+                    self.add(commitment.replica.player, statement, commitment.signed_by)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn add_claim(&mut self, claim: Option<Claim>) -> Result<(), RefusalReason> {
+        match claim {
+            Some(Claim { term, signed_by })
+                if signed_by.is_none() || claim != self.held.claim() =>
+            {
+                self.add(term.host.player, term.statement(), signed_by)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn add_profile(
+        &mut self,
+        player: PlayerId,
+        profile: &StampedProfile,
+    ) -> Result<(), RefusalReason> {
+        if self.held.stamped_profile(player).as_ref() == Some(profile) {
+            return Ok(());
+        }
+        self.add(player, profile.statement(player), profile.signed_by)
+    }
+
+    /// Adds a player's signature of a statement. A missing signature counts as false, and so does one with another
+    /// player's key.
+    fn add(
+        &mut self,
         player: PlayerId,
         statement: Statement,
         signed_by: Option<SignedBy>,
-    ) -> Result<Check, RefusalReason> {
+    ) -> Result<(), RefusalReason> {
         let is_players = |signed_by: &SignedBy| PlayerId::of(self.game, signed_by.key) == player;
-        let signed_by = signed_by.filter(is_players).ok_or(RefusalReason::FalseSignature)?;
-        Ok(Check { key: signed_by.key, statement, signature: signed_by.signature })
+        let SignedBy { key, signature } =
+            signed_by.filter(is_players).ok_or(RefusalReason::FalseSignature)?;
+        self.list.push(Check { key, statement, signature });
+        Ok(())
     }
 }

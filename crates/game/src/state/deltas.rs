@@ -18,7 +18,7 @@ impl GameState {
     pub fn delta(&self, changes: &Changes) -> Delta {
         let mut delta = Delta::default();
         if changes.stage {
-            delta.host_term = self.host_term();
+            delta.claim = self.claim();
             delta.stage = self.stage().cloned();
         }
         for &player in &changes.members {
@@ -130,7 +130,7 @@ impl GameState {
             let known = known.iter().find(|(other, _)| *other == section);
             known.copied().unwrap_or_else(|| (section, self.hash(section)))
         };
-        Digest { host_term: self.host_term(), sections: self.sections().map(hash).collect() }
+        Digest { claim: self.claim(), sections: self.sections().map(hash).collect() }
     }
 
     /// The sections that a replica with digest `theirs` holds, and in which it differs from this one. A

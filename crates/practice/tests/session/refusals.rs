@@ -89,7 +89,7 @@ fn a_stage_a_term_a_member_and_a_removal_from_a_guest_are_refused() {
     let member = Member { player: PlayerId::from_random(99), seat: 0 };
     for delta in [
         Delta { stage: Some(stage), ..Delta::default() },
-        Delta { host_term: Some(term), ..Delta::default() },
+        Delta { claim: Some(entries::claim(term)), ..Delta::default() },
         Delta { members: vec![member], ..Delta::default() },
         Delta { removed: vec![player(1)], ..Delta::default() },
     ] {
@@ -99,11 +99,11 @@ fn a_stage_a_term_a_member_and_a_removal_from_a_guest_are_refused() {
 }
 
 #[test]
-fn a_claim_in_the_name_of_another_player_is_ignored() {
+fn a_claim_that_a_guest_passes_on_is_ignored() {
     let mut clients = playing();
     let before = hosts_state(&clients);
     let term = Term { number: 9, host: replica(1) };
-    clients.forge(2, 0, Channel::Control, &Message::Claim(term));
+    clients.forge(2, 0, Channel::Control, &Message::Claim(entries::claim(term)));
     assert_eq!(hosts_state(&clients), before);
     assert!(clients.snapshot(0).is_host());
 }
@@ -232,7 +232,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
         nonce: Default::default(),
         incarnation: 0,
         profile: entries::profile(player(3), 0, profile).1,
-        host_term: None,
+        claim: None,
         has_guests: false,
     };
     change(&mut hello);
@@ -310,7 +310,7 @@ fn a_saved_session_that_can_not_be_true_does_not_keep_the_page_busy() {
     let lobby = RoundId { match_no: 1, round_no: 0 };
     let stage = StageRecord::new(lobby, later, 0, Settings::default(), Stage::Lobby);
     let state = Delta {
-        host_term: Some(first),
+        claim: Some(entries::claim(first)),
         stage: Some(StageRecord { next_at: Some(GameTime::from_micros(100_000_000)), ..stage }),
         members: vec![Member { player: me.player, seat: 0 }],
         ..Delta::default()

@@ -3,11 +3,11 @@
 use game::Writer;
 use proof::chain::Element;
 use proof::ideal;
-use proof::key::{Secret, SignedBy};
+use proof::key::{Secret, SignedBy, Statement};
 use protocol::delta::{Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::peer::{self, Message, Present};
-use protocol::stage::RoundId;
+use protocol::stage::{Claim, RoundId, Term};
 
 use crate::scene::Scene;
 use crate::tab::Tab;
@@ -76,10 +76,24 @@ pub(super) fn contradiction(page: &Tab, is_committed: bool) -> Option<RoundDelta
 pub(super) fn proved(page: &Tab, writer: &Writer, positive: u32, negative: u32) -> RoundDelta {
     let round = writer.round();
     let mut commitment = *writer.commitment();
-    let signature = ideal::sign(page.key(), commitment.statement(round));
-    commitment.signed_by = Some(SignedBy { key: page.key(), signature });
+    commitment.signed_by = Some(sign(page, commitment.statement(round)));
     let counts = writer.count(positive, negative).into_iter().collect();
     RoundDelta { commitments: vec![commitment], counts, ..RoundDelta::new(round) }
+}
+
+/// The number of the term after the highest one that a page knows.
+pub(super) fn next_number(page: &Tab) -> u32 {
+    let known = page.session().and_then(|session| session.state().host_term());
+    known.map_or(1, |known| known.number.saturating_add(1))
+}
+
+/// A term with the signature of the player in a tab, whoever its host is.
+pub(super) fn claim(page: &Tab, term: Term) -> Claim {
+    Claim { term, signed_by: Some(sign(page, term.statement())) }
+}
+
+fn sign(page: &Tab, statement: Statement) -> SignedBy {
+    SignedBy { key: page.key(), signature: ideal::sign(page.key(), statement) }
 }
 
 pub(super) fn encode(message: &Message) -> Vec<u8> {

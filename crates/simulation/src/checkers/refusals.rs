@@ -1,11 +1,10 @@
 //! No honest player's message is refused with a consequence.
 
-use game::{Event as Shown, RefusalReason};
+use game::Event as Shown;
 use protocol::peer::Refusal;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
-use crate::tab::Tab;
 use crate::violation::Violation;
 
 #[derive(Debug, Default)]
@@ -30,14 +29,10 @@ impl RefusalChecker {
             return Ok(());
         }
         self.count += 1;
-        let has_byzantine = scene.tabs.iter().any(Tab::is_byzantine);
         match refusal {
             // The host's user has closed the door, and opens it again; or has replaced the link, and the
             // sender gets the new one.
             None | Some(Refusal::Closed | Refusal::Uninvited) => Ok(()),
-            // A byzantine host steps the clock of a guest, of which it has said that the guest hosts. Others then
-            // read that clock. They only lose a link.
-            Some(_) if *reason == RefusalReason::ClockJump && has_byzantine => Ok(()),
             Some(_) => Err(Violation::Refused { tab: sender.id(), by, reason: *reason }),
         }
     }

@@ -13,7 +13,7 @@ use crate::ids::TabId;
 use crate::scene::Scene;
 use crate::tab::Tab;
 use crate::time::Moment;
-use crate::violation::Violation;
+use crate::violation::{Forgery, Violation};
 
 /// The most sockets of one page: the old and the new one of a host, and one that it dials with.
 const SOCKETS: usize = 3;
@@ -88,13 +88,14 @@ impl StepChecker {
             seen.compare_counts(scene, page, session, round)?;
         }
         self.check_host(session, tab)?;
+        self.check_claim(scene, session, tab)?;
         let links = scene.connections.link_count(tab);
         self.most_links = self.most_links.max(links);
         if links > game::limits::LINKS || scene.signalling.socket_count(tab) > SOCKETS {
             return Err(Violation::QueueOver { tab });
         }
         if session.next_wake().is_none() {
-            check_end(page, session, scene, &self.hosts)?;
+            check_end(page, session, scene)?;
         }
         Ok(())
     }
@@ -106,6 +107,17 @@ impl StepChecker {
         let me = (tab, session.replica());
         let host = *self.hosts.entry(term).or_insert(me);
         if host == me { Ok(()) } else { Err(Violation::TwoHosts { tabs: [host.0, tab], term }) }
+    }
+
+    /// A term of an honest player is one in which that player has hosted.
+    fn check_claim(&self, scene: &Scene, session: &Session, tab: TabId) -> Result<(), Violation> {
+        let is_invented = |term: &Term| {
+            !self.hosts.contains_key(term) && !scene.tabs.is_byzantine(term.host.player)
+        };
+        match session.state().host_term().filter(is_invented) {
+            Some(term) => Err(Violation::Forged { tab, what: Forgery::Term(term) }),
+            None => Ok(()),
+        }
     }
 }
 
@@ -184,12 +196,7 @@ impl Seen {
 }
 
 /// The session of an honest player ends for valid reasons only.
-fn check_end(
-    page: &Tab,
-    session: &Session,
-    scene: &Scene,
-    hosts: &BTreeMap<Term, (TabId, Replica)>,
-) -> Result<(), Violation> {
+fn check_end(page: &Tab, session: &Session, scene: &Scene) -> Result<(), Violation> {
     let snapshot = session.snapshot(page.local(scene.env.now()));
     let Connection::Ended(ending) = snapshot.connection else { return Ok(()) };
     let allowed = match ending {
@@ -204,12 +211,11 @@ fn check_end(
         Ending::ServerUnreachable => {
             session.state().stage().is_none_or(|record| record.stage == Stage::Lobby)
         }
-        // A dishonest host refuses whom it wants. It may have announced a term for this guest before, which
-        // the guest has never claimed.
-        Ending::Refused => session.state().host_term().is_some_and(|term| {
-            let is_unclaimed = term.host == session.replica() && !hosts.contains_key(&term);
-            is_unclaimed || scene.tabs.is_byzantine(term.host.player)
-        }),
+        // A dishonest host refuses whom it wants.
+        Ending::Refused => session
+            .state()
+            .host_term()
+            .is_some_and(|term| scene.tabs.is_byzantine(term.host.player)),
         _ => false,
     };
     if allowed || page.is_byzantine() {

@@ -104,7 +104,7 @@ impl Game {
         if (gives_way && world.is_host(me)) || self.is_incumbent_against(world, me, peer) {
             self.keep_place(world, me, host_term);
         } else if !stays && !hears_host_besides(world, me, peer) {
-            self.learn_host_term(world, me, host_term);
+            self.learn_claim(world, me, host_term);
         }
         let host = world.tabs[me].host_term.host;
         if world.is_host(me) {
@@ -133,7 +133,7 @@ impl Game {
         if from_holder && self.is_incumbent_against(world, me, peer) {
             self.keep_place(world, me, term);
         } else if from_holder || from_host || self.has(Flaw::HostsBelieveHearsay) {
-            self.learn_host_term(world, me, term);
+            self.learn_claim(world, me, term);
         } else if !matches!(world.tabs[me].role, Role::Guest(_)) {
             meet(world, me, term.host.player);
         }
@@ -214,8 +214,8 @@ impl Game {
         }
     }
 
-    /// `Session::learn_host_term` (terms.rs).
-    fn learn_host_term(&self, world: &mut World, me: PlayerIndex, term: Term) {
+    /// `Session::learn_claim` (terms.rs).
+    fn learn_claim(&self, world: &mut World, me: PlayerIndex, term: Term) {
         let known = world.tabs[me].host_term;
         let over = Self::is_over(world, me, term);
         let is_guest = matches!(world.tabs[me].role, Role::Guest(_));

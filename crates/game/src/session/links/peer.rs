@@ -2,7 +2,7 @@
 
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteCode;
-use protocol::stage::Term;
+use protocol::stage::Claim;
 use protocol::time::Instant;
 
 use super::anti_entropy::AntiEntropy;
@@ -19,7 +19,7 @@ pub(crate) struct Peer {
     has_answered: bool,
     is_confirmed: bool,
     /// The term that the peer has last named as the highest that it knows.
-    pub(crate) named_term: Option<Term>,
+    pub(crate) claim: Option<Claim>,
     /// Whether the peer has said that it leaves.
     pub(crate) said_goodbye: bool,
     /// Pings, and when the peer was last heard.
@@ -45,7 +45,7 @@ impl Peer {
             proved_code,
             has_answered: false,
             is_confirmed: false,
-            named_term: None,
+            claim: None,
             said_goodbye: false,
             liveness: Liveness::new(now),
             deltas: DeltaQueue::new(now),
@@ -68,7 +68,7 @@ impl Peer {
 
     /// Whether the peer has last named this replica as the host.
     pub(crate) fn follows(&self, host: Replica) -> bool {
-        self.named_term.is_some_and(|term| term.host == host)
+        self.claim.is_some_and(|claim| claim.term.host == host)
     }
 
     /// Whether the peer has last named itself as the host.

@@ -5,8 +5,8 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use game::{Connection, Control, Direction};
-use practice::Clients;
 use practice::clients::player;
+use practice::{Clients, entries};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -15,7 +15,7 @@ use protocol::delta::{Delta, Digest, Member};
 use protocol::id::{PlayerId, Replica};
 use protocol::peer::{Channel, Message, Present, Refusal, Vote};
 use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
+use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 
 use super::{ROUND, replica, state, term};
 use crate::SECOND;
@@ -40,7 +40,8 @@ fn situations() -> [Clients; 3] {
     [lobby, round, result]
 }
 
-fn false_messages(clients: &Clients) -> Vec<Message> {
+/// The false messages of a player, with its own signature wherever one is needed.
+fn false_messages(clients: &Clients, from: usize) -> Vec<Message> {
     let mut messages = vec![
         Message::Bye,
         Message::HandOver,
@@ -56,10 +57,11 @@ fn false_messages(clients: &Clients) -> Vec<Message> {
         messages.push(Message::Presence { pause: None, players });
     }
     for term in false_terms(clients) {
-        let digest = Digest { host_term: Some(term), sections: Vec::new() };
-        messages.extend([Message::Claim(term), Message::Suspect(term), Message::Digest(digest)]);
+        let claim = claim(term, from);
+        let digest = Digest { claim: Some(claim), sections: Vec::new() };
+        messages.extend([Message::Claim(claim), Message::Suspect(term), Message::Digest(digest)]);
     }
-    for delta in false_deltas(clients) {
+    for delta in false_deltas(clients, from) {
         messages.push(Message::Push { delta: delta.clone(), last: true });
         messages.push(Message::Delta(delta));
     }
@@ -84,10 +86,14 @@ fn false_terms(clients: &Clients) -> Vec<Term> {
     terms.filter(|&term| term != known).collect()
 }
 
-fn false_deltas(clients: &Clients) -> Vec<Delta> {
+fn claim(term: Term, from: usize) -> Claim {
+    Claim { term, signed_by: entries::sign(player(from), term.statement()) }
+}
+
+fn false_deltas(clients: &Clients, from: usize) -> Vec<Delta> {
     let mut deltas = Vec::new();
-    for host_term in false_terms(clients) {
-        deltas.push(Delta { host_term: Some(host_term), ..Delta::default() });
+    for term in false_terms(clients) {
+        deltas.push(Delta { claim: Some(claim(term, from)), ..Delta::default() });
     }
     for other in (0..=PLAYERS).map(player) {
         deltas.push(Delta { removed: vec![other], ..Delta::default() });
@@ -168,9 +174,9 @@ fn assert_agreement(
 #[test]
 fn one_false_message_parts_nobody_from_the_others() {
     for clients in situations() {
-        for message in false_messages(&clients) {
-            // The host, its successor and another guest speak to each other.
-            for (from, to) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
+        // The host, its successor and another guest speak to each other.
+        for (from, to) in [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2, 1)] {
+            for message in false_messages(&clients, from) {
                 // A guest leaves a host for good if that host says that it was itself removed.
                 if from == 0 && dismisses(&message, false, player(0)) {
                     continue;
@@ -196,17 +202,13 @@ proptest! {
         said in vec((1..PLAYERS, any::<Index>(), 0..2_000_u64), 2..6),
         vanishes in any::<bool>(),
     ) {
-        static SITUATIONS: LazyLock<[(Clients, Vec<Message>); 3]> = LazyLock::new(|| {
-            situations().map(|clients| {
-                let mut messages = false_messages(&clients);
-                // A host parts its guests if it tells them of different removals.
-                messages.retain(|message| !removes_somebody(message));
-                (clients, messages)
-            })
-        });
-        let (clients, all) = situation.get(&*SITUATIONS);
+        static SITUATIONS: LazyLock<[Clients; 3]> = LazyLock::new(situations);
+        let clients = situation.get(&*SITUATIONS);
+        let mut all = false_messages(clients, from);
+        // A host parts its guests if it tells them of different removals.
+        all.retain(|message| !removes_somebody(message));
         let message = |(other, index, millis): &(usize, Index, u64)| {
-            ((from + other) % PLAYERS, index.get(all), Duration::from_millis(*millis))
+            ((from + other) % PLAYERS, index.get(&all), Duration::from_millis(*millis))
         };
         let messages: Vec<_> = said.iter().map(message).collect();
         assert_agreement(clients.clone(), from, &messages, vanishes);

@@ -66,7 +66,7 @@ fn a_guest_has_twenty_thousand_pings_answered() {
 
 #[test]
 fn a_guest_has_digests_compared_without_end() {
-    let digest = Digest { host_term: None, sections: vec![(Section::Stage, 1)] };
+    let digest = Digest { claim: None, sections: vec![(Section::Stage, 1)] };
     // Each is answered with the term, the connected players and perhaps a pull.
     assert_refused(Channel::Control, &Message::Digest(digest), limits::DIGESTS, 3);
 }
@@ -147,7 +147,7 @@ fn a_guest_is_answered_with_more_bytes_than_the_bound() {
 fn a_guest_has_false_proofs_checked_again_and_again() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
-    let digest = Digest { host_term: None, sections: vec![(Section::Counts(ROUND), 0)] };
+    let digest = Digest { claim: None, sections: vec![(Section::Counts(ROUND), 0)] };
     clients.forge(guest, 0, Channel::Control, &Message::Digest(digest));
     let seal = Seal { replica: replica(2), unused: 9, element: Element::from([7; 8]) };
     let round =

@@ -10,13 +10,13 @@ use proof::ideal;
 use proof::key::{Secret, SignedBy};
 use protocol::commitment::Commitment;
 use protocol::delta::{
-    Count, Delta, LiveCount, Member, PlacedReplica, RoundDelta, Seal, StampedProfile,
+    Count, Delta, Digest, LiveCount, Member, PlacedReplica, RoundDelta, Seal, StampedProfile,
 };
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use protocol::peer::{self, Channel, Message, Refusal};
 use protocol::settings::Settings;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
+use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 use protocol::time::GameTime;
 
 use super::{
@@ -125,28 +125,11 @@ fn the_host_writes_terms_that_nobody_can_exceed() {
     let mut clients = playing();
     let before = state(&clients, 1);
     let last = Term { number: u32::MAX, host: replica(0) };
-    tells(&mut clients, Delta { host_term: Some(last), ..Delta::default() });
+    tells(&mut clients, Delta { claim: Some(entries::claim(last)), ..Delta::default() });
     let settings = Settings::default();
     let record = StageRecord::new(ROUND, last, 0, settings, Stage::Result);
     tells(&mut clients, Delta { stage: Some(record), ..Delta::default() });
     assert_eq!(state(&clients, 1), before);
-}
-
-/// The guest would follow somebody who is not even in the game, and waits for a host itself.
-#[test]
-fn the_host_says_that_a_newcomer_hosts_and_vanishes() {
-    let mut clients = Clients::connected(2);
-    clients.pass(SECOND);
-    let newcomer = clients.open(config(2, Opening::Join), Duration::ZERO);
-    let term = Term { number: 2, host: Replica { player: player(newcomer), incarnation: 0 } };
-    clients.vanish(0);
-    clients.forge(0, 1, Channel::Control, &Message::Claim(term));
-    clients.pass(30 * SECOND);
-    for client in [1, newcomer] {
-        let snapshot = clients.snapshot(client);
-        assert_eq!(snapshot.connection, Connection::Connected { server: true }, "client {client}");
-        assert_eq!(snapshot.players.len(), 2, "client {client}");
-    }
 }
 
 /// The host answers the last ping of a guest with this time.
@@ -367,11 +350,14 @@ fn the_host_invents_presses_again_and_again() {
     let seen = seen.into_iter().find(|count| count.replica == replica(2)).expect("it has pressed");
     let invented = counts(ROUND, vec![Count { positive: 9, ..seen }]);
     let message = entries::live(clients.session(0).state(), &invented);
-    // One lie is enough for the other guest to follow the successor.
+    // One lie is enough for the other guest to follow the successor, unless the host names another one first.
+    clients.fall_asleep(0);
     clients.forge(0, 2, Channel::Live, &message);
     for _ in 0..=limits::REFUSALS {
         clients.forge(0, 1, Channel::Live, &message);
     }
+    assert_eq!(clients.snapshot(2).host, Some(player(1)));
+    clients.wake_up(0);
     clients.pass(SECOND);
     assert!(clients.snapshot(1).is_host(), "the first in line has left it and taken over");
     assert!(!clients.snapshot(0).is_host());
@@ -387,7 +373,7 @@ fn a_former_host_ends_the_game_of_its_guest() {
     let next = Term { number: term(&clients).number + 1, host: replica(3) };
     clients.block_paths();
     let link = clients.link(2, 0).expect("the guest is linked with the host");
-    for message in [Message::Claim(next), Message::Refused(Refusal::Removed)] {
+    for message in [Message::Claim(entries::claim(next)), Message::Refused(Refusal::Removed)] {
         let bytes = peer::encode(&message).expect("a short message");
         clients.input(2, Input::Received { link, channel: Channel::Control, bytes });
     }
@@ -396,20 +382,26 @@ fn a_former_host_ends_the_game_of_its_guest() {
     assert_eq!(clients.snapshot(2).connection, Connection::Connected { server: true });
 }
 
-/// The others would dial that guest, which would send them back to the host.
+/// The others would dial that player, which does not host. Player 3 is not even in the game.
 #[test]
-fn the_host_says_that_a_guest_hosts_which_does_not() {
-    for told in [1, 2] {
-        let mut clients = playing();
-        let next = Term { number: term(&clients).number + 1, host: replica(2) };
-        clients.forge(0, told, Channel::Control, &Message::Claim(next));
-        clients.cut_path(0, told);
-        clients.pass(10 * SECOND);
-        let hosts: Vec<usize> = (0..3).filter(|&it| clients.snapshot(it).is_host()).collect();
-        assert_eq!(hosts.len(), 1, "told {told}: {hosts:?}");
-        for client in 0..3 {
-            assert_eq!(clients.snapshot(client).connection, Connection::Connected { server: true });
-            assert_eq!(state(&clients, client), state(&clients, hosts[0]));
+fn the_host_says_that_another_player_hosts() {
+    for named in [2, 3] {
+        let term = Term { number: 2, host: replica(named) };
+        let by_host = entries::sign(player(0), term.statement());
+        let with_other_key = by_host.map(|by_host| SignedBy { key: key(named), ..by_host });
+        let of_other_term = entries::claim(Term { number: 1, ..term }).signed_by;
+        for signed_by in [None, by_host, with_other_key, of_other_term] {
+            let claim = Claim { term, signed_by };
+            for message in [
+                Message::Claim(claim),
+                Message::Digest(Digest { claim: Some(claim), sections: vec![] }),
+                Message::Delta(Delta { claim: Some(claim), ..Delta::default() }),
+            ] {
+                let mut clients = playing();
+                clients.forge(0, 1, Channel::Control, &message);
+                assert_eq!(refusals(&clients, 1), [RefusalReason::FalseSignature], "{message:?}");
+                assert_ne!(state(&clients, 1).host_term(), Some(term), "{message:?}");
+            }
         }
     }
 }

@@ -52,7 +52,7 @@ fn hello(key: PublicKey, incarnation: u16, host_term: Option<Term>) -> Hello {
         nonce: Nonce::default(),
         incarnation,
         profile: entries::profile(PlayerId::of(GAME, key), 0, profile).1,
-        host_term,
+        claim: host_term.map(entries::claim),
         has_guests: true,
     }
 }
@@ -80,7 +80,7 @@ fn bring(clients: &mut Clients, client: usize, delta: Delta) {
     let rounds = delta.rounds.iter().map(|round| Section::Counts(round.round));
     let fixed = [Section::Stage, Section::Members, Section::Profiles];
     let sections = fixed.into_iter().chain(rounds).map(|section| (section, 0xbad)).collect();
-    let digest = Digest { host_term: Some(term(clients)), sections };
+    let digest = Digest { claim: Some(entries::claim(term(clients))), sections };
     clients.forge(client, 0, Channel::Control, &Message::Digest(digest));
     if clients.link(0, client).is_some() {
         let delta = entries::committed(delta);

@@ -1,8 +1,8 @@
 //! A member wants the place of a host whose game works, or wants to remove its players (ADR 0026).
 
 use game::{Connection, Control, Event, Input, Opening, limits};
-use practice::Clients;
 use practice::clients::{config, key, player};
+use practice::{Clients, entries};
 use protocol::delta::{Delta, Digest, Member, Section};
 use protocol::id::Replica;
 use protocol::peer::{self, Channel, Message, Refusal};
@@ -46,11 +46,11 @@ fn assert_undisturbed(clients: &mut Clients, guest: usize) {
 /// Player 1 is the successor.
 #[test]
 fn a_guest_claims_the_next_term() {
-    let digest = |term| Message::Digest(Digest { host_term: Some(term), sections: vec![] });
+    let digest = |claim| Message::Digest(Digest { claim: Some(claim), sections: vec![] });
     for (attacker, guest) in [(1, 2), (2, 1)] {
         for message in [Message::Claim, digest] {
             let mut clients = playing();
-            let claim = message(next_term(&clients, replica(attacker)));
+            let claim = message(entries::claim(next_term(&clients, replica(attacker))));
             for to in [guest, 0] {
                 clients.forge(attacker, to, Channel::Control, &claim);
             }
@@ -64,7 +64,7 @@ fn a_guest_claims_the_next_term_while_the_server_is_down() {
     let mut clients = playing();
     clients.stop_server();
     clients.drop_sockets(0);
-    let claim = Message::Claim(next_term(&clients, replica(2)));
+    let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
     clients.forge(2, 0, Channel::Control, &claim);
     assert_undisturbed(&mut clients, 1);
 }
@@ -74,7 +74,7 @@ fn a_guest_claims_the_next_term_while_the_server_is_down() {
 fn a_guest_claims_the_next_term_as_the_host_s_tab_becomes_visible() {
     let mut clients = playing();
     let link = clients.link(0, 2).expect("they are linked");
-    let claim = Message::Claim(next_term(&clients, replica(2)));
+    let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
     let bytes = peer::encode(&claim).expect("a claim is small");
     clients.handle(0, Input::Resumed);
     clients.input(0, Input::Received { link, channel: Channel::Control, bytes });
@@ -85,7 +85,7 @@ fn a_guest_claims_the_next_term_as_the_host_s_tab_becomes_visible() {
 fn the_successor_claims_the_next_term_in_the_lobby_and_waits_for_a_late_pong() {
     let mut clients = Clients::connected(3);
     clients.pass(SECOND);
-    let claim = Message::Claim(next_term(&clients, replica(1)));
+    let claim = Message::Claim(entries::claim(next_term(&clients, replica(1))));
     clients.forge(1, 2, Channel::Control, &claim);
     clients.fall_asleep(0);
     clients.pass(SECOND * 7 / 5);
@@ -99,7 +99,7 @@ fn a_guest_raises_the_host_s_term_beyond_what_an_absent_player_believes() {
     clients.input(3, Input::Unloading);
     for leap in [250, 60, 20, 20] {
         let claimed = Term { number: term(&clients).number + leap, host: replica(2) };
-        clients.forge(2, 0, Channel::Control, &Message::Claim(claimed));
+        clients.forge(2, 0, Channel::Control, &Message::Claim(entries::claim(claimed)));
         clients.pass(30 * SECOND);
     }
     clients.input(3, Input::Resumed);
@@ -143,7 +143,7 @@ fn guests_make_the_host_flood_another_guest_with_claims() {
     let mut clients = Clients::connected(5);
     for attacker in 2..5 {
         for _ in 0..limits::CLAIMS.burst / 2 {
-            let claim = Message::Claim(next_term(&clients, replica(attacker)));
+            let claim = Message::Claim(entries::claim(next_term(&clients, replica(attacker))));
             clients.forge(attacker, 0, Channel::Control, &claim);
         }
     }
@@ -171,7 +171,7 @@ fn a_guest_takes_the_place_that_the_host_has_offered_to_another() {
     let mut clients = Clients::connected(4);
     clients.vanish(3);
     clients.control(0, Control::HandOver(player(3)));
-    let claim = Message::Claim(next_term(&clients, replica(2)));
+    let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
     clients.forge(2, 0, Channel::Control, &claim);
     assert_undisturbed(&mut clients, 1);
 }
@@ -192,7 +192,8 @@ fn an_honest_rival_brings_its_new_member_and_goes_on_hosting_for_a_moment() {
     let mut clients = playing();
     clients.vanish(2);
     let claimed = next_term(&clients, replica(2));
-    let digest = Digest { host_term: Some(claimed), sections: vec![(Section::Members, 7)] };
+    let digest =
+        Digest { claim: Some(entries::claim(claimed)), sections: vec![(Section::Members, 7)] };
     clients.forge(2, 0, Channel::Control, &Message::Digest(digest));
     let delta = Delta { members: vec![Member { player: player(7), seat: 3 }], ..Delta::default() };
     clients.forge(2, 0, Channel::Control, &Message::Push { delta: delta.clone(), last: true });

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use game::{Connection, Control, Event, Input, Opening, RefusalReason, limits};
-use practice::Clients;
+use game::{Connection, Control, Event, Opening, RefusalReason, limits};
 use practice::clients::{config, key, player};
+use practice::{Clients, entries};
 use protocol::delta::Digest;
 use protocol::gesture::{Gesture, Reaction};
 use protocol::id::Replica;
-use protocol::peer::{self, Channel, Message, Vote};
-use protocol::stage::{StageRecord, Term};
+use protocol::peer::{Channel, Hello, Message, Vote};
+use protocol::stage::{Claim, StageRecord, Term};
 
 use super::{hello, playing, refusals, replica, returning_guest, term, told};
 use crate::SECOND;
@@ -41,6 +41,23 @@ fn a_stranger_says_that_somebody_else_hosts() {
     clients.pass(SECOND);
     assert!(clients.snapshot(0).is_host());
     assert_eq!(clients.snapshot(1).host, Some(player(0)));
+}
+
+/// The host has no other guest, so it would follow a true claim.
+#[test]
+fn a_member_greets_the_host_with_a_term_that_nobody_has_claimed() {
+    let mut clients = playing();
+    clients.vanish(1);
+    clients.vanish(2);
+    clients.pass(4 * SECOND);
+    let before = term(&clients);
+    let invented = Term { number: before.number + 1, host: replica(1) };
+    let signed_by = entries::sign(player(2), invented.statement());
+    let claim = Some(Claim { term: invented, signed_by });
+    let member = clients.join_mute(game::Config { incarnation: 1, ..config(2, Opening::Join) });
+    clients.greet(member, 0, &Hello { claim, ..hello(key(2), 1, None) });
+    assert_eq!(refusals(&clients, 0), [RefusalReason::FalseSignature]);
+    assert_eq!(term(&clients), before);
 }
 
 /// Player 1 is the successor, so player 2 has a link to it too.
@@ -90,7 +107,7 @@ fn a_guest_uses_up_the_numbers_of_terms() {
             break;
         }
         let number = hosts(&clients, 0).number + 200;
-        let claim = Message::Claim(Term { number, host: own });
+        let claim = Message::Claim(entries::claim(Term { number, host: own }));
         clients.forge(guest, 0, Channel::Control, &claim);
     }
     assert!(hosts(&clients, 0).number <= limits::TERMS.burst + 3, "{:?}", hosts(&clients, 0));
@@ -108,10 +125,10 @@ fn a_guest_claims_the_last_term_that_a_number_has() {
     let own = Replica { player: player(2), incarnation: 1 };
     let last = Term { number: u32::MAX, host: own };
     clients.forget(0);
-    clients.forge(guest, 0, Channel::Control, &Message::Claim(last));
+    clients.forge(guest, 0, Channel::Control, &Message::Claim(entries::claim(last)));
     assert_eq!(refusals(&clients, 0), [RefusalReason::HostOnly], "it counts as misconduct");
     if clients.link(0, guest).is_some() {
-        let digest = Digest { host_term: Some(last), sections: vec![] };
+        let digest = Digest { claim: Some(entries::claim(last)), sections: vec![] };
         clients.forge(guest, 0, Channel::Control, &Message::Digest(digest));
     }
     assert!(clients.snapshot(0).is_host());
@@ -123,7 +140,7 @@ fn a_guest_floods_the_host_with_claims() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     clients.forget(0);
-    let claim = Message::Claim(Term { number: 1, host: replica(1) });
+    let claim = Message::Claim(entries::claim(Term { number: 1, host: replica(1) }));
     for _ in 0..200 {
         if clients.link(0, guest).is_some() {
             clients.forge(guest, 0, Channel::Control, &claim);
@@ -143,12 +160,6 @@ fn a_host_without_the_first_address_follows_the_host_of_another_group() {
     clients.control(0, Control::HandOver(player(1)));
     clients.pass(SECOND);
     let claimed = Term { number: term(&clients).number + 1, host: replica(3) };
-    clients.handle(1, claim_from(&clients, 3, 1, claimed));
-    assert!(!clients.session(1).is_host());
-}
-
-fn claim_from(clients: &Clients, from: usize, to: usize, term: Term) -> Input {
-    let link = clients.link(to, from).expect("the two are linked");
-    let bytes = peer::encode(&Message::Claim(term)).expect("a claim is small");
-    Input::Received { link, channel: Channel::Control, bytes }
+    clients.forge(3, 1, Channel::Control, &Message::Claim(entries::claim(claimed)));
+    assert!(clients.events(1).contains(&Event::HostChanged { host: player(3) }));
 }
