@@ -94,12 +94,14 @@ fn message(choices: &mut Choices) -> Vec<u8> {
             let profile = protocol::delta::StampedProfile { stamp: 0, profile, signed_by: None };
             let term = protocol::stage::Term { number: 1, host: replica };
             let claim = (choices.below(2) == 0).then(|| practice::entries::claim(term));
+            let sender = choices.below(4);
             Message::Hello(Hello {
                 version: PROTOCOL_VERSION,
                 game: GAME,
-                key: clients::key(usize::from(choices.below(4))),
+                key: clients::key(sender.into()),
                 nonce: Default::default(),
                 incarnation: 0,
+                request: practice::entries::member(player(sender), 0).request,
                 profile,
                 claim,
                 has_guests: choices.below(2) == 0,

@@ -136,7 +136,10 @@ pub(crate) fn event(event: &Event, snapshot: &Snapshot) -> Option<String> {
     let (template, name) = match event {
         Event::Joined { name } => (words().joined(), name),
         Event::Left { name } => (words().left_the_game(), name),
-        Event::Removed { name } => (words().removed(), name),
+        Event::Removed { name, by: None } => (words().removed(), name),
+        Event::Removed { name, by: Some(by) } => {
+            return Some(fill(words().removed_by(), &[name.as_str(), by.as_str()]));
+        }
         Event::HostChanged { host } if *host == snapshot.me => {
             return Some(words().you_host().into());
         }

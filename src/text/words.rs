@@ -235,6 +235,7 @@ catalogue! {
         left_the_game: "{0} left",
         /// 0 is a name.
         removed: "{0} was removed",
+        removed_by: "{1} removed {0}",
         you_host: "You are the host now",
         /// Said to a player whose group met another one, and whose own results nobody else knows.
         started_over: "You are in the host’s game now. What your group played alone does not count.",

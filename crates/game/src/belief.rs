@@ -34,7 +34,7 @@ impl Belief<'_> {
             refused |= !is_kept;
             is_kept
         };
-        let Delta { claim, stage, members, removed, profiles, rounds } = delta;
+        let Delta { claim, stage, members, removals, profiles, rounds } = delta;
         let known = self.held.host_term();
         claim.take_if(|&mut Claim { term, .. }| {
             !keeps(
@@ -46,7 +46,7 @@ impl Belief<'_> {
         stage.take_if(|record| !keeps(self.believes(record, highest, numbers)));
         members.retain(|member| keeps(plausible::is_seat_possible(member)));
         let is_member = |player: PlayerId| self.held.remembers_with(members, player);
-        removed.retain(|&player| is_member(player));
+        removals.retain(|removal| plausible::is_removal_possible(removal, highest, &is_member));
         profiles.retain(|(player, _)| is_member(*player));
         let current = stage.as_ref().max(self.held.stage());
         for round in rounds {
@@ -103,9 +103,11 @@ mod tests {
     use alloc::vec;
 
     use proof::chain::Element;
+    use proof::key::SignedBy;
     use protocol::commitment::Commitment;
-    use protocol::delta::{Member, Seal};
+    use protocol::delta::Seal;
     use protocol::id::Replica;
+    use protocol::membership::{Member, Removal};
     use protocol::settings::Settings;
     use protocol::stage::{RoundId, Stage};
 
@@ -130,7 +132,9 @@ mod tests {
     /// and 2 and the result of the first round.
     fn believed(mut delta: Delta) -> (Delta, Option<RefusalReason>) {
         let mut held = GameState::default();
-        let members = [1, 2].map(|bits| Member { player: replica(bits).player, seat: 0 }).to_vec();
+        let members = [1, 2]
+            .map(|bits| Member { player: replica(bits).player, seat: 0, request: None })
+            .to_vec();
         let stage = StageRecord::new(ROUND, term(5), 1, Settings::default(), Stage::Result);
         let (claim, stage) = (claim(5), Some(stage));
         let _ = held.merge(&Delta { claim, stage, members, ..Delta::default() });
@@ -165,15 +169,26 @@ mod tests {
     }
 
     #[test]
-    fn members_have_possible_seats_and_only_members_are_removed() {
-        let member = |seat| Member { player: replica(3).player, seat };
+    fn members_have_possible_seats() {
+        let member = |seat| Member { player: replica(3).player, seat, request: None };
         let members = |seat| Delta { members: vec![member(seat)], ..Delta::default() };
         assert_eq!(believed(members(limits::SEATS)), (members(limits::SEATS), None));
         let refused = (Delta::default(), Some(RefusalReason::Impossible));
         assert_eq!(believed(members(limits::SEATS + 1)), refused);
-        let removed = |bits| Delta { removed: vec![replica(bits).player], ..Delta::default() };
-        assert_eq!(believed(removed(2)), (removed(2), None));
-        assert_eq!(believed(removed(3)).0, Delta::default());
+    }
+
+    #[test]
+    fn a_member_is_removed_by_a_member_in_a_term_that_has_begun() {
+        let signed_by = SignedBy { key: proof::ideal::key(1), signature: [0; 64].into() };
+        let removed = |bits, term| Delta {
+            removals: vec![Removal { player: replica(bits).player, term, signed_by }],
+            ..Delta::default()
+        };
+        assert_eq!(believed(removed(2, term(5))), (removed(2, term(5)), None));
+        let of_stranger = Term { number: 4, host: replica(3) };
+        for delta in [removed(3, term(5)), removed(2, term(6)), removed(2, of_stranger)] {
+            assert_eq!(believed(delta).0, Delta::default());
+        }
     }
 
     #[test]

@@ -6,23 +6,28 @@ use alloc::vec::Vec;
 use protocol::delta::{Delta, RoundDelta};
 use protocol::stage::{Stage, StageRecord};
 
-/// The delta in parts of at most `entries` profiles and counts each. The stage and the lists of players, which
-/// are short, are in the first part. The commitments of a round come before its counts, and these before its
-/// seals.
-pub(crate) fn chunks(mut delta: Delta, entries: usize) -> Vec<Delta> {
+/// The delta in parts of at most `entries` entries each, in the order in which they can be checked: the term and the
+/// stage, members, removals, profiles, and of each round its commitments, counts and seals.
+pub(crate) fn chunks(delta: Delta, entries: usize) -> Vec<Delta> {
     let size = delta.profiles.len()
         + delta.members.len()
-        + delta.removed.len()
+        + delta.removals.len()
         + delta.stage.as_ref().map_or(0, players_in)
         + delta.rounds.iter().map(entries_of).sum::<usize>();
     if size <= entries {
         return Vec::from([delta]);
     }
     let mut parts = Vec::new();
-    let profiles = core::mem::take(&mut delta.profiles);
-    let rounds = core::mem::take(&mut delta.rounds);
-    if !delta.is_empty() {
-        parts.push(delta);
+    let Delta { claim, stage, members, removals, profiles, rounds } = delta;
+    let first = Delta { claim, stage, ..Delta::default() };
+    if !first.is_empty() {
+        parts.push(first);
+    }
+    for chunk in members.chunks(entries) {
+        parts.push(Delta { members: chunk.to_vec(), ..Delta::default() });
+    }
+    for chunk in removals.chunks(entries) {
+        parts.push(Delta { removals: chunk.to_vec(), ..Delta::default() });
     }
     for chunk in profiles.chunks(entries) {
         parts.push(Delta { profiles: chunk.to_vec(), ..Delta::default() });
@@ -63,9 +68,10 @@ mod tests {
     use proof::chain::Element;
     use proof::key::{PublicKey, Signature, SignedBy};
     use protocol::commitment::Commitment;
-    use protocol::delta::{Count, Member, Seal, StampedProfile, Team};
+    use protocol::delta::{Count, Seal, StampedProfile, Team};
     use protocol::id::{PlayerId, Replica};
     use protocol::limits::{NAME_CHARS, PLAYERS};
+    use protocol::membership::{Member, Removal};
     use protocol::peer::{self, Message};
     use protocol::settings::Settings;
     use protocol::stage::{RoundId, Term};
@@ -106,7 +112,7 @@ mod tests {
         let profile = crate::profile("Ana", 0).expect("letters are a name");
         let profile = StampedProfile { stamp: 1, profile, signed_by: None };
         Delta {
-            members: vec![Member { player: player(1), seat: 0 }],
+            members: vec![Member { player: player(1), seat: 0, request: None }],
             profiles: (0..7).map(|bits| (player(bits), profile.clone())).collect(),
             rounds: vec![round(1), round(2)],
             ..Delta::default()
@@ -136,10 +142,11 @@ mod tests {
         assert_eq!(joined, whole());
     }
 
-    /// The longest stage and the longest profiles that there can be.
+    /// The longest stage, lists of players and profiles that there can be.
     #[test]
     fn every_part_fits_into_a_message() {
         let players = || (0..PLAYERS as u64).map(player);
+        let crowd = || (0..limits::MEMBERS as u64).map(player);
         let host = Replica { player: player(0), incarnation: u16::MAX };
         let round = RoundId { match_no: u16::MAX, round_no: u8::MAX };
         let stage = Stage::Round {
@@ -159,6 +166,12 @@ mod tests {
                 wins: players().map(|player| (player, u8::MAX)).collect(),
                 ..record
             }),
+            members: crowd()
+                .map(|player| Member { player, seat: u32::MAX, request: signed_by })
+                .collect(),
+            removals: crowd()
+                .filter_map(|player| Some(Removal { player, term, signed_by: signed_by? }))
+                .collect(),
             profiles: players().take(79).map(|player| (player, profile.clone())).collect(),
             ..Delta::default()
         };

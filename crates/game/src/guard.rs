@@ -9,9 +9,10 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::delta::{Count, Delta, Member, RoundDelta};
+use protocol::delta::{Count, Delta, RoundDelta};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::PLAYERS;
+use protocol::membership::Member;
 use protocol::stage::{RoundId, StageRecord, Term};
 use protocol::time::GameTime;
 
@@ -68,9 +69,9 @@ impl Guard<'_> {
     /// A [`RefusalReason`] if the delta holds something that no honest guest sends. Nothing of it may be
     /// merged then.
     pub fn admit(&self, delta: &mut Delta, delivery: Delivery) -> Result<(), RefusalReason> {
-        let Delta { claim, stage, members, removed, profiles, rounds } = delta;
+        let Delta { claim, stage, members, removals, profiles, rounds } = delta;
         let is_hosts =
-            claim.is_some() || stage.is_some() || !members.is_empty() || !removed.is_empty();
+            claim.is_some() || stage.is_some() || !members.is_empty() || !removals.is_empty();
         if is_hosts && delivery != Delivery::CatchUp {
             return Err(RefusalReason::HostOnly);
         }
@@ -78,7 +79,8 @@ impl Guard<'_> {
         stage.take_if(|record| !self.is_credible(record));
         self.admit_members(members);
         let is_member = |player: PlayerId| self.held.remembers_with(members, player);
-        removed.retain(|&player| is_member(player));
+        removals
+            .retain(|removal| plausible::is_removal_possible(removal, Some(self.term), &is_member));
         // A profile is signed by its player, so any guest may pass it on if it is asked.
         let is_own = |player| player == self.guest.player;
         if !delivery.is_asked() && !profiles.iter().all(|&(player, _)| is_own(player)) {

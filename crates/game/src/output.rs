@@ -132,10 +132,13 @@ pub enum Event {
         /// The player's name.
         name: Name,
     },
-    /// The host has removed a player.
+    /// A host has removed a player.
     Removed {
         /// The player's name.
         name: Name,
+        /// The name of the host who has signed the removal, if it is known. It may be the host of a parted
+        /// group.
+        by: Option<Name>,
     },
     /// Another player hosts from now on.
     HostChanged {

@@ -1,8 +1,9 @@
-//! Plausibility checks: the bounds on stages and seats that no honest player exceeds.
+//! Plausibility checks: the bounds on stages, seats and removals that no honest player exceeds.
 
-use protocol::delta::Member;
+use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
-use protocol::stage::{Stage, StageRecord};
+use protocol::membership::{Member, Removal};
+use protocol::stage::{Stage, StageRecord, Term};
 use protocol::time::GameTime;
 
 use crate::limits;
@@ -32,6 +33,17 @@ pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<GameTime>) -> 
 /// Whether a member can have this seat.
 pub(crate) const fn is_seat_possible(member: &Member) -> bool {
     member.seat <= limits::SEATS
+}
+
+/// Whether a removal can have happened: a member has removed a member, in the `highest` term or before.
+pub(crate) fn is_removal_possible(
+    removal: &Removal,
+    highest: Option<Term>,
+    is_member: &dyn Fn(PlayerId) -> bool,
+) -> bool {
+    Some(removal.term) <= highest
+        && is_member(removal.term.host.player)
+        && is_member(removal.player)
 }
 
 #[cfg(test)]

@@ -30,6 +30,7 @@
 //! - [`leadership`]: how a player becomes the host, and what happens when the host is lost;
 //! - [`terms`]: which host a player follows; [`incumbency`]: when it keeps the one that it has;
 //!   [`host_search`]: how it finds the host;
+//! - [`removals`]: how the host removes a player, and how the others learn of it;
 //! - [`rounds`]: presses, seals, and the stages that the host calls; [`stages`]: which one may follow;
 //! - [`scores`]: the scores of the match so far; [`rhythm`]: whether a program presses the keys;
 //! - [`snapshot`] and [`statistics`]: what there is to show.
@@ -54,6 +55,7 @@ mod page_lifecycle;
 mod pauses;
 mod persistence;
 mod presence;
+mod removals;
 mod replicated;
 mod rhythm;
 mod role;
@@ -74,11 +76,12 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use crdt::GSet;
-use proof::key::{PublicKey, Secret};
+use proof::key::{PublicKey, Secret, SignedBy};
 use protocol::delta::{Delta, Profile, StampedProfile};
 use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::{Invitation, InviteCodes};
 use protocol::limits::PROTOCOL_VERSION;
+use protocol::membership::Member;
 use protocol::peer::{DecodeError, Message, Refusal, Vote};
 use protocol::stage::Stage;
 use protocol::time::{GameTime, Instant};
@@ -123,6 +126,8 @@ pub struct Session {
     me: Replica,
     key: PublicKey,
     secret: Secret,
+    /// This player's request to join, once the shell has signed it.
+    request: Option<SignedBy>,
     /// This player's profile. The state may lose it if a host fills the state with others.
     profile: StampedProfile,
     /// This replica's own entries of rounds, and until when it keeps them if the state has lost them.
@@ -173,6 +178,7 @@ impl Session {
             me: Replica { player, incarnation },
             key,
             secret,
+            request: None,
             profile: StampedProfile { stamp: 0, profile: profile.clone(), signed_by: None },
             writers: Vec::new(),
             rhythm: Rhythm::default(),
@@ -202,6 +208,7 @@ impl Session {
         if let Some(bytes) = saved {
             session.restore(now, &bytes, saved_age);
         }
+        session.outbox.command(Command::Sign { statement: Member::statement(player) });
         session.set_profile(profile);
         if session.hosts_at_once(opening) {
             session.claim(now);
@@ -387,7 +394,7 @@ impl Session {
             Control::ReplaceLink => self.handle_replace_link(),
             Control::React(reaction) => self.handle_react(now, reaction),
             Control::Settings(settings) => self.handle_settings(settings),
-            Control::Remove(player) => self.remove(now, player),
+            Control::Remove(player) => self.handle_remove(player),
             Control::Profile(profile) => {
                 let mechanical_in = self.profile.profile.mechanical_in;
                 self.set_profile(Profile { mechanical_in, ..profile });

@@ -12,14 +12,16 @@
 //! place.
 
 use alloc::vec::Vec;
+use core::cmp::Reverse;
 
-use crdt::{GSet, LwwRegister, Max, Min};
+use crdt::{LwwRegister, Max, Min};
 use litemap::LiteMap;
 use proof::key::SignedBy;
 use protocol::commitment::Commitment;
-use protocol::delta::{Count, Delta, Member, Profile, RoundDelta, StampedProfile};
+use protocol::delta::{Count, Delta, Profile, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::ROUNDS;
+use protocol::membership::{Member, Removal};
 use protocol::stage::{Claim, RoundId, StageRecord, Term};
 
 use crate::changes::{Changes, MergeOutcome};
@@ -36,6 +38,9 @@ pub(crate) use span::Span;
 /// A profile and its signature. At one stamp, a signed profile prevails over the same one without a
 /// signature.
 type Appearance = (Profile, Option<SignedBy>);
+
+/// A member's seat and its request to join. At one seat, a signed request prevails over none.
+type Seat = (u32, Reverse<Option<SignedBy>>);
 
 /// The replicated state of a game.
 ///
@@ -66,10 +71,10 @@ type Appearance = (Profile, Option<SignedBy>);
 pub struct GameState {
     claim: Max<Option<Claim>>,
     stage: Max<Option<StageRecord>>,
-    /// Everybody who was ever a member, with its seat. With [`removed`](Self::removed), it is a
+    /// Everybody who was ever a member, with its seat. With [`removals`](Self::removals), it is a
     /// two-phase set.
-    seats: LiteMap<PlayerId, Min<u32>>,
-    removed: GSet<PlayerId>,
+    seats: LiteMap<PlayerId, Min<Seat>>,
+    removals: LiteMap<PlayerId, Max<Removal>>,
     profiles: LiteMap<PlayerId, LwwRegister<u32, Appearance>>,
     rounds: LiteMap<RoundId, Round>,
 }
@@ -80,7 +85,7 @@ impl Default for GameState {
             claim: Max::new(None),
             stage: Max::new(None),
             seats: LiteMap::new(),
-            removed: GSet::new(),
+            removals: LiteMap::new(),
             profiles: LiteMap::new(),
             rounds: LiteMap::new(),
         }
@@ -116,13 +121,26 @@ impl GameState {
     /// Whether the host removed the player.
     #[must_use]
     pub fn is_removed(&self, player: PlayerId) -> bool {
-        self.removed.contains(&player)
+        self.removals.contains_key(&player)
+    }
+
+    /// The entry of a player who has ever been a member.
+    #[must_use]
+    pub fn member(&self, player: PlayerId) -> Option<Member> {
+        let &(seat, Reverse(request)) = self.seats.get(&player)?.value();
+        Some(Member { player, seat, request })
+    }
+
+    /// The removal of a player. If parted hosts have each removed it, that of the highest term.
+    #[must_use]
+    pub fn removal(&self, player: PlayerId) -> Option<&Removal> {
+        self.removals.get(&player).map(Max::value)
     }
 
     /// The members, in order of arrival.
     #[must_use]
     pub fn members(&self) -> Vec<PlayerId> {
-        let seats = self.seats.iter().map(|(&player, seat)| (*seat.value(), player));
+        let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
         in_order(seats.filter(|&(_, player)| !self.is_removed(player)).collect())
     }
 
@@ -151,7 +169,7 @@ impl GameState {
     /// The seat of the next player who joins. Players with the last one are in the order of their ids.
     #[must_use]
     pub fn next_seat(&self) -> u32 {
-        let last = self.seats.values().map(|seat| *seat.value()).max();
+        let last = self.seats.values().map(|seat| seat.value().0).max();
         last.map_or(0, |last| last.saturating_add(1).min(limits::SEATS))
     }
 
@@ -273,7 +291,8 @@ impl GameState {
     }
 
     fn merge_members(&mut self, delta: &Delta, changes: &mut Changes) {
-        for &Member { player, seat } in &delta.members {
+        for &Member { player, seat, request } in &delta.members {
+            let seat = (seat, Reverse(request));
             let changed = match self.seats.get_mut(&player) {
                 Some(held) => held.lower(seat),
                 None => self.enter(player, seat),
@@ -282,19 +301,27 @@ impl GameState {
                 changes.members.insert(player);
             }
         }
-        for &player in &delta.removed {
-            if insert_least(&mut self.removed, player, limits::MEMBERS) {
-                changes.members.insert(player);
+        for removal in &delta.removals {
+            if self.remove(removal) {
+                changes.members.insert(removal.player);
             }
         }
     }
 
+    /// Removes a player. At the bound, the removals of the lowest ids are kept.
+    fn remove(&mut self, removal: &Removal) -> bool {
+        if let Some(held) = self.removals.get_mut(&removal.player) {
+            return held.raise(*removal);
+        }
+        insert_least(&mut self.removals, removal.player, Max::new(*removal))
+    }
+
     /// Enters a new member. At the bound, the members with the lowest seats are kept.
-    fn enter(&mut self, player: PlayerId, seat: u32) -> bool {
+    fn enter(&mut self, player: PlayerId, seat: Seat) -> bool {
         if self.is_full() {
-            let seats = self.seats.iter().map(|(&player, seat)| (*seat.value(), player));
+            let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
             match seats.max() {
-                Some(last) if (seat, player) < last => self.seats.remove(&last.1),
+                Some(last) if (seat.0, player) < last => self.seats.remove(&last.1),
                 _ => return false,
             };
         }
@@ -308,14 +335,7 @@ impl GameState {
         if let Some(register) = self.profiles.get_mut(&player) {
             return register.set(stamp, (profile, signed_by));
         }
-        if self.profiles.len() >= limits::MEMBERS {
-            match self.profiles.last().map(|(&last, _)| last) {
-                Some(last) if player < last => self.profiles.remove(&last),
-                _ => return false,
-            };
-        }
-        self.profiles.insert(player, LwwRegister::new(stamp, (profile, signed_by)));
-        true
+        insert_least(&mut self.profiles, player, LwwRegister::new(stamp, (profile, signed_by)))
     }
 
     /// Merges the commitments first, since the counts and the seals are checked by them. A false proof takes
@@ -386,20 +406,16 @@ impl GameState {
     }
 }
 
-/// Adds a value to a set that keeps its `most` least values. Returns whether the value is new and kept.
-fn insert_least<T: Ord + Copy>(set: &mut GSet<T>, value: T, most: usize) -> bool {
-    if set.len() < most || set.contains(&value) {
-        return set.insert(value);
+/// Adds a new player to a map that keeps the [`limits::MEMBERS`] lowest ids. Returns whether it is kept.
+fn insert_least<V>(map: &mut LiteMap<PlayerId, V>, player: PlayerId, value: V) -> bool {
+    if map.len() >= limits::MEMBERS {
+        match map.last().map(|(&last, _)| last) {
+            Some(last) if player < last => map.remove(&last),
+            _ => return false,
+        };
     }
-    match set.iter().next_back().copied() {
-        Some(last) if value < last => {
-            for held in core::mem::take(set).into_iter().filter(|&held| held != last) {
-                set.insert(held);
-            }
-            set.insert(value)
-        }
-        _ => false,
-    }
+    map.insert(player, value);
+    true
 }
 
 /// Players in the order of their numbers, and of their ids where the numbers are equal. This crate sorts

@@ -7,10 +7,11 @@ use game::{GameState, Writer, limits};
 use proof::key::{Secret, Signature, SignedBy};
 use proptest::prelude::*;
 use protocol::commitment::Commitment;
-use protocol::delta::{Delta, Member, RoundDelta, StampedProfile};
+use protocol::delta::{Delta, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::{INCARNATIONS, ROUNDS};
-use protocol::stage::RoundId;
+use protocol::membership::{Member, Removal};
+use protocol::stage::{RoundId, Term};
 
 const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
@@ -48,8 +49,14 @@ fn entries() -> Vec<Delta> {
     for bits in 0..CROWD {
         let (id, seat) = (player(bits * 7 % CROWD), u32::try_from(bits % 550).unwrap_or(0));
         let profile = game::profile("Crowd", 1).expect("letters are a name");
-        deltas.push(Delta { members: vec![Member { player: id, seat }], ..Delta::default() });
-        deltas.push(Delta { removed: vec![id], ..Delta::default() });
+        deltas.push(Delta {
+            members: vec![Member { player: id, seat, request: signed_by() }],
+            ..Delta::default()
+        });
+        let term = Term { number: 1, host: Replica { player: player(0), incarnation: 0 } };
+        let removals =
+            Vec::from_iter(signed_by().map(|signed_by| Removal { player: id, term, signed_by }));
+        deltas.push(Delta { removals, ..Delta::default() });
         let profiles = vec![(id, StampedProfile { stamp: 1, profile, signed_by: signed_by() })];
         deltas.push(Delta { profiles, ..Delta::default() });
         deltas.push(entry(CROWDED, id, 0, 3));
@@ -81,7 +88,7 @@ fn merged<'a>(deltas: impl IntoIterator<Item = &'a Delta>) -> GameState {
 fn is_within_bounds(state: &GameState) -> bool {
     let whole = state.whole();
     whole.members.len() <= limits::MEMBERS
-        && whole.removed.len() <= limits::MEMBERS
+        && whole.removals.len() <= limits::MEMBERS
         && whole.profiles.len() <= limits::MEMBERS
         && whole.rounds.len() <= limits::ROUNDS_HELD
         && whole.rounds.iter().all(|round| round.seals.len() <= limits::MEMBERS)

@@ -5,10 +5,12 @@ use core::time::Duration;
 use game::guard::{Delivery, Guard};
 use game::{GameState, RefusalReason};
 use proof::chain::Element;
+use proof::key::SignedBy;
 use protocol::commitment::Commitment;
-use protocol::delta::{Colour, Count, Delta, Member, Profile, RoundDelta, Seal, StampedProfile};
+use protocol::delta::{Colour, Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::{PLAYERS, PRESS_BURST, PRESSES_PER_SECOND};
+use protocol::membership::{Member, Removal};
 use protocol::name::Name;
 use protocol::settings::Settings;
 use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
@@ -27,7 +29,8 @@ fn replica(bits: u64, incarnation: u16) -> Replica {
 fn state(stage: Stage) -> GameState {
     let term = Term { number: 1, host: replica(1, 0) };
     let record = StageRecord::new(ROUND, term, 1, Settings::default(), stage);
-    let member = |seat: u32| Member { player: replica(u64::from(seat) + 1, 0).player, seat };
+    let member =
+        |seat: u32| Member { player: replica(u64::from(seat) + 1, 0).player, seat, request: None };
     let members = (0..4).map(member).collect();
     let mut state = GameState::default();
     let (claim, stage) = (Some(Claim { term, signed_by: None }), Some(record));
@@ -153,8 +156,14 @@ fn counts_are_of_rounds_that_have_begun() {
 /// A guest that comes back from a parted group brings members of it, and knows whom its host removed.
 #[test]
 fn a_guest_brings_entries_of_members_only() {
-    let brought = Member { player: replica(5, 0).player, seat: 4 };
-    let removed = vec![replica(4, 0).player, brought.player, replica(6, 0).player];
+    let brought = Member { player: replica(5, 0).player, seat: 4, request: None };
+    let signed_by = SignedBy { key: proof::ideal::key(1), signature: [0; 64].into() };
+    let removal = |(bits, number, host)| {
+        let term = Term { number, host: replica(host, 0) };
+        Removal { player: replica(bits, 0).player, term, signed_by }
+    };
+    // The last three are of a stranger, by a stranger, and in a term that has not begun.
+    let removals = [(4, 0, 5), (5, 1, 1), (6, 0, 2), (3, 0, 6), (3, 2, 2)].map(removal).to_vec();
     let commitment = |bits| Commitment {
         replica: replica(bits, 0),
         most_presses: 0,
@@ -163,10 +172,10 @@ fn a_guest_brings_entries_of_members_only() {
     };
     let commitments = vec![commitment(4), commitment(5), commitment(6)];
     let rounds = vec![RoundDelta { commitments, ..RoundDelta::new(ROUND) }];
-    let delta = Delta { members: vec![brought], removed, rounds, ..Delta::default() };
+    let delta = Delta { members: vec![brought], removals, rounds, ..Delta::default() };
     let admitted = admit(&state(Stage::Result), START, delta.clone(), Delivery::CatchUp);
     let mut expected = delta;
-    expected.removed.pop();
+    expected.removals.truncate(2);
     expected.rounds[0].commitments.pop();
     assert_eq!(admitted, Ok(expected));
 }
@@ -174,7 +183,11 @@ fn a_guest_brings_entries_of_members_only() {
 /// Newcomers must still find a place.
 #[test]
 fn a_guest_brings_no_more_members_than_can_be_connected() {
-    let member = |seat: u32| Member { player: replica(u64::from(seat) + 100, 0).player, seat };
+    let member = |seat: u32| Member {
+        player: replica(u64::from(seat) + 100, 0).player,
+        seat,
+        request: None,
+    };
     let delta = Delta { members: (4..300).map(member).collect(), ..Delta::default() };
     let admitted = admit(&state(Stage::Lobby), START, delta, Delivery::CatchUp);
     assert_eq!(admitted.expect("it may bring members").members.len(), PLAYERS - 4);

@@ -7,8 +7,9 @@ use game::{Changes, GameState, MergeOutcome, Writer};
 use proof::key::{Secret, Signature, SignedBy};
 use proptest::prelude::*;
 use protocol::commitment::Commitment;
-use protocol::delta::{Delta, Member, RoundDelta, StampedProfile};
+use protocol::delta::{Delta, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
+use protocol::membership::{Member, Removal};
 use protocol::settings::Settings;
 use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 use protocol::time::GameTime;
@@ -81,7 +82,16 @@ fn round_delta() -> impl Strategy<Value = RoundDelta> {
 
 fn delta() -> impl Strategy<Value = Delta> {
     let claim = (term(), 1..3_u8).prop_map(|(term, by)| Claim { term, signed_by: signed_by(by) });
-    let member = (player(), 0..9_u32).prop_map(|(player, seat)| Member { player, seat });
+    let member = (player(), 0..3_u32, 1..3_u8).prop_map(|(player, seat, by)| Member {
+        player,
+        seat,
+        request: signed_by(by),
+    });
+    let removal = (player(), term()).prop_map(|(player, term)| Removal {
+        player,
+        term,
+        signed_by: signed_by(1).expect("it is signed"),
+    });
     let profile = (player(), 0..4_u32, "[a-d]", 1..3_u8).prop_map(|(player, stamp, name, by)| {
         let profile = game::profile(&name, 0).expect("a letter is a name");
         (player, StampedProfile { stamp, profile, signed_by: signed_by(by) })
@@ -90,15 +100,15 @@ fn delta() -> impl Strategy<Value = Delta> {
         prop::option::of(claim),
         prop::option::of(stage()),
         prop::collection::vec(member, 0..3),
-        prop::collection::vec(player(), 0..2),
+        prop::collection::vec(removal, 0..2),
         prop::collection::vec(profile, 0..3),
         prop::collection::vec(round_delta(), 0..3),
     )
-        .prop_map(|(claim, stage, members, removed, profiles, rounds)| Delta {
+        .prop_map(|(claim, stage, members, removals, profiles, rounds)| Delta {
             claim,
             stage,
             members,
-            removed,
+            removals,
             profiles,
             rounds,
         })
@@ -288,7 +298,10 @@ fn what_its_player_has_not_signed_yet_stays_at_home() {
 fn presses_after_the_seal_leave_the_whole_count_out() {
     let (mut state, mut writer) = with_three_presses();
     let (round, player) = (writer.round(), writer.commitment().replica.player);
-    state.merge(&Delta { members: vec![Member { player, seat: 0 }], ..Delta::default() });
+    state.merge(&Delta {
+        members: vec![Member { player, seat: 0, request: None }],
+        ..Delta::default()
+    });
     writer.close();
     writer.press(game::Direction::Left);
     state.merge(&writer.entries());

@@ -12,6 +12,7 @@ use protocol::delta::{
     Count, Delta, LiveCount, PlacedReplica, Profile, RoundDelta, StampedProfile,
 };
 use protocol::id::{PlayerId, Replica};
+use protocol::membership::{Member, Removal};
 use protocol::peer::{self, Message};
 use protocol::stage::{Claim, RoundId, StageRecord, Term};
 
@@ -85,6 +86,7 @@ pub fn bytes_without_proofs(message: &Message) -> usize {
         }
         Message::Delta(delta) | Message::Push { delta, .. } => {
             delta.claim.iter_mut().for_each(|claim| claim.signed_by = None);
+            delta.members.iter_mut().for_each(|member| member.request = None);
             delta.profiles.iter_mut().for_each(|(_, profile)| profile.signed_by = None);
             delta.rounds.iter_mut().for_each(|round| round.commitments.clear());
             delta.rounds.iter().map(|round| 2 * round.counts.len() + round.seals.len()).sum()
@@ -129,6 +131,23 @@ pub fn profile(player: PlayerId, stamp: u32, profile: Profile) -> (PlayerId, Sta
 #[must_use]
 pub fn claim(term: Term) -> Claim {
     Claim { term, signed_by: sign(term.host.player, term.statement()) }
+}
+
+/// A member with its request to join, if it has a key.
+#[must_use]
+pub fn member(player: PlayerId, seat: u32) -> Member {
+    Member { player, seat, request: sign(player, Member::statement(player)) }
+}
+
+/// A removal with the signature of the term's host.
+///
+/// # Panics
+///
+/// If that host has no key.
+#[must_use]
+pub fn removal(player: PlayerId, term: Term) -> Removal {
+    let signed_by = sign(term.host.player, Removal::statement(player, term));
+    Removal { player, term, signed_by: signed_by.expect("the host is a player of the tests") }
 }
 
 /// A player's signature, if it has a key.

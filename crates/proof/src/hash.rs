@@ -29,6 +29,10 @@ pub enum Purpose {
     Commitment,
     /// The statement that a replica hosts in a term.
     Claim,
+    /// The statement that a player asks to join a game.
+    Request,
+    /// The statement that the host of a term removes a player.
+    Removal,
     /// A key or a signature of [`ideal`](crate::ideal).
     Ideal,
 }
@@ -49,6 +53,8 @@ impl Purpose {
             Self::Profile => b"seesaw:looks",
             Self::Commitment => b"seesaw:count",
             Self::Claim => b"seesaw:claim",
+            Self::Request => b"seesaw:join.",
+            Self::Removal => b"seesaw:leave",
             Self::Ideal => b"seesaw:ideal",
         }
     }

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::commitment::Commitment;
 use crate::id::{PlayerId, Replica};
+use crate::membership::{Member, Removal};
 use crate::name::Name;
 use crate::stage::{Claim, RoundId, StageRecord};
 
@@ -23,8 +24,8 @@ pub struct Delta {
     pub stage: Option<StageRecord>,
     /// Members that were entered, each with its seat.
     pub members: Vec<Member>,
-    /// Players that a host removed.
-    pub removed: Vec<PlayerId>,
+    /// Removals of members.
+    pub removals: Vec<Removal>,
     /// Profiles that changed, by player.
     pub profiles: Vec<(PlayerId, StampedProfile)>,
     /// Commitments, counts and seals that changed, by round.
@@ -38,7 +39,7 @@ impl Delta {
         self.claim.is_none()
             && self.stage.is_none()
             && self.members.is_empty()
-            && self.removed.is_empty()
+            && self.removals.is_empty()
             && self.profiles.is_empty()
             && self.rounds.is_empty()
     }
@@ -82,16 +83,6 @@ impl RoundDelta {
         self.counts.retain(|count| is_member(count.replica.player));
         self.seals.retain(|seal| is_member(seal.replica.player));
     }
-}
-
-/// A member of the game and its place in the order of arrival.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Member {
-    /// The player.
-    pub player: PlayerId,
-    /// The position in the order in which the hosts entered members; 0 is the first. It decides
-    /// the order of succession.
-    pub seat: u32,
 }
 
 /// One replica's entry of a round's PN-Counter.

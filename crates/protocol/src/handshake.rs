@@ -70,12 +70,12 @@ pub fn hash_description(sdp: &str) -> PartHash {
     hash(Purpose::Transcript, &[b"description", sdp.as_bytes()])
 }
 
-/// The hash of a hello. It leaves out the signature of the claim, which is verified by itself, and for which the
-/// sender may still be waiting.
+/// The hash of a hello. It leaves out the signatures of the request and the claim. They are verified by
+/// themselves, and the sender may still be waiting for them.
 #[must_use]
 pub fn hash_hello(hello: &Hello) -> PartHash {
     let claim = hello.host_term().map(|term| Claim { term, signed_by: None });
-    let hello = Hello { claim, ..hello.clone() };
+    let hello = Hello { claim, request: None, ..hello.clone() };
     hash(Purpose::Transcript, &[b"hello", &crate::peer::plain_bytes(&hello)])
 }
 

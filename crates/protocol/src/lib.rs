@@ -26,6 +26,7 @@ pub mod handshake;
 pub mod id;
 pub mod invitation;
 pub mod limits;
+pub mod membership;
 pub mod name;
 pub mod peer;
 pub mod settings;

@@ -8,7 +8,7 @@
 use alloc::vec::Vec;
 
 use proof::chain::Element;
-use proof::key::{PublicKey, Signature};
+use proof::key::{PublicKey, Signature, SignedBy};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
@@ -216,6 +216,8 @@ pub struct Hello {
     pub nonce: Nonce,
     /// The incarnation of the sender.
     pub incarnation: u16,
+    /// The sender's request to join ([`Member::request`](crate::membership::Member::request)).
+    pub request: Option<SignedBy>,
     /// The sender's profile.
     pub profile: StampedProfile,
     /// The highest term that the sender knows.

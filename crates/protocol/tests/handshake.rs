@@ -18,6 +18,7 @@ fn hello() -> Hello {
         key: PublicKey::from([2; 32]),
         nonce: [[3; 8]; 2],
         incarnation: 4,
+        request: None,
         profile: StampedProfile { stamp: 5, profile, signed_by: None },
         claim: None,
         has_guests: false,

@@ -6,13 +6,14 @@ use proof::key::{PublicKey, Signature, SignedBy};
 use proptest::prelude::*;
 use protocol::commitment::Commitment;
 use protocol::delta::{
-    Checksum, Colour, Count, Delta, Digest, LiveCount, Member, Participation, PlacedReplica,
-    Profile, RoundDelta, Seal, Section, StampedProfile, Team,
+    Checksum, Colour, Count, Delta, Digest, LiveCount, Participation, PlacedReplica, Profile,
+    RoundDelta, Seal, Section, StampedProfile, Team,
 };
 use protocol::gesture::{Gesture, Reaction};
 use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::InviteProof;
 use protocol::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
+use protocol::membership::{Member, Removal};
 use protocol::name::Name;
 use protocol::peer::{DecodeError, Hello, Message, Present, Refusal, Vote, decode, encode};
 use protocol::settings::{Settings, Twist};
@@ -83,8 +84,12 @@ fn delta() -> Delta {
     Delta {
         claim: Some(claim()),
         stage: Some(stage()),
-        members: vec![Member { player: PLAYER, seat: 1 }],
-        removed: vec![PLAYER],
+        members: vec![Member { player: PLAYER, seat: 1, request: signed_by() }],
+        removals: vec![Removal {
+            player: PLAYER,
+            term: TERM,
+            signed_by: signed_by().expect("signed"),
+        }],
         profiles: vec![(PLAYER, profile())],
         rounds: vec![round],
     }
@@ -101,6 +106,7 @@ fn golden() -> Vec<(Message, String)> {
         key: PublicKey::from([0xee; 32]),
         nonce: [[0xdd; 8]; 2],
         incarnation: 3,
+        request: signed_by(),
         profile: profile(),
         claim: Some(claim()),
         has_guests: true,
@@ -109,20 +115,22 @@ fn golden() -> Vec<(Message, String)> {
     let proof = Message::Proof { signature, invitation: InviteProof::default() };
     let live = RoundDelta { counts: vec![count()], ..RoundDelta::new(ROUND) };
     let live = Delta { rounds: vec![live], ..Delta::default() };
-    let signed = format!("01{}{}", "aa".repeat(32), "bb".repeat(64));
+    let by = "aa".repeat(32) + &"bb".repeat(64);
+    let signed = format!("01{by}");
     let [counted, sealed] = ["11".repeat(8) + &"22".repeat(8), "33".repeat(8)];
     let roots = ["44".repeat(8), "55".repeat(8), "66".repeat(8)].concat();
     let profile = format!("0503416e6104010101010102 {signed}");
     let codes = "00".repeat(32);
     let whole = format!(
-        "0102{P}03{signed} 010102 02{P}03 01 030f010800 0101 00 {codes} 0105 01{P}01 01{P}04 ac02 01ac0201{P} 01{P}01 01{P} 01{P}{profile} \
+        "0102{P}03{signed} 010102 02{P}03 01 030f010800 0101 00 {codes} 0105 01{P}01 01{P}04 ac02 01ac0201{P} \
+         01{P}01{signed} 01{P}02{P}03{by} 01{P}{profile} \
          010102 01{P}03ac02{roots}{signed} 01{P}0302c801{counted} 01{P}0362{sealed}"
     );
     vec![
         (
             Message::Hello(hello),
             format!(
-                "000e 0000000000000abc {} {} 03 {profile} 0102{P}03{signed} 01",
+                "000e 0000000000000abc {} {} 03 {signed} {profile} 0102{P}03{signed} 01",
                 "ee".repeat(32),
                 "dd".repeat(16),
             ),

@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use game::{Input, LinkId, SocketId, Writer};
 use proof::chain::Element;
-use protocol::delta::{Delta, Digest, LiveCount, Member, PlacedReplica, RoundDelta, Section};
+use protocol::delta::{Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
 use protocol::gesture::{Gesture, REACTIONS, Reaction};
 use protocol::id::{Address, PlayerId, Replica};
 use protocol::limits::MESSAGE_BYTES;
@@ -34,8 +34,8 @@ use crate::scene::Scene;
 use crate::tab::Tab;
 use clock::FalseClock;
 use lies::{
-    alone, claim, contradiction, count, counts, encode, more_presses, next_number, profile, proved,
-    push, seal,
+    alone, claim, contradiction, count, counts, encode, member, more_presses, next_number, profile,
+    proved, push, removal, seal,
 };
 use practice::random::Rng;
 
@@ -212,8 +212,9 @@ impl ByzantinePlayers {
         let nobody = PlayerId::from_random(self.rng.bits());
         let mut delta = Delta::default();
         match self.rng.below(10) {
-            0 => delta.members.push(Member { player: nobody, seat: u32::MAX }),
-            1 => delta.removed.push(nobody),
+            0 => delta.members.push(member(page, self.rng.pick(&[nobody, me.player]))),
+            1 if victim.player == me.player => delta.removals.push(removal(page, nobody, me)),
+            1 => delta.removals.push(removal(page, victim.player, victim)),
             2 => delta.profiles.push(profile(victim.player)),
             3 => delta.claim = Some(claim(page, Term { number: u32::MAX, host: me })),
             4 => delta.stage = stage.map(|record| self.impossible_stage(record, nobody)),
@@ -352,7 +353,8 @@ impl ByzantinePlayers {
             5 => ("byzantine: stage", self.false_stage(page, stage, victim)),
             6 if victim.player != me.player && !self.hosts.contains(&tab) => {
                 self.removals.entry(tab).or_default().push(victims_tab);
-                let delta = Delta { removed: vec![victim.player], ..Delta::default() };
+                let delta =
+                    Delta { removals: vec![removal(page, victim.player, me)], ..Delta::default() };
                 ("byzantine: removal of another player", Message::Delta(delta))
             }
             7 if victim.player != me.player => {

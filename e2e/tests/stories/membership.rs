@@ -45,7 +45,7 @@ fn a_removed_player_cannot_rejoin() -> Result<()> {
         ana.browser().click(Role::Button, "Remove").await?;
         ben.failure().await?.wait_for_heading("You were removed").await?;
         ben.inspect("7-removed").await?;
-        cat.wait_for_announcement("Ben was removed").await?;
+        cat.wait_for_announcement("Ana removed Ben").await?;
         for player in [&ana, &cat] {
             player.lobby().await?.wait_for_players(&["Ana", "Cat"]).await?;
         }

@@ -12,10 +12,11 @@
 use alloc::vec::Vec;
 
 use proof::hash::{Purpose, hash};
-use protocol::delta::{Delta, Member, Section};
+use protocol::delta::{Delta, Section};
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteProof;
 use protocol::limits::{PLAYERS, PROTOCOL_VERSION};
+use protocol::membership::Member;
 use protocol::peer::{Hello, Nonce, Refusal};
 use protocol::time::Instant;
 
@@ -41,6 +42,7 @@ impl Session {
             key: self.key,
             nonce,
             incarnation: self.me.incarnation,
+            request: self.request,
             profile: self.profile.clone(),
             claim: self.state().claim(),
             has_guests: self.is_host() && self.has_guests_besides(self.me.player),
@@ -102,6 +104,7 @@ impl Session {
             was_member && hello.host_term().is_some_and(|term| term.host == replica);
         let proved_code = is_invited.then_some(self.invite_codes.present());
         let mut peer = Peer::new(replica, said_it_hosts, proved_code, now);
+        peer.request = hello.request;
         peer.claim = hello.claim;
         link.establish(peer);
         if !self.has_host() && !was_member && !is_invited {
@@ -238,7 +241,7 @@ impl Session {
     /// it otherwise. Returns whether it is a member.
     pub(super) fn enrol(&mut self, now: Instant, id: LinkId) -> bool {
         let Some(peer) = self.links.peer(id) else { return false };
-        let player = peer.player();
+        let (player, request) = (peer.player(), peer.request);
         let state = self.state();
         if state.is_member(player) {
             return true;
@@ -260,7 +263,7 @@ impl Session {
             self.refuse(now, id, reason);
             return false;
         }
-        let members = Vec::from([Member { player, seat }]);
+        let members = Vec::from([Member { player, seat, request }]);
         self.merge(&Delta { members, ..Delta::default() }, None);
         self.queue_game(id);
         true

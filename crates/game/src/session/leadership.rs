@@ -7,9 +7,9 @@
 
 use alloc::vec::Vec;
 
-use protocol::delta::{Delta, Member};
+use protocol::delta::Delta;
 use protocol::id::{Address, PlayerId, Replica};
-use protocol::invitation::InviteCodes;
+use protocol::membership::Member;
 use protocol::peer::Message;
 use protocol::settings::Settings;
 use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
@@ -25,7 +25,6 @@ use crate::limits;
 use crate::mutants::{self, Mutant};
 use crate::output::Event;
 use crate::snapshot::Ending;
-use crate::state::GameState;
 
 /// Becoming the host.
 impl Session {
@@ -56,7 +55,7 @@ impl Session {
         self.signalling.start_hosting(now);
         // A host that returns by an old link does not make that link valid again.
         self.invite_codes = self.known_invite_codes();
-        self.merge(&first_delta_of(term, self.state(), self.invite_codes), None);
+        self.merge(&self.first_delta(term), None);
         self.sign_own_claim();
         if former.is_some() {
             self.outbox.event(Event::HostChanged { host: self.me.player });
@@ -65,6 +64,22 @@ impl Session {
             self.take_over_guest(now, id);
         }
         self.update_presence(now);
+    }
+
+    /// The first delta of a new host: its term, its own membership if it has none yet, and the lobby if the
+    /// game has just been made.
+    fn first_delta(&self, term: Term) -> Delta {
+        let (state, player) = (self.state(), self.me.player);
+        let mut delta = unsigned_claim(term);
+        if !state.is_member(player) {
+            delta.members.push(Member { player, seat: state.next_seat(), request: self.request });
+        }
+        if state.stage().is_none() {
+            let round = RoundId { match_no: 1, round_no: 0 };
+            let record = StageRecord::new(round, term, 0, Settings::default(), Stage::Lobby);
+            delta.stage = Some(StageRecord { invite_codes: self.invite_codes, ..record });
+        }
+        delta
     }
 
     /// Closes the links with players who do not answer, except for that with the host. Most likely this player
@@ -321,19 +336,4 @@ impl Session {
 
 fn unsigned_claim(term: Term) -> Delta {
     Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() }
-}
-
-/// The first delta of a new host: its term, its own membership if it has none yet, and the lobby if the
-/// game has just been made.
-fn first_delta_of(term: Term, state: &GameState, invite_codes: InviteCodes) -> Delta {
-    let mut delta = unsigned_claim(term);
-    if !state.is_member(term.host.player) {
-        delta.members.push(Member { player: term.host.player, seat: state.next_seat() });
-    }
-    if state.stage().is_none() {
-        let round = RoundId { match_no: 1, round_no: 0 };
-        let record = StageRecord::new(round, term, 0, Settings::default(), Stage::Lobby);
-        delta.stage = Some(StageRecord { invite_codes, ..record });
-    }
-    delta
 }

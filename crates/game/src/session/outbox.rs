@@ -1,7 +1,7 @@
 //! The outputs of the session, in order: commands that the shell must carry out, and events that it
 //! may show.
 //!
-//! A message that names a term of this player waits here until the shell has signed the term, and the control
+//! A message with this player's claim or request to join waits here until the shell has signed it, and the control
 //! messages after it on its link wait too. To the peer that is a delay of the network. So the rest of the session
 //! goes on as if signatures took no time.
 
@@ -10,7 +10,8 @@ use alloc::vec::Vec;
 
 use proof::key::{SignedBy, Statement};
 use protocol::delta::Delta;
-use protocol::peer::{self, Bytes, Channel, Message};
+use protocol::membership::Member;
+use protocol::peer::{self, Bytes, Channel, Hello, Message};
 
 use crate::chunks::chunks;
 use crate::input::LinkId;
@@ -84,6 +85,11 @@ impl Outbox {
             if let Some(claim) = message.claim_mut().filter(|it| it.term.statement() == statement) {
                 claim.signed_by = Some(signed_by);
             }
+            if let Message::Hello(hello) = &mut message
+                && Member::statement(hello.replica().player) == statement
+            {
+                hello.request = Some(signed_by);
+            }
             self.send(link, message);
         }
     }
@@ -120,7 +126,8 @@ impl Outbox {
 }
 
 fn lacks_signature(message: &mut Message) -> bool {
-    message.claim_mut().is_some_and(|claim| claim.signed_by.is_none())
+    matches!(message, Message::Hello(Hello { request: None, .. }))
+        || message.claim_mut().is_some_and(|claim| claim.signed_by.is_none())
 }
 
 #[cfg(test)]

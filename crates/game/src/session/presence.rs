@@ -4,15 +4,13 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use protocol::delta::Delta;
 use protocol::id::PlayerId;
 use protocol::name::Name;
-use protocol::peer::{Message, Present, Refusal};
+use protocol::peer::{Message, Present};
 use protocol::stage::{RoundId, StageRecord};
 use protocol::time::Instant;
 
 use super::keep_alive::in_millis;
-use super::links::Link;
 use super::role::Role;
 use super::{Session, stages};
 use crate::input::LinkId;
@@ -180,9 +178,7 @@ impl Session {
             }
         }
         for player in left {
-            if self.state().is_removed(player) {
-                self.announce(player, |name| Event::Removed { name });
-            } else if self.state().remembers(player) {
+            if self.state().is_member(player) {
                 self.presence.departures.push((player, now + limits::RELOAD_TIME));
             }
         }
@@ -198,11 +194,16 @@ impl Session {
         }
     }
 
-    /// Announces that a player came or went. A display is nobody, and is not announced.
+    /// The name under which a player's coming and going is announced. A display is nobody, and has none.
+    pub(super) fn announced_name(&self, player: PlayerId) -> Option<Name> {
+        let profile = self.state().profile(player).filter(|profile| !profile.is_display())?;
+        Some(profile.name.clone())
+    }
+
+    /// Announces that a player came or went.
     fn announce(&mut self, player: PlayerId, event: fn(Name) -> Event) {
-        let profile = self.replicated.state().profile(player);
-        if let Some(profile) = profile.filter(|profile| !profile.is_display()) {
-            self.outbox.event(event(profile.name.clone()));
+        if let Some(name) = self.announced_name(player) {
+            self.outbox.event(event(name));
         }
     }
 
@@ -224,25 +225,6 @@ impl Session {
                 self.absences.record_newcomer(player);
             }
             self.absences.record_arrival(player, round, until);
-        }
-    }
-
-    /// As the host: removes a player, who cannot return.
-    pub(super) fn remove(&mut self, now: Instant, player: PlayerId) {
-        if !self.is_host() || player == self.me.player || !self.state().is_member(player) {
-            return;
-        }
-        self.merge(&Delta { removed: Vec::from([player]), ..Delta::default() }, None);
-        self.dismiss_removed(now, &[player]);
-        self.update_presence(now);
-    }
-
-    /// Closes all links with players who were removed.
-    pub(super) fn dismiss_removed(&mut self, now: Instant, removed: &[PlayerId]) {
-        let is_removed =
-            |link: &Link| link.peer().is_some_and(|peer| removed.contains(&peer.player()));
-        for id in self.links.find_all(&is_removed) {
-            self.dismiss(now, id, Refusal::Removed);
         }
     }
 }

@@ -5,6 +5,7 @@ use core::time::Duration;
 
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::PLAYERS;
+use protocol::stage::Term;
 use protocol::time::Instant;
 
 use super::broadcast::Broadcast;
@@ -74,6 +75,8 @@ pub(super) struct Hosting {
     awaited: Option<(Vec<PlayerId>, Instant)>,
     /// When the player that should host is asked next.
     pub(super) ask_at: Option<Instant>,
+    /// The removals that wait for their signatures, each with the term in which it was ordered.
+    pub(super) removals: Vec<(PlayerId, Term)>,
     /// The counts that wait to be sent to many guests at once.
     pub(super) broadcast: Broadcast,
 }

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use proof::key::{Signature, SignedBy, Statement};
 use protocol::delta::{Delta, Profile, StampedProfile};
+use protocol::membership::Member;
 use protocol::peer::Message;
 use protocol::stage::{Claim, RoundId};
 use protocol::time::Instant;
@@ -17,7 +18,7 @@ use crate::state::Span;
 use crate::writer::Writer;
 
 impl Session {
-    /// A statement of this player was signed: of a handshake, a claim, its profile or a commitment.
+    /// A statement of this player was signed.
     pub(super) fn handle_signed(
         &mut self,
         now: Instant,
@@ -36,6 +37,8 @@ impl Session {
         if let Some(term) = self.state().host_term().filter(|term| term.statement() == statement) {
             let claim = Some(Claim { term, signed_by: Some(signed_by) });
             self.merge(&Delta { claim, ..Delta::default() }, None);
+        } else if Member::statement(self.me.player) == statement {
+            self.take_request(signed_by);
         } else if self.profile.statement(self.me.player) == statement {
             self.profile.signed_by = Some(signed_by);
             self.merge_own_profile();
@@ -45,6 +48,17 @@ impl Session {
             writer.sign(signed_by);
             let round = writer.round();
             self.merge_own(round);
+        } else {
+            self.remove(now, statement, signed_by);
+        }
+    }
+
+    /// This player's request to join is signed. If it has made the game, it has entered itself without it.
+    fn take_request(&mut self, request: SignedBy) {
+        self.request = Some(request);
+        if let Some(own) = self.state().member(self.me.player).filter(|own| own.request.is_none()) {
+            let members = Vec::from([Member { request: self.request, ..own }]);
+            self.merge(&Delta { members, ..Delta::default() }, None);
         }
     }
 

@@ -56,7 +56,7 @@ impl Session {
             self.leave_out_lone_stage(id, delta);
             is_incumbent =
                 self.links.peer(id).is_some_and(|peer| self.is_incumbent_against(peer.player()));
-            delta.removed.retain(|&player| !(is_incumbent && self.presence.contains(player)));
+            delta.removals.retain(|it| !(is_incumbent && self.presence.contains(it.player)));
         }
         match self.check_delta(now, id, delta, delivery) {
             Ok(()) => {}
@@ -78,13 +78,14 @@ impl Session {
             delta.rounds.clear();
         }
         let is_new_stage = delta.stage.as_ref() > self.state().stage();
+        self.announce_removals(&delta.removals);
         let is_refuted = self.merge(delta, Some(id));
         if is_incumbent && is_new_stage && self.state().is_in_round() {
             // The guest has chosen the stage's tag. If it were that of another roster, this host's live counts
             // would seem false to guests that still hold that one.
             self.call(self.state().stage().cloned());
         }
-        self.dismiss_removed(now, &delta.removed);
+        self.dismiss_removed(now, &delta.removals);
         if !is_refuted {
             return;
         }
@@ -122,6 +123,7 @@ impl Session {
         let game_time = (self.clock.samples() > 0).then(|| self.clock.game(now));
         let belief = Belief { held: self.replicated.state(), game_time, now };
         let refused = belief.admit(delta, &mut self.numbers);
+        self.announce_removals(&delta.removals);
         let is_refuted = self.merge(delta, Some(id));
         if let Some(reason) = refused {
             self.report_refusal(id, reason);
@@ -135,7 +137,7 @@ impl Session {
         } else if self.state().host_term() != host_term {
             self.follow_host_term(now, host_term);
         }
-        self.dismiss_removed(now, &delta.removed);
+        self.dismiss_removed(now, &delta.removals);
     }
 
     pub(super) fn is_catching_up(&self, id: LinkId) -> bool {

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use proof::key::{Check, SignedBy, Statement};
 use protocol::delta::{Delta, RoundDelta, Seal, StampedProfile};
 use protocol::id::{GameId, PlayerId};
+use protocol::membership::{Member, Removal};
 use protocol::peer::{Hello, Message};
 use protocol::stage::Claim;
 use protocol::time::Instant;
@@ -107,14 +108,24 @@ struct Checks<'a> {
 
 impl Checks<'_> {
     fn add_hello(&mut self, hello: &Hello) -> Result<(), RefusalReason> {
+        let player = hello.replica().player;
+        self.add_request(player, hello.request)?;
         if hello.profile.signed_by.is_some() {
-            self.add_profile(hello.replica().player, &hello.profile)?;
+            self.add_profile(player, &hello.profile)?;
         }
         self.add_claim(hello.claim)
     }
 
     fn add_delta(&mut self, delta: &Delta) -> Result<(), RefusalReason> {
         self.add_claim(delta.claim)?;
+        for member in &delta.members {
+            self.add_request(member.player, member.request)?;
+        }
+        for removal @ &Removal { player, term, signed_by } in &delta.removals {
+            if self.held.removal(player) != Some(removal) {
+                self.add(term.host.player, Removal::statement(player, term), Some(signed_by))?;
+            }
+        }
         for (player, profile) in &delta.profiles {
             self.add_profile(*player, profile)?;
         }
@@ -138,6 +149,17 @@ impl Checks<'_> {
             }
             _ => Ok(()),
         }
+    }
+
+    fn add_request(
+        &mut self,
+        player: PlayerId,
+        request: Option<SignedBy>,
+    ) -> Result<(), RefusalReason> {
+        if request.is_some() && self.held.member(player).is_some_and(|it| it.request == request) {
+            return Ok(());
+        }
+        self.add(player, Member::statement(player), request)
     }
 
     fn add_profile(

@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 use core::hash::Hasher;
 
-use protocol::delta::{Delta, Digest, Member, RoundDelta, Section, StampedProfile};
+use protocol::delta::{Delta, Digest, RoundDelta, Section, StampedProfile};
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
 
@@ -22,12 +22,8 @@ impl GameState {
             delta.stage = self.stage().cloned();
         }
         for &player in &changes.members {
-            if self.is_removed(player) {
-                delta.removed.push(player);
-            }
-            if let Some(seat) = self.seats.get(&player) {
-                delta.members.push(Member { player, seat: *seat.value() });
-            }
+            delta.members.extend(self.member(player));
+            delta.removals.extend(self.removal(player).copied());
         }
         for &player in &changes.profiles {
             delta.profiles.extend(self.signed_profile(player).map(|profile| (player, profile)));
@@ -80,7 +76,7 @@ impl GameState {
         match section {
             Section::Stage => changes.stage = true,
             Section::Members => {
-                for &player in self.seats.keys().chain(&self.removed) {
+                for &player in self.seats.keys().chain(self.removals.keys()) {
                     changes.members.insert(player);
                 }
             }

@@ -21,10 +21,11 @@ mod whole_match;
 use std::time::Duration;
 
 use game::{Control, Direction, Phase};
-use practice::Clients;
 use practice::clients::player;
+use practice::{Clients, entries};
+use protocol::delta::Delta;
 use protocol::id::Replica;
-use protocol::stage::RoundId;
+use protocol::stage::{RoundId, Term};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -32,6 +33,13 @@ const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
 fn replica(index: usize) -> Replica {
     Replica { player: player(index), incarnation: 0 }
+}
+
+/// Removals that a player has signed, as the host of a term before that of client 0.
+fn removed_by(host: usize, players: &[usize]) -> Delta {
+    let term = Term { number: 0, host: replica(host) };
+    let removals = players.iter().map(|&index| entries::removal(player(index), term)).collect();
+    Delta { removals, ..Delta::default() }
 }
 
 /// A host (client 0) and two guests, a second into the first round, each with one press.

@@ -8,7 +8,7 @@ use game::{
 };
 use practice::clients::{GAME, config, key, player};
 use practice::{Clients, entries};
-use protocol::delta::{Delta, Member, RoundDelta};
+use protocol::delta::{Delta, RoundDelta};
 use protocol::id::{GameId, PlayerId};
 use protocol::limits::{MESSAGE_BYTES, PLAYERS, PROTOCOL_VERSION};
 use protocol::peer::{self, Channel, DecodeError, Hello, Message, Refusal};
@@ -16,7 +16,7 @@ use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage, StageRecord, Term};
 use protocol::time::GameTime;
 
-use crate::{ROUND, SECOND, playing, replica};
+use crate::{ROUND, SECOND, playing, removed_by, replica};
 
 fn hosts_state(clients: &Clients) -> GameState {
     clients.session(0).state().clone()
@@ -86,12 +86,12 @@ fn a_stage_a_term_a_member_and_a_removal_from_a_guest_are_refused() {
     let term = Term { number: 9, host: replica(2) };
     let settings = Settings::default();
     let stage = StageRecord::new(ROUND, term, 99, settings, Stage::Podium { last: 1 });
-    let member = Member { player: PlayerId::from_random(99), seat: 0 };
+    let member = entries::member(player(99), 0);
     for delta in [
         Delta { stage: Some(stage), ..Delta::default() },
         Delta { claim: Some(entries::claim(term)), ..Delta::default() },
         Delta { members: vec![member], ..Delta::default() },
-        Delta { removed: vec![player(1)], ..Delta::default() },
+        removed_by(2, &[1]),
     ] {
         let message = Message::Delta(delta);
         assert_refused(&mut clients, Channel::Control, &message, RefusalReason::HostOnly);
@@ -136,7 +136,7 @@ fn a_count_that_rises_faster_than_people_press_is_refused() {
 fn a_push_that_was_not_asked_for_closes_the_link() {
     let mut clients = playing();
     let before = hosts_state(&clients);
-    let delta = Delta { removed: vec![player(1)], ..Delta::default() };
+    let delta = removed_by(2, &[1]);
     clients.forge(2, 0, Channel::Control, &Message::Push { delta, last: true });
     assert_eq!(hosts_state(&clients), before);
     assert!(clients.link(0, 2).is_none());
@@ -231,6 +231,7 @@ fn assert_hello_refused(change: impl Fn(&mut Hello), reason: RefusalReason) {
         key: key(3),
         nonce: Default::default(),
         incarnation: 0,
+        request: entries::member(player(3), 0).request,
         profile: entries::profile(player(3), 0, profile).1,
         claim: None,
         has_guests: false,
@@ -312,7 +313,7 @@ fn a_saved_session_that_can_not_be_true_does_not_keep_the_page_busy() {
     let state = Delta {
         claim: Some(entries::claim(first)),
         stage: Some(StageRecord { next_at: Some(GameTime::from_micros(100_000_000)), ..stage }),
-        members: vec![Member { player: me.player, seat: 0 }],
+        members: vec![entries::member(me.player, 0)],
         ..Delta::default()
     };
     let connected: Vec<PlayerId> = Vec::new();

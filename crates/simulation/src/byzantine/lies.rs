@@ -6,6 +6,7 @@ use proof::ideal;
 use proof::key::{Secret, SignedBy, Statement};
 use protocol::delta::{Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
 use protocol::id::{PlayerId, Replica};
+use protocol::membership::{Member, Removal};
 use protocol::peer::{self, Message, Present};
 use protocol::stage::{Claim, RoundId, Term};
 
@@ -90,6 +91,19 @@ pub(super) fn next_number(page: &Tab) -> u32 {
 /// A term with the signature of the player in a tab, whoever its host is.
 pub(super) fn claim(page: &Tab, term: Term) -> Claim {
     Claim { term, signed_by: Some(sign(page, term.statement())) }
+}
+
+/// A member with the signature of the player in a tab: another player at a seat that can be, or that player itself
+/// at one that can't.
+pub(super) fn member(page: &Tab, player: PlayerId) -> Member {
+    let seat = if player == page.player() { u32::MAX } else { 9 };
+    Member { player, seat, request: Some(sign(page, Member::statement(player))) }
+}
+
+/// A removal in the name of an earlier host, with the signature of the player in a tab.
+pub(super) fn removal(page: &Tab, player: PlayerId, host: Replica) -> Removal {
+    let term = Term { number: 0, host };
+    Removal { player, term, signed_by: sign(page, Removal::statement(player, term)) }
 }
 
 fn sign(page: &Tab, statement: Statement) -> SignedBy {

@@ -54,7 +54,8 @@ impl ForgeryChecker {
 
     fn check_players(&self, scene: &Scene, state: &GameState) -> Result<(), Forgery> {
         let whole = state.whole();
-        for player in whole.members.iter().map(|member| member.player).chain(whole.removed) {
+        let removed = whole.removals.iter().map(|removal| removal.player);
+        for player in whole.members.iter().map(|member| member.player).chain(removed) {
             let page = scene.tabs.of_player(player).ok_or(Forgery::Nobody(player))?;
             let is_honest = !page.is_byzantine();
             if is_honest && state.is_removed(player) && !page.removal_was_ordered() {

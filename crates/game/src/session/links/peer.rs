@@ -1,5 +1,6 @@
 //! The peer of an established link.
 
+use proof::key::SignedBy;
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteCode;
 use protocol::stage::Claim;
@@ -18,6 +19,8 @@ pub(crate) struct Peer {
     proved_code: Option<InviteCode>,
     has_answered: bool,
     is_confirmed: bool,
+    /// The peer's request to join, from its hello.
+    pub(crate) request: Option<SignedBy>,
     /// The term that the peer has last named as the highest that it knows.
     pub(crate) claim: Option<Claim>,
     /// Whether the peer has said that it leaves.
@@ -45,6 +48,7 @@ impl Peer {
             proved_code,
             has_answered: false,
             is_confirmed: false,
+            request: None,
             claim: None,
             said_goodbye: false,
             liveness: Liveness::new(now),

@@ -7,7 +7,7 @@ use game::{Connection, Control, Phase, limits};
 use practice::Clients;
 use practice::clients::{key, player};
 use practice::entries;
-use protocol::delta::{Delta, Digest, Member, RoundDelta, Section};
+use protocol::delta::{Delta, Digest, RoundDelta, Section};
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
 use protocol::peer::{Channel, Message};
@@ -19,7 +19,7 @@ use super::{
     ROUND, bring, commitment, count, counts, hello, impostor, nobodies_below, playing, presses,
     refusals, replica, returning_guest, state, term, told,
 };
-use crate::SECOND;
+use crate::{SECOND, removed_by};
 
 /// A stage that an earlier host can have called, but for what a test changes in it.
 fn record(round: RoundId, stage: Stage) -> StageRecord {
@@ -57,8 +57,7 @@ fn assert_worthless(delta: Delta) -> Clients {
 
 #[test]
 fn a_stranger_removes_a_guest_and_then_the_host() {
-    let removed = vec![player(1), player(0)];
-    assert_worthless(Delta { removed, ..Delta::default() });
+    assert_worthless(removed_by(7, &[1, 0]));
 }
 
 #[test]
@@ -85,7 +84,7 @@ fn a_stranger_uses_up_the_numbers_of_matches() {
 
 #[test]
 fn a_stranger_enters_phantom_players_with_presses() {
-    let members = (100..160).map(|index| Member { player: player(index), seat: 7 }).collect();
+    let members = (100..160).map(|index| entries::member(player(index), 7)).collect();
     let presses = (100..160).map(|index| count(replica(index), 9, 9)).collect();
     assert_worthless(Delta { members, ..counts(ROUND, presses) });
 }
@@ -170,10 +169,10 @@ fn an_honest_guest_that_was_away_brings_what_its_group_did() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
     let lobby = RoundId { match_no: 2, round_no: 0 };
-    let entered = Member { player: PlayerId::from_random(99), seat: 3 };
+    let entered = entries::member(player(99), 3);
     let delta = Delta {
         members: vec![entered],
-        removed: vec![entered.player],
+        removals: removed_by(2, &[99]).removals,
         ..stage(lobby, Stage::Lobby)
     };
     bring(&mut clients, guest, delta);
@@ -186,15 +185,9 @@ fn an_honest_guest_that_was_away_brings_what_its_group_did() {
 fn a_guest_that_was_away_enters_phantoms_until_the_game_is_full() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
-    let phantom = |bits: u32| Member {
-        player: PlayerId::from_random(1_000 + u64::from(bits)),
-        seat: 3 + bits,
-    };
-    for part in 0..3 {
-        let members = (0..300).map(|at| phantom(part * 300 + at)).collect();
-        bring(&mut clients, guest, Delta { members, ..Delta::default() });
-    }
-    assert!(state(&clients, 0).remembered() <= PLAYERS);
+    let members = (100..240).map(|index| entries::member(player(index), 3)).collect();
+    bring(&mut clients, guest, Delta { members, ..Delta::default() });
+    assert_eq!(state(&clients, 0).remembered(), PLAYERS);
     let newcomer = clients.join(practice::clients::config(50, game::Opening::Join), SECOND);
     clients.pass(SECOND);
     let connection = clients.snapshot(newcomer).connection;
@@ -205,7 +198,7 @@ fn a_guest_that_was_away_enters_phantoms_until_the_game_is_full() {
 fn a_guest_that_was_away_takes_the_last_seat_that_a_number_has() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
-    let member = Member { player: PlayerId::from_random(99), seat: u32::MAX };
+    let member = entries::member(player(99), u32::MAX);
     bring(&mut clients, guest, Delta { members: vec![member], ..Delta::default() });
     assert!(state(&clients, 0).next_seat() < 1_000);
 }
@@ -215,7 +208,7 @@ fn a_guest_that_was_away_takes_the_last_seat_that_a_number_has() {
 fn a_guest_that_was_away_takes_the_last_seat_that_can_be() {
     let mut clients = playing();
     let guest = returning_guest(&mut clients);
-    let member = Member { player: PlayerId::from_random(99), seat: limits::SEATS };
+    let member = entries::member(player(99), limits::SEATS);
     bring(&mut clients, guest, Delta { members: vec![member], ..Delta::default() });
     assert!(state(&clients, 0).is_member(member.player), "it is believed");
     let newcomer = clients.join(practice::clients::config(50, game::Opening::Join), SECOND);
@@ -277,7 +270,7 @@ fn a_guest_that_was_away_sends_its_answer_again_and_again() {
     let guest = returning_guest(&mut clients);
     bring(&mut clients, guest, Delta::default());
     let before = state(&clients, 0);
-    let delta = Delta { removed: vec![player(1)], ..Delta::default() };
+    let delta = removed_by(2, &[1]);
     clients.forge(guest, 0, Channel::Control, &Message::Push { delta: delta.clone(), last: true });
     assert_eq!(state(&clients, 0), before, "nothing was asked");
     let mut clients = playing();

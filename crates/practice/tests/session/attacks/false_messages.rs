@@ -11,7 +11,7 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::test_runner::RngSeed;
-use protocol::delta::{Delta, Digest, Member};
+use protocol::delta::{Delta, Digest};
 use protocol::id::{PlayerId, Replica};
 use protocol::peer::{Channel, Message, Present, Refusal, Vote};
 use protocol::settings::Settings;
@@ -96,8 +96,9 @@ fn false_deltas(clients: &Clients, from: usize) -> Vec<Delta> {
         deltas.push(Delta { claim: Some(claim(term, from)), ..Delta::default() });
     }
     for other in (0..=PLAYERS).map(player) {
-        deltas.push(Delta { removed: vec![other], ..Delta::default() });
-        deltas.push(Delta { members: vec![Member { player: other, seat: 7 }], ..Delta::default() });
+        let removals = vec![entries::removal(other, Term { host: replica(from), ..term(clients) })];
+        deltas.push(Delta { removals, ..Delta::default() });
+        deltas.push(Delta { members: vec![entries::member(other, 7)], ..Delta::default() });
     }
     let known = term(clients);
     let starts_at = clients.session(0).game_time(clients.local(0)) + 3 * SECOND;
@@ -119,7 +120,7 @@ fn false_deltas(clients: &Clients, from: usize) -> Vec<Delta> {
 }
 
 fn removes_somebody(message: &Message) -> bool {
-    matches!(message, Message::Delta(delta) | Message::Push { delta, .. } if !delta.removed.is_empty())
+    matches!(message, Message::Delta(delta) | Message::Push { delta, .. } if !delta.removals.is_empty())
 }
 
 /// Whether a host ends a player's game with this message. If it asks for something that it does not want,
@@ -127,7 +128,9 @@ fn removes_somebody(message: &Message) -> bool {
 fn dismisses(message: &Message, is_receiver: bool, player: PlayerId) -> bool {
     match message {
         Message::Refused(_) | Message::Pull { .. } => is_receiver,
-        Message::Delta(delta) | Message::Push { delta, .. } => delta.removed.contains(&player),
+        Message::Delta(delta) | Message::Push { delta, .. } => {
+            delta.removals.iter().any(|removal| removal.player == player)
+        }
         _ => false,
     }
 }

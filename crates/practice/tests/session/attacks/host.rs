@@ -10,10 +10,11 @@ use proof::ideal;
 use proof::key::{Secret, SignedBy};
 use protocol::commitment::Commitment;
 use protocol::delta::{
-    Count, Delta, Digest, LiveCount, Member, PlacedReplica, RoundDelta, Seal, StampedProfile,
+    Count, Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Seal, StampedProfile,
 };
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
+use protocol::membership::Member;
 use protocol::peer::{self, Channel, Message, Refusal};
 use protocol::settings::Settings;
 use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
@@ -302,7 +303,8 @@ fn the_host_fills_a_guests_state_with_profiles() {
         let unsigned = StampedProfile { stamp: 0, profile, signed_by: None };
         let signature = ideal::sign(key, unsigned.statement(id));
         let signed = StampedProfile { signed_by: Some(SignedBy { key, signature }), ..unsigned };
-        let members = vec![Member { player: id, seat }];
+        let request = Some(SignedBy { key, signature: ideal::sign(key, Member::statement(id)) });
+        let members = vec![Member { player: id, seat, request }];
         tells(&mut clients, Delta { members, profiles: vec![(id, signed)], ..Delta::default() });
     }
     assert_eq!(state(&clients, 1).profile(player(1)), None, "the host has that much power");

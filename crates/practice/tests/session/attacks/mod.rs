@@ -12,6 +12,7 @@ mod host;
 mod keys;
 mod keys_ed25519;
 mod link;
+mod membership;
 mod seals;
 mod signalling;
 mod takeover;
@@ -51,6 +52,7 @@ fn hello(key: PublicKey, incarnation: u16, host_term: Option<Term>) -> Hello {
         key,
         nonce: Nonce::default(),
         incarnation,
+        request: entries::member(PlayerId::of(GAME, key), 0).request,
         profile: entries::profile(PlayerId::of(GAME, key), 0, profile).1,
         claim: host_term.map(entries::claim),
         has_guests: true,

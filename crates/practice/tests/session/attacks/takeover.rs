@@ -3,13 +3,13 @@
 use game::{Connection, Control, Event, Input, Opening, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
-use protocol::delta::{Delta, Digest, Member, Section};
+use protocol::delta::{Delta, Digest, Section};
 use protocol::id::Replica;
 use protocol::peer::{self, Channel, Message, Refusal};
 use protocol::stage::{StageRecord, Term};
 
 use super::{bring, hello, playing, refusals, replica, returning_guest, term};
-use crate::SECOND;
+use crate::{SECOND, removed_by};
 
 /// The term after that of client 0.
 fn next_term(clients: &Clients, host: Replica) -> Term {
@@ -154,7 +154,7 @@ fn guests_make_the_host_flood_another_guest_with_claims() {
 fn a_member_returns_and_removes_a_guest_and_the_host() {
     let mut clients = playing();
     let client = returning_guest(&mut clients);
-    bring(&mut clients, client, Delta { removed: vec![player(1), player(0)], ..Delta::default() });
+    bring(&mut clients, client, removed_by(2, &[1, 0]));
     assert_undisturbed(&mut clients, 1);
 }
 
@@ -195,7 +195,7 @@ fn an_honest_rival_brings_its_new_member_and_goes_on_hosting_for_a_moment() {
     let digest =
         Digest { claim: Some(entries::claim(claimed)), sections: vec![(Section::Members, 7)] };
     clients.forge(2, 0, Channel::Control, &Message::Digest(digest));
-    let delta = Delta { members: vec![Member { player: player(7), seat: 3 }], ..Delta::default() };
+    let delta = Delta { members: vec![entries::member(player(7), 3)], ..Delta::default() };
     clients.forge(2, 0, Channel::Control, &Message::Push { delta: delta.clone(), last: true });
     assert!(clients.session(0).state().is_member(player(7)));
     clients.forge(2, 0, Channel::Control, &Message::Delta(delta));

@@ -1,0 +1,66 @@
+//! The removal of a player. It takes effect once the host has signed it, and everybody reads whose signature it
+//! has. So a member that brings a removal, and says that it comes from a parted group, can't do so unnoticed.
+
+use alloc::vec::Vec;
+
+use proof::key::{SignedBy, Statement};
+use protocol::delta::Delta;
+use protocol::id::PlayerId;
+use protocol::membership::Removal;
+use protocol::peer::Refusal;
+use protocol::time::Instant;
+
+use super::Session;
+use super::links::Link;
+use super::role::Role;
+use crate::output::{Command, Event};
+
+impl Session {
+    /// As the host: has the removal of a player signed.
+    pub(super) fn handle_remove(&mut self, player: PlayerId) {
+        let state = self.replicated.state();
+        let (Role::Host(hosting), Some(term)) = (&mut self.role, state.host_term()) else { return };
+        if player != self.me.player && state.is_member(player) {
+            hosting.removals.push((player, term));
+            self.outbox.command(Command::Sign { statement: Removal::statement(player, term) });
+        }
+    }
+
+    /// As the host: removes the player whose removal this is the signature of. The player cannot return.
+    pub(super) fn remove(&mut self, now: Instant, statement: Statement, signed_by: SignedBy) {
+        let Role::Host(hosting) = &mut self.role else { return };
+        let mut awaited = hosting.removals.iter();
+        let Some(at) = awaited.position(|&(it, term)| Removal::statement(it, term) == statement)
+        else {
+            return;
+        };
+        let (player, term) = hosting.removals.swap_remove(at);
+        let removals = Vec::from([Removal { player, term, signed_by }]);
+        let delta = Delta { removals, ..Delta::default() };
+        self.announce_removals(&delta.removals);
+        self.merge(&delta, None);
+        self.dismiss_removed(now, &delta.removals);
+        self.update_presence(now);
+    }
+
+    /// Announces the removals that are about to be merged, if they are news. A newcomer knows none of their players.
+    pub(super) fn announce_removals(&mut self, removals: &[Removal]) {
+        for &Removal { player, term, .. } in removals {
+            let is_news = self.state().is_member(player) && player != self.me.player;
+            if let Some(name) = self.announced_name(player).filter(|_| is_news) {
+                let by = self.announced_name(term.host.player);
+                self.outbox.event(Event::Removed { name, by });
+            }
+        }
+    }
+
+    /// Closes all links with players who were removed.
+    pub(super) fn dismiss_removed(&mut self, now: Instant, removals: &[Removal]) {
+        let is_removed = |link: &Link| {
+            link.peer().is_some_and(|peer| removals.iter().any(|it| it.player == peer.player()))
+        };
+        for id in self.links.find_all(&is_removed) {
+            self.dismiss(now, id, Refusal::Removed);
+        }
+    }
+}

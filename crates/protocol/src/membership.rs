@@ -1,0 +1,50 @@
+//! How players become members of a game, and cease to be. Each entry has the signature of the player who wanted
+//! it, so it can be checked whoever passes it on. A player's id is made of the game, so no signature counts in another
+//! game.
+
+use proof::hash::Purpose;
+use proof::key::{SignedBy, Statement};
+use serde::{Deserialize, Serialize};
+
+use crate::id::PlayerId;
+use crate::stage::Term;
+
+/// A member of the game and its place in the order of arrival.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Member {
+    /// The player.
+    pub player: PlayerId,
+    /// The position in the order in which the hosts entered members; 0 is the first. It decides
+    /// the order of succession.
+    pub seat: u32,
+    /// The player's signature of its request to join ([`Member::statement`]). A player that is waiting for it
+    /// greets nobody.
+    pub request: Option<SignedBy>,
+}
+
+impl Member {
+    /// The statement that a player asks to join.
+    #[must_use]
+    pub fn statement(player: PlayerId) -> Statement {
+        Statement::new(Purpose::Request, &[&<[u8; 8]>::from(player)])
+    }
+}
+
+/// The removal of a member by a host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Removal {
+    /// The player who is removed.
+    pub player: PlayerId,
+    /// The term whose host has removed the player.
+    pub term: Term,
+    /// That host's signature of [`Removal::statement`].
+    pub signed_by: SignedBy,
+}
+
+impl Removal {
+    /// The statement that the host of a term removes a player.
+    #[must_use]
+    pub fn statement(player: PlayerId, term: Term) -> Statement {
+        Statement::new(Purpose::Removal, &[&<[u8; 8]>::from(player), term.statement().as_bytes()])
+    }
+}
