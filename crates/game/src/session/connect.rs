@@ -164,6 +164,10 @@ impl Session {
         if link.negotiation_mut().is_answered() || !link.accept_description(&answer.sdp, proof) {
             return;
         }
+        if let Some(peer) = link.peer_mut() {
+            // ICE was restarted, and the peer may be about to give the link up. So the next ping is due at once.
+            peer.liveness.forget_pings();
+        }
         let candidates = link.negotiation_mut().answer();
         self.outbox.command(Command::TakeAnswer { link: id, answer });
         for candidate in candidates {
