@@ -170,7 +170,7 @@ catalogue! {
         /// Why the second did not win with as many balanced presses; 0 is its name.
         as_many: "{0} has the same score, but leans more to one side.",
         /// Said if somebody was cut off at the end of the round; 0 is a number.
-        late: "Presses that arrived after the result of their round: {0}.",
+        late: "Presses that arrived after the others' final counts: {0}.",
         /// Said of a player whose page has said two different things; 0 is its name.
         contradicted: "The presses of {0} don’t count: that player’s browser sent contradictory numbers.",
         course_of_round: "Score, second by second",

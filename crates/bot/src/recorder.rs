@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use game::limits::HIDDEN_FINISH;
 use game::{Phase, PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
@@ -22,6 +23,8 @@ pub(crate) struct Recorder {
 /// One round. Players are named by their numbers.
 struct Round {
     length: Duration,
+    /// From when on the players keep their presses to themselves. These presses count, and have no delays.
+    hidden_from: Option<Instant>,
     /// When each player has pressed.
     made: Vec<Vec<Instant>>,
     /// How many presses of each player each of them has seen.
@@ -82,7 +85,8 @@ impl Recorder {
         for (pressing, count) in counts.clone() {
             round.see(player, pressing, count, now);
         }
-        if let Phase::Playing { .. } = snapshot.phase {
+        if let Phase::Playing { left } = snapshot.phase {
+            round.hidden_from = Some(now + left - HIDDEN_FINISH);
             round.begin(player, traffic);
             return false;
         }
@@ -115,6 +119,7 @@ impl Round {
     fn new(players: usize) -> Self {
         Self {
             length: Duration::ZERO,
+            hidden_from: None,
             made: vec![Vec::new(); players],
             seen: vec![vec![0; players]; players],
             delays: Delays::default(),
@@ -133,7 +138,9 @@ impl Round {
         let count = usize::try_from(count).unwrap_or(usize::MAX).min(made.len());
         if *seen < count {
             if looking != pressing {
-                self.delays.extend(made[*seen..count].iter().map(|&at| now.saturating_since(at)));
+                let is_sent = |&&at: &&Instant| self.hidden_from.is_none_or(|from| at < from);
+                let sent = made[*seen..count].iter().filter(is_sent);
+                self.delays.extend(sent.map(|&at| now.saturating_since(at)));
             }
             *seen = count;
         }

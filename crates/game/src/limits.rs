@@ -201,9 +201,18 @@ pub const COUNTDOWN: Duration = Duration::from_secs(3);
 /// A player that comes this long before the start of a round still plays it.
 pub const LAST_ENTRY: Duration = Duration::from_secs(1);
 
-/// A player seals its count this long after the round's end. A key event with a time stamp before
+/// A player closes its count this long after the round's end. A key event with a time stamp before
 /// the end may still wait in the browser's queue until then.
 pub const SEAL_GRACE: Duration = Duration::from_millis(100);
+
+/// A player keeps the presses of this last part of a round to itself until everybody has closed its count. A quick
+/// player makes two to four presses in that time. A longer time would make the others' bars visibly stand still,
+/// and a page that crashes would lose more.
+pub const HIDDEN_FINISH: Duration = Duration::from_millis(250);
+
+/// How long after the end of a round the players reveal their final counts, even if somebody has not closed its own:
+/// half of [`TALLY`], since a hash and a seal take as long to arrive.
+pub const REVEAL_AFTER: Duration = Duration::from_millis(1_500);
 
 /// How long the host waits for seals after the end of a round.
 pub const TALLY: Duration = Duration::from_secs(3);

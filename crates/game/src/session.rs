@@ -10,6 +10,7 @@
 //! - [`role`] and [`discovery`]: whether this player hosts, follows a host, or searches for one;
 //! - [`presence`] and [`absences`]: the players who are connected, and since when others are away;
 //! - [`pauses`] and [`gestures`]: who is ready to go on, and what players show each other meanwhile;
+//! - [`sealing`]: the hashes of the final counts of a round, and whether the counts are revealed;
 //! - [`outbox`] and [`wake_timer`]: what the shell must do, and when to wake the session;
 //! - [`buffers`]: the memory that every press needs;
 //! - [`persistence`] and [`page_lifecycle`]: what a reload brings back, and whether the page sleeps.
@@ -31,7 +32,7 @@
 //! - [`terms`]: which host a player follows; [`incumbency`]: when it keeps the one that it has;
 //!   [`host_search`]: how it finds the host;
 //! - [`removals`]: how the host removes a player, and how the others learn of it;
-//! - [`rounds`]: presses, seals, and the stages that the host calls; [`stages`]: which one may follow;
+//! - [`rounds`]: presses, and the stages that the host calls; [`stages`]: which one may follow;
 //! - [`scores`]: the scores of the match so far; [`rhythm`]: whether a program presses the keys;
 //! - [`snapshot`] and [`statistics`]: what there is to show.
 
@@ -61,6 +62,7 @@ mod rhythm;
 mod role;
 mod rounds;
 mod scores;
+mod sealing;
 mod signing;
 mod snapshot;
 mod stages;
@@ -83,7 +85,7 @@ use protocol::invitation::{Invitation, InviteCodes};
 use protocol::limits::PROTOCOL_VERSION;
 use protocol::membership::Member;
 use protocol::peer::{DecodeError, Message, Refusal, Vote};
-use protocol::stage::Stage;
+use protocol::stage::{RoundId, Stage};
 use protocol::time::{GameTime, Instant};
 
 use crate::changes::{Changes, MergeOutcome};
@@ -112,6 +114,7 @@ use presence::Presence;
 use replicated::Replicated;
 use rhythm::Rhythm;
 use role::Role;
+use sealing::Sealing;
 pub use statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
 use terms::LoneTerms;
 use wake_timer::WakeTimer;
@@ -134,6 +137,7 @@ pub struct Session {
     writers: Vec<(Instant, Writer)>,
     /// The rhythm of this player's presses in the last round that it has played.
     rhythm: Rhythm,
+    sealing: Sealing,
     replicated: Replicated,
     clock: Clock,
     role: Role,
@@ -182,6 +186,7 @@ impl Session {
             profile: StampedProfile { stamp: 0, profile: profile.clone(), signed_by: None },
             writers: Vec::new(),
             rhythm: Rhythm::default(),
+            sealing: Sealing::default(),
             replicated: Replicated::default(),
             clock: Clock::set(now, limits::FIRST_TIME),
             role: Role::Discovering(Discovery::new(now)),
@@ -279,6 +284,13 @@ impl Session {
     #[must_use]
     pub fn replica(&self) -> Replica {
         self.me
+    }
+
+    /// This replica's own entries of a round, if it plays or has played it. They may have presses that the state
+    /// still lacks ([`limits::HIDDEN_FINISH`]).
+    #[must_use]
+    pub fn writer(&self, round: RoundId) -> Option<&Writer> {
+        self.writers.iter().map(|(_, writer)| writer).find(|writer| writer.round() == round)
     }
 
     /// The game's time, as this session estimates it.
@@ -429,6 +441,7 @@ impl Session {
 
     /// Sends what waits and a goodbye on every link, and then closes all links and sockets.
     fn say_goodbye(&mut self) {
+        self.reveal_except(None);
         for id in self.links.established() {
             self.flush_reliably(id);
             self.outbox.send(id, Message::Bye);

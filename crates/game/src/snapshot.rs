@@ -44,7 +44,8 @@ pub struct Snapshot {
     /// The players whose presses of the round are left out, because they contradict what these players' pages
     /// have said before. On the podium, those of the match.
     pub contradicted: Vec<PlayerId>,
-    /// At a result and on the podium, how many presses have arrived since the host called it.
+    /// At a result and on the podium, how many presses came late: after the host called the result, or after the
+    /// final counts were revealed and without a hash that was sent before.
     pub late: u64,
     /// On the podium, this player's presses in all rounds of the match; else zero.
     pub pressed: Tally,

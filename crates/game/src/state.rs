@@ -17,7 +17,7 @@ use core::cmp::Reverse;
 use crdt::{LwwRegister, Max, Min};
 use litemap::LiteMap;
 use proof::key::SignedBy;
-use protocol::commitment::Commitment;
+use protocol::commitment::{Commitment, SealHash};
 use protocol::delta::{Count, Delta, Profile, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::ROUNDS;
@@ -217,6 +217,12 @@ impl GameState {
     /// How many presses a replica has declared that it will not make in a round.
     pub(crate) fn unused(&self, round: RoundId, replica: Replica) -> u32 {
         self.rounds.get(&round).map_or(0, |round| round.unused(replica))
+    }
+
+    /// The hash of a replica's count and its seal, if it has a seal.
+    pub(crate) fn seal_hash(&self, round: RoundId, replica: Replica) -> Option<SealHash> {
+        let seal = self.rounds.get(&round)?.proved_seal(replica)?;
+        Some(SealHash::new(round, self.count(round, replica), seal))
     }
 
     /// Whether the player's count of a round is final.

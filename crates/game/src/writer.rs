@@ -5,7 +5,7 @@ use core::time::Duration;
 
 use proof::chain::Chain;
 use proof::key::{Secret, SignedBy, Statement};
-use protocol::commitment::{ChainKind, Commitment};
+use protocol::commitment::{ChainKind, Commitment, SealHash};
 use protocol::delta::{Count, Delta, RoundDelta, Seal};
 use protocol::id::Replica;
 use protocol::stage::RoundId;
@@ -27,7 +27,20 @@ pub struct Writer {
     commitment: Commitment,
     /// The increments and the decrements.
     presses: [u32; 2],
-    is_closed: bool,
+    /// Those of them that are in the entries. The others are hidden.
+    shown: [u32; 2],
+    progress: Progress,
+}
+
+/// How far a count is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Progress {
+    /// Presses count.
+    Open,
+    /// The count is final, and its seal is hidden.
+    Closed,
+    /// The entries have the final count and its seal.
+    Sealed,
 }
 
 impl Writer {
@@ -41,7 +54,7 @@ impl Writer {
             ChainKind::ALL.map(|kind| Chain::new(kind.id(round, replica), &secret.0, most_presses));
         let roots = chains.each_ref().map(Chain::root);
         let commitment = Commitment { replica, most_presses, roots, signed_by: None };
-        Self { round, chains, commitment, presses: [0; 2], is_closed: false }
+        Self { round, chains, commitment, presses: [0; 2], shown: [0; 2], progress: Progress::Open }
     }
 
     /// The round.
@@ -70,19 +83,59 @@ impl Writer {
 
     /// Counts one press, unless the count is final or hands can't make as many.
     pub fn press(&mut self, direction: Direction) {
+        if !self.is_closed() {
+            self.press_hidden(direction);
+            self.reveal();
+        }
+    }
+
+    /// As [`press`](Self::press), but the entries lack the press until it is [revealed](Self::reveal).
+    pub fn press_hidden(&mut self, direction: Direction) {
         let [mut positive, mut negative] = self.presses;
         match direction {
             Direction::Right => positive += 1,
             Direction::Left => negative += 1,
         }
-        if !self.is_closed && self.unused(positive, negative).is_some() {
+        if !self.is_closed() && self.unused(positive, negative).is_some() {
             self.presses = [positive, negative];
         }
     }
 
-    /// Makes the count final.
-    pub const fn close(&mut self) {
-        self.is_closed = true;
+    /// Makes the count final. The entries lack the seal until it is [revealed](Self::reveal).
+    pub fn close(&mut self) {
+        if !self.is_closed() {
+            self.progress = Progress::Closed;
+        }
+    }
+
+    /// Whether the count is final.
+    #[must_use]
+    pub fn is_closed(&self) -> bool {
+        self.progress != Progress::Open
+    }
+
+    /// Puts all presses into the entries, and the seal if the count is final. Returns whether anything was hidden.
+    pub fn reveal(&mut self) -> bool {
+        let was_hidden = self.shown != self.presses || self.progress == Progress::Closed;
+        self.shown = self.presses;
+        if self.is_closed() {
+            self.progress = Progress::Sealed;
+        }
+        was_hidden
+    }
+
+    /// The increments and the decrements, including the hidden ones.
+    #[must_use]
+    pub fn presses(&self) -> (u32, u32) {
+        self.presses.into()
+    }
+
+    /// The hash of the count and its seal, once the count is final.
+    #[must_use]
+    pub fn seal_hash(&self) -> Option<SealHash> {
+        let [positive, negative] = self.presses;
+        let seal = self.seal(positive, negative).filter(|_| self.is_closed())?;
+        Some(SealHash::new(self.round, (positive, negative), seal))
     }
 
     /// Whether a state has all of these entries.
@@ -90,8 +143,8 @@ impl Writer {
     pub fn is_known_to(&self, state: &GameState) -> bool {
         let replica = self.commitment.replica;
         state.commitments(self.round, replica).contains(&self.commitment)
-            && <[u32; 2]>::from(state.count(self.round, replica)) == self.presses
-            && (!self.is_closed || state.is_sealed(self.round, replica.player))
+            && <[u32; 2]>::from(state.count(self.round, replica)) == self.shown
+            && (self.progress != Progress::Sealed || state.is_sealed(self.round, replica.player))
     }
 
     /// The present entries.
@@ -104,10 +157,12 @@ impl Writer {
 
     /// Adds the present entries to those of the round.
     pub(crate) fn write(&self, entries: &mut RoundDelta) {
-        let [positive, negative] = self.presses;
+        let [positive, negative] = self.shown;
         entries.commitments.push(self.commitment);
         entries.counts.extend(self.count(positive, negative));
-        entries.seals.extend(self.seal(positive, negative).filter(|_| self.is_closed));
+        entries
+            .seals
+            .extend(self.seal(positive, negative).filter(|_| self.progress == Progress::Sealed));
     }
 
     /// The count of `positive` increments and `negative` decrements, with its proofs. `None` if hands

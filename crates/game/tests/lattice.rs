@@ -303,6 +303,7 @@ fn presses_after_the_seal_leave_the_whole_count_out() {
         ..Delta::default()
     });
     writer.close();
+    writer.reveal();
     writer.press(game::Direction::Left);
     state.merge(&writer.entries());
     let presses = |state: &GameState| state.tallies(round).get(&player).map(|tally| tally.positive);

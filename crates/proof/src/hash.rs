@@ -27,6 +27,8 @@ pub enum Purpose {
     Profile,
     /// The statement that a replica proves its counts of a round with these hash chains.
     Commitment,
+    /// The final count of a replica, before it shows the count.
+    Seal,
     /// The statement that a replica hosts in a term.
     Claim,
     /// The statement that a player asks to join a game.
@@ -52,6 +54,7 @@ impl Purpose {
             Self::InviteCode => b"seesaw:link.",
             Self::Profile => b"seesaw:looks",
             Self::Commitment => b"seesaw:count",
+            Self::Seal => b"seesaw:seal.",
             Self::Claim => b"seesaw:claim",
             Self::Request => b"seesaw:join.",
             Self::Removal => b"seesaw:leave",

@@ -3,10 +3,11 @@
 //! who knows the commitment, whoever passes it on. See [`proof::chain`].
 
 use proof::chain::{ChainId, Element};
-use proof::hash::Purpose;
+use proof::hash::{Purpose, hash, truncated};
 use proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 
+use crate::delta::Seal;
 use crate::id::Replica;
 use crate::stage::RoundId;
 
@@ -33,6 +34,25 @@ impl Commitment {
         let most_presses = self.most_presses.to_be_bytes();
         let parts: [&[u8]; 5] = [&context, &most_presses, &positive, &negative, &seal];
         Statement::new(Purpose::Commitment, &parts)
+    }
+}
+
+/// The hash of a final count and its seal, which a player sends before it shows them: a commitment scheme
+/// (M. Blum, *Coin Flipping by Telephone*, 1981). It hides the count, because it covers the seal's element, which
+/// is secret until then. It binds the player, because two counts with one hash of 16 bytes take 2⁶⁴ tries to find.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SealHash([[u8; 8]; 2]);
+
+impl SealHash {
+    /// The hash of a replica's increments and decrements in a round, and of their seal.
+    #[must_use]
+    pub fn new(round: RoundId, (positive, negative): (u32, u32), seal: Seal) -> Self {
+        let (context, element) = (context(round, seal.replica), <[u8; 8]>::from(seal.element));
+        let parts: [&[u8]; 4] =
+            [&context, &positive.to_be_bytes(), &negative.to_be_bytes(), &element];
+        let mut bytes = [[0; 8]; 2];
+        bytes.as_flattened_mut().copy_from_slice(&truncated::<16>(hash(Purpose::Seal, &parts)));
+        Self(bytes)
     }
 }
 

@@ -12,6 +12,7 @@ use proof::key::{PublicKey, Signature, SignedBy};
 use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
+use crate::commitment::SealHash;
 use crate::delta::{Checksum, Delta, Digest, LiveCount, Section, StampedProfile};
 use crate::gesture::Gesture;
 use crate::id::{GameId, PlayerId, Replica};
@@ -163,6 +164,14 @@ pub enum Message {
     },
     /// Two hashes of the sender's state. On the control channel.
     Checksum(Checksum),
+    /// After a round, on the control channel. A guest sends it when it has closed its count. The host sends it when
+    /// it has the hashes of all players, and everybody then shows its last presses and its seal.
+    SealHash {
+        /// The round.
+        round: RoundId,
+        /// The hash of the sender's final count; `None` if it has not played.
+        hash: Option<SealHash>,
+    },
 }
 
 impl Message {

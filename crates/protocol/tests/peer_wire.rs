@@ -4,7 +4,7 @@
 use proof::chain::Element;
 use proof::key::{PublicKey, Signature, SignedBy};
 use proptest::prelude::*;
-use protocol::commitment::Commitment;
+use protocol::commitment::{Commitment, SealHash};
 use protocol::delta::{
     Checksum, Colour, Count, Delta, Digest, LiveCount, Participation, PlacedReplica, Profile,
     RoundDelta, Seal, Section, StampedProfile, Team,
@@ -165,8 +165,17 @@ fn golden() -> Vec<(Message, String)> {
         ),
         (broadcast(vec![live_count(3)]), "12 abcd 00 01 870602c801".into()),
         (Message::Checksum(Checksum { counts: 1, rest: 300 }), "1301ac02".into()),
+        (
+            Message::SealHash { round: ROUND, hash: Some(seal_hash()) },
+            "14 0102 01 ca04314bc1bee49087677a9a5e961269".into(),
+        ),
         (Message::Suspect(TERM), format!("1002{P}03")),
     ]
+}
+
+/// Its golden bytes were computed with Python's hashlib.
+fn seal_hash() -> SealHash {
+    SealHash::new(ROUND, (2, 200), Seal { replica: REPLICA, unused: 98, element: element(0x33) })
 }
 
 const TAG: StageTag = StageTag::new([0xab, 0xcd]);

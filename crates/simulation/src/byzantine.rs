@@ -35,7 +35,7 @@ use crate::tab::Tab;
 use clock::FalseClock;
 use lies::{
     alone, claim, contradiction, count, counts, encode, member, more_presses, next_number, profile,
-    proved, push, removal, seal,
+    proved, push, removal, seal, seal_hash,
 };
 use practice::random::Rng;
 
@@ -105,11 +105,18 @@ impl ByzantinePlayers {
         }
         let stage = session.state().stage();
         let (kind, bytes) = if session.is_host() {
-            let (kind, message) = match self.rng.below(10) {
+            let (kind, message) = match self.rng.below(11) {
                 0 => self.name_host(scene, &scene.tabs[tab]),
                 1 | 2 => ("byzantine: a host's live counts", self.live_counts(stage, 20)),
                 3 | 4 => self.contradict(&scene.tabs[tab]),
                 5 => ("byzantine: a host says goodbye, and stays", Message::Bye),
+                6 => {
+                    let round = stage.map_or(FIRST_ROUND, |record| record.round);
+                    (
+                        "byzantine: a host's false hash of its seal",
+                        seal_hash(round, session.replica()),
+                    )
+                }
                 _ => {
                     let delta = self.impossible(scene, tab, stage);
                     ("byzantine: a host's delta that can't be true", Message::Delta(delta))
@@ -335,7 +342,7 @@ impl ByzantinePlayers {
         let victim = scene.tabs[victims_tab].replica();
         let round = stage.map_or(FIRST_ROUND, |record| record.round);
         let high = u32::try_from(self.rng.between(1, 5_000)).unwrap_or(1);
-        let (kind, message) = match self.rng.below(26) {
+        let (kind, message) = match self.rng.below(27) {
             0 => return ("byzantine: random bytes", self.random_bytes(200)),
             1 => return ("byzantine: message too long", vec![7; MESSAGE_BYTES + 1]),
             2 if victim.player != me.player => {
@@ -398,6 +405,7 @@ impl ByzantinePlayers {
             }
             21..24 => self.contradict(page),
             24 => ("byzantine: a guest says goodbye, and stays", Message::Bye),
+            25 => ("byzantine: a guest's false hash of its seal", seal_hash(round, me)),
             _ => return ("byzantine: empty message", Vec::new()),
         };
         (kind, encode(&message))

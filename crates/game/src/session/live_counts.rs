@@ -29,14 +29,21 @@ pub(super) struct UnprovedCounts {
 }
 
 impl UnprovedCounts {
-    /// The tallies of a round, including the counts that are not proved yet.
-    pub(super) fn tallies(&self, state: &GameState, round: RoundId) -> LiteMap<PlayerId, Tally> {
+    /// The tallies of a round, including the counts that are not proved yet and this replica's `own` count.
+    pub(super) fn tallies(
+        &self,
+        state: &GameState,
+        round: RoundId,
+        own: Option<(Replica, (u32, u32))>,
+    ) -> LiteMap<PlayerId, Tally> {
         let mut tallies = state.tallies(round);
-        let is_counted = |replica| self.round == Some(round) && state.is_counted(round, replica);
-        for (replica, &(positive, negative)) in
-            self.counts.iter().filter(|&(&replica, _)| is_counted(replica))
+        let reported = self.counts.iter().filter(|_| self.round == Some(round));
+        for (replica, (positive, negative)) in reported.map(|(&of, &count)| (of, count)).chain(own)
         {
-            let proved = state.count(round, *replica);
+            let proved = state.count(round, replica);
+            if proved == (positive, negative) || !state.is_counted(round, replica) {
+                continue;
+            }
             let tally = tallies.entry(replica.player).or_default();
             tally.positive += u64::from(positive.saturating_sub(proved.0));
             tally.negative += u64::from(negative.saturating_sub(proved.1));

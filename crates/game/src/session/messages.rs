@@ -148,6 +148,7 @@ impl Session {
             }
             Message::Push { delta, last } => self.receive_push(now, id, relation, delta, last),
             Message::Checksum(checksum) => self.receive_checksum(now, id, checksum),
+            Message::SealHash { round, hash } => self.receive_seal_hash(id, round, hash),
             Message::Digest(digest) => self.receive_digest(now, id, &digest),
             Message::Pull { sections, everything } => {
                 self.receive_pull(now, id, &sections, everything);

@@ -1,7 +1,7 @@
-//! The rounds of a match: a player's presses and seals, and the stages that the host calls.
-//! [`stages`] says which stage may follow.
+//! The rounds of a match: a player's presses, and the stages that the host calls. [`stages`] says which stage
+//! may follow, and [`sealing`](super::sealing) how the counts become final.
 
-use protocol::delta::{Delta, Profile, Section};
+use protocol::delta::Delta;
 use protocol::id::PlayerId;
 use protocol::settings::Settings;
 use protocol::stage::{Stage, StageRecord};
@@ -37,7 +37,11 @@ impl Session {
             let since_start = at.saturating_since(span.starts_at);
             let direction = rules::direction(key, record.settings, since_start);
             if let Some(writer) = self.writer_mut(span.round) {
-                writer.press(direction);
+                if at + limits::HIDDEN_FINISH < span.ends_at {
+                    writer.press(direction);
+                } else {
+                    writer.press_hidden(direction);
+                }
                 self.rhythm.press(key, pressed_at);
                 self.merge_own(span.round);
             }
@@ -46,7 +50,9 @@ impl Session {
 
     /// Commits this replica to its count, seals it, and as the host calls the result, when it is time.
     pub(super) fn advance_round(&mut self, now: Instant) {
-        let Some(span) = self.state().round_span() else { return self.advance_pause(now) };
+        let span = self.state().round_span();
+        self.reveal_except(span.map(|span| span.round));
+        let Some(span) = span else { return self.advance_pause(now) };
         let game = self.clock.game(now);
         if self.is_host() && span.starts_at > game + limits::START_AHEAD {
             // An earlier host called a start that is too far away, while this player could not read the
@@ -65,33 +71,15 @@ impl Session {
             }
         }
         if mutants::is(Mutant::Seal) && game >= span.starts_at {
-            self.seal(span);
+            self.close_count(span.round);
+            self.reveal_except(None);
         }
         // A guest that has not read its host's clock yet may be ahead, and would end its count too early.
         let knows_time = self.role.host_link().is_none() || self.clock.samples() > 0;
         if knows_time && game >= span.ends_at + limits::SEAL_GRACE {
-            self.seal(span);
+            self.advance_sealing(now, span);
             if self.may_call_by_itself(now) {
                 self.close_round(now, span);
-            }
-        }
-    }
-
-    /// Declares this player's count final.
-    fn seal(&mut self, span: Span) {
-        let me = self.me.player;
-        let state = self.replicated.state();
-        if state.roster().contains(&me)
-            && !state.is_sealed(span.round, me)
-            && let Some(writer) = self.writer_mut(span.round)
-        {
-            writer.close();
-            self.merge_own(span.round);
-            // The live message with the last presses may have been lost.
-            self.queue_changes(self.state().section(Section::Counts(span.round)).of(me), None);
-            if self.rhythm.is_mechanical() {
-                let mechanical_in = Some(span.round);
-                self.set_profile(Profile { mechanical_in, ..self.profile.profile.clone() });
             }
         }
     }
@@ -211,8 +199,9 @@ impl Session {
         let held = held.filter(|held| held.round.match_no == record.round.match_no);
         record.presses = held.map_or(0, |held| {
             let now = presses(held);
+            let late = self.sealing.late_presses(self.state(), record.round, self.me.player);
             // Some of the presses may have been left out since.
-            held.presses.min(now) + presses(&record).saturating_sub(now)
+            held.presses.min(now) + presses(&record).saturating_sub(now).saturating_sub(late)
         });
         self.merge(&Delta { stage: Some(record), ..Delta::default() }, None);
     }

@@ -38,7 +38,7 @@ impl Session {
             round: record.map_or(0, |record| record.round.round_no),
             pot: rules::outcome_of(tallies).pot,
             contradicted: self.contradicted(&phase),
-            late: scores.presses().saturating_sub(record.map_or(0, |record| record.presses)),
+            late: record.map_or(0, |record| self.late(record, &scores)),
             pressed: self.pressed(&phase, &scores),
             start: stages::start_gate(self.state(), &self.presence, self.is_host()),
             next_in: record.and_then(|record| self.next_in(now, record)),
@@ -69,13 +69,24 @@ impl Session {
         players
     }
 
-    /// The tallies of the round that is shown. While it runs, they include what is not proved yet.
+    /// The presses that came late, as the host says. The host may leave its own ones out, which this page has
+    /// checked by itself.
+    fn late(&self, record: &StageRecord, scores: &Scores) -> u64 {
+        let late = scores.presses().saturating_sub(record.presses);
+        if !record.has_result(record.round) {
+            return late;
+        }
+        late.max(self.sealing.late_presses(self.state(), record.round, self.me.player))
+    }
+
+    /// The tallies of the round that is shown. While it runs, they include what is not proved yet, and this player's
+    /// hidden presses.
     fn tallies(&self, record: &StageRecord) -> LiteMap<PlayerId, Tally> {
         if record.stage.is_pause() {
-            self.state().tallies(record.round)
-        } else {
-            self.unproved_counts.tallies(self.state(), record.round)
+            return self.state().tallies(record.round);
         }
+        let own = self.writer(record.round).map(|writer| (self.me, writer.presses()));
+        self.unproved_counts.tallies(self.state(), record.round, own)
     }
 
     /// This player's presses in all rounds of the match, if it is over.
@@ -253,7 +264,7 @@ impl Session {
                 positive: tally.positive,
                 negative: tally.negative,
                 balanced: tally.balanced(),
-                is_proved: proved.get(&id) == tallies.get(&id),
+                is_proved: id == self.me.player || proved.get(&id) == tallies.get(&id),
                 is_mechanical: profile.mechanical_in.is_some()
                     && profile.mechanical_in == record.map(|record| record.round),
                 value: positive - negative,

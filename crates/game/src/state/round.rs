@@ -286,9 +286,14 @@ impl Round {
 
     /// Adds the seal of a replica, if it has one.
     pub(super) fn write_seal(&self, replica: Replica, delta: &mut RoundDelta) {
-        let sealed = self.published(replica).filter(|proofs| proofs.is_sealed());
-        let seal = |Proof { count, element }| Seal { replica, unused: count, element };
-        delta.seals.extend(sealed.map(|proofs| seal(proofs.unused)));
+        delta.seals.extend(self.proved_seal(replica));
+    }
+
+    /// The seal of a replica, if it has one.
+    pub(super) fn proved_seal(&self, replica: Replica) -> Option<Seal> {
+        let sealed = self.published(replica).filter(|proofs| proofs.is_sealed())?;
+        let Proof { count, element } = sealed.unused;
+        Some(Seal { replica, unused: count, element })
     }
 
     fn published(&self, replica: Replica) -> Option<&Proofs> {

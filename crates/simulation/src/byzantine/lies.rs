@@ -4,6 +4,7 @@ use game::Writer;
 use proof::chain::Element;
 use proof::ideal;
 use proof::key::{Secret, SignedBy, Statement};
+use protocol::commitment::SealHash;
 use protocol::delta::{Count, Delta, Profile, RoundDelta, Seal, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::membership::{Member, Removal};
@@ -43,6 +44,12 @@ pub(super) fn count(round: RoundId, replica: Replica, presses: u32) -> RoundDelt
 pub(super) fn seal(round: RoundId, replica: Replica) -> RoundDelta {
     let seals = vec![Seal { replica, unused: 1, element: Element::from([7; 8]) }];
     RoundDelta { seals, ..RoundDelta::new(round) }
+}
+
+/// The hash of a seal that the replica will not show.
+pub(super) fn seal_hash(round: RoundId, replica: Replica) -> Message {
+    let seal = Seal { replica, unused: 1, element: Element::default() };
+    Message::SealHash { round, hash: Some(SealHash::new(round, (1, 1), seal)) }
 }
 
 /// A little more than another replica has pressed, with the last proof that `me` has seen.

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use game::{GameState, limits};
+use game::{GameState, Writer, limits};
 use protocol::id::PlayerId;
 use protocol::limits::{INCARNATIONS, PRESS_BURST, PRESSES_PER_SECOND};
 use protocol::stage::RoundId;
@@ -18,13 +18,12 @@ use crate::violation::{Forgery, Violation};
 
 #[derive(Debug, Default)]
 pub(super) struct ForgeryChecker {
-    /// The counts that their owners have sealed.
+    /// The counts that their owners have closed.
     sealed: BTreeSet<(RoundId, PlayerId)>,
 }
 
 impl ForgeryChecker {
-    /// Notes whether the player of a tab has sealed its count, after a step of its session. A seal that it
-    /// holds before the end of the round is not its own.
+    /// Notes whether the player of a tab has closed its count at the end of a round, after a step of its session.
     pub(super) fn note_seal(&mut self, page: &Tab, now: Moment) {
         let Some(session) = page.session() else { return };
         let phase = Phase::of(session, page.local(now));
@@ -32,8 +31,8 @@ impl ForgeryChecker {
             return;
         }
         let round = session.state().stage().map(|record| record.round);
-        if let Some(round) = round.filter(|&round| session.state().is_sealed(round, page.player()))
-        {
+        let is_closed = |&round: &RoundId| session.writer(round).is_some_and(Writer::is_closed);
+        if let Some(round) = round.filter(is_closed) {
             self.sealed.insert((round, page.player()));
         }
     }

@@ -1,7 +1,7 @@
 //! Compares a session before and after one input: a press counts exactly if the rules accept it,
 //! and no round is sealed before its end.
 
-use game::{Direction, Input, Session};
+use game::{Direction, Input, Session, Writer};
 use protocol::settings::{Settings, Twist};
 use protocol::stage::{RoundId, Stage};
 use protocol::time::{GameTime, Instant};
@@ -76,7 +76,7 @@ impl BeforeInput {
 
 /// The round in which a press at the local time `at` must count. This applies the rules once more,
 /// independently of the session: the time lies within the round, the player is in its roster, and
-/// the player's count is not sealed. Where the sides are swapped, the keys have changed their meaning
+/// the player's count is not closed. Where the sides are swapped, the keys have changed their meaning
 /// in its second half. Only who leads, and therefore starts later, is taken from the session.
 fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direction)> {
     let me = session.replica().player;
@@ -87,6 +87,7 @@ fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direc
     let length = record.settings.round_length();
     let counts = roster.contains(&me)
         && !state.is_sealed(record.round, me)
+        && !session.writer(record.round).is_some_and(Writer::is_closed)
         && *starts_at <= game
         && game < *starts_at + length
         && !(record.settings.twist() == Some(Twist::HeadStart)
@@ -103,9 +104,16 @@ fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direc
     (counts && session.next_wake().is_some()).then_some((record.round, counted))
 }
 
-/// All presses that counted in this session.
+/// All presses that counted in this session, including those that it hides.
 fn total(session: &Session) -> u32 {
-    counts_of(session, session.replica()).map(|(_, (positive, negative))| positive + negative).sum()
+    let running = session.state().stage().and_then(|record| session.writer(record.round));
+    let hidden = running.map_or(0, |writer| {
+        let (all, shown) =
+            (writer.presses(), session.state().count(writer.round(), session.replica()));
+        (all.0 + all.1).saturating_sub(shown.0 + shown.1)
+    });
+    let counts = counts_of(session, session.replica());
+    counts.map(|(_, (positive, negative))| positive + negative).sum::<u32>() + hidden
 }
 
 /// The current round and its end, unless the session's own count of it is sealed.

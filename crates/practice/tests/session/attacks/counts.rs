@@ -219,7 +219,7 @@ fn a_press_at_the_very_end_of_a_round() {
     let press = |clients: &mut Clients, at| {
         let direction = Direction::Left;
         clients.input(0, Input::Press { direction, at });
-        presses(clients, 0, player(0))
+        clients.snapshot(0).player(player(0)).expect("it plays").negative
     };
     let micro = Duration::from_micros(1);
     assert_eq!(press(&mut clients, starts - micro), 0, "before the start");

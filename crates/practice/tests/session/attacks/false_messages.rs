@@ -45,6 +45,7 @@ fn false_messages(clients: &Clients, from: usize) -> Vec<Message> {
     let mut messages = vec![
         Message::Bye,
         Message::HandOver,
+        Message::SealHash { round: ROUND, hash: None },
         Message::Pull { sections: Vec::new(), everything: true },
         Message::Vote { pause: ROUND, vote: Vote::Ready },
         Message::Vote { pause: ROUND, vote: Vote::Hold },

@@ -11,6 +11,7 @@ mod floods;
 mod host;
 mod keys;
 mod keys_ed25519;
+mod last_presses;
 mod link;
 mod membership;
 mod seals;

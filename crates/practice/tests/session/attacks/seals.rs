@@ -169,20 +169,23 @@ fn tells_of_match(clients: &mut Clients, match_no: u16, ago: Duration) {
     assert_eq!(held, Some((round, 99)), "it is deceived");
 }
 
-/// The guest believes that the round is over, and seals its count. Later it learns the truth.
+/// The guest believes that the round is over, and closes its count or even reveals it. Later it learns the truth.
 #[test]
 fn the_host_makes_an_honest_guest_contradict_itself() {
-    let mut clients = playing();
-    tells_of_match(&mut clients, 1, 16 * SECOND);
-    assert!(state(&clients, 1).is_sealed(ROUND, player(1)), "it is deceived");
-    for _ in 0..16 {
-        clients.press(1, Direction::Left, 2);
-        clients.pass(SECOND);
-    }
-    clients.pass(Duration::from_secs(3));
-    for client in 0..3 {
-        assert_eq!(state(&clients, client).contradicted(ROUND).next(), None, "client {client}");
-        assert!(presses(&clients, client, player(1)) > 0, "client {client}");
+    for (ago, is_sealed) in [(16 * SECOND, false), (17 * SECOND, true)] {
+        let mut clients = playing();
+        tells_of_match(&mut clients, 1, ago);
+        assert!(clients.session(1).writer(ROUND).is_some_and(Writer::is_closed), "it is deceived");
+        assert_eq!(state(&clients, 1).is_sealed(ROUND, player(1)), is_sealed);
+        for _ in 0..16 {
+            clients.press(1, Direction::Left, 2);
+            clients.pass(SECOND);
+        }
+        clients.pass(Duration::from_secs(3));
+        for client in 0..3 {
+            assert_eq!(state(&clients, client).contradicted(ROUND).next(), None, "client {client}");
+            assert!(presses(&clients, client, player(1)) > 0, "client {client}");
+        }
     }
 }
 
@@ -216,7 +219,7 @@ fn the_host_shows_an_honest_guest_another_match_and_takes_it_back() {
 #[test]
 fn an_honest_guest_plays_a_round_that_it_has_played_with_another_group() {
     let mut clients = playing();
-    tells_of_match(&mut clients, 3, 16 * SECOND);
+    tells_of_match(&mut clients, 3, 17 * SECOND);
     let again = RoundId { match_no: 3, round_no: 1 };
     assert!(state(&clients, 1).is_sealed(again, player(1)), "it has played it");
     clients.pass(10 * SECOND);

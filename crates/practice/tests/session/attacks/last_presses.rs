@@ -1,0 +1,148 @@
+//! A player wants to choose its last presses after it has seen the others' (ADR 0029).
+
+use std::time::Duration;
+
+use game::{Control, Direction, Input, Phase, limits};
+use practice::clients::player;
+use practice::{Clients, entries};
+use protocol::commitment::SealHash;
+use protocol::delta::{Delta, RoundDelta, Seal};
+use protocol::peer::{Channel, Message};
+
+use super::{ROUND, count, playing, presses, replica, state};
+use crate::SECOND;
+
+/// A tenth of a second before the end of the round, player 1 has just pressed ← three times. Each player has pressed
+/// → once before.
+fn at_the_finish() -> Clients {
+    let mut clients = playing();
+    let Phase::Playing { left } = clients.snapshot(0).phase else { panic!("a round runs") };
+    clients.pass(left.saturating_sub(SECOND / 10));
+    clients.press(1, Direction::Left, 3);
+    clients
+}
+
+fn seal(index: usize, (positive, negative): (u32, u32)) -> Seal {
+    let writer = entries::writer(ROUND, replica(index)).expect("it is a player");
+    writer.seal(positive, negative).expect("hands can make as many")
+}
+
+/// A player tells another one the hash of this final count.
+fn commits(clients: &mut Clients, from: usize, to: usize, presses: (u32, u32)) {
+    let hash = Some(SealHash::new(ROUND, presses, seal(from, presses)));
+    clients.forge(from, to, Channel::Control, &Message::SealHash { round: ROUND, hash });
+}
+
+/// This final count of a player, and its seal.
+fn final_count(index: usize, presses: (u32, u32)) -> Delta {
+    let counts = vec![count(replica(index), presses.0, presses.1)];
+    let round = RoundDelta { counts, seals: vec![seal(index, presses)], ..RoundDelta::new(ROUND) };
+    Delta { rounds: vec![round], ..Delta::default() }
+}
+
+/// A player says nothing by itself from now on, and stays connected.
+fn wait(clients: &mut Clients, from: usize, to: usize, time: Duration) {
+    clients.vanish(from);
+    for _ in 0..10 {
+        clients.forge(from, to, Channel::Live, &Message::Ping { nonce: 0, round_trip_ms: None });
+        clients.pass(time / 10);
+    }
+}
+
+#[test]
+fn a_guest_looks_at_the_last_presses_before_it_closes_its_count() {
+    let mut clients = at_the_finish();
+    let own = clients.snapshot(1).player(player(1)).map(|own| (own.negative, own.is_proved));
+    assert_eq!(own, Some((3, true)), "a player sees its own presses at once");
+    wait(&mut clients, 2, 0, SECOND);
+    assert_eq!(presses(&clients, 0, player(1)), 1, "not even the host knows them");
+    commits(&mut clients, 2, 0, (1, 0));
+    assert_eq!(presses(&clients, 0, player(1)), 4, "the last hash lets everybody reveal");
+}
+
+#[test]
+fn a_guest_keeps_the_others_from_revealing_their_counts() {
+    let mut clients = at_the_finish();
+    wait(&mut clients, 2, 0, limits::REVEAL_AFTER + SECOND / 5);
+    assert_eq!(presses(&clients, 0, player(1)), 4);
+    assert!(state(&clients, 1).is_sealed(ROUND, player(0)));
+}
+
+#[test]
+fn a_guest_chooses_its_last_presses_after_the_others_have_revealed_theirs() {
+    let chosen = (5, 5);
+    for (before, late) in [(Some(chosen), 0), (None, 9), (Some((1, 0)), 9), (Some((6, 4)), 9)] {
+        let mut clients = at_the_finish();
+        wait(&mut clients, 2, 0, SECOND / 2);
+        if let Some(before) = before {
+            commits(&mut clients, 2, 0, before);
+        }
+        wait(&mut clients, 2, 0, limits::REVEAL_AFTER);
+        commits(&mut clients, 2, 0, chosen);
+        clients.forge(2, 0, Channel::Control, &Message::Delta(final_count(2, chosen)));
+        for client in [0, 1] {
+            let snapshot = clients.snapshot(client);
+            assert!(matches!(snapshot.phase, Phase::Result { .. }), "client {client}");
+            assert_eq!(presses(&clients, client, player(2)), 10, "it may have been cut off");
+            assert_eq!(snapshot.late, late, "client {client}, {before:?}");
+        }
+    }
+}
+
+#[test]
+fn a_guest_sends_two_hashes_to_choose_from() {
+    let mut clients = at_the_finish();
+    clients.vanish(2);
+    for presses in [(1, 0), (5, 5)] {
+        commits(&mut clients, 2, 0, presses);
+    }
+    wait(&mut clients, 2, 0, SECOND / 2);
+    clients.forge(2, 0, Channel::Control, &Message::Delta(final_count(2, (5, 5))));
+    assert_eq!(clients.snapshot(1).late, 9);
+}
+
+/// It calls a result by which all presses were in time.
+#[test]
+fn the_host_chooses_its_last_presses_after_its_guest_has_revealed() {
+    for (before, late) in [((5, 5), 0), ((1, 0), 9)] {
+        let mut clients = at_the_finish();
+        let mut honest = clients.clone();
+        honest.pass(SECOND / 2);
+        let mut result = state(&honest, 0).stage().cloned().expect("there is a result");
+        result.presses += 9;
+        clients.vanish(2);
+        wait(&mut clients, 0, 1, SECOND / 2);
+        commits(&mut clients, 0, 1, before);
+        assert!(state(&clients, 1).is_sealed(ROUND, player(1)));
+        let delta = Delta { stage: Some(result), ..final_count(0, (5, 5)) };
+        clients.forge(0, 1, Channel::Control, &Message::Delta(delta));
+        assert_eq!(clients.snapshot(1).late, late, "{before:?}");
+    }
+}
+
+#[test]
+fn honest_last_presses_count_and_are_not_late() {
+    let events: [(&str, fn(&mut Clients)); 4] = [
+        ("nothing", |_| {}),
+        ("the player leaves", |clients| clients.control(1, Control::Leave)),
+        ("its page is closed", |clients| clients.input(1, Input::Unloading)),
+        ("the host leaves", |clients| clients.control(0, Control::Leave)),
+    ];
+    for (what, event) in events {
+        let mut clients = at_the_finish();
+        event(&mut clients);
+        clients.pass(SECOND / 2);
+        let snapshot = clients.snapshot(2);
+        assert!(matches!(snapshot.phase, Phase::Result { .. }), "{what}");
+        assert_eq!((presses(&clients, 2, player(1)), snapshot.late), (4, 0), "{what}");
+    }
+}
+
+/// The guest never learns that the round is over by its own clock.
+#[test]
+fn the_host_calls_the_result_while_presses_are_hidden() {
+    let mut clients = at_the_finish();
+    clients.control(0, Control::EndMatch);
+    clients.pass(SECOND / 20);
+    assert_eq!(presses(&clients, 2, player(1)), 4);
+}
