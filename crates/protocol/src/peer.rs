@@ -339,10 +339,27 @@ pub fn plain_bytes(data: &impl Serialize) -> Vec<u8> {
 /// Appends the encoding of plain data to `bytes`.
 fn append(bytes: Vec<u8>, data: &impl Serialize) -> Vec<u8> {
     // Not `expect`, which would bring the names of all errors into the app.
-    let Ok(bytes) = postcard::to_extend(data, bytes) else {
+    let Ok(bytes) = postcard::serialize_with_flavor(data, Appender(bytes)) else {
         panic!("plain data is always encodable");
     };
     bytes
+}
+
+/// A vector to which postcard appends. Keys and signatures come byte by byte, and [`postcard::to_extend`] makes an
+/// iterator of each byte.
+struct Appender(Vec<u8>);
+
+impl postcard::ser_flavors::Flavor for Appender {
+    type Output = Vec<u8>;
+
+    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+        self.0.push(byte);
+        Ok(())
+    }
+
+    fn finalize(self) -> postcard::Result<Vec<u8>> {
+        Ok(self.0)
+    }
 }
 
 /// Encodes a message.
