@@ -84,7 +84,7 @@ use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::{Invitation, InviteCodes};
 use protocol::limits::PROTOCOL_VERSION;
 use protocol::membership::Member;
-use protocol::peer::{DecodeError, Message, Refusal, Vote};
+use protocol::peer::{Channel, DecodeError, Message, Refusal, Vote};
 use protocol::stage::{RoundId, Stage};
 use protocol::time::{GameTime, Instant};
 
@@ -249,6 +249,9 @@ impl Session {
             Input::LinkDown { link } => self.handle_link_down(now, link),
             Input::Received { link, channel, bytes } => {
                 self.handle_received(now, link, channel, &bytes);
+                if channel == Channel::Live && self.awaits_broadcast(now) {
+                    return;
+                }
             }
             Input::Signed { statement, signature } => self.handle_signed(now, statement, signature),
             Input::Verified { link, are_valid } => self.handle_verified(now, link, are_valid),
@@ -500,6 +503,9 @@ impl Session {
         } else if let Role::Host(hosting) = &mut self.role {
             if self.presence.has_many() {
                 hosting.broadcast.take_counts(self.replicated.state(), &mut changes);
+            }
+            if changes.is_empty() {
+                return changes;
             }
             self.replicated.state().complete(&mut changes);
             for (id, peer) in self.links.peers_mut() {

@@ -17,6 +17,8 @@ use protocol::time::Instant;
 const GUEST: &str = "20 presses of a guest, from the key to the bytes";
 const HOST: &str = "20 presses of a guest, relayed by a host of 8";
 
+const HOST_OF_MANY: &str = "a press of each guest within a frame, relayed by a host of 32";
+
 const PRESSES: usize = 20;
 
 /// The time between two presses.
@@ -25,11 +27,12 @@ const PAUSE: Duration = Duration::from_millis(25);
 fn main() -> ExitCode {
     let allocations = match env::args().nth(1).as_deref() {
         None => {
-            println!("{GUEST}\n{HOST}");
+            println!("{GUEST}\n{HOST}\n{HOST_OF_MANY}");
             return ExitCode::SUCCESS;
         }
         Some(GUEST) => press(),
         Some(HOST) => relay(),
+        Some(HOST_OF_MANY) => relay_for_many(32),
         Some(_) => return ExitCode::FAILURE,
     };
     println!("{allocations}");
@@ -95,6 +98,27 @@ fn relay() -> u64 {
     let (mut host, presses) = host_and_presses(8, PRESSES);
     let allocations = measured(|| presses.into_iter().for_each(|press| host.handle(|_| press)));
     assert_eq!(host.counts().count(), 6 * (1 + PRESSES), "each press is sent on at once");
+    allocations
+}
+
+fn relay_for_many(players: usize) -> u64 {
+    let clients = playing(players);
+    let press_of = |client| {
+        let mut guest = Alone::new(&clients, client);
+        guest.press();
+        let link = clients.link(0, client).expect("they are connected");
+        let bytes = guest.counts().next().expect("each press is sent at once");
+        Input::Received { link, channel: Channel::Live, bytes }
+    };
+    let presses: Vec<Input> = (1..players).map(press_of).collect();
+    let mut host = Alone::new(&clients, 0);
+    host.handle(|_| Input::Tick);
+    let allocations = measured(|| {
+        presses.into_iter().for_each(|press| host.handle_now(|_| press));
+        // Its guests are in groups, which get their messages one after the other.
+        (0..3).for_each(|_| host.handle(|_| Input::Tick));
+    });
+    assert!(host.sent.len() >= players - 1, "each guest gets the presses");
     allocations
 }
 

@@ -16,6 +16,7 @@ use protocol::time::Instant;
 use super::Session;
 use super::live_counts::{live_count, running_stage};
 use super::role::Role;
+use super::synchronisation::live_interval;
 use crate::changes::{Changes, EntryKey};
 use crate::keys::Keys;
 use crate::output::Command;
@@ -89,6 +90,15 @@ impl Group {
 }
 
 impl Session {
+    /// Whether this player hosts many, and will be woken in time for the next message to them. Whatever a live
+    /// message makes due can wait until then. Such a host gets a thousand of them a second, and looking at all
+    /// links after each one would be most of its work.
+    pub(super) fn awaits_broadcast(&self, now: Instant) -> bool {
+        let Role::Host(hosting) = &self.role else { return false };
+        let next = hosting.broadcast.next(now, live_interval(self.presence.players().len()));
+        next.zip(self.wake.next()).is_some_and(|((_, due), wake)| now < wake && wake <= due)
+    }
+
     /// As the host: sends the counts that rose to the next group of guests, if they are due.
     pub(super) fn broadcast_counts(&mut self, now: Instant, interval: Duration) {
         let Role::Host(hosting) = &mut self.role else { return };

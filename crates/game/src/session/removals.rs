@@ -11,7 +11,6 @@ use protocol::peer::Refusal;
 use protocol::time::Instant;
 
 use super::Session;
-use super::links::Link;
 use super::role::Role;
 use crate::output::{Command, Event};
 
@@ -56,11 +55,10 @@ impl Session {
 
     /// Closes all links with players who were removed.
     pub(super) fn dismiss_removed(&mut self, now: Instant, removals: &[Removal]) {
-        let is_removed = |link: &Link| {
-            link.peer().is_some_and(|peer| removals.iter().any(|it| it.player == peer.player()))
-        };
-        for id in self.links.find_all(&is_removed) {
-            self.dismiss(now, id, Refusal::Removed);
+        for removal in removals {
+            while let Some(id) = self.links.with_player(removal.player) {
+                self.dismiss(now, id, Refusal::Removed);
+            }
         }
     }
 }

@@ -407,7 +407,7 @@ fn digest_offset(guest: PlayerId) -> Duration {
 }
 
 /// The shortest time between two live messages on one link, for a host of `players` players.
-fn live_interval(players: usize) -> Duration {
+pub(super) fn live_interval(players: usize) -> Duration {
     limits::LIVE_INTERVAL_PER_PLAYER
         .saturating_mul(u32::try_from(players).unwrap_or(u32::MAX))
         .max(limits::LIVE_INTERVAL)
