@@ -97,7 +97,8 @@ pub const WATCH_QUIET: Duration = Duration::from_millis(200);
 /// case, and frequent pings would gain little.
 pub const LONE_WATCH_QUIET: Duration = Duration::from_millis(800);
 
-/// How often the successor pings the host while it hears nothing, and so does a guest that it has asked.
+/// How often the successor pings the host while it hears nothing, and so does a guest that it has asked. The
+/// successor repeats its question as often.
 pub const WATCH_RETRY: Duration = Duration::from_millis(80);
 
 /// A session with a host or guests asks to be woken sooner, so after a longer gap the machine has
@@ -405,9 +406,13 @@ pub const PULLS: Rate = Rate { burst: 32, per_second: 4 };
 /// times what a host of a hundred sends each of its guests while everybody presses.
 pub const ANSWER_BYTES: Rate = Rate { burst: 1 << 20, per_second: 64 << 10 };
 
-/// How many claims and suspicions of a peer are considered at once, and each second after that. A peer
+/// How many claims of a peer are considered at once, and each second after that. A peer
 /// sends a claim for each change of host, and one for each digest until both know the same term.
 pub const CLAIMS: Rate = Rate { burst: 32, per_second: 2 };
+
+/// How many suspicions of a peer are considered at once, and each second after that. The successor sends one for
+/// each [`WATCH_RETRY`] while its host is silent, and the others answer each of them.
+pub const SUSPICIONS: Rate = Rate { burst: 80, per_second: 20 };
 
 /// How many votes of a peer are counted at once, and each second after that: one for each click of an
 /// impatient player.

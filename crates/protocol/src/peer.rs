@@ -141,9 +141,9 @@ pub enum Message {
     Gesture(Gesture),
     /// From the host: gestures of these players. On the live channel.
     Gestures(Vec<(PlayerId, Gesture)>),
-    /// Between guests: the sender hears nothing of the host with this term. On the control channel. The
-    /// host's successor asks with it whether the others hear something, and they answer with it if they do
-    /// not.
+    /// Between guests: the sender hears nothing of the host with this term. On the live channel. The
+    /// host's successor asks with it again and again whether the others hear something, and they answer with it
+    /// if they do not.
     Suspect(Term),
     /// Counts that changed in the round that runs. On the live channel.
     Counts {

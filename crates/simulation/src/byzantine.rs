@@ -131,6 +131,7 @@ impl ByzantinePlayers {
             peer::decode(&bytes),
             Ok(Message::Counts { .. }
                 | Message::Broadcast { .. }
+                | Message::Suspect(_)
                 | Message::Gesture(_)
                 | Message::Gestures(_))
         );

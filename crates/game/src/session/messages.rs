@@ -185,6 +185,7 @@ fn is_in_place(message: &Message, channel: Channel, is_established: bool) -> boo
         Message::Hello(_) | Message::Proof { .. } => channel == Channel::Control && !is_established,
         Message::Ping { .. }
         | Message::Pong { .. }
+        | Message::Suspect(_)
         | Message::Gesture(_)
         | Message::Gestures(_)
         | Message::Counts { .. }

@@ -11,8 +11,8 @@ use protocol::time::Instant;
 use super::broadcast::Broadcast;
 use super::discovery::Discovery;
 use crate::input::LinkId;
+use crate::limits;
 use crate::snapshot::Ending;
-use crate::{limits, mutants};
 
 /// This player's part in the game.
 #[derive(Clone, Debug)]
@@ -39,6 +39,8 @@ pub(super) struct Guest {
     asked_by: Option<LinkId>,
     /// When the successor last asked.
     suspected_at: Option<Instant>,
+    /// When a question last made this guest ping a host that it had heard.
+    probed_at: Option<Instant>,
 }
 
 /// The other guests whom a guest tells that it hears nothing of the host.
@@ -131,7 +133,13 @@ pub(super) enum Relation {
 impl Role {
     /// A guest of the host at the other end of this link.
     pub(super) fn guest(host_link: LinkId) -> Self {
-        Self::Guest(Guest { host_link, standby: None, asked_by: None, suspected_at: None })
+        Self::Guest(Guest {
+            host_link,
+            standby: None,
+            asked_by: None,
+            suspected_at: None,
+            probed_at: None,
+        })
     }
 
     /// A host that has just taken its place.
@@ -206,11 +214,26 @@ impl Guest {
         if !is_successor {
             return self.asked_by.take().map_or(Tell::Nobody, Tell::Asker);
         }
-        if self.suspected_at.is_some_and(|at| at + mutants::suspicion() > now) {
+        if self.next_question().is_some_and(|at| at > now) {
             return Tell::Nobody;
         }
         self.suspected_at = Some(now);
         Tell::Everybody
+    }
+
+    /// When the successor may ask again; `None` if it has never asked.
+    pub(super) fn next_question(self) -> Option<Instant> {
+        self.suspected_at.map(|at| at + limits::WATCH_RETRY)
+    }
+
+    /// Whether a question makes this guest ping its host now. If each one did, another guest could make this one
+    /// flood the host.
+    pub(super) fn take_probe(&mut self, now: Instant) -> bool {
+        let is_due = self.probed_at.is_none_or(|at| at + limits::WATCH_QUIET <= now);
+        if is_due {
+            self.probed_at = Some(now);
+        }
+        is_due
     }
 
     /// There is a standby link.

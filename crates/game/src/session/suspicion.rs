@@ -6,6 +6,9 @@
 //! too, and the successor takes over as soon as it and one of them suspect the host. A path that died, or a page
 //! that stood still itself, concerns one guest only, so it does not change the host. Each guest waits as long as
 //! its own path to the host needs ([`Liveness`](super::links)).
+//!
+//! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait
+//! for its retransmission, which takes longer than the whole suspicion.
 
 use core::time::Duration;
 
@@ -16,7 +19,7 @@ use protocol::time::Instant;
 use super::Session;
 use super::role::{Relation, Role, Tell};
 use crate::input::LinkId;
-use crate::{limits, mutants};
+use crate::limits;
 
 impl Session {
     /// Whether this guest takes over if the host is lost.
@@ -50,17 +53,17 @@ impl Session {
             return self.wake.wake_at(at);
         }
         let tell = guest.take_suspicion(now, is_successor);
+        if let Some(at) = guest.next_question().filter(|_| is_successor) {
+            self.wake.wake_at(at);
+        }
         if tell == Tell::Nobody {
             return;
         }
         for id in self.links.established() {
             let is_told = tell == Tell::Everybody || tell == Tell::Asker(id);
             if is_told && self.role.relation_to(id) == Relation::Other {
-                self.outbox.send(id, Message::Suspect(term));
+                self.outbox.send_live(id, &Message::Suspect(term));
             }
-        }
-        if is_successor {
-            self.wake.wake_at(now + mutants::suspicion());
         }
     }
 
@@ -79,8 +82,8 @@ impl Session {
             self.close_link(now, host_link);
         } else if !is_successor {
             guest.record_question(id);
-            // The next ping is due at once.
-            if peer.liveness.silent_since().is_none() {
+            if peer.liveness.silent_since().is_none() && guest.take_probe(now) {
+                // The next ping is due at once.
                 peer.liveness.forget_pings();
             }
         }

@@ -146,7 +146,13 @@ fn assert_agreement(
 ) {
     for &(to, message, time) in messages {
         if clients.link(to, from).is_some() {
-            clients.forge(from, to, Channel::Control, message);
+            let is_live = matches!(message, Message::Suspect(_));
+            clients.forge(
+                from,
+                to,
+                if is_live { Channel::Live } else { Channel::Control },
+                message,
+            );
             clients.pass(time);
         }
     }

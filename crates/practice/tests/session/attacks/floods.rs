@@ -234,3 +234,16 @@ fn a_guest_has_the_host_flood_the_others_with_signatures() {
     assert!(clients.link(0, guest).is_none(), "the flood costs its sender the link");
     assert_followed(&clients);
 }
+
+/// A guest that is asked whether the host is silent pings the host.
+#[test]
+fn a_guest_makes_another_one_flood_the_host_with_pings() {
+    let mut clients = playing();
+    clients.forget(2);
+    let question = Message::Suspect(super::term(&clients));
+    for _ in 0..limits::SUSPICIONS.burst {
+        clients.forge(1, 2, Channel::Live, &question);
+    }
+    let is_ping = |sent: &&practice::clients::Sent| matches!(sent.message, Message::Ping { .. });
+    assert_eq!(clients.sent(2).iter().filter(is_ping).count(), 1);
+}
