@@ -166,7 +166,9 @@ impl Session {
         for at in 0..self.writers.len() {
             let (_, writer) = &mut self.writers[at];
             let round = writer.round();
-            if Some(round) != except && writer.reveal() {
+            // A state that has started over may lack the round, and its host may never play it.
+            let is_held = || !self.replicated.state().commitments(round, self.me).is_empty();
+            if Some(round) != except && is_held() && writer.reveal() {
                 self.merge_own(round);
                 // The live message with the presses before may have been lost.
                 let own = self.state().section(Section::Counts(round)).of(self.me.player);

@@ -214,6 +214,18 @@ fn the_host_shows_an_honest_guest_another_match_and_takes_it_back() {
     }
 }
 
+/// The guest starts over after about six seconds, which may be after it has closed its count and before it reveals it.
+#[test]
+fn the_host_shows_an_honest_guest_the_end_of_a_round_that_nobody_else_plays() {
+    for ago in 8..=11 {
+        let mut clients = playing();
+        tells_of_match(&mut clients, 2, ago * SECOND);
+        clients.pass(10 * SECOND);
+        assert!(clients.events(1).contains(&Event::StartedOver));
+        assert_eq!(state(&clients, 1).digest(), state(&clients, 0).digest(), "{ago} s");
+    }
+}
+
 /// Groups that were parted for long can have played the same matches one after the other. What its former
 /// group did is lost, and the player plays them again.
 #[test]
