@@ -27,8 +27,9 @@ use crate::state::{GameState, Span};
 /// What this page has heard at the end of a round.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sealing {
-    /// The round and its end. Parted groups may play a round of one number at different times.
-    round: Option<(RoundId, GameTime)>,
+    round: Option<RoundId>,
+    /// The end of the round. Parted groups may play a round of one number at different times.
+    ends_at: Option<GameTime>,
     /// The first hash of each player that arrived before this page revealed its count.
     hashes: Vec<(PlayerId, Option<SealHash>)>,
     /// As a guest: the link on which it has sent its hash.
@@ -47,9 +48,9 @@ struct Revealed {
 impl Sealing {
     /// Begins anew, unless this is of the same round.
     fn of(&mut self, span: Span) -> &mut Self {
-        let round = Some((span.round, span.ends_at));
-        if self.round != round {
-            *self = Self { round, ..Self::default() };
+        let (round, ends_at) = (Some(span.round), Some(span.ends_at));
+        if (self.round, self.ends_at) != (round, ends_at) {
+            *self = Self { round, ends_at, ..Self::default() };
         }
         self
     }
@@ -67,8 +68,7 @@ impl Sealing {
 
     /// How many presses of a round have arrived since this page revealed its count, and are not those of a hash.
     pub(super) fn late_presses(&self, state: &GameState, round: RoundId, me: PlayerId) -> u64 {
-        let is_of_round = self.round.is_some_and(|(own, _)| own == round);
-        let Some(revealed) = self.revealed.as_ref().filter(|_| is_of_round) else {
+        let Some(revealed) = self.revealed.as_ref().filter(|_| self.round == Some(round)) else {
             return 0;
         };
         let sum = |(positive, negative): (u32, u32)| u64::from(positive) + u64::from(negative);
@@ -105,7 +105,10 @@ impl Session {
             if deadline > now && !self.has_all_hashes() {
                 return self.wake.wake_at(deadline);
             }
-            self.begin_reveal(round, hash);
+            self.record_reveal(round);
+            for id in self.links.established().into_iter().filter(|_| self.role.is_host()) {
+                self.outbox.send(id, Message::SealHash { round, hash });
+            }
         }
         self.reveal_except(None);
     }
@@ -150,14 +153,14 @@ impl Session {
         unsealed.into_iter().all(|player| self.sealing.has_heard(player))
     }
 
-    /// Notes what is known before anything is revealed. The host lets its guests reveal.
-    fn begin_reveal(&mut self, round: RoundId, hash: Option<SealHash>) {
-        let (counts, host) = (self.state().counts(round).collect(), self.connected_host());
-        self.sealing.revealed = Some(Revealed { counts, host });
-        if self.is_host() {
-            for id in self.links.established() {
-                self.outbox.send(id, Message::SealHash { round, hash });
-            }
+    /// Notes what is known before this page reveals anything of a round.
+    fn record_reveal(&mut self, round: RoundId) {
+        if self.sealing.round != Some(round) {
+            self.sealing = Sealing { round: Some(round), ..Sealing::default() };
+        }
+        if self.sealing.revealed.is_none() {
+            let (counts, host) = (self.state().counts(round).collect(), self.connected_host());
+            self.sealing.revealed = Some(Revealed { counts, host });
         }
     }
 
@@ -169,6 +172,9 @@ impl Session {
             // A state that has started over may lack the round, and its host may never play it.
             let is_held = || !self.replicated.state().commitments(round, self.me).is_empty();
             if Some(round) != except && is_held() && writer.reveal() {
+                if self.state().stage().is_some_and(|record| record.round == round) {
+                    self.record_reveal(round);
+                }
                 self.merge_own(round);
                 // The live message with the presses before may have been lost.
                 let own = self.state().section(Section::Counts(round)).of(self.me.player);

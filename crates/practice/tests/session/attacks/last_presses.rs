@@ -8,6 +8,7 @@ use practice::{Clients, entries};
 use protocol::commitment::SealHash;
 use protocol::delta::{Delta, RoundDelta, Seal};
 use protocol::peer::{Channel, Message};
+use protocol::stage::{Stage, StageRecord};
 
 use super::{ROUND, count, playing, presses, replica, state};
 use crate::SECOND;
@@ -120,6 +121,26 @@ fn the_host_chooses_its_last_presses_after_its_guest_has_revealed() {
     }
 }
 
+/// A guest reveals its presses as soon as the round is over for any reason.
+#[test]
+fn the_host_calls_the_result_to_see_the_last_presses_before_it_chooses_its_own() {
+    let mut clients = at_the_finish();
+    let record = state(&clients, 0).stage().cloned().expect("a round runs");
+    let result = StageRecord { step: 99, presses: 1_000, stage: Stage::Result, ..record };
+    for delta in [Delta { stage: Some(result), ..Delta::default() }, final_count(0, (5, 5))] {
+        clients.forge(0, 1, Channel::Control, &Message::Delta(delta));
+    }
+    assert_eq!(clients.snapshot(1).late, 9);
+}
+
+#[test]
+fn guests_send_their_hashes_again_to_the_next_host() {
+    let mut clients = at_the_finish();
+    clients.vanish(0);
+    clients.pass(limits::REVEAL_AFTER);
+    assert_eq!(presses(&clients, 2, player(1)), 4, "the time for it is not up yet");
+}
+
 #[test]
 fn honest_last_presses_count_and_are_not_late() {
     let events: [(&str, fn(&mut Clients)); 4] = [
@@ -138,9 +159,8 @@ fn honest_last_presses_count_and_are_not_late() {
     }
 }
 
-/// The guest never learns that the round is over by its own clock.
 #[test]
-fn the_host_calls_the_result_while_presses_are_hidden() {
+fn the_host_ends_the_match_while_presses_are_hidden() {
     let mut clients = at_the_finish();
     clients.control(0, Control::EndMatch);
     clients.pass(SECOND / 20);
