@@ -133,7 +133,9 @@ fn lacks_signature(message: &mut Message) -> bool {
 #[cfg(test)]
 mod tests {
     use proof::ideal;
-    use protocol::id::{PlayerId, Replica};
+    use protocol::delta::StampedProfile;
+    use protocol::id::{GameId, PlayerId, Replica};
+    use protocol::limits::PROTOCOL_VERSION;
     use protocol::stage::{Claim, Term};
 
     use super::*;
@@ -179,6 +181,29 @@ mod tests {
         outbox.sign(term(1).statement(), signed_by(1));
         let expected = [claim(1, true), Message::HandOver, claim(2, true)];
         assert_eq!(sent(&mut outbox), expected.map(|message| (LINK, message)));
+    }
+
+    #[test]
+    fn a_hello_waits_for_the_request_to_join() {
+        let profile = crate::profile("Ana", 0).unwrap();
+        let hello = Hello {
+            version: PROTOCOL_VERSION,
+            game: GameId::from_random(1),
+            key: ideal::key(1),
+            nonce: Default::default(),
+            incarnation: 0,
+            request: None,
+            profile: StampedProfile { stamp: 0, profile, signed_by: None },
+            claim: None,
+            has_guests: false,
+        };
+        let mut outbox = Outbox::new();
+        outbox.send(LINK, Message::Hello(hello.clone()));
+        outbox.sign(term(1).statement(), signed_by(1));
+        assert_eq!(sent(&mut outbox), []);
+        outbox.sign(Member::statement(hello.replica().player), signed_by(2));
+        let hello = Hello { request: Some(signed_by(2)), ..hello };
+        assert_eq!(sent(&mut outbox), [(LINK, Message::Hello(hello))]);
     }
 
     #[test]

@@ -450,3 +450,21 @@ fn a_guest_that_alone_hears_nothing_of_the_host_does_not_take_over() {
     clients.pass(Duration::from_millis(1_500));
     assert_eq!(hosts(&clients, 0..4), [0]);
 }
+
+/// Its hello names that term, and waits for the signature.
+#[test]
+fn a_page_that_crashed_before_it_had_signed_its_term_comes_back() {
+    let mut clients = Clients::connected(3);
+    clients.pass(2 * SECOND);
+    clients.vanish(0);
+    let link = clients.link(1, 0).expect("it is a guest");
+    clients.handle(1, Input::LinkDown { link });
+    assert_eq!(clients.session(1).state().claim().map(|claim| claim.signed_by), Some(None));
+    let saved = clients.saved(1).map(<[u8]>::to_vec);
+    clients.vanish(1);
+    clients.pass(15 * SECOND);
+    let config = game::Config { saved, incarnation: 1, ..config(1, Opening::Join) };
+    let client = clients.join(config, Duration::ZERO);
+    clients.pass(SECOND);
+    assert_eq!(clients.snapshot(client).host, Some(player(2)));
+}

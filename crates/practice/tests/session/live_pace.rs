@@ -69,6 +69,19 @@ fn a_hundred_guests_hear_of_a_press_in_groups_within_a_tenth_of_a_second() {
     assert_eq!(informed(&clients), 99);
 }
 
+/// The host does not look at its links after each live message, but it must not miss the next frame.
+#[test]
+fn a_host_of_many_relays_a_press_that_comes_just_after_another_one() {
+    let mut clients = Clients::connected(10);
+    clients.control(0, Control::Start);
+    clients.pass(5 * SECOND);
+    for guest in [1, 2] {
+        clients.press(guest, Direction::Right, 1);
+    }
+    clients.pass(game::limits::LIVE_INTERVAL);
+    assert_eq!(clients.snapshot(3).player(player(2)).map(|guest| guest.positive), Some(1));
+}
+
 /// The bytes of all messages of five seconds, without proofs, for each press and each player that hears of it.
 /// Everybody presses ten times a second.
 fn bytes_a_press(players: usize) -> f64 {

@@ -84,6 +84,8 @@ fn a_member_removes_an_absent_player_unnoticed() {
     let member = returning_guest(&mut clients);
     bring(&mut clients, member, removed_by(2, &[3]));
     clients.pass(2 * SECOND);
+    // Anti-entropy may bring it again.
+    clients.forge(0, 1, Channel::Control, &Message::Delta(removed_by(2, &[3])));
     for client in [0, 1] {
         assert_eq!(shown_removals(&clients, client), [("P2", "P3")], "client {client}");
     }
