@@ -95,12 +95,8 @@ fn delta() -> Delta {
     }
 }
 
-const COUNTS: (Section, u64) = (Section::Counts(ROUND), 7);
-
-/// One message of each kind, with its bytes since protocol version 14.
-fn golden() -> Vec<(Message, String)> {
-    const P: &str = "0102030405060708";
-    let hello = Hello {
+fn hello() -> Hello {
+    Hello {
         version: PROTOCOL_VERSION,
         game: GameId::from_random(0xabc),
         key: PublicKey::from([0xee; 32]),
@@ -110,7 +106,14 @@ fn golden() -> Vec<(Message, String)> {
         profile: profile(),
         claim: Some(claim()),
         has_guests: true,
-    };
+    }
+}
+
+const COUNTS: (Section, u64) = (Section::Counts(ROUND), 7);
+
+/// One message of each kind, with its bytes since protocol version 14.
+fn golden() -> Vec<(Message, String)> {
+    const P: &str = "0102030405060708";
     let signature = Signature::from([0xcc; 64]);
     let proof = Message::Proof { signature, invitation: InviteProof::default() };
     let live = RoundDelta { counts: vec![count()], ..RoundDelta::new(ROUND) };
@@ -128,7 +131,7 @@ fn golden() -> Vec<(Message, String)> {
     );
     vec![
         (
-            Message::Hello(hello),
+            Message::Hello(hello()),
             format!(
                 "000e 0000000000000abc {} {} 03 {signed} {profile} 0102{P}03{signed} 01",
                 "ee".repeat(32),

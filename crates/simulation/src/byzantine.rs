@@ -361,8 +361,8 @@ impl ByzantinePlayers {
             5 => ("byzantine: stage", self.false_stage(page, stage, victim)),
             6 if victim.player != me.player && !self.hosts.contains(&tab) => {
                 self.removals.entry(tab).or_default().push(victims_tab);
-                let delta =
-                    Delta { removals: vec![removal(page, victim.player, me)], ..Delta::default() };
+                let removals = vec![removal(page, victim.player, me)];
+                let delta = Delta { removals, ..Delta::default() };
                 ("byzantine: removal of another player", Message::Delta(delta))
             }
             7 if victim.player != me.player => {
@@ -388,11 +388,7 @@ impl ByzantinePlayers {
                 let delta = self.impossible(scene, tab, stage);
                 ("byzantine: delta that can't be true", Message::Delta(delta))
             }
-            15 => {
-                let number = self.rng.pick(&[u32::MAX, u32::MAX / 2, 1_000_000]);
-                let term = Term { number, host: me };
-                ("byzantine: claim of a term out of reach", Message::Claim(claim(page, term)))
-            }
+            15 => self.claim_distant_term(page),
             16 => ("byzantine: digest", self.digest()),
             17 => {
                 let gestures = Message::Gestures(vec![(victim.player, self.reaction())]);
@@ -410,6 +406,13 @@ impl ByzantinePlayers {
             _ => return ("byzantine: empty message", Vec::new()),
         };
         (kind, encode(&message))
+    }
+
+    /// Draws a term that is out of reach, and claims it.
+    fn claim_distant_term(&mut self, page: &Tab) -> (&'static str, Message) {
+        let number = self.rng.pick(&[u32::MAX, u32::MAX / 2, 1_000_000]);
+        let term = Term { number, host: page.replica() };
+        ("byzantine: claim of a term out of reach", Message::Claim(claim(page, term)))
     }
 
     /// Claims the next term, which a host accepts unless it is the incumbent.

@@ -1,5 +1,5 @@
 //! Compares a session before and after one input: a press counts exactly if the rules accept it,
-//! and no round is sealed before its end.
+//! and no count is closed before its end.
 
 use game::{Direction, Input, Session, Writer};
 use protocol::settings::{Settings, Twist};
@@ -13,9 +13,9 @@ use crate::violation::Violation;
 /// The facts about a session that matter before it handles an input.
 #[derive(Debug)]
 pub(crate) struct BeforeInput {
-    /// The current round and its end, unless the session's own count is sealed or the input could
-    /// have come with a seal from another page.
-    unsealed: Option<(RoundId, GameTime)>,
+    /// The current round and its end, unless the session's own count is closed or the input could
+    /// move the end.
+    open: Option<(RoundId, GameTime)>,
     press: Option<Press>,
 }
 
@@ -39,8 +39,8 @@ impl BeforeInput {
             _ => None,
         };
         let is_message = matches!(input, Input::Received { .. } | Input::Verified { .. });
-        let unsealed = if is_message { None } else { unsealed_round(session) };
-        Self { unsealed, press }
+        let open = if is_message { None } else { open_round(session) };
+        Self { open, press }
     }
 
     /// The round in which the input, which is a press, must count, and as which key.
@@ -64,11 +64,11 @@ impl BeforeInput {
                 return Err(Violation::Misjudged { tab, counted, due });
             }
         }
-        if let Some((round, ends_at)) = self.unsealed {
-            let sealed = session.state().is_sealed(round, session.replica().player);
-            if sealed && session.game_time(now) < ends_at {
-                return Err(Violation::SealedEarly { tab, round });
-            }
+        if let Some((round, ends_at)) = self.open
+            && is_closed(session, round)
+            && session.game_time(now) < ends_at
+        {
+            return Err(Violation::SealedEarly { tab, round });
         }
         Ok(())
     }
@@ -87,7 +87,7 @@ fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direc
     let length = record.settings.round_length();
     let counts = roster.contains(&me)
         && !state.is_sealed(record.round, me)
-        && !session.writer(record.round).is_some_and(Writer::is_closed)
+        && !is_closed(session, record.round)
         && *starts_at <= game
         && game < *starts_at + length
         && !(record.settings.twist() == Some(Twist::HeadStart)
@@ -116,10 +116,15 @@ fn total(session: &Session) -> u32 {
     counts.map(|(_, (positive, negative))| positive + negative).sum::<u32>() + hidden
 }
 
-/// The current round and its end, unless the session's own count of it is sealed.
-fn unsealed_round(session: &Session) -> Option<(RoundId, GameTime)> {
+/// The current round and its end, unless the session's own count of it is closed.
+fn open_round(session: &Session) -> Option<(RoundId, GameTime)> {
     let record = session.state().stage()?;
     let Stage::Round { starts_at, .. } = record.stage else { return None };
-    let open = !session.state().is_sealed(record.round, session.replica().player);
-    open.then(|| (record.round, starts_at + record.settings.round_length()))
+    let is_open = !is_closed(session, record.round);
+    is_open.then(|| (record.round, starts_at + record.settings.round_length()))
+}
+
+/// Whether the session has made its count of a round final. It may still hide the seal.
+fn is_closed(session: &Session, round: RoundId) -> bool {
+    session.writer(round).is_some_and(Writer::is_closed)
 }

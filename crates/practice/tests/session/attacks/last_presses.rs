@@ -143,7 +143,8 @@ fn guests_send_their_hashes_again_to_the_next_host() {
 
 #[test]
 fn honest_last_presses_count_and_are_not_late() {
-    let events: [(&str, fn(&mut Clients)); 4] = [
+    type Happening = fn(&mut Clients);
+    let events: [(&str, Happening); 4] = [
         ("nothing", |_| {}),
         ("the player leaves", |clients| clients.control(1, Control::Leave)),
         ("its page is closed", |clients| clients.input(1, Input::Unloading)),
