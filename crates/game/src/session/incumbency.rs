@@ -53,15 +53,19 @@ impl Session {
         let Some(due) = trusted.map_or(Some(now), |host| host.liveness.suspicious_from()) else {
             return;
         };
-        let has_claim = |peer: &Peer| {
-            let is_next =
-                |host: &Peer| self.presence.successor(host.player()) == Some(peer.player());
+        let has_claim = |link: &Link| {
+            let Some(peer) = link.peer() else { return false };
+            // A host that has lied may have named another successor since this player made its standby link.
+            let is_next = |host: &Peer| {
+                self.presence.successor(host.player()) == Some(peer.player())
+                    || (trusted.is_none() && link.is_offerer())
+            };
             peer.claims_to_host()
                 && peer.claim.map(|claim| claim.term) > self.state().host_term()
                 && self.state().is_member(peer.player())
                 && host.is_none_or(is_next)
         };
-        for id in self.links.find_all(&|link: &Link| link.peer().is_some_and(has_claim)) {
+        for id in self.links.find_all(&has_claim) {
             if due > now {
                 self.wake.wake_at(due);
             } else if let Some(claim) = self.links.peer(id).and_then(|peer| peer.claim) {

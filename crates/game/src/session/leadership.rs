@@ -294,6 +294,16 @@ impl Session {
     /// A guest keeps a second, idle link to the successor, so that a change of host needs no new
     /// negotiation. Links that serve no purpose any more are closed by the side that offered them.
     fn advance_standby(&mut self, now: Instant, guest: Guest) {
+        let is_standby = |(id, link): (LinkId, &Link)| {
+            id != guest.host_link() && link.is_offerer() && !link.is_attempt()
+        };
+        if self.links.get(guest.host_link()).is_some_and(Link::has_refusals)
+            && self.state().is_in_round()
+            && self.links.iter().any(is_standby)
+        {
+            // The host has lied. It would name another successor as soon as the present one leaves it.
+            return;
+        }
         let host = self.links.peer(guest.host_link()).map(Peer::player);
         let successor = host.and_then(|host| self.presence.successor(host));
         let successor = successor.filter(|&player| player != self.me.player);

@@ -352,14 +352,11 @@ fn the_host_invents_presses_again_and_again() {
     let seen = seen.into_iter().find(|count| count.replica == replica(2)).expect("it has pressed");
     let invented = counts(ROUND, vec![Count { positive: 9, ..seen }]);
     let message = entries::live(clients.session(0).state(), &invented);
-    // One lie is enough for the other guest to follow the successor, unless the host names another one first.
-    clients.fall_asleep(0);
+    // One lie is enough for the other guest to follow the successor, although the host then names another one.
     clients.forge(0, 2, Channel::Live, &message);
     for _ in 0..=limits::REFUSALS {
         clients.forge(0, 1, Channel::Live, &message);
     }
-    assert_eq!(clients.snapshot(2).host, Some(player(1)));
-    clients.wake_up(0);
     clients.pass(SECOND);
     assert!(clients.snapshot(1).is_host(), "the first in line has left it and taken over");
     assert!(!clients.snapshot(0).is_host());
