@@ -302,7 +302,7 @@ pub const URGENT: Rate = Rate { burst: 64, per_second: 8 };
 /// one message.
 pub const COUNTS_PER_PACKET: usize = 43;
 
-/// The most entries in one control message. Profiles have 197 bytes each at most, so a message stays
+/// The most entries in one control message. Profiles have 199 bytes each at most, so a message stays
 /// below 16 KiB.
 pub const ENTRIES_PER_MESSAGE: usize = 80;
 

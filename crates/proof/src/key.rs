@@ -2,21 +2,17 @@
 //! verifying happen outside of this crate.
 
 use serde::{Deserialize, Serialize};
+use serde_bytes::ByteArray;
 
 use crate::hash::{Purpose, hash};
 
-/// A public key. On the wire it is its 32 bytes.
-///
-/// It is written as an array of arrays, and so are [`Signature`] and the nonces: the code that reads
-/// eight bytes is needed for ids anyway, and that for one array of 32 would add 2.5 kB to the app.
+/// A public key. On the wire it is its length and its 32 bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct PublicKey([[u8; 8]; 4]);
+pub struct PublicKey(ByteArray<32>);
 
 impl From<[u8; 32]> for PublicKey {
     fn from(bytes: [u8; 32]) -> Self {
-        let mut parts = [[0; 8]; 4];
-        parts.as_flattened_mut().copy_from_slice(&bytes);
-        Self(parts)
+        Self(ByteArray::new(bytes))
     }
 }
 
@@ -24,7 +20,7 @@ impl PublicKey {
     /// The key's 32 bytes.
     #[must_use]
     pub fn as_bytes(&self) -> &[u8] {
-        self.0.as_flattened()
+        self.0.as_slice()
     }
 }
 
@@ -39,15 +35,13 @@ impl core::fmt::Debug for Secret {
     }
 }
 
-/// A signature. On the wire it is its 64 bytes.
+/// A signature. On the wire it is its length and its 64 bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Signature([[u8; 8]; 8]);
+pub struct Signature(ByteArray<64>);
 
 impl From<[u8; 64]> for Signature {
     fn from(bytes: [u8; 64]) -> Self {
-        let mut parts = [[0; 8]; 8];
-        parts.as_flattened_mut().copy_from_slice(&bytes);
-        Self(parts)
+        Self(ByteArray::new(bytes))
     }
 }
 
@@ -55,7 +49,7 @@ impl Signature {
     /// The signature's 64 bytes.
     #[must_use]
     pub fn as_bytes(&self) -> &[u8] {
-        self.0.as_flattened()
+        self.0.as_slice()
     }
 }
 

@@ -6,6 +6,7 @@ use proof::chain::{ChainId, Element};
 use proof::hash::{Purpose, hash, truncated};
 use proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
+use serde_bytes::ByteArray;
 
 use crate::delta::Seal;
 use crate::id::Replica;
@@ -41,7 +42,7 @@ impl Commitment {
 /// (M. Blum, *Coin Flipping by Telephone*, 1981). It hides the count, because it covers the seal's element, which
 /// is secret until then. It binds the player, because two counts with one hash of 16 bytes take 2⁶⁴ tries to find.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SealHash([[u8; 8]; 2]);
+pub struct SealHash(ByteArray<16>);
 
 impl SealHash {
     /// The hash of a replica's increments and decrements in a round, and of their seal.
@@ -50,9 +51,7 @@ impl SealHash {
         let (context, element) = (context(round, seal.replica), <[u8; 8]>::from(seal.element));
         let parts: [&[u8]; 4] =
             [&context, &positive.to_be_bytes(), &negative.to_be_bytes(), &element];
-        let mut bytes = [[0; 8]; 2];
-        bytes.as_flattened_mut().copy_from_slice(&truncated::<16>(hash(Purpose::Seal, &parts)));
-        Self(bytes)
+        Self(ByteArray::new(truncated(hash(Purpose::Seal, &parts))))
     }
 }
 

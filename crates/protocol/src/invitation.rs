@@ -6,6 +6,7 @@ use core::str::FromStr;
 use proof::hash::{Purpose, hash, truncated};
 use proof::key::{Secret, Statement};
 use serde::{Deserialize, Serialize};
+use serde_bytes::ByteArray;
 
 use crate::id::{GameId, ParseIdError};
 
@@ -27,9 +28,9 @@ impl InviteCode {
 
     /// The message authentication code of a statement with this code as the key: the hash of a message of
     /// fixed length and the secret.
-    fn authenticate(self, statement: Statement) -> [u8; 16] {
+    fn authenticate(self, statement: Statement) -> ByteArray<16> {
         let code: [u8; 8] = self.0.into();
-        truncated(hash(Purpose::Invitation, &[statement.as_bytes(), &code]))
+        ByteArray::new(truncated(hash(Purpose::Invitation, &[statement.as_bytes(), &code])))
     }
 }
 
@@ -76,9 +77,9 @@ impl InviteCodes {
     }
 }
 
-/// The proof that a peer knows a game's invite codes ([`InviteCodes::prove`]). 64 bytes on the wire.
+/// The proof that a peer knows a game's invite codes ([`InviteCodes::prove`]). 68 bytes on the wire.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct InviteProof([[u8; 16]; 4]);
+pub struct InviteProof([ByteArray<16>; 4]);
 
 impl InviteProof {
     /// Whether the peer that signs this statement knows the code.

@@ -236,7 +236,7 @@ pub struct Hello {
 }
 
 /// Bytes that are used once.
-pub type Nonce = [[u8; 8]; 2];
+pub type Nonce = serde_bytes::ByteArray<16>;
 
 impl Hello {
     /// The sender's replica. The other side knows that it is the sender's once it has its proof.
@@ -345,13 +345,19 @@ fn append(bytes: Vec<u8>, data: &impl Serialize) -> Vec<u8> {
     bytes
 }
 
-/// A vector to which postcard appends. Keys and signatures come byte by byte, and [`postcard::to_extend`] makes an
+/// A vector to which postcard appends. Ids and elements come byte by byte, and [`postcard::to_extend`] makes an
 /// iterator of each byte.
 struct Appender(Vec<u8>);
 
 impl postcard::ser_flavors::Flavor for Appender {
     type Output = Vec<u8>;
 
+    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+        self.0.extend_from_slice(bytes);
+        Ok(())
+    }
+
+    #[inline]
     fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
         self.0.push(byte);
         Ok(())

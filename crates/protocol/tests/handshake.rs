@@ -16,7 +16,7 @@ fn hello() -> Hello {
         version: PROTOCOL_VERSION,
         game: GameId::from_random(1),
         key: PublicKey::from([2; 32]),
-        nonce: [[3; 8]; 2],
+        nonce: [3; 16].into(),
         incarnation: 4,
         request: None,
         profile: StampedProfile { stamp: 5, profile, signed_by: None },
@@ -63,7 +63,7 @@ fn the_hash_of_a_hello_covers_each_field() {
         |hello: &mut Hello| hello.version += 1,
         |hello: &mut Hello| hello.game = GameId::from_random(9),
         |hello: &mut Hello| hello.key = PublicKey::from([9; 32]),
-        |hello: &mut Hello| hello.nonce[1][7] ^= 1,
+        |hello: &mut Hello| hello.nonce[15] ^= 1,
         |hello: &mut Hello| hello.incarnation += 1,
         |hello: &mut Hello| hello.profile.stamp += 1,
         |hello: &mut Hello| {

@@ -100,7 +100,7 @@ fn hello() -> Hello {
         version: PROTOCOL_VERSION,
         game: GameId::from_random(0xabc),
         key: PublicKey::from([0xee; 32]),
-        nonce: [[0xdd; 8]; 2],
+        nonce: [0xdd; 16].into(),
         incarnation: 3,
         request: signed_by(),
         profile: profile(),
@@ -118,7 +118,7 @@ fn golden() -> Vec<(Message, String)> {
     let proof = Message::Proof { signature, invitation: InviteProof::default() };
     let live = RoundDelta { counts: vec![count()], ..RoundDelta::new(ROUND) };
     let live = Delta { rounds: vec![live], ..Delta::default() };
-    let by = "aa".repeat(32) + &"bb".repeat(64);
+    let by = format!("20{} 40{}", "aa".repeat(32), "bb".repeat(64));
     let signed = format!("01{by}");
     let [counted, sealed] = ["11".repeat(8) + &"22".repeat(8), "33".repeat(8)];
     let roots = ["44".repeat(8), "55".repeat(8), "66".repeat(8)].concat();
@@ -133,7 +133,7 @@ fn golden() -> Vec<(Message, String)> {
         (
             Message::Hello(hello()),
             format!(
-                "000e 0000000000000abc {} {} 03 {signed} {profile} 0102{P}03{signed} 01",
+                "000e 0000000000000abc 20{} 10{} 03 {signed} {profile} 0102{P}03{signed} 01",
                 "ee".repeat(32),
                 "dd".repeat(16),
             ),
@@ -157,7 +157,7 @@ fn golden() -> Vec<(Message, String)> {
         (Message::Claim(claim()), format!("0902{P}03{signed}")),
         (presence(None, vec![present(None)]), format!("0a00 01{P}0001")),
         (presence(Some(ROUND), vec![present(Some(300))]), format!("0a010102 01{P}01ac0201")),
-        (proof, format!("0b{}{}", "cc".repeat(64), "00".repeat(64))),
+        (proof, format!("0b 40{} {}", "cc".repeat(64), format!("10{}", "00".repeat(16)).repeat(4))),
         (Message::Vote { pause: ROUND, vote: Vote::Hold }, "0c010202".into()),
         (Message::HandOver, "0d".into()),
         (Message::Gesture(warm_up()), "0e0002c801".into()),
@@ -170,7 +170,7 @@ fn golden() -> Vec<(Message, String)> {
         (Message::Checksum(Checksum { counts: 1, rest: 300 }), "1301ac02".into()),
         (
             Message::SealHash { round: ROUND, hash: Some(seal_hash()) },
-            "14 0102 01 ca04314bc1bee49087677a9a5e961269".into(),
+            "14 0102 01 10ca04314bc1bee49087677a9a5e961269".into(),
         ),
         (Message::Suspect(TERM), format!("1002{P}03")),
     ]

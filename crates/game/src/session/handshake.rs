@@ -11,7 +11,7 @@
 
 use alloc::vec::Vec;
 
-use proof::hash::{Purpose, hash};
+use proof::hash::{Purpose, hash, truncated};
 use protocol::delta::{Delta, Section};
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteProof;
@@ -34,13 +34,11 @@ impl Session {
     pub(super) fn hello(&self, id: LinkId) -> Hello {
         // No other link of this session has this id, and no other session has this secret.
         let random = hash(Purpose::Nonce, &[&self.secret.0, &id.0.to_be_bytes()]);
-        let mut nonce = Nonce::default();
-        nonce.as_flattened_mut().copy_from_slice(&random[..16]);
         Hello {
             version: PROTOCOL_VERSION,
             game: self.game,
             key: self.key,
-            nonce,
+            nonce: Nonce::new(truncated(random)),
             incarnation: self.me.incarnation,
             request: self.request,
             profile: self.profile.clone(),
