@@ -4,14 +4,14 @@ use anyhow::{Result, ensure};
 use e2e::{for_each_player, gather_in_lobby, pages::Score, round_length, start_match, story_alone};
 
 /// Adds five presses to each count that the page passes on while a round runs. Such a message has a byte
-/// for its kind, two for the stage, and one for the number of counts. A count has a byte each for the player's
-/// place, the increments and the decrements, and 16 with the proofs.
+/// for its kind, two for the stage, and one for the number of counts. A count has two bytes for the player's
+/// place and incarnation, one each for the increments and the decrements, and 16 with the proofs.
 const INVENT_PRESSES: &str = "const send = RTCDataChannel.prototype.send;
     window.invented = 0;
     RTCDataChannel.prototype.send = function (data) {
         const bytes = Uint8Array.from(data);
         if (bytes[0] === 17) {
-            for (let at = 5; at < bytes.length; at += 19) bytes[at] += 5;
+            for (let at = 6; at < bytes.length; at += 20) bytes[at] += 5;
             invented += 1;
         }
         return send.call(this, bytes);
