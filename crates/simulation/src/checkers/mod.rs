@@ -83,6 +83,7 @@ impl Checkers {
         link: LinkId,
         bytes: &[u8],
     ) -> Result<(), Violation> {
+        self.stages.note_sent(scene, tab, bytes);
         self.messages.check(scene, tab, link, bytes)
     }
 

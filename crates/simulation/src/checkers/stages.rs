@@ -10,6 +10,7 @@
 use std::collections::BTreeSet;
 
 use game::limits;
+use protocol::peer::{self, Message};
 use protocol::stage::{Stage, StageRecord, Term};
 use protocol::time::GameTime;
 
@@ -35,6 +36,15 @@ impl StageChecker {
     /// The session in `tab` holds nothing of what it held before.
     pub(super) fn forget(&mut self, tab: TabId) {
         self.seen[tab.index()] = None;
+    }
+
+    /// Notes a stage of its own that an honest host sends. It may call the next one in the same step.
+    pub(super) fn note_sent(&mut self, scene: &Scene, tab: TabId, bytes: &[u8]) {
+        let page = &scene.tabs[tab];
+        if let Ok(Message::Delta(delta) | Message::Push { delta, .. }) = peer::decode(bytes) {
+            let is_own = |it: &StageRecord| it.term.host == page.replica() && !page.is_byzantine();
+            self.called.extend(delta.stage.filter(is_own));
+        }
     }
 
     /// Checks the session in `tab` after a step, if the step has changed its stage.
