@@ -311,7 +311,7 @@ impl Session {
             None => self.close_link(now, id),
         }
         if refusal == Refusal::NotHost && is_from_host && !self.is_host() {
-            // The term that this player follows is one that its host has signed and does not hold. Others may follow it too.
+            // The host has signed a term that it does not hold. Others may follow that term too.
             self.claim(now);
         }
     }

@@ -5,8 +5,8 @@
 //! own, and everybody reveals. After [`limits::REVEAL_AFTER`] they do so in any case.
 //!
 //! A player that has sent no hash by then may have been cut off, so its presses still count. But it may also have
-//! chosen them after seeing the others', so the result shows them as late. So it does for a count that is not that
-//! of the hash. The host checks that for all players, and each guest for its host.
+//! chosen them after seeing the others', so the result shows them as late. The same holds for a count that does not
+//! match its hash. The host checks that for all players, and each guest for its host.
 
 use alloc::vec::Vec;
 
