@@ -24,7 +24,7 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::state::{GameState, Span};
 
-/// What this page has heard at the end of a round.
+/// The hashes that this page has received at the end of a round, and whether it has revealed its count.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sealing {
     round: Option<RoundId>,
@@ -37,7 +37,7 @@ pub(super) struct Sealing {
     revealed: Option<Revealed>,
 }
 
-/// What a page knew when it revealed its count.
+/// The counts and the host at the moment when this page revealed its count.
 #[derive(Clone, Debug)]
 struct Revealed {
     counts: Vec<(Replica, (u32, u32))>,

@@ -10,7 +10,7 @@ use protocol::peer::{Channel, Hello, Message};
 use super::{bring, hello, playing, refusals, returning_guest, state, term};
 use crate::{SECOND, removed_by};
 
-/// Who has removed whom, as a client shows it.
+/// The removals that a client has shown, each as the names of the host and of the removed player.
 fn shown_removals(clients: &Clients, client: usize) -> Vec<(&str, &str)> {
     let events = clients.events(client).iter();
     let removals = events.filter_map(|event| match event {
