@@ -23,7 +23,8 @@
 //! - [`ice_restart`]: a new path for a link whose path died;
 //! - [`handshake`]: hellos and proofs, and whether a link may stay;
 //! - [`signing`] and [`verification`]: this player's signatures, and those in the messages of a peer;
-//! - [`messages`]: a peer's message, decoded and handed on;
+//! - [`messages`]: a peer's message, decoded and handed on; [`refusals`]: one that is refused;
+//! - [`merging`]: a delta, from the state to the queues of the peers;
 //! - [`synchronisation`]: deltas, digests, pulls and pushes; [`live_counts`]: counts while a round runs;
 //!   [`broadcast`]: those of a game with many players;
 //! - [`start_over`]: a guest whose state is ahead of its host's gives it up;
@@ -50,12 +51,14 @@ mod keep_alive;
 mod leadership;
 mod links;
 mod live_counts;
+mod merging;
 mod messages;
 mod outbox;
 mod page_lifecycle;
 mod pauses;
 mod persistence;
 mod presence;
+mod refusals;
 mod removals;
 mod replicated;
 mod rhythm;
@@ -75,26 +78,23 @@ mod verification;
 mod wake_timer;
 
 use alloc::vec::Vec;
-use core::time::Duration;
 
 use crdt::GSet;
 use proof::key::{PublicKey, Secret, SignedBy};
-use protocol::delta::{Delta, Profile, StampedProfile};
+use protocol::delta::{Profile, StampedProfile};
 use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::{Invitation, InviteCodes};
-use protocol::limits::PROTOCOL_VERSION;
 use protocol::membership::Member;
-use protocol::peer::{Channel, DecodeError, Message, Refusal, Vote};
+use protocol::peer::{Channel, Message, Vote};
 use protocol::stage::{RoundId, Stage};
 use protocol::time::{GameTime, Instant};
 
-use crate::changes::{Changes, MergeOutcome};
 use crate::clock::Clock;
 use crate::config::{Config, Opening};
-use crate::input::{Control, Input, LinkId};
+use crate::input::{Control, Input};
 use crate::limits;
 use crate::numbers::Numbers;
-use crate::output::{Command, Event, Output, RefusalReason};
+use crate::output::{Command, Output};
 use crate::signalling::Signalling;
 use crate::snapshot::Ending;
 use crate::state::GameState;
@@ -104,12 +104,12 @@ use absences::Absences;
 use buffers::Buffers;
 use discovery::Discovery;
 use gestures::Gestures;
-use links::{Links, Peer};
+use links::Links;
 use live_counts::UnprovedCounts;
 use outbox::Outbox;
 use page_lifecycle::PageLifecycle;
 use pauses::Votes;
-use persistence::{Persistence, Saved};
+use persistence::Persistence;
 use presence::Presence;
 use replicated::Replicated;
 use rhythm::Rhythm;
@@ -348,48 +348,6 @@ impl Session {
         let has_new_link = self.invite_codes != self.known_invite_codes();
         (is_founder || is_returning) && self.presence.is_alone(me) && !has_new_link
     }
-
-    /// Goes on with the state of an earlier page, which was saved this long ago.
-    fn restore(&mut self, now: Instant, bytes: &[u8], saved_age: Duration) {
-        let (game, player) = (self.game, self.me.player);
-        self.has_old_state = Saved::is_of_other_version(bytes, game, player);
-        if let Some(saved) = Saved::decode(bytes, game, player) {
-            self.clock = Clock::set(now, saved.now + saved_age);
-            self.replicated.merge(Changes::default(), &saved.state);
-            self.sign_own_claim();
-            self.presence = Presence::new(saved.presence);
-            // The link with which the page was opened may be older than the state, or newer.
-            let link = self.invite_codes.present();
-            self.invite_codes = self.known_invite_codes();
-            self.invite_codes.learn(link);
-        }
-    }
-
-    /// When the session is to be saved, or `None` if there is nothing to save. A newcomer has nothing.
-    fn next_save(&self, now: Instant) -> Option<Instant> {
-        self.persistence.next_save(now).filter(|_| self.state().is_member(self.me.player))
-    }
-
-    fn advance_saving(&mut self, now: Instant) {
-        match self.next_save(now) {
-            Some(due) if due <= now => self.save(now),
-            Some(due) => self.wake.wake_at(due),
-            None => {}
-        }
-    }
-
-    fn save(&mut self, now: Instant) {
-        let saved = Saved {
-            version: PROTOCOL_VERSION,
-            game: self.game,
-            player: self.me.player,
-            now: self.clock.game(now),
-            state: self.state().whole(),
-            presence: self.presence.players().to_vec(),
-        };
-        self.outbox.command(Command::Save(saved.encode()));
-        self.persistence.record_save(now);
-    }
 }
 
 /// Controls of the player, and the life of the page.
@@ -453,116 +411,5 @@ impl Session {
             self.outbox.close(id);
         }
         self.signalling.close();
-    }
-}
-
-/// Changes of the state.
-impl Session {
-    /// Merges a delta of this player, or one that arrived on a link, and queues what it changed for
-    /// the peers that this player sends to. Returns whether the delta had a count or a seal that its
-    /// proof refutes.
-    fn merge(&mut self, delta: &Delta, from: Option<LinkId>) -> bool {
-        let codes_of = |state: &GameState| state.stage().map(|record| record.invite_codes);
-        let held = codes_of(self.state());
-        let MergeOutcome { changes, refuted } =
-            self.replicated.merge(self.buffers.take_changes(), delta);
-        if let Some(codes) = codes_of(self.state()).filter(|&codes| Some(codes) != held) {
-            self.invite_codes = codes;
-        }
-        let changes = self.queue_changes(changes, from);
-        self.buffers.give_back_changes(changes);
-        if from.is_some() && delta.profiles.iter().any(|&(player, _)| player == self.me.player) {
-            // An earlier page of this player may have chosen another profile, which this page never saw.
-            self.set_profile(self.profile.profile.clone());
-        }
-        refuted > 0
-    }
-
-    /// The invite codes according to the latest stage.
-    fn known_invite_codes(&self) -> InviteCodes {
-        self.state().stage().map_or(self.invite_codes, |record| record.invite_codes)
-    }
-
-    /// Queues changes: as the host for every guest, as a guest for the host. The peer that they
-    /// came from knows them already. Returns what is left of the changes, for their memory.
-    fn queue_changes(&mut self, mut changes: Changes, from: Option<LinkId>) -> Changes {
-        if changes.is_empty() {
-            return changes;
-        }
-        self.persistence.mark_unsaved();
-        for (_, peer) in self.links.peers_mut() {
-            peer.anti_entropy.record_change();
-        }
-        if let Some(host_link) = self.role.host_link() {
-            if from != Some(host_link)
-                && let Some(peer) = self.links.peer_mut(host_link)
-            {
-                changes = changes.of(self.me.player);
-                peer.deltas.extend(&changes);
-            }
-        } else if let Role::Host(hosting) = &mut self.role {
-            if self.presence.has_many() {
-                hosting.broadcast.take_counts(self.replicated.state(), &mut changes);
-            }
-            if changes.is_empty() {
-                return changes;
-            }
-            self.replicated.state().complete(&mut changes);
-            for (id, peer) in self.links.peers_mut() {
-                if from != Some(id) {
-                    peer.deltas.extend(&changes);
-                }
-            }
-        }
-        changes
-    }
-}
-
-/// Refusals.
-impl Session {
-    /// Refuses a message of a peer. Some reasons end the link at once, and so do too many refused
-    /// messages.
-    fn refuse(&mut self, now: Instant, id: LinkId, reason: RefusalReason) {
-        let Some(link) = self.links.get_mut(id) else { return };
-        let are_too_many = link.record_refusal(reason);
-        let player = link.peer().map(Peer::player);
-        let refusal = refusal_for(reason, are_too_many);
-        self.outbox.event(Event::Refused { player, refusal, reason });
-        if let Some(refusal) = refusal {
-            self.dismiss(now, id, refusal);
-        }
-    }
-
-    /// Shows that something which a peer said is left out, and does not count it against the peer.
-    fn report_refusal(&mut self, id: LinkId, reason: RefusalReason) {
-        let player = self.links.peer(id).map(Peer::player);
-        self.outbox.event(Event::Refused { player, refusal: None, reason });
-    }
-
-    /// Tells the peer why the link ends, and closes it.
-    fn dismiss(&mut self, now: Instant, id: LinkId, refusal: Refusal) {
-        self.outbox.send(id, Message::Refused(refusal));
-        self.close_link(now, id);
-    }
-}
-
-/// The reason that a peer is given when its link is closed, or `None` if the link stays.
-fn refusal_for(reason: RefusalReason, are_too_many: bool) -> Option<Refusal> {
-    match reason {
-        RefusalReason::Undecodable(DecodeError::Version { .. }) => {
-            Some(Refusal::Version { ours: PROTOCOL_VERSION })
-        }
-        RefusalReason::Undecodable(_) | RefusalReason::OutOfPlace => Some(Refusal::Malformed),
-        RefusalReason::OtherGame => Some(Refusal::OtherGame),
-        RefusalReason::Removed => Some(Refusal::Removed),
-        RefusalReason::Full => Some(Refusal::Full),
-        RefusalReason::Closed => Some(Refusal::Closed),
-        RefusalReason::Uninvited => Some(Refusal::Uninvited),
-        RefusalReason::Flood => Some(Refusal::Flood),
-        RefusalReason::Impersonation
-        | RefusalReason::FalseSignature
-        | RefusalReason::Impossible => Some(Refusal::Misconduct),
-        _ if are_too_many => Some(Refusal::Misconduct),
-        _ => None,
     }
 }

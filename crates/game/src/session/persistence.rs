@@ -1,6 +1,7 @@
 //! Saving the session, so that after a reload the same player returns with its counts.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use protocol::delta::Delta;
 use protocol::id::{GameId, PlayerId};
@@ -8,7 +9,12 @@ use protocol::limits::PROTOCOL_VERSION;
 use protocol::time::{GameTime, Instant};
 use serde::{Deserialize, Serialize};
 
+use super::Session;
+use super::presence::Presence;
+use crate::changes::Changes;
+use crate::clock::Clock;
 use crate::limits;
+use crate::output::Command;
 
 /// Whether there is anything to save, and when the session was last saved.
 #[derive(Clone, Debug)]
@@ -33,38 +39,82 @@ impl Persistence {
     }
 
     /// When the session is to be saved, or `None` if nothing changed.
-    pub(super) fn next_save(&self, now: Instant) -> Option<Instant> {
+    fn next_save(&self, now: Instant) -> Option<Instant> {
         self.is_unsaved.then(|| self.saved_at.map_or(now, |at| at + limits::SAVE_INTERVAL))
     }
 
-    pub(super) fn record_save(&mut self, now: Instant) {
+    fn record_save(&mut self, now: Instant) {
         self.is_unsaved = false;
         self.saved_at = Some(now);
     }
 }
 
+impl Session {
+    /// Goes on with the state of an earlier page, which was saved this long ago.
+    pub(super) fn restore(&mut self, now: Instant, bytes: &[u8], saved_age: Duration) {
+        let (game, player) = (self.game, self.me.player);
+        self.has_old_state = Saved::is_of_other_version(bytes, game, player);
+        if let Some(saved) = Saved::decode(bytes, game, player) {
+            self.clock = Clock::set(now, saved.now + saved_age);
+            self.replicated.merge(Changes::default(), &saved.state);
+            self.sign_own_claim();
+            self.presence = Presence::new(saved.presence);
+            // The link with which the page was opened may be older than the state, or newer.
+            let link = self.invite_codes.present();
+            self.invite_codes = self.known_invite_codes();
+            self.invite_codes.learn(link);
+        }
+    }
+
+    /// When the session is to be saved, or `None` if there is nothing to save. A newcomer has nothing.
+    pub(super) fn next_save(&self, now: Instant) -> Option<Instant> {
+        self.persistence.next_save(now).filter(|_| self.state().is_member(self.me.player))
+    }
+
+    pub(super) fn advance_saving(&mut self, now: Instant) {
+        match self.next_save(now) {
+            Some(due) if due <= now => self.save(now),
+            Some(due) => self.wake.wake_at(due),
+            None => {}
+        }
+    }
+
+    pub(super) fn save(&mut self, now: Instant) {
+        let saved = Saved {
+            version: PROTOCOL_VERSION,
+            game: self.game,
+            player: self.me.player,
+            now: self.clock.game(now),
+            state: self.state().whole(),
+            presence: self.presence.players().to_vec(),
+        };
+        self.outbox.command(Command::Save(saved.encode()));
+        self.persistence.record_save(now);
+    }
+}
+
 /// A saved session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Saved {
-    pub(super) version: u32,
-    pub(super) game: GameId,
-    pub(super) player: PlayerId,
+struct Saved {
+    version: u32,
+    game: GameId,
+    player: PlayerId,
     /// The game's time when it was saved.
-    pub(super) now: GameTime,
+    now: GameTime,
     /// The whole replicated state.
-    pub(super) state: Delta,
+    state: Delta,
     /// The players who were connected.
-    pub(super) presence: Vec<PlayerId>,
+    presence: Vec<PlayerId>,
 }
 
 impl Saved {
-    pub(super) fn encode(&self) -> Vec<u8> {
+    fn encode(&self) -> Vec<u8> {
         protocol::peer::plain_bytes(self)
     }
 
     /// The saved session in these bytes, if this version saved it for this player of this game.
     /// Otherwise the player starts anew.
-    pub(super) fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
+    fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
         let saved: Self = postcard::from_bytes(bytes).ok()?;
         let is_ours =
             saved.version == PROTOCOL_VERSION && saved.game == game && saved.player == player;
@@ -73,7 +123,7 @@ impl Saved {
 
     /// Whether another version of the page saved these bytes for this player of this game. In all versions
     /// they begin with the same three fields.
-    pub(super) fn is_of_other_version(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
+    fn is_of_other_version(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
         let begin = postcard::from_bytes::<(u32, GameId, PlayerId)>(bytes);
         begin.is_ok_and(|(version, of, by)| {
             version != PROTOCOL_VERSION && (of, by) == (game, player)
