@@ -10,6 +10,7 @@
 //! - [`role`] and [`discovery`]: whether this player hosts, follows a host, or searches for one;
 //! - [`presence`] and [`absences`]: the players who are connected, and since when others are away;
 //! - [`pauses`] and [`gestures`]: who is ready to go on, and what players show each other meanwhile;
+//! - [`writers`]: this replica's own entries of each round, with their hash chains;
 //! - [`sealing`]: the hashes of the final counts of a round, and whether the counts are revealed;
 //! - [`outbox`] and [`wake_timer`]: what the shell must do, and when to wake the session;
 //! - [`buffers`]: the memory that every press needs;
@@ -76,6 +77,7 @@ mod synchronisation;
 mod terms;
 mod verification;
 mod wake_timer;
+mod writers;
 
 use alloc::vec::Vec;
 
@@ -118,6 +120,7 @@ use sealing::Sealing;
 pub use statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
 use terms::LoneTerms;
 use wake_timer::WakeTimer;
+use writers::Writers;
 
 /// A player's session in a game. See the [crate]'s example.
 #[derive(Clone, Debug)]
@@ -133,8 +136,7 @@ pub struct Session {
     request: Option<SignedBy>,
     /// This player's profile. The state may lose it if a host fills the state with others.
     profile: StampedProfile,
-    /// This replica's own entries of rounds, and until when it keeps them if the state has lost them.
-    writers: Vec<(Instant, Writer)>,
+    writers: Writers,
     /// The rhythm of this player's presses in the last round that it has played.
     rhythm: Rhythm,
     sealing: Sealing,
@@ -184,7 +186,7 @@ impl Session {
             secret,
             request: None,
             profile: StampedProfile { stamp: 0, profile: profile.clone(), signed_by: None },
-            writers: Vec::new(),
+            writers: Writers::default(),
             rhythm: Rhythm::default(),
             sealing: Sealing::default(),
             replicated: Replicated::default(),
@@ -293,7 +295,7 @@ impl Session {
     /// still lacks ([`limits::HIDDEN_FINISH`]).
     #[must_use]
     pub fn writer(&self, round: RoundId) -> Option<&Writer> {
-        self.writers.iter().map(|(_, writer)| writer).find(|writer| writer.round() == round)
+        self.writers.get(round)
     }
 
     /// The game's time, as this session estimates it.
@@ -313,7 +315,7 @@ impl Session {
             self.advance_ice_restarts(now);
             self.advance_deferred_claims(now);
             self.advance_role(now);
-            self.advance_own_entries(now);
+            self.writers.expire(now, self.replicated.state(), self.me);
             self.advance_round(now);
             self.advance_gestures(now);
             self.advance_departures(now);

@@ -36,7 +36,7 @@ impl Session {
         if plays && !is_sealed && span.starts_at <= at && at < span.ends_at && !is_early() {
             let since_start = at.saturating_since(span.starts_at);
             let direction = rules::direction(key, record.settings, since_start);
-            if let Some(writer) = self.writer_mut(span.round) {
+            if let Some(writer) = self.writers.get_mut(span.round) {
                 if at + limits::HIDDEN_FINISH < span.ends_at {
                     writer.press(direction);
                 } else {

@@ -128,7 +128,7 @@ impl Session {
         let state = self.replicated.state();
         if state.roster().contains(&me)
             && !state.is_sealed(round, me)
-            && let Some(writer) = self.writer_mut(round).filter(|writer| !writer.is_closed())
+            && let Some(writer) = self.writers.get_mut(round).filter(|writer| !writer.is_closed())
         {
             writer.close();
             if self.rhythm.is_mechanical() {
@@ -166,20 +166,17 @@ impl Session {
 
     /// Puts what this replica has hidden into its state, except in this round.
     pub(super) fn reveal_except(&mut self, except: Option<RoundId>) {
-        for at in 0..self.writers.len() {
-            let (_, writer) = &mut self.writers[at];
-            let round = writer.round();
+        while let Some(round) = self.writers.reveal_one(|round| {
             // A state that has started over may lack the round, and its host may never play it.
-            let is_held = || !self.replicated.state().commitments(round, self.me).is_empty();
-            if Some(round) != except && is_held() && writer.reveal() {
-                if self.state().stage().is_some_and(|record| record.round == round) {
-                    self.record_reveal(round);
-                }
-                self.merge_own(round);
-                // The live message with the presses before may have been lost.
-                let own = self.state().section(Section::Counts(round)).of(self.me.player);
-                self.queue_changes(own, None);
+            Some(round) != except && !self.replicated.state().commitments(round, self.me).is_empty()
+        }) {
+            if self.state().stage().is_some_and(|record| record.round == round) {
+                self.record_reveal(round);
             }
+            self.merge_own(round);
+            // The live message with the presses before may have been lost.
+            let own = self.state().section(Section::Counts(round)).of(self.me.player);
+            self.queue_changes(own, None);
         }
     }
 }

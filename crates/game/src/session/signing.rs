@@ -7,15 +7,11 @@ use proof::key::{Signature, SignedBy, Statement};
 use protocol::delta::{Delta, Profile, StampedProfile};
 use protocol::membership::Member;
 use protocol::peer::Message;
-use protocol::stage::{Claim, RoundId};
+use protocol::stage::Claim;
 use protocol::time::Instant;
 
 use super::Session;
-use super::rhythm::Rhythm;
-use crate::limits;
 use crate::output::Command;
-use crate::state::Span;
-use crate::writer::Writer;
 
 impl Session {
     /// A statement of this player was signed.
@@ -42,11 +38,7 @@ impl Session {
         } else if self.profile.statement(self.me.player) == statement {
             self.profile.signed_by = Some(signed_by);
             self.merge_own_profile();
-        } else if let Some((_, writer)) =
-            self.writers.iter_mut().find(|(_, writer)| writer.unsigned() == Some(statement))
-        {
-            writer.sign(signed_by);
-            let round = writer.round();
+        } else if let Some(round) = self.writers.sign(statement, signed_by) {
             self.merge_own(round);
         } else {
             self.remove(now, statement, signed_by);
@@ -91,53 +83,5 @@ impl Session {
     pub(super) fn merge_own_profile(&mut self) {
         let profiles = Vec::from([(self.me.player, self.profile.clone())]);
         self.merge(&Delta { profiles, ..Delta::default() }, None);
-    }
-
-    /// Forgets this replica's own entries of a round, some time after the state has lost them.
-    pub(super) fn advance_own_entries(&mut self, now: Instant) {
-        let (state, me) = (self.replicated.state(), self.me);
-        self.writers.retain_mut(|(kept_until, writer)| {
-            if !state.commitments(writer.round(), me).is_empty() {
-                *kept_until = now + limits::OWN_ENTRIES;
-            }
-            *kept_until > now
-        });
-    }
-
-    /// Commits this replica to the hash chains with which it proves its count of a round.
-    pub(super) fn commit(&mut self, now: Instant, span: Span) {
-        if !self.state().roster().contains(&self.me.player) {
-            return;
-        }
-        if self.writer_mut(span.round).is_none() {
-            if self.writers.len() >= limits::OWN_ROUNDS {
-                return;
-            }
-            let length = span.ends_at.saturating_since(span.starts_at);
-            let writer = Writer::new(span.round, self.me, &self.secret, length);
-            if let Some(statement) = writer.unsigned() {
-                self.outbox.command(Command::Sign { statement });
-            }
-            self.writers.push((now + limits::OWN_ENTRIES, writer));
-            self.rhythm = Rhythm::default();
-        }
-        self.merge_own(span.round);
-    }
-
-    /// This replica's entries of a round, if it plays or has played it.
-    pub(super) fn writer_mut(&mut self, round: RoundId) -> Option<&mut Writer> {
-        self.writers.iter_mut().map(|(_, writer)| writer).find(|writer| writer.round() == round)
-    }
-
-    /// Takes this replica's own entries of a round into its state. The state may lack them even if they are
-    /// old, since the replica may have [started over](super::start_over).
-    pub(super) fn merge_own(&mut self, round: RoundId) {
-        let writer = self.writers.iter().map(|(_, writer)| writer).find(|it| it.round() == round);
-        let missing = writer.filter(|writer| !writer.is_known_to(self.state()));
-        if let Some(writer) = missing {
-            let delta = self.buffers.take_delta(round, |entries| writer.write(entries));
-            self.merge(&delta, None);
-            self.buffers.give_back_delta(delta);
-        }
     }
 }
