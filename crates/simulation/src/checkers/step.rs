@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use game::{Connection, Ending, Session};
 use protocol::id::Replica;
-use protocol::stage::{RoundId, Stage, StageRecord, Term};
+use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 
 use crate::counts::{Pair, covers};
 use crate::ids::TabId;
@@ -102,8 +102,13 @@ impl StepChecker {
 
     /// A term has one host.
     fn check_host(&mut self, session: &Session, tab: TabId) -> Result<(), Violation> {
-        let host_term = session.state().host_term();
-        let Some(term) = host_term.filter(|_| session.is_host()) else { return Ok(()) };
+        // A session may claim a term and end in one step. Its own claim is the only one that it holds unsigned.
+        let is_own = |claim: &Claim| {
+            session.is_host() || (claim.signed_by.is_none() && claim.term.host == session.replica())
+        };
+        let Some(Claim { term, .. }) = session.state().claim().filter(is_own) else {
+            return Ok(());
+        };
         let me = (tab, session.replica());
         let host = *self.hosts.entry(term).or_insert(me);
         if host == me { Ok(()) } else { Err(Violation::TwoHosts { tabs: [host.0, tab], term }) }
