@@ -233,10 +233,15 @@ impl Player {
         self.browser.wait_for_announcement(text).await
     }
 
+    /// All text that the page shows.
+    pub(crate) async fn text(&self) -> Result<String> {
+        self.browser.script("return document.body.innerText", Vec::new()).await
+    }
+
     /// Waits until the page shows this text.
     pub async fn wait_for_text(&self, text: &str) -> Result<()> {
         until(format!("{} to see the text “{text}”", self.name), async || {
-            let all: String = self.browser.script("return document.body.innerText", vec![]).await?;
+            let all = self.text().await?;
             Ok(Poll::ready_if(all.contains(text), all))
         })
         .await

@@ -214,7 +214,8 @@ impl Testbed {
     }
 
     /// Writes what helps to explain a failed story. An artifact that can't be had is reported and
-    /// left out, since the failure itself matters more.
+    /// left out, since the failure itself matters more. The text of each page is printed too, because the
+    /// test's output may be all that a build server keeps.
     async fn keep_artifacts(&self, folder: &Path) {
         let players = self.players.borrow().clone();
         if let Err(error) = fs::create_dir_all(folder) {
@@ -225,6 +226,9 @@ impl Testbed {
             let browser = player.browser();
             // A suspended browser answers no command.
             warn_on_error(browser.resume());
+            warn_on_error(player.text().await.map(|text| {
+                eprintln!("{} sees: {}", player.name(), text.replace('\n', " | "));
+            }));
             let file = |kind: &str| folder.join(format!("{}{kind}", player.name()));
             warn_on_error(browser.screenshot(&file(".png")).await);
             write_artifact(&file(".html"), browser.page_source().await);

@@ -72,11 +72,14 @@ impl Round<'_> {
     /// Waits until this screen shows this score of a player.
     ///
     /// # Errors
-    /// If the round ends before, or the player has no score in it.
+    /// If the round ends or hides its scores before, or the player has no score in it.
     pub async fn wait_for_score(self, name: &str, score: Score) -> Result<()> {
+        let mut last = None;
         until(format!("{score:?} of {name}"), async || {
-            let seen = self.score(name).await?;
-            let seen = seen.with_context(|| format!("no score of {name} in a running round"))?;
+            let seen = self.score(name).await?.with_context(|| {
+                format!("the page shows no score of {name}; the last one was {last:?}")
+            })?;
+            last = Some(seen);
             Ok(Poll::ready_if(seen == score, format!("{seen:?}")))
         })
         .await
