@@ -5,7 +5,7 @@ use anyhow::Result;
 use e2e::{
     Arrow::{Left, Right},
     pages::Score,
-    round_length, start_match, story, wait_for_round,
+    round_length, start_match, story, story_alone, wait_for_round,
 };
 
 /// Ana scores most, but her team mate scores nothing, so that Ben's team has the better average.
@@ -25,10 +25,11 @@ fn the_better_average_wins_between_teams() -> Result<()> {
     })
 }
 
-/// In the first match the keys change their meaning at half-time. The next one has a blind finish.
+/// In the first match the keys change their meaning at half-time. The next one has a blind finish. Both twists
+/// leave the players only a part of the round, so no other story runs beside this one until then.
 #[test]
 fn the_host_tries_one_twist_after_the_other() -> Result<()> {
-    story(async |testbed| {
+    story_alone(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         ana.lobby().await?.choose_more("Swapped sides").await?;
         start_match(players, 1, round_length::INSPECTED).await?;
@@ -44,6 +45,7 @@ fn the_host_tries_one_twist_after_the_other() -> Result<()> {
         ben.press_all([Left, Right]).await?;
         ana.round().await?.wait_for_score("Ben", Score::of(1, 1)).await?;
         ana.wait_for_text("Nobody sees the scores now").await?;
+        testbed.let_next_begin();
         ana.result().await?.wait_for_heading("Ben wins round 1").await?;
         ana.result().await?.to_the_podium().await?;
         ben.wait_for_text("Matches won: ").await
