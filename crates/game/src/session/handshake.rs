@@ -321,10 +321,10 @@ impl Session {
     /// - the host;
     /// - while this player looks for the host: the peer at an address where it has dialled the host, if
     ///   the refusal answers this player's hello, and the peer has proved who it is;
-    /// - if this player hosts: a member that hosts as well, and that answers this player's hello with a
-    ///   refusal. The refusal counts if it says that this player was removed. The incumbent believes that
-    ///   only of a former host. If it says that the link was replaced, it counts only while nobody else is
-    ///   connected, because the member may not know yet that the others have replaced its own link.
+    /// - if this player hosts: a peer that answers its hello with a refusal. A former host is believed if it says
+    ///   that this player was removed. A member that hosts as well is believed too, but not by the incumbent. If
+    ///   such a member says that the link was replaced, that counts only while nobody else is connected, because
+    ///   the member may not know yet that the others have replaced its own link.
     fn has_authority(&self, id: LinkId, refusal: Refusal) -> bool {
         let Some(link) = self.links.get(id) else { return false };
         let answers_hello = link.peer().is_none_or(|peer| !peer.has_answered());
@@ -337,13 +337,11 @@ impl Session {
                 link.peer().is_some() && answers_hello && link.is_offerer() && is_at_host
             }
             Role::Host(_) => {
-                let host = link.peer().filter(|peer| peer.said_it_hosts() && answers_hello);
-                host.is_some_and(|host| match refusal {
-                    Refusal::Removed => {
-                        self.followed.contains(&host.player())
-                            || !self.is_incumbent_against(host.player())
-                    }
-                    Refusal::Uninvited => !self.has_guests_besides(host.player()),
+                link.peer().filter(|_| answers_hello).is_some_and(|peer| match refusal {
+                    Refusal::Removed if self.followed.contains(&peer.player()) => true,
+                    _ if !peer.said_it_hosts() => false,
+                    Refusal::Removed => !self.is_incumbent_against(peer.player()),
+                    Refusal::Uninvited => !self.has_guests_besides(peer.player()),
                     _ => false,
                 })
             }
