@@ -235,6 +235,7 @@ impl Session {
         let is_late = self.wake.next().is_some_and(|at| at + limits::SLEEP_THRESHOLD < now);
         if is_late {
             self.signalling.forgive_silence();
+            self.signalling.doubt_host_address(now);
         }
         if is_late || matches!(input, Input::Resumed) {
             self.discover_anew(now);

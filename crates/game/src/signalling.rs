@@ -58,7 +58,8 @@ impl Socket {
 struct HostSockets {
     /// The socket under the address that this host has.
     held: Option<Socket>,
-    /// Whether the server's last answer about the first address was that this host has it.
+    /// Whether the server's last answer about the first address was that this host has it, and the page has not
+    /// slept since.
     has_first: bool,
     /// An attempt at an address with a lower index.
     wanted: Option<Socket>,
@@ -117,7 +118,8 @@ impl Signalling {
         self.own.as_ref().is_some_and(|socket| socket.is_open)
     }
 
-    /// Whether this player holds the first host address, or held it when it last reached the server.
+    /// Whether this player holds the first host address, or held it when it last reached the server and has not
+    /// slept since.
     pub(crate) fn has_first_host_address(&self) -> bool {
         self.host.as_ref().is_some_and(|host| host.has_first)
     }
@@ -182,6 +184,16 @@ impl Signalling {
     /// The session was woken late: that nothing was heard meanwhile proves nothing.
     pub(crate) fn forgive_silence(&mut self) {
         self.sockets_mut().for_each(|socket| socket.is_heard = true);
+    }
+
+    /// The page has slept, so the server may have given its host address to another. The address counts as held
+    /// again when a heartbeat comes back.
+    pub(crate) fn doubt_host_address(&mut self, now: Instant) {
+        let Some(host) = &mut self.host else { return };
+        host.has_first = false;
+        if let Some(socket) = &mut host.held {
+            socket.heartbeat_at = now;
+        }
     }
 
     /// Asks for the host address at once, if that would be due later: the server can be reached again.
@@ -292,13 +304,15 @@ impl Signalling {
                 self.was_reached = true;
                 self.retry_host_address(now);
             }
-        } else if let Some(host) = &mut self.host
-            && let Some(socket) = host.wanted.take_if(|socket| socket.id == id)
-        {
-            host.failures = 0;
-            host.has_first = socket.host_index() == Some(0);
-            if let Some(former) = host.held.replace(socket) {
-                self.commands.push(Command::CloseSocket { socket: former.id });
+        } else if let Some(host) = &mut self.host {
+            if let Some(socket) = host.wanted.take_if(|socket| socket.id == id) {
+                host.failures = 0;
+                if let Some(former) = host.held.replace(socket) {
+                    self.commands.push(Command::CloseSocket { socket: former.id });
+                }
+            }
+            if let Some(socket) = host.held.as_ref().filter(|socket| socket.id == id) {
+                host.has_first = socket.host_index() == Some(0);
             }
         }
     }

@@ -1,6 +1,6 @@
 //! A member wants the place of a host whose game works, or wants to remove its players (ADR 0026).
 
-use game::{Connection, Control, Event, Input, Opening, limits};
+use game::{Connection, Control, Ending, Event, Input, Opening, limits};
 use practice::clients::{config, key, player};
 use practice::{Clients, entries};
 use protocol::delta::{Delta, Digest, Section};
@@ -164,6 +164,43 @@ fn a_member_tells_the_host_that_another_group_has_removed_it() {
     let client = return_from_group_of(&mut clients, reloaded());
     clients.forge(client, 0, Channel::Control, &Message::Refused(Refusal::Removed));
     assert_undisturbed(&mut clients, 1);
+}
+
+/// Player 2 has hosted, and is another host's guest now.
+#[test]
+fn an_honest_former_host_that_is_a_guest_now_tells_the_incumbent_of_its_removal() {
+    let mut clients = Clients::connected(3);
+    for (host, next) in [(0, 2), (2, 0)] {
+        clients.pass(SECOND);
+        clients.control(host, Control::HandOver(player(next)));
+    }
+    let client = return_from_group_of(&mut clients, replica(1));
+    clients.forge(client, 0, Channel::Control, &Message::Refused(Refusal::Removed));
+    assert_eq!(clients.snapshot(0).connection, Connection::Ended(Ending::Removed));
+}
+
+/// All machines sleep. When client 0 has woken up, player 2 claims the next term.
+fn claim_after_sleep(clients: &mut Clients) {
+    clients.sleep(10 * SECOND);
+    clients.input(0, Input::Tick);
+    let claim = Message::Claim(entries::claim(next_term(clients, replica(2))));
+    clients.forge(2, 0, Channel::Control, &claim);
+}
+
+#[test]
+fn a_guest_claims_the_next_term_after_the_host_has_slept() {
+    let mut clients = Clients::connected(3);
+    claim_after_sleep(&mut clients);
+    assert_undisturbed(&mut clients, 1);
+}
+
+/// The rival may have the first address by now. If both kept their place, they would outbid each other.
+#[test]
+fn an_honest_rival_meets_a_host_whose_address_expired_in_its_sleep() {
+    let mut clients = Clients::connected(3);
+    clients.lose_sockets(0);
+    claim_after_sleep(&mut clients);
+    assert_eq!(clients.snapshot(0).host, Some(player(2)));
 }
 
 #[test]
