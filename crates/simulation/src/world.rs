@@ -339,6 +339,9 @@ impl World<'_> {
             Command::Close { link } => connections.close(env, tab, link),
             Command::Save(bytes) => tabs[tab].save(bytes),
             command @ (Command::Sign { .. } | Command::Verify { .. }) => {
+                if let Command::Sign { statement } = command {
+                    self.checkers.signs(tabs[tab].player(), statement);
+                }
                 let Some(answer) = IDEAL.answer(tabs[tab].key(), &command) else { return };
                 let (life, input) = (tabs[tab].lives(), Box::new(answer));
                 let after = Duration::from_micros(env.rng.below(SIGNATURE_US));

@@ -44,7 +44,7 @@ fn no_fault_leads_to_a_violation() {
 /// - 28182: a player crashed, the host left, and the next host, which took the crashed player to be
 ///   connected, accepted its presses from nobody else.
 /// - 82975: a host met one who had just stepped down for a removed player, and followed it for good.
-/// - 95349: a player claimed a term and learned of its removal in one step, and the checker missed the claim.
+/// - 95349, 237549: a player claimed a term and gave it up in one step, and the checker missed the claim.
 /// - 128223: presses of a round that another group had played to its end cost an honest player its
 ///   link, because the receiver did not know of that end yet.
 /// - 139838: a player came back, pressed, and left before the host had pulled the counts of its
@@ -54,8 +54,12 @@ fn no_fault_leads_to_a_violation() {
 ///   for more than hands can make.
 /// - 150621: a byzantine host announced a term for its guest, and then refused the guest. Any host may do the
 ///   latter, so the checker was too strict.
+/// - 166403: a host stepped down for a byzantine player, and passed on its false times. A guest that had not heard
+///   of the change yet left it for that, so the checker was too strict.
 /// - 171781: two hosts met. One of them had removed the other, and was not at the host address at
 ///   which the other looked for it.
+/// - 201393: a removed player hosted. It did not believe the former host that had removed it, which was a guest now.
+/// - 213712: a host woke up after the server had given its address to another host. Each outbid the other's terms.
 /// - 220770: two answers to pings were lost after the host's clock had stood still.
 /// - 256779: a host whose clock had stood still did not believe the only player left of a parted group, which
 ///   is not promised.
@@ -94,11 +98,12 @@ fn no_fault_leads_to_a_violation() {
 /// - 2005931: a host crashed after its hello to a newcomer, whom no later host made a member.
 /// - 4002920: a byzantine host answered pings with the last time that there is, and left. The clocks of the
 ///   others then differed for good.
-const FOUND: [u64; 39] = [
+const FOUND: [u64; 43] = [
     11_888, 13_184, 26_646, 28_182, 67_508, 72_835, 82_975, 95_349, 128_223, 139_838, 140_152,
-    150_299, 150_621, 171_781, 220_770, 256_779, 267_384, 302_967, 309_760, 310_426, 311_329,
-    320_730, 329_385, 336_087, 338_168, 344_325, 382_163, 415_531, 420_981, 421_720, 613_864,
-    631_701, 722_843, 751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
+    150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779, 267_384,
+    302_967, 309_760, 310_426, 311_329, 320_730, 329_385, 336_087, 338_168, 344_325, 382_163,
+    415_531, 420_981, 421_720, 613_864, 631_701, 722_843, 751_924, 795_708, 845_004, 854_976,
+    2_005_931, 4_002_920,
 ];
 
 #[test]

@@ -15,6 +15,8 @@ pub(crate) use agreement::Verdict;
 pub(crate) use input::BeforeInput;
 
 use game::{Event as Shown, LinkId};
+use proof::key::Statement;
+use protocol::id::PlayerId;
 
 use crate::ids::TabId;
 use crate::report::Tally;
@@ -85,6 +87,11 @@ impl Checkers {
     ) -> Result<(), Violation> {
         self.stages.note_sent(scene, tab, bytes);
         self.messages.check(scene, tab, link, bytes)
+    }
+
+    /// A player's session asks for its signature of a statement.
+    pub(crate) fn signs(&mut self, player: PlayerId, statement: Statement) {
+        self.steps.note_signed(player, statement);
     }
 
     /// The session in `tab` reported an event.

@@ -1,6 +1,6 @@
 //! No honest player's message is refused with a consequence.
 
-use game::Event as Shown;
+use game::{Event as Shown, RefusalReason};
 use protocol::peer::Refusal;
 
 use crate::ids::TabId;
@@ -29,10 +29,14 @@ impl RefusalChecker {
             return Ok(());
         }
         self.count += 1;
+        let term = sender.session().and_then(|session| session.state().host_term());
+        let has_byzantine_host = term.is_some_and(|term| scene.tabs.is_byzantine(term.host.player));
         match refusal {
             // The host's user has closed the door, and opens it again; or has replaced the link, and the
             // sender gets the new one.
             None | Some(Refusal::Closed | Refusal::Uninvited) => Ok(()),
+            // The sender no longer hosts, and passes on the time of a dishonest host. Its claim is on its way.
+            Some(_) if *reason == RefusalReason::ClockJump && has_byzantine_host => Ok(()),
             Some(_) => Err(Violation::Refused { tab: sender.id(), by, reason: *reason }),
         }
     }

@@ -5,8 +5,9 @@
 use std::collections::BTreeMap;
 
 use game::{Connection, Ending, Session};
-use protocol::id::Replica;
-use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use proof::key::Statement;
+use protocol::id::{PlayerId, Replica};
+use protocol::stage::{RoundId, Stage, StageRecord, Term};
 
 use crate::counts::{Pair, covers};
 use crate::ids::TabId;
@@ -24,6 +25,8 @@ pub(super) struct StepChecker {
     seen: Vec<Seen>,
     /// The host of each term: the tab and its replica.
     hosts: BTreeMap<Term, (TabId, Replica)>,
+    /// The statements that each player has asked to sign.
+    signed: Vec<(PlayerId, Statement)>,
     most_links: usize,
 }
 
@@ -42,7 +45,7 @@ type RoundCounts = Vec<(Replica, Pair)>;
 impl StepChecker {
     pub(super) fn new(tabs: usize) -> Self {
         let seen = (0..tabs).map(|_| Seen::default()).collect();
-        Self { seen, hosts: BTreeMap::new(), most_links: 0 }
+        Self { seen, hosts: BTreeMap::new(), signed: Vec::new(), most_links: 0 }
     }
 
     /// How many terms have had a host.
@@ -58,6 +61,11 @@ impl StepChecker {
     /// Since when the page in a tab has known its host.
     pub(super) fn host_known_since(&self, tab: TabId) -> Moment {
         self.seen[tab.index()].host_known_since
+    }
+
+    /// A player's session asks for its signature.
+    pub(super) fn note_signed(&mut self, player: PlayerId, statement: Statement) {
+        self.signed.push((player, statement));
     }
 
     /// The session in `tab` holds nothing of what it held before.
@@ -102,22 +110,19 @@ impl StepChecker {
 
     /// A term has one host.
     fn check_host(&mut self, session: &Session, tab: TabId) -> Result<(), Violation> {
-        // A session may claim a term and end in one step. Its own claim is the only one that it holds unsigned.
-        let is_own = |claim: &Claim| {
-            session.is_host() || (claim.signed_by.is_none() && claim.term.host == session.replica())
-        };
-        let Some(Claim { term, .. }) = session.state().claim().filter(is_own) else {
-            return Ok(());
-        };
+        let host_term = session.state().host_term();
+        let Some(term) = host_term.filter(|_| session.is_host()) else { return Ok(()) };
         let me = (tab, session.replica());
         let host = *self.hosts.entry(term).or_insert(me);
         if host == me { Ok(()) } else { Err(Violation::TwoHosts { tabs: [host.0, tab], term }) }
     }
 
-    /// A term of an honest player is one in which that player has hosted.
+    /// A term of an honest player is one that this player has claimed. It may have stepped down in the same step.
     fn check_claim(&self, scene: &Scene, session: &Session, tab: TabId) -> Result<(), Violation> {
         let is_invented = |term: &Term| {
-            !self.hosts.contains_key(term) && !scene.tabs.is_byzantine(term.host.player)
+            !self.hosts.contains_key(term)
+                && !scene.tabs.is_byzantine(term.host.player)
+                && !self.signed.contains(&(term.host.player, term.statement()))
         };
         match session.state().host_term().filter(is_invented) {
             Some(term) => Err(Violation::Forged { tab, what: Forgery::Term(term) }),
