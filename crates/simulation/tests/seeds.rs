@@ -63,6 +63,8 @@ fn no_fault_leads_to_a_violation() {
 /// - 220770: two answers to pings were lost after the host's clock had stood still.
 /// - 256779: a host whose clock had stood still did not believe the only player left of a parted group, which
 ///   is not promised.
+/// - 259554: a host's proof took three seconds to reach a guest, and the host gave the guest up just after that.
+///   The guest comes back, so the checker was too strict.
 /// - 267384: a byzantine player had hosted for a moment, and later told the host that it was
 ///   removed.
 /// - 302967: a page was opened again and joined a removed player that did not know of its removal.
@@ -98,12 +100,12 @@ fn no_fault_leads_to_a_violation() {
 /// - 2005931: a host crashed after its hello to a newcomer, whom no later host made a member.
 /// - 4002920: a byzantine host answered pings with the last time that there is, and left. The clocks of the
 ///   others then differed for good.
-const FOUND: [u64; 43] = [
+const FOUND: [u64; 44] = [
     11_888, 13_184, 26_646, 28_182, 67_508, 72_835, 82_975, 95_349, 128_223, 139_838, 140_152,
-    150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779, 267_384,
-    302_967, 309_760, 310_426, 311_329, 320_730, 329_385, 336_087, 338_168, 344_325, 382_163,
-    415_531, 420_981, 421_720, 613_864, 631_701, 722_843, 751_924, 795_708, 845_004, 854_976,
-    2_005_931, 4_002_920,
+    150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779, 259_554,
+    267_384, 302_967, 309_760, 310_426, 311_329, 320_730, 329_385, 336_087, 338_168, 344_325,
+    382_163, 415_531, 420_981, 421_720, 613_864, 631_701, 722_843, 751_924, 795_708, 845_004,
+    854_976, 2_005_931, 4_002_920,
 ];
 
 #[test]

@@ -31,6 +31,10 @@ const AFTERMATH: Duration = Duration::from_secs(4);
 /// How long an agreement must hold.
 const HOLDS: Duration = Duration::from_millis(1_500);
 
+/// For how long after an agreement a host may still give up a guest. Its proof may have been lost so often that the
+/// guest's first answer is still on its way.
+const FIRST_ANSWER: Duration = Duration::from_millis(500);
+
 /// How long it takes until byzantine players who disappeared are no longer shown as connected:
 /// links that are being made, and a silence.
 const BYZANTINE_PLAYERS_MISSED: Duration = Duration::from_secs(5);
@@ -115,6 +119,10 @@ impl AgreementChecker {
                 check_succession(scene, terms).map(|()| Verdict::Over)
             }
             (Ok(()), Some(_)) => Ok(Verdict::NotYet),
+            (Err(Disagreement::Presence(..)), Some(at)) if now.since(at) < FIRST_ANSWER => {
+                self.agreed_at = None;
+                Ok(Verdict::NotYet)
+            }
             (Err(disagreement), Some(_)) => Err(Violation::Relapsed(disagreement)),
             (Err(disagreement), None) if healthy_for > bound(scene) && now >= self.quiet_until => {
                 Err(Violation::Disagree(disagreement))
