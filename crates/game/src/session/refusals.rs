@@ -1,4 +1,4 @@
-//! What happens to a link whose peer has sent a message that is refused.
+//! Refused messages: the session reports each of them, and closes the link for some reasons.
 
 use protocol::limits::PROTOCOL_VERSION;
 use protocol::peer::{DecodeError, Message, Refusal};
