@@ -18,7 +18,12 @@ impl Session {
     /// Whether this player is the incumbent, and stays the host whatever `rival` says.
     pub(super) fn is_incumbent_against(&self, rival: PlayerId) -> bool {
         let Role::Host(hosting) = &self.role else { return false };
-        let is_follower = |peer: &Peer| peer.player() != rival && peer.follows(self.me);
+        // The guests of a host that has slept may have given up their links, and followed the rival.
+        let is_follower = |peer: &Peer| {
+            peer.player() != rival
+                && peer.follows(self.me)
+                && !peer.liveness.is_missing_since_wake()
+        };
         self.signalling.has_first_host_address()
             && !hosting.yields_to(rival)
             && self.links.peers().any(is_follower)

@@ -118,6 +118,11 @@ impl Liveness {
         self.has_answered_since_wake
     }
 
+    /// Whether the first ping after this page woke up got no answer, and had to be repeated.
+    pub(crate) fn is_missing_since_wake(&self) -> bool {
+        !self.has_answered_since_wake && self.pings.len() > 1
+    }
+
     /// When the next ping is due.
     pub(crate) fn next_ping(&self, now: Instant, pace: PingPace) -> Instant {
         let pinged_at = self.pinged_at.unwrap_or(self.heard_at);

@@ -203,6 +203,20 @@ fn an_honest_rival_meets_a_host_whose_address_expired_in_its_sleep() {
     assert_eq!(clients.snapshot(0).host, Some(player(2)));
 }
 
+/// The host's clock may have stood still, so that the round would begin again for everybody.
+#[test]
+fn an_honest_rival_meets_a_host_whose_guest_has_not_answered_since_it_woke_up() {
+    for (waited, host) in [(SECOND / 10, 0), (SECOND, 2)] {
+        let mut clients = Clients::connected(3);
+        clients.vanish(1);
+        clients.input(0, Input::Resumed);
+        clients.pass(waited);
+        let claim = Message::Claim(entries::claim(next_term(&clients, replica(2))));
+        clients.forge(2, 0, Channel::Control, &claim);
+        assert_eq!(clients.snapshot(0).host, Some(player(host)), "after {waited:?}");
+    }
+}
+
 #[test]
 fn a_guest_takes_the_place_that_the_host_has_offered_to_another() {
     let mut clients = Clients::connected(4);
