@@ -10,10 +10,12 @@ fn iteration_is_in_order_by_reference_and_by_value() {
     assert!((&counter).into_iter().eq([(&'a', 1), (&'b', 2)]));
     assert_eq!((counter.iter().len(), counter.len(), counter.is_empty()), (2, 2, false));
     assert!(GCounter::<char>::new().is_empty());
+    assert_eq!(counter.clone().into_iter().len(), 2);
     assert!(counter.into_iter().eq([('a', 1), ('b', 2)]));
 
     let counter = PnCounter::from_iter([('c', 0_u64, 3), ('b', 2, 2), ('a', 1, 0)]);
     assert!((&counter).into_iter().eq([(&'a', 1, 0), (&'b', 2, 2), (&'c', 0, 3)]));
+    assert_eq!((counter.iter().len(), counter.clone().into_iter().len()), (3, 3));
     assert!(counter.into_iter().eq([('a', 1, 0), ('b', 2, 2), ('c', 0, 3)]));
 
     let set = GSet::from_iter(['b', 'a']);

@@ -2,7 +2,7 @@
 //! type in JSON, and what is done with bytes from outside: they decode to a valid state or are
 //! refused.
 
-use delta_crdt::{GCounter, GSet, Lattice, LwwRegister, Max, Min, PnCounter, TwoPhaseSet};
+use delta_crdt::{GCounter, GSet, HandoffCounter, Lattice, LwwRegister, Max, Min, PnCounter, TwoPhaseSet};
 use proptest::collection::vec;
 use proptest::prelude::{any, prop_assert, prop_assert_eq, proptest};
 use serde::de::DeserializeOwned;
@@ -106,4 +106,14 @@ proptest! {
             prop_assert!(set.iter().all(|value| set.contains(value)));
         }
     }
+}
+
+#[test]
+fn the_keys_of_a_handoff_counter_must_be_sorted_and_distinct() {
+    let node_with_peers = |first: u8, second: u8| {
+        let bytes = [1, 0, 0, 0, 0, 2, first, 0, second, 0, 0, 0, 0, 0, 8, 8];
+        postcard::from_bytes::<HandoffCounter<u8, u64>>(&bytes).is_ok()
+    };
+    assert!(node_with_peers(2, 3));
+    assert!(!node_with_peers(3, 2) && !node_with_peers(2, 2));
 }

@@ -1,7 +1,7 @@
 //! The handoff counter: whatever the network, the clients and the nodes do, a count is handed over
 //! exactly once, and nothing of a client stays.
 
-use delta_crdt::{Error, HandoffCounter, HandoffView};
+use delta_crdt::{Error, HandoffCounter, HandoffParts, HandoffView, Monoid};
 use proptest::collection::vec;
 use proptest::prelude::{
     ProptestConfig, Strategy, TestCaseError, any, prop_assert, prop_assert_eq, prop_oneof, proptest,
@@ -530,4 +530,65 @@ proptest! {
             }
         }
     }
+}
+
+#[test]
+fn a_client_needs_a_handoff_until_its_token_is_acknowledged() {
+    let (mut node, mut client) = node_and_client();
+    assert!(client.needs_handoff(), "it has a count");
+    send(&client, &mut node);
+    send(&node, &mut client);
+    assert_eq!((*client.own(), client.needs_handoff()), (0, true), "it has a token");
+}
+
+#[test]
+fn a_view_is_the_same_after_it_was_taken_apart() {
+    let (mut node, mut client) = node_and_client();
+    send(&client, &mut node);
+    send(&node, &mut client);
+    let (to_client, to_node) = (node.view(&"client", 1), client.view(&"node", 0));
+    assert_eq!((to_client.tier(), to_node.tier()), (0, 1));
+    for view in [to_client, to_node] {
+        assert_eq!(HandoffView::from(HandoffParts::from(view.clone())), view);
+    }
+}
+
+/// The client counts five, and puts them into a token for the node `far`.
+fn make_token(far: &mut Single, client: &mut Single) {
+    client.add(&5).expect("five is not too much");
+    send(client, far);
+    send(far, client);
+}
+
+#[test]
+fn only_a_node_carries_tokens_and_it_shows_them_only_to_their_destination() {
+    let (mut far, mut client) = (Single::new("far", 0), Single::new("client", 2));
+    make_token(&mut far, &mut client);
+    let (mut near, mut relay) = (Single::new("near", 0), Single::new("relay", 1));
+    send(&client, &mut near);
+    send(&client, &mut relay);
+    assert_eq!((near.tokens().count(), relay.tokens().count()), (1, 0));
+    assert_eq!(near.view(&"third", 0).tokens().count(), 0);
+}
+
+#[test]
+fn a_node_carries_the_newest_token_of_a_client() {
+    let (mut near, mut far) = (Single::new("near", 0), Single::new("far", 0));
+    let mut client = Single::new("client", 1);
+    make_token(&mut far, &mut client);
+    let first = client.view(&"near", 0);
+    client.add(&2).unwrap();
+    send(&client, &mut far);
+    send(&far, &mut client);
+    let second = client.view(&"near", 0);
+    let changes = [&first, &first, &second, &first].map(|view| near.merge(view).unwrap());
+    assert_eq!(changes, [true, false, true, false]);
+    assert!(near.tokens().eq([(&"client", &"far", &2)]));
+}
+
+#[test]
+fn amounts_of_32_bits_are_added_and_joined() {
+    assert_eq!(Monoid::checked_add(&2_u32, &3), Some(5));
+    assert_eq!(Monoid::checked_add(&u32::MAX, &1), None);
+    assert_eq!(2_u32.join(&3), 3);
 }
