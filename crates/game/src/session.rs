@@ -149,7 +149,7 @@ pub struct Session {
     lone_terms: LoneTerms,
     /// The host that last took this player's place, and when.
     relieved_by: Option<(Replica, Instant)>,
-    /// The players who have been the host of this session, and so may have removed its player.
+    /// The players who have been the host of this session or of the saved one, and so may have removed its player.
     followed: GSet<PlayerId>,
     votes: Votes,
     gestures: Gestures,

@@ -59,6 +59,9 @@ impl Session {
             self.replicated.merge(Changes::default(), &saved.state);
             self.sign_own_claim();
             self.presence = Presence::new(saved.presence);
+            if let Some(term) = saved.state.claim.map(|claim| claim.term) {
+                self.followed.insert(term.host.player);
+            }
             // The link with which the page was opened may be older than the state, or newer.
             let link = self.invite_codes.present();
             self.invite_codes = self.known_invite_codes();

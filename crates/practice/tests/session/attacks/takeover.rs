@@ -179,6 +179,25 @@ fn an_honest_former_host_that_is_a_guest_now_tells_the_incumbent_of_its_removal(
     assert_eq!(clients.snapshot(0).connection, Connection::Ended(Ending::Removed));
 }
 
+/// Player 1 has loaded its page again since player 0 was its host.
+#[test]
+fn an_honest_host_from_before_a_reload_tells_the_incumbent_of_its_removal() {
+    let mut clients = Clients::connected(3);
+    clients.pass(SECOND);
+    clients.vanish(0);
+    clients.fall_asleep(2);
+    let incumbent = clients.reload(1, Opening::Join, SECOND);
+    clients.pass(20 * SECOND);
+    clients.wake_up(2);
+    clients.pass(10 * SECOND);
+    assert_eq!(clients.snapshot(2).host, Some(player(1)));
+    let former = clients.join_mute(game::Config { incarnation: 1, ..config(0, Opening::Join) });
+    let term = Term { number: 1, host: Replica { incarnation: 1, ..replica(0) } };
+    clients.greet(former, incumbent, &hello(key(0), 1, Some(term)));
+    clients.forge(former, incumbent, Channel::Control, &Message::Refused(Refusal::Removed));
+    assert_eq!(clients.snapshot(incumbent).connection, Connection::Ended(Ending::Removed));
+}
+
 /// All machines sleep. When client 0 has woken up, player 2 claims the next term.
 fn claim_after_sleep(clients: &mut Clients) {
     clients.sleep(10 * SECOND);
