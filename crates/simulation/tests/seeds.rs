@@ -88,10 +88,12 @@ fn no_fault_leads_to_a_violation() {
 ///   believe them.
 /// - 578346: a host whose clock had stood still kept its place because of links that were dead. It refused a
 ///   press as too fast.
+/// - 613134: a removed player loaded its page again and hosted. It did not believe its former host.
 /// - 613864: presses that the host knew before their player's own message counted against the
 ///   player's rate limit.
 /// - 631701: the network repeated the messages of a player who reacted all the time, and the host took
 ///   that for a flood.
+/// - 647272: a host crashed before it had saved that it had guests. It came back and hosted beside its successor.
 /// - 722843: a byzantine player that had hosted told a guest that was looking for the next host that it
 ///   was removed.
 /// - 751924: a host handed over at the moment at which it met the former one, whose page had come back.
@@ -102,12 +104,12 @@ fn no_fault_leads_to_a_violation() {
 /// - 2005931: a host crashed after its hello to a newcomer, whom no later host made a member.
 /// - 4002920: a byzantine host answered pings with the last time that there is, and left. The clocks of the
 ///   others then differed for good.
-const FOUND: [u64; 45] = [
+const FOUND: [u64; 47] = [
     11_888, 13_184, 26_646, 28_182, 67_508, 72_835, 82_975, 95_349, 128_223, 139_838, 140_152,
     150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779, 259_554,
     267_384, 302_967, 309_760, 310_426, 311_329, 320_730, 329_385, 336_087, 338_168, 344_325,
-    382_163, 415_531, 420_981, 421_720, 578_346, 613_864, 631_701, 722_843, 751_924, 795_708,
-    845_004, 854_976, 2_005_931, 4_002_920,
+    382_163, 415_531, 420_981, 421_720, 578_346, 613_134, 613_864, 631_701, 647_272, 722_843,
+    751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
 ];
 
 #[test]

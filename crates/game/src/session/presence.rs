@@ -98,6 +98,8 @@ impl Session {
             && self.presence.is_alone(self.me.player)
         {
             hosting.wait_for_lost(now);
+            // A host that came back as if it had been alone would not look for its successor.
+            self.persistence.save_at_once();
         }
         self.set_presence(now, players);
         // The profiles of those who came must arrive before the report that names them.
