@@ -2,7 +2,9 @@
 //! type in JSON, and what is done with bytes from outside: they decode to a valid state or are
 //! refused.
 
-use delta_crdt::{GCounter, GSet, HandoffCounter, Lattice, LwwRegister, Max, Min, PnCounter, TwoPhaseSet};
+use delta_crdt::{
+    GCounter, GSet, HandoffCounter, Lattice, LwwRegister, Max, Min, PnCounter, TwoPhaseSet,
+};
 use proptest::collection::vec;
 use proptest::prelude::{any, prop_assert, prop_assert_eq, proptest};
 use serde::de::DeserializeOwned;

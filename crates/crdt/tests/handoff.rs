@@ -547,7 +547,7 @@ fn a_view_is_the_same_after_it_was_taken_apart() {
     send(&client, &mut node);
     send(&node, &mut client);
     let (to_client, to_node) = (node.view(&"client", 1), client.view(&"node", 0));
-    assert_eq!((to_client.tier(), to_node.tier()), (0, 1));
+    assert_eq!((to_client.tier(), to_node.tier(), client.tier()), (0, 1, 1));
     for view in [to_client, to_node] {
         assert_eq!(HandoffView::from(HandoffParts::from(view.clone())), view);
     }

@@ -185,4 +185,25 @@ mod tests {
         assert_eq!(chunks(whole(), 1 + 7 + 2 * 21), [whole()]);
         assert!(chunks(whole(), 7 + 2 * 21).len() > 1);
     }
+
+    #[test]
+    fn the_players_of_a_stage_and_removals_count_as_entries() {
+        let (host, round) =
+            (Replica { player: player(0), incarnation: 0 }, RoundId { match_no: 1, round_no: 1 });
+        let term = Term { number: 1, host };
+        let running =
+            Stage::Round { starts_at: GameTime::from_micros(0), roster: vec![player(0); 2] };
+        let stage = Some(StageRecord {
+            teams: vec![(player(0), Team::Left); 3],
+            wins: vec![(player(0), 1); 4],
+            ..StageRecord::new(round, term, 0, Settings::default(), running)
+        });
+        let signed_by =
+            SignedBy { key: PublicKey::from([0; 32]), signature: Signature::from([0; 64]) };
+        let removals = vec![Removal { player: player(1), term, signed_by }];
+        let delta = Delta { stage: stage.clone(), removals: removals.clone(), ..Delta::default() };
+        assert_eq!(chunks(delta.clone(), 10).len(), 1);
+        let parts = [Delta { stage, ..Delta::default() }, Delta { removals, ..Delta::default() }];
+        assert_eq!(chunks(delta, 9), parts);
+    }
 }

@@ -286,4 +286,15 @@ mod tests {
             (1..90).map(|second| second * 1_000 + 5_001 - second / 30 * 1_200).collect();
         assert_eq!(after(&readings), (0, 102_600));
     }
+
+    /// Each sample is within half of its round trip of the truth.
+    #[test]
+    fn two_samples_agree_within_their_mean_round_trip_and_the_tolerance() {
+        for (step, samples) in [(120, 2), (121, 1)] {
+            let mut clock = Clock::default();
+            assert_eq!(clock.sample(local(0), game(5_050), local(100)), Ok(()));
+            assert_eq!(clock.sample(local(1_000), game(6_050 + step), local(1_100)), Ok(()));
+            assert_eq!(clock.samples(), samples);
+        }
+    }
 }

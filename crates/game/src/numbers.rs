@@ -86,4 +86,11 @@ mod tests {
         assert!(!numbers.take_term(now, None, limits::FIRST_TERM));
         assert!(numbers.take_term(now, None, 1), "its host's");
     }
+
+    #[test]
+    fn the_first_term_must_leave_enough_numbers_after_it() {
+        let now = Instant::from_micros(0);
+        let is_possible = |number| Numbers::new(now).is_term_possible(now, None, number);
+        assert!(is_possible(limits::FIRST_TERM) && !is_possible(limits::FIRST_TERM + 1));
+    }
 }

@@ -75,6 +75,8 @@ mod statistics;
 mod suspicion;
 mod synchronisation;
 mod terms;
+#[cfg(test)]
+mod tests;
 mod verification;
 mod wake_timer;
 mod writers;

@@ -585,4 +585,29 @@ mod tests {
         signalling.stop_hosting();
         assert_eq!(changes(&mut signalling), (Vec::new(), Vec::from([SocketId(6)])));
     }
+
+    #[test]
+    fn a_host_address_that_was_taken_away_is_asked_for_again_after_a_pause() {
+        let mut signalling = signalling(7);
+        signalling.start_hosting(START);
+        receive(&mut signalling, START, SocketId(2), Kind::Open);
+        receive(&mut signalling, START, SocketId(2), Kind::IdTaken);
+        signalling.take_commands();
+        let retry = START + limits::HOST_ADDRESS_RETRY;
+        signalling.advance(retry - MICRO);
+        assert_eq!(changes(&mut signalling).0, []);
+        signalling.advance(retry);
+        assert_eq!(changes(&mut signalling).0, [(SocketId(3), Some(0))]);
+    }
+
+    #[test]
+    fn a_retry_is_put_off_while_the_server_has_not_answered_for_an_address() {
+        let mut signalling = signalling(7);
+        signalling.start_hosting(START);
+        receive(&mut signalling, START, SocketId(2), Kind::IdTaken);
+        signalling.take_commands();
+        let retry = START + limits::HOST_ADDRESS_RETRY;
+        assert!(signalling.advance(retry) > Some(retry));
+        assert_eq!(changes(&mut signalling).0, []);
+    }
 }

@@ -192,3 +192,17 @@ fn a_guest_brings_no_more_members_than_can_be_connected() {
     let admitted = admit(&state(Stage::Lobby), START, delta, Delivery::CatchUp);
     assert_eq!(admitted.expect("it may bring members").members.len(), PLAYERS - 4);
 }
+
+/// Only this host calls stages in its term.
+#[test]
+fn a_guest_brings_a_stage_only_of_an_earlier_term() {
+    let held = state(Stage::Result);
+    for (number, is_admitted) in [(0, true), (1, false)] {
+        let term = Term { number, host: replica(1, 0) };
+        let stage =
+            StageRecord::new(ROUND, term, 2, Settings::default(), Stage::Podium { last: 1 });
+        let delta = Delta { stage: Some(stage), ..Delta::default() };
+        let admitted = admit(&held, START, delta, Delivery::CatchUp).expect("it may bring a stage");
+        assert_eq!(admitted.stage.is_some(), is_admitted);
+    }
+}

@@ -371,4 +371,11 @@ mod tests {
         assert_eq!(upgraded(earlier), Conclusion::Claim);
         assert_eq!(upgraded(Ending::Uninvited), Conclusion::End(Ending::Uninvited));
     }
+
+    #[test]
+    fn a_member_gives_up_only_for_a_later_version() {
+        let search = Discovery::new(START);
+        let is_final = |theirs| search.is_final(Ending::Version { theirs }, Searcher::Member);
+        assert!(is_final(PROTOCOL_VERSION + 1) && !is_final(PROTOCOL_VERSION));
+    }
 }

@@ -218,4 +218,13 @@ mod tests {
         outbox.sign(term(1).statement(), signed_by(1));
         assert_eq!(sent(&mut outbox), [(OTHER, claim(1, true))]);
     }
+
+    #[test]
+    fn the_events_that_wait_are_bounded() {
+        let mut outbox = Outbox::new();
+        for _ in 0..2 {
+            (0..=limits::EVENTS).for_each(|_| outbox.event(Event::Crowded));
+            assert_eq!(core::iter::from_fn(|| outbox.poll()).count(), limits::EVENTS);
+        }
+    }
 }

@@ -32,3 +32,27 @@ impl PageLifecycle {
         self.woke_at.is_some_and(|at| now.saturating_since(at) < limits::WAKING)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use super::*;
+
+    const START: Instant = Instant::from_micros(0);
+    const MICRO: Duration = Duration::from_micros(1);
+
+    #[test]
+    fn a_long_time_between_two_calls_is_a_sleep() {
+        let slept = |time| PageLifecycle::new(START).record_call(START + time);
+        assert!(!slept(limits::SLEEP_THRESHOLD) && slept(limits::SLEEP_THRESHOLD + MICRO));
+    }
+
+    #[test]
+    fn a_page_is_waking_for_some_seconds() {
+        let mut page = PageLifecycle::new(START);
+        page.wake(START);
+        let end = START + limits::WAKING;
+        assert!(page.is_waking(end - MICRO) && !page.is_waking(end));
+    }
+}

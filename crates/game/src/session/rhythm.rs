@@ -78,4 +78,11 @@ mod tests {
             );
         }
     }
+
+    #[test]
+    fn three_quarters_of_equal_pauses_are_not_enough() {
+        let is_mechanical =
+            |equal| Rhythm { pauses: 100, equal, ..Rhythm::default() }.is_mechanical();
+        assert!(!is_mechanical(75) && is_mechanical(76));
+    }
 }

@@ -412,3 +412,14 @@ pub(super) fn live_interval(players: usize) -> Duration {
         .saturating_mul(u32::try_from(players).unwrap_or(u32::MAX))
         .max(limits::LIVE_INTERVAL)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_offsets_of_digests_spread_over_one_interval() {
+        let offsets = [0, 64, 128].map(|bits| digest_offset(PlayerId::from_random(bits)));
+        assert_eq!(offsets, [0, 1, 2].map(|quarters| limits::DIGEST_INTERVAL * quarters / 4));
+    }
+}

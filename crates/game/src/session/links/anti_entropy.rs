@@ -239,4 +239,23 @@ mod tests {
         peer.record_lead(false);
         assert!(!peer.record_lead(true));
     }
+
+    #[test]
+    fn an_offset_brings_the_first_comparison_after_a_change_forward() {
+        let offset = limits::DIGEST_INTERVAL / 4;
+        let mut peer = AntiEntropy::default();
+        peer.record_summary_sent(START);
+        peer.record_summary_received(true, true);
+        peer.next_comparison(START, offset);
+        peer.record_peers_change();
+        assert!(!peer.is_near());
+        assert_eq!(peer.next_comparison(START, offset), START + 3 * offset);
+    }
+
+    #[test]
+    fn counts_are_not_asked_for_while_a_pull_waits() {
+        let mut peer = AntiEntropy::default();
+        peer.start_pull();
+        assert!(!peer.take_counts(START));
+    }
 }

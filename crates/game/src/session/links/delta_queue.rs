@@ -191,4 +191,17 @@ mod tests {
         drop(due);
         assert!(queue.take_due(at(20), INTERVAL).control.is_some());
     }
+
+    #[test]
+    fn a_former_host_keeps_only_its_own_entries() {
+        let (me, other) = (PlayerId::from_random(1), PlayerId::from_random(2));
+        let profiles = |players: &[PlayerId]| Changes {
+            profiles: players.iter().copied().collect(),
+            ..Changes::default()
+        };
+        let mut queue = DeltaQueue::new(Instant::from_micros(0));
+        queue.extend(&Changes { stage: true, ..profiles(&[me, other]) });
+        queue.retain_written_by(me);
+        assert_eq!(queue.take_all(), profiles(&[me]));
+    }
 }

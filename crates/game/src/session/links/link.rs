@@ -374,6 +374,7 @@ mod tests {
             assert!(!answerer.accept_description("another", proof.as_deref()));
             assert!(!answerer.accept_description(sdp, None));
             assert!(answerer.accept_description(sdp, proof.as_deref()));
+            assert!(!answerer.accept_description(sdp, proof.as_deref()), "the same again");
             let answer = answerer.describe("answer");
             assert!(!offerer.accept_description(sdp, proof.as_deref()), "its own offer");
             assert!(offerer.accept_description("answer", answer.as_deref()));

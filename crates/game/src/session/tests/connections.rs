@@ -1,0 +1,178 @@
+//! Dials, candidates, and the end of links.
+
+use alloc::string::ToString;
+use alloc::vec::Vec;
+
+use protocol::handshake::Side;
+use protocol::id::Address;
+use protocol::peer::Message;
+use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
+
+use super::script::count;
+use super::{GAME, SECOND, Script, address, config, hello, player, renaming, replica, term};
+use crate::{Command, Config, Control, Ending, Input, LinkId, Opening, SocketId, limits};
+
+const fn host_address(index: u8) -> Address {
+    Address::Host { game: GAME, index }
+}
+
+#[test]
+fn the_oldest_attempt_of_a_stranger_makes_room_for_a_dial() {
+    let mut script = Script::host(2);
+    script.attempt(Side::Offerer, host_address(1));
+    script.attempt(Side::Answerer, address(1));
+    let strangers: Vec<_> =
+        (3..limits::LINKS).map(|_| script.attempt(Side::Answerer, address(9))).collect();
+    assert!(script.session.dial(script.now, address(1)).is_some());
+    script.input(Input::Tick);
+    assert_eq!(count!(script.commands, Command::Close { .. }), 1);
+    assert!(!script.is_open(strangers[0]));
+}
+
+#[test]
+fn a_host_dials_each_host_address_that_is_taken() {
+    let mut script = Script::host(1);
+    script.signal(SocketId(2), Kind::IdTaken);
+    script.signal(SocketId(3), Kind::IdTaken);
+    assert_eq!(script.dialled, [host_address(0), host_address(1)]);
+}
+
+#[test]
+fn a_guest_gives_up_its_other_dials_when_it_has_found_the_host() {
+    let mut script = Script::new(config(1, Opening::Join), true);
+    assert_eq!(script.dialled, [host_address(0)]);
+    let host = script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
+    assert_eq!(Vec::from_iter(script.session.links.iter().map(|(id, _)| id)), [host]);
+}
+
+#[test]
+fn a_search_dials_the_lost_host_unless_its_player_is_linked() {
+    for is_linked in [false, true] {
+        let mut script = Script::guest(2, 3);
+        script.lose(0);
+        if is_linked {
+            let reloaded = protocol::peer::Hello { incarnation: 1, ..hello(0, Some(term(1, 0))) };
+            script.connect(Side::Answerer, &reloaded);
+        }
+        script.pass(limits::CLAIM_PATIENCE / 2);
+        assert_eq!(script.dialled[usize::from(!is_linked)..], [host_address(0)]);
+        assert_eq!(script.dialled.contains(&address(0)), !is_linked);
+    }
+}
+
+fn candidate() -> Candidate {
+    let (sdp_mid, sdp_m_line_index, username_fragment) = (None, None, None);
+    Candidate { candidate: "a path".into(), sdp_mid, sdp_m_line_index, username_fragment }
+}
+
+/// Player 1 signals a candidate for a link.
+fn signal_candidate(script: &mut Script, link: LinkId) {
+    let (connection_id, candidate) = (Some(link.0.to_string()), Some(candidate()));
+    let payload = Some(Payload { connection_id, candidate, ..Payload::default() });
+    let src = Some(address(1).to_peer_id());
+    let envelope = Envelope { src, payload, ..Envelope::bare(Kind::Candidate) };
+    script.input(Input::Signalled { socket: SocketId(1), envelope });
+}
+
+#[test]
+fn too_many_candidates_end_an_attempt_but_not_a_link_that_works() {
+    let mut script = Script::host(2);
+    let (working, attempt) = (script.link(1), script.attempt(Side::Answerer, address(1)));
+    for link in [working, attempt] {
+        script.clear();
+        (0..=limits::CANDIDATES).for_each(|_| signal_candidate(&mut script, link));
+        assert_eq!(count!(script.commands, Command::TakeCandidate { .. }), limits::CANDIDATES);
+        assert_eq!(script.is_open(link), link == working);
+    }
+}
+
+#[test]
+fn a_candidate_of_this_side_follows_its_description() {
+    let mut script = Script::host(1);
+    let link = script.attempt(Side::Offerer, address(1));
+    script.input(Input::Gathered { link, candidate: candidate() });
+    let description = Description { kind: "offer".into(), sdp: "a description".into() };
+    script.input(Input::Described { link, description });
+    let kind = |command: &Command| match command {
+        Command::Signal { envelope, .. } => Some(envelope.kind),
+        _ => None,
+    };
+    assert_eq!(
+        Vec::from_iter(script.commands.iter().filter_map(kind)),
+        [Kind::Offer, Kind::Candidate]
+    );
+}
+
+#[test]
+fn a_message_counts_although_its_link_is_lost_while_it_is_verified() {
+    let mut script = Script::host(2);
+    let link = script.link(1);
+    assert_eq!(script.session.linked_replica(link), Some(replica(1)));
+    script.verifies = false;
+    script.receive(link, Message::Delta(renaming(1)));
+    script.lose(1);
+    assert!(script.session.statistics(script.now).links.is_empty());
+    assert!(script.session.is_linked_with(replica(1)));
+    script.input(Input::Verified { link, are_valid: true });
+    assert_eq!(script.session.state().profile(player(1)), Some(&super::profile("Bo")));
+    assert!(!script.session.is_linked_with(replica(1)));
+}
+
+#[test]
+fn a_player_that_leaves_closes_every_link() {
+    let mut script = Script::host(3);
+    script.attempt(Side::Offerer, host_address(1));
+    script.control(Control::Leave);
+    assert_eq!(count!(script.commands, Command::Close { .. }), 3);
+}
+
+#[test]
+fn the_account_of_an_absent_player_is_forgotten_only_at_the_bound() {
+    let Script { mut session, now, .. } = Script::host(2);
+    let (connected, absent) = (player(1), player(2));
+    let mut may_offer = |player| session.links.account(now, player).admit_offer(now);
+    for player in [connected, absent] {
+        let offers = (0..100).filter(|_| may_offer(player)).count();
+        assert_eq!(u32::try_from(offers), Ok(limits::OFFERS.burst));
+    }
+    let mut others = (0..).map(protocol::id::PlayerId::from_random);
+    assert!(others.by_ref().take(2 * limits::MEMBERS - 2).all(&mut may_offer));
+    assert!(!may_offer(absent));
+    assert!(others.take(1).all(&mut may_offer));
+    assert!(may_offer(absent) && !may_offer(connected));
+}
+
+#[test]
+fn each_ping_has_a_number_of_its_own_and_reports_the_last_round_trip() {
+    let mut script = Script::guest(1, 2);
+    assert_eq!(script.session.statistics(script.now).clock_samples, limits::CLOCK_BURST);
+    let host = script.link(0);
+    script.silent.push(host);
+    script.receive(host, Message::Ping { nonce: 0, round_trip_ms: Some(40) });
+    script.clear();
+    script.pass(limits::CLOCK_INTERVAL + limits::CLOCK_RETRY);
+    let ping = |message| match message {
+        Message::Ping { nonce, round_trip_ms } => Some((nonce, round_trip_ms)),
+        _ => None,
+    };
+    let pings = Vec::from_iter(script.sent(host).into_iter().filter_map(ping));
+    assert!(matches!(pings[..], [(first, Some(40)), (second, _)] if first != second), "{pings:?}");
+}
+
+#[test]
+fn a_host_that_never_reached_the_server_gives_up_only_if_it_is_alone() {
+    for has_guest in [false, true] {
+        let mut script = Script::new(config(0, Opening::Create), false);
+        if has_guest {
+            script.connect(Side::Answerer, &hello(1, None));
+        }
+        script.pass(5 * SECOND);
+        assert_eq!(script.ending(), (!has_guest).then_some(Ending::ServerUnreachable));
+    }
+}
+
+#[test]
+fn pages_with_different_seeds_dial_a_lost_server_at_different_times() {
+    let retry = |seed| Script::new(Config { seed, ..config(1, Opening::Join) }, false);
+    assert_ne!(retry(2).session.next_wake(), retry(4).session.next_wake());
+}

@@ -1,0 +1,182 @@
+//! Taking the host's place, keeping it, and giving it back.
+
+use protocol::delta::{Participation, Profile};
+use protocol::handshake::Side;
+use protocol::peer::{Hello, Message, Refusal};
+
+use super::script::count;
+use super::{
+    MICRO, SECOND, Script, claim, config, hello, member, player, profile, removal, replica,
+    stamped, term,
+};
+use crate::session::role::{FormerHost, Hosting, Role};
+use crate::{Command, Config, Control, Input, LeadershipRole, Opening, limits};
+
+#[test]
+fn a_new_host_takes_over_its_guests_and_closes_the_links_that_are_silent() {
+    let mut script = Script::guest(1, 4);
+    let links = [script.link(0), script.connect_guest(2), script.connect_guest(3)];
+    let long_ago = script.now - limits::SILENCE_AT_CLAIM;
+    for (link, at) in links.into_iter().zip([long_ago, long_ago, long_ago + MICRO]) {
+        script.session.links.peer_mut(link).unwrap().liveness.record_ping(0, at);
+    }
+    script.session.claim(script.now);
+    assert_eq!(links.map(|link| script.is_open(link)), [true, false, true]);
+    script.input(Input::Tick);
+    assert!(script.sent(links[2]).contains(&Message::Claim(claim(term(2, 1)))));
+    assert!(script.session.is_catching_up(links[2]));
+}
+
+/// The others may have lost this player, and still have their host.
+#[test]
+fn a_successor_that_has_just_woken_up_takes_over_only_from_a_host_that_left_it_alone() {
+    for (players, says_goodbye, hosts) in [(2, true, true), (2, false, false), (3, true, false)] {
+        let mut script = Script::guest(1, players);
+        script.input(Input::Resumed);
+        if says_goodbye {
+            script.receive(script.link(0), Message::Bye);
+        } else {
+            script.lose(0);
+        }
+        assert_eq!(script.session.is_host(), hosts, "{players} players, {says_goodbye}");
+    }
+}
+
+#[test]
+fn a_member_that_wakes_up_keeps_the_line_of_succession() {
+    let mut script = Script::guest(2, 3);
+    script.lose(0);
+    script.input(Input::Resumed);
+    let line = &[player(1), player(2)];
+    assert_eq!(script.session.leadership().role, LeadershipRole::Discovering { line });
+}
+
+#[test]
+fn a_lost_host_that_is_back_is_asked_once_a_second_unless_it_has_just_failed_before() {
+    for (relieved_by, questions) in [(2, 3), (0, 0)] {
+        let mut script = Script::guest(1, 3);
+        script.session.relieved_by = Some((replica(relieved_by), script.now));
+        script.lose(0);
+        let link = script.connect(Side::Answerer, &hello(0, Some(term(1, 0))));
+        script.input(Input::Tick);
+        script.pass(2 * limits::HAND_BACK_INTERVAL);
+        assert_eq!(count!(script.sent(link), Message::HandOver), questions);
+    }
+}
+
+#[test]
+fn a_lost_host_has_more_time_to_come_back_if_its_page_is_loaded_again() {
+    let now = Script::host(1).now;
+    let former = FormerHost::new(replica(0), false, now);
+    let reloaded = protocol::id::Replica { incarnation: 1, ..replica(0) };
+    for (it, time) in [(replica(0), limits::SHORT_ABSENCE), (reloaded, limits::HAND_BACK_TIME)] {
+        assert!(former.is_back(it, now + time - MICRO) && !former.is_back(it, now + time));
+    }
+}
+
+#[test]
+fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
+    let (now, mut hosting) = (Script::host(1).now, Hosting::default());
+    for index in 0..200 {
+        hosting.record_loss(player(index));
+        hosting.record_loss(player(index));
+    }
+    hosting.wait_for_lost(now);
+    let (awaited, _) = hosting.awaited(now).unwrap();
+    assert!(awaited.iter().copied().eq((0..).map(player).take(protocol::limits::PLAYERS)));
+}
+
+#[test]
+fn a_host_that_woke_up_calls_no_stage_until_a_guest_answers() {
+    let mut script = Script::host(2);
+    let guest = script.link(1);
+    script.silent.push(guest);
+    script.input(Input::Resumed);
+    // This message has waited while the page slept.
+    script.receive(guest, Message::Ping { nonce: 0, round_trip_ms: None });
+    assert!(!script.session.may_call_by_itself(script.now));
+    script.silent.clear();
+    script.pass(limits::PING_RETRY);
+    assert!(script.session.may_call_by_itself(script.now));
+}
+
+#[test]
+fn a_guest_takes_over_when_its_host_asks_it_to_or_denies_that_it_hosts() {
+    for message in [Message::HandOver, Message::Refused(Refusal::NotHost)] {
+        for sender in [0, 1] {
+            let mut script = Script::guest(2, 3);
+            script.connect_guest(1);
+            script.receive(script.link(sender), message.clone());
+            assert_eq!(script.session.is_host(), sender == 0, "{message:?} from {sender}");
+        }
+    }
+}
+
+#[test]
+fn a_guest_leaves_a_host_that_was_removed() {
+    let mut script = Script::guest(2, 3);
+    script.merge(&removal(0));
+    assert!(matches!(script.session.role, Role::Discovering(_)));
+}
+
+#[test]
+fn a_host_removes_neither_itself_nor_a_stranger() {
+    let mut script = Script::host(2);
+    for index in [0, 9] {
+        script.control(Control::Remove(player(index)));
+        assert!(!script.session.state().is_removed(player(index)));
+    }
+}
+
+#[test]
+fn a_display_is_the_last_in_the_line_of_succession() {
+    let mut script = Script::host(1);
+    let display = Profile { participation: Participation::Display, ..profile("Screen") };
+    script.connect(Side::Answerer, &Hello { profile: stamped(1, 0, display), ..hello(1, None) });
+    script.connect(Side::Answerer, &hello(2, None));
+    assert_eq!(script.session.leadership().presence, [0, 2, 1].map(player));
+}
+
+/// The page of a player is loaded again, a minute after it has last saved.
+fn reload(script: &Script, index: u64) -> Script {
+    let saved = script.commands.iter().rev().find_map(|command| match command {
+        Command::Save(bytes) => Some(bytes.clone()),
+        _ => None,
+    });
+    assert!(saved.is_some());
+    let config = config(index, Opening::Join);
+    Script::new(Config { incarnation: 1, saved, saved_age: 60 * SECOND, ..config }, true)
+}
+
+#[test]
+fn a_page_that_is_loaded_again_goes_on_with_the_clock_and_the_last_presence() {
+    let mut script = Script::guest(1, 3);
+    script.pass(SECOND);
+    script.clear();
+    script.report_presence(&[0, 1]);
+    let saved_at = script.now + SECOND / 2;
+    script.pass(SECOND / 2);
+    let reloaded = reload(&script, 1);
+    assert_eq!(reloaded.session.leadership().presence, [0, 1].map(player));
+    assert_eq!(
+        reloaded.session.game_time(reloaded.now),
+        script.session.game_time(saved_at) + 60 * SECOND
+    );
+}
+
+#[test]
+fn a_page_that_was_loaded_again_before_it_knew_the_players_looks_for_the_host() {
+    let mut script = Script::new(config(1, Opening::Join), true);
+    let host = script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
+    let members = [member(1)].into();
+    script.receive(host, Message::Delta(protocol::delta::Delta { members, ..Default::default() }));
+    assert!(!reload(&script, 1).session.is_host());
+}
+
+#[test]
+fn a_host_that_crashes_just_after_its_first_guest_came_does_not_host_at_once() {
+    let mut script = Script::new(config(0, Opening::Create), true);
+    assert!(reload(&script, 0).session.is_host());
+    script.connect(Side::Answerer, &hello(1, None));
+    assert!(!reload(&script, 0).session.is_host());
+}

@@ -1,0 +1,172 @@
+//! Pauses, gestures, rounds and teams, and what the snapshot shows of them.
+
+use core::time::Duration;
+
+use litemap::LiteMap;
+use protocol::delta::{Participation, Profile, Team};
+use protocol::gesture::{Gesture, Reaction};
+use protocol::handshake::Side;
+use protocol::id::Replica;
+use protocol::peer::{Hello, Message, Vote};
+use protocol::settings::Settings;
+use protocol::stage::{RoundId, Stage, StageRecord};
+
+use super::script::count;
+use super::{
+    MICRO, ROUND, SECOND, Script, calling, hello, player, profile, record, replica, stamped, writer,
+};
+use crate::rules::{self, Tally};
+use crate::session::{scores, stages};
+use crate::{Connection, Control, Direction, Input, limits};
+
+const WARM_UP: Message = Message::Gesture(Gesture::WarmUp { positive: 1, negative: 0 });
+
+#[test]
+fn a_warm_up_is_passed_on_only_in_the_lobby_and_not_for_a_display() {
+    let mut script = Script::host(2);
+    let display = Profile { participation: Participation::Display, ..profile("Screen") };
+    let hello = Hello { profile: stamped(2, 0, display), ..hello(2, None) };
+    let display = script.connect(Side::Answerer, &hello);
+    script.receive(display, WARM_UP);
+    assert_eq!(count!(script.sent(script.link(1)), Message::Gestures(_)), 0);
+    let mut script = script.in_round();
+    script.receive(script.link(1), WARM_UP);
+    assert_eq!(count!(script.sent(display), Message::Gestures(_)), 0);
+}
+
+#[test]
+fn a_host_passes_gestures_on_in_one_bounded_message_an_interval() {
+    let mut script = Script::host(8);
+    let reaction = Message::Gesture(Gesture::React(Reaction::try_from(0).unwrap()));
+    for guest in 1..8 {
+        (0..8).for_each(|_| script.receive(script.link(guest), reaction.clone()));
+    }
+    script.pass(2 * limits::GESTURE_INTERVAL);
+    let lengths = script.sent(script.link(1)).into_iter().filter_map(|message| match message {
+        Message::Gestures(gestures) => Some(gestures.len()),
+        _ => None,
+    });
+    let most = limits::GESTURES_PER_MESSAGE;
+    assert!(lengths.eq([1, most, 7 * 8 - 1 - most]));
+}
+
+#[test]
+fn a_repeated_vote_is_not_reported_again() {
+    let mut script = Script::host(3);
+    let pause = script.session.state().stage().and_then(StageRecord::pause_id).unwrap();
+    (0..2).for_each(|_| script.receive(script.link(1), Message::Vote { pause, vote: Vote::Ready }));
+    assert_eq!(count!(script.sent(script.link(2)), Message::Presence { .. }), 1);
+}
+
+#[test]
+fn a_lobby_with_only_the_host_has_no_deadline_and_is_not_held() {
+    let Script { session, .. } = Script::host(1);
+    assert_eq!(session.state().stage().unwrap().next_at, None);
+    assert!(!session.holds_pause());
+}
+
+#[test]
+fn the_time_until_a_deadline_is_rounded_up_and_shown_until_a_second_after_it() {
+    let mut script = Script::guest(1, 2);
+    let at = script.now + 5 * SECOND;
+    let next_at = Some(script.session.game_time(at));
+    script.merge(&calling(StageRecord { next_at, ..record(1, Stage::Result) }));
+    let times = [at - SECOND - MICRO, at - SECOND, at + SECOND, at + SECOND + MICRO];
+    let shown = times.map(|now| script.session.snapshot(now).next_in);
+    assert_eq!(shown, [Some(2 * SECOND), Some(SECOND), Some(Duration::ZERO), None]);
+}
+
+#[test]
+fn the_lobby_marks_the_host_and_ranks_nobody() {
+    let snapshot = Script::guest(1, 2).snapshot();
+    assert!(snapshot.players.iter().map(|it| (it.host, it.rank)).eq([(true, 0), (false, 0)]));
+    assert_eq!(snapshot.round_length(), 15 * SECOND);
+}
+
+#[test]
+fn a_guest_that_its_host_does_not_report_is_not_connected_yet() {
+    let mut script = Script::guest(1, 3);
+    script.report_presence(&[0, 2]);
+    assert_eq!(script.snapshot().connection, Connection::Reconnecting);
+}
+
+#[test]
+fn a_guest_allows_a_player_that_it_meets_for_the_first_time_no_presses_from_elsewhere() {
+    let Script { session, .. } = Script::guest(1, 3).in_round();
+    let span = session.state().round_span().unwrap();
+    assert_eq!(session.absences.away(player(2), span), Duration::ZERO);
+}
+
+#[test]
+fn a_player_whose_other_page_has_sealed_neither_presses_nor_seals() {
+    let mut script = Script::guest(1, 2).in_round();
+    let mut other = writer(Replica { incarnation: 1, ..replica(1) }, 1);
+    other.close();
+    other.reveal();
+    script.merge(&other.entries());
+    script.input(Input::Press { direction: Direction::Left, at: script.now });
+    script.session.close_count(ROUND);
+    let own = script.session.writer(ROUND).unwrap();
+    assert_eq!((own.presses(), own.is_closed()), ((0, 0), false));
+}
+
+#[test]
+fn presses_are_hidden_from_the_first_instant_of_the_finish() {
+    let mut script = Script::guest(1, 2).in_round();
+    script.pass(15 * SECOND - limits::HIDDEN_FINISH);
+    for at in [script.now - MICRO, script.now] {
+        script.input(Input::Press { direction: Direction::Right, at });
+    }
+    assert_eq!(script.session.state().count(ROUND, replica(1)), (1, 0));
+    script.control(Control::Leave);
+    assert_eq!(script.session.state().count(ROUND, replica(1)), (2, 0));
+}
+
+#[test]
+fn a_contradiction_is_shown_once_in_its_round_and_on_the_podium() {
+    let mut script = Script::guest(1, 3).in_round();
+    for (incarnation, secret) in [(0, 1), (0, 2), (1, 1), (1, 2)] {
+        script.merge(&writer(Replica { incarnation, ..replica(2) }, secret).entries());
+    }
+    assert_eq!(script.snapshot().contradicted, [player(2)]);
+    script.merge(&calling(record(2, Stage::Result)));
+    assert_eq!(script.snapshot().contradicted, []);
+    script.merge(&calling(record(2, Stage::Podium { last: 2 })));
+    assert_eq!(script.snapshot().contradicted, [player(2)]);
+}
+
+/// A stage in which players 0 to 2 are the left team.
+fn one_team(stage: Stage) -> StageRecord {
+    let teams = [0, 1, 2].map(|index| (player(index), Team::Left)).into();
+    StageRecord { teams, settings: Settings::default().with_teams(true), ..record(1, stage) }
+}
+
+#[test]
+fn a_team_counts_those_who_pressed_and_in_the_running_round_its_whole_roster() {
+    let mut script = Script::guest(1, 3);
+    script.report_presence(&[0, 1]);
+    let Script { session, .. } = script.in_round();
+    let tally = Tally { positive: 6, negative: 6 };
+    let tallies = LiteMap::from_iter([(player(2), tally)]);
+    let scores =
+        |round| scores::team_scores(session.state(), &one_team(Stage::Result), round, &tallies);
+    let of =
+        |tallies: &[Tally]| rules::team_scores(tallies.iter().map(|&tally| (Team::Left, tally)));
+    assert_eq!(scores(ROUND), of(&[Tally::default(), Tally::default(), tally]));
+    assert_eq!(scores(RoundId { round_no: 2, ..ROUND }), of(&[tally]));
+}
+
+#[test]
+fn players_who_all_want_one_team_are_dealt_anew_only_in_a_lobby_of_several() {
+    let Script { session, .. } = Script::guest(1, 3);
+    let on_the_right = |stage, team, players: &[_]| {
+        let mut record = one_team(stage);
+        record.teams.iter_mut().for_each(|(_, held)| *held = team);
+        let teams = stages::teams(session.state(), &record, players);
+        teams.iter().filter(|(it, team)| players.contains(it) && *team == Team::Right).count()
+    };
+    let two = [player(0), player(1)];
+    assert_eq!(on_the_right(Stage::Lobby, Team::Left, &two), 1);
+    assert_eq!(on_the_right(Stage::Result, Team::Left, &two), 0);
+    assert_eq!(Team::ALL.map(|team| on_the_right(Stage::Lobby, team, &two[..1])), [0, 1]);
+}

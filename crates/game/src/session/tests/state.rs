@@ -1,0 +1,72 @@
+//! The parts of the state that only a session asks for.
+
+use protocol::delta::{Delta, RoundDelta, Section};
+use protocol::stage::{RoundId, Stage, StageRecord};
+
+use super::{ROUND, SECOND, calling, player, record, replica, sign, writer};
+use crate::{Changes, Direction, GameState, Writer};
+
+/// A state in which player 1 has pressed once.
+fn pressed() -> (GameState, Writer) {
+    let (mut state, mut writer) = (GameState::default(), writer(replica(1), 1));
+    writer.press(Direction::Right);
+    state.merge(&writer.entries());
+    (state, writer)
+}
+
+#[test]
+fn a_result_takes_the_counts_without_a_seal_along_and_nothing_else_does() {
+    let running = Stage::Round { starts_at: crate::limits::FIRST_TIME, roster: [].into() };
+    for (stage, is_new, counts) in
+        [(running, true, 0), (Stage::Result, true, 1), (Stage::Result, false, 0)]
+    {
+        let (mut state, _) = pressed();
+        state.merge(&calling(record(1, stage)));
+        let mut changes = Changes { stage: is_new, ..Changes::default() };
+        state.complete(&mut changes);
+        assert_eq!(changes.counts.len(), counts);
+    }
+}
+
+#[test]
+fn the_rounds_of_an_earlier_match_are_not_asked_for() {
+    let ((theirs, _), mut ours) = (pressed(), GameState::default());
+    let round = RoundId { match_no: 2, round_no: 0 };
+    ours.merge(&calling(StageRecord { round, ..record(0, Stage::Lobby) }));
+    assert_eq!(ours.differing(&ours.digest(), &theirs.digest()), [Section::Stage]);
+}
+
+#[test]
+fn a_seal_says_how_many_presses_are_unused() {
+    let (mut state, mut writer) = pressed();
+    writer.close();
+    writer.reveal();
+    state.merge(&writer.entries());
+    assert_eq!(state.unused(ROUND, replica(1)), writer.commitment().most_presses - 1);
+}
+
+#[test]
+fn a_count_stays_when_its_commitment_gets_its_signature() {
+    let mut writer = Writer::new(ROUND, replica(1), &proof::key::Secret([1; 32]), SECOND);
+    let mut state = GameState::default();
+    writer.press(Direction::Right);
+    state.merge(&writer.entries());
+    writer.sign(sign(player(1), writer.commitment().statement(ROUND)));
+    let signed =
+        RoundDelta { commitments: [*writer.commitment()].into(), ..RoundDelta::new(ROUND) };
+    state.merge(&Delta { rounds: [signed].into(), ..Delta::default() });
+    assert_eq!(state.count(ROUND, replica(1)), (1, 0));
+}
+
+#[test]
+fn a_writer_knows_whether_a_state_has_its_entries() {
+    let (mut state, mut writer) = pressed();
+    assert!(writer.is_known_to(&state));
+    writer.close();
+    writer.press_hidden(Direction::Left);
+    assert_eq!(writer.presses(), (1, 0), "the count is final");
+    writer.reveal();
+    assert!(!writer.is_known_to(&state));
+    state.merge(&writer.entries());
+    assert!(writer.is_known_to(&state));
+}

@@ -1,0 +1,244 @@
+//! Deltas, broadcasts, anti-entropy, and the signatures in them.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use proof::key::{Secret, Signature};
+use protocol::delta::{Checksum, Delta, LiveCount, PlacedReplica};
+use protocol::membership::Member;
+use protocol::peer::Message;
+use protocol::stage::{RoundId, Stage, StageRecord};
+
+use super::script::count;
+use super::{
+    MICRO, SECOND, Script, calling, claim, member, player, profile, record, removal, renaming,
+    replica, term, writer,
+};
+use crate::session::replicated::Replicated;
+use crate::session::synchronisation::live_interval;
+use crate::{Command, Control, Direction, Input, LinkId, RefusalReason, limits};
+
+fn press(script: &mut Script) {
+    script.input(Input::Press { direction: Direction::Left, at: script.now });
+}
+
+#[test]
+fn the_groups_of_a_large_game_hear_of_a_press_within_half_an_interval() {
+    let mut script = Script::host(51).in_round();
+    let congested = script.link(1);
+    script.input(Input::Congested { link: congested });
+    let heard = |script: &Script| -> Vec<_> {
+        (2..51).map(|it| count!(script.sent(script.link(it)), Message::Broadcast { .. })).collect()
+    };
+    press(&mut script);
+    // Three groups have two gaps, each of a sixth of the interval.
+    script.pass(live_interval(51) / 3 - MICRO);
+    assert!(heard(&script).contains(&0));
+    script.pass(MICRO);
+    assert_eq!(heard(&script), [1; 49]);
+    assert_eq!(count!(script.sent(congested), Message::Broadcast { .. }), 0);
+}
+
+#[test]
+fn a_host_of_more_than_eight_proves_the_count_of_a_player_in_every_tenth_broadcast() {
+    for (players, expected) in [(8, &[][..]), (9, &[3, 13])] {
+        let mut script = Script::host(players).in_round();
+        let mut writer = writer(replica(3), 3);
+        script.merge(&writer.entries());
+        for _ in 0..20 {
+            writer.press(Direction::Left);
+            script.merge(&writer.entries());
+            script.pass(limits::LIVE_INTERVAL);
+        }
+        let proved = script.sent(script.link(1)).into_iter().flat_map(|message| match message {
+            Message::Broadcast { proved, .. } => proved,
+            _ => Default::default(),
+        });
+        assert_eq!(Vec::from_iter(proved.map(|(count, _)| count.negative)), expected);
+    }
+}
+
+#[test]
+fn only_live_messages_wait_for_the_next_broadcast() {
+    let mut script = Script::host(9).in_round();
+    press(&mut script);
+    press(&mut script);
+    let due = script.now + limits::LIVE_INTERVAL;
+    assert_eq!([due - MICRO, due].map(|at| script.session.awaits_broadcast(at)), [true, false]);
+    // The profile is known to be genuine, so no answer of the shell makes the session advance.
+    script.session.merge(&renaming(1), None);
+    script.receive(script.link(1), Message::Delta(renaming(1)));
+    assert_eq!(count!(script.sent(script.link(2)), Message::Delta(_)), 1);
+}
+
+#[test]
+fn a_guest_shows_unproved_counts_only_from_its_host_and_of_members() {
+    let mut script = Script::guest(2, 4).in_round();
+    let stage = script.session.state().stage().unwrap().tag();
+    let unproved =
+        [LiveCount { replica: PlacedReplica::at(3, 0), positive: 5, negative: 5 }].into();
+    let broadcast = Message::Broadcast { stage, proved: Default::default(), unproved };
+    let other = script.connect_guest(1);
+    script.receive(other, broadcast.clone());
+    assert_eq!(script.snapshot().pot, 0);
+    script.receive(script.link(0), broadcast);
+    assert!(script.snapshot().pot > 0);
+    script.merge(&removal(3));
+    assert_eq!(script.snapshot().pot, 0);
+}
+
+/// Whether the session asks a peer for the counts of the round, when only these differ.
+fn pulls_counts(script: &mut Script, link: LinkId) -> bool {
+    script.clear();
+    let checksum = Checksum { counts: 7, ..script.session.replicated.checksum() };
+    script.receive(link, Message::Checksum(checksum));
+    let pulls = count!(script.sent(link), Message::Pull { .. }) > 0;
+    if pulls {
+        script.receive(link, Message::Push { delta: Delta::default(), last: true });
+    }
+    pulls
+}
+
+#[test]
+fn only_a_guest_of_a_large_game_pulls_the_running_counts_seldom() {
+    let cases = [
+        (Script::guest(1, 9), 0, false),
+        (Script::guest(1, 8), 0, true),
+        (Script::host(9), 1, true),
+    ];
+    for (script, peer, pulls_again) in cases {
+        let mut script = script.in_round();
+        let link = script.link(peer);
+        let pulls = [Duration::ZERO, limits::COUNTS_INTERVAL - MICRO, MICRO].map(|wait| {
+            script.pass(wait);
+            pulls_counts(&mut script, link)
+        });
+        assert_eq!(pulls, [true, pulls_again, true]);
+    }
+}
+
+/// Player 1 may say what the host does not know, and has been asked to.
+fn catching_up(script: &mut Script) -> LinkId {
+    let link = script.link(1);
+    let anti_entropy = &mut script.session.links.peer_mut(link).unwrap().anti_entropy;
+    anti_entropy.set_catching_up(true);
+    anti_entropy.start_pull();
+    link
+}
+
+#[test]
+fn a_guest_that_is_catching_up_is_not_blamed_for_what_it_sent_as_a_host() {
+    let mut script = Script::host(2);
+    let delta = Message::Delta(calling(record(1, Stage::Result)));
+    script.receive(script.link(1), delta.clone());
+    let link = catching_up(&mut script);
+    script.receive(link, delta);
+    assert_eq!(script.refusals(), [RefusalReason::HostOnly]);
+}
+
+#[test]
+fn a_guest_that_brings_the_present_stage_does_not_make_the_host_call_it_again() {
+    let mut script = Script::incumbent(3).in_round();
+    let stage = script.session.state().stage().cloned();
+    script.session.keep_place(script.now, term(2, 1));
+    let link = catching_up(&mut script);
+    for stage in [None, stage.clone()] {
+        let delta = Delta { stage, ..Delta::default() };
+        script.receive(link, Message::Push { delta, last: false });
+    }
+    assert_eq!(script.session.state().stage(), stage.as_ref());
+}
+
+#[test]
+fn a_lobby_that_a_lone_host_has_called_is_left_out() {
+    let mut script = Script::host(2);
+    script.session.lone_terms.push(term(0, 1));
+    let (link, round) = (catching_up(&mut script), RoundId { match_no: 2, round_no: 0 });
+    let delta = calling(StageRecord { round, term: term(0, 1), ..record(0, Stage::Lobby) });
+    script.receive(link, Message::Push { delta, last: true });
+    assert_eq!(script.snapshot().match_no, 1);
+}
+
+#[test]
+fn a_player_that_leaves_sends_its_count_on_the_control_channel() {
+    let mut script = Script::guest(1, 2).in_round();
+    let host = script.link(0);
+    script.pass(SECOND);
+    press(&mut script);
+    script.clear();
+    script.control(Control::Leave);
+    let sent = script.sent(host);
+    let [Message::Delta(delta), Message::Bye] = &sent[..] else { panic!("{sent:?}") };
+    assert_eq!(delta.rounds[0].counts[0].negative, 1);
+}
+
+#[test]
+fn a_guest_takes_the_invite_codes_of_a_new_stage() {
+    let mut script = Script::guest(1, 2);
+    let mut invite_codes = script.session.invite_codes;
+    invite_codes.replace(&Secret([1; 32]));
+    let stage = StageRecord { invite_codes, step: 2, ..record(0, Stage::Lobby) };
+    script.receive(script.link(0), Message::Delta(calling(stage)));
+    assert_eq!(script.session.invite_codes, invite_codes);
+}
+
+#[test]
+fn a_page_writes_its_profile_again_if_an_earlier_page_has_chosen_another() {
+    let mut script = Script::guest(1, 2);
+    script.receive(script.link(0), Message::Delta(renaming(1)));
+    assert_eq!(script.session.state().profile(player(1)), Some(&profile("Ana")));
+}
+
+#[test]
+fn a_profile_is_signed_and_stamped_anew_only_if_it_differs() {
+    for has_lost_state in [false, true] {
+        for (name, changes) in [("Ana", 0_u8), ("Bo", 1)] {
+            let mut script = Script::guest(1, 2);
+            if has_lost_state {
+                script.session.replicated = Replicated::default();
+            }
+            script.control(Control::Profile(profile(name)));
+            assert_eq!(count!(script.commands, Command::Sign { .. }), changes.into());
+            assert_eq!(script.session.profile.stamp, changes.into());
+        }
+    }
+}
+
+#[test]
+fn a_signature_is_verified_unless_the_state_holds_the_same_one() {
+    let entering = |member| Message::Delta(Delta { members: [member].into(), ..Delta::default() });
+    let mut request = member(2).request;
+    request.iter_mut().for_each(|it| it.signature = Signature::from([0; 64]));
+    let cases = [
+        (Message::Claim(claim(term(1, 0))), 0),
+        (entering(member(2)), 0),
+        (entering(Member { request, ..member(2) }), 1),
+    ];
+    for (message, verifications) in cases {
+        let mut script = Script::guest(1, 3);
+        script.receive(script.link(0), message);
+        assert_eq!(count!(script.commands, Command::Verify { .. }), verifications);
+    }
+}
+
+#[test]
+fn a_signature_costs_a_guest_twice_if_the_host_passes_it_on() {
+    for (players, is_flood) in [(2, false), (3, true)] {
+        let mut script = Script::host(players);
+        let account = script.session.links.account(script.now, player(1));
+        while account.admit_signatures(script.now, 1) {}
+        script.pass(SECOND / limits::SIGNATURES.per_second + MICRO);
+        script.receive(script.link(1), Message::Delta(renaming(1)));
+        assert_eq!(script.refusals().contains(&RefusalReason::Flood), is_flood);
+    }
+}
+
+#[test]
+fn many_changes_are_saved_once_an_interval() {
+    let mut script = Script::guest(1, 2).in_round();
+    script.pass(2 * limits::SAVE_INTERVAL);
+    script.clear();
+    (0..5).for_each(|_| press(&mut script));
+    script.pass(limits::SAVE_INTERVAL);
+    assert_eq!(count!(script.commands, Command::Save(_)), 2);
+}
