@@ -3,7 +3,7 @@
 //!
 //! | Modules | Purpose |
 //! | --- | --- |
-//! | `play`, `test`, `e2e`, `bench`, `sim`, `fuzz`, `size`, `zip`, `dist`, `lighthouse`, `setup` | the commands |
+//! | `play`, `test`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `lighthouse`, `setup` | the commands |
 //! | `app`, `split`, `shrink`, `traps`, `dead_data`, `compress` | the build of the app and of the server that carries it |
 //! | `tools`, `packages`, `browser`, `counterparts`, `rust` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
@@ -23,6 +23,7 @@ mod fuzz;
 mod invariants;
 mod lighthouse;
 mod load;
+mod mutation;
 mod packages;
 mod play;
 mod process;
@@ -74,6 +75,8 @@ enum Command {
     Sim(sim::Options),
     /// Fuzz the decoders and the session
     Fuzz(fuzz::Options),
+    /// Change the CRDTs and the game in one place at a time, and look for a test that notices
+    Mutate(mutation::Options),
     /// Measure what a player downloads until the first page and until the lobby, and enforce the budgets
     Size,
     /// Pack the app into a zip for static hosting, with any PeerServer
@@ -98,6 +101,7 @@ fn main() -> Result<()> {
         Command::Screenshots(options) => e2e::take_screenshots(options),
         Command::Sim(options) => sim::run(options),
         Command::Fuzz(options) => fuzz::run(options),
+        Command::Mutate(options) => mutation::run(options),
         Command::Size => size::run(),
         Command::Zip(options) => zip::run(options),
         Command::Dist => dist::run(),

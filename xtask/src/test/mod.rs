@@ -14,7 +14,7 @@ use crate::{
     browser::{Chromium, Firefox},
     counterparts, dist,
     e2e::{self, Setup},
-    invariants, lighthouse, load,
+    invariants, lighthouse, load, mutation,
     process::{run_openly, run_quietly},
     program::{self, Build, SERVER},
     progress::{self, Skip},
@@ -66,6 +66,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 fn check_text(suite: &mut Suite<'_>, workspace: &Workspace, lint_tools: &Product<()>) {
     suite.cargo("format", &[lint_tools], "fmt --all --check");
     suite.quiet("invariants", |_| invariants::check(workspace));
+    suite.quiet("explained mutants", |_| mutation::check_document(workspace));
 }
 
 /// Checks the dependencies' licences and sources, and their security advisories where the database

@@ -1,0 +1,61 @@
+//! The source files that are mutated, and their mutants.
+
+use std::path::Path;
+
+use anyhow::{Context, Result};
+use fs_err as fs;
+
+use super::operators::{self, Found, Mutant};
+use crate::files::{files_below, has_extension};
+
+/// The folders that are mutated, and the path by which their code calls the switch.
+const FOLDERS: [(&str, &str); 2] =
+    [("crates/crdt/src", "crate::switch::is"), ("crates/game/src", "crdt::switch::is")];
+
+/// The simulation's own broken rules, and tests.
+const LEFT_OUT: [&str; 2] = ["crates/game/src/mutants.rs", "crates/game/src/session/tests/"];
+
+/// A file that is mutated.
+pub(super) struct Source {
+    /// The path from the repository's root, with slashes.
+    pub(super) path: String,
+    pub(super) text: String,
+    pub(super) switch: &'static str,
+    pub(super) found: Found,
+    /// The number of its first mutant. The mutants of all files are numbered through.
+    first: usize,
+}
+
+impl Source {
+    /// Reads all files that are mutated.
+    ///
+    /// # Errors
+    /// A file can't be read, or is not Rust.
+    pub(super) fn read_all(root: &Path) -> Result<Vec<Self>> {
+        let (mut sources, mut first) = (Vec::new(), 0);
+        for (folder, switch) in FOLDERS {
+            for file in files_below(&root.join(folder))? {
+                let path = file.strip_prefix(root)?.to_string_lossy().replace('\\', "/");
+                if has_extension(&file, &["rs"]) && !LEFT_OUT.iter().any(|it| path.starts_with(it))
+                {
+                    let text = fs::read_to_string(&file)?;
+                    let found = operators::find(&text).with_context(|| path.clone())?;
+                    let next = first + found.mutants.len();
+                    sources.push(Self { path, text, switch, found, first });
+                    first = next;
+                }
+            }
+        }
+        Ok(sources)
+    }
+
+    /// The mutants with their numbers.
+    pub(super) fn mutants(&self) -> impl Iterator<Item = (usize, &Mutant)> {
+        (self.first..).zip(&self.found.mutants)
+    }
+
+    /// The name of a mutant among those of all files.
+    pub(super) fn full_name(&self, mutant: &Mutant) -> String {
+        format!("{}: {}", self.path, mutant.name)
+    }
+}
