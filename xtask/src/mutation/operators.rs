@@ -25,7 +25,7 @@ pub(super) struct Mutant {
     pub(super) change: Change,
 }
 
-/// What a mutant does. Positions are in bytes from the start of the file.
+/// The edit that makes a mutant. Positions are in bytes from the start of the file.
 #[derive(Debug)]
 pub(super) enum Change {
     /// The function whose body begins at this position returns this value.
