@@ -97,13 +97,22 @@ impl Browser {
 
     /// Swipes until the middle of an element is inside the viewport and nothing covers it, such as
     /// a bar at the viewport's edge.
+    ///
+    /// A swipe begins in the middle of the viewport, unless a paddle is near. The browser would take the touch
+    /// for a press of that paddle, and would not scroll.
     async fn swipe_to(&self, element: &Element) -> Result<()> {
         let next_swipe = "const box = arguments[0].getBoundingClientRect();
             const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
             if (arguments[0].contains(document.elementFromPoint(x, y))) return null;
             const most = innerHeight * 0.4;
             const distance = Math.max(-most, Math.min(most, innerHeight / 2 - y));
-            return [innerWidth / 2, innerHeight / 2, distance]";
+            const isNearMiddle = paddle => {
+                const { top, bottom } = paddle.getBoundingClientRect();
+                return top - 30 < innerHeight / 2 && innerHeight / 2 < bottom + 30;
+            };
+            const isBlocked = [...document.querySelectorAll('.paddle')].some(isNearMiddle);
+            const shift = isBlocked ? -Math.sign(distance) * innerHeight / 4 : 0;
+            return [innerWidth / 2, innerHeight / 2 + shift, distance]";
         for _ in 0..MAX_SWIPES {
             let argument = element.to_argument()?;
             let swipe: Option<[f64; 3]> = self.script(next_swipe, vec![argument]).await?;

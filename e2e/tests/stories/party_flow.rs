@@ -101,6 +101,10 @@ fn players_see_each_other_in_the_lobby() -> Result<()> {
         ben.join_game(&link).await?.wait_for_players(&["Ana", "Ben"]).await?;
         ben.press_all([Left, Right, Left]).await?;
         ana.lobby().await?.wait_for_warm_up("Ben").await?;
+        // Ben can scroll to the reactions also while the paddles are in the middle of the screen.
+        let centre = "const box = document.querySelector('.paddles').getBoundingClientRect();
+            scrollBy(0, box.y + box.height / 2 - innerHeight / 2)";
+        ben.browser().script::<()>(centre, vec![]).await?;
         ben.browser().click(Role::Button, "Fire").await?;
         ana.lobby().await?.wait_for_players(&["Ana", "🔥"]).await?;
         ana.lobby().await?.hand_over_to("Ben").await?;
