@@ -97,9 +97,15 @@ pub const WATCH_QUIET: Duration = Duration::from_millis(200);
 /// case, and frequent pings would gain little.
 pub const LONE_WATCH_QUIET: Duration = Duration::from_millis(800);
 
-/// How often the successor pings the host while it hears nothing, and so does a guest that it has asked. The
-/// successor repeats its question as often.
+/// How often the successor pings the host while it hears nothing. It repeats its question to the others as often.
 pub const WATCH_RETRY: Duration = Duration::from_millis(80);
+
+/// How many pings in a row must be without an answer before a guest confirms the successor's suspicion. If a
+/// tenth of all packets is lost, that happens by chance about twice in a million times.
+pub const CONFIRMING_PINGS: usize = 8;
+
+/// The time between these pings.
+pub const CONFIRMING_INTERVAL: Duration = Duration::from_millis(15);
 
 /// A session with a host or guests asks to be woken sooner, so after a longer gap the machine has
 /// probably slept. Silence during that time proves nothing about the peers.
@@ -390,8 +396,9 @@ pub const REFUSALS: u32 = 8;
 pub const LATE_COUNTS: u32 = 600;
 
 /// How many pings of a peer are answered at once, and each second after that. A guest sends 16 a
-/// second until its clock is good, and then one a second, or up to 13 as the successor.
-pub const PINGS: Rate = Rate { burst: 80, per_second: 20 };
+/// second until its clock is good, and then one a second, or up to 13 as the successor. A successor that asks
+/// without a reason can make it send [`CONFIRMING_PINGS`] for each [`WATCH_QUIET`] and each ping for the clock.
+pub const PINGS: Rate = Rate { burst: 80, per_second: 50 };
 
 /// How many checksums and digests of a peer are compared at once, and each second after that. A peer sends
 /// one of them a second, a digest for each checksum that differs from its own, and one whenever the host changes.

@@ -37,7 +37,7 @@ impl Session {
     fn advance_pings(&mut self, now: Instant, id: LinkId) {
         let pace = match self.role.relation_to(id) {
             Relation::Host if self.clock.samples() < limits::CLOCK_BURST => PingPace::ClockBurst,
-            Relation::Host => self.watch_quiet().map_or(PingPace::Clock, PingPace::Watch),
+            Relation::Host => self.pace_for_host(now, id),
             Relation::Guest => PingPace::WhenQuiet(limits::GUEST_QUIET),
             Relation::Other if self.is_host_silent(now) => PingPace::WhenQuiet(limits::PING_RETRY),
             Relation::Other => PingPace::WhenQuiet(limits::STANDBY_QUIET),

@@ -2,21 +2,21 @@
 //!
 //! A guest gives its host up after two seconds of silence, because pages and networks often stand still
 //! for a moment. In a round that is too long. Two guests that both hear nothing know more than one: the
-//! successor, who pings the host most often, asks the others when an answer is overdue. They ping the host
-//! too, and the successor takes over as soon as it and one of them suspect the host. A path that died, or a page
+//! successor, who pings the host most often, asks the others when an answer is overdue. Each of them sends the
+//! host several pings, and confirms the suspicion if none is answered. The successor takes over as soon as it
+//! suspects the host and one of them has confirmed that. A path that died, or a page
 //! that stood still itself, concerns one guest only, so it does not change the host. Each guest waits as long as
 //! its own path to the host needs ([`Liveness`](super::links)).
 //!
 //! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait
 //! for its retransmission, which takes longer than the whole suspicion.
 
-use core::time::Duration;
-
 use protocol::peer::Message;
 use protocol::stage::Term;
 use protocol::time::Instant;
 
 use super::Session;
+use super::links::PingPace;
 use super::role::{Relation, Role, Tell};
 use crate::input::LinkId;
 use crate::limits;
@@ -28,12 +28,19 @@ impl Session {
         host.and_then(|host| self.presence.successor(host)) == Some(self.me.player)
     }
 
-    /// As a guest that watches its host: for how long it may hear nothing before it sends a ping.
-    pub(super) fn watch_quiet(&self) -> Option<Duration> {
-        let is_asked = matches!(self.role, Role::Guest(guest) if guest.is_asked());
+    /// As a guest: how often it pings its host on this link, once its clock is good.
+    pub(super) fn pace_for_host(&self, now: Instant, id: LinkId) -> PingPace {
+        let overdue_from = self.links.peer(id).and_then(|host| host.liveness.overdue_from());
         let is_only_guest = self.presence.players().len() <= 2;
-        let quiet = if is_only_guest { limits::LONE_WATCH_QUIET } else { limits::WATCH_QUIET };
-        (self.state().is_in_round() && (is_asked || self.is_successor())).then_some(quiet)
+        match self.role {
+            _ if !self.state().is_in_round() => PingPace::Clock,
+            _ if self.is_successor() && is_only_guest => PingPace::Watch(limits::LONE_WATCH_QUIET),
+            _ if self.is_successor() => PingPace::Watch(limits::WATCH_QUIET),
+            Role::Guest(guest) if guest.is_asked() => PingPace::Confirm,
+            // The successor's question may still be on its way.
+            _ if overdue_from.is_some_and(|at| at <= now) => PingPace::Confirm,
+            _ => PingPace::Clock,
+        }
     }
 
     /// As a guest in a round: tells the others that the host is silent. The successor asks all of them,
@@ -45,10 +52,11 @@ impl Session {
             return;
         };
         let liveness = &host.liveness;
-        let due = if is_successor { liveness.overdue_from() } else { liveness.suspicious_from() };
-        let Some(at) = due.filter(|_| state.is_in_round()) else {
+        if liveness.silent_since().is_none() || !state.is_in_round() {
             return guest.forget_question();
-        };
+        }
+        let due = if is_successor { liveness.overdue_from() } else { liveness.confirmed_from() };
+        let Some(at) = due else { return };
         if at > now {
             return self.wake.wake_at(at);
         }

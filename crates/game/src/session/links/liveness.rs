@@ -39,9 +39,11 @@ pub(crate) enum PingPace {
     WhenQuiet(Duration),
     /// It is the host: also to keep the clock.
     Clock,
-    /// It is the host, and a round runs. This player takes over if the host is lost, or was asked whether it is.
-    /// The host is also pinged when nothing was heard of it for this long.
+    /// It is the host, and a round runs. This player takes over if the host is lost. The host is also pinged when
+    /// nothing was heard of it for this long.
     Watch(Duration),
+    /// It is the host, and a round runs. An answer is overdue, or the successor has asked whether the host is lost.
+    Confirm,
     /// It is the host, and the clock has too few samples yet.
     ClockBurst,
 }
@@ -53,6 +55,7 @@ impl PingPace {
             Self::WhenQuiet(_) => limits::PING_RETRY,
             Self::Clock => limits::CLOCK_RETRY,
             Self::Watch(_) => limits::WATCH_RETRY,
+            Self::Confirm => limits::CONFIRMING_INTERVAL,
             Self::ClockBurst => limits::CLOCK_BURST_INTERVAL,
         }
     }
@@ -141,8 +144,11 @@ impl Liveness {
                 let clock = self.pinged_at.map_or(now, |at| at + limits::CLOCK_INTERVAL);
                 return clock.min(last + quiet);
             }
-            PingPace::Clock if self.awaits_pong() => limits::CLOCK_RETRY,
-            PingPace::Clock => limits::CLOCK_INTERVAL,
+            PingPace::Confirm if self.silent_since.is_some() && self.confirmed_from().is_none() => {
+                limits::CONFIRMING_INTERVAL
+            }
+            PingPace::Clock | PingPace::Confirm if self.awaits_pong() => limits::CLOCK_RETRY,
+            PingPace::Clock | PingPace::Confirm => limits::CLOCK_INTERVAL,
         };
         self.pinged_at.map_or(now, |at| at + interval)
     }
@@ -168,10 +174,20 @@ impl Liveness {
         Some(self.silent_since? + self.measured.timeout().max(mutants::suspicion() / 2))
     }
 
-    /// From when on the peer's silence is suspicious: the answers to several pings are overdue. `None` if it was
-    /// heard since the last ping.
+    /// From when on the peer's silence is suspicious: the answers to several pings are overdue, or the silence is
+    /// confirmed. `None` if it was heard since the last ping.
     pub(crate) fn suspicious_from(&self) -> Option<Instant> {
-        Some(self.overdue_from()? + mutants::suspicion() / 2)
+        let overdue = self.overdue_from()? + mutants::suspicion() / 2;
+        Some(self.confirmed_from().map_or(overdue, |confirmed| confirmed.min(overdue)))
+    }
+
+    /// From when on lost packets can hardly explain the peer's silence: the answers to
+    /// [`limits::CONFIRMING_PINGS`] would normally have come. `None` if fewer were sent since the peer was last heard.
+    pub(crate) fn confirmed_from(&self) -> Option<Instant> {
+        let silent_since = self.silent_since?;
+        let mut in_silence = self.pings.iter().filter(|&&(_, sent)| sent >= silent_since);
+        let &(_, last) = in_silence.nth(limits::CONFIRMING_PINGS - 1)?;
+        Some(last + self.measured.average().max(mutants::suspicion() / 2))
     }
 
     /// The round trip of the last answered ping, or what the peer has measured.
@@ -250,6 +266,34 @@ mod tests {
             times.map(|time| time.unwrap().saturating_since(at(40_000)).as_millis())
         };
         assert_eq!([2, 100, 480].map(after_ms), [[175, 350], [175, 350], [480, 655]]);
+    }
+
+    /// A peer with this round trip has left one ping unanswered, was heard again, and is silent from 41 s on.
+    /// Returns the times of the next ten pings and that of the confirmation, in milliseconds after that.
+    fn confirmation(round_trip_ms: u64) -> (Vec<u128>, Option<u128>) {
+        let mut peer = Liveness::new(at(0));
+        for second in 0..40 {
+            peer.record_ping(second, at(u64::from(second) * 1_000));
+            peer.record_pong(second, at(u64::from(second) * 1_000 + round_trip_ms));
+        }
+        peer.record_ping(40, at(40_750));
+        peer.record_message(at(40_800));
+        let after_ms = |time: Instant| time.saturating_since(at(41_000)).as_millis();
+        let ping = |nonce| {
+            let due = peer.next_ping(at(41_000), PingPace::Confirm);
+            peer.record_ping(nonce, due);
+            after_ms(due)
+        };
+        let pings = (41..51).map(ping).collect();
+        assert_eq!(peer.suspicious_from(), peer.confirmed_from());
+        (pings, peer.confirmed_from().map(after_ms))
+    }
+
+    #[test]
+    fn silence_is_confirmed_when_eight_quick_pings_have_no_answer() {
+        let pings = alloc::vec![0, 15, 30, 45, 60, 75, 90, 105, 355, 605];
+        assert_eq!(confirmation(2), (pings.clone(), Some(280)));
+        assert_eq!(confirmation(480), (pings, Some(585)));
     }
 
     /// It may go on to send messages, as a guest does each second.

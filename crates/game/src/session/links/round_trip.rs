@@ -25,9 +25,14 @@ impl RoundTrips {
         *self = Self { smoothed: Some(smoothed), variation };
     }
 
+    /// The moving average. It is zero before the first measurement.
+    pub(super) fn average(&self) -> Duration {
+        self.smoothed.unwrap_or_default()
+    }
+
     /// The time after which an answer is overdue. It is zero before the first measurement.
     pub(super) fn timeout(&self) -> Duration {
-        self.smoothed.unwrap_or_default() + self.variation * 4
+        self.average() + self.variation * 4
     }
 }
 

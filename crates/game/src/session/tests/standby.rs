@@ -112,6 +112,41 @@ fn a_guest_keeps_a_question_about_its_present_host_until_it_hears_that_host() {
     assert!(!is_asked(&script));
 }
 
+/// A guest in a round whose clock is good, and whose host answers no more. Also returns the links with the host and
+/// with the successor.
+fn guest_of_silent_host() -> (Script, LinkId, LinkId) {
+    let mut script = Script::guest(2, 3).in_round();
+    let (host, successor) = (script.link(0), script.connect_guest(1));
+    script.pass(SECOND);
+    script.silent.push(host);
+    script.clear();
+    (script, host, successor)
+}
+
+#[test]
+fn a_guest_that_is_asked_confirms_the_silence_of_its_host_after_several_pings() {
+    let (mut script, host, successor) = guest_of_silent_host();
+    script.receive(successor, Message::Suspect(term(1, 0)));
+    script.pass(limits::SUSPICION / 2);
+    assert_eq!(count!(script.sent(host), Message::Ping { .. }), limits::CONFIRMING_PINGS);
+    assert_eq!(count!(script.sent(successor), Message::Suspect(_)), 0);
+    script.pass(limits::SUSPICION / 2);
+    assert_eq!(count!(script.sent(successor), Message::Suspect(_)), 1);
+}
+
+#[test]
+fn a_guest_whose_ping_is_overdue_sends_these_pings_before_it_is_asked() {
+    let (mut script, host, successor) = guest_of_silent_host();
+    while count!(script.sent(host), Message::Ping { .. }) == 0 {
+        script.pass(limits::CONFIRMING_INTERVAL);
+    }
+    script.pass(limits::SUSPICION / 4);
+    assert_eq!(count!(script.sent(host), Message::Ping { .. }), 1);
+    script.pass(2 * limits::SUSPICION);
+    script.receive(successor, Message::Suspect(term(1, 0)));
+    assert_eq!(count!(script.sent(successor), Message::Suspect(_)), 1);
+}
+
 #[test]
 fn a_flood_of_suspicions_ends_the_link() {
     let mut script = Script::guest(2, 3);
