@@ -64,10 +64,9 @@ impl Session {
     pub(super) fn receive_proof(&mut self, now: Instant, id: LinkId, invitation: InviteProof) {
         let greeting = self.links.get(id).and_then(Link::greeting);
         let Some((hello, statement)) = greeting.and_then(Greeting::awaited_proof) else { return };
-        let peer_hosts = hello.host_term().is_some_and(|term| term.host == hello.replica());
         let code = self.invite_codes.present();
         // If one of two hosts has replaced the link, neither takes the other in.
-        let is_invited = if self.is_host() && peer_hosts {
+        let is_invited = if self.is_host() && hosts(hello) {
             invitation.shows_latest(code, statement)
         } else {
             invitation.shows(code, statement)
@@ -89,6 +88,9 @@ impl Session {
             // The player does not know yet that it was removed, and hosts by itself. That is as if
             // nobody were there: whoever claims the host's place then can tell it so.
             discovery.end_dial(id, DialEnd::MetRemoved);
+        }
+        if hosts(&hello) {
+            self.show_removal(id, hello.replica().player);
         }
         self.refuse(now, id, RefusalReason::Removed);
     }
@@ -350,9 +352,14 @@ impl Session {
     }
 }
 
+/// Whether the sender of a hello hosts.
+fn hosts(hello: &Hello) -> bool {
+    hello.host_term().is_some_and(|term| term.host == hello.replica())
+}
+
 /// Whether a player hosts, and nobody else is there.
 pub(super) fn hosts_alone(hello: &Hello) -> bool {
-    hello.host_term().is_some_and(|term| term.host == hello.replica()) && !hello.has_guests
+    hosts(hello) && !hello.has_guests
 }
 
 /// Whether the first of two links to one player outlasts the second. The link to the later incarnation

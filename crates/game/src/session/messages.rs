@@ -117,6 +117,9 @@ impl Session {
 
     fn dispatch(&mut self, now: Instant, id: LinkId, message: Verified) {
         let message = message.into_message();
+        if self.receive_own_removal(id, &message) {
+            return;
+        }
         let relation = self.role.relation_to(id);
         if !matches!(message, Message::Refused(_)) {
             self.confirm_link(now, id);

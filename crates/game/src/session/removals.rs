@@ -7,12 +7,14 @@ use proof::key::{SignedBy, Statement};
 use protocol::delta::Delta;
 use protocol::id::PlayerId;
 use protocol::membership::Removal;
-use protocol::peer::Refusal;
+use protocol::peer::{Message, Refusal};
 use protocol::time::Instant;
 
 use super::Session;
 use super::role::Role;
+use crate::input::LinkId;
 use crate::output::{Command, Event};
+use crate::snapshot::Ending;
 
 impl Session {
     /// As the host: has the removal of a player signed.
@@ -51,6 +53,25 @@ impl Session {
                 self.outbox.event(Event::Removed { name, by });
             }
         }
+    }
+
+    /// Shows a removed player its removal, before it is refused. It hosts, and may not believe a bare refusal.
+    pub(super) fn show_removal(&mut self, id: LinkId, player: PlayerId) {
+        let removals = self.state().removal(player).copied().into_iter().collect();
+        self.outbox.send(id, Message::Delta(Delta { removals, ..Delta::default() }));
+    }
+
+    /// Handles a peer's first message if it is this player's removal, and returns whether it is. A host believes
+    /// the removal if one of its former hosts has signed it, whoever shows it. That host must still be a member.
+    pub(super) fn receive_own_removal(&mut self, id: LinkId, message: &Message) -> bool {
+        let Message::Delta(delta) = message else { return false };
+        let is_first = self.links.peer(id).is_some_and(|peer| !peer.has_answered());
+        let own = delta.removals.iter().find(|it| is_first && it.player == self.me.player);
+        let has_authority = |host| self.followed.contains(&host) && self.state().is_member(host);
+        if self.is_host() && own.is_some_and(|it| has_authority(it.term.host.player)) {
+            self.end(Ending::Removed);
+        }
+        own.is_some()
     }
 
     /// Closes all links with players who were removed.

@@ -10,7 +10,7 @@ use super::{
     stamped, term,
 };
 use crate::session::role::{FormerHost, Hosting, Role};
-use crate::{Command, Config, Control, Input, LeadershipRole, Opening, limits};
+use crate::{Command, Config, Control, Ending, Input, LeadershipRole, Opening, limits};
 
 #[test]
 fn a_new_host_takes_over_its_guests_and_closes_the_links_that_are_silent() {
@@ -117,6 +117,60 @@ fn a_guest_leaves_a_host_that_was_removed() {
     let mut script = Script::guest(2, 3);
     script.merge(&removal(0));
     assert!(matches!(script.session.role, Role::Discovering(_)));
+}
+
+#[test]
+fn a_removed_player_that_hosts_is_shown_its_removal() {
+    for (host, shown) in [(0, 0), (2, 1)] {
+        let mut script = Script::host(2);
+        script.merge(&removal(2));
+        let link = script.connect(Side::Answerer, &hello(2, Some(term(2, host))));
+        let sent = script.sent(link);
+        let removals = sent.iter().filter(|&it| *it == Message::Delta(removal(2)));
+        assert_eq!(removals.count(), shown, "it follows player {host}");
+        assert_eq!(sent.last(), Some(&Message::Refused(Refusal::Removed)));
+    }
+}
+
+/// Player 1 was the guest of player 0, who has signed the removal.
+#[test]
+fn only_a_host_believes_its_removal_from_a_third_player_and_only_as_the_first_message() {
+    #[derive(Clone, Copy, Debug, PartialEq)]
+    enum Case {
+        Believed,
+        AsGuest,
+        AsSecondMessage,
+        OfAnotherPlayer,
+        SignerWasRemoved,
+    }
+    use Case::{AsGuest, AsSecondMessage, Believed, OfAnotherPlayer, SignerWasRemoved};
+    for case in [Believed, AsGuest, AsSecondMessage, OfAnotherPlayer, SignerWasRemoved] {
+        let mut script = Script::guest(1, 4);
+        if case != AsGuest {
+            script.receive(script.link(0), Message::HandOver);
+        }
+        if case == SignerWasRemoved {
+            script.control(Control::Remove(player(0)));
+        }
+        let link = script.connect(Side::Answerer, &hello(2, Some(term(1, 0))));
+        if case == AsSecondMessage {
+            script.receive(link, Message::Ping { nonce: 0, round_trip_ms: None });
+        }
+        let removed = if case == OfAnotherPlayer { 3 } else { 1 };
+        script.receive(link, Message::Delta(removal(removed)));
+        assert_eq!(script.ending(), (case == Believed).then_some(Ending::Removed), "{case:?}");
+    }
+}
+
+/// The refusal counts only if it answers the hello.
+#[test]
+fn a_removal_that_is_not_believed_leaves_the_refusal_its_authority() {
+    let mut script = Script::host(3);
+    let link = script.connect(Side::Answerer, &hello(2, Some(term(0, 2))));
+    script.receive(link, Message::Delta(removal(0)));
+    assert_eq!(script.ending(), None);
+    script.receive(link, Message::Refused(Refusal::Removed));
+    assert_eq!(script.ending(), Some(Ending::Removed));
 }
 
 #[test]

@@ -179,6 +179,22 @@ fn an_honest_former_host_that_is_a_guest_now_tells_the_incumbent_of_its_removal(
     assert_eq!(clients.snapshot(0).connection, Connection::Ended(Ending::Removed));
 }
 
+/// Player 1 has hosted, and player 2 has not.
+#[test]
+fn the_incumbent_believes_a_removal_that_a_former_host_has_signed_whoever_shows_it() {
+    for (signer, is_believed) in [(1, true), (2, false)] {
+        let mut clients = Clients::connected(3);
+        for (host, next) in [(0, 1), (1, 0)] {
+            clients.pass(SECOND);
+            clients.control(host, Control::HandOver(player(next)));
+        }
+        let client = return_from_group_of(&mut clients, reloaded());
+        clients.forge(client, 0, Channel::Control, &Message::Delta(removed_by(signer, &[0])));
+        let is_removed = clients.snapshot(0).connection == Connection::Ended(Ending::Removed);
+        assert_eq!(is_removed, is_believed, "signed by {signer}");
+    }
+}
+
 /// Player 1 has loaded its page again since player 0 was its host.
 #[test]
 fn an_honest_host_from_before_a_reload_tells_the_incumbent_of_its_removal() {
