@@ -16,7 +16,7 @@ use std::{ops::Range, process::ExitCode};
 use anyhow::{Result, bail};
 use clap::Parser;
 
-use subject::{Counters, Matches, Subject};
+use subject::{Counters, FalseAlarms, Matches, Subject};
 
 /// How many violations are printed again at the end.
 const SHOWN: usize = 20;
@@ -44,6 +44,9 @@ struct Options {
     /// Compare how soon a silent host is replaced, and how often by mistake, for several limits of its silence
     #[arg(long, conflicts_with_all = ["replay", "mutants", "counter"])]
     suspicion: bool,
+    /// Run short matches in which only the links are bad, and fail if a player claims the host's place unasked
+    #[arg(long, conflicts_with_all = ["mutants", "counter", "suspicion"])]
+    false_alarms: bool,
 }
 
 fn main() -> ExitCode {
@@ -57,7 +60,11 @@ fn main() -> ExitCode {
 }
 
 fn run(options: &Options) -> Result<()> {
-    if options.counter { run_subject::<Counters>(options) } else { run_subject::<Matches>(options) }
+    match options {
+        Options { counter: true, .. } => run_subject::<Counters>(options),
+        Options { false_alarms: true, .. } => run_subject::<FalseAlarms>(options),
+        _ => run_subject::<Matches>(options),
+    }
 }
 
 fn run_subject<S: Subject>(options: &Options) -> Result<()> {

@@ -73,3 +73,37 @@ macro_rules! subject {
 
 subject!(Matches, simulation, summary::of_matches);
 subject!(Counters, counter_simulation, summary::of_counters);
+
+/// Short matches in which only the links are bad. A seed also fails if a player claims the host's place unasked.
+pub(crate) struct FalseAlarms;
+
+impl FalseAlarms {
+    fn play(seed: u64, verbose: bool) -> (Vec<String>, Played<simulation::Tally>) {
+        let (report, lines) = simulation::run_with_only_bad_links(seed, verbose);
+        let mut played = Played::from(report);
+        if played.is_sound && played.tally.replaced > 0 {
+            (played.line, played.is_sound) = (format!("seed {seed} had a false alarm"), false);
+        }
+        (lines, played)
+    }
+}
+
+impl Subject for FalseAlarms {
+    type Tally = simulation::Tally;
+
+    fn run(seed: u64) -> Played<Self::Tally> {
+        Self::play(seed, false).1
+    }
+
+    fn add(tally: &mut Self::Tally, other: &Self::Tally) {
+        tally.add(other);
+    }
+
+    fn summary(seeds: u64, elapsed: Duration, tally: &Self::Tally) -> String {
+        summary::of_matches(seeds, elapsed, tally)
+    }
+
+    fn replay(seed: u64) -> (Vec<String>, Played<Self::Tally>) {
+        Self::play(seed, true)
+    }
+}

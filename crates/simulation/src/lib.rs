@@ -90,6 +90,15 @@ pub fn replay(seed: u64) -> (Report, Vec<String>) {
     play(seed, true, None, Plan::new)
 }
 
+/// Runs a seed in which packets are delayed and lost as in any run, but nothing else goes wrong. Three to six
+/// players play one round of 5 s. [`Tally::replaced`] counts the false alarms.
+///
+/// With `verbose`, the log has a line for everything that happened.
+#[must_use]
+pub fn run_with_only_bad_links(seed: u64, verbose: bool) -> (Report, Vec<String>) {
+    play(seed, verbose, None, Plan::with_only_bad_links)
+}
+
 /// As [`run`], and calls an observer whenever a tab has changed: a page was opened, its session
 /// handled an input, or its page was closed. [`Observation`] says what the observer can read.
 ///

@@ -62,17 +62,23 @@ impl Plan {
         self
     }
 
-    /// Two rounds of three to six players, on links with jitter and loss. In the first one the host's
-    /// page and that of any player stand still for a moment. In the second one the host's machine dies.
-    pub(crate) fn with_silent_host(rng: &mut Rng) -> Self {
+    /// One round of three to six honest players, on links with jitter and loss. Nothing else goes wrong.
+    pub(crate) fn with_only_bad_links(rng: &mut Rng) -> Self {
         let mut plan = Self::new(rng);
         plan.players.resize(plan.players.len().clamp(3, 6), plan.players[1]);
         for player in &mut plan.players {
             player.is_byzantine = false;
             player.opens_at = player.opens_at.min(Moment::default() + Duration::from_secs(2));
         }
+        let settings = Settings::default().with_rounds(1).with_round_secs(5);
+        Self { settings, matches: 1, faults: Vec::new(), ..plan }
+    }
+
+    /// The same players and links, but two longer rounds. In the first one the host's page and that of any
+    /// player stand still for a moment. In the second one the host's machine dies.
+    pub(crate) fn with_silent_host(rng: &mut Rng) -> Self {
+        let mut plan = Self::with_only_bad_links(rng);
         plan.settings = Settings::default().with_rounds(2).with_round_secs(10);
-        plan.matches = 1;
         let any = Victim::Tab(TabId::new(rng.index(plan.players.len())));
         let mut stall = || FaultKind::Stall { span: rng.millis(50, 900) };
         let faults = [

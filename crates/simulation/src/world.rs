@@ -8,6 +8,7 @@ use game::{Command, Input, Output, Session};
 use proof::ideal;
 use protocol::id::GameId;
 use protocol::peer::Message;
+use protocol::stage::Term;
 
 use crate::byzantine::{Act, ByzantinePlayers};
 use crate::checkers::{BeforeInput, Checkers, Verdict};
@@ -50,6 +51,8 @@ pub(crate) struct World<'o> {
     users: Users,
     byzantine: ByzantinePlayers,
     checkers: Checkers,
+    /// For each tab, the last term in which it was asked to take over.
+    handed_over_in: Vec<Option<Term>>,
     failure: Option<Failure>,
     observer: Option<Observer<'o>>,
 }
@@ -81,7 +84,8 @@ impl<'o> World<'o> {
             plan,
         };
         let checkers = Checkers::new(scene.tabs.len());
-        Self { scene, users, byzantine, checkers, failure: None, observer }
+        let handed_over_in = vec![None; scene.tabs.len()];
+        Self { scene, users, byzantine, checkers, handed_over_in, failure: None, observer }
     }
 
     /// Plans when each page is opened and each user first looks at it.
@@ -233,9 +237,15 @@ impl World<'_> {
             ledger.record(round, session.replica(), direction);
             env.tally.presses += 1;
         }
-        let may_take_over = !session.is_host() && is_hand_over(&input);
         let former = session.state().host_term().filter(|_| !session.is_host());
         let is_release = matches!(input, Input::Verified { .. });
+        let is_hand_over = is_hand_over(&input);
+        if is_hand_over {
+            self.handed_over_in[tab.index()] = former;
+        }
+        // The host's request may have waited behind a message whose signatures were verified.
+        let may_take_over = (is_hand_over || is_release)
+            && former.is_some_and(|term| self.handed_over_in[tab.index()] == Some(term));
         let change = if is_release { Change::Released } else { Change::Stepped };
         self.note_received(tab, &input);
         self.scene.tabs[tab].handle_input(now, input);

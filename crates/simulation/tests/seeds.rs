@@ -4,8 +4,8 @@
 use core::time::Duration;
 
 use simulation::{
-    Change, Death, Failure, HostLosses, Tally, replay, run, run_observed, run_with_silent_host,
-    run_without_faults,
+    Change, Death, Failure, HostLosses, Tally, replay, run, run_observed, run_with_only_bad_links,
+    run_with_silent_host, run_without_faults,
 };
 
 /// Enough for every kind of fault to strike several times within some seconds.
@@ -142,6 +142,14 @@ fn most_hosts_that_die_in_a_round_are_replaced_within_a_second_and_none_that_liv
     let soon = losses.deaths.iter().filter(is_soon).count();
     assert!(soon > 10 && soon * 2 > losses.deaths.len(), "{losses:?}");
     assert_eq!(losses.false_alarms, 0);
+}
+
+#[test]
+fn bad_links_alone_replace_no_host() {
+    for seed in 0..SEEDS / 5 {
+        let (report, _) = run_with_only_bad_links(seed, false);
+        assert_eq!((report.failure, report.tally.replaced), (None, 0), "seed {seed}");
+    }
 }
 
 #[test]
