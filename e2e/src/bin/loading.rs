@@ -43,9 +43,9 @@ const RECORD_JOINING: &str =
         if (document.querySelector('[data-player-name=Ben]')) window.joinedAt ??= Date.now();
     }).observe(document, { subtree: true, childList: true });";
 
-/// The time until the landing page works and until the lobby is shown, in milliseconds, and the kilobytes
-/// that were loaded.
-type Visit = [f64; 3];
+/// The time until the landing page is painted, until it works and until the lobby is shown, in milliseconds, and
+/// the kilobytes that were loaded.
+type Visit = [f64; 4];
 
 fn main() -> Result<()> {
     let mut rows = Vec::new();
@@ -57,11 +57,16 @@ fn main() -> Result<()> {
                 json!(percentile(&visits.iter().map(|run| run[at][number]).collect::<Vec<_>>(), 50))
             };
             let name = json!(format!("{visit}, {device}"));
-            rows.push(iter::once(name).chain((0..3).map(median)).collect::<Value>());
+            rows.push(iter::once(name).chain((0..4).map(median)).collect::<Value>());
         }
     }
-    let columns =
-        ["visit", "first page works, in ms", "lobby, in ms", "loaded until the lobby, in kB"];
+    let columns = [
+        "visit",
+        "first page is painted, in ms",
+        "it works, in ms",
+        "lobby, in ms",
+        "loaded until the lobby, in kB",
+    ];
     print_table(&columns, &rows);
     print_joining()
 }
@@ -125,7 +130,8 @@ async fn visit(ana: &Player, network: &SlowNetwork) -> Result<Visit> {
     ana.browser().open(&network.home()).await?;
     ana.lobby().await?;
     let loaded = network.loaded() - before;
-    let times = "return [shownAt.landing, shownAt.lobby]";
-    let [landing, lobby] = ana.browser().script(times, vec![]).await?;
-    Ok([landing, lobby, loaded as f64 / 1_000.0])
+    let times = "const [paint] = performance.getEntriesByName('first-contentful-paint');
+        return [paint.startTime, shownAt.landing, shownAt.lobby]";
+    let [painted, landing, lobby] = ana.browser().script(times, vec![]).await?;
+    Ok([painted, landing, lobby, loaded as f64 / 1_000.0])
 }

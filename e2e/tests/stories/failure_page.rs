@@ -97,6 +97,33 @@ fn an_app_that_can_not_be_loaded_is_explained() -> Result<()> {
     })
 }
 
+/// `index.html` has a copy of the landing page, which must not differ from the app's.
+#[test]
+fn the_landing_page_is_drawn_before_the_app_arrives() -> Result<()> {
+    /// The text and the box of each part.
+    const PARTS: &str =
+        "const parts = 'h1, .ground, .pivot, .tagline, label, legend, .button, .tv-link, h2, li';
+        return [...document.querySelectorAll(parts)].map(part => {
+            const { x, y, width, height } = part.getBoundingClientRect();
+            return `${part.textContent.trim()}: ${[x, y, width, height].map(Math.round)}`;
+        })";
+    story(async |testbed| {
+        for (name, device) in [("Ana", Device::Desktop), ("Ben", Device::Phone)] {
+            let player = testbed.player(name, device).await?;
+            let browser = player.browser();
+            player.open_landing_page().await?;
+            let of_app: Vec<String> = browser.script(PARTS, vec![]).await?;
+            browser.ignore_console("was preloaded using link preload but not used");
+            lose_requests(&player, "_bg.wasm").await?;
+            browser.reload().await?;
+            let of_shell: Vec<String> = browser.script(PARTS, vec![]).await?;
+            ensure!(of_shell == of_app, "the shell has {of_shell:#?}, and the app {of_app:#?}");
+            player.wait_for_text("The game could not be loaded").await?;
+        }
+        Ok(())
+    })
+}
+
 /// Lets requests fail whose address contains `part`, until the tab's storage has the item `works`.
 async fn lose_requests(player: &Player, part: &str) -> Result<()> {
     let fail = format!(
