@@ -43,6 +43,7 @@ fn no_fault_leads_to_a_violation() {
 /// - 26646: a guest closed its link with the host as idle before the host knew the newer link.
 /// - 28182: a player crashed, the host left, and the next host, which took the crashed player to be
 ///   connected, accepted its presses from nobody else.
+/// - 28900: a host crashed. The clock of the former host's guest was checked just after that host's line was congested.
 /// - 82975: a host met one who had just stepped down for a removed player, and followed it for good.
 /// - 95349, 237549: a player claimed a term and gave it up in one step, and the checker missed the claim.
 /// - 128223: presses of a round that another group had played to its end cost an honest player its
@@ -104,12 +105,12 @@ fn no_fault_leads_to_a_violation() {
 /// - 2005931: a host crashed after its hello to a newcomer, whom no later host made a member.
 /// - 4002920: a byzantine host answered pings with the last time that there is, and left. The clocks of the
 ///   others then differed for good.
-const FOUND: [u64; 47] = [
-    11_888, 13_184, 26_646, 28_182, 67_508, 72_835, 82_975, 95_349, 128_223, 139_838, 140_152,
-    150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779, 259_554,
-    267_384, 302_967, 309_760, 310_426, 311_329, 320_730, 329_385, 336_087, 338_168, 344_325,
-    382_163, 415_531, 420_981, 421_720, 578_346, 613_134, 613_864, 631_701, 647_272, 722_843,
-    751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
+const FOUND: [u64; 48] = [
+    11_888, 13_184, 26_646, 28_182, 28_900, 67_508, 72_835, 82_975, 95_349, 128_223, 139_838,
+    140_152, 150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779,
+    259_554, 267_384, 302_967, 309_760, 310_426, 311_329, 320_730, 329_385, 336_087, 338_168,
+    344_325, 382_163, 415_531, 420_981, 421_720, 578_346, 613_134, 613_864, 631_701, 647_272,
+    722_843, 751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
 ];
 
 #[test]

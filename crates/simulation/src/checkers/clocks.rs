@@ -66,13 +66,15 @@ impl ClockChecker {
         Ok(())
     }
 
-    /// Notes which tabs have bad samples of the host's clock now: those that are not its guests yet,
+    /// Notes which tabs have bad samples of the host's clock now: those that are not its guests,
     /// whose line or page, or the host's, does not work, and all while losses are high.
     fn note_steady(&mut self, scene: &Scene, host: TabId) {
         let network = &scene.env.network;
         let runs = |tab| scene.tabs[tab].running().is_some() && !network.is_congested(tab);
+        let term = |tab| scene.tabs[tab].session().map(|session| session.state().host_term());
         for tab in scene.tabs.ids() {
             let steady = !network.is_lossy()
+                && term(tab) == term(host)
                 && runs(host)
                 && runs(tab)
                 && network.connects(tab, host)
