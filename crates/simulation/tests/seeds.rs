@@ -146,9 +146,10 @@ fn most_hosts_that_die_in_a_round_are_replaced_within_a_second_and_none_that_liv
 }
 
 /// In seed 3259 the host hands over, and its request waits behind a verification. That is no false alarm.
+/// In seeds 461766 and 682349 a guest's first connection to the new host fails.
 #[test]
 fn bad_links_alone_replace_no_host() {
-    for seed in (0..SEEDS / 5).chain([3_259]) {
+    for seed in (0..SEEDS / 5).chain([3_259, 461_766, 682_349]) {
         let (report, _) = run_with_only_bad_links(seed, false);
         assert_eq!((report.failure, report.tally.replaced), (None, 0), "seed {seed}");
     }

@@ -19,6 +19,8 @@ pub(super) struct Discovery {
     line: Vec<PlayerId>,
     /// When the time for a claim of the first in line is over.
     patience_until: Instant,
+    /// Whether the claim waits for one more round of dials if a dial was answered, and no connection was made.
+    has_second_try: bool,
     dialling: Dialling,
     /// The links that were dialled and are still being made.
     dials: Vec<LinkId>,
@@ -110,15 +112,18 @@ impl Discovery {
     }
 
     /// A search for a host that another player has heard of. There is time for two rounds of dials
-    /// before this player claims the host's place itself.
+    /// before this player claims the host's place itself, also if the first one takes all of
+    /// [`limits::LINK_TIMEOUT`].
     pub(super) fn of_living_host(me: PlayerId, now: Instant) -> Self {
-        Self::begin(Vec::from([me]), now + limits::LINK_TIMEOUT, now)
+        let search = Self::begin(Vec::from([me]), now + limits::LINK_TIMEOUT, now);
+        Self { has_second_try: true, ..search }
     }
 
     fn begin(line: Vec<PlayerId>, patience_until: Instant, dial_at: Instant) -> Self {
         Self {
             line,
             patience_until,
+            has_second_try: false,
             dialling: Dialling::From(dial_at),
             dials: Vec::new(),
             was_answered: false,
@@ -152,6 +157,10 @@ impl Discovery {
         }
         if self.dials.iter().any(|&id| is_answered(id)) {
             self.patience_until = now + limits::CLAIM_PATIENCE;
+            return false;
+        }
+        if self.was_answered && core::mem::take(&mut self.has_second_try) {
+            self.patience_until = now + limits::DISCOVERY_RETRY + limits::CLAIM_PATIENCE;
             return false;
         }
         if self.line.first() != Some(&me) {
@@ -293,6 +302,27 @@ mod tests {
         assert!(!search.advance_line(START + PATIENCE, me, answered));
         assert!(!search.advance_line(START + 2 * PATIENCE - MICRO, me, NOBODY));
         assert!(search.advance_line(START + 2 * PATIENCE, me, NOBODY));
+    }
+
+    /// Lost packets can make one connection fail on a path that works.
+    #[test]
+    fn a_host_that_has_answered_is_dialled_once_more_before_a_claim() {
+        let me = player(1);
+        let timeout = START + limits::LINK_TIMEOUT;
+        let failed = |mut search: Discovery, answered| {
+            search.record_first_dials(Vec::from([LinkId(7)]), START);
+            search.end_dial(LinkId(7), DialEnd::Failed { answered });
+            search
+        };
+        let mut search = failed(Discovery::of_living_host(me, START), true);
+        let last = timeout + limits::DISCOVERY_RETRY + PATIENCE;
+        let claims = [timeout, last - MICRO, last].map(|now| search.advance_line(now, me, NOBODY));
+        assert_eq!(claims, [false, false, true]);
+
+        let mut unanswered = failed(Discovery::of_living_host(me, START), false);
+        assert!(unanswered.advance_line(timeout, me, NOBODY));
+        let mut lost = failed(Discovery::after_loss(Vec::from([me]), START), true);
+        assert!(lost.advance_line(timeout, me, NOBODY), "the others wait for this claim");
     }
 
     #[test]
