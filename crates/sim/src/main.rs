@@ -10,6 +10,7 @@ mod seeds;
 mod subject;
 mod summary;
 mod suspicion;
+mod topology;
 
 use std::{ops::Range, process::ExitCode};
 
@@ -47,6 +48,9 @@ struct Options {
     /// Run short matches in which only the links are bad, and fail if a player claims the host's place unasked
     #[arg(long, conflicts_with_all = ["mutants", "counter", "suspicion"])]
     false_alarms: bool,
+    /// Compare how soon a press reaches a hundred players through the host alone, and through a tree of relays
+    #[arg(long, exclusive = true)]
+    relays: bool,
 }
 
 fn main() -> ExitCode {
@@ -61,6 +65,10 @@ fn main() -> ExitCode {
 
 fn run(options: &Options) -> Result<()> {
     match options {
+        Options { relays: true, .. } => {
+            topology::print_comparison();
+            Ok(())
+        }
         Options { counter: true, .. } => run_subject::<Counters>(options),
         Options { false_alarms: true, .. } => run_subject::<FalseAlarms>(options),
         _ => run_subject::<Matches>(options),

@@ -26,6 +26,7 @@
 //!   loop.
 //! - [`observation`] lets code outside of this crate look at every step.
 //! - [`host_losses`] measures how soon a host that died is replaced, and which others lose their place.
+//! - [`topology`] compares the star with a tree of relays, in a model without sessions.
 
 mod byzantine;
 mod checkers;
@@ -53,6 +54,7 @@ mod strike;
 mod tab;
 mod tabs;
 mod time;
+pub mod topology;
 mod trace;
 mod users;
 mod violation;

@@ -1,0 +1,49 @@
+//! Compares the game's star with a tree of relays on several networks. `simulation::topology` has the model.
+
+use simulation::topology::{Conditions, run};
+
+/// The number of relays in the tree. With it the host and each relay have about as many links.
+const RELAYS: usize = 9;
+
+/// How many seeds each row has. A seed decides the players' lines, so also the host's.
+const SEEDS: u64 = 10;
+
+const NETWORKS: [(&str, Conditions); 5] = [
+    ("one room, wired", Conditions { delay_ms: 1, jitter_ms: 1, loss_ppm: 0, upload_mbit: 100 }),
+    (
+        "one room, Wi-Fi",
+        Conditions { delay_ms: 5, jitter_ms: 30, loss_ppm: 10_000, upload_mbit: 50 },
+    ),
+    ("one country", Conditions { delay_ms: 20, jitter_ms: 10, loss_ppm: 5_000, upload_mbit: 10 }),
+    ("slow uploads", Conditions { delay_ms: 20, jitter_ms: 10, loss_ppm: 5_000, upload_mbit: 2 }),
+    ("phones", Conditions { delay_ms: 50, jitter_ms: 30, loss_ppm: 10_000, upload_mbit: 10 }),
+];
+
+/// Prints a table with a row for each network.
+pub(crate) fn print_comparison() {
+    println!(
+        "| network | delay of a link | lost | upload | star: median, 99 % | its host sends | tree: median, 99 % | its busiest page sends |"
+    );
+    println!("| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
+    for (name, conditions) in NETWORKS {
+        let Conditions { delay_ms, jitter_ms, loss_ppm, upload_mbit } = conditions;
+        let [star, tree] = [0, RELAYS].map(|relays| cells(relays, conditions));
+        let lost = format!("{}.{} %", loss_ppm / 10_000, loss_ppm / 1_000 % 10);
+        println!(
+            "| {name} | {delay_ms} ms + up to {jitter_ms} | {lost} | {upload_mbit} Mbit/s | {star} | {tree} |"
+        );
+    }
+}
+
+/// The two cells of a row for one shape: its delays, and the most that one page sends.
+fn cells(relays: usize, conditions: Conditions) -> String {
+    let (mut delays, mut most_bytes) = (Vec::new(), 0);
+    for seed in 0..SEEDS {
+        let delivery = run(relays, conditions, seed);
+        delays.extend(delivery.delays);
+        most_bytes = most_bytes.max(delivery.most_bytes);
+    }
+    delays.sort_unstable();
+    let [median, p99] = [50, 99].map(|percent| delays[delays.len() * percent / 100].as_millis());
+    format!("{median}, {p99} ms | {} kB/s", most_bytes / 1_000)
+}
