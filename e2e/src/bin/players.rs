@@ -7,8 +7,8 @@ use anyhow::Result;
 use e2e::{Crowd, CrowdReport, Device, named_story, print_table};
 use serde_json::{Value, json};
 
-/// The numbers of bots.
-const BOTS: [usize; 4] = [8, 32, 64, 100];
+/// The numbers of bots. A hundred play three times, because their delays depend most on the machine's other work.
+const BOTS: [usize; 6] = [8, 32, 64, 100, 100, 100];
 
 /// The length of the measured round, in seconds.
 const ROUND_SECS: u8 = 15;

@@ -51,7 +51,7 @@ enum Measurement {
     Drawing,
     /// The same time while 2, 4 and 8 players press as fast as they can (3 minutes)
     Latency,
-    /// Games of up to a hundred players, with real connections (4 minutes)
+    /// Games of up to a hundred players, with real connections (6 minutes)
     Players,
     /// The memory of a tab in which ten matches are played (2 minutes)
     Memory,
