@@ -27,8 +27,8 @@ const MEASURED: Duration = Duration::from_secs(3);
 /// For how long the players press. The later presses repair the losses of the measured ones.
 const PLAYED: Duration = Duration::from_secs(4);
 
-/// The processor time that a page needs to send or to receive a message. In `cargo xtask bench players` the
-/// host's browser takes 0.7 of a processor for 2,600 messages a second.
+/// The processor time that a page needs to send or to receive a message. On an idle machine the browser
+/// of a real host takes 0.7 of a processor for 2,600 messages a second.
 const MESSAGE_TIME: Duration = Duration::from_micros(270);
 
 /// The headers of IP, UDP, DTLS and SCTP in a packet, in bytes.
@@ -244,7 +244,7 @@ mod tests {
         assert_eq!([star % (PLAYERS - 1), tree, lossy], [0, star, star]);
     }
 
-    /// `cargo xtask bench players` measures 59 ms with a page as the host.
+    /// On an idle machine the median is about 60 ms with a page as the host.
     #[test]
     fn the_star_is_about_as_fast_as_the_real_one() {
         let median = median_ms(0, ONE_ROOM);
