@@ -365,7 +365,7 @@ fn the_host_invents_presses_again_and_again() {
     }
 }
 
-/// The guest can't reach the next host.
+/// The guest can't reach the next host, and goes on by itself after two rounds of dials.
 #[test]
 fn a_former_host_ends_the_game_of_its_guest() {
     let mut clients = Clients::connected(4);
@@ -377,7 +377,7 @@ fn a_former_host_ends_the_game_of_its_guest() {
         clients.input(2, Input::Received { link, channel: Channel::Control, bytes });
     }
     assert!(!matches!(clients.snapshot(2).connection, Connection::Ended(_)));
-    clients.pass(10 * SECOND);
+    clients.pass(2 * limits::LINK_TIMEOUT + limits::DISCOVERY_RETRY + limits::CLAIM_PATIENCE);
     assert_eq!(clients.snapshot(2).connection, Connection::Connected { server: true });
 }
 
