@@ -2,7 +2,7 @@
 
 use simulation::topology::{Conditions, run};
 
-/// The number of relays in the tree. With it the host and each relay have about as many links.
+/// The number of relays in the tree. The host then has nine links, and each relay eleven.
 const RELAYS: usize = 9;
 
 /// How many seeds each row has. A seed decides the players' lines, so also the host's.

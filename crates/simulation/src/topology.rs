@@ -46,7 +46,7 @@ pub struct Conditions {
     pub jitter_ms: u64,
     /// Lost packets in a million.
     pub loss_ppm: u64,
-    /// What each player can send, in Mbit/s. Not zero.
+    /// The upload rate of each player, in Mbit/s. It must not be zero.
     pub upload_mbit: u64,
 }
 
