@@ -1,5 +1,5 @@
 //! Mutation testing of `crdt` and `game`: changes the code in one place at a time, and looks for a test that
-//! fails. `docs/MUTATION.md` explains each mutant that survives.
+//! fails. `xtask/survivors.toml` explains each mutant that survives.
 //!
 //! `cargo-mutants` builds the tests anew for each mutant, which would take days here. This command builds them
 //! once, and runs only the tests that reach a mutant.
@@ -17,15 +17,15 @@ use std::{
     time::Duration,
 };
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
 use fs_err as fs;
 
 use self::{sources::Source, trials::Test};
 use crate::{progress::step, workspace::Workspace};
 
-/// The document that explains the survivors.
-const DOCUMENT: &str = "docs/MUTATION.md";
+/// The file that explains the survivors.
+const SURVIVORS: &str = "xtask/survivors.toml";
 
 #[derive(Args)]
 pub(crate) struct Options {
@@ -34,7 +34,7 @@ pub(crate) struct Options {
     /// Leave out the tests that take more than a second. Explained mutants never get these tests
     #[arg(long)]
     quick: bool,
-    /// Leave out the mutants that docs/MUTATION.md explains
+    /// Leave out the mutants that xtask/survivors.toml explains
     #[arg(long)]
     unexplained: bool,
 }
@@ -55,7 +55,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
     let folder = workspace.scratch().join("mutation");
     let sources = Source::read_all(workspace.root())?;
-    let explained = explained(&fs::read_to_string(workspace.root().join(DOCUMENT))?);
+    let explained = explained(&fs::read_to_string(workspace.root().join(SURVIVORS))?)?;
     let build =
         step("build the mutants", |step| build::build(step, &workspace, &folder, &sources))?;
     let longest = if options.quick { trials::QUICK } else { Duration::MAX };
@@ -88,7 +88,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let (explained, unexplained) = (count((false, true)), count((false, false)));
     let (all, killed) = (verdicts.len(), verdicts.len() - explained - unexplained);
     println!("{all} mutants: {killed} killed, {explained} explained, {unexplained} unexplained");
-    ensure!(unexplained == 0, "write a test for each survivor, or explain it in {DOCUMENT}");
+    ensure!(unexplained == 0, "write a test for each survivor, or explain it in {SURVIVORS}");
     Ok(())
 }
 
@@ -99,12 +99,12 @@ impl Options {
     }
 }
 
-/// The short form, for the test command: checks that every mutant which the document explains exists.
+/// The short form, for the test command: checks that every mutant which [`SURVIVORS`] explains exists.
 ///
 /// # Errors
 /// One does not, or a file can't be read.
 pub(crate) fn check_document(workspace: &Workspace) -> Result<()> {
-    let mut stale = explained(&fs::read_to_string(workspace.root().join(DOCUMENT))?);
+    let mut stale = explained(&fs::read_to_string(workspace.root().join(SURVIVORS))?)?;
     for source in Source::read_all(workspace.root())? {
         for (_, mutant) in source.mutants() {
             stale.remove(&source.full_name(mutant));
@@ -113,24 +113,24 @@ pub(crate) fn check_document(workspace: &Workspace) -> Result<()> {
     let stale = Vec::from_iter(stale).join("\n");
     ensure!(
         stale.is_empty(),
-        "{DOCUMENT} explains mutants of code that has changed. Remove them, and run \
+        "{SURVIVORS} explains mutants of code that has changed. Remove them, and run \
          `cargo xtask mutate FILE`:\n{stale}"
     );
     Ok(())
 }
 
-/// The full names of the mutants in the document. A heading names a file, and an item of a list a mutant.
-fn explained(document: &str) -> BTreeSet<String> {
-    let (mut names, mut file) = (BTreeSet::new(), None);
-    for line in document.lines() {
-        let quoted = line.split('`').nth(1);
-        if line.starts_with('#') {
-            file = quoted;
-        } else if let (Some(file), Some(name), true) = (file, quoted, line.starts_with("- `")) {
+/// The full names of the mutants in the text of [`SURVIVORS`].
+fn explained(survivors: &str) -> Result<BTreeSet<String>> {
+    let files: BTreeMap<String, BTreeMap<String, String>> =
+        toml::from_str(survivors).with_context(|| format!("can't read {SURVIVORS}"))?;
+    let mut names = BTreeSet::new();
+    for (file, reasons) in files {
+        for (name, reason) in reasons {
+            ensure!(!reason.trim().is_empty(), "{SURVIVORS} gives no reason for {name}");
             names.insert(format!("{file}: {name}"));
         }
     }
-    names
+    Ok(names)
 }
 
 /// The test that has last killed each mutant, by their names. It is kept in a file for the next run.
@@ -168,8 +168,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_document_names_mutants_in_lists_below_the_heading_of_their_file() {
-        let document = "# Title\n- `no file`\n### `a.rs`\n- `f: return 1`: see `g`\n  `h` too\n";
-        assert_eq!(explained(document), BTreeSet::from(["a.rs: f: return 1".to_owned()]));
+    fn a_survivor_is_named_by_its_table_and_its_key() {
+        let names = explained("['a.rs']\n'f: return 1' = 'It does anyway.'").unwrap();
+        assert_eq!(names, BTreeSet::from(["a.rs: f: return 1".to_owned()]));
+    }
+
+    #[test]
+    fn a_survivor_needs_a_file_and_a_reason() {
+        assert!(explained("'f: return 1' = 'It does anyway.'").is_err());
+        assert!(explained("['a.rs']\n'f: return 1' = ' '").is_err());
     }
 }
