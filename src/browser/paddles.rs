@@ -1,8 +1,8 @@
 //! Moves the paddles on the screen with the keys and buttons that are held, as a finger does. The page
 //! is not drawn for it: the style sheet moves a paddle while the root element has its attribute.
 //!
-//! Each movement takes a frame of its own, two for each key. Eight pages on two processors spent most of
-//! their time on these frames, so on a busy device the paddles stand still.
+//! Each movement takes a frame of its own, two for each key. A busy device would spend most of its time
+//! on these frames, so there the paddles stand still.
 
 use game::Direction;
 

@@ -1,5 +1,5 @@
 //! Prints measured tables, and keeps them with the conditions that make them comparable: always in
-//! `target/bench/report.json`, and if it is asked for in docs/PERFORMANCE.md.
+//! `target/bench/report.json`, and if it is asked for in the documents.
 
 use std::{
     process::{Command, Stdio},
@@ -41,7 +41,7 @@ pub(crate) fn print(tables: &[Table]) {
 /// Keeps the tables of a section.
 ///
 /// # Errors
-/// A file can't be written, or docs/PERFORMANCE.md has no such section.
+/// A file can't be written, or the section's [`page`] lacks it.
 pub(crate) fn keep(
     workspace: &Workspace,
     section: &str,
@@ -58,13 +58,18 @@ pub(crate) fn keep(
     fs::write(&file, format!("{:#}\n", Value::from(report)))?;
     println!("Kept in {}.", file.display());
     if record {
-        let file = workspace.root().join("docs").join("PERFORMANCE.md");
+        let file = workspace.root().join(page(section));
         let text = format!("{}\n{conditions}", markdown(tables));
         let updated = replace(&fs::read_to_string(&file)?, section, &text)
             .with_context(|| format!("{} has no section {section}", file.display()))?;
         fs::write(&file, updated)?;
     }
     Ok(())
+}
+
+/// The document that has a section, from the root of the workspace.
+pub(crate) fn page(section: &str) -> &'static str {
+    if section == "crdt" { "crates/crdt/BENCHMARKS.md" } else { "docs/PERFORMANCE.md" }
 }
 
 fn markdown(tables: &[Table]) -> String {

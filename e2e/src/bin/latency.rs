@@ -1,5 +1,5 @@
 //! Measures how soon a press is on the others' screens while everybody presses, for `cargo xtask bench
-//! latency`: with two, four and eight pages, and beside them with as many pages that have no game. It also
+//! latency`: with two and four pages, and beside them with as many pages that have no game. It also
 //! measures how long two players need to prove to each other who they are, and a player for its hash chains.
 
 use std::{iter::repeat_n, rc::Rc, time::Duration};
@@ -12,14 +12,14 @@ use e2e::{
 use futures_util::future::try_join_all;
 use serde_json::{Value, json};
 
-/// The numbers of players.
-const PLAYERS: [usize; 3] = [2, 4, 8];
+/// The numbers of players. More browsers on one machine would measure its processors, and not the game.
+const PLAYERS: [usize; 2] = [2, 4];
 
 /// How often each player presses each of the two keys.
 const PAIRS: usize = 60;
 
 /// The names of the players. The first hosts.
-const NAMES: [&str; 8] = ["Ana", "Ben", "Cat", "Dan", "Eva", "Fil", "Gus", "Ida"];
+const NAMES: [&str; 4] = ["Ana", "Ben", "Cat", "Dan"];
 
 /// How many handshakes are measured.
 const HANDSHAKES: usize = 20;

@@ -25,7 +25,7 @@ use crate::{
 pub(crate) struct Options {
     /// The measurements to take, one after the other; without any, all of them
     measurements: Vec<Measurement>,
-    /// Write the tables into docs/PERFORMANCE.md too
+    /// Write the tables into docs/PERFORMANCE.md too; those of `crdt` into crates/crdt/BENCHMARKS.md
     #[arg(long)]
     record: bool,
     /// The `dist` folder of another build, which `drawing` measures in turns with this one
@@ -49,7 +49,7 @@ enum Measurement {
     Frames,
     /// The cost of a round and the time from a key to the screens, beside pages without a game (3 minutes)
     Drawing,
-    /// The same time while 2, 4 and 8 players press as fast as they can (3 minutes)
+    /// The same time while 2 and 4 players press as fast as they can (2 minutes)
     Latency,
     /// Games of up to a hundred players, with real connections (6 minutes)
     Players,
@@ -133,11 +133,12 @@ mod tests {
 
     #[test]
     fn every_measurement_has_a_section() {
-        let file = Workspace::load().unwrap().root().join("docs").join("PERFORMANCE.md");
-        let performance = fs::read_to_string(file).unwrap();
+        let workspace = Workspace::load().unwrap();
         for measurement in Measurement::value_variants() {
             let value = measurement.to_possible_value().unwrap();
-            assert!(performance.contains(&format!("<!-- {} -->", value.get_name())), "{value:?}");
+            let name = value.get_name();
+            let page = fs::read_to_string(workspace.root().join(report::page(name))).unwrap();
+            assert!(page.contains(&format!("<!-- {name} -->")), "{name}");
         }
     }
 }
