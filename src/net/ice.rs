@@ -65,7 +65,8 @@ fn query() -> String {
 /// # Errors
 ///
 /// The browser's exception: there is no such file, or the browser refuses what it says. The
-/// connection then keeps the configuration that it had.
+/// connection then keeps the configuration that it had. Firefox before version 119 has no
+/// `setConfiguration`, and so uses no ICE servers.
 pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsValue> {
     let configuration = fetch(&format!("{FILE}?{}", query()), "json").await?;
     choose_policy(&configuration)?;

@@ -1,5 +1,5 @@
 //! Cuts the app's WebAssembly in two: what the first pages need, and the game. `src/app/second_part.rs`
-//! marks the function at which it is cut, and ADR 0020 tells why.
+//! marks the function at which it is cut, and ADR 0008 tells why.
 //!
 //! wasm-split-cli does the cutting. It moves the functions and data that only the marked function
 //! reaches into a module of its own, which uses the memory and the function table of the first one.

@@ -1,5 +1,5 @@
 //! Packs the app into a zip for static hosting: any file server, or the pages of a code host, with
-//! any `PeerServer` for the signalling. docs/STATIC_HOSTING.md tells what to do with it.
+//! any `PeerServer` for the signalling. docs/OPERATING.md tells what to do with it.
 
 use std::{io::Write as _, path::PathBuf};
 

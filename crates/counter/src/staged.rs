@@ -106,6 +106,7 @@ mod tests {
         assert_eq!(staged.stage(), None);
     }
 
+    /// The store may have kept the failed commit, which would then be mixed with older rows.
     #[test]
     fn a_failed_commit_is_undone_and_written_again() {
         let mut staged = Staged::new(0);

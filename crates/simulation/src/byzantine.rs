@@ -8,7 +8,7 @@
 //! nothing can refute are left out (ADR 0017): a member that brings a removal or a stage of a parted
 //! group that never was. For the same reason the damage spares pushes, which may be believed; they
 //! are replaced by lies instead. There are two exceptions. A member claims the next term, which a host accepts
-//! unless it is the incumbent (ADR 0026). And guests of a new host can't tell whether its time is true, but once
+//! unless it is the incumbent (ADR 0003). And guests of a new host can't tell whether its time is true, but once
 //! that host is gone their clocks must agree.
 
 mod clock;

@@ -1,4 +1,4 @@
-//! A group that works keeps its host (ADR 0026).
+//! A group that works keeps its host (ADR 0003).
 //!
 //! Any member can claim the next term, and nobody can check that it has lost the host. So a guest that hears its
 //! host follows no other, as in Raft (D. Ongaro, *Consensus: Bridging Theory and Practice*, 2014, section 4.2.3),

@@ -1,4 +1,4 @@
-//! The end of a round: commit, then reveal (ADR 0029).
+//! The end of a round: commit, then reveal (ADR 0025).
 //!
 //! A player keeps the presses of the round's last moment ([`limits::HIDDEN_FINISH`]) to itself. At the end it closes
 //! its count, and sends the host a hash of the count and its seal. When the host has everybody's hash, it sends its

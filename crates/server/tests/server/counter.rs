@@ -138,6 +138,7 @@ async fn bad_requests_are_refused_with_a_reason() {
     assert_eq!(value(&server, "world").await, "0");
 }
 
+/// Otherwise one request with a huge amount would keep its address out for months.
 #[tokio::test]
 async fn a_source_is_not_charged_for_what_can_not_be_counted() {
     let (server, _folder) = start();

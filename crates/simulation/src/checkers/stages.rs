@@ -3,7 +3,7 @@
 //! - Each stage was called by a host: a guest can't control the match (SECURITY.md).
 //! - The stage can be true (SECURITY.md): its round is one of the match, and starts within seconds.
 //! - No host starts a round again, or goes back in it (RELIABILITY.md). The next host may do so: it may come
-//!   from a parted group, or may not have heard of the result (ARCHITECTURE.md, "Who hosts").
+//!   from a parted group, or may not have heard of the result (ELECTION.md).
 //!
 //! The check for forgeries bounds the number of the match.
 

@@ -1,4 +1,4 @@
-//! A player wants to choose its last presses after it has seen the others' (ADR 0029).
+//! A player wants to choose its last presses after it has seen the others' (ADR 0025).
 
 use std::time::Duration;
 

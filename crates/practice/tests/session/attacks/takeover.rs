@@ -1,4 +1,4 @@
-//! A member wants the place of a host whose game works, or wants to remove its players (ADR 0026).
+//! A member wants the place of a host whose game works, or wants to remove its players (ADR 0003).
 
 use game::{Connection, Control, Ending, Event, Input, Opening, limits};
 use practice::clients::{config, key, player};
