@@ -63,7 +63,7 @@ enum Command {
     Play(play::Options),
     /// Run every check and every test, including those in browsers
     Test(test::Options),
-    /// Check the rules about dependencies and sources, in a second
+    /// Check the rules about dependencies, sources and links, in a second
     Invariants,
     /// Run the end-to-end tests in real browsers
     E2e(e2e::Options),

@@ -1,11 +1,12 @@
 //! The invariants of the design that a program can check: what each package may depend on, that all
-//! packages forbid `unsafe`, and what each folder of the app may import.
+//! packages forbid `unsafe`, what each folder of the app may import, and that links lead somewhere.
 //!
 //! Each check takes its subject as a value and returns a sentence for each violation, so that its
 //! tests can give it a broken repository.
 
 mod dependencies;
 mod imports;
+mod links;
 mod manifests;
 mod sources;
 
@@ -37,6 +38,7 @@ pub(crate) fn check(workspace: &Workspace) -> Result<()> {
     violations.extend(manifests::check(workspace)?);
     violations.extend(imports::check(workspace)?);
     violations.extend(sources::check(workspace)?);
+    violations.extend(links::check(workspace)?);
     if !violations.is_empty() {
         bail!("{}", violations.join("\n"));
     }
