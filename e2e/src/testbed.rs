@@ -13,7 +13,7 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use futures_util::{FutureExt as _, future::try_join_all};
 use tempfile::TempDir;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 
 use crate::{
     browser::{Browser, Device, Engine},
@@ -30,6 +30,10 @@ const ARTIFACTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/artifacts");
 /// browsers, so more would be too much for a small machine.
 static PERMITS: Semaphore = Semaphore::const_new(STORIES);
 const STORIES: usize = 3;
+
+/// Held by the story that is the next to run alone. The others that run alone ask for their permits after it has
+/// got them, so they follow each other at the end. Between other stories, each would wait for three to end.
+static NEXT_ALONE: Mutex<()> = Mutex::const_new(());
 
 /// Runs the story of the current test on a testbed of its own, beside others, and fails if a console shows a
 /// problem at the end. If the story fails, `artifacts/<name>` holds a screenshot, the HTML, the console and
@@ -83,7 +87,9 @@ fn run_story<T>(
 ) -> Result<T> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
+        let turn = if permits == STORIES { Some(NEXT_ALONE.lock().await) } else { None };
         let permits = PERMITS.acquire_many(u32::try_from(permits)?).await?;
+        drop(turn);
         let artifacts = Path::new(ARTIFACTS).join(name);
         if artifacts.exists() {
             fs::remove_dir_all(&artifacts)?;

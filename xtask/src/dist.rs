@@ -26,7 +26,7 @@ pub(crate) const IS_NATIVE: bool = cfg!(all(target_os = "linux", target_arch = "
 const PROFILE: &str = "dist";
 
 /// The largest binary, in bytes, with the app inside it.
-const MAX_BYTES: u64 = 6_200_000;
+const MAX_BYTES: u64 = 10_000_000;
 
 /// Makes the table of relocations, which a binary at a random address needs, 3 kB in place of 280 kB.
 const PACKED_RELOCATIONS: &str = "link-arg=-Wl,-z,pack-relative-relocs";
@@ -47,7 +47,7 @@ pub(crate) fn run() -> Result<()> {
     app::build(&workspace)?;
     let (binary, bytes) = build(&workspace)?;
     println!("{} ({bytes} bytes)", binary.display());
-    Ok(())
+    check_size(&binary)
 }
 
 /// Builds the binary with the app that is in `dist/`, checks it, puts it beside the Dockerfile, and

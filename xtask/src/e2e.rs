@@ -3,7 +3,8 @@
 
 use std::{path::PathBuf, process::Command};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
+use cargo_metadata::Message;
 use clap::Args;
 use fs_err as fs;
 
@@ -11,16 +12,20 @@ use crate::{
     app,
     browser::{Chromium, Firefox},
     counterparts::Counterparts,
-    process::{capture, run_openly},
+    process::{capture, command, run_openly, run_quietly},
+    program::{self, Build, SERVER},
     progress, tools,
     workspace::Workspace,
     zip,
 };
 
-/// The arguments with which cargo runs the end-to-end tests. With the whole workspace selected, their
-/// dependencies have the features of the other tests' builds and are not compiled again. The testbed
-/// decides how many of them run at a time.
-const STORIES: &str = "test --workspace --test stories -- --test-threads 8";
+/// The arguments with which cargo builds the end-to-end tests. With the whole workspace selected, their
+/// dependencies have the features of the other tests' builds and are not compiled again.
+const STORIES: &str =
+    "test --workspace --test stories --no-run --message-format json-render-diagnostics";
+
+/// More threads than stories. The testbed then knows all stories, and decides which of them run at a time.
+const THREADS: &str = "--test-threads 512";
 
 /// The selection of tests.
 #[derive(Args)]
@@ -52,35 +57,36 @@ pub(crate) struct Setup {
 /// Something can't be installed or built, or a test fails.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
-    let setup = Setup::obtain(&workspace)?;
+    app::build(&workspace)?;
+    let setup = Setup::obtain(&workspace, program::build(&workspace, SERVER, Build::Tested)?)?;
     let firefox = progress::step("Firefox", |step| Firefox::obtain(step, &workspace))?;
-    let mut list = stories(&workspace, &setup);
-    list.args(&options.words).args(["--list", "--format", "terse"]);
+    let mut stories = stories(&workspace, &setup)?;
     let words = &options.words;
+    let mut list = command(stories.get_program(), "--list --format terse");
+    list.args(words);
     ensure!(
         capture(list)?.contains(": test"),
         "no test has one of these words in its name: {words:?}"
     );
-    let mut stories = all_stories(&workspace, &setup)?;
-    stories.args(&options.words);
+    stories.args(words);
     firefox.pass_to(&mut stories);
     run_openly(stories)
 }
 
-/// The command that runs the end-to-end tests which need nothing but browsers. Those in Firefox need
-/// [`Firefox::pass_to`].
-pub(crate) fn stories(workspace: &Workspace, setup: &Setup) -> Command {
-    let mut stories = workspace.cargo(STORIES);
-    setup.pass_to(&mut stories);
-    stories
-}
-
-/// The command that runs all end-to-end tests, also those with other servers.
+/// Builds the end-to-end tests, and returns the command that runs them. It does not go through cargo, so it
+/// waits for no other build. The tests in Firefox need [`Firefox::pass_to`].
 ///
 /// # Errors
-/// A program that the tests need can't be installed, or there is no app.
-pub(crate) fn all_stories(workspace: &Workspace, setup: &Setup) -> Result<Command> {
-    let mut stories = stories(workspace, setup);
+/// The tests do not compile, a program that they need can't be installed, or there is no app.
+pub(crate) fn stories(workspace: &Workspace, setup: &Setup) -> Result<Command> {
+    let built = progress::step("stories", |step| run_quietly(step, workspace.cargo(STORIES)))?;
+    let program = Message::parse_stream(built.as_bytes()).find_map(|message| match message {
+        Ok(Message::CompilerArtifact(built)) if built.target.name == "stories" => built.executable,
+        _ => None,
+    });
+    let mut stories = command(program.context("cargo has not named the tests' program")?, THREADS);
+    stories.current_dir(workspace.root().join("e2e"));
+    setup.pass_to(&mut stories);
     Counterparts::obtain(workspace)?.pass_to(&mut stories);
     stories.env("SEESAW_ZIP", zip::pack(workspace, &zip::Options::default())?);
     Ok(stories)
@@ -91,7 +97,7 @@ pub(crate) fn all_stories(workspace: &Workspace, setup: &Setup) -> Result<Comman
 /// # Errors
 /// Something can't be installed or built.
 pub(crate) fn program(workspace: &Workspace, name: &str) -> Result<Command> {
-    let setup = Setup::obtain(workspace)?;
+    let setup = Setup::obtain(workspace, app::build_server(workspace)?)?;
     let mut program = workspace.cargo(&format!("run --quiet --package e2e --bin {name} --"));
     setup.pass_to(&mut program);
     Ok(program)
@@ -119,10 +125,13 @@ pub(crate) fn take_screenshots(options: &ScreenshotOptions) -> Result<()> {
 }
 
 impl Setup {
-    fn obtain(workspace: &Workspace) -> Result<Self> {
+    /// Obtains what tests of `server` need.
+    ///
+    /// # Errors
+    /// Something can't be installed.
+    pub(crate) fn obtain(workspace: &Workspace, server: PathBuf) -> Result<Self> {
         let chromium = progress::step("Chromium", Chromium::obtain)?;
         let axe_core = progress::step("axe-core", |step| tools::obtain_axe_core(step, workspace))?;
-        let server = app::build_server(workspace)?;
         Ok(Self { server, chromium, axe_core })
     }
 

@@ -61,7 +61,7 @@ struct Cli {
 enum Command {
     /// Build the game, serve it and open it in the browser
     Play(play::Options),
-    /// Run every check and every test, including those in browsers
+    /// Run every check and every test, including those in browsers, or some parts of them
     Test(test::Options),
     /// Check the rules about dependencies, sources and links, in a second
     Invariants,

@@ -18,7 +18,9 @@ pub(crate) const BOT: Program = ("bot", "seesaw-bot");
 /// How a program is built.
 #[derive(Clone, Copy)]
 pub(crate) enum Build {
-    Debug,
+    /// Not optimised, with the features that the tests of the workspace give its dependencies. After the tests
+    /// were built, nothing is compiled again.
+    Tested,
     Release,
     /// Optimised, and linked with musl, which has one version of each function. So a program runs the same
     /// instructions on every machine. `glibc` chooses its functions by the processor.
@@ -34,15 +36,18 @@ pub(crate) fn build(
     (package, program): Program,
     build: Build,
 ) -> Result<PathBuf> {
+    let alone = |options: &str| format!("{options} --package {package}");
     let (options, folder) = match build {
-        Build::Debug => (String::new(), "debug".to_owned()),
-        Build::Release => ("--release".to_owned(), "release".to_owned()),
-        Build::Static => {
-            (format!("--release --target {}", dist::TARGET), format!("{}/release", dist::TARGET))
-        }
+        // A test among the targets brings in the features of all development dependencies.
+        Build::Tested => ("--workspace --test stories".to_owned(), "debug".to_owned()),
+        Build::Release => (alone("--release"), "release".to_owned()),
+        Build::Static => (
+            alone(&format!("--release --target {}", dist::TARGET)),
+            format!("{}/release", dist::TARGET),
+        ),
     };
     progress::step(program, |step| {
-        let line = format!("build {options} --package {package} --bin {program}");
+        let line = format!("build {options} --bin {program}");
         run_quietly(step, workspace.cargo(&line)).map(drop)
     })?;
     Ok(workspace.target().join(folder).join(format!("{program}{}", env::consts::EXE_SUFFIX)))

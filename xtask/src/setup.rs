@@ -7,7 +7,7 @@ use crate::{
     browser::{Chromium, Firefox},
     counterparts::Counterparts,
     dist, progress, rust,
-    tools::{self, BUILD, CARGO_DENY, CARGO_PUBLIC_API, LIGHTHOUSE, Toolbox},
+    tools::{self, BIOME, BUILD, CARGO_DENY, CARGO_PUBLIC_API, LIGHTHOUSE, TYPESCRIPT, Toolbox},
     workspace::Workspace,
 };
 
@@ -19,8 +19,10 @@ pub(crate) fn run() -> Result<()> {
     let workspace = Workspace::load()?;
     progress::step("Rust's browser target", rust::ensure_wasm_target)?;
     progress::step("clippy and rustfmt", rust::ensure_lint_tools)?;
-    let tools =
-        BUILD.into_iter().chain([&CARGO_DENY, &CARGO_PUBLIC_API, &LIGHTHOUSE]).collect::<Vec<_>>();
+    let tools = BUILD
+        .into_iter()
+        .chain([&CARGO_DENY, &CARGO_PUBLIC_API, &LIGHTHOUSE, &BIOME, &TYPESCRIPT])
+        .collect::<Vec<_>>();
     let tools = progress::step("tools", |step| Toolbox::obtain(step, &workspace, &tools))?;
     let axe_core = progress::step("axe-core", |step| tools::obtain_axe_core(step, &workspace))?;
     let chromium = progress::step("Chromium", Chromium::obtain)?;

@@ -11,6 +11,10 @@ use crate::{process::run_openly, workspace::Workspace};
 /// The profile of the root's `Cargo.toml` for simulations. Fuzzing uses it too.
 pub(crate) const PROFILE: &str = "simulation";
 
+/// Builds the program with rules that can be broken on purpose. None is broken until an option asks for it, so
+/// the test command uses this one build for all its simulations.
+const MUTANTS: &str = "--features mutants";
+
 /// Everything after `sim` is for that program, `--help` too.
 #[derive(Args)]
 #[command(disable_help_flag = true)]
@@ -25,7 +29,9 @@ pub(crate) struct Options {
 /// # Errors
 /// It can't be built, or a seed fails.
 pub(crate) fn run(options: &Options) -> Result<()> {
-    run_sim(&Workspace::load()?, &options.options)
+    let changes_rules =
+        options.options.iter().any(|option| option == "--mutants" || option == "--suspicion");
+    run_sim(&Workspace::load()?, if changes_rules { MUTANTS } else { "" }, &options.options)
 }
 
 /// Runs this many seeds from the first on, of matches and of worlds of counters.
@@ -35,8 +41,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 pub(crate) fn play_first(seeds: u64) -> Result<()> {
     let workspace = Workspace::load()?;
     let seeds = ["--seeds".into(), seeds.to_string().into()];
-    run_sim(&workspace, &seeds)?;
-    run_sim(&workspace, &[&seeds[..], &["--counter".into()]].concat())
+    run_sim(&workspace, MUTANTS, &seeds)?;
+    run_sim(&workspace, MUTANTS, &[&seeds[..], &["--counter".into()]].concat())
 }
 
 /// Breaks rules of the game on purpose, one at a time, and finds a seed that notices each.
@@ -44,13 +50,10 @@ pub(crate) fn play_first(seeds: u64) -> Result<()> {
 /// # Errors
 /// Those of [`run`]; no seed notices a broken rule.
 pub(crate) fn find_mutants() -> Result<()> {
-    run_sim(&Workspace::load()?, &["--mutants".into()])
+    run_sim(&Workspace::load()?, MUTANTS, &["--mutants".into()])
 }
 
-fn run_sim(workspace: &Workspace, options: &[OsString]) -> Result<()> {
-    let changes_rules =
-        options.iter().any(|option| option == "--mutants" || option == "--suspicion");
-    let features = if changes_rules { "--features mutants" } else { "" };
+fn run_sim(workspace: &Workspace, features: &str, options: &[OsString]) -> Result<()> {
     let line = format!("run --quiet --package sim --profile {PROFILE} {features} --");
     let mut sim = workspace.cargo(&line);
     sim.args(options);

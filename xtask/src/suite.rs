@@ -21,6 +21,7 @@ pub(crate) struct Suite<'a> {
 }
 
 /// The value that a step returned, or the reason why there is none.
+#[derive(Clone)]
 pub(crate) struct Product<T>(Result<T, Skip>);
 
 struct Row<'a> {

@@ -56,7 +56,7 @@ const TRUNK: Tool = Tool {
 
 /// Writes the JavaScript between the app and the browser, and runs tests in a browser. It is not
 /// compiled with its lock file, which names a withdrawn version of a dependency.
-const WASM_BINDGEN: Tool = Tool {
+pub(crate) const WASM_BINDGEN: Tool = Tool {
     name: "wasm-bindgen",
     source: Source::Crates("wasm-bindgen-cli", ""),
     programs: &["wasm-bindgen", WASM_RUNNER],
@@ -101,6 +101,14 @@ pub(crate) const CARGO_PUBLIC_API: Tool = Tool {
 /// Audits a page.
 pub(crate) const LIGHTHOUSE: Tool =
     Tool { name: "lighthouse", source: Source::Npm, programs: &["lighthouse"] };
+
+/// Lints JavaScript.
+pub(crate) const BIOME: Tool =
+    Tool { name: "@biomejs/biome", source: Source::Npm, programs: &["biome"] };
+
+/// Checks the types that JavaScript states in its comments.
+pub(crate) const TYPESCRIPT: Tool =
+    Tool { name: "typescript", source: Source::Npm, programs: &["tsc"] };
 
 /// A script that checks the accessibility of the page that it is loaded into.
 const AXE_CORE: Tool = Tool { name: "axe-core", source: Source::Npm, programs: &[] };
@@ -406,6 +414,8 @@ mod tests {
             &CARGO_DENY,
             &CARGO_PUBLIC_API,
             &LIGHTHOUSE,
+            &BIOME,
+            &TYPESCRIPT,
             &AXE_CORE,
             &PEER_SERVER,
             &PEERJS,

@@ -52,6 +52,16 @@ impl Workspace {
     pub(crate) fn cargo(&self, line: &str) -> Command {
         let mut cargo = command(env::var_os("CARGO").unwrap_or("cargo".into()), line);
         cargo.current_dir(self.root());
+        // `cargo run` describes xtask's own package in these. The build script of ring watches them, so with them
+        // cargo would compile it again, and all that is above it, after each cargo that a person has started.
+        let is_about_xtask = |name: &str| {
+            ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|start| name.starts_with(start))
+        };
+        for (name, _) in
+            env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_about_xtask))
+        {
+            cargo.env_remove(name);
+        }
         cargo
     }
 

@@ -1,6 +1,6 @@
 //! Faults that can be switched on, one at a time, to show that the checkers of the simulation find
 //! them, and a limit that can be set, to compare its values. They exist only with the feature `mutants`,
-//! which only `cargo xtask sim --mutants` and `--suspicion` enable. Without it both functions are constants,
+//! which only builds of the program `sim` enable. Without it both functions are constants,
 //! and the compiler removes them.
 
 /// A rule that is broken on purpose.

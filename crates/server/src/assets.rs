@@ -12,9 +12,11 @@ use tokio::time::timeout;
 /// How long reading a file may take, for a folder on a network drive that does not respond.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The app as trunk builds it. Release builds embed the files; development builds read them from
-/// the folder at run time. The folder may be missing, because the crate must compile before the app
-/// is built.
+/// The folder of the app, which development builds read at run time.
+const BUILT_APP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
+
+/// The app as trunk builds it, in release builds. The folder may be missing, because a development build
+/// must compile before the app is built.
 #[derive(RustEmbed)]
 #[folder = "../../dist"]
 #[allow_missing = true]
@@ -52,14 +54,17 @@ impl Assets {
             return None;
         }
         match self {
+            Self::Embedded if cfg!(debug_assertions) => read(Path::new(BUILT_APP), path).await,
             Self::Embedded => embedded(path),
-            Self::Folder(folder) => {
-                let reading = tokio::fs::read(folder.join(path));
-                let bytes = timeout(READ_TIMEOUT, reading).await.ok()?.ok()?;
-                Some(Bytes::from(bytes).into())
-            }
+            Self::Folder(folder) => read(folder, path).await,
         }
     }
+}
+
+/// A file in a folder.
+async fn read(folder: &Path, path: &str) -> Option<Asset> {
+    let bytes = timeout(READ_TIMEOUT, tokio::fs::read(folder.join(path))).await.ok()?.ok()?;
+    Some(Bytes::from(bytes).into())
 }
 
 /// A file in the binary.

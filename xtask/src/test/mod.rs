@@ -1,18 +1,22 @@
-//! Runs every check and every test. The steps are in the order in which they find faults cheaply.
-//! A new step is one line in one of the functions below, usually a call of [`Suite::cargo`]: its
-//! name, the products of earlier steps that it needs, and cargo's arguments.
+//! Runs every check and every test, or the [parts](Part) that are named. A new step is one line in one of the
+//! functions below, usually a call of [`Suite::cargo`]: its name, the products of earlier steps that it needs,
+//! and cargo's arguments.
 
+mod background;
 mod crdt_release;
+mod part;
+mod scripts;
 
 use std::{path::PathBuf, process::Command};
 
 use anyhow::Result;
 use clap::Args;
 
+use self::{background::Background, part::Part};
 use crate::{
     app, bench,
     browser::{Chromium, Firefox},
-    counterparts, dist,
+    counterparts,
     e2e::{self, Setup},
     invariants, lighthouse, load, mutation,
     process::{run_openly, run_quietly},
@@ -20,7 +24,7 @@ use crate::{
     progress::{self, Skip},
     rust, sim, size,
     suite::{Product, Suite},
-    tools::{self, BUILD, CARGO_DENY, Toolbox, WASM_RUNNER},
+    tools::{CARGO_DENY, Toolbox, WASM_BINDGEN, WASM_RUNNER},
     workspace::Workspace,
 };
 
@@ -34,39 +38,67 @@ const WASM_TEST_TIMEOUT_S: &str = "120";
 /// which take seconds.
 const SIMULATED_SEEDS: u64 = 2_000;
 
-/// The steps to leave out.
+/// The parts to run.
 #[derive(Args)]
 pub(crate) struct Options {
+    /// Run only these parts [default: all]
+    #[arg(value_name = "PART", value_delimiter = ',', conflicts_with = "quick")]
+    parts: Vec<Part>,
     /// Leave out the browsers and the release builds
     #[arg(long)]
     quick: bool,
+    /// Run nothing beside the end-to-end tests
+    #[arg(long)]
+    serial: bool,
 }
 
-/// Runs all steps and prints what each took.
+/// Runs the steps and prints what each took.
 ///
 /// # Errors
 /// A step failed; the error names all that did.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
+    let parts = Part::select(&options.parts, options.quick);
+    let overlaps = parts.contains(&Part::Stories) && !options.serial && Background::is_possible();
+    let (beside, parts): (Vec<_>, Vec<_>) =
+        parts.into_iter().partition(|part| overlaps && part.has_no_time_limit());
     let mut suite = Suite::new(&workspace);
-    let lint_tools = suite.quiet("clippy and rustfmt", rust::ensure_lint_tools);
-    let wasm_target = suite.quiet("Rust's browser target", rust::ensure_wasm_target);
-    check_text(&mut suite, &workspace, &lint_tools);
-    check_dependencies(&mut suite, &workspace);
-    lint(&mut suite, &workspace, &lint_tools, &wasm_target);
-    test_natively(&mut suite, &workspace);
-    crdt_release::check(&mut suite, &workspace);
-    if !options.quick {
-        suite.open("instructions and allocations", || bench::counts::check(&workspace, false));
-        test_in_browsers(&mut suite, &workspace, &wasm_target);
+    // Built when the first part needs it.
+    let mut served = None;
+    let mut server = |suite: &mut Suite<'_>| {
+        served.get_or_insert_with(|| build_app_and_server(suite, &workspace)).clone()
+    };
+    for part in parts {
+        let suite = &mut suite;
+        match part {
+            Part::Text => check_text(suite, &workspace),
+            Part::Scripts => check_scripts(suite, &workspace),
+            Part::Dependencies => check_dependencies(suite, &workspace),
+            Part::Clippy => lint(suite),
+            Part::Unit => test_natively(suite, &workspace),
+            Part::Docs => check_documentation(suite, &workspace),
+            Part::Simulation => simulate(suite),
+            Part::Crdt => crdt_release::check(suite, &workspace),
+            Part::Counts => count(suite, &workspace),
+            Part::Browser => test_in_chromium(suite, &workspace),
+            Part::Size => check_size(&server(suite), suite, &workspace),
+            Part::Load => attack(&server(suite), suite, &workspace),
+            Part::Lighthouse => audit(&server(suite), suite, &workspace),
+            Part::Stories => test_end_to_end(&server(suite), suite, &workspace, &beside),
+        }
     }
     suite.finish()
 }
 
-fn check_text(suite: &mut Suite<'_>, workspace: &Workspace, lint_tools: &Product<()>) {
-    suite.cargo("format", &[lint_tools], "fmt --all --check");
+fn check_text(suite: &mut Suite<'_>, workspace: &Workspace) {
+    let rustfmt = suite.quiet("rustfmt is installed", rust::ensure_lint_tools);
+    suite.cargo("format", &[&rustfmt], "fmt --all --check");
     suite.quiet("invariants", |_| invariants::check(workspace));
     suite.quiet("explained mutants", |_| mutation::check_document(workspace));
+}
+
+fn check_scripts(suite: &mut Suite<'_>, workspace: &Workspace) {
+    suite.quiet("JavaScript", |step| scripts::check(step, workspace));
 }
 
 /// Checks the dependencies' licences and sources, and their security advisories where the database
@@ -90,40 +122,46 @@ fn check_dependencies(suite: &mut Suite<'_>, workspace: &Workspace) {
     });
 }
 
-fn lint(
-    suite: &mut Suite<'_>,
-    workspace: &Workspace,
-    lint_tools: &Product<()>,
-    wasm_target: &Product<()>,
-) {
-    suite.cargo("clippy", &[lint_tools], "clippy --workspace --all-targets -- -D warnings");
+fn lint(suite: &mut Suite<'_>) {
+    let clippy = suite.quiet("clippy is installed", |step| {
+        rust::ensure_lint_tools(step).and_then(|()| rust::ensure_wasm_target(step))
+    });
+    suite.cargo("clippy", &[&clippy], "clippy --workspace --all-targets -- -D warnings");
     // Cargo does not count them among all targets, because only `--test stories` runs them.
     suite.cargo(
         "clippy for the end-to-end tests",
-        &[lint_tools],
+        &[&clippy],
         "clippy --workspace --test stories -- -D warnings",
     );
     suite.cargo(
         "clippy for the browser",
-        &[lint_tools, wasm_target],
+        &[&clippy],
         "clippy --package seesaw --all-targets --target wasm32-unknown-unknown -- -D warnings",
     );
-    suite.quiet("documentation", |step| {
-        let mut doc = workspace.cargo("doc --workspace --no-deps --document-private-items");
-        doc.env("RUSTDOCFLAGS", RUSTDOC_FLAGS);
-        run_quietly(step, doc)
-    });
 }
 
 fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
     // Without them, the tests that need them say that they are skipped.
-    suite.quiet("nats-server and nginx", |step| {
+    suite.quiet("programs beside the server", |step| {
         counterparts::obtain_for_server(step).map_err(|error| Skip(format!("{error:#}")).into())
     });
     suite.open("unit and property tests", || {
         run_openly(workspace.cargo("test --workspace --lib --bins --tests --examples"))
     });
+}
+
+fn check_documentation(suite: &mut Suite<'_>, workspace: &Workspace) {
+    suite.quiet("documentation", |step| {
+        // With the examples, the dependencies have the features with which clippy has checked them.
+        let targets = "--workspace --lib --bins --examples";
+        let mut doc = workspace.cargo(&format!("doc {targets} --no-deps --document-private-items"));
+        doc.env("RUSTDOCFLAGS", RUSTDOC_FLAGS);
+        run_quietly(step, doc)
+    });
     suite.open("doc tests", || run_openly(workspace.cargo("test --workspace --doc")));
+}
+
+fn simulate(suite: &mut Suite<'_>) {
     suite.open("simulation", || sim::play_first(SIMULATED_SEEDS));
     suite.open("broken rules of the game", sim::find_mutants);
     suite.cargo(
@@ -133,76 +171,82 @@ fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
     );
 }
 
-fn test_in_browsers(suite: &mut Suite<'_>, workspace: &Workspace, wasm_target: &Product<()>) {
-    let tools = suite.quiet("build tools", |step| Toolbox::obtain(step, workspace, &BUILD));
-    let chromium = suite.quiet("Chromium", Chromium::obtain);
+fn count(suite: &mut Suite<'_>, workspace: &Workspace) {
+    suite.open("instructions and allocations", || bench::counts::check(workspace, false));
+}
+
+fn test_in_chromium(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.open("tests in Chromium", || {
-        wasm_target.get()?;
-        test_wasm(workspace, tools.get()?, chromium.get()?)
+        let tools = progress::step("test runner", |step| {
+            rust::ensure_wasm_target(step)?;
+            Toolbox::obtain(step, workspace, &[&WASM_BINDGEN])
+        })?;
+        test_wasm(workspace, &tools, &progress::step("Chromium", Chromium::obtain)?)
     });
-    let app = suite.open("app", || {
-        wasm_target.get()?;
-        tools.get()?;
-        app::build(workspace)
-    });
+}
+
+/// Builds the app as it is released, and returns the path of a server for it. That is the server of the
+/// unit tests, which costs no second compilation; `cargo xtask dist` checks the one that is released.
+fn build_app_and_server(suite: &mut Suite<'_>, workspace: &Workspace) -> Product<PathBuf> {
+    suite.open("app and server", || {
+        app::build(workspace)?;
+        program::build(workspace, SERVER, Build::Tested)
+    })
+}
+
+fn check_size(server: &Product<PathBuf>, suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.open("size", || {
-        app.get()?;
+        server.get()?;
         println!("{}", size::check(&workspace.dist())?);
         Ok(())
     });
-    let server = suite.open("server", || {
-        app.get()?;
-        build_server(workspace)
-    });
-    if dist::IS_NATIVE {
-        suite.open("size of the server", || dist::check_size(server.get()?));
-    }
+}
+
+fn attack(server: &Product<PathBuf>, suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.open("signalling under attack", || load::check(workspace, server.get()?));
+}
+
+fn audit(server: &Product<PathBuf>, suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.open("lighthouse", || {
-        let (server, chromium) = (server.get()?, chromium.get()?);
+        let (server, chromium) = (server.get()?, progress::step("Chromium", Chromium::obtain)?);
         let audit =
-            progress::step("audit", |step| lighthouse::check(step, workspace, server, chromium))?;
+            progress::step("audit", |step| lighthouse::check(step, workspace, server, &chromium))?;
         println!("{audit}");
         Ok(())
     });
-    let axe_core = suite.quiet("axe-core", |step| tools::obtain_axe_core(step, workspace));
-    test_end_to_end(suite, workspace, || {
-        let (server, axe_core) = (server.get()?.clone(), axe_core.get()?.clone());
-        Ok(Setup { server, chromium: chromium.get()?.clone(), axe_core })
-    });
 }
 
-/// Builds the static binary that is released, where it can be built. The steps after this one test it.
-fn build_server(workspace: &Workspace) -> Result<PathBuf> {
-    if !dist::IS_NATIVE {
-        return program::build(workspace, SERVER, Build::Release);
-    }
-    let (binary, bytes) = dist::build(workspace)?;
-    println!("{}: {bytes} bytes", binary.display());
-    Ok(binary)
-}
-
-/// Runs the end-to-end tests in Chromium, and then those in Firefox if it can be installed.
+/// Runs the end-to-end tests, those in Firefox if it can be installed, and `beside` in the background.
 fn test_end_to_end(
+    server: &Product<PathBuf>,
     suite: &mut Suite<'_>,
     workspace: &Workspace,
-    setup: impl Fn() -> Result<Setup>,
+    beside: &[Part],
 ) {
-    suite.open("end to end", || {
-        let mut stories = e2e::all_stories(workspace, &setup()?)?;
-        stories.args(["--skip", "firefox"]);
-        run_openly(stories)
-    });
     let firefox = suite.quiet("Firefox", |step| {
         Firefox::obtain(step, workspace).map_err(|error| Skip(format!("{error:#}")).into())
     });
-    suite.open("end to end in Firefox", || {
-        let firefox = firefox.get()?;
-        let mut stories = e2e::stories(workspace, &setup()?);
-        stories.arg("firefox");
-        firefox.pass_to(&mut stories);
-        run_openly(stories)
+    // All of it is ready before the other process takes the locks of cargo and of the system's packages.
+    let mut stories = None;
+    let prepared = suite.open("programs of the end-to-end tests", || {
+        let setup = Setup::obtain(workspace, server.get()?.clone())?;
+        let stories = stories.insert(e2e::stories(workspace, &setup)?);
+        match firefox.get() {
+            Ok(firefox) => firefox.pass_to(stories),
+            Err(_) => {
+                stories.args(["--skip", "firefox"]);
+            }
+        }
+        Ok(())
     });
+    let background = (!beside.is_empty()).then(|| Background::start(workspace, beside));
+    suite.open("end to end", || {
+        prepared.get()?;
+        stories.map_or(Ok(()), run_openly)
+    });
+    if let Some(background) = background {
+        suite.open("the parts beside it", || background?.finish());
+    }
 }
 
 fn test_wasm(workspace: &Workspace, tools: &Toolbox, chromium: &Chromium) -> Result<()> {
