@@ -2,6 +2,7 @@
 //! environment variable too. The names of the official `PeerServer`'s options are accepted, with its
 //! units.
 
+mod acme;
 mod connections;
 mod ice;
 mod signalling;
@@ -11,11 +12,12 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use async_nats::ServerAddr;
-use clap::builder::{BoolishValueParser, OsStringValueParser, TypedValueParser};
+use clap::builder::{ArgPredicate, BoolishValueParser, OsStringValueParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand};
 use counter::CounterName;
 use tracing_subscriber::filter::Targets;
 
+use self::acme::AcmeOptions;
 use self::connections::{ProxyOptions, TlsOptions};
 use self::ice::IceOptions;
 use self::signalling::{LimitOptions, RealmOptions};
@@ -40,8 +42,9 @@ pub struct Cli {
     #[arg(long, short = 'H', alias = "host", value_name = "ADDR", env = "SEESAW_LISTEN")]
     pub listen: Option<IpAddr>,
 
-    /// The port to listen on; 0 for any free port
-    #[arg(long, short, default_value_t = PORT, env = "SEESAW_PORT")]
+    /// The port to listen on; 0 for any free port; with `--domain` the default is 443
+    #[arg(long, short, default_value_t = PORT, default_value_if("domain", ArgPredicate::IsPresent, "443"),
+          env = "SEESAW_PORT")]
     pub port: u16,
 
     /// The path below which everything but the health checks is served, for a proxy that passes it on
@@ -109,6 +112,9 @@ pub struct Cli {
     limits: LimitOptions,
 
     #[command(flatten)]
+    acme: AcmeOptions,
+
+    #[command(flatten)]
     tls: TlsOptions,
 
     #[command(flatten)]
@@ -154,6 +160,7 @@ impl From<&Cli> for Config {
             allow_discovery: cli.realm.allow_discovery,
             path: cli.path.clone(),
             tls: cli.tls.source(),
+            acme: cli.acme.config(),
             proxies: cli.proxies.trusted(),
             origins: cli.realm.origins(cli.public_url.as_ref()),
             lan: cli.lan,
@@ -337,6 +344,14 @@ mod tests {
         assert_eq!((nats.servers.len(), &*nats.realm), (2, "games"));
         assert!(is_refused(&["--nats=nats://a", "--nats-realm=a.b"]));
         assert!(is_refused(&["--nats-realm=*"]) && is_refused(&["--nats="]));
+    }
+
+    #[test]
+    fn a_domain_is_served_on_the_usual_ports_unless_others_are_named() {
+        let config = parsed(&["--domain", "games.example"]);
+        assert_eq!((config.port, config.acme.map(|acme| acme.http_port)), (443, Some(80)));
+        assert_eq!(parsed(&["--domain=games.example", "--port=8443"]).port, 8_443);
+        assert!(is_refused(&["--acme-directory=http://127.0.0.1:1/dir"]));
     }
 
     #[test]

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use broker::limits;
 
+use crate::acme::AcmeConfig;
 use crate::base_path::BasePath;
 use crate::counter::CounterConfig;
 use crate::ice::IceConfig;
@@ -41,6 +42,8 @@ pub struct Config {
     pub path: BasePath,
     /// The certificate for TLS; `None` to serve without TLS.
     pub tls: Option<CertificateSource>,
+    /// The domain for which the server obtains its own certificate, in place of [`Config::tls`].
+    pub acme: Option<AcmeConfig>,
     /// The proxies that may name the client's address.
     pub proxies: TrustedProxies,
     /// The origins whose pages may use the signalling and the counter.
@@ -91,6 +94,7 @@ impl Default for Config {
             allow_discovery: false,
             path: BasePath::default(),
             tls: None,
+            acme: None,
             proxies: TrustedProxies::default(),
             origins: AllowedOrigins::default(),
             lan: false,

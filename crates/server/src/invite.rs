@@ -1,7 +1,8 @@
-//! `/invite.json`: the origins at which other machines on the local network reach this server. A
-//! page that was opened at `localhost` needs them to show a link that works on other machines.
+//! `/invite.json`: the origins at which other machines reach this server. A page that was opened at
+//! `localhost` needs them to show a link that works on other machines.
 //!
-//! The server tells them only if the operator asked for it (`--lan`), and then only to pages on this
+//! With a public URL, such as that of a tunnel, the answer is that one. The addresses on the local network are
+//! private. The server tells them only if the operator asked for it (`--lan`), and then only to pages on this
 //! machine. Pages elsewhere already know an address that works. Without the option nobody gets
 //! them: a proxy on this machine has a loopback address, may name a loopback host, and need not
 //! leave any mark in the request, so a request does not show that it came through one.
@@ -14,29 +15,43 @@ use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
 use crate::addresses;
+use crate::config::Config;
 use crate::proxies::is_proxied;
 
 /// The facts about the server that the handler needs.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Invitation {
-    /// Whether the origins may be told at all.
-    pub(crate) lan: bool,
+    /// What the page puts before its own path to get the public URL.
+    public: Option<String>,
+    /// Whether the origins on the local network may be told at all.
+    lan: bool,
     /// `http` or `https`.
-    pub(crate) scheme: &'static str,
+    scheme: &'static str,
     /// The socket address that the server listens on.
-    pub(crate) listening: SocketAddr,
+    listening: SocketAddr,
 }
 
-/// Responds with the origins if the request comes from this machine, else with an empty list. The most
-/// likely one comes first.
+impl Invitation {
+    pub(crate) fn new(config: &Config, scheme: &'static str, listening: SocketAddr) -> Self {
+        let public = config.public_url.as_ref().map(ToString::to_string);
+        let public = public.and_then(|url| url.strip_suffix(config.path.as_str()).map(Into::into));
+        Self { public, lan: config.lan, scheme, listening }
+    }
+}
+
+/// Responds with the origins that the client may know. The most likely one comes first.
 pub(crate) async fn serve(
-    State(Invitation { lan, scheme, listening }): State<Invitation>,
+    State(Invitation { public, lan, scheme, listening }): State<Invitation>,
     ConnectInfo(client): ConnectInfo<SocketAddr>,
     headers: HeaderMap,
 ) -> Response {
     let host = headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let tell = lan && !is_proxied(&headers) && is_this_machine(client.ip(), host);
-    let origins = if tell { addresses::lan_origins(scheme, listening) } else { Vec::new() };
+    let origins = match public {
+        Some(public) => vec![public],
+        None if tell => addresses::lan_origins(scheme, listening),
+        None => Vec::new(),
+    };
     let headers = [(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "no-store")];
     (headers, json!({ "origins": origins }).to_string()).into_response()
 }

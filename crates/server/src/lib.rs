@@ -31,6 +31,7 @@
 //! # }
 //! ```
 
+mod acme;
 mod addresses;
 pub mod announce;
 mod assets;
@@ -74,6 +75,7 @@ mod turn_secret;
 mod upgrade;
 mod websocket;
 
+pub use acme::{AcmeConfig, AcmeError, Domain, DomainError};
 pub use base_path::{BasePath, BasePathError};
 pub use config::Config;
 pub use counter::{BackupError, CounterCommand, CounterConfig, CounterError, UnusableStore};

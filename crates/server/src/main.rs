@@ -1,12 +1,15 @@
 //! The program `seesaw-server`: reads the command line, opens the port, prints the address, and
 //! serves until it receives a signal to stop. `seesaw-server counter` works on a store instead.
 
+mod completions;
+
+use std::env;
 use std::error::Error;
 use std::io::{IsTerminal, stdin, stdout};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use clap::Parser;
+use clap::{CommandFactory, FromArgMatches};
 use server::cli::{Cli, Command};
 use server::{Config, Reload, Server, announce, logs, raise_file_limit};
 use tokio::runtime::Runtime;
@@ -20,7 +23,12 @@ compile_error!("a panic in a handler must not end the server");
 const LAST_WAIT: Duration = Duration::from_millis(50);
 
 fn main() -> ExitCode {
-    let cli = Cli::parse();
+    let mut command = completions::with_option(Cli::command());
+    let matches = command.get_matches_mut();
+    if completions::print_if_asked(&mut command, &matches) {
+        return ExitCode::SUCCESS;
+    }
+    let cli = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     let outcome = match &cli.command {
         Some(Command::Counter(command)) => command.run(stdin(), &mut stdout()).map_err(Into::into),
         None => start(&cli),
@@ -47,7 +55,7 @@ async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
     let server = Server::bind(Config::from(cli))?;
     info!(files, "the limit of open files, which bounds the number of connections");
     let mut out = stdout();
-    let with_qr = cli.qr || out.is_terminal();
+    let with_qr = cli.qr || out.is_terminal() || has_no_options();
     if let Err(error) = announce::announce(&mut out, &server, with_qr) {
         warn!(%error, "can't print the address");
     }
@@ -56,6 +64,14 @@ async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
         reload_at_hangup(server.reload())?;
     }
     Ok(server.run(shutdown_signal()?).await?)
+}
+
+/// Whether the program runs as it was installed, with no argument and none of its variables. Then a person has
+/// started it, wherever its output goes.
+fn has_no_options() -> bool {
+    let mut variables = env::vars_os().map(|(name, _)| name);
+    env::args_os().len() == 1
+        && !variables.any(|name| name.to_string_lossy().starts_with("SEESAW_"))
 }
 
 /// Reads the certificate again at each SIGHUP.

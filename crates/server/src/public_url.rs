@@ -60,9 +60,13 @@ impl Display for PublicUrl {
 impl PublicUrl {
     /// The origin of the page, as browsers write it.
     pub(crate) fn origin(&self) -> Option<Origin> {
-        let (scheme, rest) = self.0.split_once("://")?;
-        let (host, _) = rest.split_once('/')?;
-        format!("{scheme}://{host}").to_ascii_lowercase().parse().ok()
+        self.split().0.to_ascii_lowercase().parse().ok()
+    }
+
+    /// The scheme with the host, and the path.
+    pub(crate) fn split(&self) -> (&str, &str) {
+        let path = self.0.match_indices('/').nth(2);
+        self.0.split_at(path.expect("parsing has put a slash behind the host").0)
     }
 
     /// The page with the absolute URL of its preview picture.

@@ -14,6 +14,7 @@ use tokio_util::task::TaskTracker;
 use tower_http::catch_panic::CatchPanicLayer;
 use tracing::{error, info, warn};
 
+use crate::acme::{Acme, AcmeError};
 use crate::base_path::BasePath;
 use crate::config::Config;
 use crate::connections::Port;
@@ -43,6 +44,7 @@ pub struct Server {
     address: SocketAddr,
     metrics: Option<(TcpListener, SocketAddr)>,
     tls: Option<Tls>,
+    acme: Option<Acme>,
     tally: Arc<Tally>,
     counter: Option<Opened>,
 }
@@ -60,6 +62,9 @@ pub enum StartError {
     /// It has no certificate to serve with.
     #[error(transparent)]
     Certificate(#[from] CertificateError),
+    /// It can't serve its domain.
+    #[error(transparent)]
+    Acme(#[from] AcmeError),
     /// It can't use the store of the world counter.
     #[error("the world counter can't start (an empty `SEESAW_STORE` opens the game without it)")]
     Counter(#[from] CounterError),
@@ -103,15 +108,14 @@ impl Server {
     /// # Panics
     ///
     /// If it is called outside of a tokio runtime.
-    pub fn bind(config: Config) -> Result<Self, StartError> {
+    pub fn bind(mut config: Config) -> Result<Self, StartError> {
         let (listener, address) = listen(config.listen, config.port, ["--listen", "--port"])?;
         let metrics = config.metrics.map(|at| listen(Some(at.ip()), at.port(), ["--metrics"; 2]));
         let metrics = metrics.transpose().map_err(StartError::Metrics)?;
-        let tls = config.tls.clone();
-        let tls = tls.map(|source| Tls::new(source, &addresses::own_addresses(address)));
-        let (tls, tally) = (tls.transpose()?, Arc::default());
+        let (tls, acme) = open_tls(&mut config, address)?;
+        let tally = Arc::default();
         let counter = config.counter.as_ref().map(Opened::new).transpose()?;
-        Ok(Self { config, listener, address, metrics, tls, tally, counter })
+        Ok(Self { config, listener, address, metrics, tls, acme, tally, counter })
     }
 
     /// The address that the server listens on, with the actual port.
@@ -186,6 +190,7 @@ impl Server {
             // It has permits of its own, or a probe would fail while somebody floods the public port.
             tasks.spawn(self.port(router, &stopping, &tasks).serve(listener));
         }
+        self.start_acme(&stopping, &tasks);
         let counting =
             counter.map(|counter| Counting::new(counter, Arc::clone(&realm), &self.config));
         let router = self.router(Arc::clone(&realm), counting.clone(), &readiness, tasks.clone());
@@ -214,6 +219,14 @@ impl Server {
             warn!("some connections did not end in time");
         }
         outcome
+    }
+
+    /// Serves the port for plain HTTP and keeps the certificate valid, if the server has a domain.
+    fn start_acme(&mut self, stop: &CancellationToken, tasks: &TaskTracker) {
+        if let Some(Acme { listener, routes, keeper }) = self.acme.take() {
+            tasks.spawn(self.port(routes, stop, tasks).serve(listener));
+            tasks.spawn(stop.clone().run_until_cancelled_owned(keeper.run()));
+        }
     }
 
     /// A port without TLS, whose requests are free and do not count. A panic in a handler ends its request
@@ -257,7 +270,7 @@ impl Server {
     ) -> Router {
         let config = &self.config;
         let scheme = addresses::scheme(self.uses_tls());
-        let invitation = Invitation { lan: config.lan, scheme, listening: self.address };
+        let invitation = Invitation::new(config, scheme, self.address);
         let mut guarded = signalling::routes(Arc::clone(&realm), tasks.clone(), config);
         if let Some(counting) = counting {
             guarded = guarded.merge(counter::routes(counting, tasks, config));
@@ -272,9 +285,25 @@ impl Server {
         let router = config.path.mount(app).merge(health::routes(readiness.clone()));
         // A certificate that no authority signed is for a local network, where other services of
         // the same host name may have no TLS.
-        let hsts = matches!(config.tls, Some(CertificateSource::Files(_)));
+        let hsts = config.acme.is_some() || matches!(config.tls, Some(CertificateSource::Files(_)));
         headers::secure(router, hsts)
     }
+}
+
+/// The TLS of the server that listens at `address`. A domain becomes the public URL, unless there is one.
+fn open_tls(
+    config: &mut Config,
+    address: SocketAddr,
+) -> Result<(Option<Tls>, Option<Acme>), StartError> {
+    let Some(acme) = &config.acme else {
+        let tls = config.tls.clone();
+        let tls = tls.map(|source| Tls::new(source, &addresses::own_addresses(address)));
+        return Ok((tls.transpose()?, None));
+    };
+    let url =
+        config.public_url.get_or_insert_with(|| acme.domain.url(address.port(), &config.path));
+    let (acme, tls) = Acme::open(acme, config.listen, url)?;
+    Ok((Some(tls), Some(acme)))
 }
 
 #[cfg(test)]

@@ -90,13 +90,14 @@ pub(crate) struct Tls {
 /// The certificate for new connections. A reload replaces it; connections that are open keep theirs.
 #[derive(Debug)]
 struct Certificate {
-    source: CertificateSource,
-    current: RwLock<Arc<CertifiedKey>>,
+    /// `None` if it comes from an authority.
+    source: Option<CertificateSource>,
+    current: RwLock<Option<Arc<CertifiedKey>>>,
 }
 
 impl ResolvesServerCert for Certificate {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
-        Some(Arc::clone(&self.current.read().unwrap_or_else(PoisonError::into_inner)))
+        self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
@@ -128,8 +129,27 @@ impl Tls {
                 parse(&certificate, &key)?
             }
         };
-        let current = RwLock::new(Arc::new(current));
-        let certificate = Arc::new(Certificate { source, current });
+        let current = RwLock::new(Some(Arc::new(current)));
+        Ok(Self::serving(Certificate { source: Some(source), current })?)
+    }
+
+    /// Handshakes fail until [`Tls::set_certificate`].
+    pub(crate) fn without_certificate() -> Result<Self, rustls::Error> {
+        Self::serving(Certificate { source: None, current: RwLock::default() })
+    }
+
+    /// Serves new connections with this certificate.
+    pub(crate) fn set_certificate(&self, certificate: CertifiedKey) {
+        let certificate = Some(Arc::new(certificate));
+        *self.certificate.current.write().unwrap_or_else(PoisonError::into_inner) = certificate;
+    }
+
+    pub(crate) fn has_certificate(&self) -> bool {
+        self.certificate.current.read().unwrap_or_else(PoisonError::into_inner).is_some()
+    }
+
+    fn serving(certificate: Certificate) -> Result<Self, rustls::Error> {
+        let certificate = Arc::new(certificate);
         let mut config = ServerConfig::builder_with_provider(ring::default_provider().into())
             .with_safe_default_protocol_versions()?
             .with_no_client_auth()
@@ -141,13 +161,12 @@ impl Tls {
     /// Reads the certificate's files again. Returns whether there are any. After an error the present certificate
     /// stays in use.
     pub(crate) fn reload(&self) -> Result<bool, CertificateError> {
-        let (CertificateSource::Files(files) | CertificateSource::SelfSigned(Some(files))) =
+        let Some(CertificateSource::Files(files) | CertificateSource::SelfSigned(Some(files))) =
             &self.certificate.source
         else {
             return Ok(false);
         };
-        let reloaded = Arc::new(load(files)?);
-        *self.certificate.current.write().unwrap_or_else(PoisonError::into_inner) = reloaded;
+        self.set_certificate(load(files)?);
         Ok(true)
     }
 
@@ -241,7 +260,7 @@ mod tests {
 
     fn certificate(tls: &Tls) -> Vec<u8> {
         let current = tls.certificate.current.read().expect("no test panics with the lock");
-        current.cert[0].to_vec()
+        current.as_ref().expect("it has one").cert[0].to_vec()
     }
 
     #[test]

@@ -32,6 +32,20 @@ async fn the_origins_in_invite_json_lead_to_the_server() {
     }
 }
 
+#[tokio::test]
+async fn a_page_at_localhost_invites_to_the_address_of_a_tunnel() {
+    for (url, path, origin) in [
+        ("https://tunnel.example", "/", "https://tunnel.example"),
+        ("https://tunnel.example/games", "/", "https://tunnel.example/games"),
+        ("https://tunnel.example/games", "/games/", "https://tunnel.example"),
+    ] {
+        let config = Config { public_url: url.parse().ok(), lan: true, ..Config::default() };
+        let server = TestServer::start(Config { path: path.parse().expect("a path"), ..config });
+        let invite = json(&server.get(&format!("{path}invite.json"), &[]).await);
+        assert_eq!(invite, json!({ "origins": [origin] }), "{url} {path}");
+    }
+}
+
 /// A proxy on this machine that passes on its own name for the server as `Host`, as nginx does
 /// without `proxy_set_header`, sends requests like those of a browser on this machine.
 #[tokio::test]

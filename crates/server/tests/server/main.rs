@@ -6,6 +6,8 @@ mod counter_api;
 mod counter_connections;
 mod counter_faults;
 mod deploy;
+#[cfg(unix)]
+mod domain;
 mod files;
 mod ice;
 mod invitation;

@@ -1,0 +1,121 @@
+//! Keeps a valid certificate in the server's TLS: the stored one at first, and a new one whenever it is due.
+
+use std::error::Error;
+use std::time::{Duration, SystemTime};
+
+use httpdate::fmt_http_date;
+use tokio::task::spawn_blocking;
+use tokio::time::error::Elapsed;
+use tokio::time::{sleep, timeout};
+use tracing::{error, info, warn};
+
+use super::AcmeError;
+use super::authority::Authority;
+use super::certificate::{Issued, UnusableCertificate};
+use super::schedule::{self, Failure};
+use super::store::Store;
+use crate::tls::Tls;
+
+/// How long an order may take, with an authority that accepts a connection and then says nothing.
+const ORDER_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// How often the calendar is read while nothing is due. Timers stand still while a machine is suspended.
+const CALENDAR_INTERVAL: Duration = Duration::from_secs(600);
+
+/// The task that obtains and renews the certificate.
+pub(crate) struct Keeper {
+    authority: Authority,
+    store: Store,
+    tls: Tls,
+    /// When the next certificate is ordered.
+    due: SystemTime,
+}
+
+/// Why an order gave no certificate.
+#[derive(Debug, thiserror::Error)]
+enum OrderError {
+    #[error(transparent)]
+    Authority(#[from] instant_acme::Error),
+    #[error("the authority does not answer")]
+    Timeout(#[from] Elapsed),
+    #[error("the new certificate can't be used: {0}")]
+    Unusable(#[from] UnusableCertificate),
+    #[error("the new certificate is due for renewal already: is this machine's clock right?")]
+    AlreadyDue,
+}
+
+impl Keeper {
+    /// Puts the stored certificate into `tls`, if there is one.
+    pub(super) fn new(authority: Authority, store: Store, tls: Tls) -> Result<Self, AcmeError> {
+        let stored = store.certificate()?;
+        let mut keeper = Self { authority, store, tls, due: SystemTime::UNIX_EPOCH };
+        match stored.as_deref().map(Issued::from_pem) {
+            Some(Ok(issued)) => keeper.serve(issued, "the stored certificate is served"),
+            Some(Err(error)) => warn!(%error, "the stored certificate will be replaced"),
+            None => {}
+        }
+        Ok(keeper)
+    }
+
+    /// Runs until it is cancelled.
+    pub(crate) async fn run(mut self) {
+        let mut failures = 0_u32;
+        loop {
+            while let Ok(left) = self.due.duration_since(SystemTime::now()) {
+                sleep(left.min(CALENDAR_INTERVAL)).await;
+            }
+            let Err(error) = self.renew().await else {
+                failures = 0;
+                continue;
+            };
+            let pause = schedule::pause(error.failure(), failures);
+            let causes = std::iter::successors(error.source(), |cause| (*cause).source());
+            let cause = causes.last().map(ToString::to_string);
+            warn!(%error, cause, next_attempt_in = ?pause, "{}", error.advice());
+            failures = failures.saturating_add(1);
+            sleep(pause).await;
+        }
+    }
+
+    async fn renew(&mut self) -> Result<(), OrderError> {
+        let config = self.authority.config();
+        info!(domain = %config.domain, authority = %config.directory, "ordering a certificate");
+        let pem = timeout(ORDER_TIMEOUT, self.authority.order()).await??.into_bytes();
+        let issued = Issued::from_pem(&pem)?;
+        let store = self.store.clone();
+        if let Ok(Err(error)) = spawn_blocking(move || store.keep_certificate(&pem)).await {
+            let cause = error.source().map(ToString::to_string);
+            error!(%error, cause, "the new certificate is lost at the next start");
+        }
+        self.serve(issued, "a new certificate is served");
+        if self.due <= SystemTime::now() { Err(OrderError::AlreadyDue) } else { Ok(()) }
+    }
+
+    fn serve(&mut self, Issued { key, validity }: Issued, news: &str) {
+        self.tls.set_certificate(key);
+        self.due = schedule::renewal(&validity);
+        info!(
+            valid_until = fmt_http_date(validity.end),
+            renewal = fmt_http_date(self.due),
+            "{news}"
+        );
+    }
+}
+
+impl OrderError {
+    const fn failure(&self) -> Failure {
+        match self {
+            Self::Authority(instant_acme::Error::Other(_)) | Self::Timeout(_) => Failure::Unreached,
+            _ => Failure::Refused,
+        }
+    }
+
+    const fn advice(&self) -> &'static str {
+        match self.failure() {
+            Failure::Unreached => "no certificate was obtained: the authority can't be reached",
+            Failure::Refused => {
+                "no certificate was obtained: the name must lead to this machine, and port 80 must be open"
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! The files that keep the account's key and the certificate over a restart:
+//! `<state>/acme/<authority>/account.key` and `<domain>.pem` beside it. Each authority has its own folder, so a
+//! certificate of a test authority is not served after the change to a real one.
+
+use std::fs::{self, DirBuilder, OpenOptions};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
+
+use super::{AcmeConfig, AcmeError};
+
+/// The files of one domain at one authority.
+#[derive(Clone)]
+pub(super) struct Store {
+    account: PathBuf,
+    /// The key and the certificate in one file, so that they are replaced together.
+    certificate: PathBuf,
+}
+
+impl Store {
+    /// Creates the folder if there is none, and checks that a certificate could be kept in it. Otherwise each
+    /// start would ask for a new one, until the authority refuses.
+    pub(super) fn open(config: &AcmeConfig) -> Result<Self, AcmeError> {
+        let authority = config.directory.to_string().replace("https://", "");
+        let authority = authority.replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-");
+        let folder = config.state.join("acme").join(authority);
+        let mut builder = DirBuilder::new();
+        #[cfg(unix)]
+        std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+        builder.recursive(true).create(&folder).map_err(unusable(&folder))?;
+        let probe = folder.join("writable");
+        replace(&probe, b"").and_then(|()| fs::remove_file(probe)).map_err(unusable(&folder))?;
+        let certificate = folder.join(format!("{}.pem", config.domain));
+        Ok(Self { account: folder.join("account.key"), certificate })
+    }
+
+    /// The key of the account, which is made at the first start.
+    pub(super) fn account_key(&self) -> Result<PrivatePkcs8KeyDer<'static>, AcmeError> {
+        let pem = match read(&self.account)? {
+            Some(pem) => pem,
+            None => {
+                let pem = rcgen::KeyPair::generate()?.serialize_pem().into_bytes();
+                replace(&self.account, &pem).map_err(unusable(&self.account))?;
+                pem
+            }
+        };
+        let key = PrivatePkcs8KeyDer::from_pem_slice(&pem).ok();
+        key.filter(|key| instant_acme::Key::from_pkcs8_der(key.clone_key()).is_ok())
+            .ok_or_else(|| AcmeError::AccountKey { path: self.account.clone() })
+    }
+
+    /// The certificate with its key, in PEM, if there is one.
+    pub(super) fn certificate(&self) -> Result<Option<Vec<u8>>, AcmeError> {
+        read(&self.certificate)
+    }
+
+    pub(super) fn keep_certificate(&self, pem: &[u8]) -> Result<(), AcmeError> {
+        replace(&self.certificate, pem).map_err(unusable(&self.certificate))
+    }
+}
+
+fn unusable(path: &Path) -> impl FnOnce(io::Error) -> AcmeError {
+    |source| AcmeError::State { path: path.to_owned(), source }
+}
+
+fn read(path: &Path) -> Result<Option<Vec<u8>>, AcmeError> {
+    match fs::read(path) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        read => read.map(Some).map_err(unusable(path)),
+    }
+}
+
+/// Writes a file that only its owner may read. After a crash it has the old contents or the new ones.
+fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let new = path.with_added_extension("new");
+    let mut options = OpenOptions::new();
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    let mut file = options.write(true).create(true).truncate(true).open(&new)?;
+    file.write_all(bytes)?;
+    file.sync_all()?;
+    fs::rename(new, path)
+}

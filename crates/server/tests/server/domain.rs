@@ -1,0 +1,260 @@
+//! Tests of `--domain` against pebble, the ACME authority for tests.
+
+use std::fs;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
+use std::process::Stdio;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+
+use serde_json::json;
+use tempfile::TempDir;
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines};
+use tokio::net::TcpStream;
+use tokio::process::{Child, ChildStderr, Command};
+use tokio_rustls::TlsConnector;
+use tokio_rustls::rustls::pki_types::CertificateDer;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
+use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto::ring};
+
+use crate::program::{program, start_with};
+use crate::support::{print_skipped, request, within};
+
+const DOMAIN: &str = "seesaw.test";
+
+/// The validity of certificates, in seconds: one that no test outlasts, and one with a renewal after 6 s.
+const LONG_S: u32 = 86_400;
+const SHORT_S: u32 = 9;
+
+/// An authority that can be started and stopped, and the state of a server that uses it.
+struct World {
+    folder: TempDir,
+    directory: SocketAddr,
+    management: SocketAddr,
+    /// Where the authority looks for the answer to its challenge.
+    http: SocketAddr,
+    /// pebble, and the name server that tells it that all names lead to this machine.
+    programs: Vec<Child>,
+}
+
+/// A running server.
+struct Public {
+    process: Child,
+    address: SocketAddr,
+    log: Lines<BufReader<ChildStderr>>,
+}
+
+impl World {
+    /// `None`, with a message, if there is no pebble.
+    fn new() -> Option<Self> {
+        if std::process::Command::new("pebble").arg("-h").output().is_err() {
+            print_skipped("there is no pebble; `apt-get install pebble`");
+            return None;
+        }
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a key");
+        for (name, pem) in [("crt", own.cert.pem()), ("key", own.signing_key.serialize_pem())] {
+            fs::write(folder.path().join(name), pem).expect("the folder is writable");
+        }
+        let [directory, management, http] = [(); 3].map(|()| spare_address());
+        Some(Self { folder, directory, management, http, programs: Vec::new() })
+    }
+
+    fn path(&self, name: &str) -> String {
+        self.folder.path().join(name).display().to_string()
+    }
+
+    /// Starts the authority, and returns the root of the certificates that it issues.
+    async fn start_authority(&mut self, validity_s: u32) -> CertificateDer<'static> {
+        let config = json!({ "pebble": {
+            "listenAddress": self.directory, "managementListenAddress": self.management,
+            "certificate": self.path("crt"), "privateKey": self.path("key"),
+            "httpPort": self.http.port(), "certificateValidityPeriod": validity_s,
+        }});
+        fs::write(self.path("pebble.json"), config.to_string()).expect("the folder is writable");
+        let dns = spare_address();
+        let mut names = Command::new("pebble-challtestsrv");
+        names.args(["-http01=", "-https01=", "-tlsalpn01=", "-defaultIPv6="]);
+        names.arg("-management=127.0.0.1:0").arg(format!("-dns01={dns}"));
+        self.spawn(names, &[dns]).await;
+        let mut pebble = Command::new("pebble");
+        pebble.arg("-config").arg(self.path("pebble.json")).arg(format!("-dnsserver={dns}"));
+        // By default it pauses and refuses requests at random.
+        pebble.env("PEBBLE_VA_NOSLEEP", "1").env("PEBBLE_WFE_NONCEREJECT", "0");
+        self.spawn(pebble, &[self.directory, self.management]).await;
+        let own = CertificateDer::from_pem_file(self.path("crt")).expect("it is PEM");
+        let (_, root) = get(self.management, "127.0.0.1", &own, "/roots/0").await;
+        CertificateDer::from_pem_slice(root.as_bytes()).expect("the response has the root")
+    }
+
+    async fn spawn(&mut self, mut command: Command, listens_at: &[SocketAddr]) {
+        command.stdout(Stdio::null()).stderr(Stdio::null()).kill_on_drop(true);
+        self.programs.push(command.spawn().expect("it comes with pebble"));
+        for address in listens_at {
+            within(async { while TcpStream::connect(address).await.is_err() {} }).await;
+        }
+    }
+
+    async fn stop_authority(&mut self) {
+        for mut program in self.programs.drain(..) {
+            program.kill().await.expect("it runs");
+        }
+    }
+
+    async fn start_server(&self) -> Public {
+        self.start_server_at(self.http.port()).await
+    }
+
+    async fn start_server_at(&self, http_port: u16) -> Public {
+        let (mut process, address) = start_with(&[
+            "--listen=127.0.0.1",
+            &format!("--domain={DOMAIN}"),
+            &format!("--http-port={http_port}"),
+            &format!("--state={}", self.path("state")),
+            &format!("--acme-directory=https://{}/dir", self.directory),
+            &format!("--acme-roots={}", self.path("crt")),
+            "--acme-email=operator@seesaw.test",
+        ])
+        .await;
+        let log = BufReader::new(process.stderr.take().expect("it is piped")).lines();
+        Public { process, address, log }
+    }
+}
+
+impl Public {
+    /// The log up to the next line with this text.
+    async fn log_until(&mut self, text: &str) -> String {
+        let mut log = String::new();
+        while !log.contains(text) {
+            let line = within(self.log.next_line()).await.expect("a log is text");
+            let line = line.unwrap_or_else(|| panic!("the server has ended: {log}"));
+            println!("{line}");
+            log += &(line + "\n");
+        }
+        log
+    }
+
+    /// The server's certificate, which must be valid for the domain below this root.
+    async fn certificate(&self, root: &CertificateDer<'static>) -> Vec<u8> {
+        let (certificate, response) = get(self.address, DOMAIN, root, "/healthz").await;
+        assert!(response.contains("strict-transport-security") && response.ends_with("ok"));
+        certificate
+    }
+
+    async fn stop(mut self) {
+        self.process.kill().await.expect("it runs");
+    }
+}
+
+/// An address at which nobody listens, and that stays free while the authority is down: its port is below those
+/// that the system gives to other tests.
+fn spare_address() -> SocketAddr {
+    static TRIED: AtomicU32 = AtomicU32::new(0);
+    loop {
+        let number = std::process::id() % 200 * 100 + TRIED.fetch_add(1, Ordering::Relaxed);
+        let port = u16::try_from(10_000 + number).expect("some port is free");
+        if let Ok(listener) = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
+            return listener.local_addr().expect("it is bound");
+        }
+    }
+}
+
+/// The certificate of a server, and its response.
+async fn get(
+    address: SocketAddr,
+    name: &'static str,
+    root: &CertificateDer<'static>,
+    path: &str,
+) -> (Vec<u8>, String) {
+    let mut roots = RootCertStore::empty();
+    roots.add(root.clone()).expect("it is a certificate");
+    let config = ClientConfig::builder_with_provider(ring::default_provider().into())
+        .with_safe_default_protocol_versions()
+        .expect("the provider has them");
+    let config = config.with_root_certificates(roots).with_no_client_auth();
+    let stream = TcpStream::connect(address).await.expect("the server listens");
+    let connecting =
+        TlsConnector::from(Arc::new(config)).connect(name.try_into().expect("a name"), stream);
+    let mut stream = within(connecting).await.expect("the certificate is valid");
+    let head = format!("GET {path} HTTP/1.1\r\nHost: {name}\r\nConnection: close\r\n\r\n");
+    stream.write_all(head.as_bytes()).await.expect("it is open");
+    let mut response = String::new();
+    within(stream.read_to_string(&mut response)).await.expect("the response is text");
+    let chain = stream.get_ref().1.peer_certificates().expect("the handshake is done");
+    (chain[0].to_vec(), response)
+}
+
+#[tokio::test]
+async fn the_first_start_obtains_a_certificate_and_a_restart_asks_for_none() {
+    let Some(mut world) = World::new() else { return };
+    let root = world.start_authority(LONG_S).await;
+    let mut server = world.start_server().await;
+    server.log_until("a new certificate is served").await;
+    let first = server.certificate(&root).await;
+    let redirect = request(world.http, "GET", "/a?b=c", &[]).await;
+    let target = format!("https://{DOMAIN}:{}/a?b=c", server.address.port());
+    assert_eq!((redirect.status, redirect.header("location")), (308, Some(&*target)));
+    let unasked = request(world.http, "GET", "/.well-known/acme-challenge/other", &[]).await;
+    assert_eq!(unasked.status, 404);
+    server.stop().await;
+
+    let mut server = world.start_server().await;
+    assert_eq!(server.certificate(&root).await, first);
+    // An order is in the log before the first request is served.
+    crate::program::signal(&server.process, "-TERM").await;
+    let log = server.log_until("stopping").await;
+    assert!(log.contains("the stored certificate") && !log.contains("ordering"), "{log}");
+}
+
+#[tokio::test]
+async fn a_certificate_is_renewed_before_it_ends_and_the_new_one_is_kept() {
+    let Some(mut world) = World::new() else { return };
+    world.start_authority(SHORT_S).await;
+    let mut server = world.start_server().await;
+    server.log_until("a new certificate is served").await;
+    // Each run of pebble has a root of its own, and knows no account.
+    world.stop_authority().await;
+    server.log_until("the authority can't be reached").await;
+    let root = world.start_authority(LONG_S).await;
+    server.log_until("a new certificate is served").await;
+    let renewed = server.certificate(&root).await;
+    server.stop().await;
+
+    world.stop_authority().await;
+    assert_eq!(world.start_server().await.certificate(&root).await, renewed);
+}
+
+#[tokio::test]
+async fn while_the_authority_is_down_the_server_says_so_and_tries_again() {
+    let Some(mut world) = World::new() else { return };
+    let mut server = world.start_server().await;
+    server.log_until("the authority can't be reached").await;
+    let response = request(world.http, "GET", "/", &[]).await;
+    assert!(response.status == 503 && response.text().contains("no certificate"), "{response:?}");
+    let root = world.start_authority(LONG_S).await;
+    server.log_until("a new certificate is served").await;
+    server.certificate(&root).await;
+}
+
+#[tokio::test]
+async fn a_closed_port_is_reported_with_the_authoritys_reason_and_a_long_pause() {
+    let Some(mut world) = World::new() else { return };
+    world.start_authority(LONG_S).await;
+    let log = world.start_server_at(0).await.log_until("port 80 must be open").await;
+    assert!(log.contains("connection refused") && log.contains("60s"), "{log}");
+}
+
+#[tokio::test]
+async fn a_server_that_could_not_keep_its_certificate_does_not_start() {
+    let nobody = format!("--acme-directory=https://{}:1/dir", Ipv4Addr::LOCALHOST);
+    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.toml");
+    for (option, reason) in [
+        (format!("--state={}", file.display()), "`--state` names the folder"),
+        ("--self-signed".to_owned(), "--self-signed"),
+    ] {
+        let options = ["--domain", DOMAIN, "--port=0", "--http-port=0", &nobody, &option];
+        let output = within(program(&options).output()).await.expect("the program starts");
+        let message = String::from_utf8_lossy(&output.stderr);
+        assert!(!output.status.success() && message.contains(reason), "{message}");
+    }
+}
