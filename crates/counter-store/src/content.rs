@@ -2,16 +2,28 @@
 
 use std::collections::BTreeMap;
 
-use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition, TableError};
+use redb::{
+    Database, ReadTransaction, ReadableDatabase, ReadableTable, TableDefinition, TableError,
+};
 
 use crate::error::StoreError;
 use crate::log::{self, Hash, Logged};
+
+/// The version of the database's tables. A database without a version has the first.
+const VERSION: u8 = 1;
+
+/// The table for [`VERSION`].
+const FORMAT: TableDefinition<(), u8> = TableDefinition::new("format");
 
 /// The rows of the node.
 const NODE: TableDefinition<&[u8], &[u8]> = TableDefinition::new("node");
 
 /// The start of the log that continues the rows.
 const LOG: TableDefinition<(), Hash> = TableDefinition::new("log");
+
+/// The seal of the log that the database needs, under the start for which it does. A program that
+/// does not know this table changes the start, and so makes the row void.
+const NEEDS: TableDefinition<Hash, Hash> = TableDefinition::new("needs");
 
 /// A key and its value.
 pub type Pair = (Vec<u8>, Vec<u8>);
@@ -24,17 +36,36 @@ pub(crate) struct Content {
     pub(crate) start: Option<Hash>,
     /// Those that are in the log only.
     pub(crate) logged: Logged,
+    /// Whether the database needs a log that is not there.
+    is_log_lost: bool,
 }
 
 impl Content {
     /// Reads the database, and the rows of `log` that continue it.
-    pub(crate) fn read(database: &impl ReadableDatabase, log: &[u8]) -> Result<Self, redb::Error> {
-        // Both tables are read as of one moment, because a server may write meanwhile.
-        let transaction = database.begin_read()?;
+    pub(crate) fn read(database: &impl ReadableDatabase, log: &[u8]) -> Result<Self, StoreError> {
+        let transaction = database.begin_read().map_err(redb::Error::from)?;
+        let versions = [
+            ("database", version(&transaction)?, VERSION),
+            ("log", log::version(log), log::VERSION),
+        ];
+        if let Some((part, found, known)) =
+            versions.into_iter().find(|(_, found, known)| found > known)
+        {
+            return Err(StoreError::Newer { part, found, known });
+        }
+        Ok(Self::read_tables(&transaction, log)?)
+    }
+
+    fn read_tables(transaction: &ReadTransaction, log: &[u8]) -> Result<Self, redb::Error> {
         let start = match existing(transaction.open_table(LOG))? {
             Some(table) => table.get(())?.map(|start| start.value()),
             None => None,
         };
+        let needed = match (existing(transaction.open_table(NEEDS))?, start) {
+            (Some(table), Some(start)) => table.get(start)?.map(|seal| seal.value()),
+            _ => None,
+        };
+        let is_log_lost = needed.is_some_and(|seal| !log.ends_with(&log::ending(&seal)));
         let logged = start.map(|start| log::read(log, start)).unwrap_or_default();
         let mut pairs = BTreeMap::new();
         if let Some(table) = existing(transaction.open_table(NODE))? {
@@ -49,20 +80,33 @@ impl Content {
                 None => pairs.remove(&key),
             };
         }
-        Ok(Self { pairs: pairs.into_iter().collect(), start, logged })
+        Ok(Self { pairs: pairs.into_iter().collect(), start, logged, is_log_lost })
     }
 
     /// The same if the log is whole.
     pub(crate) fn checked(self) -> Result<Self, StoreError> {
-        if self.logged.is_damaged { Err(StoreError::DamagedLog(self.pairs)) } else { Ok(self) }
+        if self.is_log_lost {
+            Err(StoreError::LostLog(self.pairs))
+        } else if self.logged.is_damaged {
+            Err(StoreError::DamagedLog(self.pairs))
+        } else {
+            Ok(self)
+        }
     }
 }
 
-/// Writes rows to the database, and the start of the log that continues them.
+fn version(transaction: &ReadTransaction) -> Result<u8, redb::Error> {
+    let Some(table) = existing(transaction.open_table(FORMAT))? else { return Ok(VERSION) };
+    Ok(table.get(())?.map_or(VERSION, |version| version.value()))
+}
+
+/// Writes rows to the database, and the start of the log that continues them. With a `seal`, the
+/// database needs the log that has it.
 pub(crate) fn write<'a>(
     database: &Database,
     rows: impl Iterator<Item = (&'a Vec<u8>, &'a Option<Vec<u8>>)>,
     start: Hash,
+    seal: Option<Hash>,
 ) -> Result<(), redb::Error> {
     let transaction = database.begin_write()?;
     {
@@ -74,6 +118,12 @@ pub(crate) fn write<'a>(
             };
         }
         transaction.open_table(LOG)?.insert((), start)?;
+        transaction.open_table(FORMAT)?.insert((), VERSION)?;
+        let mut needs = transaction.open_table(NEEDS)?;
+        needs.pop_first()?;
+        if let Some(seal) = seal {
+            needs.insert(start, seal)?;
+        }
     }
     Ok(transaction.commit()?)
 }

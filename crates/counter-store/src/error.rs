@@ -26,6 +26,30 @@ pub enum StoreError {
          new store"
     )]
     DamagedLog(Vec<Pair>),
+    /// The database needs its log, which is missing, emptied or another one. These are the rows of the
+    /// database alone.
+    #[error(
+        "the store's log (its name with `.log`) is missing, emptied or of another store, and had the \
+         counts of the last seconds; put it back, or go on without them: `counter export` this store, and \
+         `counter import` into a new one"
+    )]
+    LostLog(Vec<Pair>),
+    /// A later version of the program has written the store.
+    #[error(
+        "the store's {part} has format {found}, which is newer than this program's format {known}; use a \
+         newer version"
+    )]
+    Newer {
+        /// `database` or `log`.
+        part: &'static str,
+        /// Its format.
+        found: u8,
+        /// The newest format that this program reads.
+        known: u8,
+    },
+    /// A server changed the files during each attempt to read them.
+    #[error("a server changes the store faster than it can be read; try again")]
+    Changing,
     /// Another program wrote to it after an error, or another store has its name.
     #[error("another program has written to the store; restart this server to go on with it")]
     Replaced,

@@ -27,6 +27,14 @@ pub trait Files: Debug {
     /// The operating system refuses.
     fn open(&self, part: Part) -> io::Result<Option<Self::File>>;
 
+    /// Opens a file that is only read. Returns `None` if there is none.
+    ///
+    /// # Errors
+    /// The operating system refuses.
+    fn open_to_read(&self, part: Part) -> io::Result<Option<Self::File>> {
+        self.open(part)
+    }
+
     /// Opens a file to read and to write it. If there is none, an empty one is made.
     ///
     /// # Errors
@@ -50,4 +58,13 @@ pub trait Files: Debug {
     /// # Errors
     /// The operating system refuses.
     fn sync_names(&self) -> io::Result<()>;
+}
+
+/// The bytes of a file; none if it does not exist.
+pub(crate) fn bytes(files: &impl Files, part: Part) -> io::Result<Vec<u8>> {
+    let Some(file) = files.open_to_read(part)? else { return Ok(Vec::new()) };
+    let length = usize::try_from(file.len()?).map_err(io::Error::other)?;
+    let mut bytes = vec![0; length];
+    file.read(0, &mut bytes)?;
+    Ok(bytes)
 }

@@ -4,7 +4,8 @@
 //! A commit is durable when [`Store::commit`] returns. A crash at any moment leaves either all of it or
 //! nothing. A commit goes to the log first, which takes one write and one sync; the same commit in redb
 //! takes several pages, two syncs and several times the processor time. The database takes the logged
-//! rows over when the log is full, after an error, and when the store is closed.
+//! rows over when the log is full, when the owner of the store asks for it, after an error, and when the store
+//! is closed. The database knows whether it needs its log, so that a lost log is an error.
 //!
 //! The store does its I/O through [`Files`]. The server has the files of the operating system behind it.
 //! Tests and the simulation have [`Disk`], which loses its power between any two steps:
@@ -32,6 +33,7 @@ mod disk;
 mod error;
 mod files;
 mod log;
+mod snapshot;
 mod store;
 
 pub use content::Pair;
@@ -39,4 +41,7 @@ pub use disk::{Disk, DiskFile, Trouble};
 pub use error::StoreError;
 pub use files::{Files, Part};
 pub use log::LOG_BYTES;
-pub use store::{Store, read};
+#[doc(hidden)]
+pub use log::check_damaged_log;
+pub use snapshot::read;
+pub use store::Store;

@@ -8,16 +8,26 @@
 //! Each record ends with the *mark* of its log. A record is written when the one before it is durable, so
 //! after a crash one record at most is damaged, and no other comes after it. Where two marks follow the
 //! last whole record, it was not a crash that damaged the log.
+//!
+//! Behind the room for records the file has an *ending*, which is written once: a *seal* by which the
+//! database knows its log, and the version of the format. A file without one has the first version.
 
 use std::io;
 
 use counter::Row;
 use counter::mutants::{self, Mutant};
 use redb::StorageBackend;
+use redb::backends::InMemoryBackend;
 use sha2::{Digest, Sha256};
 
-/// The usual size of the file. The database takes over some ten thousand small commits at once.
+/// The usual room for records. The database takes over some ten thousand small commits at once.
 pub const LOG_BYTES: usize = 1024 * 1024;
+
+/// The version of the format, which is the last byte of the file.
+pub(crate) const VERSION: u8 = 1;
+
+/// What stands before the version.
+const NAME: &[u8] = b"seesaw counter log ";
 
 /// The length of a record's body as 32 bits, before its hash.
 const LENGTH_BYTES: usize = 4;
@@ -32,8 +42,9 @@ pub(crate) type Hash = [u8; 32];
 #[derive(Debug)]
 pub(crate) struct Log<F> {
     file: F,
-    /// The size of the file.
+    /// The room for records, in bytes.
     capacity: usize,
+    seal: Hash,
     /// How many bytes the records have.
     length: usize,
     start: Hash,
@@ -42,16 +53,38 @@ pub(crate) struct Log<F> {
 }
 
 impl<F: StorageBackend> Log<F> {
-    /// Begins an empty log after `start`. What the file contained is void. It has its size from the
-    /// beginning, because a sync is slower when a file grows.
-    pub(crate) fn begin(file: F, capacity: usize, start: Hash) -> io::Result<Self> {
-        if file.len()? != capacity as u64 {
-            let resized = file.set_len(capacity as u64);
-            let filled = resized.and_then(|()| file.write(0, &vec![0; capacity]));
-            // The database may need the room that a part of the log takes.
-            filled.and_then(|()| file.sync_data()).inspect_err(|_| drop(file.set_len(0)))?;
-        }
-        Ok(Self { file, capacity, length: 0, start, last: start })
+    /// Begins an empty log after `start`, with a `seal` that no other file has. What the file contained
+    /// is void. It has its size from the beginning, because a sync is slower when a file grows.
+    pub(crate) fn begin(file: F, capacity: usize, start: Hash, seal: Hash) -> io::Result<Self> {
+        let ending = ending(&seal);
+        let length = (capacity + ending.len()) as u64;
+        let prepare = || {
+            if file.len()? != length {
+                file.set_len(length)?;
+                file.write(0, &vec![0; capacity])?;
+            }
+            file.write(capacity as u64, &ending)?;
+            file.sync_data()
+        };
+        // The database may need the room that a part of the log takes.
+        prepare().inspect_err(|_| drop(file.set_len(0)))?;
+        Ok(Self { file, capacity, seal, length: 0, start, last: start })
+    }
+
+    /// Begins again after `start`.
+    pub(crate) fn restarted(self, start: Hash) -> Self {
+        Self { length: 0, start, last: start, ..self }
+    }
+
+    pub(crate) const fn seal(&self) -> Hash {
+        self.seal
+    }
+
+    /// Whether `file` is this log. Programs that rotate logs delete or empty files of such a name.
+    pub(crate) fn is_in(&self, file: &F) -> bool {
+        let expected = ending(&self.seal);
+        let mut found = vec![0; expected.len()];
+        file.read(self.capacity as u64, &mut found).is_ok() && found == expected
     }
 
     /// Adds a record, and waits until it is durable. Returns false if there is no room for it. After an
@@ -99,6 +132,46 @@ pub(crate) fn read(mut log: &[u8], start: Hash) -> Logged {
     Logged { rows, is_damaged: marks.count() > 1 }
 }
 
+/// The last bytes of the file with this seal.
+pub(crate) fn ending(seal: &Hash) -> Vec<u8> {
+    [seal, NAME, &[VERSION]].concat()
+}
+
+/// The version of the format that a file has.
+pub(crate) fn version(log: &[u8]) -> u8 {
+    log.split_last()
+        .filter(|(_, rest)| rest.ends_with(NAME))
+        .map_or(VERSION, |(version, _)| *version)
+}
+
+/// For fuzzers: writes a record for each of `values`, overwrites the bytes that `damage` names, and
+/// reads the log.
+///
+/// # Panics
+/// Something else is read than the records before the first damaged one.
+pub fn check_damaged_log(values: &[Vec<u8>], damage: &[(u16, u8)]) {
+    const CAPACITY: usize = 2_048;
+    let mut starts = Starts::new(1);
+    let start = starts.next();
+    let log = Log::begin(InMemoryBackend::new(), CAPACITY, start, starts.next());
+    let mut log = log.expect("memory has no errors");
+    let mut written = Vec::new();
+    for value in values {
+        let row = (vec![0], Some(value.clone()));
+        if log.append(core::slice::from_ref(&row)).expect("memory has no errors") {
+            written.push((row, log.length));
+        }
+    }
+    let mut whole = vec![0; CAPACITY];
+    log.file.read(0, &mut whole).expect("the file has this length");
+    let mut damaged = whole.clone();
+    for (at, byte) in damage {
+        damaged[usize::from(*at) % (log.length + 1).min(CAPACITY)] = *byte;
+    }
+    let intact = written.into_iter().take_while(|(_, end)| damaged[..*end] == whole[..*end]);
+    assert_eq!(read(&damaged, start).rows, intact.map(|(row, _)| row).collect::<Vec<_>>());
+}
+
 fn mark(start: &Hash) -> &[u8] {
     &start[..MARK_BYTES]
 }
@@ -140,8 +213,6 @@ impl Starts {
 
 #[cfg(test)]
 mod tests {
-    use redb::backends::InMemoryBackend;
-
     use super::*;
 
     const CAPACITY: usize = 4_096;
@@ -152,7 +223,7 @@ mod tests {
 
     /// Adds a record for each of these keys to a log that begins in the file.
     fn write(file: InMemoryBackend, start: Hash, keys: &[u8]) -> InMemoryBackend {
-        let mut log = Log::begin(file, CAPACITY, start).unwrap();
+        let mut log = Log::begin(file, CAPACITY, start, [7; 32]).unwrap();
         for key in keys {
             assert!(log.append(&[row(*key)]).unwrap());
         }
@@ -219,7 +290,7 @@ mod tests {
     #[test]
     fn a_full_log_refuses_a_record_and_keeps_the_others() {
         let start = Starts::new(1).next();
-        let mut log = Log::begin(InMemoryBackend::new(), CAPACITY, start).unwrap();
+        let mut log = Log::begin(InMemoryBackend::new(), CAPACITY, start, [7; 32]).unwrap();
         let large = (vec![1], Some(vec![7; CAPACITY / 2]));
         assert!(log.append(std::slice::from_ref(&large)).unwrap());
         assert!(!log.append(std::slice::from_ref(&large)).unwrap());

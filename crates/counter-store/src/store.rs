@@ -5,14 +5,14 @@ use std::io;
 
 use counter::Row;
 use counter::mutants::{self, Mutant};
-use redb::{Builder, ConcurrencyMode, Database, DatabaseError, StorageBackend};
+use redb::{Builder, ConcurrencyMode, Database, StorageBackend};
 
 use crate::content::{self, Content, Pair};
 use crate::error::StoreError;
-use crate::files::{Files, Part};
+use crate::files::{Files, Part, bytes};
 use crate::log::{Hash, Log, Starts};
 
-/// How much of the file redb keeps in memory, in bytes. The whole state of a node is smaller.
+/// How much of the file redb keeps in memory, in bytes. The rows of 100,000 counters fit.
 const CACHE_BYTES: usize = 16 * 1024 * 1024;
 
 /// The store of a node, to which no other process can write meanwhile.
@@ -31,8 +31,17 @@ pub struct Store<F: Files> {
     is_new: bool,
     /// `None` after an error, until the database has taken the logged rows over.
     log: Option<Log<F::File>>,
+    /// Whether the database says that it needs the log. Only then does the log take commits.
+    needs_log: bool,
     /// The rows that are in the log and not in the database.
     logged: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+}
+
+/// What follows when the database has taken the logged rows over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Then {
+    Log,
+    Rest,
 }
 
 impl<F: Files> Store<F> {
@@ -40,7 +49,7 @@ impl<F: Files> Store<F> {
     /// was never used before. `log_bytes` is the size of the log, usually [`LOG_BYTES`](crate::LOG_BYTES).
     ///
     /// # Errors
-    /// Another process has the store open, it is damaged, or its files can't be read and written. A full disk
+    /// Another process has the store open, it is damaged or newer, its log is lost, or its files can't be read and written. A full disk
     /// is an error of the next [`Store::commit`].
     pub fn open(files: F, run: u128, log_bytes: usize) -> Result<(Self, Vec<Pair>), StoreError> {
         let database = match files.open(Part::Database)? {
@@ -49,16 +58,25 @@ impl<F: Files> Store<F> {
         };
         let (pairs, logged, start) = match &database {
             Some(database) => {
-                let content = Content::read(database, &read_log(&files)?)?.checked()?;
+                let content = Content::read(database, &bytes(&files, Part::Log)?)?.checked()?;
                 (content.pairs, content.logged.rows.into_iter().collect(), content.start)
             }
             None => Default::default(),
         };
         let (starts, is_new) = (Starts::new(run), database.is_none());
         let own_starts = [start, None];
-        let mut store =
-            Self { files, log_bytes, starts, database, own_starts, is_new, log: None, logged };
-        unless_full(store.take_over(&[]))?;
+        let mut store = Self {
+            files,
+            log_bytes,
+            starts,
+            database,
+            own_starts,
+            is_new,
+            log: None,
+            needs_log: false,
+            logged,
+        };
+        unless_full(store.take_over(&[], Then::Rest))?;
         Ok((store, pairs))
     }
 
@@ -67,17 +85,43 @@ impl<F: Files> Store<F> {
     /// # Errors
     /// A file can't be written. A crash before the next successful commit leaves none of the rows or all.
     pub fn commit(&mut self, rows: Vec<Row>) -> Result<(), StoreError> {
-        let Some(mut log) = self.log.take() else { return self.take_over(&rows) };
-        if !log.append(&rows)? {
-            return self.take_over(&rows);
+        if self.log.is_some() && !self.needs_log {
+            self.take_over(&[], Then::Log)?;
         }
+        let Some(mut log) = self.log.take_if(|_| self.needs_log) else {
+            return self.take_over(&rows, Then::Log);
+        };
+        let has_room = log.append(&rows)?;
         self.log = Some(log);
+        if !has_room {
+            return self.take_over(&rows, Then::Log);
+        }
         self.logged.extend(rows);
         Ok(())
     }
 
+    /// Moves the logged rows to the database. Further commits go to the log as before.
+    ///
+    /// # Errors
+    /// A file can't be written. The rows stay in the log.
+    pub fn checkpoint(&mut self) -> Result<(), StoreError> {
+        self.take_over(&[], Then::Log)
+    }
+
+    /// Moves the logged rows to the database, which is then whole without its log. The next commit
+    /// takes longer.
+    ///
+    /// # Errors
+    /// A file can't be written. The rows stay in the log.
+    pub fn rest(&mut self) -> Result<(), StoreError> {
+        let is_resting = self.database.is_some() && self.logged.is_empty() && !self.needs_log;
+        if is_resting { Ok(()) } else { self.take_over(&[], Then::Rest) }
+    }
+
     /// Moves the logged rows to the database, adds `rows`, and begins an empty log.
-    fn take_over(&mut self, rows: &[Row]) -> Result<(), StoreError> {
+    fn take_over(&mut self, rows: &[Row], then: Then) -> Result<(), StoreError> {
+        let is_there = |log: &Log<F::File>| matches!(self.files.open_to_read(Part::Log), Ok(Some(file)) if log.is_in(&file));
+        let log = self.log.take().filter(is_there);
         let database = match self.database.take() {
             Some(database) => database,
             None => self.reopen()?,
@@ -86,14 +130,17 @@ impl<F: Files> Store<F> {
             let _ = self.files.remove(Part::Log);
         }
         let start = self.starts.next();
+        // The database needs only a log that is durable already, or a crash would look like a loss.
+        let seal = log.as_ref().filter(|_| then == Then::Log).map(Log::seal);
         let all = self.logged.iter().chain(rows.iter().map(|(key, value)| (key, value)));
         self.own_starts[1] = Some(start);
-        content::write(&database, all, start)?;
+        content::write(&database, all, start, seal)?;
         self.own_starts[0] = Some(start);
         self.database = Some(database);
         self.logged.clear();
+        self.needs_log = seal.is_some();
         // Without a log the store works too, only slower.
-        self.log = self.begin_log(start).ok();
+        self.log = log.map(|log| log.restarted(start)).or_else(|| self.begin_log(start).ok());
         Ok(())
     }
 
@@ -106,7 +153,7 @@ impl<F: Files> Store<F> {
             builder().create_with_backend(existing(&self.files)?)?
         };
         self.is_new = false;
-        let content = Content::read(&database, &read_log(&self.files)?)?.checked()?;
+        let content = Content::read(&database, &bytes(&self.files, Part::Log)?)?.checked()?;
         if !self.own_starts.contains(&content.start) {
             return Err(StoreError::Replaced);
         }
@@ -115,8 +162,9 @@ impl<F: Files> Store<F> {
         Ok(database)
     }
 
-    fn begin_log(&self, start: Hash) -> io::Result<Log<F::File>> {
-        let log = Log::begin(self.files.create(Part::Log)?, self.log_bytes, start)?;
+    fn begin_log(&mut self, start: Hash) -> io::Result<Log<F::File>> {
+        let file = self.files.create(Part::Log)?;
+        let log = Log::begin(file, self.log_bytes, start, self.starts.next())?;
         self.files.sync_names()?;
         Ok(log)
     }
@@ -125,7 +173,7 @@ impl<F: Files> Store<F> {
 impl<F: Files> Drop for Store<F> {
     /// Leaves one file. If that fails, the log is read at the next start.
     fn drop(&mut self) {
-        if (self.database.is_some() && self.logged.is_empty()) || self.take_over(&[]).is_ok() {
+        if self.rest().is_ok() {
             self.log = None;
             let _ = self.files.remove(Part::Log);
         }
@@ -143,28 +191,9 @@ fn unless_full<T>(result: Result<T, StoreError>) -> Result<Option<T>, StoreError
     }
 }
 
-/// The rows of an existing store, which a server may have open. If none has, the whole file is checked
-/// before.
-///
-/// # Errors
-/// There is no store, it is damaged, or its files can't be read.
-pub fn read(files: &impl Files) -> Result<Vec<Pair>, StoreError> {
-    // The log is read first: if a server moves its rows meanwhile, they are in the database.
-    let log = read_log(files)?;
-    let builder = builder();
-    let content = match builder.create_with_backend(existing(files)?) {
-        // The log may look damaged, because the server writes it.
-        Err(DatabaseError::DatabaseAlreadyOpen) => {
-            Content::read(&builder.open_read_only_with_backend(existing(files)?)?, &log)?
-        }
-        database => Content::read(&database?, &log)?.checked()?,
-    };
-    Ok(content.pairs)
-}
-
 fn builder() -> Builder {
     let mut builder = Database::builder();
-    // One process writes, and others may read meanwhile, so that a back-up needs no pause.
+    // One process writes. The back-ups of earlier versions read meanwhile, with a lock of this mode.
     builder.set_cache_size(CACHE_BYTES).set_concurrency_mode(ConcurrencyMode::SingleWriter);
     // A flipped bit would become a count that all nodes keep for ever.
     builder.set_check_integrity_on_open(true);
@@ -185,13 +214,4 @@ fn create(files: &impl Files) -> Result<Database, StoreError> {
 /// The file of a database that must exist.
 fn existing<F: Files>(files: &F) -> Result<F::File, StoreError> {
     files.open(Part::Database)?.ok_or(StoreError::Missing)
-}
-
-/// The bytes of the log, none if there is no log.
-fn read_log(files: &impl Files) -> io::Result<Vec<u8>> {
-    let Some(file) = files.open(Part::Log)? else { return Ok(Vec::new()) };
-    let length = usize::try_from(file.len()?).map_err(io::Error::other)?;
-    let mut bytes = vec![0; length];
-    file.read(0, &mut bytes)?;
-    Ok(bytes)
 }

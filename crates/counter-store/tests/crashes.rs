@@ -57,6 +57,12 @@ fn run(disk: &Disk) -> (u8, u8) {
             Err(_) if disk.trouble() == Trouble::None => return (acknowledged, number),
             Err(_) => {}
         }
+        // If these fail, so does the next commit, or it makes up for them.
+        let _ = match number {
+            1 => store.rest(),
+            2 => store.checkpoint(),
+            _ => Ok(()),
+        };
     }
     (acknowledged, COMMITS)
 }
@@ -215,5 +221,94 @@ fn damage_before_the_end_of_the_log_is_no_crash() {
             }
             (other, _) => panic!("{other:?} with damage at {at}"),
         }
+    }
+}
+
+/// The ways in which a log gets lost.
+const LOSSES: [fn(&Disk); 4] = [
+    |disk| disk.remove(Part::Log).expect("it exists"),
+    |disk| log(disk).set_len(0).expect("it works"),
+    |disk| log(disk).set_len(100).expect("it works"),
+    |disk| log(disk).write(0, &[0; 2 * LOG_BYTES]).expect("it works"),
+];
+
+fn log(disk: &Disk) -> impl StorageBackend {
+    disk.open(Part::Log).expect("it works").expect("there is a log")
+}
+
+#[test]
+fn a_lost_log_is_an_error_unless_the_store_was_at_rest() {
+    let disk = Disk::default();
+    let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
+    store.commit(rows(1)).expect("there is room");
+    store.checkpoint().expect("there is room");
+    store.commit(rows(2)).expect("there is room");
+    let busy = disk.synced_copy();
+    store.rest().expect("there is room");
+    for lose in LOSSES {
+        let (busy, resting) = (busy.synced_copy(), disk.synced_copy());
+        lose(&busy);
+        lose(&resting);
+        for found in [read(&busy), Store::open(busy.clone(), 2, LOG_BYTES).map(|(_, pairs)| pairs)]
+        {
+            assert!(matches!(found, Err(StoreError::LostLog(pairs)) if stored(&pairs) == 1));
+        }
+        assert_eq!(stored(&Store::open(resting, 2, LOG_BYTES).expect("it is whole").1), 2);
+    }
+}
+
+#[test]
+fn a_log_that_is_lost_while_the_store_is_open_is_made_again() {
+    for lose in &LOSSES[..3] {
+        let disk = Disk::default();
+        let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
+        store.commit(rows(1)).expect("there is room");
+        lose(&disk);
+        store.checkpoint().expect("there is room");
+        store.commit(rows(2)).expect("there is room");
+        assert_eq!(stored(&read(&disk.synced_copy()).expect("it is whole")), 2);
+    }
+}
+
+#[test]
+fn reading_takes_no_step_on_the_disk() {
+    let disk = Disk::default();
+    let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
+    store.commit(rows(1)).expect("there is room");
+    let crashed = disk.synced_copy();
+    let steps = crashed.steps();
+    assert_eq!(stored(&read(&crashed).expect("it is whole")), 1);
+    assert_eq!(crashed.steps(), steps);
+}
+
+#[test]
+fn a_newer_format_is_refused_by_name() {
+    let disk = Disk::default();
+    let (store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
+    let refusal =
+        |disk: Disk| Store::open(disk, 2, LOG_BYTES).expect_err("it is newer").to_string();
+    let copy = disk.synced_copy();
+    log(&copy).write(log(&copy).len().expect("it works") - 1, &[2]).expect("it works");
+    assert!(refusal(copy).contains("log has format 2"));
+
+    drop(store);
+    let file = disk.open(Part::Database).expect("it works").expect("it exists");
+    let database = redb::Database::builder().create_with_backend(file).expect("it is whole");
+    let transaction = database.begin_write().expect("it works");
+    let format = redb::TableDefinition::<(), u8>::new("format");
+    transaction.open_table(format).expect("it exists").insert((), 3).expect("there is room");
+    transaction.commit().expect("there is room");
+    drop(database);
+    assert!(refusal(disk).contains("database has format 3"));
+}
+
+#[test]
+fn a_damaged_log_gives_the_records_before_the_damage() {
+    for seed in 0..500 {
+        let mut choose = choices(seed);
+        let mut byte = || u8::try_from(choose(256)).expect("it is small");
+        let values: Vec<_> = (0..byte() % 16).map(|_| vec![byte(); byte().into()]).collect();
+        let damage = (0..byte() % 4).map(|_| (u16::from_le_bytes([byte(), byte()]), byte()));
+        counter_store::check_damaged_log(&values, &damage.collect::<Vec<_>>());
     }
 }
