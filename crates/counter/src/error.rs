@@ -75,7 +75,9 @@ pub enum Refusal {
 #[non_exhaustive]
 pub enum RestoreError {
     /// The store was written by a program with another format.
-    #[error("the store has format {found}; this program reads format {expected}")]
+    #[error(
+        "the counts have format {found}, and this program reads format {expected}; use a newer version"
+    )]
     Format {
         /// The store's format.
         found: u8,

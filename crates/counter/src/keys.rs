@@ -42,7 +42,7 @@ impl Keys {
     pub(crate) fn new(now: Instant, used: BTreeMap<IdempotencyKey, Used>) -> Self {
         let by_number: BTreeMap<_, _> =
             used.iter().map(|(key, used)| (used.number, key.clone())).collect();
-        let next = by_number.last_key_value().map_or(0, |(last, _)| last + 1);
+        let next = by_number.last_key_value().map_or(0, |(last, _)| last.saturating_add(1));
         Self {
             used,
             by_number,
@@ -84,7 +84,7 @@ impl Keys {
     pub(crate) fn remember(&mut self, now: Instant, key: IdempotencyKey, amount: Value) {
         self.ages.note(now, self.next);
         let number = self.next;
-        self.next += 1;
+        self.next = self.next.saturating_add(1);
         self.by_number.insert(number, key.clone());
         self.changed.insert(key.clone());
         self.used.insert(key, Used { number, amount });

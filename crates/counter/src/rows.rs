@@ -91,6 +91,14 @@ pub(crate) struct SavedCounter {
     pub(crate) keys: BTreeMap<IdempotencyKey, Used>,
 }
 
+impl SavedCounter {
+    /// All that the node has counted; `None` if that exceeds 64 bits, which no node lets happen.
+    fn own(&self) -> Option<Value> {
+        let handed = self.hand_offs.as_ref().map(|end| Value::from(*end.own()));
+        self.direct.checked_add(handed.unwrap_or_default())
+    }
+}
+
 impl Saved {
     /// Reads all rows of a store, in any order.
     pub(crate) fn read(
@@ -107,7 +115,10 @@ impl Saved {
         if saved.owner.is_none() && !saved.counters.is_empty() {
             return Err(RestoreError::NoIncarnation);
         }
-        Ok(saved)
+        match saved.counters.iter().find(|(_, counter)| counter.own().is_none()) {
+            Some((name, _)) => Err(RestoreError::Damaged { key: key(DIRECT, name, &[]) }),
+            None => Ok(saved),
+        }
     }
 
     fn read_row(&mut self, key: &[u8], value: &[u8]) -> Option<()> {
