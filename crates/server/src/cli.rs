@@ -5,27 +5,31 @@
 mod acme;
 mod connections;
 mod ice;
+mod nats;
 mod signalling;
+mod words;
 
-use std::net::{IpAddr, SocketAddr};
+use std::ffi::OsString;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use async_nats::ServerAddr;
 use clap::builder::{ArgPredicate, BoolishValueParser, OsStringValueParser, TypedValueParser};
-use clap::{Args, Parser, Subcommand};
+use clap::error::ErrorKind;
+use clap::{ArgMatches, Args, FromArgMatches, Parser, Subcommand};
 use counter::CounterName;
 use tracing_subscriber::filter::Targets;
 
 use self::acme::AcmeOptions;
 use self::connections::{ProxyOptions, TlsOptions};
 use self::ice::IceOptions;
+use self::nats::NatsOptions;
 use self::signalling::{LimitOptions, RealmOptions};
+use self::words::{Words, without_variables};
 use crate::base_path::BasePath;
 use crate::config::{Config, PORT};
 use crate::counter::{CounterCommand, CounterConfig};
 use crate::logs::{LEVEL, filter};
-use crate::nats::NatsConfig;
 use crate::public_url::PublicUrl;
 use crate::signalling_url::SignallingUrl;
 
@@ -39,15 +43,17 @@ pub struct Cli {
 
     /// The address to listen on [default: all addresses of this machine, so that friends on the
     /// same network can join]
-    #[arg(long, short = 'H', alias = "host", value_name = "ADDR", env = "SEESAW_LISTEN")]
+    #[arg(long, short = 'H', alias = "host", value_name = "ADDR", value_parser = host, env = "SEESAW_LISTEN")]
     pub listen: Option<IpAddr>,
 
-    /// The port to listen on; 0 for any free port; with `--domain` the default is 443
+    /// The port to listen on; 0 for any free port; with `--domain` the default is 443; the variable
+    /// `PORT` is read too
     #[arg(long, short, default_value_t = PORT, default_value_if("domain", ArgPredicate::IsPresent, "443"),
           env = "SEESAW_PORT")]
     pub port: u16,
 
-    /// The path below which everything but the health checks is served, for a proxy that passes it on
+    /// The path below which everything but the health checks is served, for a proxy that passes it on;
+    /// the variable `PEERSERVER_PATH` is read too
     #[arg(long, default_value = "/", env = "SEESAW_PATH")]
     pub path: BasePath,
 
@@ -82,7 +88,7 @@ pub struct Cli {
     pub log: Targets,
 
     /// Serve `/metrics` for Prometheus on this address and port
-    #[arg(long, value_name = "ADDR:PORT", env = "SEESAW_METRICS")]
+    #[arg(long, value_name = "ADDR:PORT", value_parser = host_and_port, env = "SEESAW_METRICS")]
     pub metrics: Option<SocketAddr>,
 
     /// How long to go on after SIGTERM while `/readyz` says that the server stops, in milliseconds or as
@@ -91,16 +97,8 @@ pub struct Cli {
           env = "SEESAW_DRAIN_DELAY")]
     pub drain_delay: Duration,
 
-    /// A NATS server that joins this node to the others of its realm, such as
-    /// `nats://localhost:4222`; may be given several times, or with commas
-    #[arg(long, value_name = "URL", value_delimiter = ',', value_parser = nats_server,
-          env = "SEESAW_NATS", hide_env_values = true)]
-    nats: Vec<ServerAddr>,
-
-    /// The realm's name on NATS; nodes with the same name form one realm
-    #[arg(long, value_name = "NAME", default_value = "seesaw", value_parser = realm_name,
-          env = "SEESAW_NATS_REALM")]
-    nats_realm: String,
+    #[command(flatten)]
+    nats: NatsOptions,
 
     #[command(flatten)]
     counter: CounterOptions,
@@ -166,7 +164,8 @@ impl From<&Cli> for Config {
             lan: cli.lan,
             metrics: cli.metrics,
             drain_delay: cli.drain_delay,
-            nats: cli.nats(),
+            nats: cli.nats.config(),
+            nats_login: cli.nats.login(),
             counter: cli.counter.config(),
             max_connections: cli.limits.max_connections,
             max_connections_per_address: cli.limits.address_connections,
@@ -179,13 +178,45 @@ impl From<&Cli> for Config {
 }
 
 impl Cli {
-    fn nats(&self) -> Option<NatsConfig> {
-        let (servers, realm) = (self.nats.clone(), self.nats_realm.clone());
-        (!servers.is_empty()).then_some(NatsConfig { servers, realm })
+    /// Reads a command line, which begins with the name of the program, and the variables of the
+    /// environment. Unlike [`Parser::parse`], it accepts all equal spellings of a value, takes an
+    /// empty variable for none, and prints no secret. `command` is that of this type, to which a program
+    /// may have added options. Returns their matches too, and warnings for the log.
+    ///
+    /// # Errors
+    ///
+    /// An option is wrong, or the help or the version is asked for.
+    pub fn read(
+        command: &clap::Command,
+        arguments: impl IntoIterator<Item = OsString>,
+        variables: impl IntoIterator<Item = (OsString, OsString)>,
+    ) -> Result<(Self, ArgMatches, Vec<String>), clap::Error> {
+        let arguments: Vec<_> = arguments.into_iter().collect();
+        let mut words = Words::new(command, &arguments, &variables.into_iter().collect());
+        let matches = without_variables(command.clone()).try_get_matches_from(&words.words);
+        let matches = match matches {
+            Ok(matches) => matches,
+            // The help names the variables.
+            Err(help) if help.kind() == ErrorKind::DisplayHelp => {
+                return Err(command.clone().try_get_matches_from(&words.words).err().unwrap_or(help));
+            }
+            Err(error) => return Err(words.explain(error)),
+        };
+        let cli = Self::from_arg_matches(&matches)?;
+        let warnings = [cli.nats.warning(), cli.counter.warning()];
+        words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
+        Ok((cli, matches, words.warnings))
     }
 }
 
 impl CounterOptions {
+    /// What the operator may not expect of these options.
+    fn warning(&self) -> Option<&'static str> {
+        let is_named = self.counters.iter().any(|name| name.as_str() != "world");
+        (is_named && self.config().is_none())
+            .then_some("`--counters` has no effect without `--store`")
+    }
+
     fn config(&self) -> Option<CounterConfig> {
         let names = self.counters.clone();
         let store = self.store.clone().filter(|store| !store.as_os_str().is_empty());
@@ -196,13 +227,14 @@ impl CounterOptions {
 /// Parses a time: a number of milliseconds, as for `PeerServer`, or a number with `ms`, `s` or `m`.
 fn duration(text: &str) -> Result<Duration, String> {
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
-    let unit_ms = match &text[digits.len()..] {
+    let unit_ms = match &*text[digits.len()..].to_ascii_lowercase() {
         "" | "ms" => 1,
         "s" => 1_000,
         "m" => 60_000,
         unit => return Err(format!("{unit:?} is not one of ms, s and m")),
     };
-    let number: u64 = digits.parse().map_err(|_| "it is not a whole number".to_owned())?;
+    let number: u64 =
+        digits.trim_end().parse().map_err(|_| "it is not a whole number".to_owned())?;
     let longest = Duration::from_secs(3_600);
     match number.checked_mul(unit_ms).map(Duration::from_millis) {
         Some(duration) if duration <= longest => Ok(duration),
@@ -220,22 +252,38 @@ fn drain_delay(text: &str) -> Result<Duration, String> {
     }
 }
 
-/// Parses the address of a NATS server. Without the check an empty text would be one.
-fn nats_server(text: &str) -> Result<ServerAddr, String> {
-    match text.parse() {
-        Ok(server) if !text.is_empty() => Ok(server),
-        Ok(_) => Err("it is empty".to_owned()),
-        Err(error) => Err(format!("{error}")),
+/// Parses an address of this machine, or a name for one. Of several addresses one of IPv4 is taken.
+fn host(text: &str) -> Result<IpAddr, &'static str> {
+    let bare = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(text);
+    if let Ok(address) = bare.parse() {
+        return Ok(address);
     }
+    if text.contains([':', '/']) {
+        return Err("it is no address or name alone, without a scheme and a port");
+    }
+    // The system would read `8080` and `127.1` as addresses.
+    let is_name = text.contains(|c: char| c.is_ascii_alphabetic());
+    let found = is_name.then(|| (text, 0).to_socket_addrs().ok()).flatten();
+    let found = found.and_then(|all| all.map(|address| address.ip()).min_by_key(IpAddr::is_ipv6));
+    found.ok_or("it is no IP address, and no name that this machine can look up")
 }
 
-/// Other characters have a meaning in NATS's subjects.
-fn realm_name(text: &str) -> Result<String, &'static str> {
-    let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
-    match text {
-        "" => Err("it is empty"),
-        _ if !text.bytes().all(allowed) => Err("only ASCII letters, digits, - and _ are allowed"),
-        _ => Ok(text.to_owned()),
+/// Parses an address with a port. A port after a colon alone is one of all addresses.
+fn host_and_port(text: &str) -> Result<SocketAddr, &'static str> {
+    if let Ok(address) = text.parse() {
+        return Ok(address);
+    }
+    let (name, port) = text.rsplit_once(':').ok_or("it needs both, such as 127.0.0.1:9464")?;
+    let address = if name.is_empty() { Ipv4Addr::UNSPECIFIED.into() } else { host(name)? };
+    Ok(SocketAddr::new(address, port.parse().map_err(|_| "the port is no number up to 65535")?))
+}
+
+/// Parses a limit. Elsewhere 0 often means none; here it would refuse everybody.
+fn limit(text: &str) -> Result<usize, &'static str> {
+    match text.parse() {
+        Ok(0) => Err("0 would refuse everybody; for no limit give a large number"),
+        Ok(limit) => Ok(limit),
+        Err(_) => Err("it is no whole number in digits alone, or it is too large"),
     }
 }
 
@@ -249,8 +297,19 @@ mod tests {
     use crate::tls::{CertificateFiles, CertificateSource};
 
     fn parse(words: &[&str]) -> Result<Config, clap::Error> {
-        let words = ["seesaw-server"].iter().chain(words);
-        Cli::try_parse_from(words).map(|cli| Config::from(&cli))
+        read(words, &[]).map(|(cli, _)| Config::from(&cli))
+    }
+
+    fn read(words: &[&str], variables: &[(&str, &str)]) -> Result<(Cli, Vec<String>), clap::Error> {
+        let words = ["seesaw-server"].iter().chain(words).map(OsString::from);
+        let variables = variables.iter().map(|(name, value)| (name.into(), value.into()));
+        Cli::read(&Cli::command(), words, variables).map(|(cli, _, warnings)| (cli, warnings))
+    }
+
+    /// Everything that was read, as a text to compare.
+    fn meaning(words: &str, variables: &[(&str, &str)]) -> String {
+        let words: Vec<_> = words.split_whitespace().collect();
+        format!("{:?}", read(&words, variables).unwrap_or_else(|error| panic!("{error}")))
     }
 
     fn parsed(words: &[&str]) -> Config {
@@ -391,5 +450,118 @@ mod tests {
         assert!(is_refused(&["--relay-only"]), "no relay");
         assert!(is_refused(&["--turn=a.example", "--turn-secret=north"]), "not a URL");
         assert!(is_refused(&["--turn-secret-file=/no/such/file"]), "no file");
+    }
+
+    #[test]
+    fn every_empty_variable_is_as_good_as_none() {
+        let usual = meaning("", &[]);
+        for option in Cli::command().get_arguments() {
+            let name = option.get_env().and_then(|name| name.to_str()).expect("it has one");
+            for empty in ["", " \r", "\"\""] {
+                assert_eq!(meaning("", &[(name, empty)]), usual, "{name}={empty}");
+            }
+        }
+    }
+
+    #[test]
+    fn equal_spellings_of_a_variable_mean_the_same() {
+        for (variable, words) in [
+            (("PORT", "9000"), "--port=9000"),
+            (("SEESAW_PORT", " 9000\r"), "--port=9000"),
+            (("PEERSERVER_PATH", "/myapp"), "--path=myapp/"),
+            (("SEESAW_LOG", "Warning"), "--log=warn"),
+            (("SEESAW_LAN", " Yes "), "--lan"),
+            (("SEESAW_LAN", "OFF"), ""),
+            (("SEESAW_STORE", "\"/no/store\"\r"), "--store=/no/store"),
+            (("SEESAW_STUN", "STUN:a, stun:b stun:c,"), "--stun=stun:a,stun:b,stun:c"),
+            (("SEESAW_NATS", "'NATS://a, nats://b'"), "--nats=nats://a --nats nats://b"),
+            (("SEESAW_PUBLIC_URL", "HTTPS://a.example"), "--public-url=https://a.example/"),
+            (("SEESAW_DRAIN_DELAY", "5 S"), "--drain-delay=5000"),
+            (("SEESAW_LISTEN", "[::1]"), "--listen=::1"),
+            (("SEESAW_METRICS", "localhost:9464"), "--metrics=127.0.0.1:9464"),
+            (("SEESAW_METRICS", ":9464"), "--metrics=0.0.0.0:9464"),
+            (("SEESAW_TRUST_PROXY", "::ffff:10.0.0.0/104"), "--trust-proxy=10.0.0.0/8"),
+        ] {
+            assert_eq!(meaning("", &[variable]), meaning(words, &[]), "{variable:?}");
+        }
+    }
+
+    #[test]
+    fn equal_spellings_of_an_option_mean_the_same() {
+        for (words, usual) in [
+            ("--allow_discovery true --proxied TRUE", "--allow-discovery --proxied"),
+            ("--allowDiscovery=1 --proxied false", "--allow-discovery"),
+            ("--host localhost -p9000", "--listen=127.0.0.1 --port 9000"),
+            ("--cors HTTPS://A.example:443/ -p 1", "--cors-origin=https://a.example -p=1"),
+        ] {
+            assert_eq!(meaning(words, &[]), meaning(usual, &[]), "{words}");
+        }
+        assert_eq!(parsed(&["--cors", "*"]).origins, AllowedOrigins::default());
+        assert_ne!(parsed(&["--cors", "capacitor://localhost"]).origins, AllowedOrigins::default());
+    }
+
+    #[test]
+    fn an_argument_wins_over_our_variable_and_that_over_another() {
+        let variables = [("SEESAW_PORT", "2"), ("PORT", "3"), ("SEESAW_LAN", "1")];
+        assert_eq!(meaning("-p 1 --lan=false", &variables), meaning("--port=1", &[]));
+        assert_eq!(meaning("", &variables), meaning("--port=2 --lan", &[]));
+        let variables = [("SEESAW_STORE", "a"), ("SEESAW_PORT", "x")];
+        assert_eq!(meaning("counter verify", &variables), meaning("counter verify --store=a", &[]));
+    }
+
+    #[test]
+    fn the_variables_of_kubernetes_are_ignored_and_other_unknown_ones_are_reported() {
+        let injected = [
+            ("SEESAW_PORT", "tcp://10.0.0.11:80"),
+            ("SEESAW_PORT_80_TCP_ADDR", "10.0.0.11"),
+            ("SEESAW_SERVICE_HOST", "10.0.0.11"),
+            ("SEESAW_NATS_PORT", "tcp://10.0.0.12:4222"),
+            ("PORT", "9000"),
+        ];
+        assert_eq!(meaning("", &injected), meaning("--port=9000", &[]));
+        for name in ["SEESAW_PROT", "seesaw_port"] {
+            let (_, warnings) = read(&[], &[(name, "1")]).expect("it is only a warning");
+            assert!(warnings.concat().contains(name), "{warnings:?}");
+        }
+    }
+
+    #[test]
+    fn a_refusal_names_its_cause_and_its_variable() {
+        for (name, value, cause) in [
+            ("PORT", "http", "invalid digit"),
+            ("SEESAW_LAN", "maybe", "maybe"),
+            ("SEESAW_LISTEN", "127.0.0.1:80", "without a scheme and a port"),
+            ("SEESAW_LISTEN", "8080", "no IP address"),
+            ("SEESAW_MAX_CONNECTIONS", "0", "refuse everybody"),
+            ("SEESAW_NATS", "wss://a", "WebSocket"),
+            ("RUST_LOG", "inof", "no level"),
+        ] {
+            let error = read(&[], &[(name, value)]).expect_err(name).to_string();
+            assert!(error.contains(cause) && error.contains(name), "{error}");
+        }
+        let help = read(&["--help"], &[]).expect_err("it is no server").to_string();
+        assert!(help.contains("SEESAW_PORT"), "{help}");
+    }
+
+    #[test]
+    fn no_error_and_no_debug_output_has_a_secret() {
+        for words in [
+            "--nats nats://u:s3cret/x@a",
+            "--nats nats://u:12/s3cret@a",
+            "--nats=wss://u:s3cret@a",
+            "--nats=nats://u:s3cret,x@a",
+            "nats://u:s3cret@a",
+            "--nats-nkey s3cret",
+            "--turn-secret north s3cret",
+            "--turn turn:u:s3cret@a --turn-secret north",
+            "--public-url https://u:s3cret@a",
+        ] {
+            let error = parse(&words.split(' ').collect::<Vec<_>>()).expect_err(words).to_string();
+            assert!(!error.contains("s3cret"), "{error}");
+        }
+        let words = ["--nats=tls://u:s3cret@a", "--nats-token", "-s3cret", "--turn-secret=s3cret"];
+        let (cli, warnings) = read(&words, &[]).expect("they are valid");
+        assert!(!format!("{cli:?} {:?}", Config::from(&cli)).contains("s3cret"));
+        assert!(warnings.concat().contains("several logins"), "{warnings:?}");
     }
 }

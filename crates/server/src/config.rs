@@ -11,6 +11,7 @@ use crate::base_path::BasePath;
 use crate::counter::CounterConfig;
 use crate::ice::IceConfig;
 use crate::nats::NatsConfig;
+use crate::nats_login::NatsLogin;
 use crate::origins::AllowedOrigins;
 use crate::proxies::TrustedProxies;
 use crate::public_url::PublicUrl;
@@ -55,6 +56,8 @@ pub struct Config {
     pub metrics: Option<SocketAddr>,
     /// How to reach the other nodes of the realm; `None` if this is the only one.
     pub nats: Option<NatsConfig>,
+    /// The login at NATS, besides what its addresses contain.
+    pub nats_login: NatsLogin,
     /// The world counter; `None` for a server without one.
     pub counter: Option<CounterConfig>,
     /// How long the server goes on after it was told to stop, while `/readyz` says that it stops, so
@@ -100,6 +103,7 @@ impl Default for Config {
             lan: false,
             metrics: None,
             nats: None,
+            nats_login: NatsLogin::default(),
             counter: None,
             drain_delay: Duration::ZERO,
             realm: broker::Config::default(),

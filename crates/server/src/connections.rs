@@ -14,8 +14,9 @@ use std::time::Duration;
 use axum::Router;
 use axum::body::Body;
 use axum::extract::ConnectInfo;
-use axum::http::{HeaderValue, Request, header};
-use axum::response::Response;
+use axum::http::uri::Authority;
+use axum::http::{HeaderValue, Request, StatusCode, Version, header};
+use axum::response::{IntoResponse, Response};
 use broker::Source;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
@@ -164,6 +165,8 @@ impl Port {
             .timer(TokioTimer::new())
             .header_read_timeout(head_timeout)
             .max_buf_size(HEAD_BYTES)
+            // A client that has closed its side still reads the response (RFC 9112 section 9.6).
+            .half_close(true)
             .serve_connection(TokioIo::new(stream), answer)
             .with_upgrades();
         let mut connection = std::pin::pin!(connection);
@@ -209,16 +212,25 @@ impl Port {
     ) -> Response {
         let source = self.proxies.source(client, request.headers());
         if let Err(wait) = self.charge(source) {
-            let Ok(mut response) = self.refused.clone().oneshot(request).await;
-            let headers = response.headers_mut();
-            headers.insert(header::RETRY_AFTER, (wait.as_secs() + 1).into());
-            headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
-            return response;
+            return self.refuse(request, wait).await;
+        }
+        if !has_one_host(&request) {
+            let text = "A request of HTTP/1.1 needs exactly one valid `Host` header.\n";
+            return (StatusCode::BAD_REQUEST, text).into_response();
         }
         request.extensions_mut().insert(Arc::clone(permit));
         request.extensions_mut().insert(ConnectInfo(client));
         request.extensions_mut().insert(source);
         let Ok(response) = self.router.clone().oneshot(request).await;
+        response
+    }
+
+    /// The last response to a source that has sent too much, and has to wait.
+    pub(crate) async fn refuse(&self, request: Request<Body>, wait: Duration) -> Response {
+        let Ok(mut response) = self.refused.clone().oneshot(request).await;
+        let headers = response.headers_mut();
+        headers.insert(header::RETRY_AFTER, wait.as_secs().saturating_add(1).into());
+        headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
         response
     }
 
@@ -231,6 +243,21 @@ impl Port {
     pub(crate) fn head_timeout(&self, client: SocketAddr) -> Duration {
         if self.proxies.trusts(client.ip()) { PROXY_IDLE_TIMEOUT } else { self.head_timeout }
     }
+}
+
+/// Whether a request names its host as RFC 9112 section 3.2 demands.
+fn has_one_host(request: &Request<Body>) -> bool {
+    let mut hosts = request.headers().get_all(header::HOST).iter();
+    match (hosts.next(), hosts.next()) {
+        (None, _) => request.version() == Version::HTTP_10,
+        (Some(host), second) => second.is_none() && is_host(host.as_bytes()),
+    }
+}
+
+/// Whether this may be the value of a `Host` header.
+pub(crate) fn is_host(value: &[u8]) -> bool {
+    let is_usual = |byte: &u8| byte.is_ascii_alphanumeric() || b"-.:".contains(byte);
+    value.iter().all(is_usual) || (!value.contains(&b'@') && Authority::try_from(value).is_ok())
 }
 
 /// The next connection and its client's address.

@@ -6,6 +6,8 @@
 
 mod backup;
 mod bus;
+mod change;
+mod checkpoints;
 mod counting;
 mod handle;
 mod live;
@@ -24,7 +26,8 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tracing::error;
 
-pub use self::backup::{BackupError, CounterCommand};
+pub use self::backup::{BackupError, CounterCommand, check_import};
+pub(crate) use self::change::Change;
 pub(crate) use self::counting::Counting;
 pub(crate) use self::handle::{Status, WorldCounter};
 pub(crate) use self::page::with_counter;
@@ -90,7 +93,8 @@ impl Opened {
     ) -> (WorldCounter, CounterThread) {
         let Self { worker, counter, messages } = self;
         if let Some(nats) = config.nats.clone() {
-            tasks.spawn(bus::serve(nats, counter.clone(), messages, stop.clone()));
+            let login = config.nats_login.clone();
+            tasks.spawn(bus::serve(nats, login, counter.clone(), messages, stop.clone()));
         }
         let work = tasks.track_future(worker.run(readiness.clone(), stop));
         let on_panic = move || {

@@ -9,20 +9,22 @@ use std::fmt::Write as _;
 use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::{Mutex, PoisonError};
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use ::counter::Direction;
 use axum::Router;
 use axum::body::Body;
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Request, header};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Request, Uri, header};
+use axum::response::Response;
 use axum::routing::post;
+use broker::Source;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, sleep};
 use tower::ServiceExt;
 
 use crate::base_path::BasePath;
-use crate::connections::Port;
-use crate::counter::{Counting, JSON, Problem};
+use crate::connections::{Port, is_host};
+use crate::counter::{Change, Counting, JSON, Problem};
 
 /// The longest plain request, in bytes. An idle connection keeps a buffer of this size.
 const REQUEST_BYTES: usize = 1_024;
@@ -30,20 +32,20 @@ const REQUEST_BYTES: usize = 1_024;
 /// The most headers of a plain request.
 const HEADERS: usize = 32;
 
-/// Headers that ask for something, and the value with which they do not.
-const ASKING: [(&str, &str); 6] = [
-    ("connection", "keep-alive"),
-    ("content-length", "0"),
-    ("expect", ""),
+/// Headers that ask for something, and the value with which they do not, if there is one.
+const ASKING: [(&str, Option<&str>); 6] = [
+    ("connection", Some("keep-alive")),
+    ("content-length", Some("0")),
+    ("expect", None),
     // The response to a page of another site has more headers.
-    ("origin", ""),
-    ("transfer-encoding", ""),
-    ("upgrade", ""),
+    ("origin", None),
+    ("transfer-encoding", None),
+    ("upgrade", None),
 ];
 
 /// Headers that no rule for counting reads. Most requests have no others.
-const UNREAD: [&str; 6] =
-    ["accept", "accept-encoding", "accept-language", "content-type", "host", "user-agent"];
+const UNREAD: [&str; 5] =
+    ["accept", "accept-encoding", "accept-language", "content-type", "user-agent"];
 
 /// Serves connections that count.
 #[derive(Debug)]
@@ -62,7 +64,8 @@ pub(crate) struct FastPath {
 struct Plain<'a> {
     /// How many bytes it has.
     length: usize,
-    path: &'a str,
+    name: &'a str,
+    direction: Direction,
     query: Option<&'a str>,
     /// Those that a rule may read.
     headers: HeaderMap,
@@ -77,13 +80,8 @@ impl FastPath {
     ) -> Self {
         let sample = layers(Router::new().route("/", post(async || JSON)));
         let request = Request::post("/").body(Body::empty()).expect("a valid request");
-        let Ok(mut response) = sample.oneshot(request).await;
-        response.headers_mut().remove(header::CONTENT_LENGTH);
-        let mut headers = String::new();
-        for (name, value) in response.headers() {
-            let value = value.to_str().expect("the server's own headers are text");
-            let _ = write!(headers, "{name}: {value}\r\n");
-        }
+        let Ok(response) = sample.oneshot(request).await;
+        let headers = lines(response);
         let counters = format!("{}counters/", path.as_str());
         Self { counting, counters, headers, head: Mutex::default() }
     }
@@ -121,12 +119,15 @@ impl FastPath {
                     }
                 }
             }
-            let Some(plain) = Plain::parse(&unread) else { return Some(unread) };
-            let Some(counted) = self.count(&plain, client, port).await else {
-                return Some(unread);
-            };
+            let Some(plain) = Plain::parse(&unread, &self.counters) else { return Some(unread) };
+            let source = port.proxies.source(client, &plain.headers);
+            if let Err(wait) = port.charge(source) {
+                let _ = stream.write_all(refusal(port, wait).await.as_bytes()).await;
+                return None;
+            }
+            let counted = self.count(&plain, source).await;
             unread.drain(..plain.length);
-            let is_last = began >= end || matches!(counted, Err(Problem::TooMany(_)));
+            let is_last = began >= end || counted.as_ref().is_err_and(Problem::is_last);
             self.respond(&mut response, &counted, is_last);
             if stream.write_all(response.as_bytes()).await.is_err() || is_last {
                 return None;
@@ -134,29 +135,11 @@ impl FastPath {
         }
     }
 
-    /// The body of the response to a request that counts, or why it is refused. `None` for any other
-    /// request.
-    async fn count(
-        &self,
-        plain: &Plain<'_>,
-        client: SocketAddr,
-        port: &Port,
-    ) -> Option<Result<String, Problem>> {
-        let Plain { path, query, headers, .. } = plain;
-        let (name, action) = path.strip_prefix(&self.counters)?.split_once('/')?;
-        let direction = match action {
-            "increment" => Direction::Up,
-            "decrement" => Direction::Down,
-            _ => return None,
-        };
-        if name.contains('%') {
-            return None;
-        }
-        let source = port.proxies.source(client, headers);
-        if let Err(wait) = port.charge(source) {
-            return Some(Err(Problem::TooMany(wait)));
-        }
-        Some(self.counting.add(source, name, *query, headers, direction).await)
+    /// The body of the response, or why the request is refused.
+    async fn count(&self, plain: &Plain<'_>, source: Source) -> Result<String, Problem> {
+        let name = self.counting.name(plain.name)?;
+        let change = Change::read(plain.query, &plain.headers, &[])?;
+        self.counting.add(source, name, change, plain.direction).await
     }
 
     /// Writes the response into `response`. After the last one the connection is closed.
@@ -196,36 +179,87 @@ impl FastPath {
 }
 
 impl<'a> Plain<'a> {
-    /// The first request of these bytes, if it is plain.
-    fn parse(bytes: &'a [u8]) -> Option<Self> {
+    /// The first request of these bytes, if it is plain and counts. The paths of all counters begin
+    /// with `counters`.
+    fn parse(bytes: &'a [u8], counters: &str) -> Option<Self> {
         let mut parsed = [httparse::EMPTY_HEADER; HEADERS];
         let mut request = httparse::Request::new(&mut parsed);
         let httparse::Status::Complete(length) = request.parse(bytes).ok()? else { return None };
         if request.method != Some("POST") || request.version != Some(1) {
             return None;
         }
-        let (path, query) = match request.path?.split_once('?') {
-            Some((_, query)) if !is_simple(query) => return None,
-            Some((path, query)) => (path, Some(query)),
-            None => (request.path?, None),
+        let target = request.path?;
+        let (path, query) =
+            target.split_once('?').map_or((target, None), |(it, query)| (it, Some(query)));
+        let (name, action) = path.strip_prefix(counters)?.split_once('/')?;
+        let direction = match action {
+            "increment" => Direction::Up,
+            "decrement" => Direction::Down,
+            _ => return None,
         };
-        let mut headers = HeaderMap::new();
-        for httparse::Header { name, value } in request.headers.iter() {
-            let is = |other: &str| name.eq_ignore_ascii_case(other);
-            if let Some((_, not_asking)) = ASKING.iter().find(|(asking, _)| is(asking)) {
-                if !value.eq_ignore_ascii_case(not_asking.as_bytes()) {
-                    return None;
-                }
-            } else if !UNREAD.into_iter().any(is) {
-                let name = HeaderName::from_bytes(name.as_bytes()).ok()?;
-                headers.append(name, HeaderValue::from_bytes(value).ok()?);
-            }
+        if name.is_empty() || !is_simple(name) || !query.is_none_or(is_simple) {
+            return None;
         }
-        Some(Self { length, path, query, headers })
+        Some(Self { length, name, direction, query, headers: plain_headers(request.headers)? })
     }
 }
 
-/// Whether a query has no characters that a URL can't contain.
-fn is_simple(query: &str) -> bool {
-    query.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"=&".contains(&byte))
+/// The headers that a rule may read, unless one asks for something or the host is not named once.
+fn plain_headers(parsed: &[httparse::Header<'_>]) -> Option<HeaderMap> {
+    let (mut headers, mut hosts) = (HeaderMap::new(), 0);
+    for httparse::Header { name, value } in parsed {
+        let is = |other: &str| name.eq_ignore_ascii_case(other);
+        if is("host") {
+            hosts += is_host(value).then_some(1)?;
+        } else if let Some((_, not_asking)) = ASKING.iter().find(|(asking, _)| is(asking)) {
+            not_asking.filter(|harmless| value.eq_ignore_ascii_case(harmless.as_bytes()))?;
+        } else if !UNREAD.into_iter().any(is) {
+            let name = HeaderName::from_bytes(name.as_bytes()).ok()?;
+            headers.append(name, HeaderValue::from_bytes(value).ok()?);
+        }
+    }
+    (hosts == 1).then_some(headers)
+}
+
+/// Whether a part of a URL has no escape, and no character that a URL can't contain.
+fn is_simple(part: &str) -> bool {
+    part.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"=&-_.".contains(&byte))
+}
+
+/// The response of the ordinary routes to a source that has sent too much. It has no body.
+async fn refusal(port: &Port, wait: Duration) -> String {
+    let request = Request::post("/").body(Body::empty()).expect("a valid request");
+    let response = port.refuse(request, wait).await;
+    let (status, date) = (response.status(), httpdate::fmt_http_date(SystemTime::now()));
+    format!("HTTP/1.1 {status}\r\n{}date: {date}\r\ncontent-length: 0\r\n\r\n", lines(response))
+}
+
+/// The headers of a response but for its length, as they are sent.
+fn lines(mut response: Response) -> String {
+    response.headers_mut().remove(header::CONTENT_LENGTH);
+    let mut lines = String::new();
+    for (name, value) in response.headers() {
+        let value = value.to_str().expect("the server's own headers are text");
+        let _ = write!(lines, "{name}: {value}\r\n");
+    }
+    lines
+}
+
+/// For fuzzers: reads the first request of any bytes.
+///
+/// # Panics
+///
+/// If a request is taken for plain that is incomplete, may have a body, or has another target for the
+/// ordinary routes.
+pub fn check_plain_request(bytes: &[u8]) {
+    let Some(plain) = Plain::parse(bytes, "/counters/") else { return };
+    assert!(Plain::parse(&bytes[..plain.length - 1], "/counters/").is_none());
+    let head = String::from_utf8_lossy(&bytes[..plain.length]);
+    let target = head.split(' ').nth(1).and_then(|target| target.parse::<Uri>().ok());
+    let target = target.expect("the ordinary routes accept the target");
+    assert_eq!((target.path().split('/').nth(2), target.query()), (Some(plain.name), plain.query));
+    for (name, value) in head.to_lowercase().lines().filter_map(|line| line.split_once(':')) {
+        assert!(name != "transfer-encoding" && (name != "content-length" || value.trim() == "0"));
+    }
+    let _ = Change::read(plain.query, &plain.headers, &bytes[plain.length..]);
 }

@@ -69,10 +69,16 @@ pub(crate) fn routes(readiness: Readiness) -> Router {
 
 async fn ready(State(readiness): State<Readiness>, RawQuery(query): RawQuery) -> Response {
     let uncached = [(header::CACHE_CONTROL, "no-store")];
-    match readiness.obstacle(query.as_deref() == Some("local")) {
+    match readiness.obstacle(is_local(query.as_deref().unwrap_or_default())) {
         None => (uncached, "ready\n").into_response(),
         Some(obstacle) => (StatusCode::SERVICE_UNAVAILABLE, uncached, obstacle).into_response(),
     }
+}
+
+/// Whether a query has `local`, alone or with a value that does not say no.
+fn is_local(query: &str) -> bool {
+    let is_no = |value: &str| ["0", "false", "no"].iter().any(|no| value.eq_ignore_ascii_case(no));
+    form_urlencoded::parse(query.as_bytes()).any(|(name, value)| name == "local" && !is_no(&value))
 }
 
 #[cfg(test)]
@@ -94,5 +100,13 @@ mod tests {
         assert_eq!(readiness.obstacle(false), None);
         readiness.stop();
         assert_eq!(readiness.obstacle(true), Some("stopping\n"));
+    }
+
+    #[test]
+    fn local_may_have_a_value_and_neighbours() {
+        assert!(
+            ["local", "local=", "local=1", "local=true", "a=b&local"].into_iter().all(is_local)
+        );
+        assert!(!["", "local=0", "local=False", "locale=de"].into_iter().any(is_local));
     }
 }

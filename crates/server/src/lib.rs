@@ -57,8 +57,10 @@ mod listener;
 pub mod logs;
 mod metrics;
 mod nats;
+mod nats_login;
 mod origins;
 mod outbox;
+mod pem_file;
 mod permits;
 mod proxies;
 mod public_url;
@@ -70,10 +72,19 @@ mod signalling;
 mod signalling_url;
 mod socket;
 mod tally;
+mod text_file;
 mod tls;
 mod turn_secret;
 mod upgrade;
 mod websocket;
+
+/// The checks of the server's parsers that the fuzz targets call.
+#[doc(hidden)]
+pub mod fuzzing {
+    pub use crate::counter::check_import;
+    pub use crate::fast_path::check_plain_request;
+    pub use crate::websocket::check_frames;
+}
 
 pub use acme::{AcmeConfig, AcmeError, Domain, DomainError};
 pub use base_path::{BasePath, BasePathError};
@@ -85,7 +96,9 @@ pub use ice::IceConfig;
 pub use ice_url::{IceUrlError, StunUrl, TurnUrl};
 pub use listener::BindError;
 pub use nats::NatsConfig;
+pub use nats_login::{NatsLogin, NatsSecret, NatsSecretError};
 pub use origins::{AllowedOrigins, Origin, OriginError};
+pub use pem_file::PemFault;
 pub use proxies::{FORWARDED_FOR, TrustedProxies};
 pub use public_url::{PublicUrl, PublicUrlError};
 pub use service::{RealmFailed, Reload, Server, StartError};

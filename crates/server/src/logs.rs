@@ -3,7 +3,8 @@
 
 use std::io::{self, IsTerminal, Stderr, Write, stderr};
 
-use tracing_subscriber::filter::{ParseError, Targets};
+use tracing::{Level, Metadata};
+use tracing_subscriber::filter::{LevelFilter, Targets, filter_fn};
 use tracing_subscriber::fmt::layer;
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
@@ -15,10 +16,57 @@ const QUIET: &str = "async_nats=off";
 /// The level of the log if none is given.
 pub(crate) const LEVEL: &str = "info";
 
-/// Parses the levels of the log. An empty text, such as that of an empty variable, is as good as none.
-pub(crate) fn filter(text: &str) -> Result<Targets, ParseError> {
-    let text = if text.is_empty() { LEVEL } else { text };
-    format!("{QUIET},{text}").parse()
+/// Names that other programs have for the levels.
+const OTHER_NAMES: [(&str, &str); 9] = [
+    ("warning", "warn"),
+    ("err", "error"),
+    ("fatal", "error"),
+    ("critical", "error"),
+    ("notice", "info"),
+    ("information", "info"),
+    ("verbose", "debug"),
+    ("none", "off"),
+    ("silent", "off"),
+];
+
+/// The packages that write to the log. One of them alone, without a level, logs everything.
+const PARTS: [&str; 8] =
+    ["async_nats", "axum", "broker", "hyper", "rustls", "seesaw_server", "server", "tower_http"];
+
+/// An item of a filter that means nothing.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "`{0}` is no level: expected off, error, warn, info, debug or trace, alone or as PART=LEVEL"
+)]
+pub(crate) struct FilterError(String);
+
+/// Parses the levels of the log. Parts that the text does not name have the level [`LEVEL`].
+pub(crate) fn filter(text: &str) -> Result<Targets, FilterError> {
+    let mut filter = Targets::new();
+    let items = [LEVEL, QUIET].into_iter().chain(text.split(',').map(str::trim));
+    for item in items.filter(|item| !item.is_empty()) {
+        let unknown = || FilterError(item.to_owned());
+        let is_part = |part: &str| PARTS.contains(&part.split("::").next().unwrap_or(part));
+        filter = match item.split_once('=') {
+            Some((part, name)) => {
+                filter.with_target(part.trim().replace('-', "_"), level(name).ok_or_else(unknown)?)
+            }
+            None if is_part(item) => filter.with_target(item, LevelFilter::TRACE),
+            None => filter.with_default(level(item).ok_or_else(unknown)?),
+        };
+    }
+    Ok(filter)
+}
+
+fn level(name: &str) -> Option<LevelFilter> {
+    let name = name.trim();
+    let other = OTHER_NAMES.iter().find(|(other, _)| other.eq_ignore_ascii_case(name));
+    other.map_or(name, |(_, ours)| ours).parse().ok().filter(|_| !name.is_empty())
+}
+
+/// Whether an event may have a secret: the NATS client traces all that it sends, also its login.
+fn may_be_secret(event: &Metadata<'_>) -> bool {
+    *event.level() == Level::TRACE && event.target().starts_with("async_nats")
 }
 
 /// Starts the log of this process.
@@ -28,7 +76,8 @@ pub(crate) fn filter(text: &str) -> Result<Targets, ParseError> {
 /// If the process has a log already.
 pub fn start(filter: Targets) {
     let lines = layer().with_writer(|| EscapingWriter(stderr())).with_ansi(stderr().is_terminal());
-    tracing_subscriber::registry().with(lines).with(filter).init();
+    let no_secrets = filter_fn(|event| !may_be_secret(event));
+    tracing_subscriber::registry().with(lines).with(no_secrets).with(filter).init();
 }
 
 /// Writes each buffer as one line. `tracing-subscriber` writes an event with one call of
@@ -72,5 +121,19 @@ mod tests {
         let forged = b"INFO registered id=a\n2026 ERROR forged\r\x08\xc2\x85\n";
         let line = String::from_utf8(escape(forged)).expect("text");
         assert_eq!(line, "INFO registered id=a\\u{a}2026 ERROR forged\\u{d}\\u{8}\\u{85}\n");
+    }
+
+    #[test]
+    fn no_filter_switches_the_log_off_by_accident() {
+        for text in ["warning", " WARN ", "Warning,", "info, warn"] {
+            assert_eq!(filter(text), filter("warn"), "{text}");
+        }
+        assert_eq!(filter("server = Verbose"), filter("info,server=debug"));
+        assert_eq!(filter("server::nats"), filter("info,server::nats=trace"));
+        assert!(filter("other=debug").unwrap().would_enable("server", &Level::INFO));
+        assert!(!filter("off").unwrap().would_enable("server", &Level::ERROR));
+        for text in ["inof", "true", "server=", "info server=debug,loud"] {
+            assert!(filter(text).is_err(), "{text}");
+        }
     }
 }

@@ -9,7 +9,7 @@ use std::io::{IsTerminal, stdin, stdout};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use clap::{CommandFactory, FromArgMatches};
+use clap::CommandFactory;
 use server::cli::{Cli, Command};
 use server::{Config, Reload, Server, announce, logs, raise_file_limit};
 use tokio::runtime::Runtime;
@@ -24,14 +24,14 @@ const LAST_WAIT: Duration = Duration::from_millis(50);
 
 fn main() -> ExitCode {
     let mut command = completions::with_option(Cli::command());
-    let matches = command.get_matches_mut();
+    let read = Cli::read(&command, env::args_os(), env::vars_os());
+    let (cli, matches, warnings) = read.unwrap_or_else(|error| error.exit());
     if completions::print_if_asked(&mut command, &matches) {
         return ExitCode::SUCCESS;
     }
-    let cli = Cli::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
     let outcome = match &cli.command {
         Some(Command::Counter(command)) => command.run(stdin(), &mut stdout()).map_err(Into::into),
-        None => start(&cli),
+        None => start(&cli, &warnings),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
@@ -42,8 +42,11 @@ fn main() -> ExitCode {
     }
 }
 
-fn start(cli: &Cli) -> Result<(), Box<dyn Error>> {
+fn start(cli: &Cli, warnings: &[String]) -> Result<(), Box<dyn Error>> {
     logs::start(cli.log.clone());
+    for warning in warnings {
+        warn!("{warning}");
+    }
     let runtime = Runtime::new()?;
     let outcome = runtime.block_on(run(cli));
     runtime.shutdown_timeout(LAST_WAIT);

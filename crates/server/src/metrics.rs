@@ -1,4 +1,5 @@
-//! `/metrics`: what an operator watches, in the text format of OpenMetrics, which Prometheus reads.
+//! `/metrics`: what an operator watches, in the text format of OpenMetrics or in the classic one of
+//! Prometheus, as the request asks.
 //!
 //! It has a port of its own (`--metrics`), so that a proxy in front of the server does not publish
 //! it by accident. Everything is read at the moment of the request; nothing is sampled.
@@ -9,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use axum::Router;
 use axum::extract::State;
-use axum::http::header;
+use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use prometheus_client::encoding::text::encode;
@@ -26,6 +27,9 @@ use crate::tally::{Refusal, Tally};
 /// The media type of the format.
 const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
+/// The media type of the classic format.
+const CLASSIC: &str = "text/plain; version=0.0.4; charset=utf-8";
+
 /// Where the values come from.
 #[derive(Clone, Debug)]
 pub(crate) struct Sources {
@@ -39,7 +43,10 @@ pub(crate) fn routes(sources: Sources) -> Router {
     Router::new().route("/metrics", get(serve)).with_state(sources)
 }
 
-async fn serve(State(Sources { realm, tally, counter }): State<Sources>) -> Response {
+async fn serve(
+    State(Sources { realm, tally, counter }): State<Sources>,
+    headers: HeaderMap,
+) -> Response {
     let asked = Instant::now();
     let status = realm.status();
     let lag = asked.elapsed();
@@ -58,7 +65,34 @@ async fn serve(State(Sources { realm, tally, counter }): State<Sources>) -> Resp
     describe_process(&mut registry);
     let mut text = String::new();
     encode(&mut text, &registry).expect("a string can always be written to");
-    ([(header::CONTENT_TYPE, OPENMETRICS)], text).into_response()
+    let accepted = headers.get(header::ACCEPT).and_then(|accepted| accepted.to_str().ok());
+    if accepted.is_none_or(|accepted| accepted.contains("openmetrics")) {
+        ([(header::CONTENT_TYPE, OPENMETRICS)], text).into_response()
+    } else {
+        ([(header::CONTENT_TYPE, CLASSIC)], classic(&text)).into_response()
+    }
+}
+
+/// The same samples in the classic format. It has no units, no end mark and no type `info`, and its
+/// comments have the whole name of a sample.
+fn classic(open_metrics: &str) -> String {
+    let (mut text, mut help) = (String::new(), "");
+    for line in open_metrics.lines() {
+        let comment = |kind| line.strip_prefix(kind).and_then(|rest: &str| rest.split_once(' '));
+        if let Some((_, said)) = comment("# HELP ") {
+            help = said;
+        } else if let Some((name, kind)) = comment("# TYPE ") {
+            let (end, kind) = match kind {
+                "counter" => ("_total", kind),
+                "info" => ("_info", "gauge"),
+                _ => ("", kind),
+            };
+            text += &format!("# HELP {name}{end} {help}\n# TYPE {name}{end} {kind}\n");
+        } else if !line.starts_with('#') {
+            text.extend([line, "\n"]);
+        }
+    }
+    text
 }
 
 /// Adds values that rise and fall, each with its name and a description.
@@ -177,5 +211,19 @@ mod tests {
             "Name:\tseesaw-server\nVmHWM:\t   12000 kB\nVmRSS:\t   10240 kB\nThreads:\t4\n";
         assert_eq!(resident_bytes(status), Some(10_485_760));
         assert_eq!(resident_bytes("Name:\tkthreadd\n"), None);
+    }
+
+    #[test]
+    fn the_classic_format_has_the_same_samples() {
+        let mut registry = Registry::default();
+        registry.register("build", "A", Info::new([("version", "1")]));
+        counters(&mut registry, [("sent", "B", 7)]);
+        registry.register_with_unit("lag", "C", Unit::Seconds, ConstGauge::new(2_i64));
+        let mut text = String::new();
+        encode(&mut text, &registry).expect("a string can always be written to");
+        let expected = "# HELP build_info A.\n# TYPE build_info gauge\nbuild_info{version=\"1\"} 1\n\
+                        # HELP sent_total B.\n# TYPE sent_total counter\nsent_total 7\n\
+                        # HELP lag_seconds C.\n# TYPE lag_seconds gauge\nlag_seconds 2\n";
+        assert_eq!(classic(&text), expected);
     }
 }

@@ -7,13 +7,13 @@
 //! is connected while the probes arrive. All else follows from the messages ([`broker::cluster`]).
 
 use std::collections::BTreeSet;
+use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_nats::{Client, ConnectOptions, Event, Message, ServerAddr, Subscriber};
 use broker::cluster::{Cluster, NodeId, NodeMessage};
 use futures_util::StreamExt;
-use percent_encoding::percent_decode_str;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Notify, mpsc};
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
@@ -21,6 +21,7 @@ use tracing::{debug, info, warn};
 use uuid::Uuid;
 
 use crate::health::Readiness;
+use crate::nats_login::{NatsLogin, without_login};
 use crate::realm::{NodeOutgoing, RawPayload, Realm};
 
 /// How many messages may wait to be published. The oldest is less than a second old then.
@@ -42,12 +43,22 @@ const LAST_FLUSH: Duration = Duration::from_millis(300);
 const RECONNECT_DELAY: Duration = Duration::from_millis(500);
 
 /// How to reach the other nodes.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct NatsConfig {
     /// The NATS servers, such as `nats://localhost:4222`; one of them is used.
     pub servers: Vec<ServerAddr>,
     /// The realm's name, with which its subjects begin. Nodes with the same name form one realm.
     pub realm: String,
+}
+
+impl fmt::Debug for NatsConfig {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let servers: Vec<_> = self.servers.iter().map(without_login).collect();
+        out.debug_struct("NatsConfig")
+            .field("servers", &servers)
+            .field("realm", &self.realm)
+            .finish()
+    }
 }
 
 /// A message as it is published, in JSON.
@@ -58,7 +69,12 @@ struct Packet<M> {
 }
 
 /// Joins the realm to the other nodes, and carries messages until the realm leaves them.
-pub(crate) async fn serve(config: NatsConfig, realm: Arc<Realm>, readiness: Readiness) {
+pub(crate) async fn serve(
+    config: NatsConfig,
+    login: NatsLogin,
+    realm: Arc<Realm>,
+    readiness: Readiness,
+) {
     let node = random_node();
     let (sender, outgoing) = mpsc::channel(MAX_OUTGOING);
     realm.join(Cluster::new(node), sender);
@@ -71,7 +87,8 @@ pub(crate) async fn serve(config: NatsConfig, realm: Arc<Realm>, readiness: Read
         }
     };
     let name = format!("seesaw {node}");
-    let Some(client) = connect(&config, ConnectOptions::new().name(name), on_event).await else {
+    let Some(client) = connect(&config, &login, ConnectOptions::new().name(name), on_event).await
+    else {
         return;
     };
     let bus = Bus { client, name: config.realm, node, realm, readiness, heard: None };
@@ -91,13 +108,15 @@ pub(crate) async fn serve(config: NatsConfig, realm: Arc<Realm>, readiness: Read
 /// the reason in the log, if the configuration can't be used.
 pub(crate) async fn connect(
     config: &NatsConfig,
+    login: &NatsLogin,
     options: ConnectOptions,
     on_event: impl Fn(&Event) + Send + Sync + 'static,
 ) -> Option<Client> {
     let problems = Mutex::default();
     let name = |server: &ServerAddr| format!("{}:{}", server.host(), server.port());
     let names = config.servers.iter().map(name).collect::<Vec<_>>().join(", ");
-    let options = with_login(options, &config.servers)
+    let options = login
+        .apply(options, &config.servers)
         .retry_on_initial_connect()
         .max_reconnects(None)
         .ping_interval(PROBE_TIMEOUT)
@@ -111,17 +130,9 @@ pub(crate) async fn connect(
             on_event(&event);
             async {}
         });
-    let connected = options.connect(config.servers.clone()).await;
+    let connected =
+        options.connect(config.servers.iter().map(without_login).collect::<Vec<_>>()).await;
     connected.inspect_err(|error| warn!(%error, "NATS can't be used; this node stays alone")).ok()
-}
-
-/// Adds the user and the password of the servers' addresses, which the client does not read itself. All
-/// servers get the same.
-fn with_login(options: ConnectOptions, servers: &[ServerAddr]) -> ConnectOptions {
-    let login = servers.iter().find_map(|server| Some((server.username()?, server.password()?)));
-    let Some((user, password)) = login else { return options };
-    let decoded = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
-    options.user_and_password(decoded(user), decoded(password))
 }
 
 /// Logs an event. The client tries to connect twice a second, and a message without permission is an

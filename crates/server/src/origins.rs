@@ -15,6 +15,7 @@ use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
 use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer};
+use url::Url;
 
 use crate::upgrade;
 
@@ -29,23 +30,28 @@ pub struct Origin(HeaderValue);
 /// The error of parsing an [`Origin`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "an origin is http:// or https://, a host and possibly a port, in lower case, without a path"
+    "an origin is a scheme, a host and possibly a port, such as https://seesaw.example, without a path \
+     and without `*`"
 )]
 pub struct OriginError;
 
 impl FromStr for Origin {
     type Err = OriginError;
 
+    /// Equal spellings are one origin: letter case, a usual port, a slash at the end, and a host in
+    /// Unicode or in Punycode.
     fn from_str(text: &str) -> Result<Self, OriginError> {
-        let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
-        let allowed =
-            |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "-.:[]_".contains(c);
-        match host {
-            Some(host) if !host.is_empty() && host.chars().all(allowed) => {
-                HeaderValue::from_str(text).map(Self).map_err(|_| OriginError)
-            }
-            _ => Err(OriginError),
+        let url = Url::parse(text).map_err(|_| OriginError)?;
+        let host = url.host_str().filter(|host| !host.contains('*')).ok_or(OriginError)?;
+        let has_more = !["", "/"].contains(&url.path())
+            || url.authority().contains('@')
+            || url.query().or(url.fragment()).is_some();
+        if has_more {
+            return Err(OriginError);
         }
+        let port = url.port().map(|port| format!(":{port}")).unwrap_or_default();
+        let origin = format!("{}://{}{port}", url.scheme(), host.to_ascii_lowercase());
+        HeaderValue::from_str(&origin).map(Self).map_err(|_| OriginError)
     }
 }
 
@@ -100,7 +106,9 @@ fn is_own(origin: &HeaderValue, headers: &HeaderMap) -> bool {
     let host = headers.get(header::HOST).map(HeaderValue::as_bytes);
     let origin = origin.as_bytes();
     let of_origin = origin.strip_prefix(b"https://").or_else(|| origin.strip_prefix(b"http://"));
-    host.is_some() && of_origin == host
+    let usual_port: &[u8] = if origin.starts_with(b"https") { b":443" } else { b":80" };
+    let host = host.map(|host| host.strip_suffix(usual_port).unwrap_or(host));
+    host.zip(of_origin).is_some_and(|(host, of_origin)| host.eq_ignore_ascii_case(of_origin))
 }
 
 #[cfg(test)]
@@ -137,11 +145,18 @@ mod tests {
     }
 
     #[test]
-    fn an_origin_has_no_path_and_no_capitals() {
-        for text in ["https://a.example", "http://[::1]:8080", "http://localhost:8080"] {
-            assert!(text.parse::<Origin>().is_ok(), "{text}");
+    fn an_origin_is_kept_as_browsers_write_it() {
+        for (text, origin) in [
+            ("http://localhost:8080", "http://localhost:8080"),
+            ("HTTPS://A.example:443/", "https://a.example"),
+            ("http://[0:0::1]:80", "http://[::1]"),
+            ("https://bücher.example", "https://xn--bcher-kva.example"),
+            ("capacitor://Localhost", "capacitor://localhost"),
+        ] {
+            assert_eq!(text.parse(), Ok(Origin(HeaderValue::from_static(origin))));
         }
-        for text in ["*", "a.example", "https://", "https://a.example/", "https://A.example"] {
+        let others = ["*", "null", "a.example", "localhost:80", "https://", "https://*.example"];
+        for text in others.into_iter().chain(["https://a.example/b", "https://u@a.example"]) {
             assert_eq!(text.parse::<Origin>(), Err(OriginError), "{text}");
         }
     }

@@ -88,9 +88,12 @@ pub(crate) fn is_proxied(headers: &HeaderMap<HeaderValue>) -> bool {
     ADDED_BY_PROXIES.iter().any(|name| headers.contains_key(*name))
 }
 
-/// Parses an entry of the header: an address, with or without a port.
+/// Parses an entry of the header: an address, with or without a port, alone or as the `for` of a
+/// `Forwarded` header (RFC 7239).
 fn parse_address(entry: &str) -> Option<IpAddr> {
-    let entry = entry.trim();
+    let mut pairs = entry.split(';').filter_map(|pair| pair.trim().split_once('='));
+    let named = pairs.find(|(name, _)| name.eq_ignore_ascii_case("for"));
+    let entry = named.map_or(entry.trim(), |(_, value)| value.trim_matches('"'));
     let without_port = || entry.parse::<SocketAddr>().ok().map(|address| address.ip());
     let bare = entry.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(entry);
     bare.parse().ok().or_else(without_port).map(|address: IpAddr| address.to_canonical())
@@ -124,7 +127,9 @@ mod tests {
 
     #[test]
     fn the_address_that_the_outermost_trusted_proxy_appended_counts() {
-        let cases: [(&[&str], &str); 9] = [
+        let cases: [(&[&str], &str); 11] = [
+            (&["for=1.1.1.1, proto=https;For=198.51.100.7"], "198.51.100.7"),
+            (&[r#"for="[2001:db8::7]:4711";by=10.0.0.3"#], "2001:db8::7"),
             (&["198.51.100.7"], "198.51.100.7"),
             (&["1.1.1.1, 198.51.100.7"], "198.51.100.7"),
             (&["1.1.1.1, 198.51.100.7, 10.0.0.3"], "198.51.100.7"),

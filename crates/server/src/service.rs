@@ -181,7 +181,8 @@ impl Server {
             .map(|opened| opened.start(&self.config, readiness.clone(), stopping.clone(), &tasks));
         let (counter, counter_thread) = started.unzip();
         if let Some(nats) = self.config.nats.clone() {
-            tasks.spawn(nats::serve(nats, Arc::clone(&realm), readiness.clone()));
+            let login = self.config.nats_login.clone();
+            tasks.spawn(nats::serve(nats, login, Arc::clone(&realm), readiness.clone()));
         }
         if let Some((listener, _)) = self.metrics.take() {
             let (realm, tally, counter) = (Arc::clone(&realm), self.tally(), counter.clone());

@@ -177,7 +177,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
                 self.realm.frame(self.id, length);
             }
             Incoming::Part | Incoming::Pong => self.realm.frame(self.id, length),
-            Incoming::Close => return Err(Ending::Close(Outgoing::close(None))),
+            Incoming::Close(echo) => return Err(Ending::Close(Outgoing::close(echo.as_ref()))),
         }
         Ok(())
     }

@@ -22,6 +22,8 @@ use tokio_rustls::rustls::sign::CertifiedKey;
 use tokio_rustls::rustls::{self, ServerConfig};
 use tokio_rustls::server::TlsStream;
 
+use crate::pem_file::{PemFault, load};
+
 /// How long a client may take for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -57,14 +59,22 @@ pub enum CertificateError {
         #[source]
         source: pem::Error,
     },
+    /// A file does not hold what it should.
+    #[error("{path} can't be used")]
+    Content {
+        /// The file.
+        path: PathBuf,
+        /// What is wrong with it.
+        source: PemFault,
+    },
     /// The file holds no certificate.
-    #[error("{path} holds no certificate")]
+    #[error("{path} holds no certificate in PEM, which begins with `-----BEGIN CERTIFICATE-----`")]
     Empty {
         /// The file.
         path: PathBuf,
     },
     /// The certificate is invalid, or the key is not the certificate's.
-    #[error("the certificate and the key can't be used together")]
+    #[error("the key does not match the certificate, or the certificate is invalid")]
     Unusable(#[from] rustls::Error),
     /// The server can't make a certificate.
     #[error("can't make a certificate")]
@@ -197,22 +207,6 @@ async fn lead_to_tls(stream: &mut TcpStream) -> io::Result<()> {
     let response = format!("{head}Content-Length: {}\r\n\r\n{page}", page.len());
     stream.write_all(response.as_bytes()).await?;
     stream.shutdown().await
-}
-
-fn load(files: &CertificateFiles) -> Result<CertifiedKey, CertificateError> {
-    let CertificateFiles { certificate, key } = files;
-    let unreadable = |path: &Path| {
-        let path = path.to_owned();
-        move |source| CertificateError::Read { path, source }
-    };
-    let chain: Vec<_> = CertificateDer::pem_file_iter(certificate)
-        .and_then(Iterator::collect)
-        .map_err(unreadable(certificate))?;
-    if chain.is_empty() {
-        return Err(CertificateError::Empty { path: certificate.clone() });
-    }
-    let key = PrivateKeyDer::from_pem_file(key).map_err(unreadable(key))?;
-    Ok(CertifiedKey::from_der(chain, key, &ring::default_provider())?)
 }
 
 fn parse(certificate: &str, key: &str) -> Result<CertifiedKey, CertificateError> {

@@ -6,6 +6,8 @@ use std::str::FromStr;
 
 use thiserror::Error;
 
+use crate::text_file;
+
 /// The secret of TURN servers, coturn's `static-auth-secret`. It does not show in debug output.
 #[derive(Clone, PartialEq, Eq)]
 pub struct TurnSecret(String);
@@ -17,6 +19,12 @@ pub enum TurnSecretError {
     /// It is empty.
     #[error("the secret is empty")]
     Empty,
+    /// It has more than one line, or a character that can't be seen.
+    #[error("the secret has several lines or an invisible character; give the secret alone")]
+    Invisible,
+    /// It is the line of coturn's configuration.
+    #[error("the secret begins with `static-auth-secret=`; give only what follows")]
+    Setting,
     /// The file can't be read as text.
     #[error("can't read the file: {0}")]
     File(#[from] std::io::Error),
@@ -25,10 +33,17 @@ pub enum TurnSecretError {
 impl FromStr for TurnSecret {
     type Err = TurnSecretError;
 
-    /// White space at the ends is ignored: a file usually ends with a line break.
+    /// White space and a byte order mark at the ends are ignored: files usually have them.
     fn from_str(text: &str) -> Result<Self, TurnSecretError> {
-        let secret = text.trim();
-        if secret.is_empty() { Err(TurnSecretError::Empty) } else { Ok(Self(secret.to_owned())) }
+        let is_invisible = |c: char| matches!(c, '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{feff}');
+        match text.trim_matches(|c: char| c.is_whitespace() || is_invisible(c)) {
+            "" => Err(TurnSecretError::Empty),
+            secret if secret.contains(|c: char| c.is_control() || is_invisible(c)) => {
+                Err(TurnSecretError::Invisible)
+            }
+            secret if secret.starts_with("static-auth-secret=") => Err(TurnSecretError::Setting),
+            secret => Ok(Self(secret.to_owned())),
+        }
     }
 }
 
@@ -39,7 +54,7 @@ impl TurnSecret {
     ///
     /// If the file is empty, or can't be read as text.
     pub fn read(file: impl AsRef<Path>) -> Result<Self, TurnSecretError> {
-        std::fs::read_to_string(file)?.parse()
+        text_file::read(file.as_ref())?.parse()
     }
 
     pub(crate) fn as_bytes(&self) -> &[u8] {
@@ -60,15 +75,26 @@ mod tests {
     #[test]
     fn a_secret_is_read_without_its_line_break_and_not_printed() {
         let file = tempfile::NamedTempFile::new().unwrap();
-        std::fs::write(file.path(), "north\n").unwrap();
-        let secret = TurnSecret::read(file.path()).unwrap();
-        assert_eq!(secret, "north".parse().unwrap());
-        assert_eq!(format!("{secret:?}"), "TurnSecret");
+        for (form, bytes) in text_file::saved_forms("north\n") {
+            std::fs::write(file.path(), bytes).unwrap();
+            let secret = TurnSecret::read(file.path()).unwrap();
+            assert_eq!(secret.as_bytes(), b"north", "{form}");
+            assert_eq!(format!("{secret:?}"), "TurnSecret");
+        }
     }
 
     #[test]
     fn an_empty_secret_is_refused() {
         assert!(matches!(" \n".parse::<TurnSecret>(), Err(TurnSecretError::Empty)));
         assert!(matches!(TurnSecret::read("/no/such/file"), Err(TurnSecretError::File(_))));
+    }
+
+    #[test]
+    fn what_was_pasted_with_a_secret_is_refused() {
+        for text in ["# ours\nnorth", "no\u{200b}rth"] {
+            assert!(matches!(text.parse::<TurnSecret>(), Err(TurnSecretError::Invisible)));
+        }
+        let line = "static-auth-secret=north".parse::<TurnSecret>();
+        assert!(matches!(line, Err(TurnSecretError::Setting)));
     }
 }

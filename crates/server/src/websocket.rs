@@ -40,8 +40,9 @@ pub(crate) enum Incoming {
     Ping(Vec<u8>),
     /// A pong.
     Pong,
-    /// The client closes the connection.
-    Close,
+    /// The client closes the connection. The answer repeats its code, if it gives one (RFC 6455
+    /// section 5.5.1).
+    Close(Option<CloseFrame>),
 }
 
 /// The frames break the rules of RFC 6455.
@@ -49,6 +50,9 @@ const PROTOCOL_ERROR: CloseFrame = CloseFrame::new(1002, "protocol error");
 
 /// A message is longer than [`limits::SIGNAL_BYTES`].
 const TOO_LONG: CloseFrame = CloseFrame::new(1009, "message too long");
+
+/// The reason of a closing frame is no text.
+const NOT_TEXT: CloseFrame = CloseFrame::new(1007, "not a text in UTF-8");
 
 /// Collects the parts of a message.
 #[derive(Debug, Default)]
@@ -69,11 +73,11 @@ impl Decoder {
         let length = usize::try_from(length).map_err(|_| TOO_LONG)?;
         let mask = self.check(&header, length)?;
         let start = usize::try_from(cursor.position()).map_err(|_| PROTOCOL_ERROR)?;
-        let end = start + length;
+        let end = start.checked_add(length).ok_or(TOO_LONG)?;
         let Some(masked) = input.get(start..end) else {
             return Ok(None);
         };
-        Ok(Some((self.incoming(&header, masked, mask), end)))
+        Ok(Some((self.incoming(&header, masked, mask)?, end)))
     }
 
     /// Checks a header before its payload has arrived, and returns the mask.
@@ -91,27 +95,46 @@ impl Decoder {
             OpCode::Control(_) => 0,
             OpCode::Data(_) => self.parts.as_ref().map_or(0, Vec::len),
         };
-        if earlier + length > limits::SIGNAL_BYTES {
+        if earlier.saturating_add(length) > limits::SIGNAL_BYTES {
             return Err(TOO_LONG);
         }
         Ok(mask)
     }
 
-    fn incoming(&mut self, header: &FrameHeader, masked: &[u8], mask: [u8; 4]) -> Incoming {
-        match header.opcode {
+    fn incoming(
+        &mut self,
+        header: &FrameHeader,
+        masked: &[u8],
+        mask: [u8; 4],
+    ) -> Result<Incoming, CloseFrame> {
+        Ok(match header.opcode {
             OpCode::Control(Control::Ping) => Incoming::Ping(unmasked(Vec::new(), masked, mask)),
             OpCode::Control(Control::Pong) => Incoming::Pong,
-            OpCode::Control(_) => Incoming::Close,
+            OpCode::Control(_) => Incoming::Close(echo(&unmasked(Vec::new(), masked, mask))?),
             OpCode::Data(_) => {
                 let parts = unmasked(self.parts.take().unwrap_or_default(), masked, mask);
                 if header.is_final {
-                    return Incoming::Message(parts);
+                    return Ok(Incoming::Message(parts));
                 }
                 self.parts = Some(parts);
                 Incoming::Part
             }
-        }
+        })
     }
+}
+
+/// The answer to a closing frame with this payload (RFC 6455 sections 5.5.1 and 7.4).
+fn echo(payload: &[u8]) -> Result<Option<CloseFrame>, CloseFrame> {
+    if payload.is_empty() {
+        return Ok(None);
+    }
+    let (code, reason) = payload.split_first_chunk().ok_or(PROTOCOL_ERROR)?;
+    let code = u16::from_be_bytes(*code);
+    if !matches!(code, 1000..=1003 | 1007..=1014 | 3000..=4999) {
+        return Err(PROTOCOL_ERROR);
+    }
+    str::from_utf8(reason).map_err(|_| NOT_TEXT)?;
+    Ok(Some(CloseFrame::new(code, "")))
 }
 
 /// `before` with the unmasked bytes appended.
@@ -216,9 +239,37 @@ impl Outgoing {
     }
 }
 
+/// For fuzzers: decodes any bytes, which arrive in pieces of `piece` bytes.
+///
+/// # Panics
+///
+/// If more than the longest message is kept, or the frames depend on how the bytes arrive.
+pub fn check_frames(bytes: &[u8], piece: usize) {
+    /// A header has the mask too.
+    const LONGEST: usize = limits::SIGNAL_BYTES + CONTROL_BYTES + MAX_HEADER_BYTES + 4;
+    let decode = |piece: usize| {
+        let (mut decoder, mut unread, mut frames) = (Decoder::default(), Vec::new(), Vec::new());
+        for arrived in bytes.chunks(piece.max(1)) {
+            unread.extend_from_slice(arrived);
+            while let Some(decoded) = decoder.decode(&unread).transpose() {
+                let Ok((frame, length)) = decoded else { return (frames, decoded.err()) };
+                unread.drain(..length);
+                frames.push(frame);
+            }
+            let kept = decoder.parts.as_ref().map_or(0, Vec::len);
+            let announced = FrameHeader::parse(&mut Cursor::new(&unread)).ok().flatten();
+            let awaited = announced.map_or(unread.len() as u64, |(_, length)| length);
+            assert!(awaited.saturating_add(kept as u64) <= LONGEST as u64);
+        }
+        (frames, None)
+    };
+    assert_eq!(decode(piece), decode(bytes.len()));
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
     use tungstenite::protocol::frame::Frame;
 
     use super::*;
@@ -244,7 +295,7 @@ mod tests {
             (from_client(PING, true, b"there?"), Incoming::Ping(b"there?".to_vec())),
             (from_client(CONTINUE, false, b""), Incoming::Part),
             (from_client(CONTINUE, true, b"g one"), Incoming::Message(b"a long one".to_vec())),
-            (from_client(OpCode::Control(Control::Close), true, b""), Incoming::Close),
+            (from_client(OpCode::Control(Control::Close), true, b""), Incoming::Close(None)),
         ];
         for (mut bytes, expected) in frames {
             for end in 0..bytes.len() {
@@ -291,6 +342,33 @@ mod tests {
     }
 
     #[test]
+    fn the_length_of_a_continuation_does_not_wrap() {
+        for length in [1 << 40, 1 << 63, u64::MAX - 14, u64::MAX - 1, u64::MAX] {
+            let mut decoder = Decoder::default();
+            assert!(matches!(decoder.decode(&from_client(TEXT, false, b"{")), Ok(Some(_))));
+            let header = [&[0x80, 0xff], &length.to_be_bytes()[..], &MASK].concat();
+            assert_eq!(decoder.decode(&header), Err(TOO_LONG), "{length}");
+        }
+    }
+
+    #[test]
+    fn the_code_of_a_closing_frame_is_checked_and_repeated() {
+        let answer = |payload: &[u8]| {
+            let frame = from_client(OpCode::Control(Control::Close), true, payload);
+            Decoder::default().decode(&frame).map(|decoded| decoded.expect("it is whole").0)
+        };
+        for code in [1000_u16, 1001, 1011, 3000, 4999] {
+            let payload = [&code.to_be_bytes()[..], b"bye"].concat();
+            assert_eq!(answer(&payload), Ok(Incoming::Close(Some(CloseFrame::new(code, "")))));
+        }
+        for code in [0_u16, 999, 1004, 1005, 1006, 1015, 2999, 5000] {
+            assert_eq!(answer(&code.to_be_bytes()), Err(PROTOCOL_ERROR), "{code}");
+        }
+        assert_eq!(answer(&[3]), Err(PROTOCOL_ERROR));
+        assert_eq!(answer(&[3, 0xe8, 0xff]), Err(NOT_TEXT));
+    }
+
+    #[test]
     fn tungstenite_reads_what_is_written() {
         for length in [0, 1, 125, 126, 65_535, 65_536, 70_000] {
             let text = vec![b'x'; length];
@@ -328,7 +406,28 @@ mod tests {
         assert!(started.elapsed() < CLOSE_TIMEOUT, "{:?}", started.elapsed());
     }
 
+    /// A masked frame of any kind, with a length that may be true or near a bound.
+    fn frame() -> impl Strategy<Value = Vec<u8>> {
+        let first =
+            prop::sample::select(vec![0x00, 0x00, 0x01, 0x80, 0x81, 0x82, 0x88, 0x89, 0x8a]);
+        let near = prop::sample::select(vec![limits::SIGNAL_BYTES as u64, 1 << 32, u64::MAX]);
+        let claimed = prop::option::weighted(0.2, (near, 0..20_u64));
+        (first, claimed, prop::collection::vec(any::<u8>(), 0..20)).prop_map(
+            |(first, claimed, body)| {
+                let length = claimed.map_or(body.len() as u64, |(near, less)| near - less);
+                [&[first, 0xff], &length.to_be_bytes()[..], &MASK, &body].concat()
+            },
+        )
+    }
+
     proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), cases: 2_000, ..Default::default() })]
+
+        #[test]
+        fn no_frames_pass_the_limit(frames in prop::collection::vec(frame(), 0..6), piece in 1..40_usize) {
+            check_frames(&frames.concat(), piece);
+        }
+
         #[test]
         fn any_bytes_are_decoded_without_a_panic(bytes in prop::collection::vec(any::<u8>(), 0..64)) {
             let _ = Decoder::default().decode(&bytes);

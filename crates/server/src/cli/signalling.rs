@@ -8,8 +8,8 @@ use clap::{ArgAction, Args};
 use protocol::limits::SIGNAL_HEARTBEAT;
 use protocol::signalling::KEY;
 
-use super::duration;
-use crate::origins::{AllowedOrigins, Origin};
+use super::{duration, limit};
+use crate::origins::{AllowedOrigins, Origin, OriginError};
 use crate::public_url::PublicUrl;
 use crate::signalling_url::{SignallingUrl, SignallingUrlError};
 
@@ -28,7 +28,7 @@ pub(super) struct RealmOptions {
 
     /// The most clients at once
     #[arg(long, short, alias = "concurrent_limit", value_name = "CLIENTS",
-          default_value_t = limits::SIGNAL_CLIENTS, env = "SEESAW_CONCURRENT_LIMIT")]
+          default_value_t = limits::SIGNAL_CLIENTS, value_parser = limit, env = "SEESAW_CONCURRENT_LIMIT")]
     concurrent_limit: usize,
 
     /// How long a message waits for a peer that is not connected, in milliseconds or as `5s`
@@ -45,8 +45,8 @@ pub(super) struct RealmOptions {
     /// An origin whose pages may use the signalling and the counter, such as
     /// `https://seesaw.example`; may be given several times, or with commas [default: any origin]
     #[arg(long, alias = "cors", value_name = "ORIGIN", value_delimiter = ',', num_args = 1..,
-          action = ArgAction::Append, env = "SEESAW_CORS_ORIGIN")]
-    cors_origin: Vec<Origin>,
+          action = ArgAction::Append, value_parser = origin, env = "SEESAW_CORS_ORIGIN")]
+    cors_origin: Vec<Option<Origin>>,
 }
 
 /// The limits for one client, and for one address with all of its clients. An address is an IPv4
@@ -55,37 +55,37 @@ pub(super) struct RealmOptions {
 #[command(next_help_heading = "Limits")]
 pub(super) struct LimitOptions {
     /// The most connections at once [default: what the limit of open files allows]
-    #[arg(long, value_name = "CONNECTIONS", env = "SEESAW_MAX_CONNECTIONS")]
+    #[arg(long, value_name = "CONNECTIONS", value_parser = limit, env = "SEESAW_MAX_CONNECTIONS")]
     pub(super) max_connections: Option<usize>,
 
     /// The most connections at once from one address
     #[arg(long, value_name = "CONNECTIONS", default_value_t = limits::CONNECTIONS_PER_SOURCE,
-          env = "SEESAW_ADDRESS_CONNECTIONS")]
+          value_parser = limit, env = "SEESAW_ADDRESS_CONNECTIONS")]
     pub(super) address_connections: usize,
 
     /// The most clients at once from one address
     #[arg(long, value_name = "CLIENTS", default_value_t = limits::SIGNAL_CLIENTS_PER_SOURCE,
-          env = "SEESAW_ADDRESS_CLIENTS")]
+          value_parser = limit, env = "SEESAW_ADDRESS_CLIENTS")]
     address_clients: usize,
 
     /// How many bytes the clients of one address may send at once; a message counts 256 more
     #[arg(long, value_name = "BYTES", default_value_t = limits::SIGNAL_SOURCE_BURST_BYTES,
-          env = "SEESAW_ADDRESS_BURST")]
+          value_parser = limit, env = "SEESAW_ADDRESS_BURST")]
     address_burst: usize,
 
     /// How many bytes a second the clients of one address may send beyond `--address-burst`
     #[arg(long, value_name = "BYTES", default_value_t = limits::SIGNAL_SOURCE_BYTES_PER_SECOND,
-          env = "SEESAW_ADDRESS_RATE")]
+          value_parser = limit, env = "SEESAW_ADDRESS_RATE")]
     address_rate: usize,
 
     /// How many bytes one client may send at once; a message counts 256 more
     #[arg(long, value_name = "BYTES", default_value_t = limits::SIGNAL_BURST_BYTES,
-          env = "SEESAW_CLIENT_BURST")]
+          value_parser = limit, env = "SEESAW_CLIENT_BURST")]
     client_burst: usize,
 
     /// How many bytes a second one client may send beyond `--client-burst`
     #[arg(long, value_name = "BYTES", default_value_t = limits::SIGNAL_BYTES_PER_SECOND,
-          env = "SEESAW_CLIENT_RATE")]
+          value_parser = limit, env = "SEESAW_CLIENT_RATE")]
     client_rate: usize,
 }
 
@@ -93,13 +93,11 @@ impl RealmOptions {
     /// The origins whose pages are allowed. The server's own page is one of them, also behind a proxy
     /// that does not pass on the `Host` header.
     pub(super) fn origins(&self, public_url: Option<&PublicUrl>) -> AllowedOrigins {
-        match self.cors_origin.as_slice() {
-            [] => AllowedOrigins::default(),
-            origins => {
-                let own = public_url.and_then(PublicUrl::origin);
-                AllowedOrigins::only(origins.iter().cloned().chain(own).collect())
-            }
+        if self.cors_origin.is_empty() || self.cors_origin.contains(&None) {
+            return AllowedOrigins::default();
         }
+        let own = public_url.and_then(PublicUrl::origin);
+        AllowedOrigins::only(self.cors_origin.iter().flatten().cloned().chain(own).collect())
     }
 
     /// The address at which pages present a key that is not the usual one.
@@ -128,6 +126,11 @@ impl RealmOptions {
             ..defaults
         }
     }
+}
+
+/// Parses an origin; `*` is any.
+fn origin(text: &str) -> Result<Option<Origin>, OriginError> {
+    (text != "*").then(|| text.parse()).transpose()
 }
 
 /// Parses a key, which pages must be able to name in an address.

@@ -4,6 +4,7 @@
 //! A back-up is a text: a heading, a line for each row of the store, and a line with the hash of all
 //! lines before it.
 
+use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
@@ -11,15 +12,19 @@ use ::counter::{Config, CounterName, Input, Node, Output, RestoreError, Row, sto
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use clap::{Args, Subcommand};
-use counter_store::{Pair, StoreError};
+use counter_store::{LOG_BYTES, Pair, StoreError};
 use sha2::{Digest, Sha256};
 
 use super::store::{self, UnusableStore};
 use super::worker::random_incarnation;
 use crate::clock::Clock;
+use crate::text_file;
 
-/// The first line of a back-up.
-const HEADING: &str = "seesaw counter 1";
+/// The first line of a back-up, before its version.
+const HEADING: &str = "seesaw counter ";
+
+/// The version of the format.
+const VERSION: u32 = 1;
 
 /// The commands for the store.
 #[derive(Clone, Debug, Subcommand)]
@@ -28,7 +33,7 @@ pub enum CounterCommand {
     Export(StoreOption),
     /// Make a new store from a back-up on standard input
     Import(StoreOption),
-    /// Print what the store has counted, after a check of the whole file if no server uses it
+    /// Print what the store has counted, after a check of the whole file
     Verify(StoreOption),
 }
 
@@ -51,8 +56,16 @@ pub enum BackupError {
     #[error("the counts can't be read")]
     Rows(#[from] RestoreError),
     /// The standard input is not a whole back-up.
-    #[error("the input is not a back-up, or a part of it is missing")]
+    #[error("the input is not a back-up, or a part of it is missing or changed")]
     NoBackup,
+    /// The standard input does not begin as a back-up does.
+    #[error("the input is not a back-up: its first line is not `{HEADING}{VERSION}`")]
+    NoHeading,
+    /// A later version of the program has written the back-up, in this format.
+    #[error(
+        "the back-up has format {0}, which is newer than this program's format {VERSION}; use a newer version"
+    )]
+    Newer(u32),
     /// A back-up is imported only where it can overwrite nothing.
     #[error("{} exists already: import into a new file", .0.display())]
     NotNew(PathBuf),
@@ -67,7 +80,7 @@ impl CounterCommand {
     /// # Errors
     ///
     /// If the store or the back-up can't be read or written.
-    pub fn run(&self, input: impl Read, output: &mut impl Write) -> Result<(), BackupError> {
+    pub fn run(&self, mut input: impl Read, output: &mut impl Write) -> Result<(), BackupError> {
         match self {
             Self::Export(StoreOption { store }) => {
                 let pairs = match store::read(store) {
@@ -75,12 +88,22 @@ impl CounterCommand {
                         eprintln!("the store's log is damaged; what was counted later is missing");
                         pairs
                     }
+                    Err(UnusableStore { source: StoreError::LostLog(pairs), .. }) => {
+                        eprintln!(
+                            "the store's log is lost; the counts of its last seconds are missing"
+                        );
+                        pairs
+                    }
                     read => read?,
                 };
+                // A back-up that can't be imported is none.
+                stored_counters(&pairs)?;
                 output.write_all(encode(&pairs).as_bytes())?;
             }
             Self::Import(StoreOption { store }) => {
-                import(store, decode(&io::read_to_string(input)?).ok_or(BackupError::NoBackup)?)?;
+                let mut bytes = Vec::new();
+                input.read_to_end(&mut bytes)?;
+                import(store, decode(&bytes)?)?;
                 output.write_all(report(store::read(store)?)?.as_bytes())?;
             }
             Self::Verify(StoreOption { store }) => {
@@ -97,6 +120,13 @@ fn import(path: &Path, pairs: Vec<Pair>) -> Result<(), BackupError> {
     if path.exists() {
         return Err(BackupError::NotNew(path.to_owned()));
     }
+    let rows = renewed(pairs)?;
+    let (mut store, _) = store::open(path, LOG_BYTES)?;
+    Ok(store.commit(rows).map_err(UnusableStore::at(path))?)
+}
+
+/// The rows, followed by the changes with which their node becomes another one.
+fn renewed(pairs: Vec<Pair>) -> Result<Vec<Row>, RestoreError> {
     let mut rows: Vec<Row> =
         pairs.iter().map(|(key, value)| (key.clone(), Some(value.clone()))).collect();
     let mut node = restore(pairs)?;
@@ -109,8 +139,7 @@ fn import(path: &Path, pairs: Vec<Pair>) -> Result<(), BackupError> {
             node.handle_input(now, Input::Committed);
         }
     }
-    let (mut store, _) = store::open(path)?;
-    Ok(store.commit(rows).map_err(UnusableStore::at(path))?)
+    Ok(rows)
 }
 
 /// A node with all counters of a store.
@@ -135,7 +164,7 @@ fn report(pairs: Vec<Pair>) -> Result<String, RestoreError> {
 }
 
 fn encode(pairs: &[Pair]) -> String {
-    let mut text = format!("{HEADING}\n");
+    let mut text = format!("{HEADING}{VERSION}\n");
     for (key, value) in pairs {
         STANDARD_NO_PAD.encode_string(key, &mut text);
         text.push(' ');
@@ -146,34 +175,114 @@ fn encode(pairs: &[Pair]) -> String {
     text + &hash + "\n"
 }
 
-/// The rows of a back-up; `None` if it is not whole.
-fn decode(text: &str) -> Option<Vec<Pair>> {
-    let (lines, hash) = text.strip_suffix('\n')?.rsplit_once('\n')?;
-    let hashed = text.get(..=lines.len())?;
-    if STANDARD_NO_PAD.encode(Sha256::digest(hashed)) != hash {
-        return None;
+/// The rows of a back-up. The hash is that of the text as it was written, so line ends, the encoding
+/// and white space may have changed on its way.
+fn decode(bytes: &[u8]) -> Result<Vec<Pair>, BackupError> {
+    let text = text_file::decode(bytes).ok_or(BackupError::NoHeading)?;
+    let mut lines = text.split(['\r', '\n']).map(str::trim).filter(|line| !line.is_empty());
+    let version = lines.next().and_then(|heading| heading.strip_prefix(HEADING)?.parse().ok());
+    match version {
+        Some(VERSION) => {}
+        Some(found) if found > VERSION => return Err(BackupError::Newer(found)),
+        _ => return Err(BackupError::NoHeading),
     }
-    let rows = lines.strip_prefix(HEADING)?.lines().skip(1);
+    let hash = lines.next_back().ok_or(BackupError::NoBackup)?;
     let row = |line: &str| {
-        let (key, value) = line.split_once(' ')?;
-        Some((STANDARD_NO_PAD.decode(key).ok()?, STANDARD_NO_PAD.decode(value).ok()?))
+        let (key, value) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+        Some((STANDARD_NO_PAD.decode(key).ok()?, STANDARD_NO_PAD.decode(value.trim()).ok()?))
     };
-    rows.map(row).collect()
+    let pairs: Vec<_> = lines.map(row).collect::<Option<_>>().ok_or(BackupError::NoBackup)?;
+    let is_whole = encode(&pairs).lines().next_back() == Some(hash);
+    if is_whole { Ok(pairs) } else { Err(BackupError::NoBackup) }
+}
+
+/// For fuzzers: reads a back-up of `pairs` in which the bytes that `damage` names are overwritten,
+/// and makes a node of them.
+///
+/// # Panics
+///
+/// If other rows are read than were written.
+pub fn check_import(pairs: &[Pair], damage: &[(u16, u8)]) {
+    // No row has an empty key.
+    let pairs: Vec<_> = pairs.iter().filter(|(key, _)| !key.is_empty()).cloned().collect();
+    let mut bytes = encode(&pairs).into_bytes();
+    let length = bytes.len();
+    for (at, byte) in damage {
+        bytes[usize::from(*at) % length] = *byte;
+    }
+    match decode(&bytes) {
+        Ok(read) => assert_eq!(read, pairs),
+        Err(error) => assert!(!damage.is_empty(), "{error}"),
+    }
+    if let Ok(rows) = renewed(pairs) {
+        let latest: BTreeMap<_, _> = rows.into_iter().collect();
+        let pairs = latest.into_iter().filter_map(|(key, value)| Some((key, value?)));
+        report(pairs.collect()).expect("what is imported can be read");
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use proptest::collection::vec;
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
     use super::*;
+
+    const RELEASED: &str = include_str!("../../tests/released/killed/export.txt");
+
+    fn pairs() -> Vec<Pair> {
+        vec![(vec![0], vec![1, 2, 3]), (b"a\0b".to_vec(), Vec::new())]
+    }
 
     #[test]
     fn a_back_up_is_whole_or_refused() {
-        let pairs = vec![(vec![0], vec![1, 2, 3]), (b"a\0b".to_vec(), Vec::new())];
-        let text = encode(&pairs);
-        assert_eq!(decode(&text), Some(pairs));
-        assert_eq!(decode(&encode(&[])), Some(Vec::new()));
-        for end in 0..text.len() {
-            assert_eq!(decode(&text[..end]), None, "{end}");
+        let text = encode(&pairs());
+        assert_eq!(decode(encode(&[]).as_bytes()).ok(), Some(Vec::new()));
+        for end in 0..text.len() - 1 {
+            assert!(decode(&text.as_bytes()[..end]).is_err(), "{end}");
         }
-        assert_eq!(decode(&text.replacen("AQID", "AQIE", 1)), None);
+        assert!(decode(text.replacen("AQID", "AQIE", 1).as_bytes()).is_err());
+    }
+
+    #[test]
+    fn a_back_up_is_read_in_every_form_in_which_it_is_saved() {
+        for (form, bytes) in text_file::saved_forms(&encode(&pairs())) {
+            assert_eq!(decode(&bytes).ok(), Some(pairs()), "{form}");
+        }
+    }
+
+    #[test]
+    fn a_newer_back_up_is_refused_by_name() {
+        for version in [2, 10] {
+            let text = RELEASED.replacen("counter 1", &format!("counter {version}"), 1);
+            let error = decode(text.as_bytes()).expect_err("it is newer").to_string();
+            assert!(error.contains(&format!("format {version}, which is newer")), "{error}");
+        }
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..Default::default() })]
+
+        #[test]
+        fn an_import_is_exact_or_refused(
+            changes in vec((any::<usize>(), any::<(u64, u64)>()), 0..3),
+            damage in vec(any::<(u16, u8)>(), 0..3),
+        ) {
+            let mut pairs = decode(RELEASED.as_bytes()).expect("it is whole");
+            for (row, (p, n)) in changes {
+                // The greatest numbers are the interesting ones.
+                let numbers = [u64::MAX - p % 2, n].map(varint).concat();
+                let row = row % pairs.len();
+                pairs[row].1 = if pairs[row].0[0] == 4 { [numbers, vec![0]].concat() } else { numbers };
+            }
+            check_import(&pairs, &damage);
+        }
+    }
+
+    /// A number as rows have it.
+    fn varint(number: u64) -> Vec<u8> {
+        let low = (number & 0x7f) as u8;
+        if number < 0x80 { vec![low] } else { [vec![low | 0x80], varint(number >> 7)].concat() }
     }
 }

@@ -16,10 +16,12 @@ use tracing::warn;
 
 use super::handle::WorldCounter;
 use crate::nats::{self, NatsConfig};
+use crate::nats_login::NatsLogin;
 
 /// Carries messages until `stop` is cancelled.
 pub(crate) async fn serve(
     config: NatsConfig,
+    login: NatsLogin,
     counter: WorldCounter,
     mut outgoing: mpsc::Receiver<Vec<u8>>,
     stop: CancellationToken,
@@ -33,7 +35,7 @@ pub(crate) async fn serve(
     };
     let name = format!("seesaw counter {}", counter.status().incarnation);
     let options = ConnectOptions::new().name(name).no_echo();
-    let Some(client) = nats::connect(&config, options, on_event).await else { return };
+    let Some(client) = nats::connect(&config, &login, options, on_event).await else { return };
     let subject = format!("{}.counter", config.realm);
     let messages = match client.subscribe(subject.clone()).await {
         Ok(messages) => messages,

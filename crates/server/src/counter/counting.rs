@@ -6,11 +6,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ::counter::limits::{LEAST_AGE, SLOTS};
-use ::counter::{Answer, CounterName, Direction, IdempotencyKey, Input, Refusal, RequestId, Value};
-use axum::http::{HeaderMap, HeaderName, HeaderValue};
+use ::counter::{Answer, CounterName, Direction, Input, Refusal, RequestId, Value};
 use broker::{Source, charged_bytes};
 use tokio::time::sleep;
 
+use super::change::Change;
 use super::handle::WorldCounter;
 use super::problem::Problem;
 use crate::config::Config;
@@ -41,9 +41,6 @@ const REMEMBERED_SLOTS: usize = 8 * SLOTS;
 /// The usual length of a value as JSON.
 const JSON_BYTES: usize = 128;
 
-/// The header with which a client names a request that it may repeat.
-const IDEMPOTENCY_KEY: HeaderName = HeaderName::from_static("idempotency-key");
-
 /// The counter, and whom it charges. Clones share it.
 #[derive(Clone, Debug)]
 pub(crate) struct Counting {
@@ -64,7 +61,7 @@ impl Counting {
     }
 
     /// The name of a counter of the configuration.
-    pub(super) fn name(&self, text: &str) -> Result<CounterName, Problem> {
+    pub(crate) fn name(&self, text: &str) -> Result<CounterName, Problem> {
         let name = text.parse().ok().filter(|name| self.counter.has(name));
         name.ok_or(Problem::UnknownCounter)
     }
@@ -119,18 +116,14 @@ impl Counting {
     pub(crate) async fn add(
         &self,
         source: Source,
-        name: &str,
-        query: Option<&str>,
-        headers: &HeaderMap,
+        counter: CounterName,
+        Change { amount, key }: Change,
         direction: Direction,
     ) -> Result<String, Problem> {
-        let counter = self.name(name)?;
-        let amount = parse_amount(query.unwrap_or_default())?;
         // A source is not charged for what nobody may add: it would have to wait for years.
         if amount > LARGEST_AMOUNT {
             return Err(Problem::Refused(Refusal::TooMuch { most: LARGEST_AMOUNT }));
         }
-        let key = headers.get(IDEMPOTENCY_KEY).map(parse_key).transpose()?;
         let for_key = if key.is_some() { KEY_PRESSES } else { 0 };
         self.charge(source, amount + for_key)?;
         let name = counter.clone();
@@ -148,18 +141,6 @@ pub(crate) fn value_json(name: &CounterName, value: Value) -> String {
     let mut json = String::with_capacity(JSON_BYTES);
     let _ = write!(json, r#"{{"name":"{name}","value":"{sum}","p":"{p}","n":"{n}"}}"#);
     json
-}
-
-/// The parameter `amount`, 1 if there is none.
-fn parse_amount(query: &str) -> Result<u64, Problem> {
-    let given = form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "amount");
-    let Some((_, text)) = given else { return Ok(1) };
-    let digits = text.bytes().all(|byte| byte.is_ascii_digit());
-    text.parse().ok().filter(|amount| digits && *amount > 0).ok_or(Problem::Amount)
-}
-
-fn parse_key(key: &HeaderValue) -> Result<IdempotencyKey, Problem> {
-    key.to_str().ok().and_then(|key| key.parse().ok()).ok_or(Problem::Key)
 }
 
 #[cfg(test)]
@@ -199,17 +180,6 @@ mod tests {
         reserve(2).expect("another address has taken none");
         sleep(2 * LEAST_AGE).await;
         reserve(1).expect("the counter may give up its first slots");
-    }
-
-    #[test]
-    fn an_amount_is_a_positive_whole_number() {
-        for (query, amount) in [("", 1), ("x=2", 1), ("amount=7", 7), ("a=1&amount=007", 7)] {
-            assert_eq!(parse_amount(query).ok(), Some(amount), "{query}");
-        }
-        for query in ["amount", "amount=", "amount=0", "amount=-1", "amount=%2B1", "amount=1.5"] {
-            assert!(parse_amount(query).is_err(), "{query}");
-        }
-        assert!(parse_amount("amount=18446744073709551616").is_err());
     }
 
     #[test]

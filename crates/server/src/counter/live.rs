@@ -134,7 +134,7 @@ impl Client {
                     pongs.extend_from_slice(Outgoing::pong(&payload).bytes());
                 }
                 Incoming::Pong => {}
-                Incoming::Close => return Err(None),
+                Incoming::Close(echo) => return Err(echo),
                 Incoming::Message(_) | Incoming::Part => {
                     return Err(Some(CloseFrame::new(1003, "this socket only sends")));
                 }

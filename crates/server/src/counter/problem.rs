@@ -3,14 +3,17 @@
 use std::time::Duration;
 
 use ::counter::Refusal;
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
-use super::routes::JSON;
+use super::routes::{BODY_BYTES, JSON};
 
 /// When a client may try again if something is busy or taken.
 const RETRY: Duration = Duration::from_secs(1);
+
+/// How many characters of an unknown parameter an error repeats.
+const QUOTED_CHARACTERS: usize = 40;
 
 /// Why a request fails. The texts are for the client's engineer.
 #[derive(Debug, thiserror::Error)]
@@ -21,9 +24,15 @@ pub(crate) enum Problem {
     Amount,
     #[error("`Idempotency-Key` is not 1 to 64 visible ASCII characters")]
     Key,
+    #[error("the parameter `{given}` is unknown; this request takes {known}")]
+    Parameter { given: String, known: &'static str },
+    #[error("`{0}` is given twice, with different values")]
+    Twice(&'static str),
+    #[error(r#"the body is neither empty, nor a form such as amount=3, nor JSON such as {{"amount":3}}"#)]
+    Body,
     #[error("the body is not a client's view: {0}")]
     View(#[source] serde_json::Error),
-    #[error("the body is too long")]
+    #[error("the body is longer than {BODY_BYTES} bytes, or is broken off")]
     TooLong,
     #[error("the body did not arrive in time")]
     Slow,
@@ -38,6 +47,15 @@ pub(crate) enum Problem {
 }
 
 impl Problem {
+    pub(super) fn parameter(given: &str, known: &'static str) -> Self {
+        Self::Parameter { given: given.chars().take(QUOTED_CHARACTERS).collect(), known }
+    }
+
+    /// Whether the connection ends after the response.
+    pub(crate) const fn is_last(&self) -> bool {
+        matches!(self, Self::TooMany(_))
+    }
+
     pub(crate) fn status(&self) -> StatusCode {
         match self {
             Self::UnknownCounter | Self::Refused(Refusal::UnknownCounter) => StatusCode::NOT_FOUND,
@@ -51,7 +69,7 @@ impl Problem {
             }
             Self::Refused(Refusal::Busy | Refusal::NotStored | Refusal::OldStore)
             | Self::Stopping => StatusCode::SERVICE_UNAVAILABLE,
-            Self::Amount | Self::Key | Self::View(_) | Self::Refused(_) => StatusCode::BAD_REQUEST,
+            _ => StatusCode::BAD_REQUEST,
         }
     }
 
@@ -63,7 +81,7 @@ impl Problem {
             _ if self.status() == StatusCode::SERVICE_UNAVAILABLE => RETRY,
             _ => return None,
         };
-        Some(wait.as_secs() + 1)
+        Some(wait.as_secs().saturating_add(1))
     }
 
     /// The body of the response.
@@ -77,6 +95,9 @@ impl IntoResponse for Problem {
         let mut response = (self.status(), JSON, self.json()).into_response();
         if let Some(seconds) = self.retry_after() {
             response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
+        }
+        if self.is_last() {
+            response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
         }
         response
     }

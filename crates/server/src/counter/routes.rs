@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ::counter::{Answer, ClientView, Direction, Input, Value};
-use axum::body::{Body, to_bytes};
+use axum::body::{Body, Bytes, to_bytes};
 use axum::extract::{Path, RawQuery, Request, State};
 use axum::http::{HeaderMap, HeaderName, StatusCode, header};
 use axum::response::{IntoResponse, Response};
@@ -14,15 +14,16 @@ use serde_json::json;
 use tokio::time::{Instant, timeout};
 use tokio_util::task::TaskTracker;
 
+use super::change::Change;
 use super::counting::{Counting, value_json};
 use super::live;
 use super::problem::Problem;
 use crate::config::Config;
 use crate::etag::is_known;
-use crate::upgrade;
+use crate::{text_file, upgrade};
 
-/// The longest view of a client that hands over, in bytes: eight tokens have some 200 bytes each.
-const VIEW_BYTES: usize = 4_096;
+/// The longest body, in bytes. A client that hands over has eight tokens of some 200 bytes each.
+pub(super) const BODY_BYTES: usize = 4_096;
 
 /// How many bytes the operating system keeps for a subscriber that reads slowly: some 50 updates.
 const SEND_BUFFER_BYTES: usize = 4_096;
@@ -42,6 +43,13 @@ struct CounterState {
     stream_lifetime: Duration,
     /// Counts the open sockets; the server waits for them when it stops.
     tasks: TaskTracker,
+}
+
+impl CounterState {
+    async fn read_body(&self, body: Body) -> Result<Bytes, Problem> {
+        let body = timeout(self.body_timeout, to_bytes(body, BODY_BYTES)).await;
+        body.map_err(|_| Problem::Slow)?.map_err(|_| Problem::TooLong)
+    }
 }
 
 /// The routes. The origins of the configuration say which pages may use them.
@@ -89,9 +97,11 @@ async fn add(
     Path(name): Path<String>,
     RawQuery(query): RawQuery,
     headers: HeaderMap,
+    body: Body,
 ) -> Result<Response, Problem> {
-    let counted = state.counting.add(source, &name, query.as_deref(), &headers, direction);
-    Ok((JSON, counted.await?).into_response())
+    let name = state.counting.name(&name)?;
+    let change = Change::read(query.as_deref(), &headers, &state.read_body(body).await?)?;
+    Ok((JSON, state.counting.add(source, name, change, direction).await?).into_response())
 }
 
 async fn hand_off(
@@ -101,9 +111,8 @@ async fn hand_off(
     body: Body,
 ) -> Result<Response, Problem> {
     let counter = state.counting.name(&name)?;
-    let body = timeout(state.body_timeout, to_bytes(body, VIEW_BYTES)).await;
-    let body = body.map_err(|_| Problem::Slow)?.map_err(|_| Problem::TooLong)?;
-    let view: ClientView = serde_json::from_slice(&body).map_err(Problem::View)?;
+    let body = text_file::decode(&state.read_body(body).await?).unwrap_or_default();
+    let view: ClientView = serde_json::from_str(&body).map_err(Problem::View)?;
     state.counting.charge(source, view.presses())?;
     if view.amount != Value::default() {
         state.counting.reserve_slot(source)?;

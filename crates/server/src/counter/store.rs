@@ -2,11 +2,16 @@
 
 use std::fs::{File, OpenOptions, remove_file, rename};
 use std::io;
+use std::iter::successors;
 use std::path::{Path, PathBuf};
 
-use counter_store::{Files, LOG_BYTES, Pair, Part, Store, StoreError};
+use counter_store::{Files, Pair, Part, Store, StoreError};
 use redb::backends::FileBackend;
+use tracing::warn;
 use uuid::Uuid;
+
+/// The most symbolic links that are followed, as on Linux.
+const LINKS: usize = 40;
 
 /// A store with its files.
 pub(crate) type DiskStore = Store<StoreFiles>;
@@ -30,40 +35,75 @@ impl UnusableStore {
 }
 
 /// Opens the store at `path`, which is created if there is none. Returns its rows too.
-pub(crate) fn open(path: &Path) -> Result<(DiskStore, Vec<Pair>), UnusableStore> {
-    let run = Uuid::new_v4().as_u128();
-    Store::open(StoreFiles(path.to_owned()), run, LOG_BYTES).map_err(UnusableStore::at(path))
+pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair>), UnusableStore> {
+    let files = StoreFiles::at(path);
+    let has_bytes = |path: &Path| path.metadata().is_ok_and(|file| file.len() > 0);
+    if has_bytes(&files.log) && !has_bytes(&files.database) {
+        warn!(
+            store = %path.display(),
+            "the store is missing or empty beside its log, so this node counts from zero; to get its counts \
+             back, stop it and `counter import` a back-up"
+        );
+    }
+    Store::open(files, Uuid::new_v4().as_u128(), log_bytes).map_err(UnusableStore::at(path))
 }
 
 /// The rows of an existing store, which a server may have open.
 pub(crate) fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
-    counter_store::read(&StoreFiles(path.to_owned())).map_err(UnusableStore::at(path))
+    counter_store::read(&StoreFiles::at(path)).map_err(UnusableStore::at(path))
 }
 
-/// The files of the store at this path. The names of the others begin like that of the database.
+/// The files of a store. The names of the others begin like that of the database.
 #[derive(Debug)]
-pub(crate) struct StoreFiles(PathBuf);
+pub(crate) struct StoreFiles {
+    database: PathBuf,
+    log: PathBuf,
+}
 
 impl StoreFiles {
-    fn path(&self, part: Part) -> PathBuf {
-        let mut path = self.0.clone().into_os_string();
-        path.push(match part {
-            Part::Database => "",
-            Part::NewDatabase => ".new",
-            Part::Log => ".log",
-        });
-        path.into()
+    /// The files of the store that `path` is or leads to, so that all of its names mean the same log.
+    fn at(path: &Path) -> Self {
+        let target = |link: &PathBuf| Some(link.parent()?.join(link.read_link().ok()?));
+        let database = successors(Some(path.to_owned()), target).take(LINKS).last();
+        let database = database.unwrap_or_else(|| path.to_owned());
+        // Earlier versions kept the log beside the link.
+        let logs = [with_ending(path, ".log"), with_ending(&database, ".log")];
+        let log =
+            logs.into_iter().max_by_key(|log| log.metadata().and_then(|it| it.modified()).ok());
+        Self { log: log.expect("there are two"), database }
     }
+
+    fn path(&self, part: Part) -> PathBuf {
+        match part {
+            Part::Database => self.database.clone(),
+            Part::NewDatabase => with_ending(&self.database, ".new"),
+            Part::Log => self.log.clone(),
+        }
+    }
+
+    fn open_with(&self, part: Part, options: &OpenOptions) -> io::Result<Option<FileBackend>> {
+        match options.open(self.path(part)) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            file => backend(file?).map(Some),
+        }
+    }
+}
+
+fn with_ending(path: &Path, ending: &str) -> PathBuf {
+    let mut path = path.as_os_str().to_owned();
+    path.push(ending);
+    path.into()
 }
 
 impl Files for StoreFiles {
     type File = FileBackend;
 
     fn open(&self, part: Part) -> io::Result<Option<FileBackend>> {
-        match OpenOptions::new().read(true).write(true).open(self.path(part)) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            file => backend(file?).map(Some),
-        }
+        self.open_with(part, OpenOptions::new().read(true).write(true))
+    }
+
+    fn open_to_read(&self, part: Part) -> io::Result<Option<FileBackend>> {
+        self.open_with(part, OpenOptions::new().read(true))
     }
 
     fn create(&self, part: Part) -> io::Result<FileBackend> {
@@ -82,7 +122,7 @@ impl Files for StoreFiles {
 
     #[cfg(unix)]
     fn sync_names(&self) -> io::Result<()> {
-        let folder = self.0.parent().filter(|folder| !folder.as_os_str().is_empty());
+        let folder = self.database.parent().filter(|folder| !folder.as_os_str().is_empty());
         File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
     }
 
@@ -99,6 +139,8 @@ fn backend(file: File) -> io::Result<FileBackend> {
 
 #[cfg(test)]
 mod tests {
+    use counter_store::LOG_BYTES;
+
     use super::*;
 
     #[test]
@@ -106,14 +148,14 @@ mod tests {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let path = folder.path().join("store");
         assert!(matches!(read(&path).map_err(|error| error.source), Err(StoreError::Missing)));
-        let (mut store, pairs) = open(&path).expect("a new store");
+        let (mut store, pairs) = open(&path, LOG_BYTES).expect("a new store");
         assert_eq!(pairs, []);
         store.commit(vec![(vec![1], Some(vec![1])), (vec![2], Some(vec![1]))]).expect("room");
         store.commit(vec![(vec![1], None), (vec![3], Some(vec![2]))]).expect("room");
         let expected = [(vec![2], vec![1]), (vec![3], vec![2])];
         assert_eq!(read(&path).expect("it can be read while it is open"), expected);
         assert!(
-            matches!(open(&path).map(drop), Err(error) if matches!(error.source, StoreError::Locked))
+            matches!(open(&path, LOG_BYTES).map(drop), Err(error) if matches!(error.source, StoreError::Locked))
         );
         drop(store);
         let files = folder.path().read_dir().expect("it exists").count();
@@ -121,5 +163,21 @@ mod tests {
             (files, read(&path).expect("it is whole without its log")),
             (1, expected.into())
         );
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn a_link_means_the_store_that_it_leads_to() {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let path = |name| folder.path().join(name);
+        std::os::unix::fs::symlink("store", path("link")).expect("it is writable");
+        let (mut store, _) = open(&path("link"), LOG_BYTES).expect("a new store");
+        store.commit(vec![(vec![1], Some(vec![2]))]).expect("room");
+        let expected = [(vec![1], vec![2])];
+        for name in ["link", "store"] {
+            assert_eq!(read(&path(name)).expect("it is whole"), expected, "{name}");
+        }
+        rename(path("store.log"), path("link.log")).expect("it is writable");
+        assert_eq!(read(&path("link")).expect("a log beside the link is found"), expected);
     }
 }

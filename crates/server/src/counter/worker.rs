@@ -13,7 +13,7 @@ use ::counter::{
     Config, CounterName, Incarnation, Input, Node, Output, RequestId, SoftwareVersion, Value,
     stored_counters,
 };
-use counter_store::StoreError;
+use counter_store::{LOG_BYTES, StoreError};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep_until};
@@ -21,6 +21,7 @@ use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 use uuid::Uuid;
 
+use super::checkpoints::{Checkpoints, Due};
 use super::counting::{LARGEST_AMOUNT, value_json};
 use super::handle::{Reply, Status, Work, WorldCounter};
 use super::live::Update;
@@ -47,6 +48,7 @@ pub(crate) struct Worker {
     node: Node,
     clock: Clock,
     store: DiskStore,
+    checkpoints: Checkpoints,
     /// Why the last commit failed, if it did, so that the log tells each reason once.
     failure: Option<Discriminant<StoreError>>,
     /// Whether nothing is counted, as far as `/readyz` knows.
@@ -70,7 +72,7 @@ impl Worker {
     pub(crate) fn open(
         config: &CounterConfig,
     ) -> Result<(Self, WorldCounter, mpsc::Receiver<Vec<u8>>), CounterError> {
-        let (store, rows) = store::open(&config.store)?;
+        let (store, rows) = store::open(&config.store, LOG_BYTES)?;
         let clock = Clock::start();
         let version = SoftwareVersion::new(env!("CARGO_PKG_VERSION"));
         // The node keeps all counters that it ever had, and the routes show those of the configuration.
@@ -97,6 +99,7 @@ impl Worker {
             node,
             clock,
             store,
+            checkpoints: Checkpoints::default(),
             failure: None,
             has_failed: false,
             inbox,
@@ -139,6 +142,24 @@ impl Worker {
                 // The client may have left.
                 let _ = sender.send(result);
             }
+            self.checkpoint().await;
+        }
+    }
+
+    /// Moves the logged counts into the database, if it is time.
+    async fn checkpoint(&mut self) {
+        let Some(due) = self.checkpoints.take_due(std::time::Instant::now()) else { return };
+        // The answers leave first.
+        yield_now().await;
+        let moved = match due {
+            Due::Checkpoint => self.store.checkpoint(),
+            Due::Rest => self.store.rest(),
+        };
+        if let Err(error) = moved {
+            warn!(
+                error = &error as &dyn std::error::Error,
+                "the last counts stay in the store's log"
+            );
         }
     }
 
@@ -164,6 +185,7 @@ impl Worker {
                     let input = match self.store.commit(writes) {
                         Ok(()) => {
                             self.failure = None;
+                            self.checkpoints.note_commit(std::time::Instant::now());
                             Input::Committed
                         }
                         Err(error) => {

@@ -70,8 +70,9 @@ async fn what_is_not_plain_is_answered_on_the_same_connection() {
     let (server, _folder) = start();
     let increment = "/counters/world/increment";
     let cases = [
-        (request(increment, "Content-Length: 5\r\n") + "hello", 200),
-        (request(increment, "Transfer-Encoding: chunked\r\n") + "1\r\na\r\n0\r\n\r\n", 200),
+        (request(increment, "Content-Length: 8\r\n") + "amount=1", 200),
+        (request(increment, "Content-Length: 5\r\n") + "hello", 400),
+        (request(increment, "Transfer-Encoding: chunked\r\n") + "2\r\n{}\r\n0\r\n\r\n", 200),
         (request("/counters/world/increment?amount=0", ""), 400),
         (request("/counters/other/increment", ""), 404),
         (request("/counters/world", ""), 405),

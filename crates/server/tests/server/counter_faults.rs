@@ -8,6 +8,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use counter_store::{Disk, Files, LOG_BYTES, Part, Store};
+use redb::StorageBackend;
 use serde_json::Value;
 use tokio::io::AsyncWriteExt;
 use tokio::process::{Child, Command};
@@ -169,7 +171,7 @@ async fn crashes_a_lost_bus_and_a_lost_disk_change_no_count() {
 }
 
 /// Runs `seesaw-server counter` with this standard input. Returns whether it succeeded, and its output.
-async fn command(words: [&str; 2], store: &Path, input: &str) -> (bool, String) {
+pub(crate) async fn command(words: [&str; 2], store: &Path, input: &str) -> (bool, String) {
     let store = format!("--store={}", store.display());
     let mut child = program(&[words[0], words[1], &store])
         .stdin(Stdio::piped())
@@ -211,33 +213,66 @@ async fn a_running_server_is_backed_up_and_restored_as_another_node() {
     assert_ne!(read(address, "/nodes").await["this"]["incarnation"], before);
 }
 
-#[tokio::test]
-async fn an_export_has_what_was_counted_before_the_log_was_damaged() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    let (old, new) = (folder.path().join("old"), folder.path().join("new"));
-    let option = format!("--store={}", old.display());
-    let (mut process, address) = start_at(0, &[&option]).await;
-    for _ in 0..20 {
-        let response = request(address, "POST", "/counters/world/increment", &[]).await;
-        assert_eq!(response.status, 200);
+/// Writes a store as a crash leaves it: its database has a count of 1, and its log 20 more.
+fn crashed(path: &Path) {
+    let disk = Disk::default();
+    let (mut store, _) = Store::open(disk.clone(), 1, LOG_BYTES).expect("a new store");
+    let count = |count| (b"\x01world\0".to_vec(), Some(vec![count, 0]));
+    store.commit(vec![(vec![0], Some(vec![1; 17])), count(1)]).expect("there is room");
+    store.checkpoint().expect("there is room");
+    (2..=21).for_each(|number| store.commit(vec![count(number)]).expect("there is room"));
+    for (part, path) in [(Part::Database, path), (Part::Log, &path.with_extension("log"))] {
+        let file = disk.open(part).expect("it works").expect("it exists");
+        let mut bytes = vec![0; file.len().expect("it works").try_into().expect("it is small")];
+        file.read(0, &mut bytes).expect("it works");
+        std::fs::write(path, bytes).expect("it is writable");
     }
-    process.kill().await.expect("it runs");
-    let path = old.with_extension("log");
-    let mut log = std::fs::read(&path).expect("a crash leaves it");
-    let end = log.iter().rposition(|byte| *byte != 0).expect("it has records");
-    log[end / 2] ^= 1;
-    std::fs::write(&path, log).expect("it is writable");
+}
 
-    let refused = within(program(&["--port=0", &option]).output()).await.expect("it starts");
-    let why = String::from_utf8(refused.stderr).expect("the message is text");
-    assert!(why.contains("an empty `SEESAW_STORE`") && why.contains("export"), "{why}");
-    let (exported, output) = command(["counter", "export"], &old, "").await;
-    let (backup, warning) = output.split_at(output.find("the store's log").expect("a warning"));
-    assert!(exported && warning.contains("damaged"), "{output}");
-    let (imported, report) = command(["counter", "import"], &new, backup).await;
-    let counted = report.strip_prefix("world: ").and_then(|rest| rest.split(' ').next());
-    let counted = counted.and_then(|counted| counted.parse().ok());
-    assert!(imported && counted.is_some_and(|counted| (1..20).contains(&counted)), "{report}");
+#[tokio::test]
+async fn a_damaged_or_lost_log_is_refused_with_a_way_out() {
+    let flip = |log: &Path| {
+        let mut bytes = std::fs::read(log).expect("a crash leaves it");
+        bytes[600] ^= 1;
+        std::fs::write(log, bytes)
+    };
+    let faults: [(fn(&Path) -> std::io::Result<()>, _, _); 3] = [
+        (flip, "damaged", 2..21),
+        (|log| std::fs::remove_file(log), "lost", 1..2),
+        (|log| std::fs::write(log, ""), "lost", 1..2),
+    ];
+    for (fault, named, left) in faults {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let (old, new) = (folder.path().join("old"), folder.path().join("new"));
+        crashed(&old);
+        fault(&old.with_extension("log")).expect("it is writable");
+
+        let option = format!("--store={}", old.display());
+        let refused = within(program(&["--port=0", &option]).output()).await.expect("it starts");
+        let why = String::from_utf8(refused.stderr).expect("the message is text");
+        assert!(why.contains("an empty `SEESAW_STORE`") && why.contains("export"), "{why}");
+        let (exported, output) = command(["counter", "export"], &old, "").await;
+        let (backup, warning) = output.split_at(output.find("the store's log").expect("a warning"));
+        assert!(exported && warning.contains(named), "{output}");
+        let (imported, report) = command(["counter", "import"], &new, backup).await;
+        let counted = report.strip_prefix("world: ").and_then(|rest| rest.split(' ').next());
+        let counted = counted.and_then(|counted| counted.parse().ok());
+        assert!(imported && counted.is_some_and(|counted| left.contains(&counted)), "{report}");
+    }
+}
+
+#[tokio::test]
+async fn the_database_alone_soon_has_what_was_counted() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let (store, copy) = (folder.path().join("store"), folder.path().join("copy"));
+    let (_process, address) = start_at(0, &[&format!("--store={}", store.display())]).await;
+    let response = request(address, "POST", "/counters/world/increment?amount=50", &[]).await;
+    assert_eq!(response.status, 200);
+    let is_there = async || {
+        std::fs::copy(&store, &copy).expect("it can be read");
+        command(["counter", "verify"], &copy, "").await.1.starts_with("world: 50 ")
+    };
+    within(async { while !is_there().await {} }).await;
 }
 
 #[cfg(target_os = "linux")]

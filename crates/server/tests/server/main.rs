@@ -5,12 +5,15 @@ mod counter;
 mod counter_api;
 mod counter_connections;
 mod counter_faults;
+mod counter_released;
 mod deploy;
 #[cfg(unix)]
 mod domain;
 mod files;
+mod http;
 mod ice;
 mod invitation;
+mod nats_login;
 mod nodes;
 mod operation;
 mod program;

@@ -1,0 +1,125 @@
+//! The options that join this node to others over NATS.
+
+use std::fmt;
+
+use async_nats::ServerAddr;
+use clap::{ArgGroup, Args};
+use tokio_rustls::rustls::pki_types::CertificateDer;
+
+use crate::nats::NatsConfig;
+use crate::nats_login::{NatsLogin, NatsSecret, without_login};
+use crate::pem_file;
+use crate::tls::CertificateError;
+
+/// NATS.
+#[derive(Args, Clone, Debug)]
+#[command(next_help_heading = "Several nodes")]
+#[command(group(ArgGroup::new("login").args(["nats_token", "nats_creds", "nats_nkey"])))]
+pub(super) struct NatsOptions {
+    /// A NATS server that joins this node to the others of its realm, such as
+    /// `nats://localhost:4222`, `tls://USER:PASSWORD@nats.example` or `nats://TOKEN@nats.example`;
+    /// may be given several times, or with commas
+    #[arg(long, value_name = "URL", value_delimiter = ',', value_parser = server,
+          env = "SEESAW_NATS", hide_env_values = true)]
+    nats: Vec<Server>,
+
+    /// The realm's name on NATS; nodes with the same name form one realm
+    #[arg(long, value_name = "NAME", default_value = "seesaw", value_parser = realm_name,
+          env = "SEESAW_NATS_REALM")]
+    nats_realm: String,
+
+    /// The token for NATS; other users of this machine can see it here, so prefer the variable
+    #[arg(long, value_name = "SECRET", env = "SEESAW_NATS_TOKEN", hide_env_values = true,
+          value_parser = |token: &str| Ok::<_, String>(NatsSecret::token(token)))]
+    nats_token: Option<NatsSecret>,
+
+    /// A credentials file for NATS, with a user's JWT and seed
+    #[arg(long, alias = "nats-credentials", value_name = "FILE", env = "SEESAW_NATS_CREDS",
+          hide_env_values = true, value_parser = |file: &str| NatsSecret::read_credentials(file))]
+    nats_creds: Option<NatsSecret>,
+
+    /// A file with the seed of a user's nkey for NATS
+    #[arg(long, value_name = "FILE", env = "SEESAW_NATS_NKEY", hide_env_values = true,
+          value_parser = |file: &str| NatsSecret::read_nkey(file))]
+    nats_nkey: Option<NatsSecret>,
+
+    /// The authorities of NATS's certificate, in PEM; requires TLS [default: those of the system]
+    #[arg(long, value_name = "FILE", env = "SEESAW_NATS_CA", value_parser = authorities)]
+    nats_ca: Option<Authorities>,
+}
+
+/// An address whose login does not show in debug output.
+#[derive(Clone)]
+struct Server(ServerAddr);
+
+impl fmt::Debug for Server {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(without_login(&self.0).as_url_str())
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Authorities(Vec<CertificateDer<'static>>);
+
+impl NatsOptions {
+    pub(super) fn config(&self) -> Option<NatsConfig> {
+        let servers: Vec<_> = self.nats.iter().map(|server| server.0.clone()).collect();
+        (!servers.is_empty()).then(|| NatsConfig { servers, realm: self.nats_realm.clone() })
+    }
+
+    pub(super) fn login(&self) -> NatsLogin {
+        let secret = [&self.nats_token, &self.nats_creds, &self.nats_nkey].into_iter().flatten();
+        let authorities = self.nats_ca.clone().map(|all| all.0).unwrap_or_default();
+        NatsLogin { secret: secret.cloned().next(), authorities }
+    }
+
+    /// What the operator may not expect of these options.
+    pub(super) fn warning(&self) -> Option<&'static str> {
+        let given = self.login().secret;
+        if self.nats.is_empty() {
+            return given
+                .map(|_| "a login for NATS is given, but no `--nats`; this node stays alone");
+        }
+        let in_addresses = self.nats.iter().filter_map(|server| NatsSecret::of(&server.0));
+        let mut logins = given.into_iter().chain(in_addresses);
+        let first = logins.next()?;
+        logins.any(|other| other != first).then_some(
+            "several logins for NATS are given; all servers get that of the option, or else that of \
+             the first address",
+        )
+    }
+}
+
+/// Parses the address of a NATS server. No error quotes it, because it may have a password.
+fn server(text: &str) -> Result<Server, &'static str> {
+    const INVALID: &str = "it is not nats://HOST:PORT or tls://HOST:PORT; in a user, password or \
+                           token, write / ? # , @ as %2F %3F %23 %2C %40";
+    let server: ServerAddr = text.parse().map_err(|_| INVALID)?;
+    if server.is_websocket() {
+        return Err("NATS over a WebSocket is not supported; use nats:// or tls://");
+    }
+    // A slash in a password can make the user look like the host.
+    let url = server.clone().into_inner();
+    if server.host().is_empty() || url[url::Position::BeforePath..].contains('@') {
+        return Err(INVALID);
+    }
+    Ok(Server(server))
+}
+
+/// Other characters have a meaning in NATS's subjects.
+fn realm_name(text: &str) -> Result<String, &'static str> {
+    let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+    match text {
+        "" => Err("it is empty"),
+        _ if !text.bytes().all(allowed) => Err("only ASCII letters, digits, - and _ are allowed"),
+        _ => Ok(text.to_owned()),
+    }
+}
+
+fn authorities(file: &str) -> Result<Authorities, String> {
+    let explain = |error: CertificateError| match std::error::Error::source(&error) {
+        Some(cause) => cause.to_string(),
+        None => error.to_string(),
+    };
+    pem_file::certificates(file.as_ref()).map(Authorities).map_err(explain)
+}

@@ -1,0 +1,263 @@
+//! Turns a command line and the environment, as people and platforms write them, into words that
+//! have one spelling each. The rules hold for every option, by what its definition says:
+//!
+//! - A variable that is empty is not set. Quotes around its value are dropped, except from a secret.
+//! - White space around a value, and around the items of a list, means nothing.
+//! - The name of an option may have `_` for `-` and any letter case. So may the scheme of a URL.
+//! - A switch may be followed by `true` or `false`, or their equals.
+//! - What Kubernetes and Docker put into variables for a service named `seesaw` is ignored.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::{OsStr, OsString};
+use std::path::Path;
+
+use clap::builder::{BoolishValueParser, TypedValueParser};
+use clap::error::{ContextKind, ContextValue};
+use clap::{Arg, Command};
+
+/// Variables that count if ours is not set: those of `PeerServer` and of hosting platforms, and the
+/// name that the option suggests.
+const OTHER_VARIABLES: [(&str, &str); 3] =
+    [("SEESAW_PORT", "PORT"), ("SEESAW_PATH", "PEERSERVER_PATH"), ("RUST_LOG", "SEESAW_LOG")];
+
+/// Variables of the project's other programs, which a server inherits from them.
+const NOT_OURS: [&str; 4] = ["SEESAW_BOT", "SEESAW_CACHE", "SEESAW_SERVER", "SEESAW_ZIP"];
+
+/// What stands for a secret in an error.
+const HIDDEN: &str = "…";
+
+/// The words for a command that reads no variables itself.
+#[derive(Default)]
+pub(super) struct Words {
+    pub(super) words: Vec<OsString>,
+    /// What the operator may not expect.
+    pub(super) warnings: Vec<String>,
+    /// The options that are given.
+    given: BTreeSet<String>,
+    /// The options that a variable has set, with its name.
+    variables: BTreeMap<String, String>,
+    /// The options whose values are never printed.
+    secret: BTreeSet<String>,
+    /// The words that follow a secret without an option, and may be a part of it.
+    strays: Vec<String>,
+}
+
+impl Words {
+    /// `arguments` begin with the name of the program. An argument wins over a variable.
+    pub(super) fn new(
+        mut command: &Command,
+        arguments: &[OsString],
+        variables: &BTreeMap<OsString, OsString>,
+    ) -> Self {
+        let mut this =
+            Self { words: arguments.iter().take(1).cloned().collect(), ..Self::default() };
+        let mut rest = arguments.get(1..).unwrap_or_default();
+        this.note_unknown(command, variables);
+        while let Some(inner) = rest.first().and_then(|word| command.find_subcommand(word)) {
+            this.words.push(rest[0].clone());
+            (command, rest) = (inner, &rest[1..]);
+        }
+        let secret = command.get_arguments().filter(|option| option.is_hide_env_values_set());
+        this.secret = secret.map(long).collect();
+        while let Some((word, later)) = rest.split_first() {
+            rest = &later[this.take_argument(command, word, later)..];
+        }
+        // `help` is a subcommand that is added later.
+        if arguments.get(1).is_none_or(|first| first != "help") {
+            command.get_arguments().for_each(|option| this.take_variable(option, variables));
+        }
+        this
+    }
+
+    /// Takes a word of the command line. Returns how many of the `later` ones are its values.
+    fn take_argument(&mut self, command: &Command, word: &OsStr, later: &[OsString]) -> usize {
+        let Some((option, attached)) = word.to_str().and_then(|word| find(command, word)) else {
+            if self.given.iter().any(|given| self.secret.contains(given)) {
+                self.strays
+                    .extend(word.to_str().filter(|it| !it.starts_with("--")).map(Into::into));
+            }
+            self.words.push(word.to_owned());
+            return 0;
+        };
+        self.given.insert(long(option));
+        if let Some(value) = attached {
+            self.push(option, value.as_ref());
+            return 0;
+        }
+        let most = option.get_num_args().map_or(1, |range| range.max_values());
+        let is_value = |word: &&OsString| {
+            let word = word.as_encoded_bytes();
+            !word.starts_with(b"--") && (option.is_hide_env_values_set() || !word.starts_with(b"-"))
+        };
+        let values: Vec<_> = if is_switch(option) {
+            later.iter().take(1).filter(|word| switch(word).is_some()).collect()
+        } else {
+            later.iter().take(most).take_while(is_value).collect()
+        };
+        if values.is_empty() {
+            self.words.push(long(option).into());
+        }
+        values.iter().for_each(|value| self.push(option, value));
+        values.len()
+    }
+
+    fn take_variable(&mut self, option: &Arg, variables: &BTreeMap<OsString, OsString>) {
+        let Some(ours) = option.get_env().and_then(OsStr::to_str) else { return };
+        if self.given.contains(&long(option)) {
+            return;
+        }
+        let others = OTHER_VARIABLES.iter().filter(|(name, _)| *name == ours).map(|(_, it)| *it);
+        for name in [ours].into_iter().chain(others) {
+            let Some(value) = variables.get(OsStr::new(name)) else { continue };
+            let value = unquoted(option, value);
+            let is_gap = |c: char| is_space(c) || Some(c) == option.get_value_delimiter();
+            let is_empty = value.to_str().is_some_and(|text| text.chars().all(is_gap));
+            if !is_empty && !is_service_link(name, value) {
+                self.variables.insert(long(option), name.to_owned());
+                return self.push(option, value);
+            }
+        }
+    }
+
+    /// Adds an option with its value.
+    fn push(&mut self, option: &Arg, value: &OsStr) {
+        let mut word = OsString::from(long(option));
+        match switch(value).filter(|_| is_switch(option)) {
+            Some(false) => return,
+            Some(true) => {}
+            None => word.extend([OsStr::new("="), &tidy(option, value)]),
+        }
+        self.words.push(word);
+    }
+
+    /// Notes the variables that look like ours and are not read, most likely for a wrong letter.
+    fn note_unknown(&mut self, command: &Command, variables: &BTreeMap<OsString, OsString>) {
+        let known = command.get_arguments().filter_map(|option| option.get_env()?.to_str());
+        let others = OTHER_VARIABLES.map(|(_, other)| other);
+        let known: BTreeSet<_> = known.chain(others).chain(NOT_OURS).collect();
+        for (name, value) in variables {
+            let name = name.to_string_lossy();
+            let is_like_ours = name.trim_matches(is_space).to_uppercase().starts_with("SEESAW_");
+            if is_like_ours && !known.contains(&*name) && !is_service_link(&name, value) {
+                self.warnings.push(format!("the variable {name:?} is ignored; `--help` lists all"));
+            }
+        }
+    }
+
+    /// The error without any secret, and with the variable that has caused it.
+    pub(super) fn explain(&self, mut error: clap::Error) -> clap::Error {
+        let named = error.get(ContextKind::InvalidArg).map(ToString::to_string).unwrap_or_default();
+        let option = named.split([' ', '=']).next().unwrap_or_default();
+        let is_secret = self.secret.contains(option);
+        let quoted =
+            [ContextKind::InvalidValue, ContextKind::InvalidArg, ContextKind::InvalidSubcommand];
+        for kind in quoted {
+            let Some(ContextValue::String(text)) = error.get(kind) else { continue };
+            let is_value = kind == ContextKind::InvalidValue && is_secret && !text.is_empty();
+            let shown = match text.rsplit_once('@') {
+                _ if is_value || self.strays.contains(text) => HIDDEN.to_owned(),
+                Some((_, host)) => format!("{HIDDEN}@{host}"),
+                None => continue,
+            };
+            error.insert(kind, ContextValue::String(shown));
+        }
+        if let Some(variable) = self.variables.get(option) {
+            let tip = format!("the value is that of the variable {variable}");
+            error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+        }
+        error
+    }
+}
+
+/// The command, and all below it, without their variables.
+pub(super) fn without_variables(command: Command) -> Command {
+    command.mut_args(|option| option.env(None)).mut_subcommands(without_variables)
+}
+
+/// The option that a word names, and the value after its `=`.
+fn find<'a, 'b>(command: &'a Command, word: &'b str) -> Option<(&'a Arg, Option<&'b str>)> {
+    let mut options = command.get_arguments();
+    let Some(word) = word.strip_prefix("--") else {
+        let mut letters = word.strip_prefix('-')?.chars();
+        let letter = letters.next()?;
+        let option = options.find(|option| option.get_short() == Some(letter))?;
+        let value = Some(letters.as_str()).filter(|value| !value.is_empty());
+        return Some((option, value.map(|value| value.strip_prefix('=').unwrap_or(value))));
+    };
+    let (name, value) = word.split_once('=').map_or((word, None), |(name, it)| (name, Some(it)));
+    let bare = |name: &str| name.replace(['-', '_'], "").to_ascii_lowercase();
+    let is_named = |option: &&Arg| {
+        let aliases = option.get_all_aliases().unwrap_or_default();
+        option.get_long().into_iter().chain(aliases).any(|known| bare(known) == bare(name))
+    };
+    Some((options.find(is_named)?, value))
+}
+
+fn long(option: &Arg) -> String {
+    format!("--{}", option.get_long().unwrap_or_default())
+}
+
+fn is_switch(option: &Arg) -> bool {
+    !option.get_action().takes_values()
+}
+
+/// Whether the option's value is shown in the help as one of these.
+fn takes(option: &Arg, kinds: &[&str]) -> bool {
+    option.get_value_names().unwrap_or_default().iter().any(|name| kinds.contains(&name.as_str()))
+}
+
+/// The meaning of `true`, `no`, `1` and their like.
+fn switch(value: &OsStr) -> Option<bool> {
+    let value = value.to_str()?.trim_matches(is_space);
+    BoolishValueParser::new().parse_ref(&Command::new(""), None, value.as_ref()).ok()
+}
+
+/// White space, and the byte order mark of a file that a value was read from.
+fn is_space(character: char) -> bool {
+    character.is_whitespace() || character == '\u{feff}'
+}
+
+/// Whether a value is the name of a file that exists, and so is meant as it is.
+fn is_existing_path(option: &Arg, value: &OsStr) -> bool {
+    takes(option, &["FILE", "DIR"]) && Path::new(value).exists()
+}
+
+/// The value of a variable without the quotes that `docker --env-file` leaves around it.
+fn unquoted<'a>(option: &Arg, value: &'a OsStr) -> &'a OsStr {
+    let inner =
+        |quote| value.to_str()?.trim_matches(is_space).strip_prefix(quote)?.strip_suffix(quote);
+    match inner('"').or_else(|| inner('\'')) {
+        Some("") => OsStr::new(""),
+        Some(_) if takes(option, &["SECRET"]) || is_existing_path(option, value) => value,
+        inner => inner.map_or(value, OsStr::new),
+    }
+}
+
+/// The value in the spelling that the option's parser reads.
+fn tidy(option: &Arg, value: &OsStr) -> OsString {
+    let Some(text) = value.to_str().filter(|_| !is_existing_path(option, value)) else {
+        return value.to_owned();
+    };
+    // A password may have a space, and a login without a scheme looks like one.
+    let is_public = !option.is_hide_env_values_set();
+    let item = |item: &str| match item.trim_matches(is_space).split_once(':') {
+        Some((scheme, rest)) if is_public && takes(option, &["URL"]) && !scheme.contains('/') => {
+            format!("{}:{rest}", scheme.to_ascii_lowercase())
+        }
+        _ => item.trim_matches(is_space).to_owned(),
+    };
+    let Some(delimiter) = option.get_value_delimiter() else { return item(text).into() };
+    let items = text.split(|c| c == delimiter || c == '\n' || (is_public && is_space(c)));
+    let items: Vec<_> = items.map(item).filter(|item| !item.is_empty()).collect();
+    items.join(&delimiter.to_string()).into()
+}
+
+/// Whether Kubernetes or Docker has set this variable to tell the address of a service, such as
+/// `SEESAW_PORT=tcp://10.0.0.11:8080` or `SEESAW_NATS_SERVICE_HOST`.
+fn is_service_link(name: &str, value: &OsStr) -> bool {
+    let is_address = |scheme: &str| value.as_encoded_bytes().starts_with(scheme.as_bytes());
+    let is_of_port = |rest: &str| rest.starts_with(|c: char| c.is_ascii_digit());
+    (name.ends_with("_PORT") && ["tcp://", "udp://", "sctp://"].into_iter().any(is_address))
+        || name.split_once("_PORT_").is_some_and(|(_, rest)| is_of_port(rest))
+        || name.contains("_SERVICE_")
+}

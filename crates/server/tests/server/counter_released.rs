@@ -1,0 +1,84 @@
+//! Tests with the stores that version 0.1.0 has left in `tests/released`: `clean` after SIGTERM, and
+//! `killed` after more requests and `kill -9`. Each has the counts of a second node, idempotency keys and
+//! an open hand-off.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde_json::json;
+use tempfile::TempDir;
+
+use crate::counter::{config, json, post};
+use crate::counter_faults::command;
+use crate::support::TestServer;
+
+/// The stores, with P and N of `world` and of `visits`.
+const STORES: [(&str, [u64; 4]); 2] =
+    [("clean", [1412, 158, 7, 9]), ("killed", [1512, 158, 47, 9])];
+
+fn released(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released").join(name)
+}
+
+fn copy_of(store: &str) -> TempDir {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    for (name, bytes) in files(&released(store)) {
+        fs::write(folder.path().join(name), bytes).expect("it is writable");
+    }
+    folder
+}
+
+fn files(folder: &Path) -> Vec<(std::ffi::OsString, Vec<u8>)> {
+    let files = folder.read_dir().expect("it exists").map(|file| file.expect("it can be read"));
+    let mut files: Vec<_> = files
+        .map(|file| (file.file_name(), fs::read(file.path()).expect("it can be read")))
+        .collect();
+    files.sort();
+    files
+}
+
+async fn counts(server: &TestServer) -> Vec<u64> {
+    let mut counts = Vec::new();
+    for name in ["world", "visits"] {
+        let read = json(&server.get(&format!("/counters/{name}"), &[]).await);
+        counts.extend(
+            ["p", "n"].map(|it| read[it].as_str()?.parse::<u64>().ok()).into_iter().flatten(),
+        );
+    }
+    counts
+}
+
+#[tokio::test]
+async fn a_released_store_opens_with_its_values_its_keys_and_its_hand_off() {
+    for (store, [p, n, others @ ..]) in STORES {
+        let folder = copy_of(store);
+        let server = TestServer::start(config(folder.path()));
+        assert_eq!(counts(&server).await, [[p, n], others].concat(), "{store}");
+        let node = json(&server.get("/nodes", &[]).await)["this"]["incarnation"].clone();
+        assert_eq!(node, json!("fb06b3c12d0e4544b5a246acd2c83bd0"));
+
+        let key = [("Idempotency-Key", "fixture-1")];
+        let repeated = post(&server, "/counters/world/increment?amount=1000", &key, "").await;
+        let view = fs::read_to_string(released("open-handoff.json")).expect("it exists");
+        let handed = post(&server, "/counters/world/handoff", &[], &view).await;
+        assert_eq!((repeated.status, handed.status), (200, 200));
+        server.stop().await;
+        let server = TestServer::start(config(folder.path()));
+        assert_eq!(counts(&server).await, [[p + 5, n + 2], others].concat(), "{store}");
+    }
+}
+
+#[tokio::test]
+async fn an_export_is_the_released_one_and_changes_no_byte() {
+    for (store, expected) in STORES {
+        let folder = copy_of(store);
+        let (path, before) = (folder.path().join("counter"), files(folder.path()));
+        let backup = fs::read_to_string(released(store).join("export.txt")).expect("it exists");
+        assert_eq!(command(["counter", "export"], &path, "").await, (true, backup.clone()));
+        assert!(files(folder.path()) == before, "{store} has changed");
+
+        let new = tempfile::tempdir().expect("a temporary folder");
+        assert!(command(["counter", "import"], &new.path().join("counter"), &backup).await.0);
+        assert_eq!(counts(&TestServer::start(config(new.path()))).await, expected);
+    }
+}

@@ -1,0 +1,70 @@
+//! Tests of the login at NATS: what is sent to it, and that no secret is in the log.
+
+use std::net::Ipv4Addr;
+
+use serde_json::Value;
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::TcpListener;
+
+use crate::program::start_with;
+use crate::support::within;
+
+/// The seed of a user whose private key is 32 zeros, and its public key.
+const SEED: &str = "SUAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAEQ";
+const PUBLIC_KEY: &str = "UA5WUJ54Z23KILLCUOUNAKTPBVZWKMQVO4O6EQ5GHLAERIMLLHNCTYM5";
+
+/// The first bytes that a server with these options sends to a listener that greets as NATS does,
+/// up to the end of a line; and the server's whole log until then.
+async fn greeted(options: &[&str]) -> (Vec<u8>, String) {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a free port");
+    let address = listener.local_addr().expect("it is bound").to_string();
+    let options = options.iter().chain(&["--log=trace,async_nats=trace"]);
+    let options: Vec<_> = options.map(|option| option.replace("ADDRESS", &address)).collect();
+    let (mut child, _) = start_with(&options.iter().map(String::as_str).collect::<Vec<_>>()).await;
+    let mut stream = BufReader::new(within(listener.accept()).await.expect("it connects").0);
+    let info = b"INFO {\"auth_required\":true,\"nonce\":\"once\"}\r\n";
+    stream.write_all(info).await.expect("it is open");
+    // A client that fails to begin TLS closes the connection.
+    let mut sent = Vec::from_iter(within(stream.read_u8()).await);
+    if sent == b"C" {
+        within(stream.read_until(b'\n', &mut sent)).await.expect("it is open");
+    }
+    child.start_kill().expect("it runs");
+    let log = within(child.wait_with_output()).await.expect("it can be waited for").stderr;
+    (sent, String::from_utf8(log).expect("a log is text"))
+}
+
+async fn login(options: &[&str]) -> Value {
+    let (sent, log) = greeted(options).await;
+    assert!(log.contains("async_nats") && !log.contains("s3cret") && !log.contains(SEED), "{log}");
+    serde_json::from_slice(sent.strip_prefix(b"CONNECT ").expect("a login")).expect("it is JSON")
+}
+
+#[tokio::test]
+async fn a_password_and_a_token_are_sent_and_never_logged() {
+    let sent = login(&["--nats=nats://ana:s3cret%2F@ADDRESS"]).await;
+    assert_eq!((&sent["user"], &sent["pass"]), (&"ana".into(), &"s3cret/".into()));
+    assert_eq!(login(&["--nats=nats://s3cret@ADDRESS"]).await["auth_token"], "s3cret");
+    assert_eq!(login(&["--nats=ADDRESS", "--nats-token=s3cret"]).await["auth_token"], "s3cret");
+}
+
+#[tokio::test]
+async fn credentials_and_an_nkey_are_read_as_windows_saves_them() {
+    let file = tempfile::NamedTempFile::new().expect("a temporary file");
+    let text = format!(
+        "\u{feff}-----BEGIN NATS USER JWT-----\r\neyJa.b.c\r\n------END NATS USER JWT------\r\n\r\n\
+         -----BEGIN USER NKEY SEED-----\r\n {SEED} \r\n------END USER NKEY SEED------"
+    );
+    std::fs::write(&file, text).expect("it is writable");
+    let path = file.path().to_str().expect("text");
+    let by_nkey = login(&["--nats=ADDRESS", "--nats-nkey", path]).await;
+    let by_jwt = login(&["--nats=ADDRESS", "--nats-creds", path]).await;
+    assert_eq!((&by_nkey["nkey"], &by_jwt["jwt"]), (&PUBLIC_KEY.into(), &"eyJa.b.c".into()));
+    assert!(by_nkey["sig"].is_string() && by_nkey["sig"] == by_jwt["sig"]);
+}
+
+#[tokio::test]
+async fn a_login_for_tls_goes_to_no_server_in_the_clear() {
+    let (sent, _) = greeted(&["--nats=tls://ana:s3cret@127.0.0.1:0,nats://ADDRESS"]).await;
+    assert!(!sent.starts_with(b"CONNECT"));
+}
