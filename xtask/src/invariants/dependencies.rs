@@ -30,7 +30,7 @@ const ARROWS: [(&str, &[&str]); 22] = [
     ("bot", &["proof", "protocol", "game", "practice", "server"]),
     ("seesaw", &["proof", "protocol", "game", "practice"]),
     ("e2e", &[]),
-    ("fuzz", &["proof", "protocol", "game", "counter", "practice"]),
+    ("fuzz", &["proof", "protocol", "game", "counter", "counter-store", "practice", "server"]),
     ("xtask", &[]),
 ];
 
