@@ -198,7 +198,11 @@ impl Cli {
             Ok(matches) => matches,
             // The help names the variables.
             Err(help) if help.kind() == ErrorKind::DisplayHelp => {
-                return Err(command.clone().try_get_matches_from(&words.words).err().unwrap_or(help));
+                return Err(command
+                    .clone()
+                    .try_get_matches_from(&words.words)
+                    .err()
+                    .unwrap_or(help));
             }
             Err(error) => return Err(words.explain(error)),
         };
