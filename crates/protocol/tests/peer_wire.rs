@@ -217,6 +217,17 @@ fn messages_encode_to_their_golden_bytes() {
     }
 }
 
+/// The golden bytes may grow with the protocol. These stay, because pages of version 0.1.0 send them.
+#[test]
+fn the_released_messages_keep_their_meaning() {
+    let golden = golden();
+    for line in include_str!("released/messages-14.txt").lines() {
+        let message = golden.iter().find(|(_, bytes)| hex(bytes) == hex(line));
+        let (message, _) = message.unwrap_or_else(|| panic!("no golden message is {line}"));
+        assert_eq!(decode(&hex(line)).as_ref(), Ok(message));
+    }
+}
+
 #[test]
 fn a_hello_of_another_version_is_reported_with_its_version() {
     let theirs = PROTOCOL_VERSION + 1;

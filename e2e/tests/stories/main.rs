@@ -18,6 +18,7 @@ mod party_flow;
 mod peerjs;
 mod preconnection;
 mod redraws;
+mod released;
 mod service_worker;
 mod static_hosting;
 mod teams_and_twists;

@@ -5,7 +5,6 @@ use core::time::Duration;
 
 use protocol::delta::Delta;
 use protocol::id::{GameId, PlayerId};
-use protocol::limits::PROTOCOL_VERSION;
 use protocol::time::{GameTime, Instant};
 use serde::{Deserialize, Serialize};
 
@@ -15,6 +14,11 @@ use crate::changes::Changes;
 use crate::clock::Clock;
 use crate::limits;
 use crate::output::Command;
+
+/// The number of the format in which a session is saved. It does not follow the protocol's number. It rises when the
+/// bytes of [`Saved`] change, also through a type of the protocol, and [`Saved::decode`] then goes on to read the
+/// earlier formats.
+const FORMAT: u32 = 14;
 
 /// Whether there is anything to save, and when the session was last saved.
 #[derive(Clone, Debug)]
@@ -53,7 +57,7 @@ impl Session {
     /// Goes on with the state of an earlier page, which was saved this long ago.
     pub(super) fn restore(&mut self, now: Instant, bytes: &[u8], saved_age: Duration) {
         let (game, player) = (self.game, self.me.player);
-        self.has_old_state = Saved::is_of_other_version(bytes, game, player);
+        self.has_old_state = Saved::is_of_unknown_format(bytes, game, player);
         if let Some(saved) = Saved::decode(bytes, game, player) {
             self.clock = Clock::set(now, saved.now + saved_age);
             self.replicated.merge(Changes::default(), &saved.state);
@@ -84,7 +88,7 @@ impl Session {
 
     pub(super) fn save(&mut self, now: Instant) {
         let saved = Saved {
-            version: PROTOCOL_VERSION,
+            format: FORMAT,
             game: self.game,
             player: self.me.player,
             now: self.clock.game(now),
@@ -99,7 +103,7 @@ impl Session {
 /// A saved session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Saved {
-    version: u32,
+    format: u32,
     game: GameId,
     player: PlayerId,
     /// The game's time when it was saved.
@@ -115,22 +119,25 @@ impl Saved {
         protocol::peer::plain_bytes(self)
     }
 
-    /// The saved session in these bytes, if this version saved it for this player of this game.
+    /// The saved session in these bytes, if it is that of this player of this game, in a known format.
     /// Otherwise the player starts anew.
     fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
-        let saved: Self = postcard::from_bytes(bytes).ok()?;
-        let is_ours =
-            saved.version == PROTOCOL_VERSION && saved.game == game && saved.player == player;
-        is_ours.then_some(saved)
+        match Self::format(bytes, game, player)? {
+            FORMAT => postcard::from_bytes(bytes).ok(),
+            _ => None,
+        }
     }
 
-    /// Whether another version of the page saved these bytes for this player of this game. In all versions
-    /// they begin with the same three fields.
-    fn is_of_other_version(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
-        let begin = postcard::from_bytes::<(u32, GameId, PlayerId)>(bytes);
-        begin.is_ok_and(|(version, of, by)| {
-            version != PROTOCOL_VERSION && (of, by) == (game, player)
-        })
+    /// Whether these bytes were saved for this player of this game by a page whose format this one can't read.
+    fn is_of_unknown_format(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
+        Self::format(bytes, game, player).is_some_and(|format| format != FORMAT)
+    }
+
+    /// The format of bytes that were saved for this player of this game. All formats begin with the same three
+    /// fields.
+    fn format(bytes: &[u8], game: GameId, player: PlayerId) -> Option<u32> {
+        let (format, of, by) = postcard::from_bytes::<(u32, GameId, PlayerId)>(bytes).ok()?;
+        ((of, by) == (game, player)).then_some(format)
     }
 }
 
@@ -139,26 +146,46 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_session_is_saved_for_one_player_of_one_game_and_one_version() {
+    fn a_session_is_saved_for_one_player_of_one_game_in_a_known_format() {
         let (game, player) = (GameId::from_random(1), PlayerId::from_random(2));
         let now = GameTime::from_micros(0);
-        let saved = |version| Saved {
-            version,
+        let saved = |format| Saved {
+            format,
             game,
             player,
             now,
             state: Delta::default(),
             presence: Vec::from([player]),
         };
-        let bytes = saved(PROTOCOL_VERSION).encode();
-        assert_eq!(Saved::decode(&bytes, game, player), Some(saved(PROTOCOL_VERSION)));
+        let bytes = saved(FORMAT).encode();
+        assert_eq!(Saved::decode(&bytes, game, player), Some(saved(FORMAT)));
         assert_eq!(Saved::decode(&bytes, GameId::from_random(3), player), None);
         assert_eq!(Saved::decode(&bytes, game, PlayerId::from_random(3)), None);
-        let other = saved(PROTOCOL_VERSION + 1).encode();
+        let other = saved(FORMAT + 1).encode();
         assert_eq!(Saved::decode(&other, game, player), None);
-        let is_old = |bytes: &[u8], player| Saved::is_of_other_version(bytes, game, player);
+        let is_old = |bytes: &[u8], player| Saved::is_of_unknown_format(bytes, game, player);
         assert!(is_old(&other, player) && !is_old(&bytes, player));
         assert!(!is_old(&other, PlayerId::from_random(3)) && !is_old(&[], player));
+    }
+
+    /// Ana's page of version 0.1.0 saved it on the podium, after a round against Ben.
+    #[test]
+    fn a_session_in_format_14_opens_whole() {
+        let bytes = include_bytes!("../../tests/released/session-14.bin");
+        let (_, game, ana) =
+            postcard::from_bytes::<(u32, GameId, PlayerId)>(bytes).expect("its head");
+        let saved = Saved::decode(bytes, game, ana).expect("every released format is read");
+        let name = |player| saved.state.profiles.iter().find(|(of, _)| *of == player);
+        let counts = saved.state.rounds.iter().flat_map(|round| &round.counts);
+        let counts = counts.map(|count| {
+            let (_, stamped) = name(count.replica.player).expect("each player has a profile");
+            (stamped.profile.name.as_str(), count.positive, count.negative)
+        });
+        let mut counts: Vec<_> = counts.collect();
+        counts.sort_unstable();
+        assert_eq!(counts, [("Ana", 7, 7), ("Ben", 4, 4)]);
+        assert_eq!(saved.state.claim.map(|claim| claim.term.host.player), Some(ana));
+        assert_eq!((saved.state.members.len(), saved.presence.len()), (2, 2));
     }
 
     #[test]

@@ -17,6 +17,7 @@ mod nats_login;
 mod nodes;
 mod operation;
 mod program;
+mod released;
 #[cfg(unix)]
 mod restart;
 mod security;
