@@ -7,9 +7,9 @@
 # The image has no shell. `docker run seesaw --help` lists the options; each has a variable too.
 FROM scratch
 COPY --chmod=0755 seesaw-server /seesaw-server
-# Nobody: the server needs no rights. It writes a store and its log, if SEESAW_STORE names one.
+# Nobody: the server needs no rights. It writes only where SEESAW_STORE and SEESAW_STATE say.
 USER 65534:65534
-ENV SEESAW_PORT=8080 SEESAW_METRICS=0.0.0.0:9464
-EXPOSE 8080 9464
+ENV SEESAW_METRICS=0.0.0.0:9464
+EXPOSE 8080 8080/udp 9464
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/seesaw-server"]

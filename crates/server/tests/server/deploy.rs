@@ -53,16 +53,19 @@ fn every_variable_that_a_file_sets_is_one_of_an_option() {
     assert!(found > 5, "{found}");
 }
 
-/// Otherwise all players whose connections come over the other network would share the proxy's limits.
+/// The counts and the certificate must outlast the container.
 #[test]
-fn the_server_trusts_its_proxy_on_each_network_of_the_compose_file() {
+fn the_compose_file_keeps_the_state_in_its_volume_and_opens_the_ports_of_a_domain() {
     let compose = deploy("compose.yaml");
-    let trusted = compose.lines().find_map(|line| line.split_once("SEESAW_TRUST_PROXY: "));
-    let (_, trusted) = trusted.expect("the proxy is trusted");
-    let subnets = compose.split("subnet: ").skip(1);
-    let subnets = subnets.filter_map(|rest| rest.trim_start_matches('"').split(['"', ' ']).next());
-    assert_eq!(subnets.collect::<Vec<_>>(), trusted.split(',').collect::<Vec<_>>());
-    assert!(trusted.contains(':') && trusted.contains('.'), "IPv6 and IPv4: {trusted}");
+    let value = |name: &str| {
+        let value = compose.lines().find_map(|line| line.trim().strip_prefix(name));
+        value.unwrap_or_else(|| panic!("there is no {name}"))
+    };
+    let volume = value("volumes: [\"counts:").trim_end_matches(['"', ']']);
+    assert_eq!(value("SEESAW_STATE: "), volume);
+    assert!(value("SEESAW_STORE: ").contains(&format!("-{volume}/")));
+    assert_eq!(value("ports: "), r#"["80:80", "443:443", "443:443/udp"]"#);
+    assert!(!deploy("Dockerfile").contains("SEESAW_PORT"), "it would replace the domain's port");
 }
 
 #[tokio::test]
