@@ -1,10 +1,85 @@
-//! Recompiles the crate when the embedded app has changed. The embedding macro tracks the files
-//! that exist, but cargo would not notice new ones.
+//! Provides the app that a release build embeds, so that `cargo install` gives the whole game.
+//!
+//! `cargo xtask app` builds it into `dist/`, with a target folder of its own: the cargo that runs this script
+//! holds the lock of the usual one. With `SEESAW_APP_IS_BUILT` set, `dist/` is taken as it is. A development
+//! build reads that folder at run time, and needs nothing.
+
+use std::env;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The variable that says that `dist/` holds the app.
+const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
+
+/// What the app is made of, in the repository.
+const SOURCES: [&str; 7] =
+    ["Cargo.lock", "Cargo.toml", "Trunk.toml", "crates", "index.html", "src", "static"];
+
+/// The beginnings of the variables that describe the build of the server. They must not reach that of the app.
+const OF_THIS_BUILD: [&str; 5] = [
+    "CARGO_BUILD_TARGET",
+    "CARGO_CFG_",
+    "CARGO_ENCODED_RUSTFLAGS",
+    "CARGO_FEATURE_",
+    "RUSTC_WORKSPACE_WRAPPER",
+];
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    // A development build reads the folder at run time.
-    if std::env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_none() {
-        println!("cargo::rerun-if-changed=../../dist");
+    if let Err(message) = provide_app(&variable("CARGO_MANIFEST_DIR").join("../..")) {
+        for line in message.lines() {
+            println!("cargo::error={line}");
+        }
     }
+}
+
+fn provide_app(root: &Path) -> Result<(), String> {
+    // A program that uses the library brings its own app, or needs none.
+    let is_dependency = option_env!("CARGO_PRIMARY_PACKAGE").is_none();
+    if env::var_os("CARGO_CFG_DEBUG_ASSERTIONS").is_some() {
+        // Cargo leaves this file in the repositories that it has fetched itself.
+        let is_installed = !is_dependency && root.join(".cargo-ok").exists();
+        let advice =
+            "a development build has no game inside: run `cargo install` without `--debug`";
+        return if is_installed { Err(advice.to_owned()) } else { Ok(()) };
+    }
+    println!("cargo::rerun-if-env-changed={APP_IS_BUILT}");
+    // The embedding macro tracks the files that exist, but cargo would not notice new ones.
+    println!("cargo::rerun-if-changed=../../dist");
+    if is_dependency {
+        return Ok(());
+    }
+    if env::var_os(APP_IS_BUILT).is_none() {
+        for source in SOURCES {
+            println!("cargo::rerun-if-changed=../../{source}");
+        }
+        build_app(root)?;
+    }
+    let advice = "there is no app in dist/ to put into the server: run `cargo xtask app`";
+    root.join("dist/index.html").is_file().then_some(()).ok_or_else(|| advice.to_owned())
+}
+
+fn build_app(root: &Path) -> Result<(), String> {
+    let mut xtask = Command::new(variable("CARGO"));
+    xtask.args(["run", "--quiet", "--locked", "--package", "xtask", "--", "app"]).current_dir(root);
+    for (name, _) in env::vars_os() {
+        if OF_THIS_BUILD.iter().any(|start| name.to_string_lossy().starts_with(start)) {
+            xtask.env_remove(name);
+        }
+    }
+    let target = variable("OUT_DIR").join("app");
+    xtask.env("CARGO_TARGET_DIR", &target).env("CARGO_BUILD_BUILD_DIR", &target);
+    let output = xtask.output().map_err(|error| format!("can't run cargo: {error}"))?;
+    // xtask warns of a missing tool without which the app is only larger.
+    for warning in
+        String::from_utf8_lossy(&output.stdout).lines().filter_map(|line| line.strip_prefix("! "))
+    {
+        println!("cargo::warning={warning}");
+    }
+    let reason = String::from_utf8_lossy(&output.stderr);
+    output.status.success().then_some(()).ok_or_else(|| format!("can't build the app:\n{reason}"))
+}
+
+fn variable(name: &str) -> PathBuf {
+    env::var_os(name).expect("cargo sets it for build scripts").into()
 }

@@ -16,7 +16,7 @@
 //! server once, then `cargo test --package e2e --test stories`; `CHROME`, `CHROMEDRIVER`, `FIREFOX` and
 //! `GECKODRIVER` name programs that are not on `PATH`, `AXE` names `axe.min.js`, `PEERJS`
 //! `peerjs.min.js`, `PEER_SERVER` and `TURNSERVER` the programs `peerjs` and `turnserver`, and
-//! `SEESAW_ZIP` what `cargo xtask zip` makes.
+//! `SEESAW_ZIP` what `cargo xtask zip` makes. `CHROME_FLAGS` adds flags of Chromium.
 //!
 //! # Errors
 //!

@@ -3,12 +3,7 @@
 //! Trunk runs wasm-opt and wasm-bindgen each time. [`build`] therefore compares a fingerprint of
 //! what trunk reads with that of the last build, so that a second `cargo xtask play` takes seconds.
 
-use std::{
-    env,
-    fs::File,
-    path::{Path, PathBuf},
-    process::Command,
-};
+use std::{env, fs::File, path::PathBuf, process::Command};
 
 use anyhow::{Context, Result};
 use fs_err as fs;
@@ -21,20 +16,17 @@ use crate::{
     program::{self, Build, SERVER},
     progress::{self, Step},
     rust::{self, WASM_TARGET},
-    shrink, split,
-    tools::{self, Toolbox},
+    shrink::{self, ED25519},
+    split,
+    tools::{self, Tool, Toolbox},
     workspace::Workspace,
 };
 
 /// The cargo profile in which the app is compiled; `index.html` names it for trunk.
 const PROFILE: &str = "wasm";
 
-/// The package with Ed25519 for pages whose browser does not offer it. Trunk knows nothing of it: an
-/// app that is served over https works without.
-const ED25519: &str = "seesaw-ed25519";
-
-/// The name of its files in `dist`, which `static/keys.js` knows.
-const ED25519_FILES: &str = "ed25519";
+/// The variable that tells the server's `build.rs` and the hook in `Trunk.toml` that xtask builds the app.
+pub(crate) const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
 
 /// The app's binary.
 const APP: &str = "seesaw-app";
@@ -51,15 +43,29 @@ const LLVM_OPTIONS: [(&str, &str); 6] = [
     ("--enable-load-pre", "false"),
 ];
 
-/// Installs the build tools and builds the app in release into `dist/`, unless it is up to date.
+/// How much work goes into the size of the app.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Finish {
+    /// None: it is several times as large, which nobody notices in a local network.
+    Plain,
+    /// As it is released.
+    Small,
+}
+
+/// Installs the build tools and builds the app as it is released into `dist/`, unless it is up to date.
 ///
 /// # Errors
 /// A tool is missing, the app does not compile, or a tool fails.
 pub(crate) fn build(workspace: &Workspace) -> Result<()> {
-    progress::step("Rust's browser target", rust::ensure_wasm_target)?;
-    let tools =
-        progress::step("build tools", |step| Toolbox::obtain(step, workspace, &tools::BUILD))?;
-    progress::step("app", |step| build_with(step, workspace, &tools))
+    build_finished(workspace, &tools::BUILD, Finish::Small)
+}
+
+/// Like [`build`], without the tools and the steps that only make the app smaller.
+///
+/// # Errors
+/// Those of [`build`].
+pub(crate) fn build_plain(workspace: &Workspace) -> Result<()> {
+    build_finished(workspace, &tools::ESSENTIAL, Finish::Plain)
 }
 
 /// Builds the app, and the server in release with the app inside it. Returns the server's path.
@@ -71,65 +77,51 @@ pub(crate) fn build_server(workspace: &Workspace) -> Result<PathBuf> {
     program::build(workspace, SERVER, Build::Release)
 }
 
-fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox) -> Result<()> {
+fn build_finished(workspace: &Workspace, tools: &[&Tool], finish: Finish) -> Result<()> {
+    progress::step("Rust's browser target", rust::ensure_wasm_target)?;
+    let tools = progress::step("build tools", |step| Toolbox::obtain(step, workspace, tools))?;
+    progress::step("app", |step| build_with(step, workspace, &tools, finish))
+}
+
+fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox, finish: Finish) -> Result<()> {
     let _lock = lock(step, workspace)?;
     // wasm-opt orders functions by their names. In this order they compress best.
     let users = env::var("RUSTFLAGS").unwrap_or_default();
     let flags = with_short_paths(format!("{users} -C symbol-mangling-version=v0"));
     let flags = flags + &size_flags(&llvm_help(workspace)?);
     let features = if split::is_possible(tools) { split::FEATURE } else { "" };
-    // Trunk repeats this command, which then has nothing to do.
-    let line = format!("build --profile {PROFILE} --target {WASM_TARGET} --bin {APP} --features");
-    let mut compile = workspace.cargo(&line);
-    compile.arg(features);
-    compile.env("RUSTFLAGS", &flags);
-    run_quietly(step, compile)?;
-    let ed25519 = Ed25519::compile(step, workspace, &flags)?;
+    // Trunk repeats these commands, which then have nothing to do.
+    for (selection, features) in [
+        (format!("--bin {APP}"), features),
+        (format!("--package seesaw-ed25519 --bin {ED25519} --no-default-features"), ""),
+    ] {
+        let line = format!("build --profile {PROFILE} --target {WASM_TARGET} {selection}");
+        let mut compile = workspace.cargo(&line);
+        compile.args(["--features", features]).env("RUSTFLAGS", &flags);
+        run_quietly(step, compile)?;
+    }
 
     let stamp = workspace.scratch().join("app-stamp");
-    if fs::read_to_string(&stamp).unwrap_or_default() == current(workspace, tools)? {
+    if fs::read_to_string(&stamp).unwrap_or_default() == current(workspace, tools, finish)? {
         step.outcome("unchanged");
         return Ok(());
     }
-    let mut trunk = trunk(workspace, tools)?;
+    // Without `--release`, trunk does not run wasm-opt, which `shrink` does.
+    let mut trunk = trunk(workspace, tools, &format!("build --cargo-profile {PROFILE}"))?;
     trunk.arg("--features").arg(features).env("RUSTFLAGS", &flags);
     run_quietly(step, trunk)?;
     if !features.is_empty() {
         let scratch = workspace.scratch().join("split");
         split::split(step, tools, &compiled(workspace, APP), &scratch, &workspace.dist())?;
     }
-    step.note("shrinking");
-    shrink::shrink(step, tools, &workspace.dist())?;
-    first_styles::inline(&workspace.dist())?;
-    ed25519.write(step, tools, &workspace.dist())?;
+    if finish == Finish::Small {
+        step.note("shrinking");
+        shrink::shrink(step, tools, &workspace.dist())?;
+        first_styles::inline(&workspace.dist())?;
+    }
     step.note("compressing");
-    compress::compress_below(&workspace.dist())?;
-    Ok(fs::write(stamp, current(workspace, tools)?)?)
-}
-
-/// The WebAssembly module [`ED25519`], compiled.
-struct Ed25519(PathBuf);
-
-impl Ed25519 {
-    /// Compiles it with the `flags` of the app: with others, cargo would compile what both depend on
-    /// again each time.
-    fn compile(step: &Step, workspace: &Workspace, flags: &str) -> Result<Self> {
-        let line = format!("build --profile {PROFILE} --target {WASM_TARGET} --package {ED25519}");
-        let mut compile = workspace.cargo(&line);
-        compile.env("RUSTFLAGS", flags);
-        run_quietly(step, compile)?;
-        Ok(Self(compiled(workspace, &ED25519.replace('-', "_"))))
-    }
-
-    /// Writes the module and its JavaScript into `dist`.
-    fn write(&self, step: &Step, tools: &Toolbox, dist: &Path) -> Result<()> {
-        let line = format!("--target web --no-typescript --out-name {ED25519_FILES}");
-        let mut bindgen = tools.command("wasm-bindgen", &line)?;
-        bindgen.arg("--out-dir").arg(dist).arg(&self.0);
-        run_quietly(step, bindgen)?;
-        let wasm = dist.join(format!("{ED25519_FILES}_bg.wasm"));
-        shrink::shrink_module(step, tools, &wasm, &dist.join(format!("{ED25519_FILES}.js")))
-    }
+    compress::compress_below(&workspace.dist(), finish == Finish::Small)?;
+    Ok(fs::write(stamp, current(workspace, tools, finish)?)?)
 }
 
 /// The WebAssembly that cargo wrote.
@@ -146,12 +138,13 @@ fn lock(step: &Step, workspace: &Workspace) -> Result<File> {
     Ok(file)
 }
 
-/// The run of trunk with the pinned tools.
-fn trunk(workspace: &Workspace, tools: &Toolbox) -> Result<Command> {
-    let mut trunk = tools.command("trunk", "build --skip-version-check")?;
-    trunk.current_dir(workspace.root());
-    // Without `--release`, trunk does not run wasm-opt, which `shrink` does.
-    trunk.args(["--cargo-profile", PROFILE]);
+/// Trunk with the pinned tools and the arguments in `line`, which are separated by spaces.
+///
+/// # Errors
+/// There is no trunk.
+pub(crate) fn trunk(workspace: &Workspace, tools: &Toolbox, line: &str) -> Result<Command> {
+    let mut trunk = tools.command("trunk", &format!("--skip-version-check {line}"))?;
+    workspace.prepare(&mut trunk);
     // Some systems set it to 1, but trunk accepts only true or false.
     trunk.env_remove("NO_COLOR");
     Ok(trunk)
@@ -192,15 +185,15 @@ fn with_short_paths(mut flags: String) -> String {
 
 /// A fingerprint of all that `dist/` is made of, and of `dist/` itself, which `trunk serve` also
 /// writes to. The steps after trunk are part of this program.
-fn current(workspace: &Workspace, tools: &Toolbox) -> Result<String> {
+fn current(workspace: &Workspace, tools: &Toolbox, finish: Finish) -> Result<String> {
     let root = workspace.root();
     let versions: Vec<_> = tools.installed.iter().map(|tool| (tool.name, &tool.version)).collect();
     let wasm = compiled(workspace, APP);
     let sources = ["index.html", "Trunk.toml", "static"].map(|name| root.join(name));
-    let ed25519 = compiled(workspace, &ED25519.replace('-', "_"));
+    let ed25519 = compiled(workspace, ED25519);
     let mut paths = vec![wasm, ed25519, env::current_exe()?, workspace.dist()];
     paths.extend(sources);
-    fingerprint(versions, &paths)
+    fingerprint((versions, finish), &paths)
 }
 
 #[cfg(test)]

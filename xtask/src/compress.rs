@@ -29,17 +29,19 @@ const BROTLI_WINDOW_BITS: i32 = 22;
 /// Brotli's highest quality: compression is slow, decompression is not.
 const BROTLI_QUALITY: i32 = 11;
 
-/// Writes `<file>.br` and `<file>.gz` beside every file below `folder` that they make smaller.
+/// Writes `<file>.gz`, and `with_brotli` also `<file>.br`, beside every file below `folder` that they make
+/// smaller. Brotli takes a hundred times as long.
 ///
 /// # Errors
 /// A file can't be read or written.
-pub(crate) fn compress_below(folder: &Path) -> Result<()> {
+pub(crate) fn compress_below(folder: &Path, with_brotli: bool) -> Result<()> {
     for file in files_below(folder)? {
         if !has_extension(&file, &SHRINKING) {
             continue;
         }
         let bytes = fs::read(&file)?;
-        for (extension, smaller) in [("br", brotli(&bytes)?), ("gz", gzip(&bytes)?)] {
+        let brotli = if with_brotli { Some(("br", brotli(&bytes)?)) } else { None };
+        for (extension, smaller) in brotli.into_iter().chain([("gz", gzip(&bytes)?)]) {
             if smaller.len() < bytes.len() {
                 fs::write(with_extension_added(&file, extension), smaller)?;
             }
@@ -95,7 +97,7 @@ mod tests {
         let page = "<p>seesaw</p>".repeat(100);
         let folder = tempfile::tempdir().unwrap();
         fs::write(folder.path().join("index.html"), &page).unwrap();
-        compress_below(folder.path()).unwrap();
+        compress_below(folder.path(), true).unwrap();
 
         let mut read = Vec::new();
         let br = fs::read(folder.path().join("index.html.br")).unwrap();
@@ -113,7 +115,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         fs::write(folder.path().join("tiny.txt"), "x").unwrap();
         fs::write(folder.path().join("picture.png"), "x".repeat(1_000)).unwrap();
-        compress_below(folder.path()).unwrap();
+        compress_below(folder.path(), true).unwrap();
         assert_eq!(files_below(folder.path()).unwrap().len(), 2);
     }
 }

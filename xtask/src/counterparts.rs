@@ -1,5 +1,5 @@
 //! Programs of other projects that tests and measurements run: the official `PeerServer`, its client
-//! `PeerJS`, the TURN server coturn, nats-server, nginx and Redis.
+//! `PeerJS`, the TURN server coturn, nats-server, nginx, pebble and Redis.
 
 use std::{
     path::{Path, PathBuf},
@@ -19,10 +19,12 @@ use crate::{
 /// Debian's package of coturn.
 const COTURN_PACKAGE: &str = "coturn";
 
-/// Debian's packages of the programs that tests of the server run: a bus between its nodes, and a
-/// proxy in front of it.
-const SERVER_PACKAGES: [(&str, &str); 2] =
-    [("nats-server", "nats-server"), ("nginx", "nginx-light")];
+/// Debian's packages of the programs that tests of the server run: a bus between its nodes, a
+/// proxy in front of it, and an authority for its certificate.
+const SERVER_PACKAGES: [(&str, &str); 3] =
+    [("nats-server", "nats-server"), ("nginx", "nginx-light"), PEBBLE];
+
+const PEBBLE: (&str, &str) = ("pebble", "pebble");
 
 /// Where Debian has programs that only administrators usually run.
 const ADMINISTRATORS_PATH: &str = "/usr/sbin";
@@ -69,7 +71,7 @@ fn obtain_coturn(step: &Step) -> Result<PathBuf> {
     )
 }
 
-/// Finds or installs nats-server and nginx for the tests of the server.
+/// Finds or installs nats-server, nginx and pebble for the tests of the server.
 ///
 /// # Errors
 /// One is missing and can't be installed. The tests that need it are skipped then.
@@ -86,6 +88,14 @@ pub(crate) fn obtain_for_server(step: &Step) -> Result<()> {
 pub(crate) fn obtain_for_counter(step: &Step) -> Result<[PathBuf; 2]> {
     let redis = obtain_package(step, ("redis-server", "redis-server"))?;
     Ok([redis, obtain_package(step, SERVER_PACKAGES[0])?])
+}
+
+/// Finds or installs the ACME authority for tests.
+///
+/// # Errors
+/// It is missing and can't be installed.
+pub(crate) fn obtain_pebble(step: &Step) -> Result<PathBuf> {
+    obtain_package(step, PEBBLE)
 }
 
 /// Finds a program, or installs Debian's package of it.

@@ -136,7 +136,7 @@ impl Setup {
     }
 
     /// Passes the paths to a program of `e2e`.
-    fn pass_to(&self, command: &mut Command) {
+    pub(crate) fn pass_to(&self, command: &mut Command) {
         command
             .env("SEESAW_SERVER", &self.server)
             .env("CHROME", &self.chromium.program)

@@ -10,7 +10,8 @@ use std::{
 use anyhow::Result;
 
 use crate::{
-    program::{Build, Program, SERVER, build},
+    app,
+    program::{Build, Program, build},
     progress::Skip,
     report,
     workspace::Workspace,
@@ -31,7 +32,7 @@ pub(crate) fn measurement(
     name: &str,
     others: &[PathBuf],
 ) -> Result<Command> {
-    let server = build(workspace, SERVER, Build::Release)?;
+    let server = app::build_server(workspace)?;
     let mut command = load(workspace, Build::Release)?;
     command.arg(name).arg(server).args(others);
     Ok(command)

@@ -3,11 +3,11 @@
 //!
 //! | Modules | Purpose |
 //! | --- | --- |
-//! | `play`, `test`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `lighthouse`, `setup` | the commands |
+//! | `play`, `test`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup`, `trunk_hook` | the commands |
 //! | `app`, `split`, `shrink`, `traps`, `dead_data`, `compress` | the build of the app and of the server that carries it |
 //! | `tools`, `packages`, `browser`, `counterparts`, `rust` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
-//! | `workspace`, `process`, `program`, `progress`, `files`, `suite`, `table`, `report` | shared helpers |
+//! | `workspace`, `process`, `program`, `serve`, `progress`, `files`, `suite`, `table`, `report` | shared helpers |
 
 mod app;
 mod bench;
@@ -20,6 +20,7 @@ mod e2e;
 mod files;
 mod first_styles;
 mod fuzz;
+mod installations;
 mod invariants;
 mod lighthouse;
 mod load;
@@ -31,6 +32,7 @@ mod program;
 mod progress;
 mod report;
 mod rust;
+mod serve;
 mod setup;
 mod shrink;
 mod sim;
@@ -41,6 +43,7 @@ mod table;
 mod test;
 mod tools;
 mod traps;
+mod trunk_hook;
 mod workspace;
 mod zip;
 
@@ -81,8 +84,15 @@ enum Command {
     Size,
     /// Pack the app into a zip for static hosting, with any PeerServer
     Zip(zip::Options),
-    /// Build the server with the app inside it as one static binary, and check its size
+    /// Build the app into dist/, as it is released
+    App,
+    /// Make the archive and the Debian package, with their checksums, in target/packages
     Dist,
+    /// Install the game in each way, and let two browsers play a round on it
+    Installations(installations::Options),
+    /// Start the signalling server for `trunk serve`; Trunk.toml runs it
+    #[command(hide = true)]
+    TrunkHook(trunk_hook::Options),
     /// Audit the landing page with Lighthouse, and enforce the least scores
     Lighthouse,
     /// Render the icons and the preview picture from their drawings
@@ -104,7 +114,10 @@ fn main() -> Result<()> {
         Command::Mutate(options) => mutation::run(options),
         Command::Size => size::run(),
         Command::Zip(options) => zip::run(options),
+        Command::App => app::build(&Workspace::load()?),
         Command::Dist => dist::run(),
+        Command::Installations(options) => installations::run(options),
+        Command::TrunkHook(options) => trunk_hook::run(options),
         Command::Lighthouse => lighthouse::run(),
         // A package of its own, because it compiles slowly and only artists need it.
         Command::Icons => run_openly(Workspace::load()?.cargo("run --package artwork")),

@@ -1,25 +1,30 @@
 //! Builds the app and the server, runs the server and opens the page in the user's browser.
+//!
+//! It builds the least that playing needs: an app that is not shrunk, and a server that is not optimised and
+//! reads the app from `dist/`.
 
 use std::{
     env,
-    io::{self, BufRead, BufReader, IsTerminal},
+    ffi::OsString,
+    fs::{File, TryLockError},
     net::IpAddr,
-    path::Path,
-    process::{Command, Stdio},
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
+    process::Command,
     thread,
 };
 
-use anyhow::{Context, Result, bail};
+use anyhow::Result;
 use clap::Args;
+use fs_err as fs;
 
-use crate::{app, workspace::Workspace};
+use crate::{
+    app,
+    program::{self, Build, SERVER},
+    serve::{self, Foreground},
+    workspace::Workspace,
+};
 
-/// Makes the server print its address as a QR code although its standard output is a pipe.
-const QR_VARIABLE: &str = "SEESAW_QR";
+/// The server's variable for the store of the world counter. Its option takes precedence.
+const STORE_VARIABLE: &str = "SEESAW_STORE";
 
 /// How the game is served.
 #[derive(Args)]
@@ -30,9 +35,15 @@ pub(crate) struct Options {
     /// The address of this machine to serve on
     #[arg(long)]
     listen: Option<IpAddr>,
+    /// The address at which friends reach this machine, such as that of a tunnel
+    #[arg(long, value_name = "URL")]
+    public_url: Option<String>,
     /// Don't open the browser
     #[arg(long)]
     no_open: bool,
+    /// Further options of seesaw-server
+    #[arg(last = true, value_name = "OPTIONS")]
+    server: Vec<OsString>,
 }
 
 /// Serves the game until Ctrl-C.
@@ -41,49 +52,52 @@ pub(crate) struct Options {
 /// A tool is missing, a build fails, or the server fails.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
-    serve(&app::build_server(&workspace)?, options)
-}
-
-fn serve(server: &Path, options: &Options) -> Result<()> {
-    let mut child = command(server, options).spawn().context("can't start the server")?;
-    let id = child.id();
-    let was_stopped = Arc::new(AtomicBool::new(false));
-    let stopping = Arc::clone(&was_stopped);
-    let stop = move || {
-        stopping.store(true, Ordering::Relaxed);
-        terminate(id);
-    };
-    ctrlc::set_handler(stop).context("can't handle Ctrl-C")?;
-    let output = child.stdout.take().expect("the command above pipes it");
+    // Side by side, because each of the two builds ends in work for a single processor.
+    let (app, server) = thread::scope(|scope| {
+        let server = scope.spawn(|| program::build(&workspace, SERVER, Build::Debug));
+        (app::build_plain(&workspace), server.join().expect("a build reports its faults"))
+    });
+    let mut command = serve::command(&app.and(server)?);
+    let _store = count_for_the_world(&workspace, &mut command)?;
+    options.pass_to(&mut command);
     let mut may_open = !options.no_open;
-    for line in BufReader::new(output).lines().map_while(Result::ok) {
-        println!("{line}");
-        if let Some(address) = address_in(&line).filter(|_| may_open) {
-            open_page(address.to_owned())?;
+    Foreground::start(command)?.wait(|line| {
+        if let Some(address) = address_in(line).filter(|_| may_open) {
+            open_page(address.to_owned());
             may_open = false;
         }
-    }
-    let status = child.wait()?;
-    if !status.success() && !was_stopped.load(Ordering::Relaxed) {
-        bail!("the server failed ({status}); its last messages are above");
-    }
-    Ok(())
+    })
 }
 
-fn command(server: &Path, options: &Options) -> Command {
-    let mut command = Command::new(server);
-    command.arg("--lan");
-    if let Some(port) = options.port {
-        command.args(["--port", &port.to_string()]);
+impl Options {
+    fn pass_to(&self, server: &mut Command) {
+        server.args(self.port.map(|port| format!("--port={port}")));
+        server.args(self.listen.map(|address| format!("--listen={address}")));
+        server.args(self.public_url.as_ref().map(|url| format!("--public-url={url}")));
+        server.args(&self.server);
     }
-    if let Some(address) = options.listen {
-        command.args(["--listen", &address.to_string()]);
+}
+
+/// Gives the server a store for the world counter, unless the user has named one. A store serves one server, so a
+/// second `play` gets another. It is taken until the result is dropped.
+fn count_for_the_world(workspace: &Workspace, server: &mut Command) -> Result<Option<File>> {
+    if env::var_os(STORE_VARIABLE).is_some() {
+        return Ok(None);
     }
-    command.stdin(Stdio::null()).stdout(Stdio::piped());
-    if io::stdout().is_terminal() {
-        command.env(QR_VARIABLE, "true");
+    let mut number = 1_u32;
+    loop {
+        let folder = workspace.target().join("play").join(number.to_string());
+        fs::create_dir_all(&folder)?;
+        let lock = File::create(folder.join("lock"))?;
+        match lock.try_lock() {
+            Err(TryLockError::WouldBlock) => number += 1,
+            locked => {
+                locked?;
+                server.env(STORE_VARIABLE, folder.join("counter"));
+                return Ok(Some(lock));
+            }
+        }
     }
-    command
 }
 
 /// The first address of a page in `line`.
@@ -93,14 +107,13 @@ fn address_in(line: &str) -> Option<&str> {
 
 /// Opens `address` in the user's browser, in a thread of its own because some systems' openers run
 /// until the browser is closed.
-fn open_page(address: String) -> Result<()> {
+fn open_page(address: String) {
     let open = move || {
         if !has_screen() || open::that(&address).is_err() {
             println!("No browser could be opened; open {address} yourself.");
         }
     };
-    thread::Builder::new().name("opener".to_owned()).spawn(open)?;
-    Ok(())
+    thread::spawn(open);
 }
 
 /// Whether a window can appear. Only Unix systems other than macOS may have no screen.
@@ -109,19 +122,6 @@ fn has_screen() -> bool {
     let is_desktop_optional = cfg!(all(unix, not(target_os = "macos")));
     !is_desktop_optional || variables.iter().any(|variable| env::var_os(variable).is_some())
 }
-
-/// Passes a request to end on to the server, which then closes its connections within a second. A
-/// terminal's Ctrl-C reaches the server without this; a signal to this process alone does not.
-#[cfg(unix)]
-fn terminate(id: u32) {
-    use rustix::process::{Pid, Signal, kill_process};
-    let id = i32::try_from(id).ok().and_then(Pid::from_raw);
-    // This fails only if the server has ended already.
-    let _ended = id.map(|id| kill_process(id, Signal::TERM));
-}
-
-#[cfg(not(unix))]
-fn terminate(_id: u32) {}
 
 #[cfg(test)]
 mod tests {

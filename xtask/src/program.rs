@@ -15,9 +15,14 @@ pub(crate) const SERVER: Program = ("server", "seesaw-server");
 /// The bots with connections of their own.
 pub(crate) const BOT: Program = ("bot", "seesaw-bot");
 
+/// Lets two browsers play a round.
+pub(crate) const ROUND: Program = ("e2e", "round");
+
 /// How a program is built.
 #[derive(Clone, Copy)]
 pub(crate) enum Build {
+    /// Not optimised, and with no more dependencies than it needs: the quickest from nothing.
+    Debug,
     /// Not optimised, with the features that the tests of the workspace give its dependencies. After the tests
     /// were built, nothing is compiled again.
     Tested,
@@ -38,6 +43,7 @@ pub(crate) fn build(
 ) -> Result<PathBuf> {
     let alone = |options: &str| format!("{options} --package {package}");
     let (options, folder) = match build {
+        Build::Debug => (alone(""), "debug".to_owned()),
         // A test among the targets brings in the features of all development dependencies.
         Build::Tested => ("--workspace --test stories".to_owned(), "debug".to_owned()),
         Build::Release => (alone("--release"), "release".to_owned()),

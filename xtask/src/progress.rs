@@ -1,6 +1,6 @@
 //! Shows what a command is doing: one line per step, with its time. On a terminal, the line of the
 //! running step also shows the step's latest message. Elsewhere a line is printed when a step
-//! starts and another when it ends, so that a log can be read afterwards.
+//! starts, when it ends, and with its latest message in between, so that a log shows that it moves.
 //!
 //! `indicatif` draws the lines. The rest decides what is printed where.
 
@@ -9,14 +9,28 @@ use std::{
     error::Error,
     fmt,
     io::{self, IsTerminal},
+    sync::{
+        LazyLock,
+        mpsc::{self, Receiver, RecvTimeoutError},
+    },
+    thread,
     time::{Duration, Instant},
 };
 
 use anyhow::Result;
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
 
 /// Short enough for a spinner that looks alive.
 const REDRAW_INTERVAL: Duration = Duration::from_millis(120);
+
+/// How often a log gets a line about a step that goes on.
+const LOG_INTERVAL: Duration = Duration::from_secs(15);
+
+/// The most characters of a message in such a line.
+const LOGGED_CHARACTERS: usize = 80;
+
+/// The lines of the running steps on a terminal. Steps of several threads may run at once.
+static LINES: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
 
 /// A running step.
 pub(crate) struct Step {
@@ -37,7 +51,14 @@ pub(crate) fn step<T>(name: &str, work: impl FnOnce(&Step) -> Result<T>) -> Resu
     let bar = start(name);
     let step = Step { bar, outcome: RefCell::default(), warnings: RefCell::default() };
     let started = Instant::now();
-    let result = work(&step);
+    let result = thread::scope(|scope| {
+        let (_running, ended) = mpsc::channel();
+        let bar = &step.bar;
+        if !io::stdout().is_terminal() {
+            scope.spawn(move || log_until(&ended, name, bar));
+        }
+        work(&step)
+    });
     step.bar.finish_and_clear();
     let mark = match &result {
         Ok(_) => "✓",
@@ -45,11 +66,21 @@ pub(crate) fn step<T>(name: &str, work: impl FnOnce(&Step) -> Result<T>) -> Resu
         Err(error) if error.is::<Skip>() => return result,
         Err(_) => "✗",
     };
-    println!("{mark} {name} {}{}", seconds(started.elapsed()), step.outcome.borrow());
-    for warning in step.warnings.borrow().iter() {
-        println!("! {warning}");
-    }
+    LINES.suspend(|| {
+        println!("{mark} {name} {}{}", seconds(started.elapsed()), step.outcome.borrow());
+        for line in step.warnings.borrow().iter().flat_map(|warning| warning.lines()) {
+            println!("! {line}");
+        }
+    });
     result
+}
+
+/// Prints the latest message of a step now and then, until the sender of `ended` is dropped.
+fn log_until(ended: &Receiver<()>, name: &str, bar: &ProgressBar) {
+    while ended.recv_timeout(LOG_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+        let message: String = bar.message().chars().take(LOGGED_CHARACTERS).collect();
+        println!("… {name} {} · {message}", seconds(bar.elapsed()));
+    }
 }
 
 fn start(name: &str) -> ProgressBar {
@@ -59,12 +90,17 @@ fn start(name: &str) -> ProgressBar {
     }
     let style = ProgressStyle::with_template("{spinner} {prefix} {elapsed} {wide_msg:.dim}")
         .expect("the template above is valid");
-    let bar = ProgressBar::new_spinner().with_style(style).with_prefix(name.to_owned());
+    let bar = LINES.add(ProgressBar::new_spinner().with_style(style).with_prefix(name.to_owned()));
     bar.enable_steady_tick(REDRAW_INTERVAL);
     bar
 }
 
 impl Step {
+    /// Says on a line of its own that a long piece of work begins.
+    pub(crate) fn begin(&self, text: &str) {
+        LINES.suspend(|| println!("… {text}"));
+    }
+
     /// Shows `text` until the next message.
     pub(crate) fn note(&self, text: &str) {
         self.bar.set_message(text.trim().to_owned());

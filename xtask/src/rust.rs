@@ -40,8 +40,8 @@ pub(crate) fn ensure_target(step: &Step, target: &str) -> Result<()> {
         run_quietly(step, command("rustup", &format!("target add {target}"))).with_context(
             || {
                 format!(
-                    "this Rust has no standard library for {target}; install rustup from \
-                 https://rustup.rs, or your system's package of that library"
+                    "this Rust has no standard library for {target}: run `rustup target add {target}` \
+                     (https://rustup.rs), or install your system's package of that library"
                 )
             },
         )?;

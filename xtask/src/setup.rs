@@ -1,4 +1,4 @@
-//! Installs the build tools, the browsers, and most of what the tests need. `test` obtains nats-server and nginx.
+//! Installs the build tools, the browsers, and most of what the tests need. `test` obtains nats-server, nginx and pebble.
 
 use anyhow::Result;
 

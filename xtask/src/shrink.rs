@@ -54,6 +54,9 @@ const SHORT_NAMES: &str = "--minify-imports-and-exports-and-modules";
 /// The new name of the module that the wasm imports from; wasm-opt always takes this one.
 const MODULE: &str = "a";
 
+/// The name of the module with Ed25519 for browsers that lack it, as `index.html` and `static/keys.js` have it.
+pub(crate) const ED25519: &str = "ed25519";
+
 /// The names that wasm-opt replaced.
 #[derive(Debug, Deserialize)]
 struct Names {
@@ -79,7 +82,11 @@ impl App {
     pub(crate) fn find(dist: &Path) -> Result<Self> {
         let files = files_below(dist)?;
         let mut apps = files.iter().filter_map(|wasm| {
-            let name = wasm.file_name()?.to_str()?.strip_suffix("_bg.wasm")?;
+            let name = wasm
+                .file_name()?
+                .to_str()?
+                .strip_suffix("_bg.wasm")
+                .filter(|name| *name != ED25519)?;
             let script = wasm.with_file_name(format!("{name}.js"));
             Some(Self { name: name.to_owned(), wasm: wasm.clone(), script })
         });
@@ -131,6 +138,10 @@ pub(crate) fn shrink(step: &Step, tools: &Toolbox, dist: &Path) -> Result<()> {
         if app.second_part().exists() {
             optimise(tools, &app.second_part(), "")?;
         }
+        let ed25519 = dist.join(format!("{ED25519}_bg.wasm"));
+        let mut wasm_opt = tools.command("wasm-opt", "-Oz --strip-producers")?;
+        wasm_opt.args(WASM_FEATURES).arg(&ed25519).arg("--output").arg(&ed25519);
+        run_quietly(step, wasm_opt)?;
     }
     for file in files_below(dist)? {
         match file.extension().and_then(OsStr::to_str) {
@@ -148,24 +159,6 @@ fn optimise(tools: &Toolbox, wasm: &Path, last: &str) -> Result<String> {
     let mut wasm_opt = tools.command("wasm-opt", &format!("{PASSES} {last}"))?;
     wasm_opt.args(WASM_FEATURES).arg(wasm).arg("--output").arg(wasm);
     capture(wasm_opt)
-}
-
-/// Shrinks a WebAssembly module and its JavaScript. Steps whose tool is missing are left out.
-///
-/// # Errors
-/// A tool fails.
-pub(crate) fn shrink_module(
-    step: &Step,
-    tools: &Toolbox,
-    wasm: &Path,
-    script: &Path,
-) -> Result<()> {
-    if tools.has(&BINARYEN) {
-        let mut wasm_opt = tools.command("wasm-opt", "-Oz --strip-producers")?;
-        wasm_opt.args(WASM_FEATURES).arg(wasm).arg("--output").arg(wasm);
-        run_quietly(step, wasm_opt)?;
-    }
-    minify(step, tools, script)
 }
 
 /// Minifies a script or a style sheet, if esbuild is there.

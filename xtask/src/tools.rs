@@ -119,7 +119,10 @@ const PEER_SERVER: Tool = Tool { name: "peer", source: Source::Npm, programs: &[
 /// The official client, which must work with our server: a script to be loaded into a page.
 const PEERJS: Tool = Tool { name: "peerjs", source: Source::Npm, programs: &[] };
 
-/// The tools that the app is built with.
+/// The tools without which there is no app.
+pub(crate) const ESSENTIAL: [&Tool; 2] = [&TRUNK, &WASM_BINDGEN];
+
+/// The tools that the released app is built with.
 pub(crate) const BUILD: [&Tool; 5] = [&TRUNK, &WASM_BINDGEN, &BINARYEN, &ESBUILD, &WASM_SPLIT];
 
 /// wasm-bindgen's test runner, through which cargo runs tests in a browser.
@@ -212,7 +215,7 @@ impl Tool {
         }
         let home = cache()?.join(format!("{name}-{version}"));
         if !self.is_in(&home) {
-            step.note(&format!("installing {name} {version}"));
+            step.begin(&format!("installing {name} {version}"));
             match self.source {
                 Source::Crates(package, flags) => {
                     install_prebuilt(step, workspace, package, &version, &home)
@@ -220,10 +223,20 @@ impl Tool {
                 }
                 Source::Npm => npm_install(step, name, &version, &home),
             }
-            .with_context(|| format!("can't install {name} {version}"))?;
+            .with_context(|| format!("can't install {name}: run `{}`", self.by_hand(&version)))?;
             step.outcome(&format!("{name} {version} installed"));
         }
         Ok(Installed { name, version, folder: self.programs_below(&home) })
+    }
+
+    /// The command by which a person puts the tool on `PATH`.
+    fn by_hand(&self, version: &str) -> String {
+        match self.source {
+            Source::Crates(package, flags) => {
+                format!("cargo install {package} --version {version} {flags}").trim().to_owned()
+            }
+            Source::Npm => format!("npm install --global {}@{version}", self.name),
+        }
     }
 
     /// The level of optimisation with which the tool is compiled. Level 0 takes half as long as level 1, which is
@@ -240,7 +253,7 @@ impl Tool {
         flags: &str,
         home: &Path,
     ) -> Result<()> {
-        step.note(&format!("compiling {package} (once, some minutes)"));
+        step.begin(&format!("compiling {package} {version} (once, a minute or two)"));
         let mut cargo = command("cargo", &format!("install {package} --version {version} {flags}"));
         cargo.arg("--root").arg(home).envs(COMPILE_PROFILE);
         cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", self.opt_level());
@@ -394,10 +407,12 @@ fn obtain_binstall(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
 }
 
 fn npm_install(step: &Step, package: &str, version: &str, home: &Path) -> Result<()> {
-    which("npm").context("npm, a part of Node.js, is missing; install your system's package")?;
+    // On Windows it is a script, which is found only with its extension.
+    let npm = which("npm")
+        .context("npm, a part of Node.js, is missing; install your system's package")?;
     fs::create_dir_all(home)?;
     let options = "--no-audit --no-fund --ignore-scripts --fetch-retries=1";
-    let mut npm = command("npm", &format!("install {package}@{version} {options} --prefix"));
+    let mut npm = command(npm, &format!("install {package}@{version} {options} --prefix"));
     npm.arg(home);
     run_quietly(step, npm).map(drop)
 }

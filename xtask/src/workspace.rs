@@ -9,7 +9,7 @@ use std::{
 use anyhow::{Context, Result};
 use cargo_metadata::{Metadata, MetadataCommand, Package};
 
-use crate::process::command;
+use crate::{app::APP_IS_BUILT, process::command};
 
 /// The repository as cargo describes it.
 pub(crate) struct Workspace {
@@ -51,7 +51,13 @@ impl Workspace {
     /// spaces.
     pub(crate) fn cargo(&self, line: &str) -> Command {
         let mut cargo = command(env::var_os("CARGO").unwrap_or("cargo".into()), line);
-        cargo.current_dir(self.root());
+        self.prepare(&mut cargo);
+        cargo
+    }
+
+    /// Lets cargo, or a program that runs it, work at the root of the repository.
+    pub(crate) fn prepare(&self, cargo: &mut Command) {
+        cargo.current_dir(self.root()).env(APP_IS_BUILT, "1");
         // `cargo run` describes xtask's own package in these. The build script of ring watches them, so with them
         // cargo would compile it again, and all that is above it, after each cargo that a person has started.
         let is_about_xtask = |name: &str| {
@@ -62,7 +68,6 @@ impl Workspace {
         {
             cargo.env_remove(name);
         }
-        cargo
     }
 
     /// The packages of this repository.

@@ -9,7 +9,8 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use bot::GameAddress;
 use bot::crowd::{self, Hosting, News, Options};
-use clap::Parser;
+use clap::{CommandFactory, Parser};
+use clap_complete::Shell;
 use protocol::id::GameId;
 use protocol::invitation::{Invitation, InviteCode};
 use protocol::settings::Settings;
@@ -24,7 +25,11 @@ use url::Url;
 #[command(version)]
 struct Cli {
     /// The link to a game, as the lobby shows it; with --host, the address of a server
+    #[arg(required_unless_present = "completions", default_value = "", hide_default_value = true)]
     link: String,
+    /// Print the script by which a shell completes these options
+    #[arg(long, value_name = "SHELL", exclusive = true)]
+    completions: Option<Shell>,
     /// How many bots play
     #[arg(long, short, default_value = "1")]
     players: NonZeroUsize,
@@ -65,6 +70,10 @@ struct HostOptions {
 
 fn main() -> Result<()> {
     let cli = Cli::parse();
+    if let Some(shell) = cli.completions {
+        clap_complete::generate(shell, &mut Cli::command(), "seesaw-bot", &mut std::io::stdout());
+        return Ok(());
+    }
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(LocalSet::new().run_until(run(&cli)))
 }

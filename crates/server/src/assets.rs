@@ -15,8 +15,8 @@ const READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// The folder of the app, which development builds read at run time.
 const BUILT_APP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
 
-/// The app as trunk builds it, in release builds. The folder may be missing, because a development build
-/// must compile before the app is built.
+/// The app, which `build.rs` provides for a release build. The folder may be missing, because a development
+/// build must compile before the app is built.
 #[derive(RustEmbed)]
 #[folder = "../../dist"]
 #[allow_missing = true]

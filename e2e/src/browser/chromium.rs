@@ -44,7 +44,8 @@ pub(super) fn launch_config(device: Device) -> Result<LaunchConfig> {
 
 fn capabilities(device: Device) -> Result<ChromeCapabilities> {
     let mut capabilities = ChromeCapabilities::new();
-    for flag in FLAGS {
+    let more = env::var("CHROME_FLAGS").unwrap_or_default();
+    for flag in FLAGS.into_iter().chain(more.split_whitespace()) {
         capabilities.add_arg(flag)?;
     }
     match device {

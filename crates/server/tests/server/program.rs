@@ -65,6 +65,13 @@ async fn the_program_listens_on_the_printed_address_and_stops_at_sigterm() {
 }
 
 #[tokio::test]
+async fn a_shell_gets_a_script_that_completes_the_options() {
+    let output = within(program(&["--completions", "bash"]).output()).await.expect("it starts");
+    let script = String::from_utf8(output.stdout).expect("the script is text");
+    assert!(output.status.success() && script.contains("--domain"), "{script}");
+}
+
+#[tokio::test]
 async fn a_taken_port_is_reported_in_one_line() {
     let (_first, address) = start().await;
     let port = address.port().to_string();

@@ -1,0 +1,72 @@
+# For a tag such as v0.2.0: the packages of `cargo xtask dist` for each system, in a draft of a release.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+env:
+  CARGO_TERM_COLOR: always
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  packages:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, macos-15-intel, windows-2025]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 90
+    steps:
+      # Files keep their line ends on Windows: the page's scripts are allowed by their hashes.
+      - run: git config --global core.autocrlf false
+
+      - uses: actions/checkout@v4
+
+      - run: rustup update stable --no-self-update
+
+      - name: The tag names the version of the workspace
+        run: '[[ "$(cargo pkgid --package server)" == *[#@]"${GITHUB_REF_NAME#v}" ]]'
+
+      - if: runner.os == 'Linux'
+        run: sudo apt-get update && sudo apt-get install --yes musl-tools
+
+      # The cryptography of seesaw-bot has parts in assembly language.
+      - if: runner.os == 'Windows'
+        run: echo "AWS_LC_SYS_PREBUILT_NASM=1" >> "$GITHUB_ENV"
+
+      - run: cargo xtask dist
+
+      - name: Two browsers play a round on each way to install the game
+        if: matrix.runner == 'ubuntu-24.04'
+        run: |
+          sudo apt-get install --yes pebble
+          CHROME=$(command -v google-chrome) CHROMEDRIVER=$CHROMEWEBDRIVER/chromedriver cargo xtask installations
+
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.runner }}
+          path: target/packages
+          if-no-files-found: error
+
+  release:
+    needs: packages
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+
+      - name: Publish the packages with one list of checksums
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          cat ./*/SHA256SUMS > SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes SHA256SUMS ./*/seesaw*

@@ -1,0 +1,60 @@
+//! A folder that is filled with the contents of a package.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+use fs_err as fs;
+use tempfile::TempDir;
+
+use crate::process::{capture, command};
+
+/// The documents in every package.
+pub(super) const DOCUMENTS: [&str; 5] =
+    ["README.md", "CHANGELOG.md", "docs/OPERATING.md", "LICENSE-MIT", "LICENSE-APACHE"];
+
+/// The permissions of a file that everybody may read, and of a program or a folder.
+pub(super) const READABLE: u32 = 0o644;
+pub(super) const EXECUTABLE: u32 = 0o755;
+
+/// The folder, which is removed when this is dropped. The permissions in it do not depend on the user's umask.
+pub(super) struct Tree(TempDir);
+
+impl Tree {
+    pub(super) fn new() -> Result<Self> {
+        Ok(Self(tempfile::tempdir()?))
+    }
+
+    pub(super) fn root(&self) -> &Path {
+        self.0.path()
+    }
+
+    /// Adds a file under a relative `name`.
+    pub(super) fn write(&self, name: &str, contents: impl AsRef<[u8]>, mode: u32) -> Result<()> {
+        let file = self.root().join(name);
+        fs::create_dir_all(file.parent().context("a file has no name")?)?;
+        fs::write(&file, contents)?;
+        let mut folders = file.ancestors().skip(1).filter(|folder| folder.starts_with(self.root()));
+        folders.try_for_each(|folder| permit(folder, EXECUTABLE))?;
+        permit(&file, mode)
+    }
+
+    /// Adds a copy of `source`.
+    pub(super) fn copy(&self, name: &str, source: impl Into<PathBuf>, mode: u32) -> Result<()> {
+        self.write(name, fs::read(source.into())?, mode)
+    }
+
+    /// Adds the script by which `shell` completes the options of `program`.
+    pub(super) fn complete(&self, name: &str, program: &Path, shell: &str) -> Result<()> {
+        self.write(name, capture(command(program, &format!("--completions {shell}")))?, READABLE)
+    }
+}
+
+#[cfg(unix)]
+fn permit(path: &Path, mode: u32) -> Result<()> {
+    Ok(fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))?)
+}
+
+#[cfg(not(unix))]
+fn permit(_path: &Path, _mode: u32) -> Result<()> {
+    Ok(())
+}

@@ -1,0 +1,212 @@
+//! Installs the game in each way that the README names, and lets two browsers play a round on it. The installed
+//! programs run in an empty folder outside the repository. It takes too long for the test command.
+
+mod pebble;
+mod running;
+
+use std::{
+    path::{Path, PathBuf},
+    process::Command,
+    time::Duration,
+};
+
+use anyhow::{Context, Result, ensure};
+use clap::{Args, ValueEnum};
+
+use self::{
+    pebble::Pebble,
+    running::{Running, is_open, wait_until_closed},
+};
+use crate::{
+    app::{self, APP_IS_BUILT},
+    counterparts, dist,
+    e2e::Setup,
+    files::files_below,
+    process::{capture, command, run_openly},
+    program::{self, Build, ROUND, SERVER},
+    progress,
+    suite::Suite,
+    tools::{self, Toolbox},
+    trunk_hook,
+    workspace::Workspace,
+};
+
+/// The name that leads to this machine in the browsers of the tests.
+const NAME: &str = "seesaw.test";
+
+/// The port of `trunk serve`, in `Trunk.toml`.
+const TRUNK_PORT: u16 = 8081;
+
+/// How soon the signalling server must be gone after trunk.
+const END_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// The selection of ways.
+#[derive(Args)]
+pub(crate) struct Options {
+    /// Try only these ways [default: all]
+    #[arg(value_name = "WAY", value_delimiter = ',')]
+    ways: Vec<Way>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Way {
+    /// The archive of `cargo xtask dist`
+    Archive,
+    /// The Debian package, unpacked
+    Debian,
+    /// `seesaw-server --domain`, with pebble as the authority
+    Domain,
+    /// `cargo install --git`, of the last commit
+    Git,
+    /// `trunk serve`, on its usual ports
+    TrunkServe,
+    /// `trunk build --release`, over plain HTTP
+    TrunkBuild,
+}
+
+/// One way's empty folder, and what its round needs.
+struct Trial<'a> {
+    workspace: &'a Workspace,
+    setup: &'a Setup,
+    round: &'a Path,
+    folder: &'a Path,
+}
+
+/// Tries the ways, and prints what each took.
+///
+/// # Errors
+/// No round was played on one of them.
+pub(crate) fn run(options: &Options) -> Result<()> {
+    let workspace = Workspace::load()?;
+    let round = program::build(&workspace, ROUND, Build::Tested)?;
+    let setup = Setup::obtain(&workspace, program::build(&workspace, SERVER, Build::Tested)?)?;
+    let mut suite = Suite::new(&workspace);
+    let ways = if options.ways.is_empty() { Way::value_variants() } else { &options.ways };
+    for way in ways {
+        let folder = tempfile::tempdir()?;
+        let trial =
+            Trial { workspace: &workspace, setup: &setup, round: &round, folder: folder.path() };
+        match way {
+            Way::Archive => suite.open("the archive", || trial.archive()),
+            Way::Debian => suite.open("the Debian package", || trial.debian()),
+            Way::Domain => suite.open("--domain", || trial.domain()),
+            Way::Git => suite.open("cargo install --git", || trial.git()),
+            Way::TrunkServe => suite.open("trunk serve", || trial.trunk_serve()),
+            Way::TrunkBuild => suite.open("trunk build --release", || trial.trunk_build()),
+        };
+    }
+    suite.finish()
+}
+
+impl Trial<'_> {
+    fn archive(&self) -> Result<()> {
+        let archive = dist::build(self.workspace)?.archive;
+        let mut checksums = command("sha256sum", "--check SHA256SUMS");
+        checksums.current_dir(archive.parent().context("the archive is in no folder")?);
+        run_openly(checksums)?;
+        let mut tar = command("tar", "-xzf");
+        tar.arg(archive).current_dir(self.folder);
+        run_openly(tar)?;
+        self.play_on_package()
+    }
+
+    fn debian(&self) -> Result<()> {
+        let mut dpkg = command("dpkg-deb", "--extract");
+        dpkg.arg(dist::build(self.workspace)?.debian?).arg(self.folder);
+        run_openly(dpkg)?;
+        self.play_on_package()
+    }
+
+    fn domain(&self) -> Result<()> {
+        app::build(self.workspace)?;
+        let pebble = progress::step("pebble", counterparts::obtain_pebble)?;
+        let pebble = Pebble::start(&pebble, &self.setup.server, self.folder)?;
+        let mut server = self.server(&self.setup.server);
+        server.args(["--domain", NAME, "--state", "state"]).args(&pebble.options);
+        let mut server = Running::start(server, self.folder)?;
+        let address = server.wait_for_line("Players can open:\n")?;
+        server.wait_for_line("a new certificate is served")?;
+        let mut round = self.round(&address);
+        // Each run of pebble has a new root. The tests of the server check the certificate against it.
+        round.env("CHROME_FLAGS", "--ignore-certificate-errors");
+        run_openly(round)
+    }
+
+    fn git(&self) -> Result<()> {
+        let mut head = command("git", "rev-parse HEAD");
+        head.current_dir(self.workspace.root());
+        let head = capture(head)?;
+        let mut install = self.workspace.cargo(&format!("install --locked server --rev {head}"));
+        install.arg("--git").arg(format!("file://{}", self.workspace.root().display()));
+        install.arg("--root").arg(self.folder).current_dir(self.folder).env_remove(APP_IS_BUILT);
+        install.arg("--target-dir").arg(self.workspace.scratch().join("installed"));
+        run_openly(install)?;
+        self.play_on(self.server(&self.find(SERVER.1)?))
+    }
+
+    fn trunk_serve(&self) -> Result<()> {
+        for port in [trunk_hook::PORT, TRUNK_PORT] {
+            ensure!(!is_open(port), "another program listens on port {port}");
+        }
+        let mut trunk = self.trunk("serve --disable-address-lookup")?;
+        // Otherwise the lobby's link would lead the guest through the local network.
+        trunk.env("SEESAW_LISTEN", "127.0.0.1");
+        let mut trunk = Running::start(trunk, self.folder)?;
+        trunk.wait_for_line("listening on")?;
+        trunk.wait_for_port(TRUNK_PORT)?;
+        run_openly(self.round(&format!("http://127.0.0.1:{TRUNK_PORT}/")))?;
+        // Friends on other machines open the port of the server.
+        run_openly(self.round(&format!("http://{NAME}:{}/", trunk_hook::PORT)))?;
+        drop(trunk);
+        wait_until_closed(trunk_hook::PORT, END_TIMEOUT)
+    }
+
+    fn trunk_build(&self) -> Result<()> {
+        let mut trunk = self.trunk("build --release --dist")?;
+        trunk.arg(self.folder.join("app"));
+        run_openly(trunk)?;
+        let mut server = self.server(&self.setup.server);
+        server.args(["--dist", "app"]);
+        self.play_on(server)
+    }
+
+    fn trunk(&self, line: &str) -> Result<Command> {
+        let obtain = |step: &_| Toolbox::obtain(step, self.workspace, &tools::BUILD);
+        let mut trunk = app::trunk(self.workspace, &progress::step("build tools", obtain)?, line)?;
+        trunk.env_remove(APP_IS_BUILT);
+        Ok(trunk)
+    }
+
+    /// Checks that an unpacked package is complete, and plays on its server.
+    fn play_on_package(&self) -> Result<()> {
+        for name in ["seesaw-server.service", "_seesaw-server", "seesaw-bot.fish"] {
+            self.find(name)?;
+        }
+        run_openly(command(self.find("seesaw-bot")?, "--version"))?;
+        self.play_on(self.server(&self.find(SERVER.1)?))
+    }
+
+    /// Plays at an address that is no secure context, as one in a local network is.
+    fn play_on(&self, server: Command) -> Result<()> {
+        let mut server = Running::start(server, self.folder)?;
+        run_openly(self.round(&server.wait_for_line("listening on")?.replace("127.0.0.1", NAME)))
+    }
+
+    fn server(&self, program: &Path) -> Command {
+        let mut server = command(program, "--listen 127.0.0.1 --port 0");
+        server.current_dir(self.folder);
+        server
+    }
+
+    fn round(&self, address: &str) -> Command {
+        let mut round = command(self.round, address);
+        self.setup.pass_to(&mut round);
+        round
+    }
+
+    /// The first file of this name that was installed.
+    fn find(&self, name: &str) -> Result<PathBuf> {
+        let found = files_below(self.folder)?.into_iter().find(|file| file.ends_with(name));
+        found.with_context(|| format!("{name} was not installed"))
+    }
+}

@@ -1,0 +1,54 @@
+//! Runs pebble, an ACME authority for tests, with a name server for which every name leads to this machine.
+
+use std::{path::Path, process::Command};
+
+use anyhow::Result;
+use fs_err as fs;
+use serde_json::json;
+
+use super::running::{Running, free_port};
+use crate::process::command;
+
+/// The authority, which ends when this is dropped.
+pub(super) struct Pebble {
+    _programs: [Running; 2],
+    /// The options with which a server uses it.
+    pub(super) options: Vec<String>,
+}
+
+impl Pebble {
+    /// Starts `pebble` with its files in `folder`. `server` makes the certificate of pebble's own port.
+    pub(super) fn start(pebble: &Path, server: &Path, folder: &Path) -> Result<Self> {
+        let [certificate, key, config] =
+            ["crt", "key", "pebble.json"].map(|name| folder.join(name));
+        let mut signer = command(server, "--listen 127.0.0.1 --port 0 --self-signed --tls-cert");
+        signer.arg(&certificate).arg("--tls-key").arg(&key);
+        Running::start(signer, folder)?.wait_for_line("listening on")?;
+
+        let (dns, directory, http) = (free_port()?, free_port()?, free_port()?);
+        let only_dns = format!(
+            "-http01= -https01= -tlsalpn01= -defaultIPv6= -management=127.0.0.1:0 -dns01=127.0.0.1:{dns}"
+        );
+        let names = command(pebble.with_file_name("pebble-challtestsrv"), &only_dns);
+        let mut names = Running::start(names, folder)?;
+        names.wait_for_port(dns)?;
+
+        let settings = json!({ "pebble": {
+            "listenAddress": format!("127.0.0.1:{directory}"),
+            "certificate": certificate, "privateKey": key, "httpPort": http,
+        }});
+        fs::write(&config, settings.to_string())?;
+        let mut authority = Command::new(pebble);
+        authority.arg(format!("-dnsserver=127.0.0.1:{dns}")).arg("-config").arg(config);
+        // By default it pauses and refuses requests at random.
+        authority.env("PEBBLE_VA_NOSLEEP", "1").env("PEBBLE_WFE_NONCEREJECT", "0");
+        let mut authority = Running::start(authority, folder)?;
+        authority.wait_for_port(directory)?;
+        let options = vec![
+            format!("--acme-directory=https://127.0.0.1:{directory}/dir"),
+            format!("--acme-roots={}", certificate.display()),
+            format!("--http-port={http}"),
+        ];
+        Ok(Self { _programs: [names, authority], options })
+    }
+}

@@ -1,0 +1,92 @@
+//! A program that runs in the background of a check, with its output in a file.
+
+use std::{
+    fs::File,
+    net::{Ipv4Addr, TcpListener, TcpStream},
+    path::{Path, PathBuf},
+    process::{Child, Command, Stdio},
+    thread,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use fs_err as fs;
+
+/// The longest wait is for the first build of `trunk serve` on a busy machine.
+const TIMEOUT: Duration = Duration::from_secs(1_800);
+
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// The program, which is killed when this is dropped.
+pub(super) struct Running {
+    child: Child,
+    log: PathBuf,
+}
+
+impl Running {
+    /// Starts `command`. Its output is a file in `folder`.
+    pub(super) fn start(mut command: Command, folder: &Path) -> Result<Self> {
+        let name = Path::new(command.get_program()).file_name().context("it has no name")?;
+        let log = folder.join(name).with_extension("log");
+        let output = File::create(&log)?;
+        command.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
+        let child = command.spawn().with_context(|| format!("can't start {command:?}"))?;
+        Ok(Self { child, log })
+    }
+
+    /// Waits for a line with `text`, and returns the rest of that line.
+    pub(super) fn wait_for_line(&mut self, text: &str) -> Result<String> {
+        self.wait(|output| {
+            let (_, rest) = output.split_once(text)?;
+            Some(rest.split_once('\n')?.0.trim().to_owned())
+        })
+    }
+
+    /// Waits until a program listens on this port.
+    pub(super) fn wait_for_port(&mut self, port: u16) -> Result<()> {
+        self.wait(|_| is_open(port).then_some(()))
+    }
+
+    fn wait<T>(&mut self, find: impl Fn(&str) -> Option<T>) -> Result<T> {
+        let started = Instant::now();
+        loop {
+            let ended = self.child.try_wait()?;
+            let output = String::from_utf8_lossy(&fs::read(&self.log)?).into_owned();
+            if let Some(found) = find(&output) {
+                return Ok(found);
+            }
+            if ended.is_some() || started.elapsed() > TIMEOUT {
+                bail!("the program has not started:\n{output}");
+            }
+            thread::sleep(POLL_INTERVAL);
+        }
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        // It fails only if the program has ended by itself.
+        drop(self.child.kill());
+        drop(self.child.wait());
+    }
+}
+
+/// Whether a program listens on a port of this machine.
+pub(super) fn is_open(port: u16) -> bool {
+    TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok()
+}
+
+/// Waits until no program listens on a port any more.
+pub(super) fn wait_until_closed(port: u16, timeout: Duration) -> Result<()> {
+    let started = Instant::now();
+    while is_open(port) {
+        ensure!(started.elapsed() < timeout, "a program still listens on port {port}");
+        thread::sleep(POLL_INTERVAL);
+    }
+    Ok(())
+}
+
+/// A port on which nobody listens.
+pub(super) fn free_port() -> Result<u16> {
+    Ok(TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port())
+}

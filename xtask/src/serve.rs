@@ -1,0 +1,98 @@
+//! Runs the server in the foreground of a command, until Ctrl-C.
+
+use std::{
+    io::{self, BufRead, BufReader, IsTerminal},
+    path::Path,
+    process::{Child, Command, Stdio},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+use anyhow::{Context, Result, ensure};
+
+/// Makes the server print its address as a QR code although its standard output is a pipe.
+const QR_VARIABLE: &str = "SEESAW_QR";
+
+/// A running server.
+pub(crate) struct Foreground {
+    child: Child,
+    stopper: Stopper,
+}
+
+/// Asks the server to end.
+#[derive(Clone)]
+pub(crate) struct Stopper {
+    id: u32,
+    was_used: Arc<AtomicBool>,
+}
+
+/// The command that runs `server` for friends on the local network.
+pub(crate) fn command(server: &Path) -> Command {
+    let mut command = Command::new(server);
+    command.arg("--lan").stdin(Stdio::null()).stdout(Stdio::piped());
+    if io::stdout().is_terminal() {
+        command.env(QR_VARIABLE, "true");
+    }
+    command
+}
+
+impl Foreground {
+    /// Starts a [`command`]. A request to end this process is passed on to the server.
+    ///
+    /// # Errors
+    /// The server can't be started.
+    pub(crate) fn start(mut command: Command) -> Result<Self> {
+        let child = command.spawn().context("can't start the server")?;
+        let stopper = Stopper { id: child.id(), was_used: Arc::default() };
+        let at_signal = stopper.clone();
+        ctrlc::set_handler(move || at_signal.stop()).context("can't handle Ctrl-C")?;
+        Ok(Self { child, stopper })
+    }
+
+    pub(crate) fn stopper(&self) -> Stopper {
+        self.stopper.clone()
+    }
+
+    /// Prints the server's output, and hands each line to `on_line`, until the server ends.
+    ///
+    /// # Errors
+    /// The server fails.
+    pub(crate) fn wait(mut self, mut on_line: impl FnMut(&str)) -> Result<()> {
+        let output = self.child.stdout.take().expect("`command` pipes it");
+        for line in BufReader::new(output).lines().map_while(Result::ok) {
+            println!("{line}");
+            on_line(&line);
+        }
+        let status = self.child.wait()?;
+        let was_stopped = self.stopper.was_used.load(Ordering::Relaxed);
+        ensure!(
+            status.success() || was_stopped,
+            "the server failed ({status}); its last messages are above"
+        );
+        Ok(())
+    }
+}
+
+impl Stopper {
+    /// The server then closes its connections within a second. A terminal's Ctrl-C reaches the server without
+    /// this; a signal to this process alone does not.
+    pub(crate) fn stop(&self) {
+        self.was_used.store(true, Ordering::Relaxed);
+        terminate(self.id);
+    }
+}
+
+/// It fails only if the process has ended already.
+#[cfg(unix)]
+fn terminate(id: u32) {
+    use rustix::process::{Pid, Signal, kill_process};
+    let id = i32::try_from(id).ok().and_then(Pid::from_raw);
+    let _ended = id.map(|id| kill_process(id, Signal::TERM));
+}
+
+#[cfg(not(unix))]
+fn terminate(id: u32) {
+    let _ended = crate::process::command("taskkill", &format!("/f /pid {id}")).output();
+}

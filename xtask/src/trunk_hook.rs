@@ -1,0 +1,153 @@
+//! The hook of `Trunk.toml` that gives `trunk serve` a signalling server.
+//!
+//! Trunk runs the hook after every build and waits for it, but tells it neither its own command nor its end. So
+//! the hook looks for `trunk serve` among its ancestors, and leaves a *guard* behind: a second process that
+//! runs the server for as long as that trunk lives.
+
+use std::{
+    env,
+    ffi::OsString,
+    io::{Read, Write},
+    iter,
+    net::{Ipv4Addr, TcpStream},
+    path::PathBuf,
+    process::{Command, Stdio},
+    thread,
+    time::Duration,
+};
+
+use anyhow::{Context, Result, bail, ensure};
+use clap::Args;
+use sysinfo::{Pid, ProcessRefreshKind, ProcessStatus, ProcessesToUpdate, System, UpdateKind};
+
+use crate::{
+    program::{self, Build, SERVER},
+    serve::{self, Foreground},
+    workspace::Workspace,
+};
+
+/// The port to which `Trunk.toml` passes requests on.
+pub(crate) const PORT: u16 = 8080;
+
+/// How often the guard looks for trunk, and the hook for the server.
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// How long another program on the port may take to say whether it is our server.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What the hook tells its guard.
+#[derive(Args)]
+pub(crate) struct Options {
+    /// Run this server, as the guard
+    #[arg(long, requires = "trunk")]
+    server: Option<PathBuf>,
+    /// The process with which the server ends
+    #[arg(long)]
+    trunk: Option<u32>,
+}
+
+/// Runs the hook, or its guard.
+///
+/// # Errors
+/// The server can't be built or started.
+pub(crate) fn run(options: &Options) -> Result<()> {
+    if let (Some(server), Some(trunk)) = (&options.server, options.trunk) {
+        return guard(serve::command(server), Pid::from_u32(trunk));
+    }
+    let Some(trunk) = serving_trunk() else { return Ok(()) };
+    // It is the server of an earlier build, or one that somebody has started by hand.
+    if is_served()? {
+        return Ok(());
+    }
+    let server = program::build(&Workspace::load()?, SERVER, Build::Debug)?;
+    let mut guard = Command::new(env::current_exe()?);
+    guard.args(["trunk-hook", "--trunk", &trunk.to_string(), "--server"]).arg(server);
+    let mut guard = guard.stdin(Stdio::null()).spawn().context("can't start the server")?;
+    while !is_served()? {
+        if let Some(status) = guard.try_wait()? {
+            bail!("the server failed ({status}); its last messages are above");
+        }
+        thread::sleep(POLL_INTERVAL);
+    }
+    Ok(())
+}
+
+fn guard(mut server: Command, trunk: Pid) -> Result<()> {
+    server.args(["--port", &PORT.to_string()]);
+    // A development build serves `dist` by itself, and does not warn that trunk has not filled it yet.
+    let usual = Workspace::load()?.dist();
+    if let Some(dist) = env::var_os("TRUNK_DIST_DIR").filter(|dist| *dist != usual) {
+        server.arg("--dist").arg(dist);
+    }
+    let server = Foreground::start(server)?;
+    let stopper = server.stopper();
+    thread::spawn(move || {
+        let mut system = System::new();
+        while is_running(&mut system, trunk) {
+            thread::sleep(POLL_INTERVAL);
+        }
+        stopper.stop();
+    });
+    server.wait(|_| {})
+}
+
+fn is_running(system: &mut System, id: Pid) -> bool {
+    let (only, nothing) = (ProcessesToUpdate::Some(&[id]), ProcessRefreshKind::nothing());
+    system.refresh_processes_specifics(only, true, nothing);
+    system.process(id).is_some_and(|process| process.status() != ProcessStatus::Zombie)
+}
+
+/// The `trunk serve` that has started this process, if one has.
+fn serving_trunk() -> Option<Pid> {
+    let mut system = System::new();
+    let commands = ProcessRefreshKind::nothing().with_cmd(UpdateKind::Always);
+    system.refresh_processes_specifics(ProcessesToUpdate::All, true, commands);
+    let own = system.process(sysinfo::get_current_pid().ok()?);
+    let mut ancestors = iter::successors(own, |process| system.process(process.parent()?));
+    let trunk = ancestors.find(|process| process.name().to_string_lossy().starts_with("trunk"))?;
+    is_serve(trunk.cmd()).then(|| trunk.pid())
+}
+
+/// Whether trunk's command line names the command `serve`.
+fn is_serve(words: &[OsString]) -> bool {
+    let is_command = |word: &&OsString| ["build", "watch", "serve"].iter().any(|name| word == name);
+    words.iter().find(is_command).is_some_and(|command| command == "serve")
+}
+
+/// Whether our server listens on the port.
+///
+/// # Errors
+/// Another program does.
+fn is_served() -> Result<bool> {
+    let Ok(mut stream) = TcpStream::connect((Ipv4Addr::LOCALHOST, PORT)) else { return Ok(false) };
+    stream.set_read_timeout(Some(ANSWER_TIMEOUT))?;
+    let mut response = String::new();
+    let asked = stream.write_all(b"GET /invite.json HTTP/1.0\r\n\r\n");
+    let answered = asked.and_then(|()| stream.read_to_string(&mut response));
+    ensure!(
+        answered.is_ok() && response.contains(r#"{"origins":"#),
+        "`trunk serve` needs port {PORT} for the signalling, but another program has it: stop that \
+         program, or run `cargo xtask play --port 0`"
+    );
+    Ok(true)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_command_serve_gets_a_server() {
+        let serves = |line: &str| is_serve(&line.split(' ').map(Into::into).collect::<Vec<_>>());
+        assert!(serves("trunk serve") && serves("/bin/trunk --config a.toml serve --dist build"));
+        assert!(!serves("trunk build --dist serve") && !serves("trunk watch"));
+    }
+
+    #[test]
+    fn trunk_passes_requests_on_to_the_servers_port() {
+        let config: toml::Table = include_str!("../../Trunk.toml").parse().unwrap();
+        for proxy in config["proxy"].as_array().unwrap() {
+            assert!(proxy["backend"].as_str().unwrap().contains(&format!(":{PORT}/")), "{proxy}");
+        }
+    }
+}
