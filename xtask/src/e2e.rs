@@ -59,17 +59,16 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
     app::build(&workspace)?;
     let setup = Setup::obtain(&workspace, program::build(&workspace, SERVER, Build::Tested)?)?;
-    let firefox = progress::step("Firefox", |step| Firefox::obtain(step, &workspace))?;
     let mut stories = stories(&workspace, &setup)?;
     let words = &options.words;
     let mut list = command(stories.get_program(), "--list --format terse");
     list.args(words);
-    ensure!(
-        capture(list)?.contains(": test"),
-        "no test has one of these words in its name: {words:?}"
-    );
+    let list = capture(list)?;
+    ensure!(list.contains(": test"), "no test has one of these words in its name: {words:?}");
+    if list.contains("firefox") {
+        progress::step("Firefox", |step| Firefox::obtain(step, &workspace))?.pass_to(&mut stories);
+    }
     stories.args(words);
-    firefox.pass_to(&mut stories);
     run_openly(stories)
 }
 
