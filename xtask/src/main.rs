@@ -27,6 +27,7 @@ mod load;
 mod mutation;
 mod packages;
 mod play;
+mod poll;
 mod process;
 mod program;
 mod progress;

@@ -21,6 +21,7 @@ use clap::Args;
 use sysinfo::{Pid, ProcessRefreshKind, ProcessStatus, ProcessesToUpdate, System, UpdateKind};
 
 use crate::{
+    poll,
     program::{self, Build, SERVER},
     serve::{self, Foreground},
     workspace::Workspace,
@@ -28,9 +29,6 @@ use crate::{
 
 /// The port to which `Trunk.toml` passes requests on.
 pub(crate) const PORT: u16 = 8080;
-
-/// How often the guard looks for trunk, and the hook for the server.
-const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// How long another program on the port may take to say whether it is our server.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
@@ -63,13 +61,10 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     let mut guard = Command::new(env::current_exe()?);
     guard.args(["trunk-hook", "--trunk", &trunk.to_string(), "--server"]).arg(server);
     let mut guard = guard.stdin(Stdio::null()).spawn().context("can't start the server")?;
-    while !is_served()? {
-        if let Some(status) = guard.try_wait()? {
-            bail!("the server failed ({status}); its last messages are above");
-        }
-        thread::sleep(POLL_INTERVAL);
-    }
-    Ok(())
+    poll::until(|| match guard.try_wait()? {
+        Some(status) => bail!("the server failed ({status}); its last messages are above"),
+        None => Ok(is_served()?.then_some(())),
+    })
 }
 
 fn guard(mut server: Command, trunk: Pid) -> Result<()> {
@@ -83,10 +78,7 @@ fn guard(mut server: Command, trunk: Pid) -> Result<()> {
     let stopper = server.stopper();
     thread::spawn(move || {
         let mut system = System::new();
-        while is_running(&mut system, trunk) {
-            thread::sleep(POLL_INTERVAL);
-        }
-        stopper.stop();
+        poll::until(|| Ok((!is_running(&mut system, trunk)).then(|| stopper.stop())))
     });
     server.wait(|_| {})
 }

@@ -106,7 +106,8 @@ fn link(home: &str, stored: &Value, kind: &str) -> Result<String> {
 async fn check_podium(ana: &Player) -> Result<()> {
     ana.podium().await?.wait_for_heading("Ana wins the match").await?;
     ana.wait_for_text("You win the match, 11 ahead of Ben").await?;
-    let has_reactions = ana.browser().is_visible(Role::Button, "Applause").await?;
-    ensure!(!has_reactions, "the page offers reactions");
+    let is_on = "return [...document.querySelectorAll('label')]
+        .find(label => label.innerText.includes('Show reactions')).control.checked";
+    ensure!(!ana.browser().script::<bool>(is_on, vec![]).await?, "the reactions are on");
     Ok(())
 }

@@ -5,17 +5,16 @@ use std::{
     net::{Ipv4Addr, TcpListener, TcpStream},
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
-    thread,
     time::{Duration, Instant},
 };
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use fs_err as fs;
+
+use crate::poll;
 
 /// The longest wait is for the first build of `trunk serve` on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(1_800);
-
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The program, which is killed when this is dropped.
 pub(super) struct Running {
@@ -49,17 +48,13 @@ impl Running {
 
     fn wait<T>(&mut self, find: impl Fn(&str) -> Option<T>) -> Result<T> {
         let started = Instant::now();
-        loop {
-            let ended = self.child.try_wait()?;
+        poll::until(|| {
+            let may_come = self.child.try_wait()?.is_none() && started.elapsed() < TIMEOUT;
             let output = String::from_utf8_lossy(&fs::read(&self.log)?).into_owned();
-            if let Some(found) = find(&output) {
-                return Ok(found);
-            }
-            if ended.is_some() || started.elapsed() > TIMEOUT {
-                bail!("the program has not started:\n{output}");
-            }
-            thread::sleep(POLL_INTERVAL);
-        }
+            let found = find(&output);
+            ensure!(found.is_some() || may_come, "the program has not started:\n{output}");
+            Ok(found)
+        })
     }
 }
 
@@ -79,11 +74,10 @@ pub(super) fn is_open(port: u16) -> bool {
 /// Waits until no program listens on a port any more.
 pub(super) fn wait_until_closed(port: u16, timeout: Duration) -> Result<()> {
     let started = Instant::now();
-    while is_open(port) {
+    poll::until(|| {
         ensure!(started.elapsed() < timeout, "a program still listens on port {port}");
-        thread::sleep(POLL_INTERVAL);
-    }
-    Ok(())
+        Ok((!is_open(port)).then_some(()))
+    })
 }
 
 /// A port on which nobody listens.

@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use axum::Router;
 use axum::extract::{Path, State};
+use axum::http::uri::PathAndQuery;
 use axum::http::{StatusCode, Uri};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
@@ -47,6 +48,6 @@ fn redirect(tls: &Tls, origin: &str, uri: &Uri) -> Response {
     if !tls.has_certificate() {
         return (StatusCode::SERVICE_UNAVAILABLE, NO_CERTIFICATE).into_response();
     }
-    let path = uri.path_and_query().map(|path| path.as_str()).filter(|path| path.starts_with('/'));
+    let path = uri.path_and_query().map(PathAndQuery::as_str).filter(|path| path.starts_with('/'));
     Redirect::permanent(&format!("{origin}{}", path.unwrap_or("/"))).into_response()
 }

@@ -68,9 +68,10 @@ impl NatsOptions {
     }
 
     pub(super) fn login(&self) -> NatsLogin {
-        let secret = [&self.nats_token, &self.nats_creds, &self.nats_nkey].into_iter().flatten();
+        let mut secret =
+            [&self.nats_token, &self.nats_creds, &self.nats_nkey].into_iter().flatten();
         let authorities = self.nats_ca.clone().map(|all| all.0).unwrap_or_default();
-        NatsLogin { secret: secret.cloned().next(), authorities }
+        NatsLogin { secret: secret.next().cloned(), authorities }
     }
 
     /// What the operator may not expect of these options.

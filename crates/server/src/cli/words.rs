@@ -21,7 +21,8 @@ const OTHER_VARIABLES: [(&str, &str); 3] =
     [("SEESAW_PORT", "PORT"), ("SEESAW_PATH", "PEERSERVER_PATH"), ("RUST_LOG", "SEESAW_LOG")];
 
 /// Variables of the project's other programs, which a server inherits from them.
-const NOT_OURS: [&str; 4] = ["SEESAW_BOT", "SEESAW_CACHE", "SEESAW_SERVER", "SEESAW_ZIP"];
+const NOT_OURS: [&str; 5] =
+    ["SEESAW_APP_IS_BUILT", "SEESAW_BOT", "SEESAW_CACHE", "SEESAW_SERVER", "SEESAW_ZIP"];
 
 /// What stands for a secret in an error.
 const HIDDEN: &str = "…";

@@ -1,0 +1,25 @@
+//! Waits for a condition of which no event tells, such as a port that another program opens.
+
+use std::{thread, time::Duration};
+
+use anyhow::Result;
+
+/// Short enough that nobody notices the wait.
+const INTERVAL: Duration = Duration::from_millis(200);
+
+/// Calls `poll` until it has a value.
+///
+/// # Errors
+/// The first one of `poll`.
+pub(crate) fn until<T>(mut poll: impl FnMut() -> Result<Option<T>>) -> Result<T> {
+    loop {
+        if let Some(value) = poll()? {
+            return Ok(value);
+        }
+        #[expect(
+            clippy::disallowed_methods,
+            reason = "the pause between two looks at a condition"
+        )]
+        thread::sleep(INTERVAL);
+    }
+}
