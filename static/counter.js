@@ -13,7 +13,7 @@ const MOST_MATCHES = 32;
 // What a node takes at once: what hands press in an hour.
 const MOST_PRESSES = 180_000;
 
-// A token that can't be delivered is for a node that has lost its disk. With one more, the oldest goes.
+// With this many tokens the device keeps its count, and answers no slot until one of them is delivered.
 const MOST_TOKENS = 8;
 
 // The longest wait until the page subscribes again, in milliseconds.
@@ -55,17 +55,28 @@ async function change(step) {
 
 const amount = (p, n) => ({ p: `${p}`, n: `${n}` });
 
+// The presses of the next hand-off.
+function part(state) {
+  const p = Math.min(state.p, MOST_PRESSES);
+  return [p, Math.min(state.n, MOST_PRESSES - p)];
+}
+
+// The message to a node.
+function viewOf(state) {
+  const { client, clock, tokens } = state;
+  return { client, clock, amount: amount(...part(state)), tokens };
+}
+
 // Takes the answer of a node into the state. Returns whether there is something new to send.
 function merge(state, { node, next_slot: next, slot }) {
   // What the node has passed is counted there.
   const passed = slot?.number ?? next;
-  let tokens = state.tokens.filter((token) => token.node !== node || token.slot.number >= passed);
+  const tokens = state.tokens.filter((token) => token.node !== node || token.slot.number >= passed);
   let moved = tokens.length < state.tokens.length;
-  if (slot?.clock === state.clock) {
+  if (slot?.clock === state.clock && tokens.length < MOST_TOKENS) {
     // The node waits for the count: it becomes a token for this slot alone.
-    const p = Math.min(state.p, MOST_PRESSES);
-    const n = Math.min(state.n, MOST_PRESSES - p);
-    tokens = [...tokens, { node, slot, amount: amount(p, n) }].slice(-MOST_TOKENS);
+    const [p, n] = part(state);
+    tokens.push({ node, slot, amount: amount(p, n) });
     state.p -= p;
     state.n -= n;
     state.clock += 1;
@@ -79,10 +90,8 @@ function merge(state, { node, next_slot: next, slot }) {
 async function handOver() {
   let state = await change(() => {});
   for (let moved = true; moved && state.p + state.n + state.tokens.length > 0; ) {
-    const { client, clock, p, n, tokens } = state;
-    const part = Math.min(p, MOST_PRESSES);
-    const view = { client, clock, amount: amount(part, Math.min(n, MOST_PRESSES - part)), tokens };
-    const response = await fetch(`${COUNTER}/handoff`, { method: 'POST', body: JSON.stringify(view) });
+    const body = JSON.stringify(viewOf(state));
+    const response = await fetch(`${COUNTER}/handoff`, { method: 'POST', body });
     if (!response.ok) return;
     const answer = await response.json();
     state = await change((latest) => {

@@ -1,9 +1,10 @@
 //! Fuzz targets for the input of a node of the world counter: other nodes' messages, and hand-offs.
 
 use bolero::check;
+use counter::bulk::{self, Bulk, Range};
 use counter::{
-    Answer, ClientId, ClientView, Config, Incarnation, Input, Node, Output, RequestId, Slot, Token,
-    Value, limits, wire,
+    Answer, ClientId, ClientView, Config, Incarnation, Input, Node, OnDemand, Output, RequestId,
+    Slot, Token, Value, limits, wire,
 };
 use protocol::time::Instant;
 
@@ -14,7 +15,9 @@ impl Shell {
     fn new() -> Self {
         let world = vec!["world".parse().expect("a valid name")];
         let now = Instant::from_micros(0);
-        Self(Node::new(Config::new(world), Incarnation(1), [], now).expect("an empty store"))
+        let demand = OnDemand { patterns: vec!["*".parse().expect("a pattern")], most: 9 };
+        let node = Node::on_demand(Config::new(world), demand, Incarnation(1), [], now);
+        Self(node.expect("an empty store"))
     }
 
     /// Handles an input. Returns the answer, if there is one.
@@ -49,8 +52,44 @@ fn counter_message() {
         }
         let mut shell = Shell::new();
         shell.handle(Input::BusConnected);
+        shell.handle(Input::Message { bytes: [&[bulk::VERSION], &bytes[1..]].concat() });
         shell.handle(Input::Message { bytes });
     });
+}
+
+/// A forged message about many counters: its kind, and numbers for what it has.
+type ForgedBulk = (u8, Vec<(u8, u64, u64)>);
+
+#[test]
+fn counter_ranges() {
+    let messages = bolero::produce::<Vec<ForgedBulk>>().with().len(0..12_usize);
+    check!().with_iterations(2_000).with_generator(messages).for_each(
+        |messages: &Vec<ForgedBulk>| {
+            let mut shell = Shell::new();
+            shell.handle(Input::BusConnected);
+            for (kind, numbers) in messages {
+                let (to, request, numbers) =
+                    (Incarnation(1), u64::from(kind / 64), numbers.iter().copied());
+                let counts = |(name, p, n): (u8, u64, u64)| {
+                    (
+                        name.to_string().parse().expect("a name"),
+                        vec![(Incarnation(2), Value { p, n })],
+                    )
+                };
+                let range = |(digits, first, digest)| (Range { digits, first }, digest);
+                let parts =
+                    |(kind, digest, _): (u8, u64, u64)| (kind % 2 == 0).then_some([digest; 16]);
+                let message = match kind % 4 {
+                    0 => Bulk::Summary { digest: request },
+                    1 => Bulk::Counts(numbers.map(counts).collect()),
+                    2 => Bulk::Ask { to, request, ranges: numbers.map(range).collect() },
+                    _ => Bulk::Answer { to, request, parts: numbers.map(parts).collect() },
+                };
+                shell.handle(Input::Message { bytes: bulk::encode(Incarnation(2), &message) });
+            }
+            assert_eq!(shell.0.numbers().ignored, 0);
+        },
+    );
 }
 
 /// A forged view: an amount, and tokens with a clock, the number of a slot and an amount.

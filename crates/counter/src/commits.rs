@@ -3,9 +3,9 @@
 
 use core::mem;
 
+use crate::counters::Id;
 use crate::exchange::NodeView;
 use crate::ids::RequestId;
-use crate::names::CounterName;
 
 /// A request that was accepted.
 #[derive(Debug)]
@@ -18,7 +18,7 @@ pub(crate) struct Accepted {
 #[derive(Debug)]
 pub(crate) enum Reply {
     /// The value of this counter.
-    Value(CounterName),
+    Value(Id),
     /// The node's side of a hand-off.
     HandOff(NodeView),
 }

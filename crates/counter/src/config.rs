@@ -1,6 +1,7 @@
 //! The settings that an operator decides.
 
-use crate::names::{CounterName, SoftwareVersion};
+use crate::limits::USUAL_COUNTERS;
+use crate::names::{CounterName, NamePattern, SoftwareVersion};
 
 /// The settings of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,5 +19,21 @@ impl Config {
     #[must_use]
     pub fn new(counters: Vec<CounterName>) -> Self {
         Self { counters, largest_amount: 1_000_000, version: SoftwareVersion::default() }
+    }
+}
+
+/// The counters that come into being when they are first counted on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OnDemand {
+    /// The names that are allowed besides those of [`Config::counters`].
+    pub patterns: Vec<NamePattern>,
+    /// A node that has this many counters makes no other for a client. It still takes those of other
+    /// nodes, up to [`ALL_COUNTERS`](crate::limits::ALL_COUNTERS).
+    pub most: usize,
+}
+
+impl Default for OnDemand {
+    fn default() -> Self {
+        Self { patterns: Vec::new(), most: USUAL_COUNTERS }
     }
 }

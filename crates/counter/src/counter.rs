@@ -1,4 +1,6 @@
-//! One named counter of a node: what this node has counted, and the counts of all nodes.
+//! One counter of a node: what this node has counted, and the counts of all nodes.
+
+use core::time::Duration;
 
 use protocol::time::Instant;
 
@@ -9,8 +11,7 @@ use crate::hand_offs::{HandOffs, new_end};
 use crate::hands::Hands;
 use crate::ids::Incarnation;
 use crate::io::Row;
-use crate::keys::Keys;
-use crate::names::{CounterName, IdempotencyKey};
+use crate::names::CounterName;
 use crate::rows::{self, SavedCounter};
 use crate::staged::Staged;
 use crate::value::Value;
@@ -22,32 +23,52 @@ pub(crate) struct Counter {
     /// The amount that requests have added here. The hand-offs of clients are apart from it, so
     /// that a commit without hand-offs does not write the slots.
     direct: Staged<Value>,
-    hand_offs: HandOffs,
-    keys: Keys,
+    /// `None` until a client asks for a slot. They take more memory than all the rest.
+    hand_offs: Option<Box<HandOffs>>,
     entries: Entries,
+    /// This node's own count, as the other nodes were told it.
+    told_own: Value,
+    /// The value, as subscribers were told it.
+    told_value: Value,
+}
+
+/// What has changed since a counter was announced last.
+#[derive(Debug)]
+pub(crate) struct News {
+    pub(crate) name: CounterName,
+    /// This node's own count, for the other nodes.
+    pub(crate) own: Option<Entry>,
+    /// The value, for subscribers.
+    pub(crate) value: Option<Value>,
 }
 
 impl Counter {
+    /// A counter of which others know what it contains. Its keys are kept elsewhere.
     pub(crate) fn new(
         now: Instant,
         name: CounterName,
         node: Incarnation,
         saved: SavedCounter,
     ) -> Self {
-        let end = saved.hand_offs.unwrap_or_else(|| new_end(node));
         let mut counter = Self {
             name,
             node,
             direct: Staged::new(saved.direct),
-            hand_offs: HandOffs::new(now, end),
-            keys: Keys::new(now, saved.keys),
+            hand_offs: saved.hand_offs.map(|end| Box::new(HandOffs::new(now, *end))),
             entries: Entries::default(),
+            told_own: Value::default(),
+            told_value: Value::default(),
         };
         for entry in saved.entries {
             counter.entries.raise(entry);
         }
         counter.entries.raise((node, counter.committed()));
+        (counter.told_own, counter.told_value) = (counter.own(), counter.value());
         counter
+    }
+
+    pub(crate) const fn name(&self) -> &CounterName {
+        &self.name
     }
 
     /// The sum of what all nodes have counted, as far as this one knows. Its own part is durable.
@@ -55,45 +76,28 @@ impl Counter {
         self.entries.sum()
     }
 
-    /// The amount that this node has counted durably.
-    pub(crate) fn own(&self) -> Value {
-        self.entries.value(self.node)
-    }
-
     pub(crate) const fn entries(&self) -> &Entries {
         &self.entries
     }
 
-    pub(crate) fn keys(&self) -> usize {
-        self.keys.len()
+    /// The entries that another node has if it has missed nothing.
+    pub(crate) fn told(&self) -> impl Iterator<Item = Entry> {
+        self.entries.with((self.node, self.told_own))
     }
 
     pub(crate) fn slots(&self) -> usize {
-        self.hand_offs.slots()
+        self.hand_offs.as_deref().map_or(0, HandOffs::slots)
     }
 
-    /// Adds an amount, unless the same was added under the same key before.
+    /// Adds an amount.
     ///
     /// # Errors
     /// The amount is refused, and nothing has changed.
-    pub(crate) fn add(
-        &mut self,
-        now: Instant,
-        amount: Value,
-        key: Option<IdempotencyKey>,
-    ) -> Result<(), Refusal> {
-        if let Some(key) = &key {
-            if self.keys.is_repeated(key, amount)? {
-                return Ok(());
-            }
-            self.keys.make_room(now)?;
-        }
+    pub(crate) fn add(&mut self, amount: Value) -> Result<(), Refusal> {
         let direct = self.direct.working().checked_add(amount).ok_or(Refusal::Overflow)?;
-        direct.checked_add(self.hand_offs.amount()).ok_or(Refusal::Overflow)?;
+        let handed = self.hand_offs.as_deref().map(HandOffs::amount).unwrap_or_default();
+        direct.checked_add(handed).ok_or(Refusal::Overflow)?;
         self.direct.set(direct);
-        if let Some(key) = key {
-            self.keys.remember(now, key, amount);
-        }
         Ok(())
     }
 
@@ -108,7 +112,13 @@ impl Counter {
         hands: &mut Hands,
     ) -> Result<NodeView, Refusal> {
         let others = *self.direct.working();
-        self.hand_offs.exchange(now, view, others, hands)
+        if let Some(hand_offs) = &mut self.hand_offs {
+            return hand_offs.exchange(now, view, others, hands);
+        }
+        let mut first = HandOffs::new(now, new_end(self.node));
+        let answer = first.exchange(now, view, others, hands)?;
+        self.hand_offs = first.is_changed().then(|| Box::new(first));
+        Ok(answer)
     }
 
     /// Joins the count of a node. Returns false if there is no room for it.
@@ -121,34 +131,47 @@ impl Counter {
         node == self.node && !value.is_within(self.own())
     }
 
-    /// Forgets what has reached its age.
-    pub(crate) fn expire(&mut self, now: Instant) {
-        self.keys.expire(now);
-        self.hand_offs.expire(now);
+    /// What others must be told. They are taken to know it from now on.
+    pub(crate) fn announce(&mut self) -> News {
+        let (own, value) = (self.own(), self.value());
+        let news = News {
+            name: self.name.clone(),
+            own: (own != self.told_own).then_some((self.node, own)),
+            value: (value != self.told_value).then_some(value),
+        };
+        (self.told_own, self.told_value) = (own, value);
+        news
+    }
+
+    /// Gives up the slots that have reached `age`.
+    pub(crate) fn expire(&mut self, now: Instant, age: Duration) {
+        if let Some(hand_offs) = &mut self.hand_offs {
+            hand_offs.expire(now, age);
+        }
     }
 
     /// Whether there is something to write.
     pub(crate) fn is_changed(&self) -> bool {
         self.direct.is_changed()
-            || self.hand_offs.is_changed()
-            || self.keys.is_changed()
+            || self.hand_offs.as_deref().is_some_and(HandOffs::is_changed)
             || self.entries.is_changed()
     }
 
     /// Begins a commit, and adds what it must write to `writes`.
     pub(crate) fn stage(&mut self, writes: &mut Vec<Row>) {
         let name = &self.name;
+        let end = self.hand_offs.as_deref_mut().and_then(HandOffs::stage);
         writes.extend(self.direct.stage().map(|value| rows::direct(name, *value)));
-        writes.extend(self.hand_offs.stage().map(|end| rows::hand_offs(name, end)));
-        writes.extend(self.keys.stage().map(|(key, used)| rows::idempotency(name, key, used)));
+        writes.extend(end.map(|end| rows::hand_offs(name, end)));
         writes.extend(self.entries.stage().map(|entry| rows::entry(name, entry)));
     }
 
     /// The commit is durable: others may see the changes.
     pub(crate) fn commit(&mut self) {
         self.direct.commit();
-        self.hand_offs.commit();
-        self.keys.commit();
+        if let Some(hand_offs) = &mut self.hand_offs {
+            hand_offs.commit();
+        }
         self.entries.commit();
         self.entries.raise((self.node, self.committed()));
     }
@@ -156,8 +179,9 @@ impl Counter {
     /// The commit failed: undoes it, and all changes since.
     pub(crate) fn roll_back(&mut self) {
         self.direct.roll_back();
-        self.hand_offs.roll_back();
-        self.keys.roll_back();
+        if let Some(hand_offs) = &mut self.hand_offs {
+            hand_offs.roll_back();
+        }
         self.entries.roll_back();
     }
 
@@ -166,12 +190,21 @@ impl Counter {
     pub(crate) fn renew(&mut self, now: Instant, node: Incarnation) {
         self.entries.save(self.node);
         self.node = node;
+        self.told_own = Value::default();
         self.direct.renew(Value::default());
-        self.hand_offs.renew(now, new_end(node));
+        if let Some(hand_offs) = &mut self.hand_offs {
+            hand_offs.renew(now, new_end(node));
+        }
+    }
+
+    /// The amount that this node has counted durably.
+    fn own(&self) -> Value {
+        self.entries.value(self.node)
     }
 
     fn committed(&self) -> Value {
-        let sum = self.direct.committed().checked_add(self.hand_offs.committed_amount());
+        let handed = self.hand_offs.as_deref().map(HandOffs::committed_amount).unwrap_or_default();
+        let sum = self.direct.committed().checked_add(handed);
         sum.expect("no change is accepted that makes this sum overflow")
     }
 }

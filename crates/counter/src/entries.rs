@@ -29,6 +29,12 @@ impl Entries {
         self.sum
     }
 
+    /// The entries, with `own` in place of the count that they have of that node.
+    pub(crate) fn with(&self, own: Entry) -> impl Iterator<Item = Entry> {
+        let others = self.iter().filter(move |(node, _)| *node != own.0);
+        others.chain([own].into_iter().filter(|(_, value)| *value != Value::default()))
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.counts.len()
     }

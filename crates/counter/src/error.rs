@@ -11,6 +11,11 @@ use thiserror::Error;
 )]
 pub struct InvalidName;
 
+/// The text is not a pattern for the names of counters.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+#[error("a pattern is a counter's name with `*` for any characters, such as `page-*`")]
+pub struct InvalidPattern;
+
 /// The text is not an idempotency key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[error("an idempotency key is 1 to 64 visible ASCII characters")]
@@ -68,6 +73,12 @@ pub enum Refusal {
     /// nothing.
     #[error("the store of this node is an old copy")]
     OldStore,
+    /// The name is allowed, but there is no room for another counter.
+    #[error("no counter can be made: this node has its limit of {most}")]
+    TooManyCounters {
+        /// The most.
+        most: usize,
+    },
 }
 
 /// Why a node can't start from what its store contains.

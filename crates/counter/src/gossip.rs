@@ -1,12 +1,15 @@
 //! When the node tells others what, and which other nodes it hears.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use protocol::time::Instant;
 
+use crate::bulk::{self, Bulk};
 use crate::counter::Counter;
+use crate::counters::Counters;
+use crate::entries::Entries;
 use crate::ids::Incarnation;
-use crate::limits::{ANNOUNCEMENT_INTERVAL, HEARTBEAT_INTERVAL};
+use crate::limits::{ANNOUNCEMENT_INTERVAL, COUNTERS, HEARTBEAT_INTERVAL};
 use crate::names::{CounterName, SoftwareVersion};
 use crate::peers::{NodeStatus, Peers};
 use crate::value::Value;
@@ -21,35 +24,20 @@ pub(crate) struct Gossip {
     last_heartbeat: Instant,
     next_heartbeat: Instant,
     next_announcement: Instant,
-    /// Whether a counter may have changed since the last announcement.
-    has_news: bool,
-    announced: BTreeMap<CounterName, Announced>,
 }
 
-/// The counts that the other nodes were told.
-#[derive(Clone, Copy, Debug, Default)]
-struct Announced {
-    /// This node's own count, which the other nodes were told.
-    own: Value,
-    /// The value that subscribers were told.
-    value: Value,
-}
-
-/// The news of a counter, for nodes and for subscribers.
+/// The news of the counters, for nodes and for subscribers.
 #[derive(Debug, Default)]
 pub(crate) struct Announcement {
+    /// Of the counters that some node names in its heartbeats.
     pub(crate) deltas: Vec<Message>,
+    /// Of all others.
+    pub(crate) bulk: Vec<Bulk>,
     pub(crate) changes: Vec<(CounterName, Value)>,
 }
 
-type Counters = BTreeMap<CounterName, Counter>;
-
 impl Gossip {
-    /// Others know what the counters contain now.
-    pub(crate) fn new(now: Instant, version: SoftwareVersion, counters: &Counters) -> Self {
-        let announced = counters.iter().map(|(name, counter)| {
-            (name.clone(), Announced { own: counter.own(), value: counter.value() })
-        });
+    pub(crate) fn new(now: Instant, version: SoftwareVersion) -> Self {
         Self {
             version,
             peers: Peers::default(),
@@ -57,8 +45,6 @@ impl Gossip {
             last_heartbeat: now - HEARTBEAT_INTERVAL,
             next_heartbeat: now,
             next_announcement: now,
-            has_news: false,
-            announced: announced.collect(),
         }
     }
 
@@ -80,13 +66,8 @@ impl Gossip {
         self.next_heartbeat = self.next_heartbeat.min(soon);
     }
 
-    /// A counter has changed.
-    pub(crate) const fn note_news(&mut self) {
-        self.has_news = true;
-    }
-
-    pub(crate) fn next_wake(&self) -> Instant {
-        if self.has_news {
+    pub(crate) fn next_wake(&self, counters: &Counters) -> Instant {
+        if counters.has_news() {
             self.next_heartbeat.min(self.next_announcement)
         } else {
             self.next_heartbeat
@@ -105,39 +86,37 @@ impl Gossip {
         }
         self.last_heartbeat = now;
         self.next_heartbeat = now + HEARTBEAT_INTERVAL;
-        let digests =
-            counters.iter().map(|(name, counter)| (name.clone(), counter.entries().digest()));
-        Some(Message::Heartbeat { version: self.version.clone(), digests: digests.collect() })
+        let digest = |counter: &Counter| (counter.name().clone(), counter.entries().digest());
+        let digests = counters.named().iter().map(digest).collect();
+        Some(Message::Heartbeat { version: self.version.clone(), digests })
     }
 
     /// Returns the changes, if an announcement is due.
     pub(crate) fn take_announcement(
         &mut self,
         now: Instant,
-        node: Incarnation,
-        counters: &Counters,
+        counters: &mut Counters,
     ) -> Announcement {
         let mut announcement = Announcement::default();
-        if !self.has_news || self.next_announcement > now {
+        if !counters.has_news() || self.next_announcement > now {
             return announcement;
         }
-        self.has_news = false;
-        for (name, counter) in counters {
-            let announced = self.announced.entry(name.clone()).or_default();
-            let new = Announced { own: counter.own(), value: counter.value() };
-            if new.own != announced.own {
-                let entries = vec![(node, new.own)];
-                announcement.deltas.push(Message::Delta { counter: name.clone(), entries });
+        let mut others = Vec::new();
+        for (news, is_named) in counters.announce() {
+            if news.own.is_some() || news.value.is_some() {
+                self.next_announcement = now + ANNOUNCEMENT_INTERVAL;
             }
-            if new.value != announced.value {
-                announcement.changes.push((name.clone(), new.value));
+            if let Some(own) = news.own.filter(|_| self.has_bus) {
+                let (counter, entries) = (news.name.clone(), vec![own]);
+                if is_named || self.peers.is_named(&counter) {
+                    announcement.deltas.push(Message::Delta { counter, entries });
+                } else {
+                    others.push((counter, entries));
+                }
             }
-            *announced = new;
+            announcement.changes.extend(news.value.map(|value| (news.name, value)));
         }
-        if !announcement.changes.is_empty() || !announcement.deltas.is_empty() {
-            self.next_announcement = now + ANNOUNCEMENT_INTERVAL;
-        }
-        announcement
+        Announcement { bulk: bulk::packed(others), ..announcement }
     }
 
     /// Notes that a node was heard. One that is new is answered with a heartbeat, so that it soon hears
@@ -161,17 +140,30 @@ impl Gossip {
         digests: Vec<(CounterName, u64)>,
         counters: &Counters,
     ) -> Vec<Message> {
-        let mut different = BTreeSet::new();
-        let mut pulls = Vec::new();
-        for (name, digest) in digests {
-            let Some(counter) = counters.get(&name) else { continue };
-            if counter.entries().digest() != digest && different.insert(name.clone()) {
-                let known = counter.entries().iter().collect();
-                pulls.push(Message::Pull { to: from, counter: name, known });
+        let (mut named, mut different) = (BTreeSet::new(), BTreeSet::new());
+        let (mut pulls, none) = (Vec::new(), Entries::default());
+        for (name, digest) in digests.into_iter().take(COUNTERS) {
+            if !counters.keeps(&name) || !named.insert(name.clone()) {
+                continue;
+            }
+            let entries = counters.find(&name).map_or(&none, Counter::entries);
+            if entries.digest() != digest {
+                different.insert(name.clone());
+                pulls.push(Message::Pull {
+                    to: from,
+                    counter: name,
+                    known: entries.iter().collect(),
+                });
             }
         }
-        self.peers.compare(now, from, version, different);
+        self.peers.compare(now, from, version, named, different);
         pulls
+    }
+
+    /// This node has all that the tree of another had at the time `equal`, or it has found that they
+    /// differ.
+    pub(crate) fn compare_trees(&mut self, from: Incarnation, equal: Option<Instant>) {
+        self.peers.compare_trees(from, equal);
     }
 
     /// A node has answered a pull.

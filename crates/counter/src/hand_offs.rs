@@ -2,6 +2,7 @@
 //! those on their way.
 
 use core::convert::Infallible;
+use core::time::Duration;
 
 use protocol::time::Instant;
 
@@ -113,10 +114,10 @@ impl HandOffs {
         }
     }
 
-    /// Gives up the slots that have reached their age.
-    pub(crate) fn expire(&mut self, now: Instant) {
+    /// Gives up the slots that have reached `age`.
+    pub(crate) fn expire(&mut self, now: Instant, age: Duration) {
         self.ages.note(now, self.end.working().next_slot());
-        self.expire_before(self.ages.reached(now, SLOT_AGE));
+        self.expire_before(self.ages.reached(now, age));
         self.ages.forget(now, SLOT_AGE);
     }
 

@@ -1,4 +1,4 @@
-//! The idempotency keys of a counter. Who repeats a request under its key counts once.
+//! The idempotency keys of a counter, or of many. Who repeats a request under its key counts once.
 
 use core::mem;
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,17 +9,20 @@ use serde::{Deserialize, Serialize};
 use crate::ages::Ages;
 use crate::error::Refusal;
 use crate::limits::{KEY_AGE, KEYS, LEAST_AGE};
-use crate::names::IdempotencyKey;
+use crate::names::{CounterName, IdempotencyKey};
 use crate::value::Value;
 
 /// The most keys that are forgotten at once, so that no commit becomes long for it. A later one goes
 /// on.
 const FORGOTTEN_AT_ONCE: usize = 10_000;
 
+/// A key, and the counter that it was used at.
+pub(crate) type Key = (CounterName, IdempotencyKey);
+
 /// The request in which a key was used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Used {
-    /// The keys of a counter are numbered in the order in which they came.
+    /// Keys are numbered in the order in which they came.
     pub(crate) number: u64,
     /// The amount that the request added.
     pub(crate) amount: Value,
@@ -27,23 +30,27 @@ pub(crate) struct Used {
 
 #[derive(Debug)]
 pub(crate) struct Keys {
-    used: BTreeMap<IdempotencyKey, Used>,
-    by_number: BTreeMap<u64, IdempotencyKey>,
+    used: BTreeMap<Key, Used>,
+    /// Keys of several counters may have one number, if they were not kept together before.
+    by_number: BTreeSet<(u64, Key)>,
+    /// Whether a key was restored that is in quotes, which earlier versions took for a part of it.
+    has_quoted: bool,
     /// The number of the next key.
     next: u64,
     ages: Ages,
     /// Keys whose rows must be written or deleted.
-    changed: BTreeSet<IdempotencyKey>,
+    changed: BTreeSet<Key>,
     /// Those that the commit under way writes or deletes.
-    in_flight: BTreeSet<IdempotencyKey>,
+    in_flight: BTreeSet<Key>,
 }
 
 impl Keys {
-    pub(crate) fn new(now: Instant, used: BTreeMap<IdempotencyKey, Used>) -> Self {
-        let by_number: BTreeMap<_, _> =
+    pub(crate) fn new(now: Instant, used: BTreeMap<Key, Used>) -> Self {
+        let by_number: BTreeSet<_> =
             used.iter().map(|(key, used)| (used.number, key.clone())).collect();
-        let next = by_number.last_key_value().map_or(0, |(last, _)| last.saturating_add(1));
+        let next = by_number.last().map_or(0, |(last, _)| last.saturating_add(1));
         Self {
+            has_quoted: used.keys().any(|(_, key)| key.as_str().starts_with('"')),
             used,
             by_number,
             next,
@@ -61,8 +68,9 @@ impl Keys {
     ///
     /// # Errors
     /// It was used for another one.
-    pub(crate) fn is_repeated(&self, key: &IdempotencyKey, amount: Value) -> Result<bool, Refusal> {
-        match self.used.get(key) {
+    pub(crate) fn is_repeated(&self, key: &Key, amount: Value) -> Result<bool, Refusal> {
+        let quoted = || self.used.get(&(key.0.clone(), format!("\"{}\"", key.1).parse().ok()?));
+        match self.used.get(key).or_else(|| self.has_quoted.then(quoted).flatten()) {
             None => Ok(false),
             Some(used) if used.amount == amount => Ok(true),
             Some(_) => Err(Refusal::KeyReused),
@@ -81,11 +89,11 @@ impl Keys {
     }
 
     /// Remembers a key that was not used before.
-    pub(crate) fn remember(&mut self, now: Instant, key: IdempotencyKey, amount: Value) {
+    pub(crate) fn remember(&mut self, now: Instant, key: Key, amount: Value) {
         self.ages.note(now, self.next);
         let number = self.next;
         self.next = self.next.saturating_add(1);
-        self.by_number.insert(number, key.clone());
+        self.by_number.insert((number, key.clone()));
         self.changed.insert(key.clone());
         self.used.insert(key, Used { number, amount });
     }
@@ -99,14 +107,16 @@ impl Keys {
 
     /// Forgets up to `most` keys with numbers below `before`, the oldest first. Returns how many.
     fn forget(&mut self, before: u64, most: usize) -> usize {
-        let old: Vec<u64> = self.by_number.range(..before).map(|(&at, _)| at).take(most).collect();
-        for number in &old {
-            if let Some(key) = self.by_number.remove(number) {
-                self.used.remove(&key);
-                self.changed.insert(key);
-            }
+        let mut forgotten = 0;
+        while forgotten < most
+            && self.by_number.first().is_some_and(|(number, _)| *number < before)
+            && let Some((_, key)) = self.by_number.pop_first()
+        {
+            self.used.remove(&key);
+            self.changed.insert(key);
+            forgotten += 1;
         }
-        old.len()
+        forgotten
     }
 
     pub(crate) fn is_changed(&self) -> bool {
@@ -114,7 +124,7 @@ impl Keys {
     }
 
     /// Begins a commit. Returns the keys whose rows change; `None` deletes a row.
-    pub(crate) fn stage(&mut self) -> impl Iterator<Item = (&IdempotencyKey, Option<&Used>)> {
+    pub(crate) fn stage(&mut self) -> impl Iterator<Item = (&Key, Option<&Used>)> {
         self.in_flight = mem::take(&mut self.changed);
         self.in_flight.iter().map(|key| (key, self.used.get(key)))
     }
@@ -130,7 +140,7 @@ impl Keys {
         self.changed.append(&mut self.in_flight);
         for key in &self.changed {
             if let Some(used) = self.used.remove(key) {
-                self.by_number.remove(&used.number);
+                self.by_number.remove(&(used.number, key.clone()));
             }
         }
     }
@@ -140,8 +150,8 @@ impl Keys {
 mod tests {
     use super::*;
 
-    fn key(number: usize) -> IdempotencyKey {
-        format!("key-{number}").parse().unwrap()
+    fn key(number: usize) -> Key {
+        ("world".parse().unwrap(), format!("key-{number}").parse().unwrap())
     }
 
     #[test]
@@ -172,5 +182,14 @@ mod tests {
         assert_eq!(keys.is_repeated(&key(1), one), Ok(true));
         keys.expire(start + KEY_AGE + LEAST_AGE);
         assert_eq!((keys.len(), keys.is_repeated(&key(1), one)), (1, Ok(false)));
+    }
+
+    #[test]
+    fn a_key_that_was_stored_with_its_quotes_is_known_without_them() {
+        let amount = Value { p: 1, n: 0 };
+        let quoted = (key(1).0, "\"key-1\"".parse().unwrap());
+        let keys =
+            Keys::new(Instant::from_micros(0), [(quoted, Used { number: 0, amount })].into());
+        assert_eq!(keys.is_repeated(&key(1), amount), Ok(true));
     }
 }

@@ -51,15 +51,18 @@
 //! # The parts
 //!
 //! [`Node`] coordinates. Each counter has what this node adds itself, staged until it is durable
-//! (`staged`, `keys`, `hand_offs`), and the durable counts of all nodes (`entries`). `commits` holds
-//! back the answers, `gossip` and `peers` keep the nodes equal, and `rows` and [`wire`] have the bytes
-//! of the store and of the bus.
+//! (`staged`, `keys`, `hand_offs`), and the durable counts of all nodes (`entries`). `counters` knows
+//! which of them have changed, so that no step takes longer with more of them. `commits` holds back the
+//! answers. `gossip` and `peers` keep the nodes equal, with `tree` and `walks` where counters are many.
+//! `rows`, [`wire`] and [`bulk`] have the bytes of the store and of the bus.
 
 mod ages;
+pub mod bulk;
 mod clock;
 mod commits;
 mod config;
 mod counter;
+mod counters;
 mod entries;
 mod error;
 mod exchange;
@@ -77,16 +80,20 @@ mod node;
 mod peers;
 mod rows;
 mod staged;
+mod tree;
 mod value;
+mod walks;
 pub mod wire;
 
-pub use config::Config;
+pub use config::{Config, OnDemand};
 pub use entries::Entry;
-pub use error::{DecodeError, InvalidId, InvalidKey, InvalidName, Refusal, RestoreError};
+pub use error::{
+    DecodeError, InvalidId, InvalidKey, InvalidName, InvalidPattern, Refusal, RestoreError,
+};
 pub use exchange::{ClientView, HandOffCounter, NodeView, Slot, Token};
 pub use ids::{ClientId, Incarnation, RequestId};
 pub use io::{Answer, Input, Output, Row};
-pub use names::{CounterName, IdempotencyKey, SoftwareVersion};
+pub use names::{CounterName, IdempotencyKey, NamePattern, SoftwareVersion};
 pub use node::{Node, Numbers};
 pub use peers::NodeStatus;
 pub use rows::stored_counters;

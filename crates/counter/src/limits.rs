@@ -12,9 +12,28 @@ pub const KEY_BYTES: usize = 64;
 /// The longest text for a node's version, in bytes. A longer one is cut.
 pub const VERSION_BYTES: usize = 32;
 
-/// The most counters of one node. Further names of the configuration are ignored. One heartbeat has
-/// room for the digests of all.
+/// The most counters that a heartbeat names, each with its digest. These *named* counters are the
+/// first of the configuration. All others are compared by ranges, and share their [`KEYS`] and
+/// [`SHARED_SLOTS`].
 pub const COUNTERS: usize = 256;
+
+/// The usual number of counters from which on a client can make no other: some 200 MB. It is refused
+/// with [`Refusal::TooManyCounters`](crate::Refusal::TooManyCounters).
+pub const USUAL_COUNTERS: usize = 250_000;
+
+/// The most counters that a node takes from others. Further ones are ignored, and
+/// [`Numbers::ignored`](crate::Numbers::ignored) rises.
+pub const ALL_COUNTERS: usize = 1_000_000;
+
+/// The most ranges that a node asks for at once. The digests of their parts fit into one message.
+pub const ASKED_RANGES: usize = 256;
+
+/// After this many bytes of counts a node ends its answer, and is asked for the rest again. So a node
+/// that lacks everything is sent no more than it has taken.
+pub const ANSWER_BYTES: usize = 4 * MESSAGE_BYTES;
+
+/// How long a node waits for the answer about some ranges. It then compares with the next node.
+pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The most incarnations that a counter has entries for. A lost disk makes another one, so these are
 /// the nodes that ever counted. Entries of further ones are ignored, and
@@ -36,7 +55,7 @@ pub const MESSAGE_BYTES: usize = 64 * 1024;
 /// How long an idempotency key is remembered while its node runs.
 pub const KEY_AGE: Duration = Duration::from_hours(24);
 
-/// The most idempotency keys that a counter remembers, which take some 25 MB. With one more, the
+/// The most idempotency keys that a named counter remembers, and all others together, which take some 25 MB. With one more, the
 /// oldest is forgotten if it has reached [`LEAST_AGE`]; otherwise the increment is refused with
 /// [`Refusal::Busy`](crate::Refusal::Busy).
 pub const KEYS: usize = 100_000;
@@ -51,6 +70,10 @@ pub const SLOT_AGE: Duration = Duration::from_hours(30 * 24);
 /// again later. All slots are written with each commit that has a hand-off, so there
 /// are not more of them.
 pub const SLOTS: usize = 4_096;
+
+/// The most slots of all counters that are not named. While there are as many, such a counter is like
+/// one that has all of its [`SLOTS`].
+pub const SHARED_SLOTS: usize = 4 * SLOTS;
 
 /// The age below which neither a key nor a slot is given up, however many there are. A request is
 /// repeated, and a slot answered, within seconds.

@@ -1,20 +1,21 @@
 //! The names of counters, and the keys under which increments may be repeated: short texts that come
 //! from outside.
 
+use core::borrow::Borrow;
 use core::fmt;
 use core::str::FromStr;
+use std::sync::Arc;
 
-use serde::{Deserialize, Deserializer, Serialize, de};
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use crate::error::{InvalidKey, InvalidName};
+use crate::error::{InvalidKey, InvalidName, InvalidPattern};
 use crate::limits::{KEY_BYTES, NAME_BYTES, VERSION_BYTES};
 
 macro_rules! short_text {
     ($(#[$docs:meta])* $name:ident, $error:ident, $is_valid:ident) => {
         $(#[$docs])*
-        #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-        #[serde(transparent)]
-        pub struct $name(Box<str>);
+        #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        pub struct $name(Arc<str>);
 
         impl $name {
             /// The text.
@@ -38,6 +39,18 @@ macro_rules! short_text {
             }
         }
 
+        impl Borrow<str> for $name {
+            fn borrow(&self) -> &str {
+                &self.0
+            }
+        }
+
+        impl Serialize for $name {
+            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serializer.serialize_str(&self.0)
+            }
+        }
+
         impl<'de> Deserialize<'de> for $name {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
                 String::deserialize(deserializer)?.parse().map_err(de::Error::custom)
@@ -56,6 +69,26 @@ short_text! {
     /// A client sends this key with an increment so that it may repeat the request. It has 1 to 64
     /// visible ASCII characters, such as a UUID. Each counter has its own keys.
     IdempotencyKey, InvalidKey, is_key
+}
+
+short_text! {
+    /// The names that are like this text, in which each `*` stands for any characters, or none.
+    NamePattern, InvalidPattern, is_pattern
+}
+
+impl NamePattern {
+    /// Whether the name is one of these.
+    #[must_use]
+    pub fn matches(&self, name: &CounterName) -> bool {
+        let mut parts = self.0.split('*');
+        let (first, last) =
+            (parts.next().unwrap_or_default(), parts.next_back().unwrap_or_default());
+        let middle = name.0.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
+        let after = |rest: &str, part: &str| rest.find(part).map(|at| at + part.len());
+        middle.is_some_and(|middle| {
+            parts.try_fold(middle, |rest, it| rest.get(after(rest, it)?..)).is_some()
+        })
+    }
 }
 
 /// The version of a node's program, as operators read it. Longer texts are cut, and characters other
@@ -92,6 +125,10 @@ fn is_name(text: &str) -> bool {
         && text.bytes().all(is_allowed)
 }
 
+fn is_pattern(text: &str) -> bool {
+    text.contains('*') && is_name(&text.replace('*', "a"))
+}
+
 fn is_key(text: &str) -> bool {
     (1..=KEY_BYTES).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_graphic())
 }
@@ -107,6 +144,27 @@ mod tests {
         }
         for name in ["", ".", "..", "-a", "a/b", "a b", "ä", "a\0", &"x".repeat(65)] {
             assert_eq!(name.parse::<CounterName>(), Err(InvalidName), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_star_stands_for_any_characters() {
+        for (pattern, name, is_match) in [
+            ("page-*", "page-1", true),
+            ("page-*", "page-", true),
+            ("page-*", "Page-1", false),
+            ("page-*", "a-page-1", false),
+            ("*.likes", "a.b.likes", true),
+            ("a*a", "a", false),
+            ("a*b*c", "a.c.b.c", true),
+            ("a*b*c", "a.c", false),
+            ("*", "world", true),
+        ] {
+            let pattern: NamePattern = pattern.parse().unwrap();
+            assert_eq!(pattern.matches(&name.parse().unwrap()), is_match, "{pattern} {name}");
+        }
+        for text in ["page", "-*", "page/*", "page-?"] {
+            assert_eq!(text.parse::<NamePattern>(), Err(InvalidPattern), "{text}");
         }
     }
 

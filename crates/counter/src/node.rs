@@ -1,13 +1,16 @@
 //! The node: takes inputs, and coordinates the parts that hold its state.
 
-use std::collections::{BTreeMap, VecDeque};
+use core::ops::Bound;
+use std::collections::{BTreeSet, VecDeque};
 
 use protocol::time::Instant;
 
+use crate::bulk::{self, Bulk, Range};
 use crate::clock::Clock;
 use crate::commits::{Accepted, Commits, Reply};
-use crate::config::Config;
+use crate::config::{Config, OnDemand};
 use crate::counter::Counter;
+use crate::counters::{Counters, Learned};
 use crate::entries::Entry;
 use crate::error::{Refusal, RestoreError};
 use crate::exchange::ClientView;
@@ -15,26 +18,29 @@ use crate::gossip::{Announcement, Gossip};
 use crate::hands::Hands;
 use crate::ids::{Incarnation, RequestId};
 use crate::io::{Answer, Input, Output};
-use crate::limits::COUNTERS;
 use crate::mutants::{self, Mutant};
-use crate::names::{CounterName, IdempotencyKey};
+use crate::names::{CounterName, IdempotencyKey, NamePattern};
 use crate::peers::NodeStatus;
 use crate::rows::{self, Saved};
 use crate::staged::Staged;
 use crate::value::Value;
+use crate::walks::{self, Walks};
 use crate::wire::{self, Envelope, Message};
 
 /// A node of the world counter. The crate's documentation shows how it is used.
 #[derive(Debug)]
 pub struct Node {
     largest_amount: u64,
+    configured: BTreeSet<CounterName>,
+    patterns: Vec<NamePattern>,
     /// The id of this node, which its store has too.
     incarnation: Staged<Incarnation>,
     clock: Clock,
-    counters: BTreeMap<CounterName, Counter>,
+    counters: Counters,
     hands: Hands,
     commits: Commits,
     gossip: Gossip,
+    walks: Walks,
     /// Whether there is something to write for which nobody waits.
     is_save_due: bool,
     store: Store,
@@ -81,23 +87,33 @@ impl Node {
         rows: impl IntoIterator<Item = (Vec<u8>, Vec<u8>)>,
         now: Instant,
     ) -> Result<Self, RestoreError> {
-        let mut saved = Saved::read(rows)?;
+        Self::on_demand(config, OnDemand::default(), fresh, rows, now)
+    }
+
+    /// As [`Node::new`], for a node whose clients can make counters.
+    ///
+    /// # Errors
+    /// The rows can't be read.
+    pub fn on_demand(
+        config: Config,
+        OnDemand { patterns, most }: OnDemand,
+        fresh: Incarnation,
+        rows: impl IntoIterator<Item = (Vec<u8>, Vec<u8>)>,
+        now: Instant,
+    ) -> Result<Self, RestoreError> {
+        let saved = Saved::read(rows)?;
         let mut incarnation = Staged::new(saved.owner.unwrap_or(fresh));
         if saved.owner.is_none() {
             incarnation.set(fresh);
         }
-        let id = *incarnation.working();
-        let mut counters = BTreeMap::new();
-        // A name may be there twice.
-        for name in config.counters.into_iter().take(COUNTERS) {
-            counters.entry(name.clone()).or_insert_with(|| {
-                let rows = saved.counters.remove(&name).unwrap_or_default();
-                Counter::new(now, name, id, rows)
-            });
-        }
+        let most = (!patterns.is_empty()).then_some(most);
+        let counters = Counters::new(now, *incarnation.working(), &config.counters, most, saved);
         Ok(Self {
             largest_amount: config.largest_amount,
-            gossip: Gossip::new(now, config.version, &counters),
+            configured: config.counters.into_iter().collect(),
+            patterns,
+            gossip: Gossip::new(now, config.version),
+            walks: Walks::default(),
             incarnation,
             clock: Clock::new(now),
             counters,
@@ -116,12 +132,18 @@ impl Node {
         match input {
             Input::Add { request, counter, amount, direction, key } => {
                 let amount = Value::of(direction, amount);
-                let accepted = self.add(&counter, amount, key).map(|()| Reply::Value(counter));
+                let accepted = self.add(counter, amount, key);
                 self.accept(request, accepted);
             }
             Input::HandOff { request, counter, view } => {
-                let accepted = self.hand_off(&counter, &view);
+                let accepted = self.admit(&counter).and_then(|()| self.hand_off(&counter, &view));
                 self.accept(request, accepted);
+            }
+            Input::Message { bytes } if bytes.first() == Some(&bulk::VERSION) => {
+                match bulk::decode(&bytes) {
+                    Ok((from, message)) => self.receive_bulk(from, message),
+                    Err(_) => self.ignored += 1,
+                }
             }
             Input::Message { bytes } => match wire::decode(&bytes) {
                 Ok(Envelope { from, message }) => self.receive(from, message),
@@ -149,7 +171,7 @@ impl Node {
     /// When [`Input::Tick`] is due, if no other input comes before.
     #[must_use]
     pub fn next_wake(&self) -> Instant {
-        self.clock.told_at(self.gossip.next_wake())
+        self.clock.told_at(self.gossip.next_wake(&self.counters))
     }
 
     /// The id of this node.
@@ -158,16 +180,59 @@ impl Node {
         *self.incarnation.working()
     }
 
-    /// The value of a counter, or `None` if this node has no counter of that name. What this node
-    /// has counted itself is durable here.
+    /// Whether the configuration has this name, or a pattern for it.
+    #[must_use]
+    pub fn allows(&self, counter: &CounterName) -> bool {
+        self.patterns.iter().any(|pattern| pattern.matches(counter))
+            || self.configured.contains(counter)
+    }
+
+    /// Whether counting on this name would make a counter.
+    ///
+    /// # Errors
+    /// It would, but there is no room for one.
+    pub fn is_new(&self, counter: &CounterName) -> Result<bool, Refusal> {
+        let is_new = self.counters.find(counter).is_none();
+        match self.counters.reached_limit() {
+            Some(most) if is_new => Err(Refusal::TooManyCounters { most }),
+            _ => Ok(is_new),
+        }
+    }
+
+    /// How many counters this node keeps, also those that it does not show.
+    #[must_use]
+    pub fn counter_count(&self) -> usize {
+        self.counters.len()
+    }
+
+    /// The value of a counter, or `None` if its name is not allowed. It is zero until somebody counts.
+    /// What this node has counted itself is durable here.
     #[must_use]
     pub fn value(&self, counter: &CounterName) -> Option<Value> {
-        self.counters.get(counter).map(Counter::value)
+        self.allows(counter)
+            .then(|| self.counters.find(counter).map(Counter::value).unwrap_or_default())
+    }
+
+    /// The counters whose names begin with `prefix` and come after `after`, in the order of their bytes.
+    /// Of the names that a pattern allows, these are the ones that were counted on.
+    pub fn values<'a>(
+        &'a self,
+        prefix: &'a str,
+        after: &'a str,
+    ) -> impl Iterator<Item = (&'a CounterName, Value)> {
+        let first = if after < prefix { Bound::Included(prefix) } else { Bound::Excluded(after) };
+        let all = self.counters.from(first).map(|counter| (counter.name(), counter.value()));
+        all.take_while(move |(name, _)| name.as_str().starts_with(prefix)).filter(
+            |(name, value)| {
+                (*value != Value::default() && self.allows(name)) || self.configured.contains(*name)
+            },
+        )
     }
 
     /// The counts of all nodes that are in the value of a counter, in order.
     pub fn entries(&self, counter: &CounterName) -> impl Iterator<Item = Entry> {
-        self.counters.get(counter).into_iter().flat_map(|counter| counter.entries().iter())
+        let counter = self.counters.find(counter).filter(|_| self.allows(counter));
+        counter.into_iter().flat_map(|counter| counter.entries().iter())
     }
 
     /// The other nodes that were heard, in order.
@@ -184,44 +249,34 @@ impl Node {
     /// Numbers for metrics.
     #[must_use]
     pub fn numbers(&self) -> Numbers {
-        let sum = |count: fn(&Counter) -> usize| self.counters.values().map(count).sum();
-        Numbers {
-            entries: sum(|counter| counter.entries().len()),
-            keys: sum(Counter::keys),
-            slots: sum(Counter::slots),
-            hands: self.hands.len(),
-            ignored: self.ignored,
-        }
+        Numbers { hands: self.hands.len(), ignored: self.ignored, ..self.counters.numbers() }
     }
 
     fn add(
         &mut self,
-        counter: &CounterName,
+        counter: CounterName,
         amount: Value,
         key: Option<IdempotencyKey>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<Reply, Refusal> {
         if amount.total() > self.largest_amount.into() {
             return Err(Refusal::TooMuch { most: self.largest_amount });
         }
-        let now = self.clock.now();
-        self.counter(counter)?.0.add(now, amount, key)
+        self.admit(&counter)?;
+        self.counters.add(self.clock.now(), counter, amount, key).map(Reply::Value)
     }
 
     fn hand_off(&mut self, name: &CounterName, view: &ClientView) -> Result<Reply, Refusal> {
-        let now = self.clock.now();
-        let (counter, hands) = self.counter(name)?;
-        let reply = counter.hand_off(now, view, hands)?;
+        let reply = self.counters.hand_off(self.clock.now(), name, view, &mut self.hands)?;
         self.pass_on(name, view);
         Ok(Reply::HandOff(reply))
     }
 
-    /// The counter of this name, if this node may count.
-    fn counter(&mut self, name: &CounterName) -> Result<(&mut Counter, &mut Hands), Refusal> {
+    /// Whether a client may count on this name now.
+    fn admit(&self, name: &CounterName) -> Result<(), Refusal> {
         if self.store != Store::Current {
             return Err(Refusal::OldStore);
         }
-        let counter = self.counters.get_mut(name).ok_or(Refusal::UnknownCounter)?;
-        Ok((counter, &mut self.hands))
+        if self.allows(name) { Ok(()) } else { Err(Refusal::UnknownCounter) }
     }
 
     /// Sends a client's tokens for other nodes to them, if they were heard. The client keeps its
@@ -249,7 +304,7 @@ impl Node {
 
     fn answer(&mut self, Accepted { request, reply }: Accepted) {
         let answer = match reply {
-            Reply::Value(name) => Answer::Counted(self.value(&name).unwrap_or_default()),
+            Reply::Value(id) => Answer::Counted(self.counters.at(id).value()),
             Reply::HandOff(view) => Answer::HandOff(view),
         };
         self.outputs.push_back(Output::Answer { request, result: Ok(answer) });
@@ -268,9 +323,7 @@ impl Node {
         self.is_save_due = false;
         let mut writes = Vec::new();
         writes.extend(self.incarnation.stage().map(|node| rows::owner(*node)));
-        for counter in self.counters.values_mut().filter(|counter| counter.is_changed()) {
-            counter.stage(&mut writes);
-        }
+        self.counters.stage(&mut writes);
         if writes.is_empty() {
             // Repeated requests, whose changes are durable.
             for accepted in self.commits.take_waiting() {
@@ -289,13 +342,12 @@ impl Node {
         if is_durable && self.store == Store::Current {
             let Some(answered) = self.commits.succeed() else { return };
             self.incarnation.commit();
-            self.counters.values_mut().for_each(Counter::commit);
-            self.gossip.note_news();
+            self.counters.commit();
             answered.into_iter().for_each(|accepted| self.answer(accepted));
         } else {
             let Some(refused) = self.commits.fail() else { return };
             self.incarnation.roll_back();
-            self.counters.values_mut().for_each(Counter::roll_back);
+            self.counters.roll_back();
             for Accepted { request, .. } in refused {
                 self.refuse(request, Refusal::NotStored);
             }
@@ -314,44 +366,67 @@ impl Node {
                 pulls.into_iter().for_each(|pull| self.publish(pull));
             }
             Message::Heartbeat { .. } => {}
-            Message::Delta { counter, entries } => self.learn(&counter, &entries),
+            Message::Delta { counter, entries } => self.learn(counter, &entries),
             Message::Pull { to, counter, known } => {
-                self.learn(&counter, &known);
-                if to == here
-                    && let Some(held) = self.counters.get(&counter)
-                {
-                    let entries = held.entries().newer_than(&known);
+                self.learn(counter.clone(), &known);
+                if to == here && self.counters.keeps(&counter) {
+                    let held = self.counters.find(&counter).map(Counter::entries);
+                    let entries = held.map(|held| held.newer_than(&known)).unwrap_or_default();
                     self.publish(Message::Push { to: from, counter, entries });
                 }
             }
             Message::Push { to, counter, entries } => {
-                self.learn(&counter, &entries);
                 if to == here {
                     self.gossip.answered(from, &counter);
                 }
+                self.learn(counter, &entries);
             }
             // A client that is refused is told when it comes here itself. Nobody else is at fault: the sender
             // passes on what any client claims.
             Message::HandOff { to, counter, view } if to == here => {
-                self.is_save_due |= self.hand_off(&counter, &view).is_ok();
+                let may_count =
+                    self.store == Store::Current && self.counters.find(&counter).is_some();
+                self.is_save_due |= may_count && self.hand_off(&counter, &view).is_ok();
             }
             Message::HandOff { .. } => {}
         }
     }
 
-    /// Joins counts that another node has told.
-    fn learn(&mut self, counter: &CounterName, entries: &[Entry]) {
-        let Some(counter) = self.counters.get_mut(counter) else { return };
-        for entry in entries {
-            if self.store == Store::Current && counter.is_outdated_by(*entry) {
-                self.store = Store::Old;
-                self.outputs.push_back(Output::StoreIsOld);
-            }
-            if !counter.learn(*entry) {
-                self.ignored += 1;
-            }
+    fn receive_bulk(&mut self, from: Incarnation, message: Bulk) {
+        let (here, now) = (self.incarnation(), self.clock.now());
+        if let Bulk::Counts(all) = message {
+            return all.into_iter().for_each(|(counter, entries)| self.learn(counter, &entries));
         }
-        self.gossip.note_news();
+        let Some(tree) = self.counters.tree().filter(|_| from != here) else { return };
+        match message {
+            Bulk::Summary { digest } => {
+                let is_equal = digest == tree.digest(Range::default());
+                self.gossip.compare_trees(from, is_equal.then_some(now));
+                if !is_equal {
+                    self.walks.want(from);
+                }
+            }
+            Bulk::Ask { to, request, ranges } if to == here => {
+                let answers = walks::answer((from, request), &ranges, &self.counters, tree);
+                answers.iter().for_each(|answer| self.publish_bulk(answer));
+            }
+            Bulk::Answer { to, request, parts } if to == here => {
+                let equal = self.walks.take_answer((from, request), parts, tree);
+                self.gossip.compare_trees(from, equal);
+            }
+            _ => {}
+        }
+    }
+
+    /// Joins counts that another node has told.
+    fn learn(&mut self, counter: CounterName, entries: &[Entry]) {
+        let Learned { ignored, is_outdated } =
+            self.counters.learn(self.clock.now(), counter, entries);
+        self.ignored += ignored;
+        if is_outdated && self.store == Store::Current {
+            self.store = Store::Old;
+            self.outputs.push_back(Output::StoreIsOld);
+        }
     }
 
     /// Goes on as another node, if that is wanted and possible.
@@ -364,24 +439,28 @@ impl Node {
             self.refuse(request, Refusal::NotStored);
         }
         self.incarnation.renew(incarnation);
-        for counter in self.counters.values_mut() {
-            counter.roll_back();
-            counter.renew(self.clock.now(), incarnation);
-        }
+        self.counters.renew(self.clock.now(), incarnation);
         self.store = Store::Current;
         self.is_save_due = true;
     }
 
     /// Says what is due.
     fn speak(&mut self) {
-        if let Some(heartbeat) = self.gossip.take_heartbeat(self.clock.now(), &self.counters) {
+        let now = self.clock.now();
+        if let Some(heartbeat) = self.gossip.take_heartbeat(now, &self.counters) {
             self.publish(heartbeat);
+            if let Some(tree) = self.counters.tree() {
+                self.publish_bulk(&Bulk::Summary { digest: tree.digest(Range::default()) });
+            }
             self.clean_up();
         }
-        let here = self.incarnation();
-        let Announcement { deltas, changes } =
-            self.gossip.take_announcement(self.clock.now(), here, &self.counters);
+        if let Some(question) = self.counters.tree().and_then(|tree| self.walks.ask(now, tree)) {
+            self.publish_bulk(&question);
+        }
+        let Announcement { deltas, bulk, changes } =
+            self.gossip.take_announcement(now, &mut self.counters);
         deltas.into_iter().for_each(|delta| self.publish(delta));
+        bulk.iter().for_each(|counts| self.publish_bulk(counts));
         for (counter, value) in changes {
             self.outputs.push_back(Output::Changed { counter, value });
         }
@@ -391,11 +470,15 @@ impl Node {
     fn clean_up(&mut self) {
         self.hands.expire(self.clock.now());
         self.gossip.forget_silent(self.clock.now());
-        for counter in self.counters.values_mut() {
-            counter.expire(self.clock.now());
+        self.counters.expire(self.clock.now());
+        self.is_save_due |= self.incarnation.is_changed() || self.counters.is_changed();
+    }
+
+    fn publish_bulk(&mut self, message: &Bulk) {
+        if self.gossip.has_bus() {
+            self.outputs
+                .push_back(Output::Publish { bytes: bulk::encode(self.incarnation(), message) });
         }
-        self.is_save_due |=
-            self.incarnation.is_changed() || self.counters.values().any(Counter::is_changed);
     }
 
     fn publish(&mut self, message: Message) {

@@ -33,6 +33,10 @@ struct Peer {
     pulled_at: Instant,
     /// The counters that the other was asked for, and has not answered.
     pulled: BTreeSet<CounterName>,
+    /// The counters that its last heartbeat named. It may understand nothing about others.
+    named: BTreeSet<CounterName>,
+    /// When this node knew all of the other's tree, if both have one.
+    tree_equal: Option<Instant>,
 }
 
 #[derive(Debug, Default)]
@@ -49,8 +53,10 @@ impl Peers {
             self.forget_most_silent();
         }
         let version = SoftwareVersion::default();
-        let pulled = BTreeSet::new();
-        self.0.insert(node, Peer { version, heard: now, equal: now, pulled_at: now, pulled });
+        let (pulled, named, tree_equal) = (BTreeSet::new(), BTreeSet::new(), None);
+        let peer =
+            Peer { version, heard: now, equal: now, pulled_at: now, pulled, named, tree_equal };
+        self.0.insert(node, peer);
         true
     }
 
@@ -58,20 +64,35 @@ impl Peers {
         self.0.contains_key(&node)
     }
 
-    /// A node has told its digests. These are the counters of which it has other entries, and which
+    /// A node has told its digests. `different` are the counters of which it has other entries, and which
     /// it is asked for now.
     pub(crate) fn compare(
         &mut self,
         now: Instant,
         node: Incarnation,
         version: SoftwareVersion,
+        named: BTreeSet<CounterName>,
         different: BTreeSet<CounterName>,
     ) {
         if let Some(peer) = self.0.get_mut(&node) {
             peer.version = version;
+            peer.named = named;
             peer.pulled_at = now;
             peer.pulled = different;
             peer.note_equality();
+        }
+    }
+
+    /// Whether the heartbeats of some node name this counter.
+    pub(crate) fn is_named(&self, counter: &CounterName) -> bool {
+        self.0.values().any(|peer| peer.named.contains(counter))
+    }
+
+    /// This node has all that the tree of another had at the time `equal`, or it has found that they
+    /// differ.
+    pub(crate) fn compare_trees(&mut self, node: Incarnation, equal: Option<Instant>) {
+        if let Some(peer) = self.0.get_mut(&node) {
+            peer.tree_equal = peer.tree_equal.max(equal).or(Some(peer.heard));
         }
     }
 
@@ -89,7 +110,7 @@ impl Peers {
             incarnation: *node,
             version: peer.version.clone(),
             silent_for: now.saturating_since(peer.heard),
-            lag: now.saturating_since(peer.equal),
+            lag: now.saturating_since(peer.tree_equal.map_or(peer.equal, |it| it.min(peer.equal))),
         })
     }
 

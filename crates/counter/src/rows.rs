@@ -16,8 +16,8 @@ use crate::error::RestoreError;
 use crate::exchange::HandOffCounter;
 use crate::ids::Incarnation;
 use crate::io::Row;
-use crate::keys::Used;
-use crate::names::{CounterName, IdempotencyKey};
+use crate::keys::{Key, Used};
+use crate::names::CounterName;
 use crate::value::Value;
 
 /// The version of this format.
@@ -53,11 +53,7 @@ pub(crate) fn entry(counter: &CounterName, (node, value): Entry) -> Row {
 }
 
 /// An idempotency key; its row is deleted without a use.
-pub(crate) fn idempotency(
-    counter: &CounterName,
-    text: &IdempotencyKey,
-    used: Option<&Used>,
-) -> Row {
+pub(crate) fn idempotency((counter, text): &Key, used: Option<&Used>) -> Row {
     let key = key(KEY, counter, text.as_str().as_bytes());
     match used {
         Some(used) => write(key, used),
@@ -80,15 +76,15 @@ pub(crate) struct Saved {
     /// `None` for an empty store.
     pub(crate) owner: Option<Incarnation>,
     pub(crate) counters: BTreeMap<CounterName, SavedCounter>,
+    pub(crate) keys: BTreeMap<Key, Used>,
 }
 
 /// The rows of a counter.
 #[derive(Debug, Default)]
 pub(crate) struct SavedCounter {
     pub(crate) direct: Value,
-    pub(crate) hand_offs: Option<HandOffCounter>,
+    pub(crate) hand_offs: Option<Box<HandOffCounter>>,
     pub(crate) entries: Vec<Entry>,
-    pub(crate) keys: BTreeMap<IdempotencyKey, Used>,
 }
 
 impl SavedCounter {
@@ -125,16 +121,16 @@ impl Saved {
         let (kind, key) = key.split_first()?;
         let end = key.iter().position(|byte| *byte == 0)?;
         let (name, rest) = (text(key.get(..end)?)?, key.get(end + 1..)?);
-        let counter = self.counters.entry(name).or_default();
+        let counter = self.counters.entry(CounterName::clone(&name)).or_default();
         match *kind {
             DIRECT => counter.direct = read(value)?,
-            HAND_OFFS => counter.hand_offs = Some(read(value)?),
+            HAND_OFFS => counter.hand_offs = Some(Box::new(read(value)?)),
             ENTRY => {
                 let node = Incarnation(u128::from_be_bytes(rest.try_into().ok()?));
                 counter.entries.push((node, read(value)?));
             }
             KEY => {
-                counter.keys.insert(text(rest)?, read(value)?);
+                self.keys.insert((name, text(rest)?), read(value)?);
             }
             _ => return None,
         }

@@ -6,6 +6,7 @@
 //!
 //! [postcard]: https://postcard.jamesmunns.com/wire-format
 
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::entries::Entry;
@@ -76,10 +77,12 @@ pub enum Message {
 
 /// The bytes of a message.
 #[must_use]
-#[expect(clippy::missing_panics_doc, reason = "a vector has room, and plain data no errors")]
 pub fn encode(from: Incarnation, message: Message) -> Vec<u8> {
-    let envelope = Envelope { from, message };
-    postcard::to_extend(&envelope, vec![VERSION])
+    encode_as(VERSION, &Envelope { from, message })
+}
+
+pub(crate) fn encode_as(version: u8, message: &impl Serialize) -> Vec<u8> {
+    postcard::to_extend(message, vec![version])
         .expect("a vector has room, and plain data no errors")
 }
 
@@ -88,11 +91,15 @@ pub fn encode(from: Incarnation, message: Message) -> Vec<u8> {
 /// # Errors
 /// The bytes are too many, of another version, or no message.
 pub fn decode(bytes: &[u8]) -> Result<Envelope, DecodeError> {
+    decode_as(VERSION, bytes)
+}
+
+pub(crate) fn decode_as<T: DeserializeOwned>(expected: u8, bytes: &[u8]) -> Result<T, DecodeError> {
     if bytes.len() > MESSAGE_BYTES {
         return Err(DecodeError::TooLong(bytes.len()));
     }
     let (&version, body) = bytes.split_first().ok_or(DecodeError::Malformed)?;
-    if version != VERSION {
+    if version != expected {
         return Err(DecodeError::Version(version));
     }
     match postcard::take_from_bytes(body) {

@@ -1,6 +1,7 @@
 //! The bytes of the bus and of the store, and the JSON of hand-offs. They change only together with a
 //! version.
 
+use counter::bulk::{self, Bulk, Range};
 use counter::wire::{self, Message};
 use counter::{
     ClientId, ClientView, CounterName, DecodeError, Incarnation, NodeView, Slot, SoftwareVersion,
@@ -59,6 +60,33 @@ fn messages_between_nodes_keep_their_bytes() {
             assert_eq!(wire::decode(&bytes[..end]), Err(DecodeError::Malformed));
         }
     }
+}
+
+#[test]
+fn messages_about_many_counters_keep_their_bytes() {
+    let (to, request) = (Incarnation(2), 7);
+    let counts = vec![(world(), vec![(Incarnation(1), Value { p: 300, n: 2 })])];
+    let ranges = vec![(Range { digits: 16, first: 3 }, 4)];
+    let parts = vec![None, Some([5; 16])];
+    for (message, body) in [
+        (Bulk::Summary { digest: 300 }, vec![0, 0xac, 2]),
+        (
+            Bulk::Counts(counts),
+            [b"\x01\x01\x05world\x01".to_vec(), id(1), vec![0xac, 2, 2]].concat(),
+        ),
+        (Bulk::Ask { to, request, ranges }, [vec![2], id(2), vec![7, 1, 16, 3, 4]].concat()),
+        (
+            Bulk::Answer { to, request, parts },
+            [vec![3], id(2), vec![7, 2, 0, 1], vec![5; 16]].concat(),
+        ),
+    ] {
+        let bytes = bulk::encode(Incarnation(9), &message);
+        assert_eq!(bytes, [vec![2], id(9), body].concat(), "{message:?}");
+        assert_eq!(bulk::decode(&bytes), Ok((Incarnation(9), message)));
+        assert_eq!(wire::decode(&bytes), Err(DecodeError::Version(2)));
+    }
+    let parts = vec![Some([u64::MAX; 16]); limits::ASKED_RANGES];
+    assert!(bulk::decode(&bulk::encode(to, &Bulk::Answer { to, request, parts })).is_ok());
 }
 
 #[test]

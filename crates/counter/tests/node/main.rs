@@ -2,5 +2,7 @@
 
 mod gossip;
 mod hand_offs;
+mod on_demand;
 mod requests;
+mod scripts;
 mod support;

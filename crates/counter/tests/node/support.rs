@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use counter::{
     Answer, ClientView, Config, CounterName, Direction, IdempotencyKey, Incarnation, Input, Node,
-    Output, Refusal, RequestId, Row, Value,
+    OnDemand, Output, Refusal, RequestId, Row, Value,
 };
 use protocol::time::Instant;
 
@@ -44,6 +44,23 @@ impl Shell {
         Self { node, rows, now, commits: 0, requests: 0 }
     }
 
+    /// A node with `world`, whose clients can make up to `most` counters that are like `pattern`.
+    pub(crate) fn on_demand(id: u128, pattern: &str, most: usize, rows: Rows) -> Self {
+        let shell = Self::new(id);
+        let demand = OnDemand { patterns: vec![pattern.parse().expect("a pattern")], most };
+        let config = Config::new(vec![world()]);
+        let node = Node::on_demand(config, demand, Incarnation(id), rows.clone(), shell.now);
+        Self { node: node.expect("whole commits"), rows, ..shell }
+    }
+
+    /// A node with these names, and no pattern.
+    pub(crate) fn named(id: u128, names: impl IntoIterator<Item = String>) -> Self {
+        let shell = Self::new(id);
+        let config =
+            Config::new(names.into_iter().map(|name| name.parse().expect("a name")).collect());
+        Self { node: Node::new(config, Incarnation(id), [], shell.now).expect("no rows"), ..shell }
+    }
+
     /// The same node after a crash.
     pub(crate) fn restart(&self) -> Self {
         Self::restore(u128::MAX, self.rows.clone())
@@ -72,8 +89,16 @@ impl Shell {
     }
 
     pub(crate) fn hand_off(&mut self, view: ClientView) -> Result<Answer, Refusal> {
-        let request = self.next_request();
-        self.handle(Input::HandOff { request, counter: world(), view });
+        self.hand_off_to("world", view)
+    }
+
+    pub(crate) fn hand_off_to(
+        &mut self,
+        counter: &str,
+        view: ClientView,
+    ) -> Result<Answer, Refusal> {
+        let (request, counter) = (self.next_request(), counter.parse().expect("a valid name"));
+        self.handle(Input::HandOff { request, counter, view });
         let answers = self.work().answers;
         answers.into_iter().find(|(answered, _)| *answered == request).expect("an answer").1
     }
@@ -137,19 +162,40 @@ impl Shell {
 
 /// Carries messages between the nodes until there are none.
 pub(crate) fn exchange(shells: &mut [Shell]) {
-    for _ in 0..20 {
+    carry(shells, |_, _| 1);
+}
+
+/// As [`exchange`]. `copies` says how often the node with an index gets a message. Returns all messages.
+pub(crate) fn carry(
+    shells: &mut [Shell],
+    mut copies: impl FnMut(usize, &[u8]) -> usize,
+) -> Vec<Vec<u8>> {
+    let mut all = Vec::new();
+    for _ in 0..200 {
         let mut published = Vec::new();
         for (from, shell) in shells.iter_mut().enumerate() {
             published.extend(shell.work().published.into_iter().map(|bytes| (from, bytes)));
         }
         if published.is_empty() {
-            return;
+            return all;
         }
         for (from, bytes) in published {
-            for (_, shell) in shells.iter_mut().enumerate().filter(|(to, _)| *to != from) {
-                shell.handle(Input::Message { bytes: bytes.clone() });
+            for (to, shell) in shells.iter_mut().enumerate().filter(|(to, _)| *to != from) {
+                for _ in 0..copies(to, &bytes) {
+                    shell.handle(Input::Message { bytes: bytes.clone() });
+                }
             }
+            all.push(bytes);
         }
     }
     panic!("the nodes do not fall silent");
+}
+
+/// Numbers below a bound, as Knuth's linear congruential generator makes them.
+pub(crate) fn choices(mut state: u64) -> impl FnMut(usize) -> usize {
+    move |bound| {
+        state =
+            state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        usize::try_from(state >> 33).expect("it has 31 bits") % bound
+    }
 }

@@ -1,0 +1,93 @@
+//! The messages between nodes that have more counters than a heartbeat names. They are like those of
+//! [`wire`](crate::wire), under the next version, so that other nodes ignore them.
+
+use core::mem;
+
+use serde::{Deserialize, Serialize};
+
+use crate::entries::Entry;
+use crate::error::DecodeError;
+use crate::ids::Incarnation;
+use crate::limits::MESSAGE_BYTES;
+use crate::names::CounterName;
+use crate::tree::PARTS;
+pub use crate::tree::Range;
+use crate::wire;
+
+/// The first byte of these messages.
+pub const VERSION: u8 = 2;
+
+/// The most bytes of an entry: an id and two numbers.
+const ENTRY_BYTES: usize = 36;
+
+/// The most bytes of a message besides its counters.
+const HEAD_BYTES: usize = 32;
+
+/// A counter with some of its entries.
+pub type Counts = (CounterName, Vec<Entry>);
+
+/// A message about many counters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Bulk {
+    /// Comes with each heartbeat. A node whose own digest differs asks.
+    Summary {
+        /// The digest of all counters.
+        digest: u64,
+    },
+    /// Counts that have changed, or that a node has asked for.
+    Counts(Vec<Counts>),
+    /// Asks one node what it has in some ranges.
+    Ask {
+        /// The node that is asked.
+        to: Incarnation,
+        /// A number that the answer repeats.
+        request: u64,
+        /// The ranges, each with the digest that the sender has.
+        ranges: Vec<(Range, u64)>,
+    },
+    /// Follows the counts of those ranges that differ and have few counters.
+    Answer {
+        /// The node that asked.
+        to: Incarnation,
+        /// The number of the question.
+        request: u64,
+        /// For the first ranges, or for all: the digests of its parts if it differs and has many
+        /// counters.
+        parts: Vec<Option<[u64; PARTS]>>,
+    },
+}
+
+/// The bytes of a message.
+#[must_use]
+pub fn encode(from: Incarnation, message: &Bulk) -> Vec<u8> {
+    wire::encode_as(VERSION, &(from, message))
+}
+
+/// Reads a message and its sender.
+///
+/// # Errors
+/// The bytes are too many, of another version, or no message.
+pub fn decode(bytes: &[u8]) -> Result<(Incarnation, Bulk), DecodeError> {
+    wire::decode_as(VERSION, bytes)
+}
+
+/// The most bytes that a counter takes in a message.
+pub(crate) fn size((name, entries): &Counts) -> usize {
+    // Three bytes are for the two lengths.
+    name.as_str().len() + 3 + ENTRY_BYTES * entries.len()
+}
+
+/// As many messages as these counts need.
+pub(crate) fn packed(all: Vec<Counts>) -> Vec<Bulk> {
+    let (mut messages, mut last, mut bytes) = (Vec::new(), Vec::new(), HEAD_BYTES);
+    for counts in all {
+        if bytes + size(&counts) > MESSAGE_BYTES {
+            messages.push(Bulk::Counts(mem::take(&mut last)));
+            bytes = HEAD_BYTES;
+        }
+        bytes += size(&counts);
+        last.push(counts);
+    }
+    messages.extend((!last.is_empty()).then_some(Bulk::Counts(last)));
+    messages
+}

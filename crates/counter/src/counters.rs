@@ -1,0 +1,373 @@
+//! All counters of a node, and which of them wait for something. Only a start and a renewal go through
+//! all of them.
+
+use core::mem;
+use core::ops::Bound;
+use std::collections::{BTreeMap, BTreeSet};
+
+use protocol::time::Instant;
+
+use crate::counter::{Counter, News};
+use crate::entries::Entry;
+use crate::error::Refusal;
+use crate::exchange::{ClientView, NodeView};
+use crate::hands::Hands;
+use crate::ids::Incarnation;
+use crate::io::Row;
+use crate::keys::Keys;
+use crate::limits::{ALL_COUNTERS, COUNTERS, LEAST_AGE, SHARED_SLOTS, SLOT_AGE};
+use crate::names::{CounterName, IdempotencyKey};
+use crate::node::Numbers;
+use crate::rows::{self, Saved, SavedCounter};
+use crate::tree::Tree;
+use crate::value::Value;
+
+/// The number of a counter while its node runs. No counter is ever removed.
+pub(crate) type Id = usize;
+
+#[derive(Debug)]
+pub(crate) struct Counters {
+    node: Incarnation,
+    /// The named counters come first.
+    all: Vec<Counter>,
+    by_name: BTreeMap<CounterName, Id>,
+    /// How many counters are named in heartbeats.
+    named: usize,
+    /// From this number of counters on, clients make no other.
+    most: usize,
+    /// The digests of all counters, if there may be others than the named ones.
+    tree: Option<Tree>,
+    /// The keys of each named counter, and then those of all others.
+    keys: Vec<Keys>,
+    /// The counters that may have something to write.
+    changed: BTreeSet<Id>,
+    /// Those that the commit under way writes.
+    in_flight: BTreeSet<Id>,
+    /// The counters that may have something to announce.
+    news: BTreeSet<Id>,
+    /// The counters that may have slots.
+    reserving: BTreeSet<Id>,
+    /// The slots of the counters that are not named. It may be too high until the next expiry.
+    shared_slots: usize,
+    entries: usize,
+}
+
+/// What became of the counts that another node has told.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Learned {
+    /// How many there was no room for.
+    pub(crate) ignored: u64,
+    /// Whether the other node knows more of this node's own count than the node itself.
+    pub(crate) is_outdated: bool,
+}
+
+impl Counters {
+    /// The `configured` counters and all that are `saved`. With `most`, clients can make others.
+    pub(crate) fn new(
+        now: Instant,
+        node: Incarnation,
+        configured: &[CounterName],
+        most: Option<usize>,
+        mut saved: Saved,
+    ) -> Self {
+        let mut this = Self {
+            node,
+            all: Vec::with_capacity(configured.len() + saved.counters.len()),
+            by_name: BTreeMap::new(),
+            named: 0,
+            most: most.unwrap_or_default().min(ALL_COUNTERS),
+            tree: None,
+            keys: Vec::new(),
+            changed: BTreeSet::new(),
+            in_flight: BTreeSet::new(),
+            news: BTreeSet::new(),
+            reserving: BTreeSet::new(),
+            shared_slots: 0,
+            entries: 0,
+        };
+        // A name may be there twice.
+        for name in configured {
+            if !this.by_name.contains_key(name) {
+                let rows = saved.counters.remove(name).unwrap_or_default();
+                this.insert(Counter::new(now, name.clone(), node, rows));
+            }
+        }
+        let configured = this.all.len();
+        for (name, rows) in saved.counters {
+            this.insert(Counter::new(now, name, node, rows));
+        }
+        let is_many = most.is_some() || this.all.len() > COUNTERS;
+        this.named = if is_many { configured.min(COUNTERS) } else { this.all.len() };
+        this.tree = is_many.then(Tree::default);
+        (0..this.all.len()).for_each(|id| this.refresh(id));
+        let mut keys = vec![BTreeMap::new(); this.named + 1];
+        for (key, used) in saved.keys {
+            keys[this.keys_of(this.by_name.get(&key.0).copied())].insert(key, used);
+        }
+        this.keys = keys.into_iter().map(|used| Keys::new(now, used)).collect();
+        this
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.all.len()
+    }
+
+    /// The most counters, if a client can make no other.
+    pub(crate) fn reached_limit(&self) -> Option<usize> {
+        (self.all.len() >= self.most).then_some(self.most)
+    }
+
+    pub(crate) fn at(&self, id: Id) -> &Counter {
+        &self.all[id]
+    }
+
+    pub(crate) fn find(&self, name: &CounterName) -> Option<&Counter> {
+        self.by_name.get(name).map(|id| self.at(*id))
+    }
+
+    /// The counters in the order of their names, from a name on.
+    pub(crate) fn from(&self, first: Bound<&str>) -> impl Iterator<Item = &Counter> + use<'_> {
+        self.by_name.range::<str, _>((first, Bound::Unbounded)).map(|(_, id)| self.at(*id))
+    }
+
+    /// The counters that heartbeats name.
+    pub(crate) fn named(&self) -> &[Counter] {
+        &self.all[..self.named]
+    }
+
+    pub(crate) const fn tree(&self) -> Option<&Tree> {
+        self.tree.as_ref()
+    }
+
+    /// Whether this node keeps what others tell it of a counter. A node with a tree keeps all, so
+    /// that its tree can equal those of nodes with other patterns.
+    pub(crate) fn keeps(&self, name: &CounterName) -> bool {
+        self.tree.is_some() || self.by_name.contains_key(name)
+    }
+
+    /// The numbers, but for those that the counters do not know.
+    pub(crate) fn numbers(&self) -> Numbers {
+        Numbers {
+            entries: self.entries,
+            keys: self.keys.iter().map(Keys::len).sum(),
+            slots: self.reserving.iter().map(|id| self.at(*id).slots()).sum(),
+            ..Numbers::default()
+        }
+    }
+
+    /// Adds an amount, unless the same was added under the same key before.
+    ///
+    /// # Errors
+    /// The amount is refused, and nothing has changed.
+    pub(crate) fn add(
+        &mut self,
+        now: Instant,
+        name: CounterName,
+        amount: Value,
+        key: Option<IdempotencyKey>,
+    ) -> Result<Id, Refusal> {
+        let known = self.by_name.get(&name).copied();
+        if let (None, Some(most)) = (known, self.reached_limit()) {
+            return Err(Refusal::TooManyCounters { most });
+        }
+        let (keys, key) = (self.keys_of(known), key.map(|key| (name.clone(), key)));
+        if let Some(key) = &key {
+            if let (true, Some(id)) = (self.keys[keys].is_repeated(key, amount)?, known) {
+                return Ok(id);
+            }
+            self.keys[keys].make_room(now)?;
+        }
+        let id = known.unwrap_or_else(|| self.insert(self.empty(now, name)));
+        self.all[id].add(amount)?;
+        self.changed.insert(id);
+        if let Some(key) = key {
+            self.keys[keys].remember(now, key, amount);
+        }
+        Ok(id)
+    }
+
+    /// Takes the next step of a client's hand-off. A counter comes into being with its first slot.
+    ///
+    /// # Errors
+    /// The hand-off is refused, and nothing has changed.
+    pub(crate) fn hand_off(
+        &mut self,
+        now: Instant,
+        name: &CounterName,
+        view: &ClientView,
+        hands: &mut Hands,
+    ) -> Result<NodeView, Refusal> {
+        let known = self.by_name.get(name).copied();
+        let is_shared = known.is_none_or(|id| id >= self.named);
+        // A client without an amount gets no slot.
+        let is_crowded = is_shared && self.shared_slots >= SHARED_SLOTS;
+        let modest = is_crowded.then(|| ClientView { amount: Value::default(), ..view.clone() });
+        let view = modest.as_ref().unwrap_or(view);
+        let Some(id) = known else { return self.first_hand_off(now, name, view, hands) };
+        let before = self.all[id].slots();
+        let answer = self.all[id].hand_off(now, view, hands)?;
+        if is_shared {
+            self.shared_slots = (self.shared_slots + self.all[id].slots()).saturating_sub(before);
+        }
+        self.reserving.insert(id);
+        self.changed.insert(id);
+        Ok(answer)
+    }
+
+    fn first_hand_off(
+        &mut self,
+        now: Instant,
+        name: &CounterName,
+        view: &ClientView,
+        hands: &mut Hands,
+    ) -> Result<NodeView, Refusal> {
+        let mut counter = self.empty(now, name.clone());
+        let answer = counter.hand_off(now, view, hands)?;
+        if counter.is_changed() {
+            if let Some(most) = self.reached_limit() {
+                return Err(Refusal::TooManyCounters { most });
+            }
+            self.shared_slots += counter.slots();
+            let id = self.insert(counter);
+            self.changed.insert(id);
+        }
+        Ok(answer)
+    }
+
+    /// Joins counts that another node has told.
+    pub(crate) fn learn(&mut self, now: Instant, name: CounterName, entries: &[Entry]) -> Learned {
+        let is_empty = entries.iter().all(|(_, value)| *value == Value::default());
+        let id = match self.by_name.get(&name) {
+            Some(id) => *id,
+            None if is_empty || self.tree.is_none() => return Learned::default(),
+            None if self.all.len() >= ALL_COUNTERS => {
+                return Learned { ignored: 1, is_outdated: false };
+            }
+            None => self.insert(self.empty(now, name)),
+        };
+        let (counter, mut learned) = (&mut self.all[id], Learned::default());
+        let before = counter.entries().len();
+        for entry in entries {
+            learned.is_outdated |= counter.is_outdated_by(*entry);
+            learned.ignored += u64::from(!counter.learn(*entry));
+        }
+        self.entries += counter.entries().len() - before;
+        if counter.is_changed() {
+            self.changed.insert(id);
+            self.news.insert(id);
+            self.refresh(id);
+        }
+        learned
+    }
+
+    pub(crate) fn has_news(&self) -> bool {
+        !self.news.is_empty()
+    }
+
+    /// What others must be told, each with whether heartbeats name its counter.
+    pub(crate) fn announce(&mut self) -> Vec<(News, bool)> {
+        let ids = mem::take(&mut self.news);
+        let announce = |id: Id| {
+            let news = self.all[id].announce();
+            if news.own.is_some() {
+                self.refresh(id);
+            }
+            (news, id < self.named)
+        };
+        ids.into_iter().map(announce).collect()
+    }
+
+    /// Forgets what has reached its age.
+    pub(crate) fn expire(&mut self, now: Instant) {
+        self.keys.iter_mut().for_each(|keys| keys.expire(now));
+        let is_crowded = mem::take(&mut self.shared_slots) >= SHARED_SLOTS;
+        self.reserving.retain(|id| {
+            let (counter, is_shared) = (&mut self.all[*id], *id >= self.named);
+            counter.expire(now, if is_shared && is_crowded { LEAST_AGE } else { SLOT_AGE });
+            if is_shared {
+                self.shared_slots += counter.slots();
+            }
+            if counter.is_changed() {
+                self.changed.insert(*id);
+            }
+            counter.slots() > 0
+        });
+    }
+
+    /// Whether there may be something to write.
+    pub(crate) fn is_changed(&self) -> bool {
+        !self.changed.is_empty() || self.keys.iter().any(Keys::is_changed)
+    }
+
+    /// Begins a commit, and adds what it must write to `writes`.
+    pub(crate) fn stage(&mut self, writes: &mut Vec<Row>) {
+        self.in_flight = mem::take(&mut self.changed);
+        self.in_flight.iter().for_each(|id| self.all[*id].stage(writes));
+        for keys in self.keys.iter_mut().filter(|keys| keys.is_changed()) {
+            writes.extend(keys.stage().map(|(key, used)| rows::idempotency(key, used)));
+        }
+    }
+
+    /// The commit is durable: others may see the changes.
+    pub(crate) fn commit(&mut self) {
+        self.keys.iter_mut().for_each(Keys::commit);
+        for id in mem::take(&mut self.in_flight) {
+            let counter = &mut self.all[id];
+            let before = counter.entries().len();
+            counter.commit();
+            self.entries += counter.entries().len() - before;
+            self.news.insert(id);
+        }
+    }
+
+    /// The commit failed: undoes it, and all changes since.
+    pub(crate) fn roll_back(&mut self) {
+        self.keys.iter_mut().for_each(Keys::roll_back);
+        self.changed.append(&mut self.in_flight);
+        for id in &self.changed {
+            self.all[*id].roll_back();
+            if self.all[*id].slots() > 0 {
+                self.reserving.insert(*id);
+            }
+        }
+    }
+
+    /// Goes on counting as another node. To be called when nothing waits for a commit.
+    pub(crate) fn renew(&mut self, now: Instant, node: Incarnation) {
+        self.roll_back();
+        self.node = node;
+        for id in 0..self.all.len() {
+            self.all[id].renew(now, node);
+            self.changed.insert(id);
+            self.refresh(id);
+        }
+    }
+
+    fn empty(&self, now: Instant, name: CounterName) -> Counter {
+        Counter::new(now, name, self.node, SavedCounter::default())
+    }
+
+    fn insert(&mut self, counter: Counter) -> Id {
+        let id = self.all.len();
+        self.by_name.insert(counter.name().clone(), id);
+        self.entries += counter.entries().len();
+        if counter.slots() > 0 {
+            self.reserving.insert(id);
+        }
+        self.all.push(counter);
+        id
+    }
+
+    /// Where the keys of a counter are, also of one that does not exist yet.
+    fn keys_of(&self, id: Option<Id>) -> usize {
+        id.map_or(self.named, |id| id.min(self.named))
+    }
+
+    /// Puts a counter into the tree as others should know it. A count that is not announced yet is
+    /// left out, or the trees of busy nodes would never be equal.
+    fn refresh(&mut self, id: Id) {
+        if let Some(tree) = &mut self.tree {
+            tree.set(id, self.all[id].name(), self.all[id].told());
+        }
+    }
+}

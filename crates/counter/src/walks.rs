@@ -1,0 +1,115 @@
+//! How a node fetches what it lacks of many counters. It *walks* down the tree of another node, into
+//! the ranges whose digests differ from its own. It walks one node at a time, so that nothing is
+//! fetched twice, and asks again only when it has an answer.
+
+use std::collections::VecDeque;
+
+use protocol::time::Instant;
+
+use crate::bulk::{self, Bulk};
+use crate::counters::Counters;
+use crate::ids::Incarnation;
+use crate::limits::{ANSWER_BYTES, ANSWER_TIMEOUT, ASKED_RANGES, NODES};
+use crate::tree::{PARTS, Range, Tree};
+
+/// A range with at most this many counters is sent, which takes about as many bytes as its parts.
+const FEW: usize = 2;
+
+/// The same for a range in which the asking node has nothing, so that all of them differ.
+const FEW_IF_ALL_DIFFER: usize = 128;
+
+#[derive(Debug, Default)]
+pub(crate) struct Walks {
+    /// The nodes whose summaries differed, in the order of their turns.
+    wanted: VecDeque<Incarnation>,
+    walk: Option<Walk>,
+    /// The number of the last question.
+    request: u64,
+}
+
+#[derive(Debug)]
+struct Walk {
+    node: Incarnation,
+    began: Instant,
+    asked_at: Instant,
+    /// The ranges that wait for an answer.
+    asked: Vec<Range>,
+    /// The ranges to ask for. The deepest are asked first, so that these stay few.
+    pending: Vec<Range>,
+}
+
+impl Walks {
+    /// The summary of a node differs.
+    pub(crate) fn want(&mut self, node: Incarnation) {
+        if !self.wanted.contains(&node) && self.wanted.len() < NODES {
+            self.wanted.push_back(node);
+        }
+    }
+
+    /// The next question, unless an answer is awaited.
+    pub(crate) fn ask(&mut self, now: Instant, tree: &Tree) -> Option<Bulk> {
+        self.walk.take_if(|walk| now >= walk.asked_at + ANSWER_TIMEOUT);
+        if self.walk.is_none() {
+            let (node, pending) = (self.wanted.pop_front()?, vec![Range::default()]);
+            self.walk = Some(Walk { node, began: now, asked_at: now, asked: Vec::new(), pending });
+        }
+        let walk = self.walk.as_mut().filter(|walk| walk.asked.is_empty())?;
+        walk.asked = walk.pending.split_off(walk.pending.len().saturating_sub(ASKED_RANGES));
+        walk.asked_at = now;
+        self.request += 1;
+        let ranges = walk.asked.iter().map(|range| (*range, tree.digest(*range))).collect();
+        Some(Bulk::Ask { to: walk.node, request: self.request, ranges })
+    }
+
+    /// Takes an answer. If it ends the walk, returns when that began: this node has all that the other
+    /// one had then.
+    pub(crate) fn take_answer(
+        &mut self,
+        (from, request): (Incarnation, u64),
+        parts: Vec<Option<[u64; PARTS]>>,
+        tree: &Tree,
+    ) -> Option<Instant> {
+        let is_awaited = request == self.request && !parts.is_empty();
+        let walk = self.walk.as_mut().filter(|walk| is_awaited && walk.node == from)?;
+        let unanswered = walk.asked.split_off(parts.len().min(walk.asked.len()));
+        walk.pending.extend(unanswered);
+        for (range, digests) in walk.asked.drain(..).zip(parts) {
+            let parts = range.parts().into_iter().flatten().zip(digests.into_iter().flatten());
+            let different =
+                parts.filter(|(part, theirs)| ![0, tree.digest(*part)].contains(theirs));
+            walk.pending.extend(different.map(|(part, _)| part));
+        }
+        self.walk.take_if(|walk| walk.pending.is_empty()).map(|walk| walk.began)
+    }
+}
+
+/// The messages that answer the question of the node `to`.
+pub(crate) fn answer(
+    (to, request): (Incarnation, u64),
+    ranges: &[(Range, u64)],
+    counters: &Counters,
+    tree: &Tree,
+) -> Vec<Bulk> {
+    let (mut counts, mut parts, mut bytes) = (Vec::new(), Vec::new(), 0);
+    for &(range, theirs) in ranges.iter().take(ASKED_RANGES) {
+        if bytes >= ANSWER_BYTES {
+            break;
+        }
+        if tree.digest(range) == theirs {
+            parts.push(None);
+            continue;
+        }
+        let few = if theirs == 0 { FEW_IF_ALL_DIFFER } else { FEW };
+        let divided = range.parts().filter(|_| tree.within(range).nth(few).is_some());
+        parts.push(divided.map(|parts| parts.map(|part| tree.digest(part))));
+        for (id, _) in tree.within(range).take_while(|_| divided.is_none()) {
+            let counter = counters.at(id);
+            let its = (counter.name().clone(), counter.entries().iter().collect());
+            bytes += bulk::size(&its);
+            counts.push(its);
+        }
+    }
+    let mut messages = bulk::packed(counts);
+    messages.push(Bulk::Answer { to, request, parts });
+    messages
+}
