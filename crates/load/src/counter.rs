@@ -55,22 +55,23 @@ const PAUSE: Duration = Duration::from_millis(250);
 
 /// How a server is asked to count one, and how its response begins and ends.
 #[derive(Clone, Copy)]
-struct Dialogue {
-    request: &'static [u8],
-    begins: &'static [u8],
-    ends: u8,
+pub(crate) struct Dialogue<'a> {
+    pub(crate) request: &'a [u8],
+    pub(crate) begins: &'static [u8],
+    pub(crate) ends: u8,
 }
 
-const HTTP: Dialogue = Dialogue {
+pub(crate) const HTTP: Dialogue<'_> = Dialogue {
     request: b"POST /counters/world/increment HTTP/1.1\r\nHost: localhost\r\n\r\n",
     begins: b"HTTP/1.1 200",
     ends: b'}',
 };
 
-const REDIS: Dialogue = Dialogue { request: b"INCR world\r\n", begins: b":", ends: b'\n' };
+pub(crate) const REDIS: Dialogue<'_> =
+    Dialogue { request: b"INCR world\r\n", begins: b":", ends: b'\n' };
 
 /// How Redis is asked to send a message to all subscribers.
-const PUBLISH: Dialogue = Dialogue { request: b"PUBLISH world 1\r\n", ..REDIS };
+const PUBLISH: Dialogue<'_> = Dialogue { request: b"PUBLISH world 1\r\n", ..REDIS };
 
 /// The measurements of one server with one number of connections.
 #[derive(Clone, Copy, Debug)]
@@ -90,13 +91,13 @@ pub(crate) async fn measure(ours: &Path, redis: &Path, nats: &Path, most: usize)
 }
 
 /// Our server with a store in `folder`.
-fn ours(path: &Path, folder: &TempDir, more: &[&str]) -> Program {
+pub(crate) fn ours(path: &Path, folder: &TempDir, more: &[&str]) -> Program {
     let store = format!("--store={}", folder.path().join("counter").display());
     let options = WITHOUT_LIMITS.iter().chain(more).map(ToString::to_string);
     Program::Ours { path: path.to_owned(), options: options.chain([store]).collect() }
 }
 
-fn redis(path: &Path, folder: &TempDir, fsync: &str) -> Program {
+pub(crate) fn redis(path: &Path, folder: &TempDir, fsync: &str) -> Program {
     let folder = folder.path().display().to_string();
     let words = [
         "--dir",
@@ -158,7 +159,11 @@ async fn compare(ours_path: &Path, redis_path: &Path) -> Result<()> {
 
 /// Counts for some time. Each connection sends its next request when it has the answer. At the end
 /// the server's count must be the number of answers.
-async fn count(program: &Program, dialogue: Dialogue, connections: usize) -> Result<Counting> {
+async fn count(
+    program: &Program,
+    dialogue: Dialogue<'static>,
+    connections: usize,
+) -> Result<Counting> {
     let server = program.start().await?;
     let mut streams = Vec::with_capacity(connections);
     for number in 0..connections {
@@ -189,7 +194,7 @@ async fn count(program: &Program, dialogue: Dialogue, connections: usize) -> Res
     })
 }
 
-async fn count_on(mut stream: TcpStream, dialogue: Dialogue, end: Instant) -> Result<Delays> {
+async fn count_on(mut stream: TcpStream, dialogue: Dialogue<'_>, end: Instant) -> Result<Delays> {
     let mut delays = Delays::default();
     let mut response = Vec::with_capacity(1_024);
     while Instant::now() < end {
@@ -201,7 +206,11 @@ async fn count_on(mut stream: TcpStream, dialogue: Dialogue, end: Instant) -> Re
 }
 
 /// Sends a request and reads the response into `response`.
-async fn ask(stream: &mut TcpStream, dialogue: Dialogue, response: &mut Vec<u8>) -> Result<String> {
+pub(crate) async fn ask(
+    stream: &mut TcpStream,
+    dialogue: Dialogue<'_>,
+    response: &mut Vec<u8>,
+) -> Result<String> {
     stream.write_all(dialogue.request).await?;
     response.clear();
     while response.last() != Some(&dialogue.ends) {
@@ -251,7 +260,7 @@ async fn fan_out(ours_path: &Path, redis_path: &Path, subscribers: usize) -> Res
 async fn spread(
     name: &str,
     server: &Server,
-    change: Dialogue,
+    change: Dialogue<'_>,
     subscribers: usize,
     mut updates: mpsc::UnboundedReceiver<Instant>,
 ) -> Result<Value> {
@@ -348,7 +357,7 @@ async fn until_equal(nodes: &[(Server, TempDir)], expected: u64) -> Result<()> {
     let end = tokio::time::Instant::now() + TIMEOUT;
     for (node, _) in nodes {
         let reached = async {
-            while read(node.address).await? != expected {}
+            while read(node.address, "world").await? != expected {}
             Ok::<_, anyhow::Error>(())
         };
         timeout_at(end, reached).await.context("the nodes stay different")??;
@@ -356,23 +365,23 @@ async fn until_equal(nodes: &[(Server, TempDir)], expected: u64) -> Result<()> {
     Ok(())
 }
 
-/// The value of the counter.
-async fn read(node: SocketAddr) -> Result<u64> {
-    let reading =
-        Dialogue { request: b"GET /counters/world HTTP/1.1\r\nHost: localhost\r\n\r\n", ..HTTP };
+/// The value of a counter.
+pub(crate) async fn read(node: SocketAddr, name: &str) -> Result<u64> {
+    let request = format!("GET /counters/{name} HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    let reading = Dialogue { request: request.as_bytes(), ..HTTP };
     let text = ask(&mut connect(address(0), node).await?, reading, &mut Vec::new()).await?;
     let value = text.split(r#""value":""#).nth(1).and_then(|rest| rest.split('"').next());
     Ok(value.context("no value")?.parse()?)
 }
 
 /// A NATS server. It is killed when this is dropped.
-struct Bus {
+pub(crate) struct Bus {
     process: Child,
-    address: SocketAddr,
+    pub(crate) address: SocketAddr,
 }
 
 impl Bus {
-    async fn start(program: &Path) -> Result<Self> {
+    pub(crate) async fn start(program: &Path) -> Result<Self> {
         let address = std::net::TcpListener::bind(("127.0.0.1", 0))?.local_addr()?;
         let mut command = Command::new(program);
         command.args(["--addr", "127.0.0.1", "--port", &address.port().to_string()]);

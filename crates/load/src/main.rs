@@ -10,6 +10,7 @@ mod client;
 mod counter;
 mod delays;
 mod honest;
+mod pages;
 mod report;
 mod server;
 mod signalling;
@@ -38,6 +39,8 @@ enum Command {
     Signalling { ours: PathBuf, official: PathBuf },
     /// Compare the world counter with Redis, and measure how fast changes spread, also through NATS
     Counter { ours: PathBuf, redis: PathBuf, nats: PathBuf },
+    /// Measure a counter for each of many pages: beside Redis, and on three nodes
+    Pages { ours: PathBuf, redis: PathBuf, nats: PathBuf },
     /// Attack our server
     Abuse { ours: PathBuf },
     /// Check the memory of idle clients, and attack our server on a small scale
@@ -54,6 +57,7 @@ async fn main() -> ExitCode {
         Command::Counter { ours, redis, nats } => {
             counter::measure(&ours, &redis, &nats, connections).await
         }
+        Command::Pages { ours, redis, nats } => pages::measure(&ours, &redis, &nats).await,
         Command::Abuse { ours } => abuse::run(ours, abuse::LONG).await,
         Command::Check { ours } => match signalling::check_memory(&ours).await {
             Ok(()) => abuse::run(ours, abuse::SHORT).await,

@@ -63,6 +63,8 @@ enum Measurement {
     Signalling,
     /// The world counter beside Redis, and how fast changes spread (4 minutes)
     Counter,
+    /// A counter for each of 100,000 pages, beside Redis and on three nodes (3 minutes)
+    Pages,
     /// The signalling server under attack, and the delays of well-behaved clients (2 minutes)
     Abuse,
 }
@@ -115,7 +117,7 @@ impl Measurement {
                     progress::step("PeerServer", |step| tools::obtain_peer_server(step, workspace));
                 load::measurement(workspace, name, &[official?])?
             }
-            Self::Counter => {
+            Self::Counter | Self::Pages => {
                 let others = progress::step("Redis and NATS", counterparts::obtain_for_counter)?;
                 load::measurement(workspace, name, &others)?
             }
