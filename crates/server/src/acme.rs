@@ -21,7 +21,6 @@ use axum::Router;
 use axum::http::Uri;
 use tokio::net::TcpListener;
 use tokio_rustls::rustls;
-use tokio_rustls::rustls::pki_types::pem;
 
 use self::authority::Authority;
 pub use self::domain::{Domain, DomainError};
@@ -30,7 +29,7 @@ use self::plain_http::Challenges;
 use self::store::Store;
 use crate::listener::{BindError, listen};
 use crate::public_url::PublicUrl;
-use crate::tls::Tls;
+use crate::tls::{CertificateError, Tls};
 
 /// How the server obtains its certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -74,14 +73,8 @@ pub enum AcmeError {
         path: PathBuf,
     },
     /// The file of the roots can't be read, or holds no certificate.
-    #[error("can't read the certificates of `--acme-roots` in {path}")]
-    Roots {
-        /// The file.
-        path: PathBuf,
-        /// The reason.
-        #[source]
-        source: pem::Error,
-    },
+    #[error("can't read the certificates of `--acme-roots`")]
+    Roots(#[source] CertificateError),
     /// A root is not valid, or TLS can't be set up.
     #[error("can't set up TLS")]
     Tls(#[from] rustls::Error),

@@ -4,6 +4,7 @@
 
 mod acme;
 mod connections;
+mod counter;
 mod ice;
 mod nats;
 mod signalling;
@@ -14,21 +15,21 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::builder::{ArgPredicate, BoolishValueParser, OsStringValueParser, TypedValueParser};
+use clap::builder::{ArgPredicate, BoolishValueParser};
 use clap::error::ErrorKind;
-use clap::{ArgMatches, Args, FromArgMatches, Parser, Subcommand};
-use counter::CounterName;
+use clap::{ArgMatches, FromArgMatches, Parser, Subcommand};
 use tracing_subscriber::filter::Targets;
 
 use self::acme::AcmeOptions;
 use self::connections::{ProxyOptions, TlsOptions};
+use self::counter::CounterOptions;
 use self::ice::IceOptions;
 use self::nats::NatsOptions;
 use self::signalling::{LimitOptions, RealmOptions};
 use self::words::{Words, without_variables};
 use crate::base_path::BasePath;
 use crate::config::{Config, PORT};
-use crate::counter::{CounterCommand, CounterConfig};
+use crate::counter::CounterCommand;
 use crate::logs::{LEVEL, filter};
 use crate::public_url::PublicUrl;
 use crate::signalling_url::SignallingUrl;
@@ -127,27 +128,6 @@ pub enum Command {
     Counter(CounterCommand),
 }
 
-/// The world counter.
-#[derive(Args, Clone, Debug)]
-#[command(next_help_heading = "World counter")]
-struct CounterOptions {
-    /// Count for the world, and keep the counts in this file, which is created if there is none
-    /// [default: there is no counter, and none with an empty name]
-    #[arg(long, value_name = "FILE", env = "SEESAW_STORE",
-          value_parser = OsStringValueParser::new().map(PathBuf::from))]
-    store: Option<PathBuf>,
-
-    /// The names of the counters; the game counts in `world`; separated by commas
-    #[arg(
-        long,
-        value_name = "NAME",
-        value_delimiter = ',',
-        default_value = "world",
-        env = "SEESAW_COUNTERS"
-    )]
-    counters: Vec<CounterName>,
-}
-
 impl From<&Cli> for Config {
     fn from(cli: &Cli) -> Self {
         Self {
@@ -167,6 +147,8 @@ impl From<&Cli> for Config {
             nats: cli.nats.config(),
             nats_login: cli.nats.login(),
             counter: cli.counter.config(),
+            on_demand: cli.counter.on_demand(),
+            new_counters_per_address: cli.counter.address_counters,
             max_connections: cli.limits.max_connections,
             max_connections_per_address: cli.limits.address_connections,
             signalling: cli.signalling.clone().or_else(|| cli.realm.signalling()),
@@ -210,21 +192,6 @@ impl Cli {
         let warnings = [cli.nats.warning(), cli.counter.warning()];
         words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
         Ok((cli, matches, words.warnings))
-    }
-}
-
-impl CounterOptions {
-    /// What the operator may not expect of these options.
-    fn warning(&self) -> Option<&'static str> {
-        let is_named = self.counters.iter().any(|name| name.as_str() != "world");
-        (is_named && self.config().is_none())
-            .then_some("`--counters` has no effect without `--store`")
-    }
-
-    fn config(&self) -> Option<CounterConfig> {
-        let names = self.counters.clone();
-        let store = self.store.clone().filter(|store| !store.as_os_str().is_empty());
-        store.map(|store| CounterConfig { store, names })
     }
 }
 
@@ -567,5 +534,18 @@ mod tests {
         let (cli, warnings) = read(&words, &[]).expect("they are valid");
         assert!(!format!("{cli:?} {:?}", Config::from(&cli)).contains("s3cret"));
         assert!(warnings.concat().contains("several logins"), "{warnings:?}");
+    }
+
+    #[test]
+    fn counters_are_names_and_patterns() {
+        let read = |counters: &str| {
+            let config = parsed(&["--store=a", "--counters", counters]);
+            let names = config.counter.expect("there is a store").names;
+            format!("{names:?} {}", config.on_demand.patterns.len()).replace("CounterName", "")
+        };
+        assert_eq!(read("page-*, visits,*.likes"), r#"[("visits")] 2"#);
+        assert_eq!(read("*"), r#"[("world")] 1"#, "the game counts too");
+        assert!(is_refused(&["--counters=page/*"]) && is_refused(&["--max-counters=1000001"]));
+        assert!(meaning("--counters=page-*", &[]).contains("no effect without `--store`"));
     }
 }

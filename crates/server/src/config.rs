@@ -4,11 +4,12 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::time::Duration;
 
+use ::counter::OnDemand;
 use broker::limits;
 
 use crate::acme::AcmeConfig;
 use crate::base_path::BasePath;
-use crate::counter::CounterConfig;
+use crate::counter::{ADDRESS_COUNTERS, CounterConfig};
 use crate::ice::IceConfig;
 use crate::nats::NatsConfig;
 use crate::nats_login::NatsLogin;
@@ -60,6 +61,10 @@ pub struct Config {
     pub nats_login: NatsLogin,
     /// The world counter; `None` for a server without one.
     pub counter: Option<CounterConfig>,
+    /// The counters that come into being when they are first counted on.
+    pub on_demand: OnDemand,
+    /// How many of them one source address may make in an hour.
+    pub new_counters_per_address: usize,
     /// How long the server goes on after it was told to stop, while `/readyz` says that it stops, so
     /// that a load balancer notices.
     pub drain_delay: Duration,
@@ -105,6 +110,8 @@ impl Default for Config {
             nats: None,
             nats_login: NatsLogin::default(),
             counter: None,
+            on_demand: OnDemand::default(),
+            new_counters_per_address: ADDRESS_COUNTERS,
             drain_delay: Duration::ZERO,
             realm: broker::Config::default(),
             outbox_bytes: limits::SIGNAL_OUTBOX_BYTES,

@@ -298,7 +298,7 @@ mod tests {
     async fn start(store: PathBuf, stop: &CancellationToken) -> SocketAddr {
         let (config, tasks, tally) = (Config::default(), TaskTracker::new(), Arc::default());
         let counter = CounterConfig { store, names: vec!["world".parse().expect("a name")] };
-        let opened = Opened::new(&counter).expect("the store is new");
+        let opened = Opened::new(&counter, &config.on_demand).expect("the store is new");
         let (counter, thread) = opened.start(&config, Readiness::default(), stop.clone(), &tasks);
         let realm = Arc::new(Realm::new(config.realm.clone(), 1_000, Arc::clone(&tally)));
         let counting = Counting::new(counter, realm, &config);

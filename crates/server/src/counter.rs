@@ -9,18 +9,21 @@ mod bus;
 mod change;
 mod checkpoints;
 mod counting;
+mod followers;
 mod handle;
 mod live;
+mod new_names;
 mod page;
 mod problem;
 mod routes;
+mod selection;
 mod store;
 mod thread;
 mod worker;
 
 use std::path::PathBuf;
 
-use ::counter::{CounterName, RestoreError};
+use ::counter::{CounterName, OnDemand, RestoreError};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -39,12 +42,16 @@ use self::worker::Worker;
 use crate::config::Config;
 use crate::health::Readiness;
 
+/// How many counters one address may make in an hour, unless the operator says otherwise. A visitor
+/// makes one for each page that nobody has seen before.
+pub(crate) const ADDRESS_COUNTERS: usize = 1_000;
+
 /// The world counter's settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CounterConfig {
     /// The file with the counts. It is created if there is none.
     pub store: PathBuf,
-    /// The names of the counters.
+    /// The names of the counters that exist from the start. `/counter` means the first.
     pub names: Vec<CounterName>,
 }
 
@@ -77,8 +84,8 @@ pub(crate) struct Opened {
 
 impl Opened {
     /// Opens the store. An error tells the operator what is wrong with it.
-    pub(crate) fn new(config: &CounterConfig) -> Result<Self, CounterError> {
-        let (worker, counter, messages) = Worker::open(config)?;
+    pub(crate) fn new(config: &CounterConfig, on_demand: &OnDemand) -> Result<Self, CounterError> {
+        let (worker, counter, messages) = Worker::open(config, on_demand)?;
         Ok(Self { worker, counter, messages })
     }
 

@@ -15,6 +15,8 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 
+use crate::counter::JSON;
+
 /// The conditions that `/readyz` reports. Clones share them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Readiness(Arc<Flags>);
@@ -65,6 +67,11 @@ impl Readiness {
 /// The two routes.
 pub(crate) fn routes(readiness: Readiness) -> Router {
     Router::new().route("/healthz", get("ok")).route("/readyz", get(ready)).with_state(readiness)
+}
+
+/// `/health`, below the server's path: `/healthz` as JSON, where clients of a counter look for it.
+pub(crate) async fn serve() -> Response {
+    (JSON, r#"{"status":"ok"}"#).into_response()
 }
 
 async fn ready(State(readiness): State<Readiness>, RawQuery(query): RawQuery) -> Response {

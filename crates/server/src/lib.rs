@@ -8,8 +8,8 @@
 //! | `/ice` | the ICE servers, with credentials for those that relay |
 //! | `/invite.json` | the addresses at which other machines on the local network can open the app |
 //! | `/qr.svg` | a link as a QR code |
-//! | `/counters/…`, `/nodes`, `/openapi.json` | the world counter, if there is a store |
-//! | `/healthz`, `/readyz` | whether the server runs, and whether everything works |
+//! | `/counters/…`, `/live`, `/embed.js` and what else `/openapi.json` names | the world counter, if there is a store |
+//! | `/health`, `/healthz`, `/readyz` | whether the server runs, and whether everything works |
 //! | `/readyz?local` | for balancers: whether new clients should come here |
 //! | other paths | the app's files, which release builds embed |
 //!

@@ -4,6 +4,7 @@
 //! It has a port of its own (`--metrics`), so that a proxy in front of the server does not publish
 //! it by accident. Everything is read at the moment of the request; nothing is sampled.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -60,7 +61,7 @@ async fn serve(
     }
     if let Some(counter) = counter {
         let status = counter.status().clone();
-        describe_counter(&mut registry, &status);
+        describe_counter(&mut registry, &status, &counter);
     }
     describe_process(&mut registry);
     let mut text = String::new();
@@ -156,11 +157,12 @@ fn describe_nodes(registry: &mut Registry, nodes: &NodeStatistics) {
     );
 }
 
-fn describe_counter(registry: &mut Registry, status: &Status) {
+fn describe_counter(registry: &mut Registry, status: &Status, counter: &WorldCounter) {
     let numbers = status.numbers;
     gauges(
         registry,
         [
+            ("seesaw_counters", "Counters that this node keeps", status.counters),
             ("seesaw_counter_ready", "Whether the world counter can count", status.is_ready.into()),
             ("seesaw_counter_nodes", "Other nodes of the world counter", status.nodes.len()),
             ("seesaw_counter_entries", "Counts of nodes, for each counter", numbers.entries),
@@ -171,7 +173,9 @@ fn describe_counter(registry: &mut Registry, status: &Status) {
     let ignored = "Messages and counts of other nodes that were ignored";
     counters(registry, [("seesaw_counter_ignored", ignored, numbers.ignored)]);
     let counted = Family::<[(&str, String); 2], Counter>::default();
-    for (name, value) in &status.values {
+    // Counters that are made on demand are left out: each would be a time series.
+    for name in counter.names().iter().collect::<BTreeSet<_>>() {
+        let value = counter.value(name);
         for (direction, count) in [("up", value.p), ("down", value.n)] {
             let labels = [("counter", name.to_string()), ("direction", direction.to_owned())];
             counted.get_or_create(&labels).inc_by(count);

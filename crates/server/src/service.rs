@@ -114,7 +114,8 @@ impl Server {
         let metrics = metrics.transpose().map_err(StartError::Metrics)?;
         let (tls, acme) = open_tls(&mut config, address)?;
         let tally = Arc::default();
-        let counter = config.counter.as_ref().map(Opened::new).transpose()?;
+        let counter =
+            config.counter.as_ref().map(|it| Opened::new(it, &config.on_demand)).transpose()?;
         Ok(Self { config, listener, address, metrics, tls, acme, tally, counter })
     }
 
@@ -277,6 +278,7 @@ impl Server {
             guarded = guarded.merge(counter::routes(counting, tasks, config));
         }
         let app = Router::new()
+            .route("/health", get(health::serve))
             .route("/invite.json", get(invite::serve).with_state(invitation))
             .route("/ice", get(ice::serve).with_state(Arc::new(config.ice.clone())))
             .route("/qr.svg", get(qr::serve).with_state(realm))

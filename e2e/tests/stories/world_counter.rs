@@ -1,7 +1,36 @@
-//! The world counter in the players' pages.
+//! The world counter in the players' pages, and in a page of another site.
 
 use anyhow::Result;
-use e2e::{round_length, start_match, story};
+use axum::{Router, response::Html, routing::get};
+use e2e::{
+    Player, round_length, start_match, story,
+    wait::{Poll, until},
+};
+use tokio::net::TcpListener;
+
+/// A page with a count of its visits, a button, and a button that counts once for each browser.
+const BLOG: &str = r#"<!doctype html><link rel="icon" href="data:,">
+    <script>const feed = 'a name that the script has too';</script>
+    <script src="SERVERembed.js"></script>
+    <seesaw-counter name="page-visits" visit></seesaw-counter>
+    <seesaw-counter name="page-claps" button>Clap</seesaw-counter>
+    <seesaw-counter name="page-likes" button once>Like</seesaw-counter>"#;
+
+/// Sends each request twice, and loses the answers to the first four.
+const BAD_NETWORK: &str = "const send = fetch;
+    let requests = 0;
+    window.fetch = async (...request) => {
+        await send(...request);
+        const response = await send(...request);
+        if (requests++ < 4) throw new TypeError('the answer is lost');
+        return response;
+    };";
+
+const PRESS_BOTH: &str = "for (const counter of document.querySelectorAll('[button]'))
+    counter.shadowRoot.querySelector('button').click();";
+
+const COUNTS: &str = "return Array.from(document.querySelectorAll('seesaw-counter'),
+    (counter) => counter.shadowRoot.querySelector('[part=count]').textContent);";
 
 /// Each player's page adds its own presses once, also if the page is loaded again.
 #[test]
@@ -24,4 +53,40 @@ fn a_finished_match_is_added_to_the_world_once() -> Result<()> {
         visitor.open_landing_page().await?;
         visitor.wait_for_text("The world has pressed 10 times").await
     })
+}
+
+#[test]
+fn a_page_of_another_origin_counts_each_press_once_and_shows_it_live() -> Result<()> {
+    story(async |testbed| {
+        let store = format!("--store={}", testbed.path("counter").display());
+        let server = testbed.start_server(&[store, "--counters=world,page-*".into()]).await?;
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let blog = format!("http://localhost:{}/", listener.local_addr()?.port());
+        let page = Html(BLOG.replace("SERVER", server.address()));
+        tokio::spawn(axum::serve(listener, Router::new().route("/", get(page))).into_future());
+
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ben.browser().open(&blog).await?;
+        wait_for_counts(ben, ["1", "0", "0"]).await?;
+        ana.browser().add_preload_script(BAD_NETWORK).await?;
+        ana.browser().open(&blog).await?;
+        for _ in 0..3 {
+            ana.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
+        }
+        wait_for_counts(ben, ["2", "3", "1"]).await?;
+
+        ana.browser().reload().await?;
+        ana.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
+        ben.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
+        wait_for_counts(ana, ["3", "5", "2"]).await?;
+        wait_for_counts(ben, ["3", "5", "2"]).await
+    })
+}
+
+async fn wait_for_counts(visitor: &Player, expected: [&str; 3]) -> Result<()> {
+    until(format!("{} to see the counts {expected:?}", visitor.name()), async || {
+        let counts: Vec<String> = visitor.browser().script(COUNTS, Vec::new()).await?;
+        Ok(Poll::ready_if(counts == expected, counts.join(", ")))
+    })
+    .await
 }

@@ -16,12 +16,12 @@ use instant_acme::{
     Identifier, Key, NewOrder, Order, OrderStatus, RetryPolicy,
 };
 use tokio_rustls::rustls::crypto::ring;
-use tokio_rustls::rustls::pki_types::pem::{self, PemObject};
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivatePkcs8KeyDer};
+use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use super::plain_http::Challenges;
 use super::{AcmeConfig, AcmeError};
+use crate::pem_file;
 
 /// How the state of an order is polled. An authority usually validates and issues within seconds.
 const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(120));
@@ -104,12 +104,11 @@ fn roots(file: Option<&Path>) -> Result<RootCertStore, AcmeError> {
     let Some(path) = file else {
         return Ok(RootCertStore { roots: webpki_roots::TLS_SERVER_ROOTS.to_vec() });
     };
-    let unreadable = |source| AcmeError::Roots { path: path.to_owned(), source };
     let mut roots = RootCertStore::empty();
-    for root in CertificateDer::pem_file_iter(path).map_err(unreadable)? {
-        roots.add(root.map_err(unreadable)?)?;
+    for root in pem_file::certificates(path).map_err(AcmeError::Roots)? {
+        roots.add(root)?;
     }
-    if roots.is_empty() { Err(unreadable(pem::Error::NoItemsFound)) } else { Ok(roots) }
+    Ok(roots)
 }
 
 /// A client for HTTP/1.1 over TLS. That of `instant-acme` would add HTTP/2 to the binary.

@@ -2,7 +2,7 @@
 //! on which requests arrive.
 
 use std::fmt::Write as _;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use ::counter::limits::{LEAST_AGE, SLOTS};
@@ -12,6 +12,7 @@ use tokio::time::sleep;
 
 use super::change::Change;
 use super::handle::WorldCounter;
+use super::new_names::NewNames;
 use super::problem::Problem;
 use crate::config::Config;
 use crate::permits::{Permit, Permits};
@@ -38,6 +39,11 @@ const SLOTS_OF_ADDRESS: usize = SLOTS / 4;
 /// limited: they come from so many addresses that no limit for one of them would help.
 const REMEMBERED_SLOTS: usize = 8 * SLOTS;
 
+/// How many counters all connections, and those of one address, may follow besides the first one of
+/// each. One takes up to a kilobyte.
+const FURTHER_NAMES: usize = 250_000;
+const FURTHER_NAMES_OF_ADDRESS: usize = 10_000;
+
 /// The usual length of a value as JSON.
 const JSON_BYTES: usize = 128;
 
@@ -48,6 +54,8 @@ pub(crate) struct Counting {
     realm: Arc<Realm>,
     /// Those who follow a counter. Connections of a proxy have no limit for each client.
     subscribers: Arc<Permits>,
+    further_names: Arc<Permits>,
+    new_names: Arc<Mutex<NewNames>>,
     /// Those who have begun a hand-off within [`LEAST_AGE`].
     slots: Arc<Permits>,
 }
@@ -57,13 +65,27 @@ impl Counting {
         // The number of connections bounds the total.
         let subscribers = Permits::new(usize::MAX, config.max_connections_per_address);
         let slots = Permits::new(REMEMBERED_SLOTS, SLOTS_OF_ADDRESS);
-        Self { counter, realm, subscribers, slots }
+        let further_names = Permits::new(FURTHER_NAMES, FURTHER_NAMES_OF_ADDRESS);
+        let new_names = Arc::new(Mutex::new(NewNames::new(config.new_counters_per_address)));
+        Self { counter, realm, subscribers, further_names, new_names, slots }
     }
 
-    /// The name of a counter of the configuration.
+    /// The name of a counter that the configuration allows.
     pub(crate) fn name(&self, text: &str) -> Result<CounterName, Problem> {
-        let name = text.parse().ok().filter(|name| self.counter.has(name));
-        name.ok_or(Problem::UnknownCounter)
+        let name = text.parse().map_err(|_| Problem::unknown(text))?;
+        if self.counter.node().allows(&name) { Ok(name) } else { Err(Problem::unknown(text)) }
+    }
+
+    /// Lets a source count on a name. It may make only some counters.
+    pub(super) fn admit_name(&self, source: Source, name: &CounterName) -> Result<(), Problem> {
+        if !self.counter.node().is_new(name).map_err(Problem::Refused)? {
+            return Ok(());
+        }
+        let taken = self.new_names.lock().unwrap_or_else(PoisonError::into_inner).take(source);
+        taken.map_err(|(wait, most)| {
+            self.realm.count_refused(Limit::RequestsOfAddress);
+            Problem::NewNames { wait, most }
+        })
     }
 
     /// Charges a source for `presses`, if it can pay.
@@ -78,9 +100,16 @@ impl Counting {
         self.realm.charge(source, charged_bytes(0) * frames).err().unwrap_or_default()
     }
 
-    /// The right to follow a counter, for as long as the client does.
-    pub(super) fn admit_subscriber(&self, source: Source) -> Result<Permit, Problem> {
-        self.subscribers.acquire(Some(source)).map_err(|refusal| {
+    /// The right to follow some counters on one connection, for as long as the client does.
+    pub(super) fn admit_subscriber(
+        &self,
+        source: Source,
+        names: usize,
+    ) -> Result<Vec<Permit>, Problem> {
+        let further = (1..names).map(|_| &self.further_names);
+        let permits =
+            [&self.subscribers].into_iter().chain(further).map(|it| it.acquire(Some(source)));
+        permits.collect::<Result<_, _>>().map_err(|refusal| {
             self.realm.count_refused(refusal);
             Problem::Subscribers
         })
@@ -126,6 +155,7 @@ impl Counting {
         }
         let for_key = if key.is_some() { KEY_PRESSES } else { 0 };
         self.charge(source, amount + for_key)?;
+        self.admit_name(source, &counter)?;
         let name = counter.clone();
         let add = |request| Input::Add { request, counter, amount, direction, key };
         match self.ask(add).await? {
@@ -145,27 +175,21 @@ pub(crate) fn value_json(name: &CounterName, value: Value) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
     use std::net::IpAddr;
 
     use serde_json::json;
     use tokio::sync::mpsc;
 
     use super::*;
-    use crate::counter::Status;
 
     /// A counter that answers nothing.
     fn counting() -> Counting {
         let realm = Realm::new(broker::Config::default(), 1_000, Arc::default());
-        let status = Status {
-            incarnation: ::counter::Incarnation(1),
-            values: BTreeMap::new(),
-            nodes: Vec::new(),
-            numbers: ::counter::Numbers::default(),
-            is_ready: true,
-            noted: std::time::Instant::now(),
-        };
-        let counter = WorldCounter::new(mpsc::channel(1).0, BTreeMap::new(), status);
+        let (config, now) =
+            (::counter::Config::new(Vec::new()), protocol::time::Instant::default());
+        let node =
+            ::counter::Node::new(config, ::counter::Incarnation(1), [], now).expect("no rows");
+        let counter = WorldCounter::new(mpsc::channel(1).0, node, Vec::new());
         Counting::new(counter, Arc::new(realm), &Config::default())
     }
 

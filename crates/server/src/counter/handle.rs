@@ -1,16 +1,16 @@
-//! The part of the counter that the handlers of requests use: its last values, and a way to reach
+//! The part of the counter that the handlers of requests use: its values, and a way to reach
 //! the [`Worker`](super::Worker).
 
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use ::counter::{
-    Answer, CounterName, Incarnation, Input, NodeStatus, Numbers, Refusal, RequestId, Value,
+    Answer, CounterName, Incarnation, Input, Node, NodeStatus, Numbers, Refusal, RequestId, Value,
 };
 use tokio::sync::{mpsc, oneshot, watch};
 
+use super::followers::Followers;
 use super::live::Update;
 
 /// The answer to a request, or why it was refused.
@@ -31,7 +31,9 @@ pub(crate) struct WorldCounter(Arc<Shared>);
 struct Shared {
     inbox: mpsc::Sender<Work>,
     next_request: AtomicU64,
-    updates: BTreeMap<CounterName, watch::Receiver<Update>>,
+    names: Vec<CounterName>,
+    node: Mutex<Node>,
+    followers: Mutex<Followers>,
     status: Mutex<Status>,
 }
 
@@ -39,23 +41,22 @@ struct Shared {
 #[derive(Clone, Debug)]
 pub(crate) struct Status {
     pub(crate) incarnation: Incarnation,
-    pub(crate) values: BTreeMap<CounterName, Value>,
+    /// How many counters the node keeps.
+    pub(crate) counters: usize,
     /// The other nodes, as of `noted`.
     pub(crate) nodes: Vec<NodeStatus>,
     pub(crate) numbers: Numbers,
     pub(crate) is_ready: bool,
-    /// When everything but the values was noted.
+    /// When all this was noted.
     pub(crate) noted: Instant,
 }
 
 impl WorldCounter {
-    pub(crate) fn new(
-        inbox: mpsc::Sender<Work>,
-        updates: BTreeMap<CounterName, watch::Receiver<Update>>,
-        status: Status,
-    ) -> Self {
-        let (next_request, status) = (AtomicU64::new(0), Mutex::new(status));
-        Self(Arc::new(Shared { inbox, next_request, updates, status }))
+    /// `names` are those of the configuration.
+    pub(crate) fn new(inbox: mpsc::Sender<Work>, node: Node, names: Vec<CounterName>) -> Self {
+        let (status, node) = (Mutex::new(Status::of(&node)), Mutex::new(node));
+        let (next_request, followers) = (AtomicU64::new(0), Mutex::default());
+        Self(Arc::new(Shared { inbox, next_request, names, node, followers, status }))
     }
 
     /// Sends the node a request, and waits until the answer is durable. `None` if the server stops
@@ -73,23 +74,53 @@ impl WorldCounter {
         self.0.inbox.send(Work { input, reply: None }).await.is_ok()
     }
 
-    /// Whether there is a counter of this name.
-    pub(crate) fn has(&self, name: &CounterName) -> bool {
-        self.0.updates.contains_key(name)
+    /// The names of the configuration, without those that only a pattern allows.
+    pub(crate) fn names(&self) -> &[CounterName] {
+        &self.0.names
     }
 
-    /// The value of a counter; `None` if there is no counter of this name.
-    pub(crate) fn value(&self, name: &CounterName) -> Option<Value> {
-        self.status().values.get(name).copied()
+    /// The value of a counter; zero if there is none of this name.
+    pub(crate) fn value(&self, name: &CounterName) -> Value {
+        self.node().value(name).unwrap_or_default()
     }
 
-    /// The updates of a counter; `None` if there is no counter of this name.
-    pub(crate) fn subscribe(&self, name: &CounterName) -> Option<watch::Receiver<Update>> {
-        self.0.updates.get(name).cloned()
+    /// The updates of a counter; `None` if the server stops.
+    pub(super) fn subscribe(&self, name: &CounterName) -> Option<watch::Receiver<Update>> {
+        // The value is read within the lock, so that no change is published between the two.
+        let mut followers = self.followers();
+        followers.follow(name, self.value(name))
     }
 
-    /// The latest status that the node announced. Nothing panics while it is locked.
+    /// The node, which only the worker changes. It shows only what is durable, and is not locked during a
+    /// commit. Whoever has it must not lock anything else.
+    pub(super) fn node(&self) -> MutexGuard<'_, Node> {
+        locked(&self.0.node)
+    }
+
+    pub(super) fn followers(&self) -> MutexGuard<'_, Followers> {
+        locked(&self.0.followers)
+    }
+
+    /// The latest status that the node announced.
     pub(crate) fn status(&self) -> MutexGuard<'_, Status> {
-        self.0.status.lock().unwrap_or_else(PoisonError::into_inner)
+        locked(&self.0.status)
     }
+}
+
+impl Status {
+    pub(super) fn of(node: &Node) -> Self {
+        Self {
+            incarnation: node.incarnation(),
+            counters: node.counter_count(),
+            nodes: node.nodes().collect(),
+            numbers: node.numbers(),
+            is_ready: node.is_ready(),
+            noted: Instant::now(),
+        }
+    }
+}
+
+/// After a panic of the worker the last values can still be read.
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

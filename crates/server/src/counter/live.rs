@@ -1,4 +1,4 @@
-//! Sends a counter's value to subscribers whenever it changes, over a WebSocket or as server-sent
+//! Sends the values of counters to subscribers whenever they change, over a WebSocket or as server-sent
 //! events.
 //!
 //! All subscribers share the bytes of an update. One that reads slowly misses updates and then gets
@@ -11,7 +11,7 @@ use std::time::Duration;
 use axum::body::{Body, Bytes};
 use axum::http::header;
 use axum::response::{IntoResponse, Response};
-use futures_util::stream;
+use futures_util::stream::{self, BoxStream, SelectAll, StreamExt};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout_at};
@@ -42,18 +42,33 @@ impl Update {
     }
 }
 
-/// The present value and each later one, as server-sent events, until `end` or until the sender is
-/// dropped. A browser then subscribes again. The permit is kept as long as the stream.
-pub(crate) fn events(
-    mut updates: watch::Receiver<Update>,
-    end: Instant,
-    permit: Permit,
-) -> Response {
-    updates.mark_changed();
-    let events = stream::unfold((updates, permit), move |(mut updates, permit)| async move {
-        timeout_at(end, updates.changed()).await.ok()?.ok()?;
-        let event = updates.borrow_and_update().event.clone();
-        Some((Ok::<_, Infallible>(event), (updates, permit)))
+/// The updates of some counters: the present value of each, and every later one. They end when the
+/// counter stops.
+pub(crate) struct Updates(SelectAll<BoxStream<'static, Update>>);
+
+impl Updates {
+    /// The permits are kept as long as the updates.
+    pub(crate) fn new(
+        counters: impl IntoIterator<Item = (watch::Receiver<Update>, Permit)>,
+    ) -> Self {
+        let of_one = |(mut updates, permit): (watch::Receiver<Update>, Permit)| {
+            updates.mark_changed();
+            let stream = stream::unfold((updates, permit), |(mut updates, permit)| async move {
+                updates.changed().await.ok()?;
+                let update = updates.borrow_and_update().clone();
+                Some((update, (updates, permit)))
+            });
+            stream.boxed()
+        };
+        Self(stream::select_all(counters.into_iter().map(of_one)))
+    }
+}
+
+/// Sends the updates as server-sent events, until `end`. A browser then subscribes again.
+pub(crate) fn events(Updates(updates): Updates, end: Instant) -> Response {
+    let events = stream::unfold(updates, move |mut updates| async move {
+        let update = timeout_at(end, updates.next()).await.ok()??;
+        Some((Ok::<_, Infallible>(update.event), updates))
     });
     let headers = [
         (header::CONTENT_TYPE, "text/event-stream"),
@@ -66,25 +81,23 @@ pub(crate) fn events(
     (headers, Body::from_stream(events)).into_response()
 }
 
-/// Sends the present value and each later one over a WebSocket, until the client leaves or the
-/// sender is dropped. `unread` is what arrived after the handshake. `charge` charges the client for a number of
+/// Sends the updates over a WebSocket, until the client leaves or the counter
+/// stops. `unread` is what arrived after the handshake. `charge` charges the client for a number of
 /// frames, and returns how long nothing more is read of a client that sends too many.
 pub(crate) async fn socket<S: AsyncRead + AsyncWrite + Unpin>(
     mut stream: S,
     unread: Vec<u8>,
-    mut updates: watch::Receiver<Update>,
+    Updates(mut updates): Updates,
     charge: impl Fn(usize) -> Duration,
 ) {
-    updates.mark_changed();
     let mut client = Client { decoder: Decoder::default(), unread };
     let mut readable = Instant::now();
     let closing = loop {
         tokio::select! {
-            changed = updates.changed() => {
-                if changed.is_err() {
+            update = updates.next() => {
+                let Some(Update { frame, .. }) = update else {
                     break Some(CloseFrame::new(1012, "the server restarts"));
-                }
-                let frame = updates.borrow_and_update().frame.clone();
+                };
                 if write(&mut stream, &frame).await.is_err() {
                     return;
                 }

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use ::counter::Refusal;
+use ::counter::{CounterName, InvalidName, Refusal};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
 use super::routes::{BODY_BYTES, JSON};
+use super::selection::{LONGEST_PAGE, NAMES};
 
 /// When a client may try again if something is busy or taken.
 const RETRY: Duration = Duration::from_secs(1);
@@ -18,8 +19,22 @@ const QUOTED_CHARACTERS: usize = 40;
 /// Why a request fails. The texts are for the client's engineer.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Problem {
-    #[error("there is no counter of this name")]
-    UnknownCounter,
+    #[error("there is no counter of the name `{0}`, and `--counters` has no pattern for it")]
+    UnknownCounter(String),
+    #[error("there is no counter of the name `{0}`: {InvalidName}")]
+    InvalidName(String),
+    #[error("this path means the first name of `--counters`, which has only patterns")]
+    NoFirstCounter,
+    #[error("`names` takes 1 to {NAMES} names, separated by commas, and no other parameter")]
+    Names,
+    #[error("`limit` is not a whole number from 1 to {LONGEST_PAGE}")]
+    Limit,
+    #[error("`prefix` is how the names begin, without `*`")]
+    Prefix,
+    #[error(
+        "this address has made {most} counters in this hour, which is its limit (`--address-counters`)"
+    )]
+    NewNames { wait: Duration, most: usize },
     #[error("`amount` is not a whole number from 1 on")]
     Amount,
     #[error("`Idempotency-Key` is not 1 to 64 visible ASCII characters")]
@@ -51,6 +66,15 @@ impl Problem {
         Self::Parameter { given: given.chars().take(QUOTED_CHARACTERS).collect(), known }
     }
 
+    pub(super) fn unknown(name: &str) -> Self {
+        let is_valid = name.parse::<CounterName>().is_ok();
+        if is_valid {
+            Self::UnknownCounter(name.to_owned())
+        } else {
+            Self::InvalidName(name.to_owned())
+        }
+    }
+
     /// Whether the connection ends after the response.
     pub(crate) const fn is_last(&self) -> bool {
         matches!(self, Self::TooMany(_))
@@ -58,15 +82,22 @@ impl Problem {
 
     pub(crate) fn status(&self) -> StatusCode {
         match self {
-            Self::UnknownCounter | Self::Refused(Refusal::UnknownCounter) => StatusCode::NOT_FOUND,
+            Self::UnknownCounter(_)
+            | Self::InvalidName(_)
+            | Self::NoFirstCounter
+            | Self::Refused(Refusal::UnknownCounter) => StatusCode::NOT_FOUND,
             Self::TooLong => StatusCode::PAYLOAD_TOO_LARGE,
             Self::Slow => StatusCode::REQUEST_TIMEOUT,
-            Self::TooMany(_) | Self::Subscribers | Self::Refused(Refusal::TooFast { .. }) => {
-                StatusCode::TOO_MANY_REQUESTS
-            }
-            Self::Refused(Refusal::KeyReused | Refusal::Overflow | Refusal::InvalidClient) => {
-                StatusCode::CONFLICT
-            }
+            Self::TooMany(_)
+            | Self::NewNames { .. }
+            | Self::Subscribers
+            | Self::Refused(Refusal::TooFast { .. }) => StatusCode::TOO_MANY_REQUESTS,
+            Self::Refused(
+                Refusal::KeyReused
+                | Refusal::Overflow
+                | Refusal::InvalidClient
+                | Refusal::TooManyCounters { .. },
+            ) => StatusCode::CONFLICT,
             Self::Refused(Refusal::Busy | Refusal::NotStored | Refusal::OldStore)
             | Self::Stopping => StatusCode::SERVICE_UNAVAILABLE,
             _ => StatusCode::BAD_REQUEST,
@@ -76,7 +107,9 @@ impl Problem {
     /// After how many seconds the same request may succeed, if waiting helps.
     pub(crate) fn retry_after(&self) -> Option<u64> {
         let wait = match self {
-            Self::TooMany(wait) | Self::Refused(Refusal::TooFast { retry_after: wait }) => *wait,
+            Self::TooMany(wait)
+            | Self::NewNames { wait, .. }
+            | Self::Refused(Refusal::TooFast { retry_after: wait }) => *wait,
             Self::Subscribers => RETRY,
             _ if self.status() == StatusCode::SERVICE_UNAVAILABLE => RETRY,
             _ => return None,
@@ -86,7 +119,16 @@ impl Problem {
 
     /// The body of the response.
     pub(crate) fn json(&self) -> String {
-        json!({ "error": self.to_string() }).to_string()
+        match self {
+            Self::UnknownCounter(name) | Self::InvalidName(name) => {
+                json!({ "error": self.to_string(), "name": name })
+            }
+            Self::Refused(Refusal::TooManyCounters { .. }) => {
+                json!({ "error": format!("{self} (`--max-counters`)") })
+            }
+            _ => json!({ "error": self.to_string() }),
+        }
+        .to_string()
     }
 }
 

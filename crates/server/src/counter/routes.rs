@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use ::counter::{Answer, ClientView, Direction, Input, Value};
+use ::counter::{Answer, ClientView, CounterName, Direction, Input, Value};
 use axum::body::{Body, Bytes, to_bytes};
-use axum::extract::{Path, RawQuery, Request, State};
+use axum::extract::{FromRequestParts, RawPathParams, RawQuery, Request, State};
+use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
@@ -16,8 +17,9 @@ use tokio_util::task::TaskTracker;
 
 use super::change::Change;
 use super::counting::{Counting, value_json};
-use super::live;
+use super::live::{self, Updates};
 use super::problem::Problem;
+use super::selection::Selection;
 use crate::config::Config;
 use crate::etag::is_known;
 use crate::{text_file, upgrade};
@@ -30,6 +32,18 @@ const SEND_BUFFER_BYTES: usize = 4_096;
 
 /// The description of these routes for programs.
 const OPENAPI: &str = include_str!("openapi.json");
+
+/// The script for other pages, inside a function, and its headers: any site may load it.
+const EMBED: &str = concat!("(() => {'use strict';", include_str!("embed.js"), "})();\n");
+const EMBED_HEADERS: [(HeaderName, &str); 3] = [
+    (header::CONTENT_TYPE, "text/javascript; charset=utf-8"),
+    (header::CACHE_CONTROL, "max-age=3600"),
+    (HeaderName::from_static("cross-origin-resource-policy"), "cross-origin"),
+];
+
+/// The charge for each counter that a request follows, in presses: about as much as for a request. A
+/// counter stays among the followed ones for a second after its last subscriber.
+const FOLLOW_PRESSES: u64 = 25;
 
 /// The headers of every answer that counts.
 pub(crate) const JSON: [(HeaderName, &str); 2] =
@@ -52,15 +66,38 @@ impl CounterState {
     }
 }
 
+/// The counter that the path names, or the first of the configuration if it names none.
+struct Name(CounterName);
+
+impl FromRequestParts<CounterState> for Name {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, state: &CounterState) -> Result<Self, Problem> {
+        let Ok(params) = RawPathParams::from_request_parts(parts, state).await else {
+            return Err(Problem::unknown(parts.uri.path()));
+        };
+        let first =
+            || state.counting.counter.names().first().cloned().ok_or(Problem::NoFirstCounter);
+        let named = params.iter().find(|(key, _)| *key == "name");
+        named.map_or_else(first, |(_, name)| state.counting.name(name)).map(Self)
+    }
+}
+
 /// The routes. The origins of the configuration say which pages may use them.
 pub(crate) fn routes(counting: Counting, tasks: TaskTracker, config: &Config) -> Router {
     let (body_timeout, stream_lifetime) = (config.head_timeout, config.connection_lifetime);
     Router::new()
+        .route("/counter", get(read))
+        .route("/increment", post(add).layer(Extension(Direction::Up)))
+        .route("/decrement", post(add).layer(Extension(Direction::Down)))
+        .route("/counters", get(list))
         .route("/counters/{name}", get(read))
         .route("/counters/{name}/increment", post(add).layer(Extension(Direction::Up)))
         .route("/counters/{name}/decrement", post(add).layer(Extension(Direction::Down)))
         .route("/counters/{name}/handoff", post(hand_off))
-        .route("/counters/{name}/live", get(subscribe))
+        .route("/counters/{name}/live", get(follow_one))
+        .route("/live", get(follow_several))
+        .route("/embed.js", get((EMBED_HEADERS, EMBED)))
         .route("/nodes", get(nodes))
         .route("/openapi.json", get((JSON, OPENAPI)))
         .with_state(CounterState { counting, body_timeout, stream_lifetime, tasks })
@@ -68,11 +105,10 @@ pub(crate) fn routes(counting: Counting, tasks: TaskTracker, config: &Config) ->
 
 async fn read(
     State(state): State<CounterState>,
-    Path(name): Path<String>,
+    Name(name): Name,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let name = state.counting.name(&name)?;
-    let value = state.counting.counter.value(&name).ok_or(Problem::UnknownCounter)?;
+    let value = state.counting.counter.value(&name);
     // Weak, because the ages of the nodes are not in it.
     let etag = format!("W/\"{}-{}\"", value.p, value.n);
     let caching = [(header::ETAG, &*etag), (header::CACHE_CONTROL, "no-cache")];
@@ -94,12 +130,11 @@ async fn add(
     State(state): State<CounterState>,
     Extension(source): Extension<Source>,
     Extension(direction): Extension<Direction>,
-    Path(name): Path<String>,
+    Name(name): Name,
     RawQuery(query): RawQuery,
     headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
-    let name = state.counting.name(&name)?;
     let change = Change::read(query.as_deref(), &headers, &state.read_body(body).await?)?;
     Ok((JSON, state.counting.add(source, name, change, direction).await?).into_response())
 }
@@ -107,14 +142,14 @@ async fn add(
 async fn hand_off(
     State(state): State<CounterState>,
     Extension(source): Extension<Source>,
-    Path(name): Path<String>,
+    Name(counter): Name,
     body: Body,
 ) -> Result<Response, Problem> {
-    let counter = state.counting.name(&name)?;
     let body = text_file::decode(&state.read_body(body).await?).unwrap_or_default();
     let view: ClientView = serde_json::from_str(&body).map_err(Problem::View)?;
     state.counting.charge(source, view.presses())?;
     if view.amount != Value::default() {
+        state.counting.admit_name(source, &counter)?;
         state.counting.reserve_slot(source)?;
     }
     match state.counting.ask(|request| Input::HandOff { request, counter, view }).await? {
@@ -126,23 +161,74 @@ async fn hand_off(
     }
 }
 
-/// The updates of a counter: over a WebSocket if the client asks for one, else as server-sent events.
-async fn subscribe(
-    State(CounterState { counting, stream_lifetime, tasks, .. }): State<CounterState>,
+/// Several counters: those that are named, or a page of those with a prefix.
+async fn list(
+    State(CounterState { counting, .. }): State<CounterState>,
     Extension(source): Extension<Source>,
-    Path(name): Path<String>,
+    RawQuery(query): RawQuery,
+) -> Result<Response, Problem> {
+    let (values, next) = match Selection::read(query.as_deref())? {
+        Selection::Names(names) => {
+            let read = |name: &String| {
+                counting.name(name).map(|it| (it.clone(), counting.counter.value(&it)))
+            };
+            (names.iter().map(read).collect::<Result<Vec<_>, _>>()?, None)
+        }
+        Selection::Page { prefix, after, limit } => {
+            let node = counting.counter.node();
+            let mut all = node.values(&prefix, &after).map(|(name, value)| (name.clone(), value));
+            let page: Vec<_> = all.by_ref().take(limit).collect();
+            let next = all.next().and(page.last()).map(|(name, _)| name.clone());
+            (page, next)
+        }
+    };
+    // Writing a value takes about as long as counting a press.
+    counting.charge(source, values.len() as u64)?;
+    let values: Vec<_> = values.iter().map(|(name, value)| value_json(name, *value)).collect();
+    let body = format!(r#"{{"counters":[{}],"next":{}}}"#, values.join(","), json!(next));
+    Ok((JSON, body).into_response())
+}
+
+async fn follow_one(
+    State(state): State<CounterState>,
+    Extension(source): Extension<Source>,
+    Name(name): Name,
+    request: Request,
+) -> Result<Response, Problem> {
+    follow(state, source, &[name], request)
+}
+
+async fn follow_several(
+    State(state): State<CounterState>,
+    Extension(source): Extension<Source>,
+    request: Request,
+) -> Result<Response, Problem> {
+    let Selection::Names(names) = Selection::read(request.uri().query())? else {
+        return Err(Problem::Names);
+    };
+    let names: Vec<_> =
+        names.iter().map(|name| state.counting.name(name)).collect::<Result<_, _>>()?;
+    state.counting.charge(source, FOLLOW_PRESSES * names.len() as u64)?;
+    follow(state, source, &names, request)
+}
+
+/// The updates of counters: over a WebSocket if the client asks for one, else as server-sent events.
+fn follow(
+    CounterState { counting, stream_lifetime, tasks, .. }: CounterState,
+    source: Source,
+    names: &[CounterName],
     mut request: Request,
 ) -> Result<Response, Problem> {
-    let updates = counting.counter.subscribe(&counting.name(&name)?);
-    let updates = updates.ok_or(Problem::UnknownCounter)?;
-    let subscriber = counting.admit_subscriber(source)?;
+    let permits = counting.admit_subscriber(source, names.len())?;
+    let counters: Option<Vec<_>> =
+        names.iter().map(|name| counting.counter.subscribe(name)).collect();
+    let updates = Updates::new(counters.ok_or(Problem::Stopping)?.into_iter().zip(permits));
     if !upgrade::is_wanted(request.headers()) {
-        return Ok(live::events(updates, Instant::now() + stream_lifetime, subscriber));
+        return Ok(live::events(updates, Instant::now() + stream_lifetime));
     }
     let serve = move |stream, unread| async move {
-        let charge = |frames| counting.charge_frames(source, frames);
-        live::socket(stream, unread, updates, charge).await;
-        drop(subscriber);
+        live::socket(stream, unread, updates, |frames| counting.charge_frames(source, frames))
+            .await;
     };
     Ok(upgrade::accept(&mut request, SEND_BUFFER_BYTES, &tasks, serve))
 }

@@ -4,17 +4,14 @@
 //! changes durable with one commit, and answers. So the number of commits does not rise with the
 //! number of clients.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::mem::{self, Discriminant};
 use std::pin::pin;
 use std::time::Duration;
 
-use ::counter::{
-    Config, CounterName, Incarnation, Input, Node, Output, RequestId, SoftwareVersion, Value,
-    stored_counters,
-};
+use ::counter::{Config, Incarnation, Input, Node, OnDemand, Output, RequestId, SoftwareVersion};
 use counter_store::{LOG_BYTES, StoreError};
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{mpsc, oneshot};
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -22,9 +19,8 @@ use tracing::{error, info, warn};
 use uuid::Uuid;
 
 use super::checkpoints::{Checkpoints, Due};
-use super::counting::{LARGEST_AMOUNT, value_json};
+use super::counting::LARGEST_AMOUNT;
 use super::handle::{Reply, Status, Work, WorldCounter};
-use super::live::Update;
 use super::store::{self, DiskStore};
 use super::{CounterConfig, CounterError};
 use crate::clock::Clock;
@@ -40,12 +36,15 @@ const OUTBOX: usize = 1_024;
 /// How often the other nodes and the numbers are noted for those who ask.
 const STATUS_INTERVAL: Duration = Duration::from_millis(100);
 
-/// The longest silence towards subscribers. Proxies close a connection after a minute.
-const SILENCE: Duration = Duration::from_secs(20);
+/// How often the followed counters are gone through.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
+
+/// The log of a node with many counters. It has room for the commits between two checkpoints: a log
+/// that is full sooner would have the database write all of its pages several times a second.
+const LARGE_LOG_BYTES: usize = 8 * LOG_BYTES;
 
 /// The node with all that it needs to run.
 pub(crate) struct Worker {
-    node: Node,
     clock: Clock,
     store: DiskStore,
     checkpoints: Checkpoints,
@@ -57,13 +56,14 @@ pub(crate) struct Worker {
     /// Whom to answer.
     waiting: HashMap<u64, oneshot::Sender<Reply>>,
     bus: mpsc::Sender<Vec<u8>>,
-    subscribers: BTreeMap<CounterName, Subscribers>,
+    swept: Instant,
     counter: WorldCounter,
 }
 
-struct Subscribers {
-    updates: watch::Sender<Update>,
-    updated: Instant,
+impl Drop for Worker {
+    fn drop(&mut self) {
+        self.counter.followers().close();
+    }
 }
 
 impl Worker {
@@ -71,32 +71,20 @@ impl Worker {
     /// messages for the other nodes.
     pub(crate) fn open(
         config: &CounterConfig,
+        on_demand: &OnDemand,
     ) -> Result<(Self, WorldCounter, mpsc::Receiver<Vec<u8>>), CounterError> {
-        let (store, rows) = store::open(&config.store, LOG_BYTES)?;
+        let log_bytes = if on_demand.patterns.is_empty() { LOG_BYTES } else { LARGE_LOG_BYTES };
+        let (store, rows) = store::open(&config.store, log_bytes)?;
         let clock = Clock::start();
         let version = SoftwareVersion::new(env!("CARGO_PKG_VERSION"));
-        // The node keeps all counters that it ever had, and the routes show those of the configuration.
-        let mut names = config.names.clone();
-        names.extend(
-            stored_counters(&rows)?.into_iter().filter(|name| !config.names.contains(name)),
-        );
-        let settings = Config { version, largest_amount: LARGEST_AMOUNT, ..Config::new(names) };
-        let node = Node::new(settings, random_incarnation(), rows, clock.now())?;
+        let settings =
+            Config { counters: config.names.clone(), largest_amount: LARGEST_AMOUNT, version };
+        let node =
+            Node::on_demand(settings, on_demand.clone(), random_incarnation(), rows, clock.now())?;
         let (sender, inbox) = mpsc::channel(INBOX);
         let (bus, messages) = mpsc::channel(OUTBOX);
-        let status = status(&node, &config.names);
-        let subscribers: BTreeMap<_, _> = status
-            .values
-            .iter()
-            .map(|(name, value)| {
-                let updates = watch::Sender::new(update(name, *value));
-                (name.clone(), Subscribers { updates, updated: Instant::now() })
-            })
-            .collect();
-        let updates = subscribers.iter().map(|(name, all)| (name.clone(), all.updates.subscribe()));
-        let counter = WorldCounter::new(sender, updates.collect(), status);
+        let counter = WorldCounter::new(sender, node, config.names.clone());
         let worker = Self {
-            node,
             clock,
             store,
             checkpoints: Checkpoints::default(),
@@ -105,7 +93,7 @@ impl Worker {
             inbox,
             waiting: HashMap::new(),
             bus,
-            subscribers,
+            swept: Instant::now(),
             counter: counter.clone(),
         };
         Ok((worker, counter, messages))
@@ -113,12 +101,12 @@ impl Worker {
 
     /// Runs the node until `stop` is cancelled, and closes the store.
     pub(crate) async fn run(mut self, readiness: Readiness, stop: CancellationToken) {
-        info!(node = %self.node.incarnation(), "the counter runs");
+        info!(node = %self.counter.status().incarnation, "the counter runs");
         let mut work = Vec::new();
         // It is kept from turn to turn, because a new timer wakes the thread by a system call.
         let mut timer = pin!(sleep_until(Instant::now()));
         loop {
-            let wake = self.clock.tokio_instant(self.node.next_wake());
+            let wake = self.clock.tokio_instant(self.counter.node().next_wake());
             if timer.deadline() != wake {
                 timer.as_mut().reset(wake);
             }
@@ -126,14 +114,14 @@ impl Worker {
                 biased;
                 () = stop.cancelled() => return,
                 _ = self.inbox.recv_many(&mut work, INBOX) => self.gather(&mut work).await,
-                () = &mut timer => self.node.handle_input(self.clock.now(), Input::Tick),
+                () = &mut timer => self.tell(self.clock.now(), Input::Tick),
             }
             let now = self.clock.now();
             for Work { input, reply } in work.drain(..) {
                 if let Some((RequestId(id), sender)) = reply {
                     self.waiting.insert(id, sender);
                 }
-                self.node.handle_input(now, input);
+                self.tell(now, input);
             }
             let answers = self.carry_out();
             self.note_status(&readiness);
@@ -142,6 +130,7 @@ impl Worker {
                 // The client may have left.
                 let _ = sender.send(result);
             }
+            self.sweep();
             self.checkpoint().await;
         }
     }
@@ -179,7 +168,7 @@ impl Worker {
     /// Carries out what the node wants, and returns its answers.
     fn carry_out(&mut self) -> Vec<(oneshot::Sender<Reply>, Reply)> {
         let mut answers = Vec::new();
-        while let Some(output) = self.node.poll_output() {
+        while let Some(output) = self.next_output() {
             match output {
                 Output::Commit { writes } => {
                     let input = match self.store.commit(writes) {
@@ -199,39 +188,38 @@ impl Worker {
                             Input::CommitFailed
                         }
                     };
-                    self.node.handle_input(self.clock.now(), input);
+                    self.tell(self.clock.now(), input);
                 }
                 Output::Answer { request: RequestId(id), result } => {
                     answers.extend(self.waiting.remove(&id).map(|sender| (sender, result)));
                 }
                 // Without room, the next comparison repairs what is missing.
                 Output::Publish { bytes } => drop(self.bus.try_send(bytes)),
-                Output::Changed { counter, value } => self.publish(&counter, value),
+                // The present value, which a new subscriber may have seen already.
+                Output::Changed { counter, .. } => {
+                    self.counter.followers().publish(&counter, || self.counter.value(&counter));
+                }
                 Output::StoreIsOld => {
                     warn!("the counter's store is an old copy; this node goes on as a new one");
                     let incarnation = random_incarnation();
-                    self.node.handle_input(self.clock.now(), Input::Renew { incarnation });
+                    self.tell(self.clock.now(), Input::Renew { incarnation });
                 }
             }
-        }
-        let mut status = self.counter.status();
-        for (name, value) in &mut status.values {
-            *value = self.node.value(name).unwrap_or_default();
         }
         answers
     }
 
-    /// Tells all subscribers of a counter.
-    fn publish(&mut self, name: &CounterName, value: Value) {
-        if let Some(subscribers) = self.subscribers.get_mut(name) {
-            subscribers.updates.send_replace(update(name, value));
-            subscribers.updated = Instant::now();
-        }
+    fn tell(&self, now: protocol::time::Instant, input: Input) {
+        self.counter.node().handle_input(now, input);
+    }
+
+    fn next_output(&self) -> Option<Output> {
+        self.counter.node().poll_output()
     }
 
     /// Notes what changes without requests, if it was not noted a moment ago.
     fn note_status(&mut self, readiness: &Readiness) {
-        let is_ready = self.node.is_ready();
+        let is_ready = self.counter.node().is_ready();
         if is_ready == self.has_failed {
             self.has_failed = !is_ready;
             readiness.set_counting(is_ready);
@@ -240,38 +228,17 @@ impl Worker {
             }
         }
         let mut status = self.counter.status();
-        if status.is_ready == is_ready && status.noted.elapsed() < STATUS_INTERVAL {
-            return;
-        }
-        status.nodes = self.node.nodes().collect();
-        status.numbers = self.node.numbers();
-        status.incarnation = self.node.incarnation();
-        status.is_ready = is_ready;
-        status.noted = std::time::Instant::now();
-        drop(status);
-        for subscribers in self.subscribers.values_mut() {
-            if subscribers.updated.elapsed() >= SILENCE {
-                subscribers.updates.send_modify(|_| {});
-                subscribers.updated = Instant::now();
-            }
+        if status.is_ready != is_ready || status.noted.elapsed() >= STATUS_INTERVAL {
+            *status = Status::of(&self.counter.node());
         }
     }
-}
 
-fn status(node: &Node, names: &[CounterName]) -> Status {
-    let value = |name: &CounterName| Some((name.clone(), node.value(name)?));
-    Status {
-        incarnation: node.incarnation(),
-        values: names.iter().filter_map(value).collect(),
-        nodes: Vec::new(),
-        numbers: node.numbers(),
-        is_ready: node.is_ready(),
-        noted: std::time::Instant::now(),
+    fn sweep(&mut self) {
+        if self.swept.elapsed() >= SWEEP_INTERVAL {
+            self.counter.followers().sweep();
+            self.swept = Instant::now();
+        }
     }
-}
-
-fn update(name: &CounterName, value: Value) -> Update {
-    Update::new(&value_json(name, value))
 }
 
 /// An id that no node ever had.

@@ -74,6 +74,8 @@ async fn every_response_is_as_described() {
         ("/counters/{name}/increment", "?amount=5", ""),
         ("/counters/{name}/increment", "?amount=-5", ""),
         ("/counters/{name}/decrement", "", ""),
+        ("/increment", "", "amount=2"),
+        ("/decrement", "", "by=2"),
         ("/counters/{name}/handoff", "", &*good),
         ("/counters/{name}/handoff", "", &*bad),
     ];
@@ -87,7 +89,12 @@ async fn every_response_is_as_described() {
         let response = server.get(&format!("/counters/{name}"), &[]).await;
         api.check("/counters/{name}", "get", &response);
     }
-    api.check("/nodes", "get", &server.get("/nodes", &[]).await);
+    for path in ["/nodes", "/counter", "/health", "/embed.js"] {
+        api.check(path, "get", &server.get(path, &[]).await);
+    }
+    for query in ["", "limit=1", "names=world", "names=unknown", "limit=0"] {
+        api.check("/counters", "get", &server.get(&format!("/counters?{query}"), &[]).await);
+    }
     let described = api.0["paths"].as_object().expect("there are paths").len();
-    assert_eq!(described, 6, "the stream of updates has a test of its own");
+    assert_eq!(described, 13, "the streams of updates have tests of their own");
 }

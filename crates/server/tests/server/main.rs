@@ -5,6 +5,7 @@ mod counter;
 mod counter_api;
 mod counter_connections;
 mod counter_faults;
+mod counter_on_demand;
 mod counter_released;
 mod deploy;
 #[cfg(unix)]

@@ -1,0 +1,60 @@
+//! How many counters each address has made in the present hour. No counter is ever removed, so one
+//! address must not be able to use up the room for them.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use broker::Source;
+use tokio::time::Instant;
+
+/// The time after which all addresses begin anew.
+const PERIOD: Duration = Duration::from_hours(1);
+
+/// The most addresses that make counters in one period, which take some 5 MB. Further ones wait.
+const ADDRESSES: usize = 100_000;
+
+#[derive(Debug)]
+pub(super) struct NewNames {
+    most: usize,
+    made: HashMap<Source, usize>,
+    end: Instant,
+}
+
+impl NewNames {
+    /// Each address may make `most` counters in a period.
+    pub(super) fn new(most: usize) -> Self {
+        Self { most, made: HashMap::new(), end: Instant::now() + PERIOD }
+    }
+
+    /// Notes that a source makes a counter. The error is how long it has to wait, and its limit.
+    pub(super) fn take(&mut self, source: Source) -> Result<(), (Duration, usize)> {
+        let now = Instant::now();
+        if now >= self.end {
+            *self = Self::new(self.most);
+        }
+        let has_room =
+            self.made.get(&source).map_or(self.made.len() < ADDRESSES, |it| *it < self.most);
+        if !has_room {
+            return Err((self.end - now, self.most));
+        }
+        *self.made.entry(source).or_default() += 1;
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::IpAddr;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn each_address_has_its_share_in_each_period() {
+        let [one, other] = [1, 2].map(|last| IpAddr::from([192, 0, 2, last]).into());
+        let mut names = NewNames::new(2);
+        let taken = [one, one, one, other].map(|source| names.take(source));
+        assert_eq!(taken, [Ok(()), Ok(()), Err((PERIOD, 2)), Ok(())]);
+        tokio::time::advance(PERIOD).await;
+        assert_eq!(names.take(one), Ok(()));
+    }
+}

@@ -1,0 +1,93 @@
+//! Which counters a request for several of them means.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
+use super::problem::Problem;
+
+/// The most counters that one request names. A head of 16 kB has room for them.
+pub(super) const NAMES: usize = 100;
+
+/// The usual and the greatest number of counters on one page of a list. The latter is some 100 kB.
+const USUAL_PAGE: usize = 100;
+pub(super) const LONGEST_PAGE: usize = 1_000;
+
+/// The parameters of a list, as an error names them.
+const KNOWN: &str = "`names` alone, or `prefix`, `after` and `limit`";
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Selection {
+    /// These, each once, in the order of the request.
+    Names(Vec<String>),
+    /// Up to `limit` of those whose names begin with `prefix` and come after `after`.
+    Page { prefix: String, after: String, limit: usize },
+}
+
+impl Selection {
+    pub(super) fn read(query: Option<&str>) -> Result<Self, Problem> {
+        let (mut names, mut page) = (None, BTreeMap::<&str, Cow<'_, str>>::new());
+        for (name, value) in form_urlencoded::parse(query.unwrap_or_default().as_bytes()) {
+            if name == "names" {
+                add_names(names.get_or_insert_default(), &value)?;
+                continue;
+            }
+            let known = ["prefix", "after", "limit"].into_iter().find(|known| *known == name);
+            let known = known.ok_or_else(|| Problem::parameter(&name, KNOWN))?;
+            if *page.entry(known).or_insert_with(|| value.clone()) != value {
+                return Err(Problem::Twice(known));
+            }
+        }
+        if let Some(names) = names {
+            return if page.is_empty() { Ok(Self::Names(names)) } else { Err(Problem::Names) };
+        }
+        let limit = page.remove("limit").map_or(Some(USUAL_PAGE), |limit| limit.parse().ok());
+        let limit =
+            limit.filter(|limit| (1..=LONGEST_PAGE).contains(limit)).ok_or(Problem::Limit)?;
+        let [prefix, after] =
+            ["prefix", "after"].map(|it| page.remove(it).unwrap_or_default().into_owned());
+        if prefix.contains('*') {
+            return Err(Problem::Prefix);
+        }
+        Ok(Self::Page { prefix, after, limit })
+    }
+}
+
+fn add_names(names: &mut Vec<String>, list: &str) -> Result<(), Problem> {
+    for name in list.split(',').map(str::trim).filter(|name| !name.is_empty()) {
+        if names.iter().all(|known| known != name) {
+            names.push(name.to_owned());
+        }
+        if names.len() > NAMES {
+            return Err(Problem::Names);
+        }
+    }
+    if names.is_empty() { Err(Problem::Names) } else { Ok(()) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_query_selects_names_or_a_page_or_is_refused() {
+        let read =
+            |query: &str| Selection::read(Some(query)).map_err(|problem| problem.to_string());
+        let names = ["b", "a", "c"].map(String::from).to_vec();
+        assert_eq!(read("names=b,+a,&names=c%2Cb"), Ok(Selection::Names(names)));
+        let page = Selection::Page { prefix: "p".into(), after: String::new(), limit: 7 };
+        assert_eq!(read("prefix=p&after=&limit=7"), Ok(page));
+        let many: String = (0..=NAMES).map(|number| format!("{number},")).collect();
+        for (query, cause) in [
+            (&*format!("names={many}"), "1 to 100"),
+            ("names=", "1 to 100"),
+            ("names=a&prefix=b", "no other parameter"),
+            ("limit=1001", "1 to 1000"),
+            ("limit=0", "1 to 1000"),
+            ("limit=1&limit=2", "twice"),
+            ("prefix=page-*", "`*`"),
+            ("page=2", "`page`"),
+        ] {
+            assert!(read(query).is_err_and(|error| error.contains(cause)), "{query}");
+        }
+    }
+}
