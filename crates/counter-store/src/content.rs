@@ -38,6 +38,8 @@ pub(crate) struct Content {
     pub(crate) logged: Logged,
     /// Whether the database needs a log that is not there.
     is_log_lost: bool,
+    /// Whether the database says when it needs its log, which those of version 0.1.0 do not.
+    pub(crate) knows_its_log: bool,
 }
 
 impl Content {
@@ -61,7 +63,9 @@ impl Content {
             Some(table) => table.get(())?.map(|start| start.value()),
             None => None,
         };
-        let needed = match (existing(transaction.open_table(NEEDS))?, start) {
+        let needs = existing(transaction.open_table(NEEDS))?;
+        let knows_its_log = needs.is_some();
+        let needed = match (needs, start) {
             (Some(table), Some(start)) => table.get(start)?.map(|seal| seal.value()),
             _ => None,
         };
@@ -80,7 +84,7 @@ impl Content {
                 None => pairs.remove(&key),
             };
         }
-        Ok(Self { pairs: pairs.into_iter().collect(), start, logged, is_log_lost })
+        Ok(Self { pairs: pairs.into_iter().collect(), start, logged, is_log_lost, knows_its_log })
     }
 
     /// The same if the log is whole.

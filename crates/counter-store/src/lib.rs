@@ -43,5 +43,5 @@ pub use files::{Files, Part};
 pub use log::LOG_BYTES;
 #[doc(hidden)]
 pub use log::check_damaged_log;
-pub use snapshot::read;
+pub use snapshot::{may_lack_log, read};
 pub use store::Store;

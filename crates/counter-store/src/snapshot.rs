@@ -6,7 +6,7 @@
 use std::io;
 
 use redb::backends::InMemoryBackend;
-use redb::{Database, StorageBackend};
+use redb::{Database, DatabaseError, StorageBackend};
 
 use crate::content::{Content, Pair};
 use crate::error::StoreError;
@@ -34,6 +34,25 @@ pub fn read(files: &impl Files) -> Result<Vec<Pair>, StoreError> {
     Err(StoreError::Changing)
 }
 
+/// Whether a store of version 0.1.0 was not closed, and has no log. Such a database does not say whether
+/// it needs one, but most likely it does.
+#[must_use]
+pub fn may_lack_log(files: &impl Files) -> bool {
+    let check = || {
+        if !bytes(files, Part::Log)?.is_empty() {
+            return Ok(false);
+        }
+        let database = bytes(files, Part::Database)?;
+        let opened = Database::builder().open_read_only_with_backend(copy(&database)?);
+        if !matches!(opened, Err(DatabaseError::RepairAborted)) {
+            return Ok(false);
+        }
+        in_memory(&database, &[]).map(|content| !content.knows_its_log && !content.pairs.is_empty())
+    };
+    // Opening the store reports the errors.
+    check().unwrap_or(false)
+}
+
 /// `None` if a server has changed the files meanwhile.
 fn attempt(files: &impl Files) -> Result<Option<Content>, StoreError> {
     let database = bytes(files, Part::Database)?;
@@ -55,9 +74,15 @@ fn attempt(files: &impl Files) -> Result<Option<Content>, StoreError> {
 }
 
 fn in_memory(database: &[u8], log: &[u8]) -> Result<Content, StoreError> {
+    let mut builder = Database::builder();
+    let database =
+        builder.set_check_integrity_on_open(true).create_with_backend(copy(database)?)?;
+    Content::read(&database, log)
+}
+
+fn copy(bytes: &[u8]) -> io::Result<InMemoryBackend> {
     let copy = InMemoryBackend::new();
-    copy.set_len(database.len() as u64)?;
-    copy.write(0, database)?;
-    let copy = Database::builder().set_check_integrity_on_open(true).create_with_backend(copy)?;
-    Content::read(&copy, log)
+    copy.set_len(bytes.len() as u64)?;
+    copy.write(0, bytes)?;
+    Ok(copy)
 }

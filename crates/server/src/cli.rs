@@ -500,7 +500,7 @@ mod tests {
     fn a_refusal_names_its_cause_and_its_variable() {
         for (name, value, cause) in [
             ("PORT", "http", "invalid digit"),
-            ("SEESAW_LAN", "maybe", "maybe"),
+            ("SEESAW_LAN", "maybe", "true or false"),
             ("SEESAW_LISTEN", "127.0.0.1:80", "without a scheme and a port"),
             ("SEESAW_LISTEN", "8080", "no IP address"),
             ("SEESAW_MAX_CONNECTIONS", "0", "refuse everybody"),

@@ -12,7 +12,7 @@ use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 use clap::builder::{BoolishValueParser, TypedValueParser};
-use clap::error::{ContextKind, ContextValue};
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Arg, Command};
 
 /// Variables that count if ours is not set: those of `PeerServer` and of hosting platforms, and the
@@ -162,9 +162,15 @@ impl Words {
             };
             error.insert(kind, ContextValue::String(shown));
         }
-        if let Some(variable) = self.variables.get(option) {
-            let tip = format!("the value is that of the variable {variable}");
-            error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+        let variable = self.variables.get(option);
+        let mut tips = Vec::from_iter(
+            variable.map(|name| format!("the value is that of the variable {name}").into()),
+        );
+        if error.kind() == ErrorKind::TooManyValues {
+            tips.push("a switch may be followed by true or false".into());
+        }
+        if !tips.is_empty() {
+            error.insert(ContextKind::Suggested, ContextValue::StyledStrs(tips));
         }
         error
     }

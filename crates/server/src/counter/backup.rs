@@ -81,6 +81,10 @@ impl CounterCommand {
     ///
     /// If the store or the back-up can't be read or written.
     pub fn run(&self, mut input: impl Read, output: &mut impl Write) -> Result<(), BackupError> {
+        let (Self::Export(option) | Self::Import(option) | Self::Verify(option)) = self;
+        if let Some(doubt) = store::doubt(&option.store) {
+            eprintln!("{doubt}");
+        }
         match self {
             Self::Export(StoreOption { store }) => {
                 let pairs = match store::read(store) {

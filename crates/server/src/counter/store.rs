@@ -45,7 +45,18 @@ pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair
              back, stop it and `counter import` a back-up"
         );
     }
+    if let Some(doubt) = doubt(path) {
+        warn!(store = %path.display(), "{doubt}");
+    }
     Store::open(files, Uuid::new_v4().as_u128(), log_bytes).map_err(UnusableStore::at(path))
+}
+
+/// What may be missing in a store that can be used.
+pub(crate) fn doubt(path: &Path) -> Option<&'static str> {
+    counter_store::may_lack_log(&StoreFiles::at(path)).then_some(
+        "the store was not closed, and its log (its name with `.log`) is missing or empty, so its last \
+         counts may be missing; other nodes or a back-up may have them",
+    )
 }
 
 /// The rows of an existing store, which a server may have open.

@@ -10,6 +10,7 @@ use tempfile::TempDir;
 
 use crate::counter::{config, json, post};
 use crate::counter_faults::command;
+use crate::program::{log, start_with};
 use crate::support::TestServer;
 
 /// The stores, with P and N of `world` and of `visits`.
@@ -80,5 +81,17 @@ async fn an_export_is_the_released_one_and_changes_no_byte() {
         let new = tempfile::tempdir().expect("a temporary folder");
         assert!(command(["counter", "import"], &new.path().join("counter"), &backup).await.0);
         assert_eq!(counts(&TestServer::start(config(new.path()))).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_released_store_that_was_killed_is_not_read_without_its_log_in_silence() {
+    let folder = copy_of("killed");
+    fs::remove_file(folder.path().join("counter.log")).expect("it exists");
+    let path = folder.path().join("counter");
+    let (_, output) = command(["counter", "export"], &path, "").await;
+    let (process, _) = start_with(&[&format!("--store={}", path.display())]).await;
+    for said in [output, log(process).await] {
+        assert!(said.contains("its last counts may be missing"), "{said}");
     }
 }

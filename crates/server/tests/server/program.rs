@@ -103,7 +103,7 @@ async fn an_empty_variable_switches_the_counter_of_the_unit_off() {
 }
 
 /// The log of a program, which ends here.
-async fn log(mut child: Child) -> String {
+pub(crate) async fn log(mut child: Child) -> String {
     child.start_kill().expect("the program runs");
     let output = within(child.wait_with_output()).await.expect("the program can be waited for");
     String::from_utf8(output.stderr).expect("a log is text")
