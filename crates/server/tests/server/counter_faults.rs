@@ -231,12 +231,13 @@ fn crashed(path: &Path) {
 
 #[tokio::test]
 async fn a_damaged_or_lost_log_is_refused_with_a_way_out() {
+    type Fault = fn(&Path) -> std::io::Result<()>;
     let flip = |log: &Path| {
         let mut bytes = std::fs::read(log).expect("a crash leaves it");
         bytes[600] ^= 1;
         std::fs::write(log, bytes)
     };
-    let faults: [(fn(&Path) -> std::io::Result<()>, _, _); 3] = [
+    let faults: [(Fault, _, _); 3] = [
         (flip, "damaged", 2..21),
         (|log| std::fs::remove_file(log), "lost", 1..2),
         (|log| std::fs::write(log, ""), "lost", 1..2),
