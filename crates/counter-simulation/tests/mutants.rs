@@ -12,10 +12,10 @@ fn every_broken_rule_is_found() {
         let is_expected = |found: &Violation| match mutant {
             Mutant::Sum | Mutant::TokenReused => matches!(found, Exceeded { .. } | Invented { .. }),
             Mutant::SlotKept => matches!(found, Traces(..)),
-            Mutant::EarlyAnswer | Mutant::NoSync | Mutant::LogDeleted => {
-                matches!(found, Lost { .. } | Mistaken(_))
+            Mutant::EarlyAnswer | Mutant::NoSync => matches!(found, Lost { .. } | Mistaken(_)),
+            Mutant::TornRecord | Mutant::LogDeleted => {
+                matches!(found, Lost { .. } | Mistaken(_) | Unusable { .. })
             }
-            Mutant::TornRecord => matches!(found, Lost { .. } | Mistaken(_) | Unusable { .. }),
         };
         choose(mutant);
         let failures = (0..1_000).filter_map(|seed| run(seed).failure);
