@@ -1,5 +1,5 @@
 //! The messages between nodes that have more counters than a heartbeat names. They are like those of
-//! [`wire`](crate::wire), under the next version, so that other nodes ignore them.
+//! [`wire`], under the next version, so that other nodes ignore them.
 
 use core::mem;
 
