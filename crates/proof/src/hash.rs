@@ -37,6 +37,8 @@ pub enum Purpose {
     Removal,
     /// A key or a signature of [`ideal`](crate::ideal).
     Ideal,
+    /// A key with which a link encrypts what it sends through the relay.
+    Relay,
 }
 
 impl Purpose {
@@ -59,6 +61,7 @@ impl Purpose {
             Self::Request => b"seesaw:join.",
             Self::Removal => b"seesaw:leave",
             Self::Ideal => b"seesaw:ideal",
+            Self::Relay => b"seesaw:relay",
         }
     }
 }

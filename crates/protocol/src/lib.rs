@@ -1,6 +1,6 @@
 //! The wire formats of Seesaw: the binary messages between peers on data channels ([`peer`]), the
-//! JSON messages between a browser and the signalling server ([`signalling`]), and the
-//! numbers that both ends must agree on ([`limits`]).
+//! JSON messages between a browser and the signalling server ([`signalling`]), what carries
+//! peers' messages through the server ([`relay`], [`transport`]), and the numbers that both ends must agree on ([`limits`]).
 //!
 //! This crate encodes and decodes messages and rejects invalid bytes. When a message is sent, and
 //! who may write what, is decided in the `game` crate.
@@ -29,7 +29,9 @@ pub mod limits;
 pub mod membership;
 pub mod name;
 pub mod peer;
+pub mod relay;
 pub mod settings;
 pub mod signalling;
 pub mod stage;
 pub mod time;
+pub mod transport;

@@ -99,6 +99,10 @@ pub struct Payload {
     pub msg: Option<String>,
 }
 
+/// The `serialization` in the payload of an offer. PeerJS also gives it `reliable`, and the connection's name as its
+/// `label`. No peer reads these, but some servers close the socket of an offer without them.
+pub const SERIALIZATION: &str = "raw";
+
 /// A session description (RFC 8829), as `RTCSessionDescription` is written in JSON.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Description {
