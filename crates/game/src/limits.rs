@@ -47,7 +47,7 @@ pub const STRANGERS: Rate = Rate { burst: 192, per_second: 4 };
 pub const OFFERS: Rate = Rate { burst: 32, per_second: 2 };
 
 /// How long a connection may take, from the offer to open channels. ICE tries all pairs of
-/// candidates within some seconds, and a player that waits learns of the failure in less than ten.
+/// candidates within some seconds.
 pub const LINK_TIMEOUT: Duration = Duration::from_secs(9);
 
 /// How many control messages a link keeps that arrive before both of its channels are open on this
@@ -159,6 +159,13 @@ pub const HOST_ADDRESS_RETRY: Duration = Duration::from_secs(5);
 
 /// How often a player without a host dials again.
 pub const DISCOVERY_RETRY: Duration = Duration::from_secs(2);
+
+/// After how many rounds of dials in a row that were answered, and opened no channels, a newcomer's session ends with
+/// [`Ending::NoRoute`](crate::Ending::NoRoute). One proves nothing: the host's page may have been suspended.
+pub const NO_ROUTE_ROUNDS: u32 = 2;
+
+/// The same if channels were open, which shows that there is a path.
+pub const BROKEN_OFF_ROUNDS: u32 = 4;
 
 /// How often a newcomer dials again while nobody hosts the game.
 pub const ABSENT_RETRY: Duration = Duration::from_secs(5);

@@ -9,7 +9,7 @@ use core::time::Duration;
 
 use protocol::id::{Address, GameId, PlayerId};
 use protocol::limits::SIGNAL_HEARTBEAT;
-use protocol::signalling::{Envelope, Kind, Payload};
+use protocol::signalling::{Candidate, Envelope, Kind, Payload};
 use protocol::time::Instant;
 
 use crate::input::SocketId;
@@ -65,7 +65,7 @@ struct HostSockets {
     wanted: Option<Socket>,
     /// When the next attempt is due.
     retry_at: Option<Instant>,
-    /// How many sockets were closed since one was last opened.
+    /// How many sockets were closed since one last stayed open.
     failures: u32,
 }
 
@@ -129,7 +129,7 @@ impl Signalling {
         self.was_reached
     }
 
-    /// How many times in a row the server could not be reached.
+    /// How many sockets in a row could not be opened, or did not stay open.
     pub(crate) fn failures(&self) -> u32 {
         self.failures
     }
@@ -199,7 +199,6 @@ impl Signalling {
     /// Asks for the host address at once, if that would be due later: the server can be reached again.
     fn retry_host_address(&mut self, now: Instant) {
         if let Some(host) = &mut self.host {
-            host.failures = 0;
             host.retry_at = host.retry_at.map(|at| at.min(now));
         }
     }
@@ -275,6 +274,7 @@ impl Signalling {
             }
         }
         for (socket, address) in beats {
+            self.record_stable(socket);
             let envelope = Envelope::bare(Kind::Heartbeat);
             self.commands.push(Command::Signal { socket, envelope });
             self.commands.push(Command::Signal { socket, envelope: to_oneself(address) });
@@ -282,6 +282,18 @@ impl Signalling {
         for socket in silent {
             self.commands.push(Command::CloseSocket { socket });
             self.handle_closed(now, socket);
+        }
+    }
+
+    /// A socket has stayed open until a heartbeat, so the pauses begin anew. An `OPEN` alone does not show that: a
+    /// server may accept each socket, and close it at its first message.
+    fn record_stable(&mut self, id: SocketId) {
+        if self.own.as_ref().is_some_and(|socket| socket.id == id && socket.is_open) {
+            self.failures = 0;
+        } else if let Some(host) = &mut self.host
+            && host.held.as_ref().is_some_and(|socket| socket.id == id)
+        {
+            host.failures = 0;
         }
     }
 
@@ -300,13 +312,11 @@ impl Signalling {
     fn handle_open(&mut self, now: Instant, id: SocketId) {
         if let Some(socket) = self.own.as_mut().filter(|socket| socket.id == id) {
             if !core::mem::replace(&mut socket.is_open, true) {
-                self.failures = 0;
                 self.was_reached = true;
                 self.retry_host_address(now);
             }
         } else if let Some(host) = &mut self.host {
             if let Some(socket) = host.wanted.take_if(|socket| socket.id == id) {
-                host.failures = 0;
                 if let Some(former) = host.held.replace(socket) {
                     self.commands.push(Command::CloseSocket { socket: former.id });
                 }
@@ -394,9 +404,23 @@ fn next_backoff(seed: &mut u64, failures: u32) -> Duration {
     doubled / 2 + doubled * jitter / 512
 }
 
-/// A message that comes back as soon as its sender has registered this address.
+/// A message that comes back as soon as its sender has registered this address. It has all parts of PeerJS's
+/// candidates, because some servers close the socket of a message with another shape.
 fn to_oneself(address: Address) -> Envelope<Payload> {
-    Envelope { dst: Some(address.to_peer_id()), ..Envelope::bare(Kind::Candidate) }
+    let candidate = Candidate {
+        candidate: "candidate:0 1 udp 1 0.0.0.0 9 typ host".into(),
+        sdp_mid: Some("0".into()),
+        sdp_m_line_index: Some(0),
+        username_fragment: None,
+    };
+    let payload = Payload {
+        connection_type: Some("data".into()),
+        connection_id: Some("dc_self".into()),
+        candidate: Some(candidate),
+        ..Payload::default()
+    };
+    let dst = Some(address.to_peer_id());
+    Envelope { kind: Kind::Candidate, src: None, dst, payload: Some(payload) }
 }
 
 #[cfg(test)]
@@ -453,7 +477,26 @@ mod tests {
             assert_eq!(changes(&mut signalling), (Vec::from([(socket, None)]), Vec::new()));
         }
         receive(&mut signalling, now, socket, Kind::Open);
-        assert!(signalling.is_open() && signalling.was_reached() && signalling.failures() == 0);
+        assert!(signalling.is_open() && signalling.was_reached());
+        signalling.advance(now + SIGNAL_HEARTBEAT);
+        assert_eq!(signalling.failures(), 0);
+    }
+
+    #[test]
+    fn a_server_that_accepts_each_socket_and_closes_it_is_asked_less_and_less_often() {
+        let mut signalling = signalling(7);
+        signalling.start_hosting(START);
+        let (mut now, mut sockets) = (START, 0);
+        while now < START + Duration::from_secs(60) {
+            for (socket, _) in changes(&mut signalling).0 {
+                receive(&mut signalling, now, socket, Kind::Open);
+                signalling.handle_closed(now, socket);
+                sockets += 1;
+            }
+            now = signalling.advance(now).expect("it tries again");
+            signalling.advance(now);
+        }
+        assert!((30..70).contains(&sockets), "{sockets} sockets in a minute");
     }
 
     #[test]

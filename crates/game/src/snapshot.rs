@@ -118,7 +118,7 @@ pub enum Connection {
 pub enum Ending {
     /// The signalling server could not be reached.
     ServerUnreachable,
-    /// The host answered, but no direct connection could be made.
+    /// The host answered, but no connection could be made.
     NoRoute,
     /// The game is played with another version of this page.
     Version {

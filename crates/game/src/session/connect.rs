@@ -20,7 +20,7 @@ use crate::signalling::Notice;
 use crate::snapshot::Ending;
 
 /// The longest name of a connection that a peer may choose, in bytes. `PeerJS` chooses names of 14
-/// bytes, and this crate at most 16. An offer with a longer name is ignored.
+/// bytes, and this crate at most 19. An offer with a longer name is ignored.
 const CONNECTION_BYTES: usize = 64;
 
 impl Session {
@@ -29,7 +29,7 @@ impl Session {
     pub(super) fn dial(&mut self, now: Instant, address: Address) -> Option<LinkId> {
         let socket = self.signalling.own()?;
         let id = self.allocate_link(now)?;
-        let connection = format!("{}-{}", self.me.incarnation, id.0);
+        let connection = format!("dc_{}-{}", self.me.incarnation, id.0);
         self.links.insert(id, Link::new(Side::Offerer, address, socket, connection, now));
         self.outbox.command(Command::MakeOffer { link: id });
         Some(id)
@@ -265,7 +265,7 @@ impl Session {
             }
             self.update_presence(now);
         } else {
-            self.end_dial(id, DialEnd::Failed { answered: link.is_answered() });
+            self.end_dial(id, link.failure());
         }
     }
 }

@@ -26,6 +26,10 @@ pub(super) struct Discovery {
     dials: Vec<LinkId>,
     /// Whether anybody answered a dial of this round, but no connection was made.
     was_answered: bool,
+    /// Whether the channels of a dial of this round were open.
+    had_path: bool,
+    /// In how many rounds in a row somebody answered in vain.
+    answered_rounds: u32,
     /// Whether there may be a host that no dial of this round has reached: a dial led to a player who
     /// does not host, or its offer was lost.
     is_undecided: bool,
@@ -66,6 +70,8 @@ pub(super) enum DialEnd {
         /// Whether the other side had answered.
         answered: bool,
     },
+    /// Its channels were open, and the other side fell silent or closed them.
+    BrokenOff,
     /// Its offer may not have reached the signalling server.
     Lost,
     /// Somebody who may not be in the game has turned this player away.
@@ -127,6 +133,8 @@ impl Discovery {
             dialling: Dialling::From(dial_at),
             dials: Vec::new(),
             was_answered: false,
+            had_path: false,
+            answered_rounds: 0,
             is_undecided: false,
             refusal: None,
             found_nobody: false,
@@ -196,6 +204,7 @@ impl Discovery {
     pub(super) fn record_first_dials(&mut self, dials: Vec<LinkId>, now: Instant) {
         self.dials = dials;
         self.was_answered = false;
+        self.had_path = false;
         self.is_undecided = false;
         self.dialling = Dialling::FirstUntil(now + limits::NEXT_HOST_ADDRESS_AFTER);
     }
@@ -212,6 +221,7 @@ impl Discovery {
         self.dials.remove(position);
         match end {
             DialEnd::Failed { answered } => self.was_answered |= answered,
+            DialEnd::BrokenOff => (self.was_answered, self.had_path) = (true, true),
             DialEnd::MetGuest | DialEnd::Lost => self.is_undecided = true,
             DialEnd::Refused(ending) => self.refusal = Some(ending),
             DialEnd::MetRemoved => {}
@@ -236,7 +246,10 @@ impl Discovery {
         let pause = if is_absent { limits::ABSENT_RETRY } else { limits::DISCOVERY_RETRY };
         self.dialling = Dialling::From(now + pause);
         let refusal = self.refusal.take().filter(|&refusal| self.is_final(refusal, searcher));
-        let has_no_route = self.was_answered && searcher != Searcher::Member;
+        self.answered_rounds = if self.was_answered { self.answered_rounds + 1 } else { 0 };
+        let rounds =
+            if self.had_path { limits::BROKEN_OFF_ROUNDS } else { limits::NO_ROUTE_ROUNDS };
+        let has_no_route = self.answered_rounds >= rounds && searcher != Searcher::Member;
         if let Some(ending) = refusal.or(has_no_route.then_some(Ending::NoRoute)) {
             Conclusion::End(ending)
         } else if may_claim && self.found_nobody && self.line.is_empty() {
@@ -374,10 +387,26 @@ mod tests {
         assert_eq!(of_member(&[], DialEnd::MetGuest, true), Conclusion::TryAgain);
         let of_newcomer = |end| conclusion(&[], end, Searcher::Newcomer, true);
         assert_eq!(of_newcomer(failed), Conclusion::TryAgain, "the host may come back");
-        assert_eq!(of_newcomer(answered), Conclusion::End(Ending::NoRoute));
         assert_eq!(of_newcomer(DialEnd::MetGuest), Conclusion::TryAgain);
         assert_eq!(of_member(&[], DialEnd::Lost, true), Conclusion::TryAgain);
         assert_eq!(of_newcomer(DialEnd::Lost), Conclusion::TryAgain);
+    }
+
+    /// A host whose phone shows a messenger answers late, or for a moment.
+    #[test]
+    fn a_newcomer_gives_up_only_after_several_rounds_in_a_row_that_were_answered_in_vain() {
+        let [absent, answered] = [false, true].map(|answered| DialEnd::Failed { answered });
+        let gives_up_after = |ends: &[DialEnd]| {
+            let mut search = Discovery::new(START);
+            ends.iter().position(|&end| {
+                search.record_first_dials(Vec::from([LinkId(1)]), START);
+                search.end_dial(LinkId(1), end);
+                search.conclude(START, Searcher::Newcomer, true) == Conclusion::End(Ending::NoRoute)
+            })
+        };
+        assert_eq!(gives_up_after(&[answered; 9]), Some(1));
+        assert_eq!(gives_up_after(&[DialEnd::BrokenOff; 9]), Some(3));
+        assert_eq!(gives_up_after(&[answered, absent, answered, absent, answered]), None);
     }
 
     /// Anybody can be at an address of the host.

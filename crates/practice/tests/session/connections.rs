@@ -129,10 +129,16 @@ fn a_newcomer_that_slept_while_it_connected_connects_when_it_wakes_up() {
 
 /// Without a path between the two, as between two networks without a relay.
 #[test]
-fn a_newcomer_without_a_path_to_the_host_knows_it_within_ten_seconds() {
+fn a_newcomer_without_a_path_to_the_host_knows_it_after_two_rounds_of_dials() {
     let mut clients = Clients::connected(1);
     clients.block_paths();
     let newcomer = clients.join(config(1, Opening::Join), Duration::ZERO);
     clients.pass(10 * SECOND);
+    assert_eq!(
+        clients.snapshot(newcomer).connection,
+        Connection::FindingHost,
+        "the host may have slept"
+    );
+    clients.pass(11 * SECOND);
     assert_eq!(clients.snapshot(newcomer).connection, Connection::Ended(Ending::NoRoute));
 }

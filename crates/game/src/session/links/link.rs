@@ -19,6 +19,7 @@ use super::unverified::Unverified;
 use crate::input::SocketId;
 use crate::limits;
 use crate::output::{Command, RefusalReason};
+use crate::session::discovery::DialEnd;
 
 /// A connection to a peer, or an attempt at one.
 #[derive(Clone, Debug)]
@@ -169,6 +170,14 @@ impl Link {
     /// Whether the peer has answered this side's offer, or has made the offer itself.
     pub(crate) fn is_answered(&self) -> bool {
         !self.is_negotiating() || self.negotiation.is_answered()
+    }
+
+    /// What it means for a search if this link is lost now.
+    pub(in crate::session) fn failure(&self) -> DialEnd {
+        match self.progress {
+            Progress::Negotiating(_) => DialEnd::Failed { answered: self.is_answered() },
+            Progress::Greeting(_) | Progress::Established(_) => DialEnd::BrokenOff,
+        }
     }
 
     /// Whether the peer has not proved who it is yet.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use game::{
-    Connection, Control, Ending, Event, GameState, Input, LinkId, Opening, RefusalReason, limits,
+    Connection, Control, Event, GameState, Input, LinkId, Opening, RefusalReason, limits,
 };
 use practice::Clients;
 use practice::clients::{Sent, config, key, player};
@@ -149,9 +149,7 @@ fn to_turn_a_newcomer_away_in_the_hosts_place() {
         let attacker = clients.join_mute(config(0, Opening::Create));
         let newcomer = clients.join(config(1, Opening::Join), Duration::ZERO);
         clients.forge(attacker, newcomer, Channel::Control, &Message::Refused(refusal));
-        // It is told that no connection can be made, and may try again.
-        let no_route = Connection::Ended(Ending::NoRoute);
-        assert_eq!(clients.snapshot(newcomer).connection, no_route, "{refusal:?}");
+        assert_eq!(clients.snapshot(newcomer).connection, Connection::FindingHost, "{refusal:?}");
     }
 }
 
