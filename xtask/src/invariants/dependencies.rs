@@ -9,7 +9,7 @@ use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
-const ARROWS: [(&str, &[&str]); 22] = [
+const ARROWS: [(&str, &[&str]); 23] = [
     ("artwork", &[]),
     ("load", &[]),
     ("delta-crdt", &[]),
@@ -22,13 +22,14 @@ const ARROWS: [(&str, &[&str]); 22] = [
     ("counter", &["delta-crdt", "protocol"]),
     ("counter-store", &["counter"]),
     ("practice", &["proof", "protocol", "game"]),
+    ("transport", &["proof", "protocol", "game", "practice"]),
     ("session-bench", &["protocol", "game", "practice"]),
-    ("simulation", &["proof", "protocol", "game", "broker", "practice"]),
+    ("simulation", &["proof", "protocol", "game", "transport", "broker", "practice"]),
     ("counter-simulation", &["protocol", "counter", "counter-store", "practice"]),
     ("sim", &["simulation", "counter-simulation"]),
     ("server", &["protocol", "broker", "counter", "counter-store"]),
-    ("bot", &["proof", "protocol", "game", "practice", "server"]),
-    ("seesaw", &["proof", "protocol", "game", "practice"]),
+    ("bot", &["proof", "protocol", "game", "transport", "practice", "server"]),
+    ("seesaw", &["proof", "protocol", "game", "transport", "practice"]),
     ("e2e", &[]),
     ("fuzz", &["proof", "protocol", "game", "counter", "counter-store", "practice", "server"]),
     ("xtask", &[]),

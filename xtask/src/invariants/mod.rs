@@ -15,11 +15,12 @@ use anyhow::{Result, bail};
 use crate::workspace::Workspace;
 
 /// The crates without a clock, a source of randomness, a socket or a thread of their own.
-const SANS_IO: [&str; 10] = [
+const SANS_IO: [&str; 11] = [
     "delta-crdt",
     "proof",
     "protocol",
     "game",
+    "transport",
     "broker",
     "counter",
     "counter-store",

@@ -1,0 +1,74 @@
+//! Carries the links of a [`game::Session`] through the server's relay or directly, sans-IO.
+//!
+//! A [`Transport`] stands between a session and its shell. The session sees one link with two channels. Beneath it,
+//! the link begins on the relay, moves to WebRTC when that opens, and returns to the relay when the direct path dies.
+//! With a peer or a server that knows no relay, commands and inputs pass through unchanged.
+//!
+//! ```
+//! use game::{Config, Opening, Session};
+//! use protocol::time::Instant;
+//! use transport::{Output, Transport, WebRtc};
+//! # use protocol::{id::GameId, invitation::Invitation};
+//! # let config = Config {
+//! #     invitation: Invitation::public(GameId::from_random(1)),
+//! #     key: proof::ideal::key(2),
+//! #     incarnation: 0,
+//! #     token: "a secret of this tab".into(),
+//! #     profile: game::profile("Ada", 0).expect("the name is visible"),
+//! #     opening: Opening::Join,
+//! #     saved: None,
+//! #     saved_age: core::time::Duration::ZERO,
+//! #     seed: 3,
+//! #     secret: proof::key::Secret([4; 32]),
+//! # };
+//!
+//! let now = Instant::from_micros(0);
+//! let mut transport = Transport::new(&config, WebRtc::Available);
+//! let mut session = Session::new(config, now);
+//! loop {
+//!     while let Some(output) = session.poll_output() {
+//!         if let game::Output::Command(command) = output {
+//!             transport.carry_out(now, command);
+//!         }
+//!     }
+//!     match transport.poll_output() {
+//!         Some(Output::Input(input)) => session.handle_input(now, input),
+//!         Some(Output::Command(_command)) => { /* carry it out */ }
+//!         Some(Output::Frame { .. }) => { /* send it as a binary message */ }
+//!         None => break,
+//!     }
+//! }
+//! // What happens next goes to `transport.handle_input`, and so does the next tick.
+//! let _next_tick = session.next_wake().into_iter().chain(transport.next_wake()).min();
+//! ```
+//!
+//! | file | owns |
+//! | --- | --- |
+//! | `transport.rs` | the links by id; it only routes |
+//! | `socket.rs` | the socket that carries frames, and its replacement when it falls silent |
+//! | `opening.rs` | a link until both ends have introduced themselves |
+//! | `link.rs` | a link after that: which path each message takes |
+//! | `stream.rs` | the order of control messages across paths |
+//! | `cipher.rs` | the keys and nonces of a link |
+//! | `direct.rs` | the attempts at a direct path |
+//! | `hearing.rs` | whether the peer is heard, and on which path |
+//!
+//! The wire formats are [`protocol::relay`] and [`protocol::transport`].
+#![no_std]
+
+extern crate alloc;
+
+mod cipher;
+mod direct;
+mod hearing;
+mod io;
+pub mod limits;
+mod link;
+mod opening;
+mod shell;
+mod socket;
+mod stream;
+mod transport;
+
+pub use io::{Incoming, Output, WebRtc};
+pub use transport::Transport;

@@ -1,0 +1,353 @@
+//! A link whose ends both have the relay: which path each message takes.
+//!
+//! | direct path | messages take |
+//! | --- | --- |
+//! | not open | the relay |
+//! | open and heard | the direct path |
+//! | open, and doubted by either end | both |
+
+use core::time::Duration;
+
+use game::{Command, Input, LinkId, SocketId};
+use protocol::id::PlayerId;
+use protocol::peer::{self, Channel, Message};
+use protocol::relay::Frame;
+use protocol::signalling::Candidate;
+use protocol::time::Instant;
+use protocol::transport::{Content, Header, Note, Packet, Record, Route};
+
+use crate::cipher::Cipher;
+use crate::direct::{self, Direct};
+use crate::hearing::Hearing;
+use crate::limits;
+use crate::shell::Shell;
+use crate::stream::Stream;
+
+/// No ping is longer, so longer messages are not decoded.
+const PING_BYTES: usize = 12;
+
+/// What a link needs to act.
+pub(crate) struct Context<'a> {
+    pub(crate) now: Instant,
+    /// The socket to the relay, while it is open.
+    pub(crate) relay: Option<SocketId>,
+    pub(crate) shell: &'a mut Shell,
+}
+
+/// One end of a link.
+#[derive(Debug)]
+pub(crate) struct Link {
+    id: LinkId,
+    peer: PlayerId,
+    opened_at: Instant,
+    cipher: Cipher,
+    stream: Stream,
+    direct: Direct,
+    hearing: Hearing,
+    /// Whether messages take the relay.
+    is_relaying: bool,
+    resends: Resends,
+    congestion: Congestion,
+    is_over: bool,
+}
+
+/// The pace at which items are asked for and sent again through the relay.
+#[derive(Debug, Default)]
+struct Resends {
+    is_wanted: bool,
+    send_from: Instant,
+    ask_from: Instant,
+}
+
+/// Whether too many bytes wait on the direct path, and whether the session holds its deltas back for that.
+#[derive(Debug, Default)]
+struct Congestion {
+    of_direct: bool,
+    reported: bool,
+}
+
+/// Commands of the session.
+impl Link {
+    pub(crate) fn new(
+        now: Instant,
+        id: LinkId,
+        peer: PlayerId,
+        cipher: Cipher,
+        direct: Direct,
+    ) -> Self {
+        Self {
+            id,
+            peer,
+            opened_at: now,
+            cipher,
+            stream: Stream::default(),
+            direct,
+            hearing: Hearing::default(),
+            is_relaying: true,
+            resends: Resends::default(),
+            congestion: Congestion::default(),
+            is_over: false,
+        }
+    }
+
+    pub(crate) fn send(&mut self, channel: Channel, bytes: peer::Bytes, cx: &mut Context<'_>) {
+        self.choose_paths(cx);
+        if channel == Channel::Control {
+            return self.send_item(Content::Control, &bytes, cx);
+        }
+        if bytes.len() <= PING_BYTES && matches!(peer::decode(&bytes), Ok(Message::Ping { .. })) {
+            self.hearing.record_ping(cx.now, self.direct.is_open());
+        }
+        if self.is_relaying {
+            self.relay(&Packet { header: self.header(Content::Live), body: &bytes }, cx);
+        }
+        if let Some(link) = self.direct.open_connection() {
+            cx.shell.command(Command::Send { link, channel, bytes });
+        }
+    }
+
+    /// A candidate of the peer came through the signalling server.
+    pub(crate) fn take_candidate(&mut self, candidate: Candidate, shell: &mut Shell) {
+        self.direct.take_candidate(direct::FIRST, candidate, shell);
+    }
+
+    /// Tells the peer, and closes the direct path.
+    pub(crate) fn close(&mut self, cx: &mut Context<'_>) {
+        if !self.is_over {
+            self.send_item(Content::Note, &Note::Close.encode(), cx);
+        }
+        self.direct.close(cx.shell);
+    }
+}
+
+/// What arrives.
+impl Link {
+    /// The shell reports something about the present peer connection.
+    pub(crate) fn handle_connection(&mut self, input: Input, cx: &mut Context<'_>) {
+        match input {
+            Input::Described { description, .. } => {
+                self.direct.note_description(description.sdp, cx.shell);
+            }
+            Input::Gathered { candidate, .. } => self.direct.pass_candidate(candidate, cx.shell),
+            Input::LinkUp { link } => {
+                self.direct.open();
+                for item in self.stream.unacknowledged() {
+                    let header = Header { sent: item.number, ..self.header(item.content) };
+                    send_directly(link, &Packet { header, body: &item.body }, cx.shell);
+                }
+            }
+            Input::LinkDown { .. } => {
+                self.is_over |= self.direct.is_open() && cx.relay.is_none();
+                self.direct.give_up(cx.now, cx.shell);
+            }
+            Input::Received { channel, bytes, .. } => {
+                self.hearing.hear_directly();
+                if channel == Channel::Live {
+                    cx.shell.report(Input::Received { link: self.id, channel, bytes });
+                } else {
+                    self.receive(&bytes, cx);
+                }
+            }
+            Input::Congested { .. } => self.congestion.of_direct = true,
+            Input::Drained { .. } => self.congestion.of_direct = false,
+            _ => {}
+        }
+    }
+
+    /// Takes a record from the relay. One that is not the peer's next changes nothing.
+    pub(crate) fn handle_record(&mut self, record: &Record<'_>, cx: &mut Context<'_>) {
+        let packet = self.cipher.open(record);
+        let Some(header) = packet.and_then(|packet| self.receive(&packet, cx)) else { return };
+        self.hearing.hear_relayed(cx.now, header.needs_relay);
+        self.resends.is_wanted |= header.wants_resend;
+        // The relay keeps the order, so what was sent before this packet and is missing is lost.
+        if header.sent > self.stream.received() && self.resends.ask_from <= cx.now {
+            self.ask_for_resend(cx);
+        }
+    }
+
+    /// The relay has another socket of this player. What was on its way on the old one is lost.
+    pub(crate) fn handle_new_socket(&mut self, cx: &mut Context<'_>) {
+        self.direct.change_network(cx.now);
+        if self.is_relaying {
+            self.resends.is_wanted = true;
+            self.ask_for_resend(cx);
+        }
+    }
+
+    /// Handles a packet from either path, and returns its header. Bytes that are none end the link.
+    fn receive(&mut self, bytes: &[u8], cx: &mut Context<'_>) -> Option<Header> {
+        let packet = Packet::decode(bytes);
+        self.is_over |= packet.is_none();
+        let Packet { header, body } = packet?;
+        self.stream.acknowledge(header.received);
+        let link = self.id;
+        let received = |channel| Input::Received { link, channel, bytes: body.to_vec() };
+        match header.content {
+            Content::Nothing => {}
+            Content::Live => cx.shell.report(received(Channel::Live)),
+            Content::Control | Content::Note if !self.stream.accept(header.sent, body) => {}
+            Content::Control => cx.shell.report(received(Channel::Control)),
+            Content::Note => self.receive_note(body, cx),
+        }
+        Some(header)
+    }
+
+    /// A note of a later version is ignored.
+    fn receive_note(&mut self, body: &[u8], cx: &mut Context<'_>) {
+        match Note::decode(body) {
+            Some(Note::Close) => self.is_over = true,
+            Some(Note::Description { attempt, sdp }) => {
+                self.direct.take_description(cx.now, attempt, sdp, cx.shell);
+            }
+            Some(Note::Candidate { attempt, candidate }) => {
+                self.direct.take_candidate(attempt, candidate, cx.shell);
+            }
+            Some(Note::GivenUp { attempt }) => self.direct.end(cx.now, attempt, cx.shell),
+            Some(Note::Retry) => self.direct.retry_soon(cx.now),
+            None => {}
+        }
+    }
+}
+
+/// What is due.
+impl Link {
+    /// To be called after anything happened to the link, and at [`Self::next_wake`].
+    pub(crate) fn advance(&mut self, cx: &mut Context<'_>) {
+        if self.is_over {
+            return;
+        }
+        if self.hearing.advance(cx.now) {
+            self.direct.give_up(cx.now, cx.shell);
+        }
+        self.direct.advance(cx.now, cx.shell);
+        self.choose_paths(cx);
+        for note in self.direct.take_notes() {
+            self.send_item(Content::Note, &note.encode(), cx);
+        }
+        if self.stream.owes_report() {
+            self.send_packet(Content::Nothing, &[], cx);
+        }
+        let is_congested = self.congestion.of_direct && !self.is_relaying;
+        if core::mem::replace(&mut self.congestion.reported, is_congested) != is_congested {
+            let link = self.id;
+            let input =
+                if is_congested { Input::Congested { link } } else { Input::Drained { link } };
+            cx.shell.report(input);
+        }
+    }
+
+    /// Whether an answer is overdue on all paths, so that the socket may be dead.
+    pub(crate) fn take_silence(&mut self, now: Instant) -> bool {
+        self.hearing.take_silence(now)
+    }
+
+    pub(crate) fn next_wake(&self) -> Option<Instant> {
+        let resend = self.resends.is_wanted.then_some(self.resends.send_from);
+        [self.hearing.next_wake(), self.direct.next_wake(), resend].into_iter().flatten().min()
+    }
+
+    /// Finds out whether messages take the relay. When they begin to, what the direct path may have lost comes first.
+    fn choose_paths(&mut self, cx: &mut Context<'_>) {
+        if !self.direct.is_open() {
+            self.hearing.forget_direct();
+            self.congestion.of_direct = false;
+        }
+        let is_relaying = !self.direct.is_open() || self.hearing.wants_both_paths(cx.now);
+        self.resends.is_wanted |= is_relaying && !self.is_relaying;
+        self.is_relaying = is_relaying;
+        if self.resends.is_wanted && self.resends.send_from <= cx.now {
+            self.resend(cx);
+        }
+    }
+
+    fn resend(&mut self, cx: &mut Context<'_>) {
+        let bytes = self.stream.unacknowledged_bytes() as u64;
+        let time = Duration::from_millis(bytes * 1_000 / limits::RESEND_BYTES_PER_SECOND);
+        self.resends.is_wanted = false;
+        self.resends.send_from = cx.now + limits::RESEND_INTERVAL + time;
+        // With nothing to send again, the peer still learns that this end needs the relay.
+        let bare = self.header(Content::Nothing);
+        if bytes == 0 {
+            self.relay(&Packet { header: bare, body: &[] }, cx);
+        }
+        for item in self.stream.unacknowledged() {
+            let header = Header { content: item.content, sent: item.number, ..bare };
+            relay(self.peer, &mut self.cipher, &Packet { header, body: &item.body }, cx);
+        }
+    }
+
+    fn ask_for_resend(&mut self, cx: &mut Context<'_>) {
+        self.resends.ask_from = cx.now + limits::RESEND_INTERVAL;
+        let header = Header { wants_resend: true, ..self.header(Content::Nothing) };
+        self.relay(&Packet { header, body: &[] }, cx);
+    }
+}
+
+/// Packets.
+impl Link {
+    fn send_item(&mut self, content: Content, body: &[u8], cx: &mut Context<'_>) {
+        self.stream.push(content, body);
+        self.is_over |= self.stream.unacknowledged_bytes() > limits::UNACKNOWLEDGED_BYTES;
+        self.send_packet(content, body, cx);
+    }
+
+    /// Sends a packet on the paths that are in use.
+    fn send_packet(&mut self, content: Content, body: &[u8], cx: &mut Context<'_>) {
+        let packet = Packet { header: self.header(content), body };
+        self.stream.record_report();
+        if self.is_relaying {
+            self.relay(&packet, cx);
+        }
+        if let Some(connection) = self.direct.open_connection() {
+            send_directly(connection, &packet, cx.shell);
+        }
+    }
+
+    fn relay(&mut self, packet: &Packet<'_>, cx: &mut Context<'_>) {
+        relay(self.peer, &mut self.cipher, packet, cx);
+    }
+
+    fn header(&self, content: Content) -> Header {
+        let (sent, received) = (self.stream.sent(), self.stream.received());
+        Header { content, sent, received, needs_relay: self.hearing.doubts(), wants_resend: false }
+    }
+}
+
+/// Questions, which change nothing.
+impl Link {
+    pub(crate) const fn peer(&self) -> PlayerId {
+        self.peer
+    }
+
+    pub(crate) const fn route(&self) -> Route {
+        self.cipher.route()
+    }
+
+    pub(crate) fn connection(&self) -> Option<LinkId> {
+        self.direct.connection()
+    }
+
+    /// Whether the peer has closed the link, has broken its rules, or can't be reached on any path.
+    pub(crate) const fn is_over(&self) -> bool {
+        self.is_over
+    }
+
+    /// Whether the link has had time for a direct path, and has none.
+    pub(crate) fn is_relayed(&self, now: Instant) -> bool {
+        !self.direct.is_open() && now >= self.opened_at + limits::SETTLING
+    }
+}
+
+/// Without a socket the packet is lost, as it may be on its way.
+fn relay(peer: PlayerId, cipher: &mut Cipher, packet: &Packet<'_>, cx: &mut Context<'_>) {
+    let Some(socket) = cx.relay else { return };
+    let Some(record) = cipher.seal(&packet.encode()) else { return };
+    let is_live = packet.header.content == Content::Live;
+    let channel = if is_live { Channel::Live } else { Channel::Control };
+    cx.shell.frame(socket, channel, Frame::Record { channel, peer, record: &record }.encode());
+}
+
+fn send_directly(link: LinkId, packet: &Packet<'_>, shell: &mut Shell) {
+    shell.command(Command::Send { link, channel: Channel::Control, bytes: packet.encode().into() });
+}

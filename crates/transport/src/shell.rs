@@ -1,0 +1,62 @@
+//! What all parts of a transport share: the outputs, and what is known of the shell.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+
+use game::{Command, Input, LinkId, SocketId};
+use protocol::peer::Channel;
+
+use crate::io::{Output, WebRtc};
+
+/// The first id of the sockets and peer connections that no session has asked for. A session counts from 1.
+const FIRST_OWN_ID: u32 = 1 << 31;
+
+/// The shell, as a transport sees it.
+#[derive(Debug)]
+pub(crate) struct Shell {
+    /// The shell takes all outputs after each call, so these are those of one call.
+    outputs: VecDeque<Output>,
+    next_id: u32,
+    pub(crate) webrtc: WebRtc,
+}
+
+impl Shell {
+    pub(crate) const fn new(webrtc: WebRtc) -> Self {
+        Self { outputs: VecDeque::new(), next_id: FIRST_OWN_ID, webrtc }
+    }
+
+    /// Whether an id is of a socket or a peer connection that no session has asked for.
+    pub(crate) const fn is_own_id(id: u32) -> bool {
+        id >= FIRST_OWN_ID
+    }
+
+    pub(crate) fn new_socket(&mut self) -> SocketId {
+        SocketId(self.new_id())
+    }
+
+    pub(crate) fn new_connection(&mut self) -> LinkId {
+        LinkId(self.new_id())
+    }
+
+    pub(crate) fn command(&mut self, command: Command) {
+        self.outputs.push_back(Output::Command(command));
+    }
+
+    /// Gives the session an input.
+    pub(crate) fn report(&mut self, input: Input) {
+        self.outputs.push_back(Output::Input(input));
+    }
+
+    pub(crate) fn frame(&mut self, socket: SocketId, channel: Channel, bytes: Vec<u8>) {
+        self.outputs.push_back(Output::Frame { socket, channel, bytes });
+    }
+
+    pub(crate) fn poll(&mut self) -> Option<Output> {
+        self.outputs.pop_front()
+    }
+
+    fn new_id(&mut self) -> u32 {
+        self.next_id += 1;
+        self.next_id
+    }
+}

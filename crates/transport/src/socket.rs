@@ -1,0 +1,200 @@
+//! The socket under the player's own address, which carries the frames of the relay.
+//!
+//! After a change of network the socket is dead, and looks open. So it is probed when a peer falls silent. If the
+//! answer is late, a spare is opened under the same address, and takes over when the server has registered it. The
+//! session keeps one id for both, and learns nothing of the change.
+
+use alloc::string::String;
+use core::time::Duration;
+
+use game::{Command, Input, SocketId};
+use protocol::id::Address;
+use protocol::peer::Channel;
+use protocol::relay::Frame;
+use protocol::signalling::{Envelope, Kind, Payload};
+use protocol::time::Instant;
+
+use crate::limits;
+use crate::shell::Shell;
+
+/// The player's own socket.
+#[derive(Debug)]
+pub(crate) struct Socket {
+    /// The id by which the session knows it.
+    name: SocketId,
+    /// The id by which the shell knows it; `None` if it was closed while a spare is being opened.
+    current: Option<SocketId>,
+    address: Address,
+    token: String,
+    /// Whether the server has registered it, with the relay.
+    has_relay: bool,
+    /// When a probe was sent that has not come back.
+    probed_at: Option<Instant>,
+    /// The round trip of the last probe. Until one has come back, silence proves nothing: a proxy may drop
+    /// binary messages.
+    round_trip: Option<Duration>,
+    heard_at: Instant,
+    /// The socket that is to take over, and when it was asked for.
+    spare: Option<(SocketId, Instant)>,
+}
+
+/// What the transport has to do about an input of a socket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Change {
+    Nothing,
+    /// The relay has a new socket of this player.
+    Opened,
+    /// The socket is closed, and the session is told.
+    Closed,
+}
+
+impl Socket {
+    pub(crate) fn new(now: Instant, name: SocketId, address: Address, token: String) -> Self {
+        Self {
+            name,
+            current: Some(name),
+            address,
+            token,
+            has_relay: false,
+            probed_at: None,
+            round_trip: None,
+            heard_at: now,
+            spare: None,
+        }
+    }
+
+    pub(crate) const fn name(&self) -> SocketId {
+        self.name
+    }
+
+    /// The socket for frames, if there is one.
+    pub(crate) fn relay(&self) -> Option<SocketId> {
+        self.current.filter(|_| self.has_relay)
+    }
+
+    /// Whether the answer to a probe is overdue.
+    pub(crate) fn is_silent(&self) -> bool {
+        self.spare.is_some_and(|(_, since)| self.current.is_none() || self.heard_at < since)
+    }
+
+    /// Sends a signalling message of the session.
+    pub(crate) fn signal(&self, envelope: Envelope<Payload>, shell: &mut Shell) {
+        let spare = self.spare.filter(|_| self.is_silent()).map(|(spare, _)| spare);
+        if let Some(socket) = spare.or(self.current) {
+            shell.command(Command::Signal { socket, envelope });
+        }
+    }
+
+    pub(crate) fn close(&mut self, shell: &mut Shell) {
+        let spare = self.spare.take().map(|(spare, _)| spare);
+        for socket in self.current.take().into_iter().chain(spare) {
+            shell.command(Command::CloseSocket { socket });
+        }
+    }
+
+    /// A signalling message arrived on a socket that this one has or had. An `OPEN` says whether there is a relay.
+    pub(crate) fn handle_message(
+        &mut self,
+        now: Instant,
+        (socket, envelope): (SocketId, Envelope<Payload>),
+        has_relay: bool,
+        shell: &mut Shell,
+    ) -> Change {
+        if self.spare.take_if(|(spare, _)| *spare == socket).is_some() {
+            self.close(shell);
+            self.current = Some(socket);
+        } else if self.current != Some(socket) {
+            return Change::Nothing;
+        } else if self.spare.is_some() && envelope.kind == Kind::IdTaken {
+            // The spare has taken it.
+            return self.handle_closed(socket, shell);
+        }
+        self.heard_at = now;
+        let is_opened = envelope.kind == Kind::Open;
+        shell.report(Input::Signalled { socket: self.name, envelope });
+        if !is_opened {
+            return Change::Nothing;
+        }
+        (self.has_relay, self.probed_at, self.round_trip) = (has_relay, None, None);
+        self.send_probe(now, shell);
+        Change::Opened
+    }
+
+    /// A socket that this one has or had is closed.
+    pub(crate) fn handle_closed(&mut self, socket: SocketId, shell: &mut Shell) -> Change {
+        let was_silent = self.is_silent();
+        let was_spare = self.spare.take_if(|(spare, _)| *spare == socket).is_some();
+        if was_spare || self.current.take_if(|current| *current == socket).is_some() {
+            shell.command(Command::CloseSocket { socket });
+        }
+        if (was_spare && was_silent) || (self.current.is_none() && self.spare.is_none()) {
+            return self.fail(shell);
+        }
+        Change::Nothing
+    }
+
+    /// A frame arrived. Returns whether it is from the present socket.
+    pub(crate) fn handle_frame(
+        &mut self,
+        now: Instant,
+        socket: SocketId,
+        frame: &Frame<'_>,
+    ) -> bool {
+        if self.current != Some(socket) {
+            return false;
+        }
+        self.heard_at = now;
+        if let Some(sent_at) = self.probed_at.take_if(|_| *frame == Frame::Probe) {
+            self.round_trip = Some(now.saturating_since(sent_at).min(limits::SPARE_TIMEOUT / 4));
+        }
+        true
+    }
+
+    /// There is a reason to doubt the socket. It is probed, unless it was heard a moment ago.
+    pub(crate) fn doubt(&mut self, now: Instant, shell: &mut Shell) {
+        let is_quiet = self.heard_at + limits::PROBE_AFTER <= now;
+        if is_quiet && self.spare.is_none() && self.round_trip.is_some() && !self.awaits_probe() {
+            self.send_probe(now, shell);
+        }
+    }
+
+    /// Does what is due.
+    pub(crate) fn advance(&mut self, now: Instant, shell: &mut Shell) -> Change {
+        if self.next_wake().is_none_or(|at| now < at) {
+            return Change::Nothing;
+        }
+        if let Some((spare, _)) = self.spare {
+            return self.handle_closed(spare, shell);
+        }
+        let (socket, address, token) = (shell.new_socket(), self.address, self.token.clone());
+        self.spare = Some((socket, now));
+        shell.command(Command::OpenSocket { socket, address, token });
+        Change::Nothing
+    }
+
+    pub(crate) fn next_wake(&self) -> Option<Instant> {
+        if let Some((_, since)) = self.spare {
+            return Some(since + limits::SPARE_TIMEOUT);
+        }
+        let probed_at = self.probed_at.filter(|_| self.awaits_probe())?;
+        Some(probed_at + 2 * self.round_trip? + limits::PROBE_TIMEOUT)
+    }
+
+    /// Whether nothing was heard since the last probe.
+    fn awaits_probe(&self) -> bool {
+        self.probed_at.is_some_and(|at| self.heard_at <= at)
+    }
+
+    fn send_probe(&mut self, now: Instant, shell: &mut Shell) {
+        if let Some(socket) = self.relay() {
+            self.probed_at = Some(now);
+            shell.frame(socket, Channel::Control, Frame::Probe.encode());
+        }
+    }
+
+    fn fail(&mut self, shell: &mut Shell) -> Change {
+        self.close(shell);
+        shell.report(Input::SocketClosed { socket: self.name });
+        Change::Closed
+    }
+}

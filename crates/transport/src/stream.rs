@@ -1,0 +1,87 @@
+//! The order of a link's items (control messages and notes), whichever path each takes.
+//!
+//! Items are numbered, and kept until the peer has acknowledged them. Whenever a path comes into use, all that
+//! are kept are sent on it. So a receiver takes only the next item, and needs no buffer.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+
+use protocol::transport::Content;
+
+use crate::limits;
+
+/// An item that the peer has not acknowledged.
+#[derive(Debug)]
+pub(crate) struct Item {
+    /// Its number, from 1.
+    pub(crate) number: u64,
+    pub(crate) content: Content,
+    pub(crate) body: Vec<u8>,
+}
+
+/// Both directions of a link's items.
+#[derive(Debug, Default)]
+pub(crate) struct Stream {
+    unacknowledged: VecDeque<Item>,
+    unacknowledged_bytes: usize,
+    sent: u64,
+    received: u64,
+    /// The bytes that were received since the peer was last told.
+    unreported_bytes: usize,
+}
+
+impl Stream {
+    /// Numbers an item, and keeps it.
+    pub(crate) fn push(&mut self, content: Content, body: &[u8]) {
+        self.sent += 1;
+        self.unacknowledged_bytes += charge(body);
+        self.unacknowledged.push_back(Item { number: self.sent, content, body: body.to_vec() });
+    }
+
+    /// The peer has received this many items.
+    pub(crate) fn acknowledge(&mut self, count: u64) {
+        while let Some(item) = self.unacknowledged.pop_front_if(|item| item.number <= count) {
+            self.unacknowledged_bytes -= charge(&item.body);
+        }
+    }
+
+    /// An item of the peer arrived. Returns whether it is the next one, and so is to be handled.
+    pub(crate) fn accept(&mut self, number: u64, body: &[u8]) -> bool {
+        let is_next = number == self.received + 1;
+        if is_next {
+            self.received = number;
+            self.unreported_bytes += charge(body);
+        }
+        is_next
+    }
+
+    /// The peer is told how many items were received.
+    pub(crate) const fn record_report(&mut self) {
+        self.unreported_bytes = 0;
+    }
+
+    /// Whether the peer must be told now.
+    pub(crate) const fn owes_report(&self) -> bool {
+        self.unreported_bytes >= limits::ACKNOWLEDGE_BYTES
+    }
+
+    pub(crate) fn unacknowledged(&self) -> impl Iterator<Item = &Item> {
+        self.unacknowledged.iter()
+    }
+
+    pub(crate) const fn unacknowledged_bytes(&self) -> usize {
+        self.unacknowledged_bytes
+    }
+
+    pub(crate) const fn sent(&self) -> u64 {
+        self.sent
+    }
+
+    pub(crate) const fn received(&self) -> u64 {
+        self.received
+    }
+}
+
+const fn charge(body: &[u8]) -> usize {
+    body.len() + limits::ITEM_OVERHEAD_BYTES
+}

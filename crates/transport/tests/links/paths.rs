@@ -1,0 +1,86 @@
+//! A link takes the best path that there is, and loses nothing when that changes.
+
+use game::{Input, LinkId};
+
+use crate::world::{GUEST, HOST, World};
+
+fn is_relayed(world: &World) -> bool {
+    world.pages[GUEST].transport.is_relayed(world.now, LinkId(1))
+}
+
+/// Whether the server gets a record in the next seconds.
+fn uses_relay(world: &mut World) -> bool {
+    let before = world.records;
+    world.talk_ms(3_000);
+    world.records > before
+}
+
+fn joined(has_direct_path: bool) -> World {
+    let mut world = World::new(has_direct_path);
+    world.pass_ms(2_100);
+    assert!(world.is_joined());
+    world
+}
+
+#[test]
+fn with_a_direct_path_nothing_passes_the_server() {
+    let mut world = joined(true);
+    assert!(!is_relayed(&world) && !uses_relay(&mut world));
+    world.assert_nothing_lost();
+}
+
+#[test]
+fn a_direct_path_that_dies_is_bridged_and_used_again_when_it_is_back() {
+    let mut world = joined(true);
+    world.has_direct_path = false;
+    world.talk_ms(6_000);
+    assert!(is_relayed(&world));
+    world.has_direct_path = true;
+    world.talk_ms(15_000);
+    assert!(!is_relayed(&world) && !uses_relay(&mut world));
+    world.assert_nothing_lost();
+}
+
+#[test]
+fn a_network_without_a_direct_path_is_tried_less_and_less_often() {
+    let mut world = joined(false);
+    world.pass_ms(300_000);
+    assert!(is_relayed(&world));
+    assert_eq!(world.pages.each_ref().map(|page| page.connections), [3, 3]);
+    world.assert_nothing_lost();
+}
+
+#[test]
+fn after_a_change_of_network_the_link_is_back_within_two_seconds() {
+    for (has_direct_path, mover) in [(true, GUEST), (false, GUEST), (false, HOST)] {
+        for phase_ms in (0..1_000).step_by(100) {
+            let mut world = joined(has_direct_path);
+            world.pass_ms(phase_ms);
+            world.has_direct_path = false;
+            world.kill_sockets(mover);
+            world.talk_ms(50);
+            let sent = world.pages[HOST].sent.len();
+            world.pass_ms(1_950);
+            assert!(world.pages[GUEST].received.len() >= sent, "{mover} at {phase_ms} ms");
+            world.assert_nothing_lost();
+        }
+    }
+}
+
+#[test]
+fn a_socket_that_answers_is_kept() {
+    let mut world = joined(false);
+    world.tamper = Box::new(|_, _| Vec::new());
+    world.feed(GUEST, Input::Resumed);
+    world.pass_ms(1_900);
+    assert_eq!(world.pages[GUEST].sockets, 1);
+}
+
+#[test]
+fn a_link_begins_on_the_direct_path_if_the_relay_carries_nothing() {
+    let mut world = World::new(true);
+    world.tamper = Box::new(|_, _| Vec::new());
+    world.pass_ms(500);
+    assert!(world.is_joined());
+    world.assert_nothing_lost();
+}
