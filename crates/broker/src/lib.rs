@@ -65,6 +65,7 @@
 
 mod accounts;
 mod broker;
+mod budgets;
 pub mod cluster;
 mod config;
 mod ids;
@@ -73,9 +74,11 @@ pub mod limits;
 mod message_queues;
 mod rate_limiter;
 mod registry;
+pub mod relay;
 mod shares;
 
 pub use broker::Broker;
+pub use budgets::Budgets;
 pub use config::{Config, Rate, admits_share, charged_bytes};
 pub use ids::{PeerId, SocketId, Source};
 pub use io::{

@@ -3,6 +3,8 @@
 
 use core::time::Duration;
 
+use crate::config::Rate;
+
 /// The longest peer id, in bytes; PeerJS's own are 36. Applications on PeerJS choose longer ones, of
 /// a name and a hash for example.
 pub const PEER_ID_BYTES: usize = 128;
@@ -78,3 +80,18 @@ pub const SIGNAL_IDLE_BUCKETS: usize = 65_536;
 /// How many charged bytes the signalling server holds for a connected client that reads slowly. One
 /// source may take a third of it. Further messages are dropped, and their senders are notified.
 pub const SIGNAL_OUTBOX_BYTES: usize = 2 * QUEUED_SIGNAL_BYTES_PER_PEER;
+
+/// The charge for a frame of the relay beyond its own bytes, for the work that even an empty one takes.
+pub const RELAY_OVERHEAD_BYTES: usize = 128;
+
+/// How much one player may send through the relay. The host of a hundred needs half of the rate, and the burst is
+/// for the state that it gives each of them.
+pub const RELAY_CLIENT_RATE: Rate = Rate { burst_bytes: 16 << 20, bytes_per_second: 2 << 20 };
+
+/// How much the players of one game may send through the relay, at one node. A hundred need little more than half
+/// of it, and one player alone can't use it up.
+pub const RELAY_GAME_RATE: Rate = Rate { burst_bytes: 32 << 20, bytes_per_second: 4 << 20 };
+
+/// How much the players of one source may send through the relay: three games of a hundred, or fifty of eight.
+/// Behind a tunnel all players have one address.
+pub const RELAY_SOURCE_RATE: Rate = Rate { burst_bytes: 64 << 20, bytes_per_second: 8 << 20 };

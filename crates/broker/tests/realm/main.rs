@@ -4,5 +4,6 @@
 
 mod golden;
 mod model;
+mod relay;
 mod rules;
 mod support;

@@ -1,0 +1,237 @@
+//! The relay, sans-IO: where a binary [`Frame`] goes, and what its sender pays for it.
+//!
+//! A [`Relay`] stands beside a [`Broker`](crate::Broker), and follows its events. It serves the clients that have
+//! asked for it and hold a player's address, and only between players of one game. It keeps no frame: one whose
+//! destination is absent is dropped, and the two ends repair that.
+
+use std::collections::BTreeMap;
+
+use core::time::Duration;
+
+use protocol::id::{Address, GameId, PlayerId};
+use protocol::peer::Channel;
+use protocol::relay::Frame;
+use protocol::time::Instant;
+use serde::{Deserialize, Serialize};
+
+use crate::budgets::Budgets;
+use crate::config::Rate;
+use crate::ids::{PeerId, SocketId, Source};
+use crate::io::Event;
+use crate::limits;
+
+/// A link counts for this long after its last frame. An idle one has a ping every four seconds.
+const LINK_LIFETIME: Duration = Duration::from_secs(10);
+
+/// The most links that are counted.
+const COUNTED_LINKS: usize = 100_000;
+
+/// How much may be relayed, in bytes with [`limits::RELAY_OVERHEAD_BYTES`] for each frame. Beyond any of these a
+/// sender's live frames are dropped, and its socket is read more slowly.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RelayConfig {
+    /// For one player.
+    pub client_rate: Rate,
+    /// For all players of one game.
+    pub game_rate: Rate,
+    /// For all players of one source.
+    pub source_rate: Rate,
+}
+
+impl Default for RelayConfig {
+    fn default() -> Self {
+        Self {
+            client_rate: limits::RELAY_CLIENT_RATE,
+            game_rate: limits::RELAY_GAME_RATE,
+            source_rate: limits::RELAY_SOURCE_RATE,
+        }
+    }
+}
+
+/// A frame on its way to a player, who may be at another node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Parcel {
+    /// The game of both players.
+    pub game: GameId,
+    /// The destination.
+    pub to: PlayerId,
+    /// The sender's source.
+    pub source: Source,
+    /// The frame as the destination gets it.
+    pub frame: Vec<u8>,
+}
+
+impl Parcel {
+    /// The bytes that travel between nodes, in postcard's wire format.
+    #[must_use]
+    pub fn encode(&self) -> Vec<u8> {
+        protocol::peer::plain_bytes(self)
+    }
+
+    /// Reads what another node has sent; `None` unless it is a parcel with a player's frame.
+    #[must_use]
+    pub fn decode(bytes: &[u8]) -> Option<Self> {
+        postcard::from_bytes::<Self>(bytes).ok().filter(|parcel| parcel.sender().is_some())
+    }
+
+    /// Whether it is to be dropped rather than delivered late.
+    #[must_use]
+    pub fn is_live(&self) -> bool {
+        matches!(Frame::decode(&self.frame), Some(Frame::Record { channel: Channel::Live, .. }))
+    }
+
+    fn sender(&self) -> Option<PlayerId> {
+        let Frame::Record { peer, .. } = Frame::decode(&self.frame)? else { return None };
+        Some(peer)
+    }
+}
+
+/// What becomes of a client's frame.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    /// Send it back: it is a probe.
+    Echo,
+    /// Pass it on.
+    Pass(Parcel),
+    /// Drop it: it is live, and more than may be relayed.
+    OverLimit,
+    /// Drop it: its socket holds no player's address, or not any more.
+    Unregistered,
+    /// Close the socket: the bytes are no frame.
+    Invalid,
+}
+
+/// The relay of one node.
+#[derive(Debug)]
+pub struct Relay {
+    /// The sockets that have asked for the relay.
+    clients: BTreeMap<SocketId, Client>,
+    players: BTreeMap<(GameId, PlayerId), SocketId>,
+    client_budgets: Budgets<(GameId, PlayerId)>,
+    game_budgets: Budgets<GameId>,
+    source_budgets: Budgets<Source>,
+    /// When each link last carried a frame to its player with the higher id. So one node counts it.
+    links: BTreeMap<(GameId, PlayerId, PlayerId), Instant>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Client {
+    source: Source,
+    player: Option<(GameId, PlayerId)>,
+}
+
+impl Relay {
+    /// A relay without clients.
+    #[must_use]
+    pub const fn new(config: RelayConfig) -> Self {
+        Self {
+            clients: BTreeMap::new(),
+            players: BTreeMap::new(),
+            client_budgets: Budgets::new(config.client_rate),
+            game_budgets: Budgets::new(config.game_rate),
+            source_budgets: Budgets::new(config.source_rate),
+            links: BTreeMap::new(),
+        }
+    }
+
+    /// A new socket asks for the relay. To be called before the broker learns of it.
+    pub fn connect(&mut self, socket: SocketId, source: Source) {
+        self.clients.insert(socket, Client { source, player: None });
+    }
+
+    /// A socket is closed.
+    pub fn disconnect(&mut self, socket: SocketId) {
+        self.unregister(socket);
+        self.clients.remove(&socket);
+    }
+
+    /// Whether a socket has asked for the relay. Its `OPEN` is then to be the
+    /// [announcement](protocol::relay::announcement).
+    #[must_use]
+    pub fn serves(&self, socket: SocketId) -> bool {
+        self.clients.contains_key(&socket)
+    }
+
+    /// To be called for each event of the broker.
+    pub fn observe(&mut self, event: &Event) {
+        match event {
+            Event::Registered { socket, id } => self.register(*socket, id),
+            Event::Resumed { socket, id, replaced } => {
+                self.unregister(*replaced);
+                self.register(*socket, id);
+            }
+            Event::Unregistered { socket, .. } => self.unregister(*socket),
+            _ => {}
+        }
+    }
+
+    /// Judges a frame that arrived on a socket, and charges its sender. The instant is until when the socket must not
+    /// be read, if it is in the future.
+    pub fn receive(&mut self, now: Instant, socket: SocketId, bytes: &[u8]) -> (Verdict, Instant) {
+        let Some(frame) = Frame::decode(bytes) else { return (Verdict::Invalid, now) };
+        let Some(&Client { source, player: Some((game, sender)) }) = self.clients.get(&socket)
+        else {
+            return (Verdict::Unregistered, now);
+        };
+        let charge = bytes.len() + limits::RELAY_OVERHEAD_BYTES;
+        let paid_at = (self.client_budgets.charge(now, (game, sender), charge))
+            .max(self.game_budgets.charge(now, game, charge))
+            .max(self.source_budgets.charge(now, source, charge));
+        let verdict = match frame {
+            Frame::Probe => Verdict::Echo,
+            Frame::Record { channel: Channel::Live, .. } if paid_at > now => Verdict::OverLimit,
+            Frame::Record { channel, peer: to, record } => {
+                let frame = Frame::Record { channel, peer: sender, record }.encode();
+                Verdict::Pass(Parcel { game, to, source, frame })
+            }
+        };
+        (verdict, paid_at)
+    }
+
+    /// The socket to send a parcel on, if its destination is at this node.
+    pub fn deliver(&mut self, now: Instant, parcel: &Parcel) -> Option<SocketId> {
+        let socket = *self.players.get(&(parcel.game, parcel.to))?;
+        if let Some(sender) = parcel.sender().filter(|&sender| sender < parcel.to)
+            && self.links.len() < COUNTED_LINKS
+        {
+            self.links.insert((parcel.game, sender, parcel.to), now);
+        }
+        Some(socket)
+    }
+
+    /// The source of a socket that has asked for the relay.
+    #[must_use]
+    pub fn source(&self, socket: SocketId) -> Option<Source> {
+        self.clients.get(&socket).map(|client| client.source)
+    }
+
+    /// How many pairs of players have exchanged frames lately.
+    #[must_use]
+    pub fn links(&self) -> usize {
+        self.links.len()
+    }
+
+    /// Forgets idle links and full buckets. To be called about once a second.
+    pub fn sweep(&mut self, now: Instant) {
+        self.client_budgets.sweep(now);
+        self.game_budgets.sweep(now);
+        self.source_budgets.sweep(now);
+        self.links.retain(|_, used_at| now < *used_at + LINK_LIFETIME);
+    }
+
+    fn register(&mut self, socket: SocketId, id: &PeerId) {
+        if let Some(client) = self.clients.get_mut(&socket)
+            && let Ok(Address::Player { game, player }) = id.as_str().parse()
+        {
+            client.player = Some((game, player));
+            self.players.insert((game, player), socket);
+        }
+    }
+
+    fn unregister(&mut self, socket: SocketId) {
+        if let Some(player) = self.clients.get_mut(&socket).and_then(|client| client.player.take())
+        {
+            self.players.remove(&player);
+        }
+    }
+}
