@@ -153,6 +153,8 @@ impl From<&Cli> for Config {
             max_connections_per_address: cli.limits.address_connections,
             signalling: cli.signalling.clone().or_else(|| cli.realm.signalling()),
             ice: cli.ice.config(),
+            relay: cli.ice.relay(),
+            stun: cli.ice.stun(),
             realm: cli.realm.config(&cli.limits),
             ..Self::default()
         }
@@ -418,7 +420,7 @@ mod tests {
         assert_eq!(config.ice.turn.len(), 2);
         assert_eq!(config.ice.turn_secret, "north".parse().ok());
         assert!(is_refused(&[turn]), "no secret");
-        assert!(is_refused(&["--relay-only"]), "no relay");
+        assert!(parsed(&["--relay-only"]).ice.relay_only, "the server's own relay will do");
         assert!(is_refused(&["--turn=a.example", "--turn-secret=north"]), "not a URL");
         assert!(is_refused(&["--turn-secret-file=/no/such/file"]), "no file");
     }

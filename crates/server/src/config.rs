@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ::counter::OnDemand;
 use broker::limits;
+use broker::relay::RelayConfig;
 
 use crate::acme::AcmeConfig;
 use crate::base_path::BasePath;
@@ -17,6 +18,7 @@ use crate::origins::AllowedOrigins;
 use crate::proxies::TrustedProxies;
 use crate::public_url::PublicUrl;
 use crate::signalling_url::SignallingUrl;
+use crate::stun::StunListen;
 use crate::tls::CertificateSource;
 
 /// The default port: the usual one for a web server without root privileges.
@@ -38,6 +40,10 @@ pub struct Config {
     pub signalling: Option<SignallingUrl>,
     /// The ICE servers.
     pub ice: IceConfig,
+    /// The limits of the relay; `None` for a server that relays nothing.
+    pub relay: Option<RelayConfig>,
+    /// Where the server answers STUN.
+    pub stun: StunListen,
     /// Whether anybody may list the connected peer ids at `/peerjs/peers`.
     pub allow_discovery: bool,
     /// The path below which everything but the health checks is served.
@@ -99,6 +105,8 @@ impl Default for Config {
             public_url: None,
             signalling: None,
             ice: IceConfig::default(),
+            relay: Some(RelayConfig::default()),
+            stun: StunListen::default(),
             allow_discovery: false,
             path: BasePath::default(),
             tls: None,

@@ -11,11 +11,13 @@
 //! have most of their lifetime left. A game that lasts for hours therefore never connects with
 //! expired ones.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use axum::extract::{RawQuery, State};
-use axum::http::header;
+use axum::http::uri::Authority;
+use axum::http::{HeaderMap, Uri, header};
 use axum::response::{IntoResponse, Response};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -24,7 +26,9 @@ use serde_json::{Value, json};
 use sha1::Sha1;
 use uuid::Uuid;
 
+use crate::config::Config;
 use crate::ice_url::{StunUrl, TurnUrl};
+use crate::stun;
 use crate::turn_secret::TurnSecret;
 
 /// The longest time for which a browser may reuse a response. After a change of the servers or of
@@ -34,11 +38,11 @@ const REUSE: Duration = Duration::from_secs(300);
 /// The query parameter with which a page asks to connect through relays only.
 const RELAY_PARAMETER: &str = "relay";
 
-/// The ICE servers that the app is told of. By default there are none: players in one network still
-/// find each other, and no third party learns their addresses.
+/// The ICE servers that the app is told of. By default that is this server's own STUN alone, so that
+/// no third party learns the players' addresses.
 #[derive(Clone, Debug)]
 pub struct IceConfig {
-    /// The servers that tell a browser its public address.
+    /// The servers that tell a browser its public address, in place of this one.
     pub stun: Vec<StunUrl>,
     /// The servers that relay between browsers, all with the same secret.
     pub turn: Vec<TurnUrl>,
@@ -68,11 +72,44 @@ impl Default for IceConfig {
     }
 }
 
+/// All that the response is made of.
+#[derive(Debug)]
+pub(crate) struct Servers {
+    config: IceConfig,
+    /// Where this server answers STUN.
+    own_stun: Option<SocketAddr>,
+    /// The host of the public URL. Without one it is that of the request.
+    public_host: Option<String>,
+}
+
+impl Servers {
+    pub(crate) fn new(config: &Config, own_stun: Option<SocketAddr>) -> Self {
+        let public = config.public_url.as_ref().and_then(|url| url.to_string().parse::<Uri>().ok());
+        let public_host = public.and_then(|url| url.host().map(str::to_owned));
+        Self { config: config.ice.clone(), own_stun, public_host }
+    }
+
+    /// The configuration for the page that has sent a request.
+    fn for_page(&self, headers: &HeaderMap) -> IceConfig {
+        let asked =
+            headers.get(header::HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
+        let host = self.public_host.as_deref().or(asked.as_ref().map(Authority::host));
+        let own = self.own_stun.zip(host).and_then(|(bound, host)| stun::url(bound, host));
+        let mut config = self.config.clone();
+        if config.stun.is_empty() {
+            config.stun.extend(own.and_then(|url| url.parse::<StunUrl>().ok()));
+        }
+        config
+    }
+}
+
 /// Responds with the configuration.
 pub(crate) async fn serve(
-    State(config): State<Arc<IceConfig>>,
+    State(servers): State<Arc<Servers>>,
     RawQuery(query): RawQuery,
+    headers: HeaderMap,
 ) -> Response {
+    let config = servers.for_page(&headers);
     let asks_for_relay = form_urlencoded::parse(query.unwrap_or_default().as_bytes())
         .any(|(name, _)| name == RELAY_PARAMETER);
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();

@@ -2,7 +2,7 @@
 //!
 //! | path | response |
 //! | --- | --- |
-//! | `/peerjs` | the signalling WebSocket, with `PeerServer`'s protocol |
+//! | `/peerjs` | the signalling WebSocket, with `PeerServer`'s protocol, and the relay |
 //! | `/peerjs/id` | a new random peer id |
 //! | `/peerjs/peers` | the registered peer ids, if the configuration allows it |
 //! | `/ice` | the ICE servers, with credentials for those that relay |
@@ -13,7 +13,8 @@
 //! | `/readyz?local` | for balancers: whether new clients should come here |
 //! | other paths | the app's files, which release builds embed |
 //!
-//! The rules of the signalling protocol are in [`broker`]; this crate does the I/O.
+//! It answers STUN on the UDP port with the same number. The rules of the signalling protocol and of the relay are in
+//! [`broker`]; this crate does the I/O.
 //!
 //! The program is `src/main.rs`. The crate is a library too, so that tests can run the server in
 //! their own process, on any free port:
@@ -71,6 +72,7 @@ mod service;
 mod signalling;
 mod signalling_url;
 mod socket;
+mod stun;
 mod tally;
 mod text_file;
 mod tls;
@@ -88,6 +90,7 @@ pub mod fuzzing {
 
 pub use acme::{AcmeConfig, AcmeError, Domain, DomainError};
 pub use base_path::{BasePath, BasePathError};
+pub use broker::relay::RelayConfig;
 pub use config::Config;
 pub use counter::{BackupError, CounterCommand, CounterConfig, CounterError, UnusableStore};
 pub use counter_store::StoreError;
@@ -103,6 +106,7 @@ pub use proxies::{FORWARDED_FOR, TrustedProxies};
 pub use public_url::{PublicUrl, PublicUrlError};
 pub use service::{RealmFailed, Reload, Server, StartError};
 pub use signalling_url::{SignallingUrl, SignallingUrlError};
+pub use stun::StunListen;
 pub use tally::{Refusal, Tally};
 pub use tls::{CertificateError, CertificateFiles, CertificateSource};
 pub use turn_secret::{TurnSecret, TurnSecretError};

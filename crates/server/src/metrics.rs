@@ -22,7 +22,7 @@ use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::{Registry, Unit};
 
 use crate::counter::{Status, WorldCounter};
-use crate::realm::{NodeStatistics, Realm, RealmStatus};
+use crate::realm::{NodeStatistics, Realm, RealmStatus, RelayStatistics};
 use crate::tally::{Refusal, Tally};
 
 /// The media type of the format.
@@ -56,6 +56,9 @@ async fn serve(
     registry.register("seesaw_build", "The server's version", version);
     describe_realm(&mut registry, &status, lag);
     describe_tally(&mut registry, &tally);
+    if let Some(relay) = realm.relay_statistics() {
+        describe_relay(&mut registry, &relay);
+    }
     if let Some(nodes) = realm.node_statistics() {
         describe_nodes(&mut registry, &nodes);
     }
@@ -136,6 +139,25 @@ fn describe_tally(registry: &mut Registry, tally: &Tally) {
         refused.get_or_create(&[("reason", refusal.label())]).inc_by(tally.refused(refusal));
     }
     registry.register("seesaw_refused", "What was refused or dropped, by reason", refused);
+}
+
+fn describe_relay(registry: &mut Registry, relay: &RelayStatistics) {
+    let links = "Pairs of players whose messages have passed the relay in the last ten seconds";
+    gauges(registry, [("seesaw_relay_links", links, relay.links)]);
+    counters(
+        registry,
+        [
+            ("seesaw_relay_frames", "Frames that the relay passed to its clients", relay.frames),
+            ("seesaw_relay_bytes", "Bytes that the relay passed to its clients", relay.bytes),
+        ],
+    );
+    let dropped = Family::<[(&str, &str); 1], Counter>::default();
+    for (reason, count) in
+        [("over_limit", relay.over_limit), ("absent", relay.absent), ("late", relay.late)]
+    {
+        dropped.get_or_create(&[("reason", reason)]).inc_by(count);
+    }
+    registry.register("seesaw_relay_dropped", "Frames that the relay dropped, by reason", dropped);
 }
 
 fn describe_nodes(registry: &mut Registry, nodes: &NodeStatistics) {

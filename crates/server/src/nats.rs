@@ -1,7 +1,7 @@
 //! Carries the messages between the nodes of a realm over [NATS](https://nats.io), core publish and
 //! subscribe.
 //!
-//! Every node subscribes to the realm's subject, and to one of its own. NATS promises little: a
+//! Every node subscribes to the realm's subject, to one of its own, and to another for the frames of its relay. NATS promises little: a
 //! message is lost if its receiver is not connected, and a publisher does not learn it. Whether
 //! this node is connected is therefore measured: it sends itself a probe at every interval, and
 //! is connected while the probes arrive. All else follows from the messages ([`broker::cluster`]).
@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use async_nats::{Client, ConnectOptions, Event, Message, ServerAddr, Subscriber};
 use broker::cluster::{Cluster, NodeId, NodeMessage};
+use broker::relay::Parcel;
 use futures_util::StreamExt;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Notify, mpsc};
@@ -22,10 +23,13 @@ use uuid::Uuid;
 
 use crate::health::Readiness;
 use crate::nats_login::{NatsLogin, without_login};
-use crate::realm::{NodeOutgoing, RawPayload, Realm};
+use crate::realm::{NodeOutgoing, ParcelOutgoing, RawPayload, Realm};
 
 /// How many messages may wait to be published. The oldest is less than a second old then.
 const MAX_OUTGOING: usize = 65_536;
+
+/// How many frames of the relay may wait to be published: 64 MiB at most.
+const MAX_PARCELS: usize = 4_096;
 
 /// How often the node sends itself a probe.
 const PROBE_INTERVAL: Duration = Duration::from_millis(500);
@@ -77,7 +81,8 @@ pub(crate) async fn serve(
 ) {
     let node = random_node();
     let (sender, outgoing) = mpsc::channel(MAX_OUTGOING);
-    realm.join(Cluster::new(node), sender);
+    let (parcel_sender, parcels) = mpsc::channel(MAX_PARCELS);
+    realm.join(Cluster::new(node), sender, parcel_sender);
     readiness.set_isolated(true);
     let lost = Arc::new(Notify::new());
     let noticed = Arc::clone(&lost);
@@ -93,13 +98,14 @@ pub(crate) async fn serve(
     };
     let bus = Bus { client, name: config.realm, node, realm, readiness, heard: None };
     let subscribed = async {
-        // In this order: when a probe arrives, both subscriptions are in use.
+        // In this order: when a probe arrives, all subscriptions are in use.
+        let relay = bus.client.subscribe(bus.relay_subject(node)).await?;
         let all = bus.client.subscribe(bus.subject(None)).await?;
         let own = bus.client.subscribe(bus.subject(Some(node))).await?;
-        Ok::<_, async_nats::SubscribeError>((all, own))
+        Ok::<_, async_nats::SubscribeError>((all, own, relay))
     };
     match subscribed.await {
-        Ok(subscriptions) => bus.run(subscriptions, outgoing, &lost).await,
+        Ok(subscriptions) => bus.run(subscriptions, (outgoing, parcels), &lost).await,
         Err(error) => warn!(%error, "NATS can't be used; this node stays alone"),
     }
 }
@@ -176,8 +182,8 @@ struct Bus {
 impl Bus {
     async fn run(
         mut self,
-        (mut all, mut own): (Subscriber, Subscriber),
-        mut outgoing: mpsc::Receiver<NodeOutgoing>,
+        (mut all, mut own, mut relay): (Subscriber, Subscriber, Subscriber),
+        (mut outgoing, mut parcels): (mpsc::Receiver<NodeOutgoing>, mpsc::Receiver<ParcelOutgoing>),
         lost: &Notify,
     ) {
         let mut probes = interval(PROBE_INTERVAL);
@@ -186,6 +192,11 @@ impl Bus {
             tokio::select! {
                 Some(message) = all.next() => self.receive(&message),
                 Some(message) = own.next() => self.receive(&message),
+                Some(message) = relay.next() => match Parcel::decode(&message.payload) {
+                    Some(parcel) => self.realm.received_parcel(&parcel),
+                    None => debug!("a message on NATS is not a frame of the relay"),
+                },
+                Some(parcel) = parcels.recv() => self.publish_parcel(parcel).await,
                 message = outgoing.recv() => match message {
                     Some((to, message)) => self.publish(to, &message).await,
                     None => break,
@@ -236,6 +247,18 @@ impl Bus {
         let packet = Packet { from: self.node, message };
         let payload = serde_json::to_vec(&packet).expect("messages can be serialized");
         publish(&self.client, self.subject(to), payload).await;
+    }
+
+    async fn publish_parcel(&self, (to, parcel, expires_at): ParcelOutgoing) {
+        if expires_at.is_some_and(|at| at <= Instant::now()) {
+            return self.realm.count_late_parcel();
+        }
+        publish(&self.client, self.relay_subject(to), parcel.encode()).await;
+    }
+
+    /// The subject on which a node gets the frames of its relay.
+    fn relay_subject(&self, node: NodeId) -> String {
+        format!("{}.relay.{node}", self.name)
     }
 
     /// The subject that a node listens to, or the one of all nodes.

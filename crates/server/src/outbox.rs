@@ -3,7 +3,7 @@
 //! The realm puts messages in; the socket's task takes them out. The outbox is divided between the
 //! sources that the messages are charged to ([`broker::admits_share`]), and the sources take turns, so
 //! that a flood neither displaces nor delays the messages of others. All outboxes together have a limit
-//! too, which the sources share in the same way.
+//! too, which the sources share in the same way. A live frame of the relay is dropped when it has waited too long.
 
 use std::collections::VecDeque;
 use std::mem;
@@ -13,6 +13,7 @@ use std::task::{Context, Poll, Waker};
 
 use broker::{Shares, Source, admits_share, charged_bytes};
 use protocol::time::Instant;
+use tokio::time::Instant as Deadline;
 
 use crate::websocket::{CloseFrame, Outgoing};
 
@@ -32,13 +33,20 @@ const SOURCE_DIVISOR_OF_TOTAL: usize = 8;
 /// socket.
 const OWN_BYTES: usize = 64 * 1024;
 
+/// A message that may expire is not queued behind this many charged bytes: what a hundred guests send their host in a
+/// quarter of a second. So the messages that must arrive find room.
+const BACKLOG_BYTES: usize = 512 * 1024;
+
 /// About how many bytes are written at once: enough to spare system calls, and few enough that the
 /// sources take turns.
 const BATCH_BYTES: usize = 16 * 1024;
 
 /// The charged bytes in all outboxes, by source.
 #[derive(Debug, Default)]
-pub(crate) struct Unwritten(Mutex<Shares<Source>>);
+pub(crate) struct Unwritten {
+    shares: Mutex<Shares<Source>>,
+    expired: AtomicU64,
+}
 
 impl Unwritten {
     /// The charged bytes in all outboxes.
@@ -46,9 +54,14 @@ impl Unwritten {
         self.lock().total()
     }
 
+    /// How many messages were dropped because they had waited too long.
+    pub(crate) fn expired(&self) -> u64 {
+        self.expired.load(Ordering::Relaxed)
+    }
+
     /// Nothing panics while it is locked.
     fn lock(&self) -> MutexGuard<'_, Shares<Source>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.shares.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -78,9 +91,26 @@ struct State {
 #[derive(Debug)]
 struct Lane {
     source: Source,
-    messages: VecDeque<Outgoing>,
+    /// Each with the time at which it expires, if it does.
+    messages: VecDeque<(Outgoing, Option<Deadline>)>,
     /// Charged bytes.
     bytes: usize,
+}
+
+/// Messages that were taken out of a lane.
+struct Batch {
+    /// Those that have not expired.
+    frames: Option<Outgoing>,
+    source: Source,
+    /// The charged bytes of all of them.
+    bytes: usize,
+    expired: u64,
+}
+
+impl Batch {
+    fn fits(&self, next: &Outgoing) -> bool {
+        self.frames.as_ref().is_none_or(|it| it.bytes().len() + next.bytes().len() <= BATCH_BYTES)
+    }
 }
 
 /// The next action of the socket's task.
@@ -110,12 +140,24 @@ impl Outbox {
         source: Source,
         capacity: usize,
     ) -> Result<(), Full> {
+        self.send_until(message, None, source, capacity)
+    }
+
+    /// As [`Self::send`]. The message is dropped if it still waits when it expires.
+    pub(crate) fn send_until(
+        &self,
+        message: Outgoing,
+        expires_at: Option<Deadline>,
+        source: Source,
+        capacity: usize,
+    ) -> Result<(), Full> {
         let bytes = charged_bytes(message.bytes().len());
         let mut state = self.lock();
         let lane = state.lanes.iter().position(|lane| lane.source == source);
         let held = lane.map_or(0, |lane| state.lanes[lane].bytes);
         let mut unwritten = self.unwritten.lock();
         let is_admitted = state.closing.is_none()
+            && (expires_at.is_none() || state.bytes < BACKLOG_BYTES)
             && admits_share(held, bytes, state.bytes, capacity, SOURCE_DIVISOR)
             && (state.bytes + bytes <= OWN_BYTES
                 || unwritten.admits(&source, bytes, TOTAL_BYTES, SOURCE_DIVISOR_OF_TOTAL));
@@ -128,7 +170,7 @@ impl Outbox {
             state.lanes.push_back(Lane { source, messages: VecDeque::new(), bytes: 0 });
             state.lanes.len() - 1
         });
-        state.lanes[lane].messages.push_back(message);
+        state.lanes[lane].messages.push_back((message, expires_at));
         state.lanes[lane].bytes += bytes;
         state.bytes += bytes;
         state.wake();
@@ -163,9 +205,12 @@ impl Outbox {
         if let Some(answer) = state.answer.take() {
             return Poll::Ready(Next::Write(answer));
         }
-        if let Some((batch, source, bytes)) = state.take_batch() {
-            self.unwritten.lock().remove(&source, bytes);
-            return Poll::Ready(Next::Write(batch));
+        while let Some(batch) = state.take_batch() {
+            self.unwritten.lock().remove(&batch.source, batch.bytes);
+            self.unwritten.expired.fetch_add(batch.expired, Ordering::Relaxed);
+            if let Some(frames) = batch.frames {
+                return Poll::Ready(Next::Write(frames));
+            }
         }
         if let Some(closing) = state.closing.clone() {
             return Poll::Ready(Next::Close(closing));
@@ -208,28 +253,27 @@ impl Drop for Outbox {
 }
 
 impl State {
-    /// Takes messages of the source whose turn it is. Returns the source and the charged bytes too.
-    fn take_batch(&mut self) -> Option<(Outgoing, Source, usize)> {
+    /// Takes messages of the source whose turn it is.
+    fn take_batch(&mut self) -> Option<Batch> {
         let mut lane = self.lanes.pop_front()?;
-        let mut batch = lane.messages.pop_front()?;
-        let mut taken = charged_bytes(batch.bytes().len());
-        while let Some(next) = lane.messages.front()
-            && batch.bytes().len() + next.bytes().len() <= BATCH_BYTES
-            && let Some(next) = lane.messages.pop_front()
-        {
-            taken += charged_bytes(next.bytes().len());
-            batch.append(&next);
+        let mut batch = Batch { frames: None, source: lane.source, bytes: 0, expired: 0 };
+        while let Some((next, expires_at)) = lane.messages.pop_front_if(|(it, _)| batch.fits(it)) {
+            batch.bytes += charged_bytes(next.bytes().len());
+            match &mut batch.frames {
+                _ if expires_at.is_some_and(|at| at <= Deadline::now()) => batch.expired += 1,
+                Some(frames) => frames.append(&next),
+                None => batch.frames = Some(next),
+            }
         }
-        let source = lane.source;
-        lane.bytes -= taken;
-        self.bytes -= taken;
+        lane.bytes -= batch.bytes;
+        self.bytes -= batch.bytes;
         if !lane.messages.is_empty() {
             self.lanes.push_back(lane);
         } else if self.lanes.is_empty() {
             // An idle client keeps no buffer.
             self.lanes = VecDeque::new();
         }
-        Some((batch, source, taken))
+        Some(batch)
     }
 
     fn wake(&mut self) {
@@ -266,6 +310,29 @@ mod tests {
     fn fill(outbox: &Outbox, number: u8) -> usize {
         let send = || outbox.send(message(b'f', 740), source(number), CAPACITY);
         (0..).take_while(|_| send().is_ok()).count()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_message_that_has_expired_is_left_out_and_the_others_keep_their_order() {
+        let (outbox, second) = (Outbox::default(), std::time::Duration::from_secs(1));
+        let after = |seconds| Some(Deadline::now() + second * seconds);
+        for (letter, expires_at) in [(b'a', after(1)), (b'b', None), (b'c', after(2))] {
+            outbox.send_until(message(letter, 1), expires_at, source(1), CAPACITY).unwrap();
+        }
+        outbox.send_until(message(b'd', 1), after(1), source(2), CAPACITY).unwrap();
+        tokio::time::advance(second).await;
+        assert_eq!(next(&outbox).unwrap(), b"\x81\x01b\x81\x01c");
+        assert_eq!(next(&outbox), None);
+        assert_eq!((outbox.unwritten.expired(), outbox.unwritten.total()), (2, 0));
+    }
+
+    #[test]
+    fn messages_that_may_expire_leave_room_for_the_others() {
+        let (outbox, capacity) = (Outbox::default(), broker::limits::SIGNAL_OUTBOX_BYTES);
+        let live =
+            || outbox.send_until(message(b'a', 1_000), Some(Deadline::now()), source(1), capacity);
+        while live().is_ok() {}
+        assert_eq!(outbox.send(message(b'b', 1_000), source(1), capacity), Ok(()));
     }
 
     #[test]

@@ -1,7 +1,6 @@
 //! `/qr.svg?text=…`: a text, such as the link to a game, as a QR code.
 //!
-//! The server draws it because an encoder in the app would add to every player's download. Pages
-//! that are hosted without this server show no QR code.
+//! It is for other programs. The app draws its own code, so that the secret of a link never reaches the server.
 
 use std::fmt::Write;
 use std::sync::Arc;

@@ -6,6 +6,7 @@
 //! lock is held.
 
 mod nodes;
+mod relay;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -17,7 +18,7 @@ use broker::{
     Output, PeerId, SocketId, Source,
 };
 use protocol::id::Address;
-use protocol::signalling::{CLOSE_REPLACED, Envelope, Payload};
+use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
 use protocol::time::Instant;
 use serde::Serialize;
 use serde_json::value::RawValue;
@@ -26,7 +27,9 @@ use tracing::debug;
 use uuid::Uuid;
 
 use self::nodes::Nodes;
-pub(crate) use self::nodes::{NodeOutgoing, NodeStatistics};
+pub(crate) use self::nodes::{NodeOutgoing, NodeStatistics, ParcelOutgoing};
+pub(crate) use self::relay::RelayStatistics;
+use self::relay::Relaying;
 use crate::clock::Clock;
 use crate::outbox::{Outbox, Unwritten};
 use crate::tally::{Refusal, Tally};
@@ -37,6 +40,9 @@ pub(crate) type RawPayload = Box<RawValue>;
 
 /// How often timeouts are looked for. One sweep serves all clients, so that none needs a timer.
 const SWEEP_INTERVAL: Duration = Duration::from_millis(100);
+
+/// How many sweeps pass between two of the relay: those of a second.
+const RELAY_SWEEPS: u64 = 10;
 
 /// How many sweeps pass between two lines of the log about refusals: those of ten seconds.
 const LOG_SWEEPS: u64 = 100;
@@ -90,6 +96,7 @@ struct State {
     rooms: usize,
     /// The other nodes, if the realm has several.
     nodes: Option<Nodes>,
+    relaying: Option<Relaying>,
     is_stopped: bool,
 }
 
@@ -104,6 +111,7 @@ impl Realm {
             tally: Arc::clone(&tally),
             rooms: 0,
             nodes: None,
+            relaying: None,
             is_stopped: false,
         };
         Self {
@@ -129,7 +137,13 @@ impl Realm {
                 if sweep.is_multiple_of(LOG_SWEEPS) {
                     self.tally.log_refused(&mut logged);
                 }
-                self.lock().tick();
+                let state = &mut *self.lock();
+                state.tick();
+                if let Some(relaying) = &mut state.relaying
+                    && sweep.is_multiple_of(RELAY_SWEEPS)
+                {
+                    relaying.relay.sweep(state.now);
+                }
             }
         };
         stop.run_until_cancelled(sweep).await;
@@ -150,12 +164,15 @@ impl Realm {
     pub(crate) fn connect(
         &self,
         source: Source,
-        params: ConnectParams,
+        (params, wants_relay): (ConnectParams, bool),
         outbox: &Arc<Outbox>,
     ) -> SocketId {
         let socket = SocketId(self.next_socket.fetch_add(1, Ordering::Relaxed));
         let mut state = self.lock();
         state.outboxes.insert(socket, Arc::clone(outbox));
+        if let Some(relaying) = state.relaying.as_mut().filter(|_| wants_relay) {
+            relaying.relay.connect(socket, source);
+        }
         state.connect(socket, source, params);
         if state.is_stopped {
             outbox.close(Some(&restart_frame()));
@@ -184,6 +201,9 @@ impl Realm {
         let mut state = self.lock();
         state.outboxes.remove(&socket);
         state.forget_claim(socket);
+        if let Some(relaying) = &mut state.relaying {
+            relaying.relay.disconnect(socket);
+        }
         state.input(Input::Closed { socket });
     }
 
@@ -271,6 +291,9 @@ impl State {
                 }
                 Output::Event(event) => {
                     self.record(&event);
+                    if let Some(relaying) = &mut self.relaying {
+                        relaying.relay.observe(&event);
+                    }
                     if let Event::Unregistered { id, .. } = event {
                         self.release(id);
                     }
@@ -280,8 +303,15 @@ impl State {
     }
 
     fn send(&mut self, socket: SocketId, message: Envelope<RawPayload>, charged_to: Source) {
+        let has_relay = || self.relaying.as_ref().is_some_and(|it| it.relay.serves(socket));
+        let frame = if message.kind == Kind::Open && has_relay() {
+            let announcement = protocol::relay::announcement();
+            Outgoing::text(ENVELOPE_BYTES, |buffer| write_json(buffer, &announcement))
+        } else {
+            text(&message)
+        };
         let failure = match self.outboxes.get(&socket) {
-            Some(outbox) => match outbox.send(text(&message), charged_to, self.outbox_bytes) {
+            Some(outbox) => match outbox.send(frame, charged_to, self.outbox_bytes) {
                 Ok(()) => return,
                 Err(crate::outbox::Full) => DeliveryFailure::Full,
             },
@@ -382,7 +412,7 @@ mod tests {
 
     fn connect(realm: &Realm, id: &str, token: &str) -> SocketId {
         let source = Source::from(IpAddr::from(Ipv4Addr::LOCALHOST));
-        realm.connect(source, ConnectParams::new(id, token), &realm.outbox())
+        realm.connect(source, (ConnectParams::new(id, token), false), &realm.outbox())
     }
 
     #[test]

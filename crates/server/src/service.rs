@@ -28,6 +28,7 @@ use crate::metrics::Sources;
 use crate::permits::Permits;
 use crate::public_url::PublicUrl;
 use crate::realm::Realm;
+use crate::stun::Stun;
 use crate::tally::Tally;
 use crate::tls::{CertificateError, CertificateSource, Tls};
 use crate::{
@@ -43,6 +44,7 @@ pub struct Server {
     listener: TcpListener,
     address: SocketAddr,
     metrics: Option<(TcpListener, SocketAddr)>,
+    stun: Option<Stun>,
     tls: Option<Tls>,
     acme: Option<Acme>,
     tally: Arc<Tally>,
@@ -59,6 +61,9 @@ pub enum StartError {
     /// It can't listen on the address and port of the metrics.
     #[error("the metrics can't be served")]
     Metrics(#[source] BindError),
+    /// Players may connect through relays only, and there is none.
+    #[error("`--relay-only` with `--no-relay` needs a TURN server, named with `--turn`")]
+    NoRelay,
     /// It has no certificate to serve with.
     #[error(transparent)]
     Certificate(#[from] CertificateError),
@@ -109,6 +114,9 @@ impl Server {
     ///
     /// If it is called outside of a tokio runtime.
     pub fn bind(mut config: Config) -> Result<Self, StartError> {
+        if config.ice.relay_only && config.relay.is_none() && config.ice.turn.is_empty() {
+            return Err(StartError::NoRelay);
+        }
         let (listener, address) = listen(config.listen, config.port, ["--listen", "--port"])?;
         let metrics = config.metrics.map(|at| listen(Some(at.ip()), at.port(), ["--metrics"; 2]));
         let metrics = metrics.transpose().map_err(StartError::Metrics)?;
@@ -116,7 +124,8 @@ impl Server {
         let tally = Arc::default();
         let counter =
             config.counter.as_ref().map(|it| Opened::new(it, &config.on_demand)).transpose()?;
-        Ok(Self { config, listener, address, metrics, tls, acme, tally, counter })
+        let stun = Stun::bind(config.stun, address);
+        Ok(Self { config, listener, address, metrics, stun, tls, acme, tally, counter })
     }
 
     /// The address that the server listens on, with the actual port.
@@ -173,7 +182,8 @@ impl Server {
         let tasks = TaskTracker::new();
         let readiness = Readiness::default();
         let Config { outbox_bytes, ref realm, .. } = self.config;
-        let realm = Arc::new(Realm::new(realm.clone(), outbox_bytes, self.tally()));
+        let realm = Realm::new(realm.clone(), outbox_bytes, self.tally());
+        let realm = Arc::new(realm.with_relay(self.config.relay));
         let (running, stop_realm) = (Arc::clone(&realm), stopping.clone());
         let mut realm_task = tasks.spawn(async move { running.run(stop_realm).await });
         let started = self
@@ -203,6 +213,9 @@ impl Server {
             ..self.port(router, &stopping, &tasks)
         };
         tasks.spawn(port.serve(self.listener));
+        if let Some(stun) = self.stun {
+            tasks.spawn(stun.serve(stopping.clone()));
+        }
 
         let outcome = tokio::select! {
             () = stop => Ok(()),
@@ -277,10 +290,11 @@ impl Server {
         if let Some(counting) = counting {
             guarded = guarded.merge(counter::routes(counting, tasks, config));
         }
+        let ice = ice::Servers::new(config, self.stun.as_ref().map(Stun::address));
         let app = Router::new()
             .route("/health", get(health::serve))
             .route("/invite.json", get(invite::serve).with_state(invitation))
-            .route("/ice", get(ice::serve).with_state(Arc::new(config.ice.clone())))
+            .route("/ice", get(ice::serve).with_state(Arc::new(ice)))
             .route("/qr.svg", get(qr::serve).with_state(realm))
             .merge(config.origins.guard(guarded))
             .fallback_service(get(files::serve).with_state(Site::new(config)));

@@ -14,6 +14,7 @@ use tokio_util::task::TaskTracker;
 use uuid::Uuid;
 
 use crate::config::Config;
+use crate::connections::Stream;
 use crate::query::parameter;
 use crate::realm::Realm;
 use crate::{socket, upgrade};
@@ -49,10 +50,32 @@ async fn open_socket(
     RawQuery(query): RawQuery,
     mut request: Request,
 ) -> Response {
-    let params = connect_params(query.as_deref().unwrap_or_default());
+    let query = query.unwrap_or_default();
+    let params = connect_params(&query);
+    let wants_relay = parameter(&query, protocol::relay::PARAMETER) == "1";
     upgrade::accept(&mut request, SEND_BUFFER_BYTES, &tasks, move |stream, unread| {
-        socket::serve(stream, unread, source, params, realm)
+        if wants_relay {
+            keep_unsent_short(&stream);
+        }
+        socket::serve(stream, unread, source, (params, wants_relay), realm)
     })
+}
+
+/// Lets frames for a slow client wait in its outbox, where live ones expire, and not in the operating system. Where
+/// that can't be set, they expire once the send buffer is full.
+fn keep_unsent_short(stream: &Stream) {
+    #[cfg(target_os = "linux")]
+    {
+        /// About a second of what a guest gets.
+        const UNSENT_BYTES: u32 = 8 * 1024;
+        let socket = match stream.stream() {
+            tokio_util::either::Either::Left(stream) => stream,
+            tokio_util::either::Either::Right(stream) => stream.get_ref().0,
+        };
+        let _ = socket2::SockRef::from(socket).set_tcp_notsent_lowat(UNSENT_BYTES);
+    }
+    #[cfg(not(target_os = "linux"))]
+    let _ = stream;
 }
 
 /// Reads the parameters from a query. A missing parameter is empty, and so is a lease that is not

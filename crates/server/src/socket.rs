@@ -50,12 +50,13 @@ struct Socket<S> {
     pause: Option<Pin<Box<Sleep>>>,
 }
 
-/// Serves a socket until either side closes it. `unread` is what arrived after the handshake.
+/// Serves a socket until either side closes it. `unread` is what arrived after the handshake. With the
+/// parameters goes whether the client asks for the relay.
 pub(crate) async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
     unread: Vec<u8>,
     source: Source,
-    params: ConnectParams,
+    params: (ConnectParams, bool),
     realm: Arc<Realm>,
 ) {
     let outbox = realm.outbox();
@@ -168,16 +169,22 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
 
     fn handle_frame(&self, frame: Incoming, length: usize) -> Result<(), Ending> {
         match frame {
-            Incoming::Message(text) => match parse(&text) {
-                Ok(message) => self.realm.received(self.id, message, text.len()),
-                Err(frame) => return Err(self.refused(&frame)),
-            },
+            Incoming::Message(bytes) => {
+                self.handle_message(&bytes).map_err(|frame| self.refused(&frame))?;
+            }
             Incoming::Ping(payload) => {
                 self.outbox.pong(&payload);
                 self.realm.frame(self.id, length);
             }
             Incoming::Part | Incoming::Pong => self.realm.frame(self.id, length),
             Incoming::Close(echo) => return Err(Ending::Close(Outgoing::close(echo.as_ref()))),
+        }
+        Ok(())
+    }
+
+    fn handle_message(&self, bytes: &[u8]) -> Result<(), CloseFrame> {
+        if !self.realm.relay(self.id, bytes)? {
+            self.realm.received(self.id, parse(bytes)?, bytes.len());
         }
         Ok(())
     }

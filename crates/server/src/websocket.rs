@@ -194,6 +194,12 @@ impl Outgoing {
         Self::frame(OpCode::Data(Data::Text), capacity, write)
     }
 
+    /// A binary message.
+    pub(crate) fn binary(payload: &[u8]) -> Self {
+        let write = |buffer: &mut Vec<u8>| buffer.extend_from_slice(payload);
+        Self::frame(OpCode::Data(Data::Binary), payload.len(), write)
+    }
+
     /// The answer to a ping.
     pub(crate) fn pong(payload: &[u8]) -> Self {
         let write = |buffer: &mut Vec<u8>| buffer.extend_from_slice(payload);

@@ -1,21 +1,36 @@
 //! The options that tell players' browsers how to connect to each other.
 
+use std::net::SocketAddr;
 use std::time::Duration;
 
+use broker::relay::RelayConfig;
 use clap::builder::BoolishValueParser;
 use clap::{ArgGroup, Args};
 
 use crate::ice::IceConfig;
 use crate::ice_url::{StunUrl, TurnUrl};
+use crate::stun::StunListen;
 use crate::turn_secret::TurnSecret;
 
-/// The ICE servers.
+/// The relay, STUN and the ICE servers.
 #[derive(Args, Clone, Debug)]
 #[command(group(ArgGroup::new("secret").args(["turn_secret", "turn_secret_file"])))]
 pub(super) struct IceOptions {
-    /// STUN servers, which tell players' browsers their public addresses, such as
-    /// `stun:stun.example:3478`; separated by commas [default: none, so that nobody else learns
-    /// who plays; then only players in one network can connect, unless there is a TURN server]
+    /// Do not carry the messages of players who can't connect directly
+    #[arg(long, env = "SEESAW_NO_RELAY", value_parser = BoolishValueParser::new())]
+    no_relay: bool,
+
+    /// Answer STUN on this UDP address and port, by which players in different networks connect directly
+    /// [default: the address and the port number of the game]
+    #[arg(long, value_name = "ADDR:PORT", env = "SEESAW_STUN_LISTEN")]
+    stun_listen: Option<SocketAddr>,
+
+    /// Do not answer STUN
+    #[arg(long, env = "SEESAW_NO_STUN", value_parser = BoolishValueParser::new())]
+    no_stun: bool,
+
+    /// STUN servers that players' browsers ask in place of this one, such as `stun:stun.example:3478`;
+    /// separated by commas
     #[arg(long, value_name = "URL", env = "SEESAW_STUN", value_delimiter = ',')]
     stun: Vec<StunUrl>,
 
@@ -55,14 +70,25 @@ pub(super) struct IceOptions {
     )]
     turn_lifetime: u64,
 
-    /// Let players connect through the TURN servers only, so that none of them learns another's
+    /// Let players connect through the relay or the TURN servers only, so that none of them learns another's
     /// address
-    #[arg(long, env = "SEESAW_RELAY_ONLY", value_parser = BoolishValueParser::new(),
-          requires_ifs(["1", "on", "t", "true", "y", "yes"].map(|yes| (yes, "turn"))))]
+    #[arg(long, env = "SEESAW_RELAY_ONLY", value_parser = BoolishValueParser::new())]
     relay_only: bool,
 }
 
 impl IceOptions {
+    pub(super) fn relay(&self) -> Option<RelayConfig> {
+        (!self.no_relay).then(RelayConfig::default)
+    }
+
+    pub(super) fn stun(&self) -> StunListen {
+        match self.stun_listen {
+            _ if self.no_stun => StunListen::Off,
+            Some(address) => StunListen::At(address),
+            None => StunListen::BesideHttp,
+        }
+    }
+
     pub(super) fn config(&self) -> IceConfig {
         IceConfig {
             stun: self.stun.clone(),

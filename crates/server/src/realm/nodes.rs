@@ -6,16 +6,22 @@ use std::collections::BTreeMap;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use broker::cluster::{Cluster, ClusterInput, ClusterOutput, NodeId, NodeMessage, TokenDigest};
+use broker::relay::Parcel;
 use broker::{ConnectParams, ConnectRefusal, Input, PeerId, SocketId, Source};
+use protocol::id::Address;
 use protocol::limits::QUEUED_SIGNALS;
 use protocol::signalling::Envelope;
 use sha2::{Digest, Sha256};
 use tokio::sync::mpsc;
+use tokio::time::Instant;
 
 use super::{RawPayload, Realm, State, expected_bytes};
 
 /// A message of this node, and the node that it is for. `None` stands for all nodes.
 pub(crate) type NodeOutgoing = (Option<NodeId>, NodeMessage<RawPayload>);
+
+/// A frame of the relay, the node that it is for, and when it expires if it does.
+pub(crate) type ParcelOutgoing = (NodeId, Parcel, Option<Instant>);
 
 /// Statistics of the realm's other nodes, for the metrics.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -40,6 +46,8 @@ pub(super) struct Nodes {
     cluster: Cluster<RawPayload>,
     claiming: BTreeMap<SocketId, Claiming>,
     outgoing: mpsc::Sender<NodeOutgoing>,
+    /// Apart from the other messages, so that the relay can't crowd them out.
+    parcels: mpsc::Sender<ParcelOutgoing>,
     statistics: NodeStatistics,
 }
 
@@ -53,10 +61,15 @@ struct Claiming {
 }
 
 impl Realm {
-    /// Makes the realm a node among others. Messages for them go to `outgoing`.
-    pub(crate) fn join(&self, cluster: Cluster<RawPayload>, outgoing: mpsc::Sender<NodeOutgoing>) {
+    /// Makes the realm a node among others. Messages for them go to `outgoing`, and frames to `parcels`.
+    pub(crate) fn join(
+        &self,
+        cluster: Cluster<RawPayload>,
+        outgoing: mpsc::Sender<NodeOutgoing>,
+        parcels: mpsc::Sender<ParcelOutgoing>,
+    ) {
         let (claiming, statistics) = (BTreeMap::new(), NodeStatistics::default());
-        self.lock().nodes = Some(Nodes { cluster, claiming, outgoing, statistics });
+        self.lock().nodes = Some(Nodes { cluster, claiming, outgoing, parcels, statistics });
     }
 
     /// The bus between the nodes is connected, or it is lost.
@@ -143,6 +156,18 @@ impl State {
             nodes.statistics.forwarded += 1;
         }
         self.cluster_input(ClusterInput::Forward { message, source });
+    }
+
+    /// Passes a frame on to the node of its destination. Returns whether there was room for it, or `None` if no such
+    /// node is reached.
+    pub(super) fn forward_parcel(
+        &self,
+        parcel: Parcel,
+        expires_at: Option<Instant>,
+    ) -> Option<bool> {
+        let nodes = self.nodes.as_ref().filter(|nodes| nodes.cluster.is_connected())?;
+        let id = Address::Player { game: parcel.game, player: parcel.to }.to_peer_id();
+        Some(nodes.parcels.try_send((nodes.cluster.node_of(&id)?, parcel, expires_at)).is_ok())
     }
 
     /// Says goodbye to the other nodes. After the message the channel to them is closed.

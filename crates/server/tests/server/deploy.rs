@@ -9,6 +9,7 @@ use std::process::{Child, Command, Stdio};
 
 use clap::CommandFactory;
 use futures_util::{SinkExt, StreamExt};
+use protocol::peer::Channel;
 use serde_json::Value;
 use server::cli::Cli;
 use server::{
@@ -20,6 +21,7 @@ use tokio_rustls::client::TlsStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::{WebSocketStream, client_async};
 
+use crate::relay::frame;
 use crate::support::{
     TestServer, connect_from, free_address, over_tls, print_skipped, request, within,
 };
@@ -262,6 +264,15 @@ async fn check_site(nginx: &Nginx, path: &str) {
     let offer = r#"{"type":"OFFER","dst":"bob","payload":7}"#;
     alice.send(offer.into()).await.expect("it is open");
     assert_eq!(json(&mut bob).await["payload"], 7);
+    let relayed = |player| format!("000000000001-000000000000{player}&relay=1");
+    let mut one = socket(nginx, path, &relayed(1), [127, 0, 0, 4]).await;
+    let mut two = socket(nginx, path, &relayed(2), [127, 0, 0, 5]).await;
+    for player in [&mut one, &mut two] {
+        assert_eq!(json(player).await["payload"]["msg"], "relay");
+    }
+    one.send(frame(Channel::Live, 2, b"press").into()).await.expect("it is open");
+    let message = within(two.next()).await.expect("it is open").expect("a message");
+    assert_eq!(message.into_data(), frame(Channel::Live, 1, b"press"));
     let invitation = get(nginx, &format!("{path}invite.json")).await;
     assert!(invitation.ends_with(r#"{"origins":[]}"#), "{invitation}");
     let metrics = get(nginx, &format!("{path}metrics")).await;

@@ -41,7 +41,18 @@ async fn a_browser_gets_credentials_that_it_may_reuse_for_half_of_their_lifetime
 #[tokio::test]
 async fn a_server_without_options_tells_no_third_party() {
     let server = TestServer::start(Config::default());
-    assert_eq!(server.get("/ice", &[]).await.text(), r#"{"iceServers":[]}"#);
+    let own = format!(r#"{{"iceServers":[{{"urls":["stun:{}"]}}]}}"#, server.address);
+    assert_eq!(server.get("/ice", &[]).await.text(), own);
+}
+
+#[tokio::test]
+async fn the_own_stun_server_has_the_host_of_the_public_url() {
+    let public_url = Some("https://games.example:8443/party".parse().unwrap());
+    let listen = Some(std::net::Ipv4Addr::UNSPECIFIED.into());
+    let server = TestServer::start(Config { public_url, listen, ..Config::default() });
+    let body: Value = serde_json::from_str(server.get("/ice", &[]).await.text()).unwrap();
+    let url = format!("stun:games.example:{}", server.address.port());
+    assert_eq!(body["iceServers"], json!([{ "urls": [url] }]));
 }
 
 #[tokio::test]

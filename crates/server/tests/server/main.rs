@@ -18,6 +18,7 @@ mod nats_login;
 mod nodes;
 mod operation;
 mod program;
+mod relay;
 mod released;
 #[cfg(unix)]
 mod restart;

@@ -15,8 +15,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use crate::program;
 use crate::support::{Client, TestServer, free_address, print_skipped, request, within};
+use crate::{program, relay};
 
 /// The nodes have recovered from a fault within this time. The promise is 5 s, which the tests of `broker` check
 /// in virtual time. The machine of these tests may be busy.
@@ -104,6 +104,17 @@ async fn introduce(from: &mut Client, to: &mut Client, name: &str) -> (usize, Du
         lost += 1;
         assert!(started.elapsed() < 2 * HEALED, "no offer reaches {name}");
     }
+}
+
+#[tokio::test]
+async fn players_of_different_nodes_exchange_frames() {
+    let Some(nats) = Nats::start() else { return };
+    let (first, second) = (node(nats.address).await, node(nats.address).await);
+    let (mut one, mut two) = (relay::player(&first, 1).await, relay::player(&second, 2).await);
+    // Players meet by an offer and an answer, so their nodes know of both.
+    introduce(&mut one, &mut two, "000000000001-0000000000002").await;
+    introduce(&mut two, &mut one, "000000000001-0000000000001").await;
+    relay::exchange_frames(&mut one, &mut two).await;
 }
 
 #[tokio::test]

@@ -147,6 +147,14 @@ impl Client {
         }
     }
 
+    /// The bytes of the next message.
+    pub(crate) async fn binary(&mut self) -> Vec<u8> {
+        match within(self.0.next()).await {
+            Some(Ok(Message::Binary(bytes))) => bytes.to_vec(),
+            other => panic!("expected a binary message, got {other:?}"),
+        }
+    }
+
     pub(crate) async fn json(&mut self) -> Value {
         serde_json::from_str(&self.text().await).expect("the message is JSON")
     }
