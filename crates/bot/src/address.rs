@@ -3,7 +3,9 @@
 use protocol::id::Address;
 use protocol::invitation::Invitation;
 use protocol::limits::SIGNAL_LEASE;
+use protocol::relay;
 use protocol::signalling::KEY;
+use transport::WebRtc;
 use url::Url;
 
 /// The place of the signalling server's WebSocket, relative to the page of our own server.
@@ -28,6 +30,7 @@ pub struct GameAddress {
     pub invitation: Invitation,
     page: Url,
     signalling: Url,
+    is_relay_only: bool,
 }
 
 impl GameAddress {
@@ -38,7 +41,7 @@ impl GameAddress {
     /// [`AddressError`] if the link is not one of the app's.
     pub fn of_link(link: &str) -> Result<Self, AddressError> {
         let page = page(link)?;
-        let invitation = page.fragment().and_then(|text| text.parse().ok());
+        let invitation = page.fragment().and_then(|text| text.split('?').next()?.parse().ok());
         let invitation = invitation.ok_or_else(|| AddressError::NoGame(link.to_owned()))?;
         Ok(Self::at(page, invitation))
     }
@@ -53,13 +56,17 @@ impl GameAddress {
     }
 
     fn at(mut page: Url, invitation: Invitation) -> Self {
+        // As in the app, the query may stand behind the game's id.
+        let query = page.query().or_else(|| Some(page.fragment()?.split_once('?')?.1));
+        let mut names = query.unwrap_or_default().split('&').filter_map(|it| it.split('=').next());
+        let is_relay_only = names.any(|name| name == "relay");
         page.set_query(None);
         page.set_fragment(Some(&invitation.to_string()));
         let mut signalling = page.join(SIGNALLING).expect("the path is relative to a page");
         let scheme = if page.scheme() == "https" { "wss" } else { "ws" };
         signalling.set_scheme(scheme).expect("a page's scheme can become a WebSocket's");
         signalling.query_pairs_mut().append_pair("key", KEY);
-        Self { invitation, page, signalling }
+        Self { invitation, page, signalling, is_relay_only }
     }
 
     /// The same game with another signalling server than that of the page: the URL of its WebSocket,
@@ -67,6 +74,16 @@ impl GameAddress {
     #[must_use]
     pub fn with_signalling(self, signalling: Url) -> Self {
         Self { signalling, ..self }
+    }
+
+    /// The same game, to which bots connect through the server's relay only. A link with `?relay` says that too.
+    #[must_use]
+    pub fn relay_only(self) -> Self {
+        Self { is_relay_only: true, ..self }
+    }
+
+    pub(crate) const fn webrtc(&self) -> WebRtc {
+        if self.is_relay_only { WebRtc::Missing } else { WebRtc::Available }
     }
 
     /// The link that invites others.
@@ -86,7 +103,8 @@ impl GameAddress {
         url.query_pairs_mut()
             .append_pair("id", &address.to_peer_id())
             .append_pair("token", token)
-            .append_pair("lease", &SIGNAL_LEASE.as_secs().to_string());
+            .append_pair("lease", &SIGNAL_LEASE.as_secs().to_string())
+            .append_pair(relay::PARAMETER, "1");
         url
     }
 }
@@ -118,7 +136,7 @@ mod tests {
             let game = GameId::from_random(1);
             assert_eq!(address.invitation, Invitation::public(game));
             let socket = address.socket(Address::Host { game, index: 0 }, "a b");
-            let expected = format!("{server}&id=000000000001-0&token=a+b&lease=15");
+            let expected = format!("{server}&id=000000000001-0&token=a+b&lease=15&relay=1");
             assert_eq!(socket.as_str(), expected);
         }
     }
@@ -128,6 +146,17 @@ mod tests {
         let invitation = Invitation::public(GameId::from_random(7));
         let new = GameAddress::of_new_game("http://localhost:8080", invitation).unwrap();
         assert_eq!(GameAddress::of_link(new.link()), Ok(new));
+    }
+
+    #[test]
+    fn a_link_may_ask_for_the_relay_before_or_behind_the_game() {
+        let game = "#000000000001000000000000";
+        let plain = GameAddress::of_link(&format!("http://a.example/?x{game}")).unwrap();
+        assert_eq!(plain.webrtc(), WebRtc::Available);
+        for end in [format!("?x&relay=1{game}"), format!("{game}?relay")] {
+            let address = GameAddress::of_link(&format!("http://a.example/{end}"));
+            assert_eq!(address, Ok(plain.clone().relay_only()), "{end}");
+        }
     }
 
     #[test]

@@ -17,6 +17,7 @@ use protocol::settings::Settings;
 use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
+use transport::{Incoming, Transport};
 
 use crate::address::GameAddress;
 use crate::clock::Clock;
@@ -154,7 +155,7 @@ struct Crowd {
     has_joined: bool,
     names: Vec<String>,
     /// The queues of the bots that have started.
-    players: Vec<Sender<Input>>,
+    players: Vec<Sender<Incoming>>,
     tasks: JoinSet<()>,
     /// The end of the channel that the bots write to.
     reporter: UnboundedSender<(usize, PlayerNews)>,
@@ -216,6 +217,7 @@ impl Crowd {
             let opening = if hosting.is_some() { Opening::Create } else { Opening::Join };
             let (inputs, queue) = mpsc::channel(INPUT_QUEUE);
             let config = identity.config(self.address.invitation, opening);
+            let transport = Transport::new(&config, self.address.webrtc());
             let mut session = Session::new(config, self.clock.now());
             if let Some(Hosting { settings, .. }) = hosting {
                 let settings = Input::Control(Control::Settings(settings));
@@ -224,6 +226,7 @@ impl Crowd {
             let player = Player {
                 number,
                 session,
+                transport,
                 keys: identity.keys,
                 network: Network::new(Rc::clone(&self.address), self.ip, inputs.clone()),
                 inputs: queue,
@@ -330,7 +333,7 @@ impl Crowd {
             self.waiting.clear();
             for player in &self.players {
                 // A queue that is full belongs to a bot that is about to lose its links anyway.
-                let _ = player.try_send(Input::Control(Control::Leave));
+                let _ = player.try_send(Input::Control(Control::Leave).into());
             }
         }
     }

@@ -7,7 +7,7 @@ use game::Ending;
 pub fn describe(ending: Ending) -> &'static str {
     match ending {
         Ending::ServerUnreachable => "the signalling server can't be reached",
-        Ending::NoRoute => "no direct connection to the host could be made",
+        Ending::NoRoute => "the host answered, but no connection could be made",
         Ending::Version { .. } => "the game is played with another version of Seesaw",
         Ending::Removed => "removed by the host",
         Ending::Full => "the game is full",

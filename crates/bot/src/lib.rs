@@ -1,5 +1,5 @@
 //! Native players that are real peers: each has a session of its own, speaks with the signalling server,
-//! and is linked with the others over WebRTC. To its host a bot is a player like any other.
+//! and is linked with the others over WebRTC or through the relay. To its host a bot is a player like any other.
 //!
 //! The program `seesaw-bot` fills a lobby with them, and `cargo xtask bench players` measures games of
 //! up to a hundred. In a practice the app has bots of another kind, which need no network.

@@ -9,6 +9,7 @@ use protocol::signalling::{Candidate, Description};
 use tokio::net::UdpSocket;
 use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
 use tokio::time::{Instant, sleep_until, timeout};
+use transport::Incoming;
 
 use crate::peer::{Peer, PeerError, Polled};
 
@@ -32,7 +33,7 @@ pub(crate) enum LinkCommand {
 pub(crate) fn open(
     id: LinkId,
     ip: IpAddr,
-    inputs: Sender<Input>,
+    inputs: Sender<Incoming>,
 ) -> (UnboundedSender<LinkCommand>, impl Future<Output = ()>) {
     // The session bounds what it sends.
     let (sender, commands) = mpsc::unbounded_channel();
@@ -60,7 +61,7 @@ enum LinkError {
 struct Link {
     peer: Peer,
     socket: UdpSocket,
-    inputs: Sender<Input>,
+    inputs: Sender<Incoming>,
 }
 
 /// The next event of a link.
@@ -71,7 +72,7 @@ enum Event {
 }
 
 impl Link {
-    async fn new(id: LinkId, ip: IpAddr, inputs: Sender<Input>) -> Result<Self, LinkError> {
+    async fn new(id: LinkId, ip: IpAddr, inputs: Sender<Incoming>) -> Result<Self, LinkError> {
         let socket = UdpSocket::bind((ip, 0)).await?;
         let peer = Peer::new(id, socket.local_addr()?)?;
         Ok(Self { peer, socket, inputs })
@@ -154,6 +155,6 @@ impl Link {
 }
 
 /// Reports an input, as soon as the player has room for it. A player that has left takes none.
-pub(crate) async fn report(inputs: &Sender<Input>, input: Input) {
-    let _ = inputs.send(input).await;
+pub(crate) async fn report(inputs: &Sender<Incoming>, input: impl Into<Incoming>) {
+    let _ = inputs.send(input.into()).await;
 }

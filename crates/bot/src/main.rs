@@ -48,6 +48,9 @@ struct Cli {
     /// The URL of the signalling server's WebSocket, if the page has none beside it
     #[arg(long, value_name = "URL")]
     signalling: Option<Url>,
+    /// Connect through the server's relay only
+    #[arg(long)]
+    relay_only: bool,
     #[command(flatten)]
     host: HostOptions,
 }
@@ -116,6 +119,7 @@ fn address(cli: &Cli) -> Result<GameAddress> {
     } else {
         GameAddress::of_link(&cli.link)?
     };
+    let address = if cli.relay_only { address.relay_only() } else { address };
     Ok(match &cli.signalling {
         Some(url) => address.with_signalling(url.clone()),
         None => address,

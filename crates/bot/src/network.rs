@@ -1,32 +1,33 @@
 //! The network of one player: its signalling sockets and its links, each of which is a task. It carries
-//! out what the session asks for, and reports to the player's queue of inputs.
+//! out what the transport asks for, and reports to the player's queue of inputs.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::rc::Rc;
 
 use game::{Command, Input, LinkId, SocketId};
-use protocol::signalling::{Envelope, Payload};
+use protocol::peer::Channel;
 use tokio::sync::mpsc::{Sender, UnboundedSender};
 use tokio::task::JoinSet;
+use transport::Incoming;
 
 use crate::address::GameAddress;
 use crate::link::{self, LinkCommand};
-use crate::socket;
+use crate::socket::{self, Socket};
 
 /// All open sockets and links of a player.
 pub(crate) struct Network {
     address: Rc<GameAddress>,
     /// This machine's address on the way to other players.
     ip: IpAddr,
-    inputs: Sender<Input>,
-    sockets: BTreeMap<SocketId, UnboundedSender<Envelope<Payload>>>,
+    inputs: Sender<Incoming>,
+    sockets: BTreeMap<SocketId, Socket>,
     links: BTreeMap<LinkId, UnboundedSender<LinkCommand>>,
     tasks: JoinSet<()>,
 }
 
 impl Network {
-    pub(crate) fn new(address: Rc<GameAddress>, ip: IpAddr, inputs: Sender<Input>) -> Self {
+    pub(crate) fn new(address: Rc<GameAddress>, ip: IpAddr, inputs: Sender<Incoming>) -> Self {
         let (sockets, links) = (BTreeMap::new(), BTreeMap::new());
         Self { address, ip, inputs, sockets, links, tasks: JoinSet::new() }
     }
@@ -36,14 +37,14 @@ impl Network {
         match command {
             Command::OpenSocket { socket, address, token } => {
                 let url = self.address.socket(address, &token);
-                let (messages, run) = socket::open(socket, url, self.inputs.clone());
-                self.sockets.insert(socket, messages);
+                let (opened, run) = socket::open(socket, url, self.inputs.clone());
+                self.sockets.insert(socket, opened);
                 self.spawn(run);
             }
             Command::CloseSocket { socket } => drop(self.sockets.remove(&socket)),
             Command::Signal { socket, envelope } => {
-                if let Some(messages) = self.sockets.get(&socket) {
-                    let _ = messages.send(envelope);
+                if let Some(socket) = self.sockets.get(&socket) {
+                    socket.signal(&envelope);
                 }
             }
             Command::MakeOffer { link } => self.connect(link, LinkCommand::MakeOffer),
@@ -65,8 +66,16 @@ impl Network {
         }
     }
 
-    /// To be called before the session handles an input: forgets what is closed.
-    pub(crate) fn before_input(&mut self, input: &Input) {
+    /// Sends a frame of the relay.
+    pub(crate) fn send_frame(&self, socket: SocketId, channel: Channel, bytes: Vec<u8>) {
+        if let Some(socket) = self.sockets.get(&socket) {
+            socket.send_frame(channel, bytes);
+        }
+    }
+
+    /// To be called before the transport handles an input: forgets what is closed.
+    pub(crate) fn before_input(&mut self, incoming: &Incoming) {
+        let Incoming::Input(input) = incoming else { return };
         match input {
             Input::LinkDown { link } => self.forget(*link),
             Input::SocketClosed { socket } => drop(self.sockets.remove(socket)),

@@ -7,9 +7,9 @@ use std::net::SocketAddr;
 use std::time::Instant;
 
 use game::{Input, LinkId};
-use protocol::limits::MESSAGE_BYTES;
 use protocol::peer::Channel;
 use protocol::signalling;
+use protocol::transport::PACKET_BYTES;
 use str0m::change::{SdpAnswer, SdpOffer, SdpPendingOffer};
 use str0m::channel::{ChannelConfig, ChannelId, Reliability};
 use str0m::net::{Protocol, Receive, Transmit};
@@ -192,7 +192,7 @@ impl Peer {
                 let is_live = Some(data.id) == self.id(Channel::Live);
                 let channel = if is_live { Channel::Live } else { Channel::Control };
                 // The session refuses a longer message by its length.
-                data.data.truncate(MESSAGE_BYTES + 1);
+                data.data.truncate(PACKET_BYTES + 1);
                 Some(Input::Received { link, channel, bytes: data.data })
             }
             Event::ChannelBufferedAmountLow(_) if self.is_congested => {

@@ -9,6 +9,7 @@ use game::{Connection, Control, Ending, Input, Output, Phase, Session, Snapshot,
 use protocol::time::Instant;
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep_until;
+use transport::{Incoming, Transport};
 
 use crate::clock::Clock;
 use crate::hands::Hands;
@@ -42,9 +43,10 @@ pub(crate) struct Player {
     /// Its number among the bots of this process.
     pub(crate) number: usize,
     pub(crate) session: Session,
+    pub(crate) transport: Transport,
     pub(crate) keys: KeyPair,
     pub(crate) network: Network,
-    pub(crate) inputs: Receiver<Input>,
+    pub(crate) inputs: Receiver<Incoming>,
     pub(crate) hands: Hands,
     pub(crate) clock: Clock,
     pub(crate) recorder: Rc<RefCell<Recorder>>,
@@ -86,7 +88,7 @@ impl Player {
 
     /// Waits for something to happen, and handles it with everything else that has happened.
     async fn wait(&mut self) {
-        let wakes = [self.session.next_wake(), self.hands.next_wake()];
+        let wakes = [self.session.next_wake(), self.transport.next_wake(), self.hands.next_wake()];
         // A session that wants no more ticks is over, which the next look shows.
         let wake = wakes.into_iter().flatten().min().unwrap_or_else(|| self.clock.now());
         tokio::select! {
@@ -102,10 +104,10 @@ impl Player {
         self.press();
     }
 
-    fn handle(&mut self, input: Input) {
-        self.meter.record_input(&input);
-        self.network.before_input(&input);
-        self.session.handle_input(self.clock.now(), input);
+    fn handle(&mut self, incoming: impl Into<Incoming>) {
+        let incoming = incoming.into();
+        self.network.before_input(&incoming);
+        self.transport.handle_input(self.clock.now(), incoming);
         self.carry_out();
     }
 
@@ -117,15 +119,32 @@ impl Player {
         }
     }
 
-    /// Carries out all commands of the session.
+    /// Passes on the outputs of the session and of the transport, until neither has any.
     fn carry_out(&mut self) {
+        loop {
+            self.pass_commands();
+            match self.transport.poll_output() {
+                Some(transport::Output::Input(input)) => {
+                    self.meter.record_input(&input);
+                    self.session.handle_input(self.clock.now(), input);
+                }
+                Some(transport::Output::Command(command)) => self.network.carry_out(command),
+                Some(transport::Output::Frame { socket, channel, bytes }) => {
+                    self.network.send_frame(socket, channel, bytes);
+                }
+                None => return,
+            }
+        }
+    }
+
+    fn pass_commands(&mut self) {
         while let Some(output) = self.session.poll_output() {
             // The snapshot has everything that a bot wants to know.
             let Output::Command(command) = output else { continue };
             self.meter.record_command(&command);
             match self.keys.answer(&command) {
                 Some(answer) => self.session.handle_input(self.clock.now(), answer),
-                None => self.network.carry_out(command),
+                None => self.transport.carry_out(self.clock.now(), command),
             }
         }
     }

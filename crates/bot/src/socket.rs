@@ -1,40 +1,72 @@
 //! A WebSocket to the signalling server as a task.
 
+use std::cell::Cell;
+use std::rc::Rc;
+
 use futures_util::{SinkExt, StreamExt};
 use game::{Input, SocketId};
 use protocol::limits::SIGNAL_BYTES;
-use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
+use protocol::peer::Channel;
+use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload, SERIALIZATION};
 use tokio::net::TcpStream;
 use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async_with_config};
+use transport::Incoming;
+use transport::limits::SOCKET_BACKLOG_BYTES;
 use url::Url;
 
 use crate::link::report;
 
 type Stream = WebSocketStream<MaybeTlsStream<TcpStream>>;
 
-/// Opens a socket. Messages that are sent before it is open wait until then. It is closed when the
-/// sender of its messages is dropped.
+/// The sending side of a socket. Dropping it closes the socket.
+pub(crate) struct Socket {
+    /// The session bounds what it sends.
+    messages: UnboundedSender<Message>,
+    /// The bytes of the messages that wait.
+    backlog: Rc<Cell<usize>>,
+}
+
+impl Socket {
+    pub(crate) fn signal(&self, envelope: &Envelope<Payload>) {
+        self.send(encode(envelope).into());
+    }
+
+    pub(crate) fn send_frame(&self, channel: Channel, bytes: Vec<u8>) {
+        if channel == Channel::Control || self.backlog.get() <= SOCKET_BACKLOG_BYTES {
+            self.send(bytes.into());
+        }
+    }
+
+    fn send(&self, message: Message) {
+        self.backlog.set(self.backlog.get() + message.len());
+        // A socket that has ended has reported that.
+        let _ = self.messages.send(message);
+    }
+}
+
+/// Opens a socket. Messages that are sent before it is open wait until then.
 pub(crate) fn open(
     id: SocketId,
     url: Url,
-    inputs: Sender<Input>,
-) -> (UnboundedSender<Envelope<Payload>>, impl Future<Output = ()>) {
-    // The session bounds what it sends.
+    inputs: Sender<Incoming>,
+) -> (Socket, impl Future<Output = ()>) {
     let (sender, messages) = mpsc::unbounded_channel();
+    let backlog = Rc::default();
+    let socket = Socket { messages: sender, backlog: Rc::clone(&backlog) };
     let run = async move {
         // Without Nagle's algorithm, which would hold small messages back.
         let end = match connect_async_with_config(url.as_str(), None, true).await {
-            Ok((stream, _)) => run(id, stream, messages, &inputs).await,
+            Ok((stream, _)) => run(id, stream, (messages, &backlog), &inputs).await,
             Err(_) => Some(Input::SocketClosed { socket: id }),
         };
         if let Some(end) = end {
             report(&inputs, end).await;
         }
     };
-    (sender, run)
+    (socket, run)
 }
 
 /// Passes messages on in both directions. Returns the input by which the session learns of the end, if
@@ -42,8 +74,8 @@ pub(crate) fn open(
 async fn run(
     id: SocketId,
     mut stream: Stream,
-    mut messages: UnboundedReceiver<Envelope<Payload>>,
-    inputs: &Sender<Input>,
+    (mut messages, backlog): (UnboundedReceiver<Message>, &Cell<usize>),
+    inputs: &Sender<Incoming>,
 ) -> Option<Input> {
     let closed = Some(Input::SocketClosed { socket: id });
     loop {
@@ -54,8 +86,10 @@ async fn run(
                     let _ = stream.close(None).await;
                     return None;
                 };
-                let text = serde_json::to_string(&message).expect("a message is plain data");
-                if stream.send(text.into()).await.is_err() {
+                backlog.set(backlog.get() - message.len());
+                // Messages that wait are written together.
+                let is_last = messages.is_empty();
+                if stream.feed(message).await.is_err() || (is_last && stream.flush().await.is_err()) {
                     return closed;
                 }
             }
@@ -64,6 +98,9 @@ async fn run(
                     Some(envelope) => report(inputs, Input::Signalled { socket: id, envelope }).await,
                     None => return closed,
                 },
+                Some(Ok(Message::Binary(bytes))) => {
+                    report(inputs, Incoming::Frame { socket: id, bytes: bytes.into() }).await;
+                }
                 // A client whose address was taken over must not take it back.
                 Some(Ok(Message::Close(Some(CloseFrame { code, .. }))))
                     if u16::from(code) == CLOSE_REPLACED =>
@@ -76,6 +113,18 @@ async fn run(
             }
         }
     }
+}
+
+/// A message as PeerJS shapes it.
+fn encode(envelope: &Envelope<Payload>) -> String {
+    let mut json = serde_json::to_value(envelope).expect("a message is plain data");
+    if envelope.kind == Kind::Offer {
+        let payload = &mut json["payload"];
+        payload["label"] = payload["connectionId"].clone();
+        payload["reliable"] = true.into();
+        payload["serialization"] = SERIALIZATION.into();
+    }
+    json.to_string()
 }
 
 fn decode(text: &str) -> Option<Envelope<Payload>> {

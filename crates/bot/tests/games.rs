@@ -67,10 +67,11 @@ async fn reports(address: &GameAddress, options: Options) -> Vec<RoundReport> {
     reports
 }
 
+/// Two of the four have no direct path to the others, nor to each other.
 #[test]
 fn every_press_counts_for_every_bot() {
     with_server(async |address| {
-        let guests = GameAddress::of_link(address.link()).unwrap();
+        let guests = GameAddress::of_link(address.link()).unwrap().relay_only();
         let (hosts, guests) =
             tokio::join!(reports(&address, hosting(2, 4)), reports(&guests, joining(2)));
         for reports in [hosts, guests] {
