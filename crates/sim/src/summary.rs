@@ -7,6 +7,7 @@ pub(crate) fn of_matches(seeds: u64, elapsed: Duration, tally: &simulation::Tall
     let packets = [("live message lost", tally.lost), ("live message duplicated", tally.doubled)];
     let facts = [
         ("inputs handled by sessions", tally.steps),
+        ("live messages sent through the relay", tally.relayed),
         ("pages opened", tally.pages),
         ("terms with a host", tally.terms),
         ("times that a player got another host", tally.host_changes),

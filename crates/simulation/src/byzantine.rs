@@ -95,7 +95,7 @@ impl ByzantinePlayers {
         if self.rng.percent(5) {
             return self.lie_as_server(scene).map(Box::new).map(Act::Signal);
         }
-        let links = scene.connections.links(tab);
+        let links: Vec<_> = scene.tabs[tab].transport()?.links().map(|(link, _)| link).collect();
         if links.is_empty() {
             return None;
         }
@@ -209,7 +209,7 @@ impl ByzantinePlayers {
                 Envelope { src, payload, ..Envelope::bare(Kind::Offer) }
             }
         };
-        Some(Delivery { tab, input: Input::Signalled { socket, envelope } })
+        Some(Delivery::new(tab, Input::Signalled { socket, envelope }))
     }
 
     /// Draws a delta of which nothing can be true, whoever says it.

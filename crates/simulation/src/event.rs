@@ -1,6 +1,7 @@
 //! The events of the simulated world, and the inputs of sessions that result from them.
 
 use game::Input;
+use transport::Incoming;
 
 use crate::fault::Repair;
 use crate::ids::{EndId, SocketNo, TabId};
@@ -61,9 +62,15 @@ pub(crate) enum Event {
     Check,
 }
 
-/// An input for the session in a tab.
+/// Something for the page in a tab.
 #[derive(Debug)]
 pub(crate) struct Delivery {
     pub(crate) tab: TabId,
-    pub(crate) input: Input,
+    pub(crate) incoming: Incoming,
+}
+
+impl Delivery {
+    pub(crate) fn new(tab: TabId, incoming: impl Into<Incoming>) -> Self {
+        Self { tab, incoming: incoming.into() }
+    }
 }

@@ -63,6 +63,11 @@ pub(crate) enum FaultKind {
     /// `server` 1, the group whose bit is set cannot reach the server either; with 2, neither group
     /// can.
     Partition { groups: u64, server: u64, span: Duration },
+    /// The machine reaches the server, and no other machine.
+    DirectPathsDie { span: Duration },
+    /// The machine changes to another network. Its connections and sockets are dead, and look open. If that
+    /// `is_noticed`, the browser reports that it is online.
+    Move { is_noticed: bool },
     /// The signalling server stops and loses its state.
     ServerDown { span: Duration },
     /// The upload line of a machine is full: packets wait there for `delay`.
@@ -111,6 +116,8 @@ impl FaultKind {
             Self::Offline { .. } => "network lost",
             Self::OneWay { .. } => "one-way link",
             Self::Partition { .. } => "partition",
+            Self::DirectPathsDie { .. } => "direct paths died",
+            Self::Move { .. } => "network changed",
             Self::ServerDown { .. } => "server restarted",
             Self::Congestion { .. } => "line congested",
             Self::Loss { .. } => "heavy loss",

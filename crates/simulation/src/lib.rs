@@ -1,4 +1,4 @@
-//! A deterministic simulator of whole games: many [`game::Session`]s on a simulated network in
+//! A deterministic simulator of whole games: many [`game::Session`]s, each with its [`transport`], on a simulated network in
 //! virtual time, with the real [`broker`], with faults, and with checkers that hold every run to
 //! the game's promises.
 //!
@@ -16,7 +16,7 @@
 //!
 //! The files, from the bottom up:
 //! - [`ids`], [`time`], `practice::random`, [`queue`]: ids, time, random numbers, and the events to come.
-//! - [`plan`] and [`fault`]: what a seed decides.
+//! - [`plan`], [`paths`] and [`fault`]: what a seed decides.
 //! - [`environment`], with the [`network`], the [`event`]s, the [`trace`] and the tally
 //!   ([`report`]).
 //! - The parts of the world, each with its own state: [`tabs`], [`connections`], [`signalling`],
@@ -42,6 +42,7 @@ mod ids;
 mod ledger;
 mod network;
 mod observation;
+mod paths;
 mod phase;
 mod pipe;
 mod plan;
@@ -77,19 +78,25 @@ use simulation::Simulation;
 /// Runs a seed.
 #[must_use]
 pub fn run(seed: u64) -> Report {
+    play(seed, false, None, |rng| Plan::new(rng).with_paths(seed)).0
+}
+
+/// Runs a seed with the same players and faults at a server without a relay, where all have direct paths.
+#[must_use]
+pub fn run_without_relay(seed: u64) -> Report {
     play(seed, false, None, Plan::new).0
 }
 
 /// Runs a seed with the same players and delays, but without faults, losses and byzantine players.
 #[must_use]
 pub fn run_without_faults(seed: u64) -> Report {
-    play(seed, false, None, |rng| Plan::new(rng).without_faults()).0
+    play(seed, false, None, |rng| Plan::new(rng).with_paths(seed).without_faults()).0
 }
 
 /// As [`run`], and also returns a log with a line for everything that happened.
 #[must_use]
 pub fn replay(seed: u64) -> (Report, Vec<String>) {
-    play(seed, true, None, Plan::new)
+    play(seed, true, None, |rng| Plan::new(rng).with_paths(seed))
 }
 
 /// Runs a seed in which packets are delayed and lost as in any run, but nothing else goes wrong. Three to six
@@ -116,7 +123,7 @@ pub fn run_with_only_bad_links(seed: u64, verbose: bool) -> (Report, Vec<String>
 /// ```
 #[must_use]
 pub fn run_observed(seed: u64, observer: &mut dyn FnMut(&Observation<'_>)) -> Report {
-    play(seed, false, Some(observer), Plan::new).0
+    play(seed, false, Some(observer), |rng| Plan::new(rng).with_paths(seed)).0
 }
 
 fn play(

@@ -165,6 +165,11 @@ impl Network {
         }
     }
 
+    /// The longest delay of a packet beyond that of the lines.
+    pub(crate) const fn jitter(&self) -> Duration {
+        Duration::from_micros(self.quality.jitter_us)
+    }
+
     /// The largest difference between the delays of the two directions in one exchange.
     pub(crate) fn asymmetry(
         &self,
@@ -172,8 +177,7 @@ impl Network {
         other: impl Into<MachineId>,
     ) -> Duration {
         let (one, other) = (one.into(), other.into());
-        self.least(one, other).abs_diff(self.least(other, one))
-            + Duration::from_micros(self.quality.jitter_us)
+        self.least(one, other).abs_diff(self.least(other, one)) + self.jitter()
     }
 
     /// Both directions between a machine and every other.
@@ -181,6 +185,13 @@ impl Network {
         let machine = machine.into();
         let others = self.machines().filter(|&other| other != machine);
         others.flat_map(|other| [(machine, other), (other, machine)]).collect()
+    }
+
+    /// Both directions between a machine and every other but the server.
+    pub(crate) fn direct_paths_of(&self, machine: impl Into<MachineId>) -> Vec<Path> {
+        let mut paths = self.paths_of(machine);
+        paths.retain(|&(from, to)| from != self.server() && to != self.server());
+        paths
     }
 
     /// The paths between two groups of machines, given by the bits of `groups`. With `server` 1,

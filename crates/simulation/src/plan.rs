@@ -8,6 +8,7 @@ use protocol::settings::{Settings, Twist};
 use crate::fault::{Fault, FaultKind, Victim, When};
 use crate::ids::TabId;
 use crate::network::{Line, Quality};
+use crate::paths::Reach;
 use crate::phase::Phase;
 use crate::time::{Clock, Moment};
 use practice::random::Rng;
@@ -21,6 +22,7 @@ pub(crate) struct Plan {
     /// How many matches are played.
     pub(crate) matches: u16,
     pub(crate) broker: broker::Config,
+    pub(crate) has_relay: bool,
     pub(crate) faults: Vec<Fault>,
 }
 
@@ -29,6 +31,7 @@ pub(crate) struct Plan {
 pub(crate) struct Player {
     pub(crate) opens_at: Moment,
     pub(crate) line: Line,
+    pub(crate) reach: Reach,
     pub(crate) clock: Clock,
     /// The mean time between two presses.
     pub(crate) pace: Duration,
@@ -49,7 +52,7 @@ impl Plan {
         let matches = if rng.percent(6) { 2 } else { 1 };
         let broker = broker(rng);
         let faults = faults(rng, count);
-        Self { players, quality, settings, matches, broker, faults }
+        Self { players, quality, settings, matches, broker, has_relay: false, faults }
     }
 
     /// The same players and delays, but no faults, losses or byzantine players.
@@ -64,7 +67,7 @@ impl Plan {
 
     /// One round of three to six honest players, on links with jitter and loss. Nothing else goes wrong.
     pub(crate) fn with_only_bad_links(rng: &mut Rng) -> Self {
-        let mut plan = Self::new(rng);
+        let mut plan = Self::new(rng).with_relay();
         plan.players.resize(plan.players.len().clamp(3, 6), plan.players[1]);
         for player in &mut plan.players {
             player.is_byzantine = false;
@@ -143,6 +146,7 @@ fn player(rng: &mut Rng, index: usize, reach_us: u64, with_byzantine: bool) -> P
     Player {
         opens_at: Moment::default() + opens_at,
         line,
+        reach: Reach::Open,
         clock,
         pace: if rng.percent(10) { rng.millis(40, 80) } else { rng.millis(120, 500) },
         spectates: index > 1 && rng.percent(5),
@@ -199,7 +203,7 @@ fn successive_hosts(rng: &mut Rng) -> Vec<Fault> {
     (0..departures).map(|_| departure(rng)).collect()
 }
 
-fn when(rng: &mut Rng) -> When {
+pub(crate) fn when(rng: &mut Rng) -> When {
     if rng.percent(50) {
         return during(rng);
     }
@@ -212,7 +216,7 @@ fn during(rng: &mut Rng) -> When {
     When::During { phase, round, after: rng.millis(0, phase.length_ms()) }
 }
 
-fn victim(rng: &mut Rng, players: usize) -> Victim {
+pub(crate) fn victim(rng: &mut Rng, players: usize) -> Victim {
     match rng.below(10) {
         0..4 => Victim::Host,
         4 | 5 => Victim::Successor,

@@ -32,6 +32,8 @@ pub struct Tally {
     pub lost: u64,
     /// Live messages that arrived twice.
     pub doubled: u64,
+    /// Live messages that were sent through the relay.
+    pub relayed: u64,
     /// Inputs that sessions handled.
     pub steps: u64,
     /// Pages that were loaded.
@@ -81,6 +83,7 @@ impl Tally {
         }
         self.lost += other.lost;
         self.doubled += other.doubled;
+        self.relayed += other.relayed;
         self.steps += other.steps;
         self.pages += other.pages;
         self.presses += other.presses;

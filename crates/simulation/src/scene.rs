@@ -1,6 +1,7 @@
 //! The parts of the world that checkers, users and byzantine players can look at: the tabs, their
 //! connections, the server, and the ledger. They get a shared reference to it.
 
+use game::LinkId;
 use protocol::id::{GameId, Replica};
 use protocol::invitation::Invitation;
 
@@ -9,6 +10,7 @@ use crate::environment::Environment;
 use crate::ids::TabId;
 use crate::ledger::Ledger;
 use crate::network::Path;
+use crate::paths::Reach;
 use crate::plan::Plan;
 use crate::signalling::Signalling;
 use crate::tab::Tab;
@@ -50,8 +52,26 @@ impl Scene {
     pub(crate) fn can_reach_host(&self, tab: TabId, host: Replica) -> bool {
         self.tabs.of_player(host.player).is_some_and(|page| {
             page.running().is_some_and(|session| session.replica() == host && session.is_host())
-                && self.env.network.connects(tab, page.id())
+                && self.connects(tab, page.id())
         })
+    }
+
+    /// Whether two tabs have a path, directly or through the relay.
+    pub(crate) fn connects(&self, one: TabId, other: TabId) -> bool {
+        let pages = [&self.tabs[one], &self.tabs[other]];
+        let has_webrtc =
+            |page: &Tab| !matches!(page.reach(), Reach::WithoutWebRtc | Reach::SilentWebRtc);
+        (pages.into_iter().all(has_webrtc) && self.env.network.connects(one, other))
+            || pages.into_iter().all(|page| self.signalling.relays_for(&self.env, page))
+    }
+
+    /// The tab at the other end of a session's link, once that is known.
+    pub(crate) fn peer(&self, tab: TabId, link: LinkId) -> Option<TabId> {
+        let (_, player) = self.tabs[tab].transport()?.links().find(|&(it, _)| it == link)?;
+        match player {
+            Some(player) => self.tabs.of_player(player).map(Tab::id),
+            None => self.connections.states(tab).find(|&(it, ..)| it == link)?.1,
+        }
     }
 
     /// Cuts paths. Connections and sockets on them fail after a while, unless the paths are mended

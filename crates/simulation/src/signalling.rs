@@ -1,20 +1,24 @@
-//! The signalling server, which is the real [`broker`], and the sockets between it and the pages.
+//! The signalling server, which is the real [`broker`] with its relay, and the sockets between it and the pages.
 
 use core::net::{IpAddr, Ipv4Addr};
 use core::ops::{Index, IndexMut};
 use core::time::Duration;
 use std::collections::BTreeMap;
 
+use broker::relay::{Relay, RelayConfig, Verdict};
 use broker::{Broker, CloseReason};
 use game::{Input, SocketId};
 use protocol::id::Address;
 use protocol::limits;
 use protocol::signalling::{Envelope, Kind, Payload};
+use transport::Incoming;
 
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};
 use crate::ids::{SocketNo, TabId};
+use crate::paths::Reach;
 use crate::pipe::Pipe;
+use crate::tab::Tab;
 use crate::time::Moment;
 
 /// About the size of a signalling message with a description, in bytes.
@@ -35,6 +39,7 @@ pub(crate) struct Signalling {
 #[derive(Debug)]
 struct Server {
     broker: Broker<Payload>,
+    relay: Option<Relay>,
     is_up: bool,
     /// When the broker is going to be woken, and the ticket of that alarm.
     alarm: Option<(Moment, u64)>,
@@ -52,13 +57,23 @@ struct Socket {
     token: String,
     /// Whether the page still holds it.
     is_held: bool,
-    to_server: Pipe<Envelope<Payload>>,
+    wants_relay: bool,
+    /// Whether its machine is in another network by now, so that nothing passes.
+    is_severed: bool,
+    to_server: Pipe<FromPage>,
     to_page: Pipe<FromServer>,
+}
+
+#[derive(Debug)]
+enum FromPage {
+    Message(Box<Envelope<Payload>>),
+    Frame(Vec<u8>),
 }
 
 #[derive(Debug)]
 enum FromServer {
     Message(Box<Envelope<Payload>>),
+    Frame(Vec<u8>),
     Closed,
 }
 
@@ -86,9 +101,10 @@ impl IndexMut<SocketNo> for Sockets {
 }
 
 impl Server {
-    fn new(config: broker::Config) -> Self {
-        let broker = Broker::new(config);
-        Self { broker, is_up: true, alarm: None, tickets: 0, sockets: BTreeMap::new() }
+    fn new(config: broker::Config, has_relay: bool) -> Self {
+        let (broker, relay) =
+            (Broker::new(config), has_relay.then(|| Relay::new(RelayConfig::default())));
+        Self { broker, relay, is_up: true, alarm: None, tickets: 0, sockets: BTreeMap::new() }
     }
 }
 
@@ -103,9 +119,15 @@ const fn broker_id(socket: SocketNo) -> broker::SocketId {
 
 /// Questions, which change nothing.
 impl Signalling {
-    pub(crate) fn new(tabs: usize, config: broker::Config) -> Self {
+    pub(crate) fn new(tabs: usize, config: broker::Config, has_relay: bool) -> Self {
         let held = vec![BTreeMap::new(); tabs];
-        Self { server: Server::new(config), sockets: Sockets::default(), held }
+        Self { server: Server::new(config, has_relay), sockets: Sockets::default(), held }
+    }
+
+    /// Whether the page in a tab could use the relay now.
+    pub(crate) fn relays_for(&self, env: &Environment, page: &Tab) -> bool {
+        let has_relay = self.server.relay.is_some() && page.reach() != Reach::WithoutRelay;
+        has_relay && self.server.is_up && reaches_server(env, page.id())
     }
 
     /// How many sockets a tab's page holds.
@@ -129,14 +151,25 @@ impl Signalling {
     pub(crate) fn open(
         &mut self,
         env: &mut Environment,
-        tab: TabId,
+        page: &Tab,
         id: SocketId,
         address: Address,
         token: String,
     ) {
+        let (tab, wants_relay) = (page.id(), page.reach() != Reach::WithoutRelay);
         let socket = SocketNo::new(self.sockets.0.len());
         let (to_server, to_page) = (Pipe::default(), Pipe::default());
-        let new = Socket { tab, id, address, token, is_held: true, to_server, to_page };
+        let new = Socket {
+            tab,
+            id,
+            address,
+            token,
+            is_held: true,
+            wants_relay,
+            is_severed: false,
+            to_server,
+            to_page,
+        };
         self.sockets.0.push(new);
         self.held[tab.index()].insert(id, socket);
         if self.server.is_up && reaches_server(env, tab) {
@@ -157,6 +190,20 @@ impl Signalling {
         id: SocketId,
         message: Envelope<Payload>,
     ) {
+        self.upload(env, tab, id, FromPage::Message(Box::new(message)));
+    }
+
+    pub(crate) fn send_frame(
+        &mut self,
+        env: &mut Environment,
+        tab: TabId,
+        id: SocketId,
+        bytes: Vec<u8>,
+    ) {
+        self.upload(env, tab, id, FromPage::Frame(bytes));
+    }
+
+    fn upload(&mut self, env: &mut Environment, tab: TabId, id: SocketId, message: FromPage) {
         let Some(&socket) = self.held[tab.index()].get(&id) else { return };
         let server = env.network.server();
         let (arrives, _) = env.network.reliably(env.queue.now(), tab, server);
@@ -167,7 +214,7 @@ impl Signalling {
     pub(crate) fn close(&mut self, env: &mut Environment, tab: TabId, id: SocketId) {
         let Some(socket) = self.held[tab.index()].remove(&id) else { return };
         self.sockets[socket].is_held = false;
-        if reaches_server(env, tab) {
+        if reaches_server(env, tab) && !self.sockets[socket].is_severed {
             let server = env.network.server();
             let (arrives, _) = env.network.reliably(env.queue.now(), tab, server);
             let at = arrives.max(self.sockets[socket].to_server.last());
@@ -189,6 +236,13 @@ impl Signalling {
         }
     }
 
+    /// A machine has changed its network. Neither side learns that its sockets are dead.
+    pub(crate) fn sever(&mut self, tab: TabId) {
+        for &socket in self.held[tab.index()].values() {
+            self.sockets[socket].is_severed = true;
+        }
+    }
+
     /// The page notices that a socket cannot be opened, or is broken.
     pub(crate) fn fail(&mut self, socket: SocketNo) -> Option<Delivery> {
         let Socket { tab, id, ref mut is_held, .. } = self.sockets[socket];
@@ -196,7 +250,7 @@ impl Signalling {
             return None;
         }
         self.held[tab.index()].remove(&id);
-        Some(Delivery { tab, input: Input::SocketClosed { socket: id } })
+        Some(Delivery::new(tab, Input::SocketClosed { socket: id }))
     }
 
     /// Paths to the server were cut: TCP gives up after a while, unless they are mended in time.
@@ -230,15 +284,18 @@ impl Signalling {
         env: &Environment,
         socket: SocketNo,
     ) -> Option<Delivery> {
-        let Socket { tab, id, is_held, ref mut to_page, .. } = self.sockets[socket];
+        let Socket { tab, id, is_held, is_severed, ref mut to_page, .. } = self.sockets[socket];
         if !reaches_server(env, tab) {
             to_page.miss();
             return None;
         }
-        match to_page.arrive()? {
+        match to_page.arrive().filter(|_| !is_severed)? {
             FromServer::Message(envelope) => {
                 let input = Input::Signalled { socket: id, envelope: *envelope };
-                is_held.then_some(Delivery { tab, input })
+                is_held.then_some(Delivery::new(tab, input))
+            }
+            FromServer::Frame(bytes) => {
+                is_held.then(|| Delivery::new(tab, Incoming::Frame { socket: id, bytes }))
             }
             FromServer::Closed => self.fail(socket),
         }
@@ -249,8 +306,9 @@ impl Signalling {
 impl Signalling {
     /// The request to open a socket reaches the server.
     pub(crate) fn opens(&mut self, env: &mut Environment, socket: SocketNo) {
-        let Socket { tab, is_held, ref address, ref token, .. } = self.sockets[socket];
-        if !is_held {
+        let Socket { tab, is_held, wants_relay, is_severed, ref address, ref token, .. } =
+            self.sockets[socket];
+        if !is_held || is_severed {
             return;
         }
         if !self.server.is_up || !reaches_server(env, tab) {
@@ -262,6 +320,9 @@ impl Signalling {
         // All players are at one school.
         let source = broker::Source::from(IpAddr::V4(Ipv4Addr::LOCALHOST));
         self.server.sockets.insert(broker_id(socket), socket);
+        if let Some(relay) = self.server.relay.as_mut().filter(|_| wants_relay) {
+            relay.connect(broker_id(socket), source);
+        }
         self.pass_to_broker(
             env,
             broker::Input::Connected { socket: broker_id(socket), source, params },
@@ -275,10 +336,38 @@ impl Signalling {
             return;
         }
         let Some(message) = self.sockets[socket].to_server.arrive() else { return };
-        let bytes = if message.payload.is_some() { PAYLOAD_BYTES } else { BARE_BYTES };
-        let socket = broker_id(socket);
-        if self.server.sockets.contains_key(&socket) {
-            self.pass_to_broker(env, broker::Input::Received { socket, message, bytes });
+        let (is_severed, socket) = (self.sockets[socket].is_severed, broker_id(socket));
+        match message {
+            _ if is_severed || !self.server.sockets.contains_key(&socket) => {}
+            FromPage::Message(message) => {
+                let bytes = if message.payload.is_some() { PAYLOAD_BYTES } else { BARE_BYTES };
+                self.pass_to_broker(
+                    env,
+                    broker::Input::Received { socket, message: *message, bytes },
+                );
+            }
+            FromPage::Frame(bytes) => self.relay(env, socket, bytes),
+        }
+    }
+
+    fn relay(&mut self, env: &mut Environment, socket: broker::SocketId, bytes: Vec<u8>) {
+        let relay = self.server.relay.as_mut().expect("a page sends frames only to a relay");
+        let now = env.now().at_server();
+        match relay.receive(now, socket, &bytes).0 {
+            Verdict::Echo => self.transmit(env, socket, FromServer::Frame(bytes)),
+            Verdict::Pass(parcel) => {
+                if let Some(to) = relay.deliver(now, &parcel) {
+                    self.transmit(env, to, FromServer::Frame(parcel.frame));
+                }
+            }
+            Verdict::Invalid => {
+                self.transmit(env, socket, FromServer::Closed);
+                env.queue.after(
+                    Duration::ZERO,
+                    Event::SocketGone { socket: self.server.sockets[&socket] },
+                );
+            }
+            Verdict::OverLimit | Verdict::Unregistered => {}
         }
     }
 
@@ -301,7 +390,13 @@ impl Signalling {
     fn pass_to_broker(&mut self, env: &mut Environment, input: broker::Input<Payload>) {
         self.server.broker.handle_input(env.now().at_server(), input);
         while let Some(output) = self.server.broker.poll_output() {
-            let broker::Output::Command(command) = output else { continue };
+            let command = match output {
+                broker::Output::Command(command) => command,
+                broker::Output::Event(event) => {
+                    self.server.relay.iter_mut().for_each(|relay| relay.observe(&event));
+                    continue;
+                }
+            };
             match command {
                 broker::Command::Send { socket, message, .. } => self.reply(env, socket, message),
                 broker::Command::Refuse { socket, refusal } => {
@@ -329,6 +424,9 @@ impl Signalling {
         socket: broker::SocketId,
         message: Envelope<Payload>,
     ) {
+        let has_relay = self.server.relay.as_ref().is_some_and(|relay| relay.serves(socket));
+        let is_announced = has_relay && message.kind == Kind::Open;
+        let message = if is_announced { protocol::relay::announcement() } else { message };
         self.transmit(env, socket, FromServer::Message(Box::new(message)));
     }
 
@@ -375,7 +473,8 @@ impl Signalling {
     /// The server stops: it loses its state, and every socket breaks.
     pub(crate) fn stop_server(&mut self, env: &mut Environment, config: broker::Config) {
         let tickets = self.server.tickets;
-        self.server = Server { is_up: false, tickets, ..Server::new(config) };
+        self.server =
+            Server { is_up: false, tickets, ..Server::new(config, self.server.relay.is_some()) };
         for socket in self.sockets.ids() {
             if self.sockets[socket].is_held {
                 let span = env.rng.millis(5, 300);

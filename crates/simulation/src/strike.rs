@@ -19,6 +19,9 @@ const SAVED_AFTER: Duration = Duration::from_millis(1_500);
 /// The time after which a page comes back that may not stay away.
 const BACK_AFTER: Duration = Duration::from_secs(2);
 
+/// The time by which a session has noticed its dead sockets: two heartbeats.
+const DEAD_SOCKETS_NOTICED: Duration = Duration::from_secs(10);
+
 /// A planned fault strikes.
 pub(crate) fn strike(world: &mut World<'_>, faults: &mut Faults, index: usize) {
     let Fault { victim, kind, .. } = faults.take(index, world.scene().env.now());
@@ -53,13 +56,13 @@ pub(crate) fn repair(world: &mut World<'_>, faults: &mut Faults, repair: &Repair
         }
         Repair::Mend { ref cuts, notified } => {
             world.scene_mut().mend(cuts);
-            world.deliver(notified.map(|tab| Delivery { tab, input: Input::Resumed }));
+            world.deliver(notified.map(|tab| Delivery::new(tab, Input::Resumed)));
         }
         Repair::Server => world.scene_mut().signalling.start_server(),
         Repair::Drain(tab) => {
             world.scene_mut().env.network.set_queueing(tab, 0);
             for link in world.scene().connections.links(tab) {
-                world.deliver(Delivery { tab, input: Input::Drained { link } });
+                world.deliver(Delivery::new(tab, Input::Drained { link }));
             }
         }
         Repair::Loss => {
@@ -116,6 +119,11 @@ impl Strike<'_, '_> {
                 let paths = self.world.scene().env.network.paths_between(groups, server);
                 !paths.is_empty() && self.cut(paths, None, span)
             }
+            FaultKind::DirectPathsDie { span } => {
+                let paths = self.world.scene().env.network.direct_paths_of(tab);
+                self.cut(paths, None, span)
+            }
+            FaultKind::Move { is_noticed } => self.change_network(tab, is_noticed),
             FaultKind::ServerDown { span } => self.stop_server(span),
             FaultKind::Congestion { span, delay } => self.congest(tab, span, delay),
             FaultKind::Loss { span, percent } => self.lose_packets(span, percent),
@@ -256,6 +264,14 @@ impl Strike<'_, '_> {
         self.cut(cuts, notified, span)
     }
 
+    fn change_network(&mut self, tab: TabId, is_noticed: bool) -> bool {
+        let Scene { env, connections, signalling, .. } = self.world.scene_mut();
+        connections.sever(env, tab);
+        signalling.sever(tab);
+        self.world.deliver(is_noticed.then(|| Delivery::new(tab, Input::Resumed)));
+        self.repair_after(DEAD_SOCKETS_NOTICED, Repair::Mend { cuts: Vec::new(), notified: None })
+    }
+
     fn cut_one_way(&mut self, tab: TabId, to: usize, span: Duration) -> bool {
         let machines = self.world.scene().env.network.server().index() + 1;
         let (from, to) = (MachineId::from(tab), MachineId::new(to % machines));
@@ -272,7 +288,7 @@ impl Strike<'_, '_> {
         let micros = u64::try_from(delay.as_micros()).unwrap_or(u64::MAX);
         self.world.scene_mut().env.network.set_queueing(tab, micros);
         for link in self.world.scene().connections.links(tab) {
-            self.world.deliver(Delivery { tab, input: Input::Congested { link } });
+            self.world.deliver(Delivery::new(tab, Input::Congested { link }));
         }
         self.repair_after(span, Repair::Drain(tab))
     }

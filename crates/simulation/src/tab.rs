@@ -3,16 +3,18 @@
 
 use core::time::Duration;
 
-use game::{Config, Input, Opening, Output, Session};
+use game::{Command, Config, Input, Opening, Output, Session};
 use proof::hash::{Purpose, hash};
 use proof::key::{PublicKey, Secret};
 use protocol::delta::Participation;
 use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::time::Instant;
+use transport::{Incoming, Transport, WebRtc};
 
 use crate::counts::{Entry, counts_of};
 use crate::ids::TabId;
+use crate::paths::Reach;
 use crate::plan::Player;
 use crate::time::{Clock, Moment};
 
@@ -23,6 +25,7 @@ pub(crate) struct Tab {
     key: PublicKey,
     player: PlayerId,
     is_byzantine: bool,
+    reach: Reach,
     clock: Clock,
     page: Option<Box<Page>>,
     /// How many pages have been loaded.
@@ -34,18 +37,27 @@ pub(crate) struct Tab {
     /// Whether no page will be opened in it again.
     has_left: bool,
     removal: Removal,
+    /// When it last sent a live message through the relay.
+    relayed_at: Option<Moment>,
 }
 
 /// A page that is loaded.
 #[derive(Debug)]
 struct Page {
     session: Session,
+    transport: Transport,
     activity: Activity,
     /// Inputs that arrived while the page did not run.
-    inbox: Vec<Input>,
+    inbox: Vec<Incoming>,
     alarm: Option<Alarm>,
     /// Since when its own state has its player as a member of the game.
     joined_at: Option<Moment>,
+}
+
+impl Page {
+    fn next_wake(&self) -> Option<Instant> {
+        self.session.next_wake().into_iter().chain(self.transport.next_wake()).min()
+    }
 }
 
 /// The data that the last page saved for the next.
@@ -102,6 +114,7 @@ impl Tab {
             key,
             player: PlayerId::of(game, key),
             is_byzantine: plan.is_byzantine,
+            reach: plan.reach,
             clock: plan.clock,
             page: None,
             lives: 0,
@@ -110,6 +123,7 @@ impl Tab {
             alarms: 0,
             has_left: false,
             removal: Removal::None,
+            relayed_at: None,
         }
     }
 
@@ -133,6 +147,10 @@ impl Tab {
 
     pub(crate) const fn is_byzantine(&self) -> bool {
         self.is_byzantine
+    }
+
+    pub(crate) const fn reach(&self) -> Reach {
+        self.reach
     }
 
     /// How many pages have been loaded.
@@ -187,9 +205,12 @@ impl Tab {
         }
     }
 
-    pub(crate) fn open(&mut self, session: Session) {
+    pub(crate) fn open(&mut self, config: Config, now: Moment) {
+        let webrtc =
+            if self.reach == Reach::WithoutWebRtc { WebRtc::Missing } else { WebRtc::Available };
         self.page = Some(Box::new(Page {
-            session,
+            transport: Transport::new(&config, webrtc),
+            session: Session::new(config, self.local(now)),
             activity: Activity::Running,
             inbox: Vec::new(),
             alarm: None,
@@ -224,6 +245,40 @@ impl Tab {
     #[inline]
     pub(crate) fn poll_output(&mut self) -> Option<Output> {
         self.page.as_mut()?.session.poll_output()
+    }
+
+    pub(crate) fn transport(&self) -> Option<&Transport> {
+        self.page.as_ref().map(|page| &page.transport)
+    }
+
+    /// Hands the transport what has happened.
+    pub(crate) fn handle_incoming(&mut self, now: Moment, incoming: Incoming) {
+        let local = self.local(now);
+        let is_lost =
+            matches!(&incoming, Incoming::Input(input) if !self.reach.lets_through(input));
+        if let Some(page) = self.page.as_mut().filter(|_| !is_lost) {
+            page.transport.handle_input(local, incoming);
+        }
+    }
+
+    /// Hands the transport a command of the session.
+    pub(crate) fn transmit(&mut self, now: Moment, command: Command) {
+        let local = self.local(now);
+        if let Some(page) = &mut self.page {
+            page.transport.carry_out(local, command);
+        }
+    }
+
+    pub(crate) const fn note_relayed(&mut self, now: Moment) {
+        self.relayed_at = Some(now);
+    }
+
+    pub(crate) const fn relayed_at(&self) -> Option<Moment> {
+        self.relayed_at
+    }
+
+    pub(crate) fn poll_transport(&mut self) -> Option<transport::Output> {
+        self.page.as_mut()?.transport.poll_output()
     }
 
     /// Keeps the bytes that the page saved, together with the counts that it held then. Those whose
@@ -261,7 +316,7 @@ impl Tab {
 /// Pages that do not run for a while.
 impl Tab {
     /// Keeps an input until the page runs again.
-    pub(crate) fn keep(&mut self, input: Input) -> Kept {
+    pub(crate) fn keep(&mut self, input: Incoming) -> Kept {
         let Some(page) = &mut self.page else { return Kept::NoPage };
         if page.inbox.len() >= game::limits::INPUT_QUEUE {
             return Kept::Overflow;
@@ -284,11 +339,11 @@ impl Tab {
 
     /// The page runs again. Returns the inputs that arrived meanwhile, with key
     /// presses first, as in browsers.
-    pub(crate) fn run_again(&mut self) -> Option<Vec<Input>> {
+    pub(crate) fn run_again(&mut self) -> Option<Vec<Incoming>> {
         let page = self.page.as_mut()?;
         page.activity = Activity::Running;
         let mut inbox = core::mem::take(&mut page.inbox);
-        inbox.sort_by_key(|input| !matches!(input, Input::Press { .. }));
+        inbox.sort_by_key(|input| !matches!(input, Incoming::Input(Input::Press { .. })));
         Some(inbox)
     }
 
@@ -300,7 +355,7 @@ impl Tab {
         late: impl FnOnce() -> Duration,
     ) -> Option<Alarm> {
         let page = self.page.as_mut()?;
-        let Some(due) = page.session.next_wake() else {
+        let Some(due) = page.next_wake() else {
             page.alarm = None;
             return None;
         };
@@ -325,7 +380,7 @@ impl Tab {
 
     /// Whether the session wants to be woken later than now.
     pub(crate) fn wakes_later(&self, now: Moment) -> bool {
-        let due = self.session().and_then(Session::next_wake);
+        let due = self.page.as_ref().and_then(|page| page.next_wake());
         due.is_some_and(|due| self.clock.moment(due) > now)
     }
 }

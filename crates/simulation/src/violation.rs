@@ -137,6 +137,14 @@ pub enum Violation {
         /// The reason that it gave.
         reason: RefusalReason,
     },
+    /// A session got a control message of an honest peer twice, or after a gap.
+    #[error("tab {tab} got a control message of tab {from} out of order")]
+    OutOfOrder {
+        /// The tab of the session.
+        tab: TabId,
+        /// The sender's tab.
+        from: TabId,
+    },
     /// The session of an honest player sent more than an honest peer accepts.
     #[error("tab {tab} sent tab {to} more {what} than it may")]
     Flooded {

@@ -2,9 +2,12 @@
 //! runs the checkers after each step. [`simulation`](crate::simulation) and
 //! [`strike`](crate::strike) call its methods.
 
-use core::time::Duration;
+mod shell;
 
-use game::{Command, Input, Output, Session};
+use core::time::Duration;
+use std::collections::VecDeque;
+
+use game::{Command, Input, Output};
 use proof::ideal;
 use protocol::id::GameId;
 use protocol::peer::Message;
@@ -20,6 +23,7 @@ use crate::ids::TabId;
 use crate::ledger::Ledger;
 use crate::network::{Line, Network};
 use crate::observation::{Change, Observation, Observer};
+use crate::paths::Reach;
 use crate::plan::Plan;
 use crate::report::Tally;
 use crate::scene::Scene;
@@ -29,7 +33,6 @@ use crate::tabs::Tabs;
 use crate::time::Moment;
 use crate::users::{Action, NextPress, Users};
 use crate::violation::{Failure, Violation};
-use practice::IDEAL;
 use practice::random::Rng;
 
 /// The server's line.
@@ -38,9 +41,6 @@ const SERVER_LINE: Line = Line { up_us: 1_000, down_us: 1_000 };
 /// The most by which a timer goes off late, in microseconds: the clock of a worker, and its message
 /// to the page.
 const TIMER_LATE_US: u64 = 4_000;
-
-/// The longest time that a browser takes to sign or to verify, in microseconds.
-const SIGNATURE_US: u64 = 3_000;
 
 /// The most outputs that one input may bring about: a host of 40 players sends each a few messages.
 const OUTPUTS: usize = 4_096;
@@ -66,7 +66,15 @@ impl<'o> World<'o> {
     ) -> Self {
         let mut lines: Vec<Line> = plan.players.iter().map(|player| player.line).collect();
         lines.push(SERVER_LINE);
-        let network = Network::new(lines, plan.quality, rng.fork());
+        let mut network = Network::new(lines, plan.quality, rng.fork());
+        for (index, player) in plan.players.iter().enumerate() {
+            if player.reach == Reach::Firewalled {
+                network
+                    .direct_paths_of(TabId::new(index))
+                    .into_iter()
+                    .for_each(|it| network.cut(it));
+            }
+        }
         let game = GameId::from_random(rng.bits());
         let tabs = plan.players.iter().enumerate().map(|(index, player)| {
             Tab::new(TabId::new(index), player, game, ideal::key(rng.bits()))
@@ -78,7 +86,7 @@ impl<'o> World<'o> {
             game,
             env: Environment::new(network, rng, verbose),
             connections: Connections::new(tabs.len()),
-            signalling: Signalling::new(tabs.len(), plan.broker.clone()),
+            signalling: Signalling::new(tabs.len(), plan.broker.clone(), plan.has_relay),
             ledger: Ledger::default(),
             tabs,
             plan,
@@ -166,13 +174,15 @@ impl World<'_> {
         let (life, restored) = (config.incarnation, config.saved.is_some());
         env.note(|| format!("{tab} opens, life {life}, saved {restored}"));
         env.tally.pages += 1;
-        page.open(Session::new(config, page.local(env.now())));
+        page.open(config, env.now());
         ledger.forget_received(tab);
         self.users.page_opened(tab);
         let checked = self.checkers.page_opened(&self.scene, tab);
         self.fail_on(checked);
-        self.settle(tab);
+        let mut inputs = VecDeque::new();
+        self.settle(tab, &mut inputs);
         self.observe(tab, Change::Opened);
+        self.step_all(tab, inputs);
     }
 
     /// Closes the page of a tab. Its session gets no further input.
@@ -186,18 +196,18 @@ impl World<'_> {
     /// `life`th.
     pub(crate) fn deliver_to_page(&mut self, tab: TabId, life: u16, input: Input) {
         if self.scene.tabs[tab].lives() == life {
-            self.deliver(Delivery { tab, input });
+            self.deliver(Delivery::new(tab, input));
         }
     }
 
     /// Gives an input to the session in a tab, now or once its page runs again.
     #[inline]
     pub(crate) fn deliver(&mut self, delivery: impl Into<Option<Delivery>>) {
-        let Some(Delivery { tab, input }) = delivery.into() else { return };
+        let Some(Delivery { tab, incoming }) = delivery.into() else { return };
         if self.scene.tabs[tab].running().is_some() {
-            return self.step(tab, input);
+            return self.step(tab, incoming);
         }
-        match self.scene.tabs[tab].keep(input) {
+        match self.scene.tabs[tab].keep(incoming) {
             Kept::Waiting(count) => {
                 let tally = &mut self.scene.env.tally;
                 tally.inbox = tally.inbox.max(count);
@@ -222,8 +232,8 @@ impl World<'_> {
 
 /// Steps of sessions.
 impl World<'_> {
-    /// The session in a tab handles an input, even if its page does not run.
-    pub(crate) fn step(&mut self, tab: TabId, input: Input) {
+    /// The session in a tab handles an input. What its transport has for it next goes to `inputs`.
+    fn step_session(&mut self, tab: TabId, input: Input, inputs: &mut VecDeque<Input>) {
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
         let Some(session) = tabs[tab].session() else { return };
         let now = env.now();
@@ -266,27 +276,30 @@ impl World<'_> {
             }
             self.fail_on(checked);
         }
-        self.settle(tab);
+        self.settle(tab, inputs);
         self.observe(tab, change);
     }
 
-    /// Records the counts in a message that an honest player sent.
+    /// Checks the order of a message, and records its counts if an honest player sent it.
     fn note_received(&mut self, tab: TabId, input: &Input) {
         let Input::Received { link, channel, bytes } = input else { return };
-        let Scene { tabs, connections, ledger, .. } = &mut self.scene;
-        let Some(sender) = connections.sender(tab, *link, *channel) else { return };
-        if let (Some(session), false) = (tabs[tab].session(), tabs[sender].is_byzantine()) {
+        let checked = self.checkers.receives(&self.scene, tab, *link, *channel, bytes);
+        self.fail_on(checked);
+        let Scene { tabs, ledger, .. } = &mut self.scene;
+        if let Some(session) = tabs[tab].session()
+            && session.linked_replica(*link).is_some_and(|it| !tabs.is_byzantine(it.player))
+        {
             ledger.receive(tab, session, *link, bytes);
         }
     }
 
     /// Carries out the commands of a session after an input, and lets the checkers look at it.
-    fn settle(&mut self, tab: TabId) {
+    fn settle(&mut self, tab: TabId, inputs: &mut VecDeque<Input>) {
         let mut outputs = 0;
         while let Some(output) = self.scene.tabs[tab].poll_output() {
             outputs += 1;
             match output {
-                Output::Command(command) => self.carry_out(tab, command),
+                Output::Command(command) => self.carry_out(tab, command, inputs),
                 Output::Event(event) => {
                     self.scene.env.note(|| format!("{tab} shows {event:?}"));
                     match event {
@@ -311,7 +324,6 @@ impl World<'_> {
         if let Some(press) = self.users.begin_round(&self.scene.tabs[tab], now) {
             self.plan_press(tab, &press);
         }
-        self.set_alarm(tab);
     }
 
     /// A guest has given up its state for its host's. What only its group knew may be lost.
@@ -321,43 +333,6 @@ impl World<'_> {
         ledger.forsake(tabs[tab].replica());
         ledger.forget_received(tab);
         self.checkers.forget(tab);
-    }
-
-    fn carry_out(&mut self, tab: TabId, command: Command) {
-        let Scene { env, tabs, connections, signalling, .. } = &mut self.scene;
-        env.note(|| describe::command(tab, &command));
-        match command {
-            Command::OpenSocket { socket, address, token } => {
-                signalling.open(env, tab, socket, address, token);
-            }
-            Command::CloseSocket { socket } => signalling.close(env, tab, socket),
-            Command::Signal { socket, envelope } => signalling.send(env, tab, socket, envelope),
-            Command::MakeOffer { link } => connections.make_offer(env, tab, link),
-            Command::MakeAnswer { link, offer } => connections.make_answer(env, tab, link, &offer),
-            Command::TakeAnswer { link, answer } => {
-                connections.take_answer(env, tab, link, &answer);
-            }
-            Command::TakeCandidate { link, .. } => connections.take_candidate(env, tab, link),
-            Command::Send { link, channel, bytes } => {
-                env.trace.mix_bytes(&bytes);
-                let checked = self.checkers.sends(&self.scene, tab, link, &bytes);
-                self.fail_on(checked);
-                let bytes = self.byzantine.damage(&mut self.scene, tab, bytes.into_vec());
-                let Scene { env, connections, .. } = &mut self.scene;
-                connections.send(env, tab, link, channel, bytes);
-            }
-            Command::Close { link } => connections.close(env, tab, link),
-            Command::Save(bytes) => tabs[tab].save(bytes),
-            command @ (Command::Sign { .. } | Command::Verify { .. }) => {
-                if let Command::Sign { statement } = command {
-                    self.checkers.signs(tabs[tab].player(), statement);
-                }
-                let Some(answer) = IDEAL.answer(tabs[tab].key(), &command) else { return };
-                let (life, input) = (tabs[tab].lives(), Box::new(answer));
-                let after = Duration::from_micros(env.rng.below(SIGNATURE_US));
-                env.queue.after(after, Event::Signature { tab, life, input });
-            }
-        }
     }
 
     fn set_alarm(&mut self, tab: TabId) {
@@ -395,7 +370,7 @@ impl World<'_> {
         let Some((input, next)) = self.users.press(page, run, self.scene.env.now()) else { return };
         self.plan_press(tab, &next);
         if gets_keys {
-            self.deliver(Delivery { tab, input });
+            self.deliver(Delivery::new(tab, input));
         }
     }
 
@@ -423,13 +398,15 @@ impl World<'_> {
         match self.byzantine.act(&self.scene, tab) {
             Some(Act::Disappear) => self.disappear(tab),
             Some(Act::Send(forgery)) => {
-                let Scene { env, connections, .. } = &mut self.scene;
+                let env = &mut self.scene.env;
                 env.tally.fault(forgery.kind);
                 env.note(|| format!("BYZANTINE {tab}: {forgery:?}"));
+                let (link, channel, mut inputs) = (forgery.link, forgery.channel, VecDeque::new());
                 for _ in 0..forgery.times {
-                    let bytes = forgery.bytes.clone();
-                    connections.send(env, tab, forgery.link, forgery.channel, bytes);
+                    let bytes = forgery.bytes.clone().into();
+                    self.transmit(tab, Command::Send { link, channel, bytes }, &mut inputs);
                 }
+                self.step_all(tab, inputs);
             }
             Some(Act::Signal(delivery)) => {
                 let env = &mut self.scene.env;

@@ -29,10 +29,10 @@ fn no_fault_leads_to_a_violation() {
     }
     let (lies, faults): (Vec<_>, Vec<_>) =
         tally.faults.iter().partition(|(kind, _)| kind.starts_with("byzantine"));
-    assert_eq!(faults.len(), 16, "every kind of fault strikes: {faults:?}");
+    assert_eq!(faults.len(), 18, "every kind of fault strikes: {faults:?}");
     assert!(lies.len() > 20, "{lies:?}");
     assert!(faults.iter().all(|(_, times)| **times > 2), "{faults:?}");
-    assert!(tally.lost > 0 && tally.doubled > 0 && tally.contradicted > 0);
+    assert!(tally.relayed > 0 && tally.lost > 0 && tally.doubled > 0 && tally.contradicted > 0);
 }
 
 /// Seeds in which longer runs once found a violation, each with a cause of its own. The simulation has
@@ -116,7 +116,7 @@ const FOUND: [u64; 48] = [
 #[test]
 fn former_violations_do_not_return() {
     for seed in FOUND {
-        assert_no_violation(seed, run(seed).failure);
+        assert_no_violation(seed, simulation::run_without_relay(seed).failure);
     }
 }
 

@@ -2,8 +2,10 @@
 //! can tell a newcomer any time, so only the clocks of honest hosts are compared.
 
 use core::time::Duration;
+use std::collections::BTreeMap;
 
 use game::LeadershipRole;
+use protocol::peer::{self, Message};
 use protocol::time::GameTime;
 
 use crate::ids::TabId;
@@ -22,15 +24,20 @@ const CLOCK_SETTLES: Duration = Duration::from_secs(3);
 /// its link, after one refusal a second.
 const CLOCK_RECOVERS: Duration = Duration::from_secs(12);
 
+/// No ping or pong is longer, so longer messages are not decoded.
+const PONG_BYTES: usize = 16;
+
 #[derive(Debug)]
 pub(super) struct ClockChecker {
     /// For each tab, since when it has run and been well connected with the host.
     steady_since: Vec<Moment>,
+    /// For each tab, its pings by their nonce: when each was sent and answered.
+    pings: Vec<BTreeMap<u32, (Moment, Option<Moment>)>>,
 }
 
 impl ClockChecker {
     pub(super) fn new(tabs: usize) -> Self {
-        Self { steady_since: vec![Moment::default(); tabs] }
+        Self { steady_since: vec![Moment::default(); tabs], pings: vec![BTreeMap::new(); tabs] }
     }
 
     /// Compares all clocks with the host's. `host_known_since` says since when a tab has known the
@@ -58,12 +65,51 @@ impl ClockChecker {
                 continue;
             }
             let by = difference(session.game_time(page.local(now)), right);
-            let allowed = CLOCK_ERROR + scene.env.network.asymmetry(tab, host) / 2;
-            if by > allowed {
+            // A relayed message takes two ways, each with its jitter.
+            let network = &scene.env.network;
+            let relayed = if scene.plan.has_relay { network.jitter() } else { Duration::ZERO };
+            let allowed = CLOCK_ERROR + (network.asymmetry(tab, host) + relayed) / 2;
+            if by > allowed && !self.is_explained_by_relay(scene, page, by, time) {
                 return Err(Violation::ClockOff { tab, by, allowed });
             }
         }
         Ok(())
+    }
+
+    /// The session in a tab sends or gets a live message.
+    pub(super) fn note_live(&mut self, now: Moment, tab: TabId, is_sent: bool, bytes: &[u8]) {
+        let pings = &mut self.pings[tab.index()];
+        match (bytes.len() <= PONG_BYTES).then(|| peer::decode(bytes)) {
+            Some(Ok(Message::Ping { nonce, .. })) if is_sent => {
+                pings.insert(nonce, (now, None));
+            }
+            Some(Ok(Message::Pong { nonce, .. })) if !is_sent => {
+                if let Some((_, answered_at)) = pings.get_mut(&nonce) {
+                    answered_at.get_or_insert(now);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Whether a clock that is off `by` so much is as good as the relay allows. On a socket, what follows a lost packet
+    /// waits for it, so that all samples may be slow. The error is then at most half of a round trip.
+    fn is_explained_by_relay(
+        &self,
+        scene: &Scene,
+        page: &Tab,
+        by: Duration,
+        time: Duration,
+    ) -> bool {
+        let is_recent = |at: Moment| scene.env.now().since(at) <= time;
+        let has_losses = scene.plan.quality.loss_ppm > 0 || !scene.plan.faults.is_empty();
+        let round_trips =
+            self.pings[page.id().index()].values().filter_map(|&(sent_at, answered_at)| {
+                answered_at.filter(|&at| is_recent(at)).map(|at| at.since(sent_at))
+            });
+        has_losses
+            && page.relayed_at().is_some_and(is_recent)
+            && round_trips.max().is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2)
     }
 
     /// Notes which tabs have bad samples of the host's clock now: those that are not its guests,
@@ -77,7 +123,7 @@ impl ClockChecker {
                 && term(tab) == term(host)
                 && runs(host)
                 && runs(tab)
-                && network.connects(tab, host)
+                && scene.connects(tab, host)
                 && is_guest(&scene.tabs[tab]);
             if !steady {
                 self.steady_since[tab.index()] = scene.env.now();

@@ -42,8 +42,7 @@ impl MessageChecker {
         link: LinkId,
         bytes: &[u8],
     ) -> Result<(), Violation> {
-        let mut links = scene.connections.states(tab);
-        let peer = links.find(|&(other, ..)| other == link).and_then(|(_, peer, _)| peer);
+        let peer = scene.peer(tab, link);
         let (Some(to), false) = (peer, scene.tabs[tab].is_byzantine()) else { return Ok(()) };
         let message = peer::decode(bytes).expect("an honest session's message is valid");
         // A byzantine player that floods a session with digests gets a claim for each.

@@ -7,6 +7,7 @@ mod clocks;
 mod forgeries;
 mod input;
 mod messages;
+mod order;
 mod refusals;
 mod stages;
 mod step;
@@ -17,6 +18,7 @@ pub(crate) use input::BeforeInput;
 use game::{Event as Shown, LinkId};
 use proof::key::Statement;
 use protocol::id::PlayerId;
+use protocol::peer::Channel;
 
 use crate::ids::TabId;
 use crate::report::Tally;
@@ -28,6 +30,7 @@ use agreement::AgreementChecker;
 use clocks::ClockChecker;
 use forgeries::ForgeryChecker;
 use messages::MessageChecker;
+use order::OrderChecker;
 use refusals::RefusalChecker;
 use stages::StageChecker;
 use step::StepChecker;
@@ -38,6 +41,7 @@ pub(crate) struct Checkers {
     steps: StepChecker,
     stages: StageChecker,
     messages: MessageChecker,
+    order: OrderChecker,
     refusals: RefusalChecker,
     clocks: ClockChecker,
     forgeries: ForgeryChecker,
@@ -50,6 +54,7 @@ impl Checkers {
             steps: StepChecker::new(tabs),
             stages: StageChecker::new(tabs),
             messages: MessageChecker::new(tabs),
+            order: OrderChecker::default(),
             refusals: RefusalChecker::default(),
             clocks: ClockChecker::new(tabs),
             forgeries: ForgeryChecker::default(),
@@ -83,10 +88,32 @@ impl Checkers {
         scene: &Scene,
         tab: TabId,
         link: LinkId,
+        channel: Channel,
         bytes: &[u8],
     ) -> Result<(), Violation> {
+        if channel == Channel::Live {
+            self.clocks.note_live(scene.env.now(), tab, true, bytes);
+        } else if !scene.tabs[tab].is_byzantine() {
+            self.order.note_sent(&scene.tabs[tab], link, bytes);
+        }
         self.stages.note_sent(scene, tab, bytes);
         self.messages.check(scene, tab, link, bytes)
+    }
+
+    /// The session in `tab` gets a message.
+    pub(crate) fn receives(
+        &mut self,
+        scene: &Scene,
+        tab: TabId,
+        link: LinkId,
+        channel: Channel,
+        bytes: &[u8],
+    ) -> Result<(), Violation> {
+        if channel == Channel::Control {
+            return self.order.check(&scene.tabs[tab], link, bytes);
+        }
+        self.clocks.note_live(scene.env.now(), tab, false, bytes);
+        Ok(())
     }
 
     /// A player's session asks for its signature of a statement.

@@ -16,8 +16,8 @@ use crate::tab::Tab;
 use crate::time::Moment;
 use crate::violation::{Forgery, Violation};
 
-/// The most sockets of one page: the old and the new one of a host, and one that it dials with.
-const SOCKETS: usize = 3;
+/// The most sockets of one page: the old and the new one of a host, one that it dials with, and a spare for that.
+const SOCKETS: usize = 4;
 
 #[derive(Debug)]
 pub(super) struct StepChecker {

@@ -21,8 +21,8 @@ pub(super) struct End {
     pub(super) candidates: u32,
     pub(super) state: State,
     pub(super) closed_at: Option<Moment>,
-    /// Whether its page received a hello on it.
-    pub(super) received_hello: bool,
+    /// Whether its path is gone for good.
+    pub(super) is_severed: bool,
     /// Control messages on their way to this end.
     pub(super) inbound: Pipe<Vec<u8>>,
 }
@@ -71,7 +71,7 @@ impl Ends {
             candidates: 0,
             state: State::Describing,
             closed_at: None,
-            received_hello: false,
+            is_severed: false,
             inbound: Pipe::default(),
         });
         end
@@ -87,7 +87,7 @@ impl Ends {
 
     /// The end that a description belongs to.
     pub(super) fn described_by(&self, description: &Description) -> Option<EndId> {
-        let index: usize = description.sdp.strip_prefix("v=0 ")?.parse().ok()?;
+        let index: usize = description.sdp.strip_prefix("v=0 ")?.lines().next()?.parse().ok()?;
         (index < self.0.len()).then(|| EndId::new(index))
     }
 

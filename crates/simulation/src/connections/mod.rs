@@ -112,8 +112,8 @@ impl Connections {
             return None;
         }
         let kind = if offered { "offer" } else { "answer" };
-        let description = Description { kind: kind.into(), sdp: format!("v=0 {end}") };
-        Some(Delivery { tab, input: Input::Described { link, description } })
+        let description = Description { kind: kind.into(), sdp: format!("v=0 {end}\r\n") };
+        Some(Delivery::new(tab, Input::Described { link, description }))
     }
 
     /// The browser has found a candidate.
@@ -123,7 +123,7 @@ impl Connections {
             return None;
         }
         let candidate = Candidate { candidate: format!("candidate {end}"), ..Candidate::default() };
-        Some(Delivery { tab, input: Input::Gathered { link, candidate } })
+        Some(Delivery::new(tab, Input::Gathered { link, candidate }))
     }
 
     pub(crate) fn take_answer(
@@ -198,7 +198,7 @@ impl Connections {
             return None;
         }
         *state = State::Open;
-        Some(Delivery { tab, input: Input::LinkUp { link } })
+        Some(Delivery::new(tab, Input::LinkUp { link }))
     }
 }
 
@@ -214,7 +214,7 @@ impl Connections {
     ) {
         let Some(&end) = self.links[tab.index()].get(&link) else { return };
         let End { state: State::Open, remote: Some(remote), .. } = self.ends[end] else { return };
-        if self.ends[remote].state == State::Closed {
+        if self.ends[remote].state == State::Closed || self.ends[end].is_severed {
             return;
         }
         match channel {
@@ -254,8 +254,10 @@ impl Connections {
         end: EndId,
         last_sent_us: u64,
     ) -> bool {
-        let End { tab, remote, state, .. } = self.ends[end];
-        let (Some(remote), false) = (remote, state == State::Closed) else { return false };
+        let End { tab, remote, state, is_severed, .. } = self.ends[end];
+        let (Some(remote), false) = (remote, state == State::Closed || is_severed) else {
+            return false;
+        };
         let remote = &self.ends[remote];
         let closed_before = remote.closed_at.is_some_and(|at| at.as_micros() < last_sent_us);
         if !env.network.connects(tab, remote.tab) {
@@ -272,23 +274,14 @@ impl Connections {
     pub(crate) fn take_control(&mut self, end: EndId) -> Option<Delivery> {
         let End { tab, link, ref mut inbound, .. } = self.ends[end];
         let bytes = inbound.arrive()?;
-        Some(Delivery { tab, input: Input::Received { link, channel: Channel::Control, bytes } })
+        Some(Delivery::new(tab, Input::Received { link, channel: Channel::Control, bytes }))
     }
 
     /// A live message arrives. It is lost unless the end is open.
     pub(crate) fn take_live(&self, end: EndId, bytes: Vec<u8>) -> Option<Delivery> {
         let End { tab, link, state, .. } = self.ends[end];
         let input = Input::Received { link, channel: Channel::Live, bytes };
-        (state == State::Open).then_some(Delivery { tab, input })
-    }
-
-    /// The tab that sent a message, which `tab` now receives on `link`. Nothing is returned before
-    /// the hello, which is the first message on the control channel.
-    pub(crate) fn sender(&mut self, tab: TabId, link: LinkId, channel: Channel) -> Option<TabId> {
-        let end = *self.links[tab.index()].get(&link)?;
-        self.ends[end].received_hello |= channel == Channel::Control;
-        let remote = self.ends[end].remote.filter(|_| self.ends[end].received_hello)?;
-        Some(self.ends[remote].tab)
+        (state == State::Open).then_some(Delivery::new(tab, input))
     }
 
     /// Plans the arrival of messages again that could not arrive while their path was cut.
@@ -319,7 +312,7 @@ impl Connections {
         }
         self.ends.close(end, env.now());
         self.links[tab.index()].remove(&link);
-        Some(Delivery { tab, input: Input::LinkDown { link } })
+        Some(Delivery::new(tab, Input::LinkDown { link }))
     }
 
     /// A page closes its end. The other end learns of it at once, unless the notice is lost.
@@ -334,7 +327,7 @@ impl Connections {
         }
         let (to, last) = (other.tab, other.inbound.last());
         let lost = env.network.loses() && env.network.loses();
-        if was_open && env.network.connects(tab, to) && !lost {
+        if was_open && !other.is_severed && env.network.connects(tab, to) && !lost {
             let at = (env.queue.now() + env.network.delay(tab, to)).max(last);
             env.queue.at(at, Event::Down { end: remote });
         } else {
@@ -350,6 +343,20 @@ impl Connections {
                 && self.ends[remote].remote == Some(end)
             {
                 miss_consent(env, remote);
+            }
+        }
+    }
+
+    /// A machine has changed its network: nothing passes between its open ends and theirs any more.
+    pub(crate) fn sever(&mut self, env: &mut Environment, tab: TabId) {
+        for &end in self.links[tab.index()].values() {
+            let End { state: State::Open, remote: Some(remote), .. } = self.ends[end] else {
+                continue;
+            };
+            for end in [end, remote] {
+                self.ends[end].is_severed = true;
+                self.ends[end].inbound.clear();
+                miss_consent(env, end);
             }
         }
     }
