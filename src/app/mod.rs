@@ -287,8 +287,6 @@ enum Content {
         game: Option<GameId>,
         is_display: bool,
     },
-    /// The browser can't play with others.
-    NoWebRtc,
     /// The address can't name a game.
     WrongLink,
 }
@@ -298,7 +296,6 @@ impl Content {
     fn of_page() -> Self {
         match address::route() {
             Route::Practice | Route::Challenge(_) => Self::Game { game: None, is_display: false },
-            _ if !browser::has_web_rtc() => Self::NoWebRtc,
             Route::Landing => Self::Landing,
             Route::Game(Invitation { game, .. }) if Identity::load(game).is_none() => {
                 Self::Join(game)
@@ -388,7 +385,6 @@ impl App {
                 };
                 pages::join(&self.suggestion, hint, on_continue, &on_enter)
             }
-            Content::NoWebRtc => failure(text::no_web_rtc()),
             Content::WrongLink => failure(text::wrong_link()),
             Content::Game { game, is_display } => match self.second_part {
                 SecondPart::Coming => pages::connecting(words().loading_game()),

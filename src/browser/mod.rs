@@ -110,7 +110,7 @@ fn listen<const KINDS: usize>(
     })
 }
 
-/// Whether this browser has WebRTC, without which it can't connect to other players.
+/// Whether this browser has WebRTC, without which it plays through the relay only.
 #[must_use]
 pub(crate) fn has_web_rtc() -> bool {
     has(&window(), "RTCPeerConnection")

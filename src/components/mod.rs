@@ -22,7 +22,9 @@ mod name_form;
 mod paddles;
 mod practice_bar;
 mod preferences;
+mod qr_code;
 mod reactions;
+mod relayed;
 mod score_row;
 mod seesaw;
 mod settings;
@@ -51,14 +53,14 @@ pub(crate) use name_form::name_form;
 pub(crate) use paddles::paddles;
 pub(crate) use practice_bar::{practice_bar, practice_link};
 pub(crate) use preferences::{Preference, preferences, sound_switch};
+pub(crate) use qr_code::qr_code;
 pub(crate) use reactions::{floating, picture_of, reaction_bar, reaction_switch};
+pub(crate) use relayed::{relay_tag, with_relayed};
 pub(crate) use score_row::ScoreRow;
 pub(crate) use seesaw::seesaw;
 pub(crate) use settings::{other_rules_to_try, settings_form};
 pub use share::SharedLink;
-pub(crate) use share::{
-    CHALLENGE_FIELD, LINK_FIELD, qr_code, share, share_challenge, share_result,
-};
+pub(crate) use share::{CHALLENGE_FIELD, LINK_FIELD, share, share_challenge, share_result};
 pub(crate) use standings::{Column, columns_of_result, standings};
 pub(crate) use statistics::{STATISTICS_FIELD, statistics};
 pub(crate) use steps::steps;

@@ -1,10 +1,11 @@
 //! The link to the game and the result of a match, with buttons that copy and share them.
 
-use web_sys::{HtmlElement, HtmlInputElement};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::button::button;
 use super::element::{element, text_in};
+use super::qr_code::qr_code;
 use crate::text::words;
 use crate::view_model::display_link;
 
@@ -96,12 +97,4 @@ fn buttons(
     });
     let copy = button(class(share.is_none()), copy, on_copy.clone());
     element("div", "row", vec![copy, share.unwrap_or_default(), more])
-}
-
-/// A picture that the page's own server makes. It is hidden where another server has none.
-pub(crate) fn qr_code(url: &str) -> Html {
-    let src = AttrValue::from(format!("qr.svg?text={}", js_sys::encode_uri_component(url)));
-    let onerror = |event: Event| event.target_unchecked_into::<HtmlElement>().set_hidden(true);
-    let key = src.to_string();
-    html! { <img {key} {src} alt={words().qr_code()} width="160" height="160" {onerror} /> }
 }

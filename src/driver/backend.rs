@@ -1,16 +1,15 @@
-//! The backends that carry out a session's commands: the browser's network with the tab's memory, or
-//! the bots of a practice.
+//! The backends that carry out a session's commands: the network of browsers, or the bots of a practice.
 
-use std::rc::Rc;
-
-use game::{Command, Input, LinkId};
+use game::{Command, Input};
 use practice::Practice;
 use protocol::id::{Address, GameId, PlayerId};
 use protocol::time::Instant;
+use transport::Incoming;
 
 use crate::browser::keys::KeyPair;
-use crate::memory::identity::{self, Identity};
-use crate::net::{self, Network, Sink};
+use crate::driver::online::Online;
+use crate::memory::identity::Identity;
+use crate::net;
 
 /// Does ahead of time what the backend of a new player needs first, while that player types its name.
 /// `token` is the one that it will have in the game.
@@ -28,67 +27,41 @@ pub(crate) fn prepare(game: GameId, token: String) {
 
 /// The network or the practice in which a session plays.
 pub(crate) enum Backend {
-    /// The network of browsers. The tab stores the session until it is closed.
-    Browser {
-        /// The game under which the session is stored.
-        game: GameId,
-        network: Network,
-        /// The player's key pair, with which the session signs.
-        keys: KeyPair,
-        /// Takes the key pair's answers.
-        sink: Sink,
-    },
+    /// The network of browsers.
+    Online(Box<Online>),
     /// Bots in this tab. Nothing is stored, and a reload starts a new practice.
     Practice(Practice),
 }
 
 impl Backend {
-    /// The network of browsers, which reports to `sink`. Marks this tab's identity in the game as in use.
-    #[must_use]
-    pub(crate) fn of_browser(game: GameId, keys: KeyPair, sink: Sink) -> Self {
-        identity::hold(game);
-        Self::Browser { game, network: Network::new(Rc::clone(&sink)), keys, sink }
-    }
-
     /// Carries out a command of the session.
     pub(crate) fn carry_out(&mut self, command: Command) {
-        match (self, command) {
-            (Self::Browser { game, .. }, Command::Save(bytes)) => {
-                identity::save_session(*game, &bytes);
-            }
-            (Self::Browser { keys, sink, .. }, Command::Sign { statement }) => {
-                let sink = Rc::clone(sink);
-                keys.sign(&statement, move |signature| {
-                    sink(Input::Signed { statement, signature });
-                });
-            }
-            (Self::Browser { keys, sink, .. }, Command::Verify { link, checks }) => {
-                let sink = Rc::clone(sink);
-                keys.verify(&checks, move |are_valid| sink(Input::Verified { link, are_valid }));
-            }
-            (Self::Browser { network, .. }, command) => network.carry_out(command),
-            (Self::Practice(practice), command) => practice.carry_out(command),
+        match self {
+            Self::Online(online) => online.carry_out(command),
+            Self::Practice(practice) => practice.carry_out(command),
         }
     }
 
-    /// The next input of a practice. Inputs of the browser come through the driver's queue.
+    /// Takes what has happened in the browser. Returns it if it is for the session as it is.
+    pub(crate) fn handle(&mut self, now: Instant, incoming: Incoming) -> Option<Input> {
+        match (self, incoming) {
+            (Self::Online(online), incoming) => online.handle(now, incoming),
+            (Self::Practice(practice), Incoming::Input(input)) => {
+                if matches!(input, Input::Tick) {
+                    practice.tick(now);
+                }
+                return Some(input);
+            }
+            (Self::Practice(_), Incoming::Frame { .. }) => {}
+        }
+        None
+    }
+
+    /// The backend's next input for the session.
     pub(crate) fn poll_input(&mut self, now: Instant) -> Option<Input> {
         match self {
-            Self::Browser { .. } => None,
+            Self::Online(online) => online.poll_input(),
             Self::Practice(practice) => practice.poll_input(now),
-        }
-    }
-
-    /// To be called before the session handles an input: drops what is closed, and lets the bots know
-    /// the time.
-    pub(crate) fn before_input(&mut self, now: Instant, input: &Input) {
-        match (self, input) {
-            (Self::Browser { network, .. }, Input::LinkDown { link }) => network.drop_link(*link),
-            (Self::Browser { network, .. }, Input::SocketClosed { socket }) => {
-                network.drop_socket(*socket);
-            }
-            (Self::Practice(practice), Input::Tick) => practice.tick(now),
-            _ => {}
         }
     }
 
@@ -96,41 +69,25 @@ impl Backend {
     #[must_use]
     pub(crate) fn next_wake(&self) -> Option<Instant> {
         match self {
-            Self::Browser { .. } => None,
+            Self::Online(online) => online.transport().next_wake(),
             Self::Practice(practice) => practice.next_wake(),
         }
     }
 
-    /// Whether a link leads through a relay, as of the last time that this was asked.
+    /// The backend, if the game goes on without this page.
     #[must_use]
-    pub(crate) fn is_relayed(&self, link: LinkId) -> bool {
+    pub(crate) fn online(&self) -> Option<&Online> {
         match self {
-            Self::Browser { network, .. } => network.is_relayed(link),
-            Self::Practice(_) => false,
+            Self::Online(online) => Some(online),
+            Self::Practice(_) => None,
         }
     }
 
-    /// Whether the game goes on without this page, and so must be told when the page is unloaded.
-    #[must_use]
-    pub(crate) fn outlasts_page(&self) -> bool {
-        matches!(self, Self::Browser { .. })
-    }
-
-    /// The page is hidden. Returns the inputs that the session needs if it is shown again.
+    /// The page is hidden. Returns the inputs that are needed if it is shown again.
     pub(crate) fn page_hides(&mut self) -> Vec<Input> {
         match self {
-            Self::Browser { game, network, .. } => {
-                identity::release(*game);
-                network.close_all()
-            }
+            Self::Online(online) => online.page_hides(),
             Self::Practice(_) => Vec::new(),
-        }
-    }
-
-    /// A page that was hidden is shown again.
-    pub(crate) fn page_returns(&self) {
-        if let Self::Browser { game, .. } = self {
-            identity::hold(*game);
         }
     }
 }

@@ -7,17 +7,18 @@
 //! decides that.
 
 mod backend;
+mod engine;
+mod online;
 mod queue;
 mod screen;
 
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use game::{
-    Command, Config, Control, Direction, Event, Input, Opening, Output, Phase, Session, Snapshot,
-};
+use game::{Config, Control, Direction, Event, Input, Opening, Phase, Session, Snapshot};
 use gloo::events::EventListener;
 use practice::Practice;
+use transport::Incoming;
 use yew::Callback;
 
 use crate::browser::alarm::Alarm;
@@ -28,11 +29,13 @@ use crate::browser::keys::KeyPair;
 use crate::browser::page_lifecycle;
 use crate::browser::wake_lock::WakeLock;
 use crate::driver::backend::Backend;
+use crate::driver::engine::Engine;
+use crate::driver::online::Online;
 use crate::driver::queue::InputQueue;
 use crate::driver::screen::Screen;
 use crate::memory::preferences;
 use crate::net;
-use crate::view_model::{self, Page, Statistics, Traffic};
+use crate::view_model::{self, Page, Reach, Statistics};
 
 pub(crate) use backend::prepare;
 
@@ -41,6 +44,8 @@ pub(crate) use backend::prepare;
 pub(crate) struct Callbacks {
     /// Takes the newest snapshot when the page would look different with it, at most once a frame.
     pub(crate) on_snapshot: Callback<Rc<Snapshot>>,
+    /// Takes what is known of the paths when that changes, before the snapshot of the same moment.
+    pub(crate) on_reach: Callback<Reach>,
     /// Takes each event of the session, when it happens.
     pub(crate) on_event: Callback<Event>,
 }
@@ -90,12 +95,7 @@ impl Driver {
     /// The statistics up to now.
     #[must_use]
     pub(crate) fn statistics(&self) -> Statistics {
-        let (engine, at) = (self.core.engine.borrow(), clock::now());
-        let session = engine.session.statistics(at);
-        let links = session.links.iter().map(|link| link.link);
-        let relayed = links.filter(|&link| engine.backend.is_relayed(link)).collect();
-        let frames = self.core.screen.drawings();
-        Statistics { at, traffic: engine.traffic, frames, relayed, session }
+        self.core.engine.borrow().statistics(clock::now(), self.core.screen.drawings())
     }
 
     /// Counts a press: its direction, and the time stamp of its event in milliseconds.
@@ -120,6 +120,8 @@ struct Core {
     busy: Cell<bool>,
     engine: RefCell<Engine>,
     screen: Screen,
+    /// What the page was last told of the paths.
+    reach: RefCell<Reach>,
     gamepads: Gamepads,
     wake_lock: WakeLock,
     in_round: Rc<Cell<bool>>,
@@ -137,22 +139,23 @@ impl Core {
                     if config.opening == Opening::Create {
                         net::warm_up();
                     }
-                    let sink = Rc::new(weak_callback(this, Self::feed));
-                    Backend::of_browser(config.invitation.game, keys, sink)
+                    let feed = Rc::new(weak_callback(this, Self::feed::<Incoming>));
+                    Backend::Online(Box::new(Online::new(&config, keys, feed)))
                 }
             };
+            let alarm = Alarm::new(weak_task(this, |core| core.feed(Input::Tick)));
             Self {
                 this: this.clone(),
                 callbacks,
                 queue: RefCell::default(),
                 busy: Cell::new(false),
-                engine: RefCell::new(Engine {
+                engine: RefCell::new(Engine::new(
+                    Session::new(config, clock::now()),
                     backend,
-                    traffic: Traffic::default(),
-                    alarm: Alarm::new(weak_task(this, |core| core.feed(Input::Tick))),
-                    session: Session::new(config, clock::now()),
-                }),
+                    alarm,
+                )),
                 screen: Screen::default(),
+                reach: RefCell::default(),
                 gamepads: Gamepads::new(weak_callback(this, Self::press)),
                 wake_lock: WakeLock::default(),
                 in_round: Rc::default(),
@@ -172,15 +175,15 @@ impl Core {
     }
 
     /// Takes an input. It is handled at once, or after the current one if [`Self::work`] runs.
-    fn feed(&self, input: Input) {
-        self.enqueue(input);
+    fn feed<I: Into<Incoming>>(&self, input: I) {
+        self.enqueue(input.into());
         self.work();
     }
 
-    fn enqueue(&self, input: Input) {
+    fn enqueue(&self, input: Incoming) {
         let overflowing = self.queue.borrow_mut().push(input);
         if let Some(link) = overflowing {
-            self.enqueue(Input::LinkDown { link });
+            self.enqueue(Input::LinkDown { link }.into());
         }
     }
 
@@ -192,12 +195,9 @@ impl Core {
         let mut events = Vec::new();
         loop {
             let mut engine = self.engine.borrow_mut();
-            engine.carry_out(&mut events);
-            let input = self.queue.borrow_mut().pop();
-            let Some(input) = input.or_else(|| engine.backend.poll_input(clock::now())) else {
-                break;
-            };
-            engine.handle_input(input);
+            engine.settle(&mut events);
+            let Some(incoming) = self.queue.borrow_mut().pop() else { break };
+            engine.handle(incoming);
         }
         self.engine.borrow_mut().set_alarm();
         self.busy.set(false);
@@ -221,7 +221,11 @@ impl Core {
 
     fn draw(&self) {
         let now = clock::now();
-        let snapshot = self.engine.borrow().session.snapshot(now);
+        let (snapshot, reach) = self.engine.borrow().look(now);
+        if *self.reach.borrow() != reach {
+            self.reach.replace(reach.clone());
+            self.callbacks.on_reach.emit(reach);
+        }
         // Players often press on when the time is up; that must not scroll the page.
         let in_round = view_model::is_running(&snapshot);
         self.in_round.set(in_round || matches!(snapshot.phase, Phase::Tally { .. }));
@@ -249,19 +253,21 @@ impl Core {
     /// The page is unloaded, or kept for a return to it. The other players must be told at once, and
     /// connections must be closed, or the browser could not keep the page.
     fn page_hides(&self) {
-        if !self.engine.borrow().backend.outlasts_page() {
+        if self.engine.borrow().backend().online().is_none() {
             return;
         }
         self.feed(Input::Unloading);
-        let lost = self.engine.borrow_mut().backend.page_hides();
+        let lost = self.engine.borrow_mut().page_hides();
         self.lost.borrow_mut().extend(lost);
     }
 
     /// A page that was kept is shown again.
     fn page_returns(&self) {
-        self.engine.borrow().backend.page_returns();
+        if let Some(online) = self.engine.borrow().backend().online() {
+            online.page_returns();
+        }
         for input in self.lost.take() {
-            self.enqueue(input);
+            self.enqueue(input.into());
         }
         self.feed(Input::Resumed);
     }
@@ -290,46 +296,5 @@ fn weak_task(core: &Weak<Core>, act: fn(&Core)) -> impl Fn() + Clone + 'static {
         if let Some(core) = core.upgrade() {
             act(&core);
         }
-    }
-}
-
-/// The session and what it works with. [`Core::work`] alone changes it, but for [`Core::page_hides`].
-struct Engine {
-    session: Session,
-    backend: Backend,
-    traffic: Traffic,
-    alarm: Alarm,
-}
-
-impl Engine {
-    fn handle_input(&mut self, input: Input) {
-        let now = clock::now();
-        match &input {
-            Input::Tick => self.alarm.rang(),
-            Input::Received { channel, bytes, .. } => self.traffic.receives(*channel, bytes.len()),
-            _ => {}
-        }
-        self.backend.before_input(now, &input);
-        self.session.handle_input(now, input);
-    }
-
-    /// Carries out all commands of the session, and collects its events.
-    fn carry_out(&mut self, events: &mut Vec<Event>) {
-        while let Some(output) = self.session.poll_output() {
-            match output {
-                Output::Event(event) => events.push(event),
-                Output::Command(command) => {
-                    if let Command::Send { channel, bytes, .. } = &command {
-                        self.traffic.sends(*channel, bytes.len());
-                    }
-                    self.backend.carry_out(command);
-                }
-            }
-        }
-    }
-
-    fn set_alarm(&mut self) {
-        let wakes = [self.session.next_wake(), self.backend.next_wake()];
-        self.alarm.set(wakes.into_iter().flatten().min(), clock::now());
     }
 }

@@ -5,22 +5,28 @@ use std::collections::VecDeque;
 use game::limits::INPUT_QUEUE;
 use game::{Input, LinkId};
 use protocol::peer::Channel;
+use transport::Incoming;
 
 /// Inputs in the order in which they happened, with at most [`INPUT_QUEUE`] messages of other
 /// players.
 #[derive(Debug, Default)]
-pub(crate) struct InputQueue(VecDeque<Input>);
+pub(crate) struct InputQueue(VecDeque<Incoming>);
 
 impl InputQueue {
-    /// Adds an input. When the queue is full a live message is dropped, which anti-entropy repairs.
-    /// A control message can't be dropped alone; its link is returned and must be closed. Any other
-    /// input is always added: this page causes it, a few for each link at most.
+    /// Adds an input. When the queue is full a live message is dropped, which anti-entropy repairs, and so is a frame,
+    /// which the transport repairs. A control message can't be dropped alone; its link is returned and must be
+    /// closed. Any other input is always added: this page causes it, a few for each link at most.
     #[must_use]
-    pub(crate) fn push(&mut self, input: Input) -> Option<LinkId> {
+    pub(crate) fn push(&mut self, input: impl Into<Incoming>) -> Option<LinkId> {
         let full = self.0.len() >= INPUT_QUEUE;
-        match input {
-            Input::Received { channel: Channel::Live, .. } if full => None,
-            Input::Received { link, .. } if full => Some(link),
+        match input.into() {
+            Incoming::Frame { .. }
+            | Incoming::Input(Input::Received { channel: Channel::Live, .. })
+                if full =>
+            {
+                None
+            }
+            Incoming::Input(Input::Received { link, .. }) if full => Some(link),
             input => {
                 self.0.push_back(input);
                 None
@@ -29,7 +35,7 @@ impl InputQueue {
     }
 
     /// The oldest input.
-    pub(crate) fn pop(&mut self) -> Option<Input> {
+    pub(crate) fn pop(&mut self) -> Option<Incoming> {
         self.0.pop_front()
     }
 }
@@ -48,8 +54,8 @@ mod tests {
         for input in [Input::Resumed, Input::Tick] {
             assert_eq!(queue.push(input), None);
         }
-        assert_eq!(queue.pop(), Some(Input::Resumed));
-        assert_eq!(queue.pop(), Some(Input::Tick));
+        assert_eq!(queue.pop(), Some(Input::Resumed.into()));
+        assert_eq!(queue.pop(), Some(Input::Tick.into()));
         assert_eq!(queue.pop(), None);
     }
 
@@ -62,8 +68,8 @@ mod tests {
         assert_eq!(queue.push(received(Channel::Live)), None);
         assert_eq!(queue.push(received(Channel::Control)), Some(LinkId(9)));
         assert_eq!(queue.push(Input::Tick), None);
-        let held: Vec<Input> = core::iter::from_fn(|| queue.pop()).collect();
+        let held: Vec<Incoming> = core::iter::from_fn(|| queue.pop()).collect();
         assert_eq!(held.len(), INPUT_QUEUE + 1);
-        assert_eq!(held.last(), Some(&Input::Tick));
+        assert_eq!(held.last(), Some(&Input::Tick.into()));
     }
 }

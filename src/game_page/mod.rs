@@ -47,7 +47,7 @@ use crate::memory::other_tabs;
 use crate::memory::person;
 use crate::memory::preferences;
 use crate::text::{self, Language, Remedy, words};
-use crate::view_model::{self, Best, Effect, News, PressLog, Recording, Score};
+use crate::view_model::{self, Best, Effect, News, PressLog, Reach, Recording, Score};
 
 /// The interval at which a display that has failed tries again, in milliseconds. Somebody may start the game,
 /// or the server, in the meantime.
@@ -86,6 +86,7 @@ pub(crate) enum Msg {
     /// Other machines reach the page at this origin.
     OriginFound(String),
     Snapshot(Rc<Snapshot>),
+    Reach(Reach),
     Event(Event),
     ToastExpired(u32),
     /// The player wants something of the game.
@@ -146,6 +147,7 @@ impl Component for GamePage {
             on_requested: ctx.link().callback(|()| Msg::PlayerRequested),
             driver: driver::Callbacks {
                 on_snapshot: ctx.link().callback(Msg::Snapshot),
+                on_reach: ctx.link().callback(Msg::Reach),
                 on_event: ctx.link().callback(Msg::Event),
             },
         };
@@ -205,6 +207,10 @@ impl Component for GamePage {
                     draw |= self.carry_out(ctx, effect, Some(&new));
                 }
                 return draw;
+            }
+            Msg::Reach(reach) => {
+                let State::Playing { shown, .. } = &mut self.state else { return false };
+                shown.set_reach(reach);
             }
             Msg::Event(event) => {
                 let State::Playing { shown, .. } = &self.state else { return false };

@@ -9,12 +9,12 @@ use super::{GamePage, GamePageProps, Msg, challenge};
 use crate::browser::address;
 use crate::components::{
     Preference, SharedLink, focus_warning, live_region, nodes, offline_notice, practice_bar,
-    reaction_switch, sound_switch,
+    reaction_switch, sound_switch, with_relayed,
 };
 use crate::memory::{person, preferences};
 use crate::pages;
 use crate::text::{self, Failure, Remedy, words};
-use crate::view_model::{self, Emphasis, Page};
+use crate::view_model::{self, Obstacle, Page, Shown};
 
 impl GamePage {
     /// The whole page: the bars around it, its content, and what lies above it. A display has the content alone.
@@ -49,7 +49,7 @@ impl GamePage {
             State::Playing { shown, .. } => {
                 return match shown.snapshot() {
                     None => pages::connecting(words().reaching_server()),
-                    Some(snapshot) => self.page(ctx, snapshot, shown.emphasis()),
+                    Some(snapshot) => self.page(ctx, snapshot, shown),
                 };
             }
             State::Keyless => text::failure(Ending::ServerUnreachable, self.is_online),
@@ -60,7 +60,8 @@ impl GamePage {
     }
 
     /// The page of a running session.
-    fn page(&self, ctx: &Context<Self>, snapshot: &Snapshot, emphasis: Emphasis) -> Html {
+    fn page(&self, ctx: &Context<Self>, snapshot: &Snapshot, shown: &Shown) -> Html {
+        let reach = shown.reach();
         let on_control = ctx.link().callback(Msg::Control);
         let on_press = ctx.link().callback(Msg::Pressed);
         let on_preference = &ctx.props().on_preference;
@@ -69,18 +70,30 @@ impl GamePage {
             // The player has left, and the landing page follows.
             Page::Landing | Page::Join => Html::default(),
             Page::Connecting if !self.is_online => pages::connecting(words().no_network()),
+            Page::Connecting | Page::Lobby | Page::Failure
+                if reach.obstacle == Some(Obstacle::NoWebRtc) && view_model::is_alone(snapshot) =>
+            {
+                page_of_failure(ctx, text::no_web_rtc())
+            }
             Page::Connecting => pages::connecting(text::waiting_for(snapshot.connection)),
-            Page::Failure => {
-                page_of_failure(ctx, text::failure_of(snapshot.connection, self.is_online))
+            Page::Failure => page_of_failure(
+                ctx,
+                text::failure_of(snapshot.connection, self.is_online, reach.obstacle),
+            ),
+            _ if reach.is_undecided && ctx.props().is_display => pages::undecided_on_tv(snapshot),
+            Page::Result | Page::Podium if reach.is_undecided => {
+                pages::undecided(snapshot, reactions(), &on_control)
             }
             _ if ctx.props().is_display => pages::tv(snapshot, &self.game_link(ctx, snapshot)),
             Page::Lobby => {
                 let link = self.game_link(ctx, snapshot);
                 let sounds = sound_switch(preferences::wants_sounds(), on_preference);
-                pages::lobby(snapshot, &link, sounds, reactions(), &on_control, &on_press)
+                let lobby =
+                    pages::lobby(snapshot, &link, sounds, reactions(), &on_control, &on_press);
+                with_relayed(&reach.relayed, lobby)
             }
             Page::Countdown | Page::Playing | Page::Tally => {
-                pages::round(snapshot, emphasis, &on_press)
+                pages::round(snapshot, shown.emphasis(), &on_press)
             }
             Page::Result => {
                 // In a practice many players leave here.

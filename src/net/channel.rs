@@ -4,13 +4,15 @@ use core::cell::Cell;
 
 use gloo::events::EventListener;
 use js_sys::{ArrayBuffer, Uint8Array};
-use protocol::limits::MESSAGE_BYTES;
 use protocol::peer::Channel;
+use protocol::transport::PACKET_BYTES;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
     Event, MessageEvent, RtcDataChannel, RtcDataChannelInit, RtcDataChannelState,
     RtcDataChannelType, RtcPeerConnection,
 };
+
+use super::call::call;
 
 /// The bytes that may be buffered in the live channel before deltas are held back. That is a little
 /// more than a new SCTP association sends in a round trip (RFC 9260 section 7.2.1); anything beyond
@@ -46,8 +48,8 @@ pub(super) struct DataChannel {
 }
 
 impl DataChannel {
-    /// Makes the channel on a new connection.
-    pub(super) fn new(connection: &RtcPeerConnection, which: Channel) -> Self {
+    /// Makes the channel on a new connection. The error is the browser's exception, or what it made in its place.
+    pub(super) fn new(connection: &RtcPeerConnection, which: Channel) -> Result<Self, JsValue> {
         let init = RtcDataChannelInit::new();
         init.set_negotiated(true);
         init.set_id(which.id());
@@ -55,10 +57,11 @@ impl DataChannel {
             init.set_ordered(false);
             init.set_max_retransmits(0);
         }
-        let channel = connection.create_data_channel_with_data_channel_dict(which.label(), &init);
+        let channel: RtcDataChannel =
+            call(connection, "createDataChannel", &[&which.label().into(), &init])?.dyn_into()?;
         channel.set_binary_type(RtcDataChannelType::Arraybuffer);
         channel.set_buffered_amount_low_threshold(DRAINED_BYTES);
-        Self { channel, congested: Cell::new(false) }
+        Ok(Self { channel, congested: Cell::new(false) })
     }
 
     /// Calls `report` for each event, until the listeners are dropped.
@@ -107,7 +110,7 @@ impl DataChannel {
 fn bytes(event: &Event) -> Vec<u8> {
     let data = event.dyn_ref::<MessageEvent>().map_or(JsValue::NULL, MessageEvent::data);
     let Some(buffer) = data.dyn_ref::<ArrayBuffer>() else { return Vec::new() };
-    let bound = u32::try_from(MESSAGE_BYTES + 1).expect("the bound is a few kilobytes");
+    let bound = u32::try_from(PACKET_BYTES + 1).expect("the bound is a few kilobytes");
     let len = buffer.byte_length().min(bound);
     Uint8Array::new_with_byte_offset_and_length(buffer, 0, len).to_vec()
 }

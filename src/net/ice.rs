@@ -4,8 +4,9 @@
 use js_sys::{Object, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::RtcPeerConnection;
+use web_sys::{EventTarget, RtcPeerConnection};
 
+use super::call::{close, promise};
 use super::json::Reader;
 use crate::browser::{fetch, spawn, window};
 
@@ -21,7 +22,9 @@ const FILE: &str = "ice";
 pub(super) fn connection() -> Result<RtcPeerConnection, JsValue> {
     let configuration = Object::new();
     choose_policy(&configuration)?;
-    RtcPeerConnection::new_with_configuration(configuration.unchecked_ref())
+    let connection = RtcPeerConnection::new_with_configuration(configuration.unchecked_ref())?;
+    // Whatever an extension has made, it must take listeners.
+    Ok(JsValue::from(connection).dyn_into::<EventTarget>()?.unchecked_into())
 }
 
 /// Makes a connection and closes it, so that the first link finds the browser's WebRTC started and the
@@ -31,7 +34,7 @@ pub(crate) fn warm_up() {
         // The first link meets the same errors, and deals with them.
         if let Ok(connection) = connection() {
             let _ = configure(&connection).await;
-            connection.close();
+            close(&connection);
         }
     });
 }
@@ -46,7 +49,7 @@ fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
 }
 
 /// Whether the query of the page's address has `relay` in it.
-pub(super) fn wants_relay() -> bool {
+pub(crate) fn wants_relay() -> bool {
     query().split('&').any(|part| part.split('=').next() == Some("relay"))
 }
 
@@ -80,7 +83,8 @@ pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsVa
 ///
 /// The browser's exception: the browser's report has another form.
 pub(super) async fn is_relayed(connection: &RtcPeerConnection) -> Result<bool, JsValue> {
-    let report = Object::from_entries(&JsFuture::from(connection.get_stats()).await?)?;
+    let report =
+        Object::from_entries(&JsFuture::from(promise(connection, "getStats", &[])).await?)?;
     let entries = Object::values(&report);
     let report = Reader(report.into());
     // Both channels share one transport, so there is one pair.

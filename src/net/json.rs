@@ -2,7 +2,7 @@
 //! tenth, to what is loaded until the lobby, for a dozen messages in a game.
 
 use js_sys::{JSON, Object, Reflect};
-use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
+use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload, SERIALIZATION};
 use wasm_bindgen::JsValue;
 
 /// The kinds by their names on the wire.
@@ -25,7 +25,7 @@ pub(super) fn encode(envelope: &Envelope<Payload>) -> String {
     json.text("type", kind);
     json.text("src", envelope.src.as_deref());
     json.text("dst", envelope.dst.as_deref());
-    json.value("payload", envelope.payload.as_ref().map(from_payload));
+    json.value("payload", envelope.payload.as_ref().map(|it| from_payload(it, envelope.kind)));
     let text = JSON::stringify(&json.0).ok().and_then(|text| text.as_string());
     text.expect("a tree of texts and numbers can be written as JSON")
 }
@@ -40,7 +40,7 @@ pub(super) fn decode(text: &str) -> Option<Envelope<Payload>> {
     Some(Envelope { kind, src: json.text("src"), dst: json.text("dst"), payload })
 }
 
-fn from_payload(payload: &Payload) -> JsValue {
+fn from_payload(payload: &Payload, kind: Kind) -> JsValue {
     let json = Writer::new();
     json.text("type", payload.connection_type.as_deref());
     json.text("connectionId", payload.connection_id.as_deref());
@@ -55,6 +55,11 @@ fn from_payload(payload: &Payload) -> JsValue {
     );
     json.value("candidate", payload.candidate.as_ref().map(from_candidate));
     json.text("msg", payload.msg.as_deref());
+    if kind == Kind::Offer {
+        json.text("label", payload.connection_id.as_deref());
+        json.value("reliable", Some(true.into()));
+        json.text("serialization", Some(SERIALIZATION));
+    }
     json.0.into()
 }
 

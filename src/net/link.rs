@@ -28,6 +28,7 @@ use web_sys::{
 };
 
 use super::Sink;
+use super::call::{self, promise};
 use super::channel::{ChannelEvent, DataChannel, Sent};
 use super::ice;
 use super::json;
@@ -68,7 +69,7 @@ impl Connection {
     pub(super) fn new() -> Result<Self, JsValue> {
         let peer = ice::connection()?;
         let [control, live] = Channel::ALL.map(|which| DataChannel::new(&peer, which));
-        Ok(Self { peer, offer: None, control, live })
+        Ok(Self { peer, offer: None, control: control?, live: live? })
     }
 }
 
@@ -126,9 +127,8 @@ impl Link {
 
     /// Adds a candidate of the other side, whose description must have been handed in before.
     pub(super) fn take_candidate(&self, candidate: &Candidate) {
-        let init = json::from_candidate(candidate).unchecked_into();
-        let connection = &self.shared.connection;
-        let added = connection.add_ice_candidate_with_opt_rtc_ice_candidate_init(Some(&init));
+        let candidate = json::from_candidate(candidate);
+        let added = promise(&self.shared.connection, "addIceCandidate", &[&candidate]);
         // The link may still come up by other candidates if the browser refuses this one.
         let added = JsFuture::from(added);
         spawn(async { drop(added.await) });
@@ -168,7 +168,7 @@ impl Link {
     fn set_remote(&self, kind: Kind, sdp: &str, then: fn(Rc<Shared>)) {
         let description = RtcSessionDescriptionInit::new(kind.sdp_type());
         description.set_sdp(sdp);
-        let done = self.shared.connection.set_remote_description(&description);
+        let done = promise(&self.shared.connection, "setRemoteDescription", &[&description]);
         self.shared.when(JsFuture::from(done), move |shared, _| then(shared));
     }
 }
@@ -178,7 +178,7 @@ impl Drop for Link {
         self.shared.late.take();
         // A link without listeners is closed by its `ClosingLink`.
         if !self.listeners.is_empty() {
-            self.shared.connection.close();
+            call::close(&self.shared.connection);
         }
     }
 }
@@ -273,14 +273,12 @@ impl Shared {
             let made = match (kind, ahead) {
                 (Kind::Offer, Some(offer)) => offer,
                 // For a new connection the restart means nothing.
-                (Kind::Offer, None) => connection
-                    .create_offer_with_rtc_offer_options(json::ice_restart().unchecked_ref()),
-                (Kind::Answer, _) => connection.create_answer(),
+                (Kind::Offer, None) => promise(&connection, "createOffer", &[&json::ice_restart()]),
+                (Kind::Answer, _) => promise(&connection, "createAnswer", &[]),
             };
-            let description: RtcSessionDescriptionInit =
-                JsFuture::from(made).await?.unchecked_into();
-            JsFuture::from(connection.set_local_description(&description)).await?;
-            Ok(description.get_sdp().unwrap_or_default())
+            let description = json::Reader(JsFuture::from(made).await?);
+            JsFuture::from(promise(&connection, "setLocalDescription", &[&description.0])).await?;
+            description.text("sdp").ok_or(description.0)
         };
         self.when(described, move |shared, sdp| {
             let description = Description { kind: kind.name().into(), sdp };
@@ -345,7 +343,7 @@ impl ClosingLink {
             let (connection, closed) = (connection.clone(), Rc::clone(&closed));
             move || {
                 closed.set(true);
-                connection.close();
+                call::close(&connection);
             }
         };
         if !link.control.is_open() {
@@ -370,6 +368,6 @@ impl ClosingLink {
 
 impl Drop for ClosingLink {
     fn drop(&mut self) {
-        self.connection.close();
+        call::close(&self.connection);
     }
 }

@@ -3,6 +3,7 @@
 //! [`Input`], and each [`Command`] about the network is carried out. A value that is dropped closes
 //! what it stands for, and reports nothing more.
 
+mod call;
 mod channel;
 mod ice;
 mod json;
@@ -16,8 +17,9 @@ use std::rc::Rc;
 
 use game::{Command, Input, LinkId, SocketId};
 use protocol::id::Address;
+use protocol::peer::Channel;
 
-pub(crate) use ice::warm_up;
+pub(crate) use ice::{wants_relay, warm_up};
 use link::{ClosingLink, Connection, Link};
 pub(crate) use offer::prepare as prepare_offer;
 use socket::Socket;
@@ -25,6 +27,9 @@ use table::Table;
 
 /// The function that takes each [`Input`] of the network, as it happens.
 pub type Sink = Rc<dyn Fn(Input)>;
+
+/// The function that takes each binary message of a socket.
+pub type FrameSink = Rc<dyn Fn(SocketId, Vec<u8>)>;
 
 /// Opens the socket that a session is going to ask for, with this address and token.
 pub(crate) fn preconnect(address: Address, token: &str) {
@@ -36,6 +41,7 @@ pub(crate) fn preconnect(address: Address, token: &str) {
 /// All open sockets and links.
 pub struct Network {
     sink: Sink,
+    frames: FrameSink,
     sockets: Table<SocketId, Socket>,
     links: Table<LinkId, Link>,
     /// Links that wait for their last messages to leave.
@@ -46,14 +52,28 @@ impl Network {
     /// A network with nothing open. It reports to `sink`.
     #[must_use]
     pub fn new(sink: Sink) -> Self {
-        Self { sink, sockets: Table::default(), links: Table::default(), closing: Vec::new() }
+        let (sockets, links) = (Table::default(), Table::default());
+        Self { sink, frames: Rc::new(|_, _| {}), sockets, links, closing: Vec::new() }
+    }
+
+    /// The same network, which reports the frames of the relay too.
+    #[must_use]
+    pub fn with_frames(self, frames: FrameSink) -> Self {
+        Self { frames, ..self }
+    }
+
+    /// Sends a frame of the relay. One of the live channel is dropped while too much waits on the socket.
+    pub fn send_frame(&self, socket: SocketId, channel: Channel, bytes: &[u8]) {
+        if let Some(socket) = self.sockets.get(socket) {
+            socket.send_frame(channel, bytes);
+        }
     }
 
     /// Carries out a command. A failure is reported as the closing of the link or socket.
     pub fn carry_out(&mut self, command: Command) {
         match command {
             Command::OpenSocket { socket: id, address, token } => {
-                match Socket::open(id, address, &token, &self.sink) {
+                match Socket::open(id, address, &token, &self.sink, &self.frames) {
                     Ok(socket) => self.sockets.insert(id, socket),
                     Err(_) => (self.sink)(Input::SocketClosed { socket: id }),
                 }
@@ -81,7 +101,7 @@ impl Network {
         }
     }
 
-    /// Whether a link leads through a relay, as of the last time that this was asked.
+    /// Whether a link leads through a TURN server, as of the last time that this was asked.
     #[must_use]
     pub fn is_relayed(&self, link: LinkId) -> bool {
         self.links.get(link).is_some_and(Link::is_relayed)

@@ -6,6 +6,7 @@ use core::cell::Cell;
 
 use gloo::timers::callback::Timeout;
 
+use super::call::{close, promise};
 use super::ice;
 use super::link::Connection;
 
@@ -29,7 +30,7 @@ pub(crate) fn prepare() {
     discard();
     // The first link meets the same error, and deals with it.
     let Ok(mut connection) = Connection::new() else { return };
-    connection.offer = Some(connection.peer.create_offer());
+    connection.offer = Some(promise(&connection.peer, "createOffer", &[]));
     let lifetime = Timeout::new(LIFETIME_MS, discard);
     WAITING.set(Some(Waiting { connection, is_relayed: ice::wants_relay(), _lifetime: lifetime }));
 }
@@ -40,12 +41,12 @@ pub(super) fn take() -> Option<Connection> {
     if is_relayed == ice::wants_relay() {
         return Some(connection);
     }
-    connection.peer.close();
+    close(&connection.peer);
     None
 }
 
 fn discard() {
     if let Some(connection) = take() {
-        connection.peer.close();
+        close(&connection.peer);
     }
 }

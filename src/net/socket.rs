@@ -5,13 +5,17 @@ use std::rc::Rc;
 
 use game::{Input, SocketId};
 use gloo::events::EventListener;
+use js_sys::{ArrayBuffer, Uint8Array};
 use protocol::id::Address;
 use protocol::limits::{QUEUED_SIGNALS, SIGNAL_BYTES, SIGNAL_LEASE};
+use protocol::peer::Channel;
+use protocol::relay::{self, FRAME_BYTES};
 use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
+use transport::limits::SOCKET_BACKLOG_BYTES;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{CloseEvent, MessageEvent, Url, WebSocket};
+use web_sys::{BinaryType, CloseEvent, MessageEvent, Url, WebSocket};
 
-use super::{Sink, json, preconnection};
+use super::{FrameSink, Sink, json, preconnection};
 use crate::browser::{meta, window};
 
 /// The name of the `meta` element with the server's address: that of a `PeerServer`'s WebSocket with
@@ -27,6 +31,7 @@ pub(super) struct Socket {
 struct Shared {
     id: SocketId,
     sink: Sink,
+    frames: FrameSink,
     socket: WebSocket,
     /// Messages to be sent once the socket is open, at most [`QUEUED_SIGNALS`].
     waiting: RefCell<Vec<String>>,
@@ -39,14 +44,16 @@ impl Socket {
         address: Address,
         token: &str,
         sink: &Sink,
+        frames: &FrameSink,
     ) -> Result<Self, JsValue> {
         let url = url(address, token)?;
         let (socket, answer) = match preconnection::take(&url) {
             Some(opened) => opened,
             None => (WebSocket::new(&url)?, None),
         };
-        let waiting = RefCell::default();
-        let shared = Rc::new(Shared { id, sink: Rc::clone(sink), socket, waiting });
+        socket.set_binary_type(BinaryType::Arraybuffer);
+        let (sink, frames) = (Rc::clone(sink), Rc::clone(frames));
+        let shared = Rc::new(Shared { id, sink, frames, socket, waiting: RefCell::default() });
         let on = |kind, handle: fn(&Shared, &JsValue)| {
             let shared = Rc::clone(&shared);
             let target = shared.socket.clone();
@@ -81,6 +88,16 @@ impl Socket {
             self.shared.report_closed();
         }
     }
+
+    pub(super) fn send_frame(&self, channel: Channel, bytes: &[u8]) {
+        let socket = &self.shared.socket;
+        let is_late =
+            channel == Channel::Live && socket.buffered_amount() as usize > SOCKET_BACKLOG_BYTES;
+        if socket.ready_state() == WebSocket::OPEN && !is_late {
+            // It throws only before the socket is open.
+            let _ = socket.send_with_u8_array(bytes);
+        }
+    }
 }
 
 impl Drop for Socket {
@@ -98,11 +115,20 @@ impl Shared {
         }
     }
 
-    /// Reports a message. A server that sends anything else is not a signalling server, and the socket
+    /// Reports a message or a frame. A server that sends anything else is not a signalling server, and the socket
     /// counts as closed.
     fn on_message(&self, event: &JsValue) {
-        let text = event.dyn_ref::<MessageEvent>().and_then(|event| event.data().as_string());
-        match text.filter(|text| text.len() <= SIGNAL_BYTES).as_deref().and_then(json::decode) {
+        let data = event.dyn_ref::<MessageEvent>().map_or(JsValue::NULL, MessageEvent::data);
+        let frame = data.dyn_ref::<ArrayBuffer>();
+        if let Some(frame) = frame.filter(|frame| frame.byte_length() as usize <= FRAME_BYTES) {
+            return (self.frames)(self.id, Uint8Array::new(frame).to_vec());
+        }
+        match data
+            .as_string()
+            .filter(|text| text.len() <= SIGNAL_BYTES)
+            .as_deref()
+            .and_then(json::decode)
+        {
             Some(envelope) => (self.sink)(Input::Signalled { socket: self.id, envelope }),
             None => self.report_closed(),
         }
@@ -134,7 +160,7 @@ pub(super) fn url(address: Address, token: &str) -> Result<String, JsValue> {
     let (scheme, rest) = server.strip_prefix("http").map_or(("", &*server), |rest| ("ws", rest));
     let token = js_sys::encode_uri_component(token);
     let id = address.to_peer_id();
-    // A server that does not know leases ignores them.
-    let lease = SIGNAL_LEASE.as_secs();
-    Ok(format!("{scheme}{rest}&id={id}&token={token}&lease={lease}"))
+    // A server that knows neither leases nor the relay ignores both.
+    let (lease, relay) = (SIGNAL_LEASE.as_secs(), relay::PARAMETER);
+    Ok(format!("{scheme}{rest}&id={id}&token={token}&lease={lease}&{relay}=1"))
 }

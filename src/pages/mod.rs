@@ -13,6 +13,7 @@ mod result;
 mod round;
 mod sharing;
 mod tv;
+mod undecided;
 
 pub use crate::components::SharedLink;
 pub use crate::view_model::{Best, Emphasis, Recording};
@@ -25,3 +26,4 @@ pub use result::result;
 pub use round::round;
 pub(crate) use sharing::ways_to_share;
 pub(crate) use tv::tv;
+pub(crate) use undecided::{undecided, undecided_on_tv};

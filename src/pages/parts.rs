@@ -23,7 +23,7 @@ pub(super) fn course_of(snapshot: &Snapshot, table: Vec<Html>, chart: Option<Htm
 
 /// A message about the connection, if something is wrong with it.
 pub(super) fn trouble(snapshot: &Snapshot) -> Html {
-    status("trouble", text::trouble(snapshot.connection).unwrap_or_default())
+    status("trouble", text::trouble(snapshot).unwrap_or_default())
 }
 
 /// This player's current profile; `None` before it is in the game.

@@ -6,8 +6,8 @@ use yew::prelude::*;
 
 use super::parts::profile;
 use crate::components::{
-    button, choices, control_button, dialog, element, floating, mark, name_form, nodes, signal,
-    text_in,
+    button, choices, control_button, dialog, element, floating, mark, name_form, nodes, relay_tag,
+    signal, text_in,
 };
 use crate::text::{self, words};
 use crate::view_model::{Balance, ConnectionQuality, taken_colours};
@@ -51,6 +51,7 @@ fn player(
     ];
     let mut who = vec![text_in("span", "name", name.clone())];
     who.extend(tags.into_iter().flatten().map(|tag| text_in("span", "tag", tag)));
+    who.push(relay_tag(*id));
     let dialog = if is_me {
         pencil.clone()
     } else if snapshot.is_host() {

@@ -4,6 +4,7 @@ use game::{Connection, Ending};
 
 use super::catalogue::Problem;
 use super::words;
+use crate::view_model::Obstacle;
 
 /// A way out of a failure that the page offers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,7 +39,7 @@ pub(crate) struct Failure {
     pub(crate) remedies: &'static [Remedy],
 }
 
-/// The failure of a browser without WebRTC.
+/// The failure of a browser without WebRTC, at a server without a relay.
 #[must_use]
 pub(crate) fn no_web_rtc() -> Failure {
     Failure { problem: words().no_web_rtc(), remedies: &[Remedy::Practise] }
@@ -67,8 +68,20 @@ pub(crate) fn unreadable_challenge() -> Failure {
 
 /// The failure of a snapshot. While the host is absent, the page goes on looking for it.
 #[must_use]
-pub(crate) fn failure_of(connection: Connection, is_online: bool) -> Failure {
+pub(crate) fn failure_of(
+    connection: Connection,
+    is_online: bool,
+    obstacle: Option<Obstacle>,
+) -> Failure {
     match connection {
+        Connection::Ended(Ending::NoRoute) if is_online => {
+            let problem = match obstacle {
+                None => words().no_route(),
+                Some(Obstacle::RelayWanted) => words().no_relay_answers(),
+                Some(Obstacle::NoRelay | Obstacle::NoWebRtc) => words().no_direct_route(),
+            };
+            Failure { problem, ..failure(Ending::NoRoute, true) }
+        }
         Connection::Ended(ending) => failure(ending, is_online),
         _ => Failure {
             problem: words().host_absent(),
@@ -104,6 +117,14 @@ pub(crate) fn failure(ending: Ending, is_online: bool) -> Failure {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_failed_connection_is_explained_by_what_stands_in_its_way() {
+        let heading = |it| failure_of(Connection::Ended(Ending::NoRoute), true, it).problem.heading;
+        assert_eq!(heading(None), "The connection breaks off");
+        assert_eq!(heading(Some(Obstacle::NoRelay)), "No direct connection");
+        assert_eq!(heading(Some(Obstacle::RelayWanted)), "No relay answers");
+    }
 
     #[test]
     fn a_player_without_a_network_is_not_told_that_the_game_is_gone() {

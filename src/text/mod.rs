@@ -122,8 +122,9 @@ pub(crate) fn waiting_for(connection: Connection) -> &'static str {
 
 /// The sentence that says what is wrong with the connection while the game goes on, if anything is.
 #[must_use]
-pub(crate) fn trouble(connection: Connection) -> Option<&'static str> {
-    match connection {
+pub(crate) fn trouble(snapshot: &Snapshot) -> Option<&'static str> {
+    match snapshot.connection {
+        _ if crate::view_model::is_cut_off(snapshot) => Some(words().cut_off()),
         Connection::Connected { server: false } => Some(words().no_new_players()),
         Connection::Connected { server: true } | Connection::Ended(_) => None,
         _ => Some(words().reconnecting()),

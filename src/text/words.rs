@@ -67,11 +67,6 @@ catalogue! {
             "This link doesn’t lead to a game",
             "A part of the link may be missing. Ask for it again, or start a game yourself."
         },
-        no_web_rtc: {
-            "This browser can’t play with others",
-            "The players’ browsers connect directly, through WebRTC. This browser has none, or it is \
-             switched off. Open the link in a current Firefox, Chrome, Edge or Safari."
-        },
         /// The second part of the app's code can't be loaded.
         not_loaded: {
             "The game could not be loaded",
@@ -118,6 +113,9 @@ catalogue! {
         host: "host",
         watching: "watching",
         away: "away",
+        /// The tag of a player whose messages pass the relay, and its explanation.
+        via_server: "via server",
+        via_server_hint: "There is no direct path, so the server passes the game on. It is encrypted, and counts the same.",
         good_connection: "good connection",
         slow_connection: "slow connection",
         change_profile: "Change name and colour",
@@ -228,6 +226,13 @@ catalogue! {
         no_network: "You are offline. You rejoin the game when your network is back.",
         no_new_players: "The server can’t be reached. The game goes on, but nobody new can join for \
             now.",
+        cut_off: "You are cut off from the others. Your presses still count once you are back.",
+        /// Stands in place of a result.
+        undecided: {
+            "Not decided yet",
+            "The connection was lost during the round, and the others may have played on. The result follows \
+             when you are connected again."
+        },
         connected_again: "Connected again",
         /// 0 is a name.
         joined: "{0} joined",
@@ -279,7 +284,7 @@ catalogue! {
         server_unreachable: {
             "The server can’t be reached",
             "Players find each other through a server. It may have been stopped, or your network may be \
-             down."
+             down or block WebSockets."
         },
         offline: {
             "You are offline",
@@ -292,9 +297,25 @@ catalogue! {
              and share its link."
         },
         no_route: {
+            "The connection breaks off",
+            "The host answers, but falls silent each time. Ask the host to keep the game’s page in front, and try \
+             again. If that does not help, a proxy in one of your networks may be blocking the game."
+        },
+        no_direct_route: {
             "No direct connection",
-            "The host answered, but your two networks allow no direct connection. Another network often helps, such as mobile data. If your system asked \
-             whether this browser may find devices on the local network, allow it."
+            "The host answered, but your networks allow no direct connection, and this site has no relay. Join the \
+             host’s Wi-Fi, or ask whoever runs the site for a relay. If your system asked whether this browser may \
+             find devices on the local network, allow it."
+        },
+        no_relay_answers: {
+            "No relay answers",
+            "Your address has “?relay” in it, which forbids a direct connection, and this site has no relay that \
+             works. Open the link without it."
+        },
+        no_web_rtc: {
+            "This browser can’t play with others",
+            "This site has no relay, so browsers connect through WebRTC. This one has none, or a setting or an \
+             extension blocks it. Allow it, or open the link in a current Firefox, Chrome, Edge or Safari."
         },
         version: {
             "Another version of the game",

@@ -14,6 +14,7 @@ use super::connection::ConnectionHistory;
 use super::news::{News, news};
 use super::page::Page;
 use super::player::colour_to_take;
+use super::reach::Reach;
 use super::rhythm::{Emphasis, Feedback, Rhythm};
 use super::sounds::{Note, notes};
 
@@ -66,6 +67,7 @@ pub(crate) struct Shown {
     /// The last round whose result was shown.
     scored: Option<RoundId>,
     rhythm: Rhythm,
+    reach: Reach,
 }
 
 impl Shown {
@@ -73,6 +75,16 @@ impl Shown {
     #[must_use]
     pub(crate) fn snapshot(&self) -> Option<&Rc<Snapshot>> {
         self.snapshot.as_ref()
+    }
+
+    /// What is known of the paths to the others.
+    #[must_use]
+    pub(crate) const fn reach(&self) -> &Reach {
+        &self.reach
+    }
+
+    pub(crate) fn set_reach(&mut self, reach: Reach) {
+        self.reach = reach;
     }
 
     /// How this player's score stands out.
@@ -101,7 +113,9 @@ impl Shown {
         if Page::of(new) == Page::Result && self.scored != Some(new.round_id()) {
             effects.push(Effect::RecordScore(score(new)));
         }
-        if let Some(news) = news(old, new) {
+        if let Some(news) =
+            news(old, new).filter(|it| !(it.names_winners() && self.reach.is_undecided))
+        {
             effects.push(Effect::Announce(news));
             let notes = notes(news);
             if !notes.is_empty() {

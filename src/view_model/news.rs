@@ -40,6 +40,13 @@ pub(crate) enum News {
     PauseEnds,
 }
 
+impl News {
+    /// Whether it tells who has won.
+    pub(crate) const fn names_winners(self) -> bool {
+        matches!(self, Self::RoundOver { .. } | Self::MatchOver { .. })
+    }
+}
+
 /// The turn between two snapshots, if there is one.
 #[must_use]
 pub(crate) fn news(before: Option<&Snapshot>, after: &Snapshot) -> Option<News> {

@@ -118,6 +118,7 @@ pub(crate) fn waited_for(snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSna
 pub(crate) fn all_left(snapshot: &Snapshot) -> bool {
     let in_match = matches!(snapshot.phase, Phase::Result { last: false, .. });
     let connected = matches!(snapshot.connection, Connection::Connected { .. });
+    let connected = connected && !super::is_cut_off(snapshot);
     in_match && connected && waited_for(snapshot).all(|player| player.id == snapshot.me)
 }
 

@@ -198,9 +198,9 @@ async fn a_lobby_shows_its_link_and_its_players() {
     assert_eq!(lobby.text("h1"), "Lobby");
     assert_eq!(lobby.input("[aria-label='Link to this game']").value(), LINK);
     let code = lobby.attribute(".share img", "src");
-    assert_eq!(
-        code.as_deref(),
-        Some("qr.svg?text=https%3A%2F%2Fseesaw.example%2F%23000000000005000000000000")
+    assert!(
+        code.is_some_and(|code| code.starts_with("data:image/svg+xml,")),
+        "the link's secret goes to no server"
     );
     assert!(lobby.text(".players li").contains("Ana"));
     assert!(lobby.find("[aria-label='Manage Ben']").is_some());

@@ -1,0 +1,120 @@
+//! The session and what it works with.
+
+use game::{Command, Connection, Event, Input, LeadershipRole, Output, Session, Snapshot};
+use protocol::peer::{self, Message};
+use protocol::stage::Stage;
+use protocol::time::Instant;
+use transport::Incoming;
+
+use crate::browser::alarm::Alarm;
+use crate::browser::clock;
+use crate::driver::backend::Backend;
+use crate::view_model::{Reach, Rivals, Statistics, Traffic};
+
+/// A session with its backend and its alarm.
+pub(super) struct Engine {
+    session: Session,
+    backend: Backend,
+    traffic: Traffic,
+    rivals: Rivals,
+    alarm: Alarm,
+}
+
+impl Engine {
+    pub(super) fn new(session: Session, backend: Backend, alarm: Alarm) -> Self {
+        Self { session, backend, traffic: Traffic::default(), rivals: Rivals::default(), alarm }
+    }
+
+    pub(super) const fn backend(&self) -> &Backend {
+        &self.backend
+    }
+
+    /// Takes what has happened in the browser.
+    pub(super) fn handle(&mut self, incoming: Incoming) {
+        if matches!(incoming, Incoming::Input(Input::Tick)) {
+            self.alarm.rang();
+        }
+        if let Some(input) = self.backend.handle(clock::now(), incoming) {
+            self.handle_input(input);
+        }
+    }
+
+    /// Carries out all commands of the session and collects its events, until the backend has no input for it.
+    pub(super) fn settle(&mut self, events: &mut Vec<Event>) {
+        loop {
+            while let Some(output) = self.session.poll_output() {
+                match output {
+                    Output::Event(event) => events.push(event),
+                    Output::Command(command) => self.carry_out(command),
+                }
+            }
+            let Some(input) = self.backend.poll_input(clock::now()) else { return };
+            self.handle_input(input);
+        }
+    }
+
+    pub(super) fn set_alarm(&mut self) {
+        let wakes = [self.session.next_wake(), self.backend.next_wake()];
+        self.alarm.set(wakes.into_iter().flatten().min(), clock::now());
+    }
+
+    /// The page is hidden. Returns the inputs that are needed if it is shown again.
+    pub(super) fn page_hides(&mut self) -> Vec<Input> {
+        self.backend.page_hides()
+    }
+
+    /// What there is to show. The transport notices a dead socket some seconds before the session does.
+    pub(super) fn look(&self, now: Instant) -> (Snapshot, Reach) {
+        let mut snapshot = self.session.snapshot(now);
+        let Some(online) = self.backend.online() else { return (snapshot, Reach::default()) };
+        let (transport, state) = (online.transport(), self.session.state());
+        if let Connection::Connected { server } = &mut snapshot.connection {
+            *server &= !transport.is_server_silent();
+        }
+        let relayed = transport.links().filter(|&(link, _)| transport.is_relayed(now, link));
+        let peers = relayed.filter_map(|(link, _)| self.session.linked_replica(link));
+        let relayed = match self.session.leadership().role {
+            LeadershipRole::Host => peers.map(|peer| peer.player).collect(),
+            LeadershipRole::Guest { host } => {
+                peers.filter(|&peer| Some(peer) == host).map(|_| snapshot.me).collect()
+            }
+            _ => Vec::new(),
+        };
+        let is_open =
+            |round, player| state.is_member(player) && !state.sealed(round).any(|it| it == player);
+        let is_undecided = self.rivals.may_play_on(&snapshot, is_open);
+        (snapshot, Reach { relayed, obstacle: online.obstacle(), is_undecided })
+    }
+
+    pub(super) fn statistics(&self, at: Instant, frames: u64) -> Statistics {
+        let session = self.session.statistics(at);
+        let is_relayed =
+            |&link: &_| self.backend.online().is_some_and(|it| it.is_relayed(at, link));
+        let relayed = session.links.iter().map(|link| link.link).filter(is_relayed).collect();
+        Statistics { at, traffic: self.traffic, frames, relayed, session }
+    }
+
+    fn handle_input(&mut self, input: Input) {
+        if let Input::Received { link, channel, bytes } = &input {
+            self.traffic.receives(*channel, bytes.len());
+            // A goodbye has no content, so no longer message is decoded twice.
+            let is_goodbye = bytes.len() == 1 && matches!(peer::decode(bytes), Ok(Message::Bye));
+            if let Some(sender) = self.session.linked_replica(*link).filter(|_| is_goodbye) {
+                self.rivals.record_goodbye(sender.player);
+            }
+        }
+        self.session.handle_input(clock::now(), input);
+        if let Some(record) = self.session.state().stage()
+            && let Stage::Round { roster, .. } = &record.stage
+        {
+            self.rivals.observe(record.round, roster);
+        }
+    }
+
+    fn carry_out(&mut self, command: Command) {
+        if let Command::Send { channel, bytes, .. } = &command {
+            self.traffic.sends(*channel, bytes.len());
+        }
+        self.backend.carry_out(command);
+    }
+}
