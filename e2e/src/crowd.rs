@@ -67,11 +67,12 @@ impl Crowd {
     pub fn start(testbed: &Testbed, link: &str, bots: usize, options: &[&str]) -> Result<Self> {
         let program = env::var_os(PATH_VARIABLE)
             .with_context(|| format!("{PATH_VARIABLE} must name the program seesaw-bot"))?;
-        let report = testbed.path("report");
+        let folder = tempfile::tempdir_in(testbed.path(""))?.keep();
+        let report = folder.join("report");
         let (bots, path) = (bots.to_string(), report.display().to_string());
         let more = ["--rounds", "1", "--players", &bots, "--report", &path, link];
         let arguments = options.iter().chain(&more);
-        Ok(Self { process: Process::start(program, arguments, &testbed.path("crowd"))?, report })
+        Ok(Self { process: Process::start(program, arguments, &folder)?, report })
     }
 
     /// Waits for the link of the game that the bots host.

@@ -118,7 +118,7 @@ impl Player {
 }
 
 /// The processor time that the processes of a group have used.
-fn processor_time(group: u32) -> Result<Duration> {
+pub(crate) fn processor_time(group: u32) -> Result<Duration> {
     let mut ticks = 0;
     for entry in fs::read_dir("/proc").context("only Linux tells the time of a process")? {
         let status = fs::read_to_string(entry?.path().join("stat"));

@@ -4,7 +4,10 @@
 use std::{
     net::{Ipv4Addr, SocketAddr},
     ops::Range,
-    sync::{Arc, Mutex, MutexGuard},
+    sync::{
+        Arc, Mutex, MutexGuard,
+        atomic::{AtomicBool, Ordering},
+    },
 };
 
 use anyhow::{Context, Result};
@@ -29,6 +32,7 @@ struct Shared {
     cuts: Mutex<Vec<Arc<Notify>>>,
     /// Both ends of connections that were cut.
     half_open: Mutex<Vec<[TcpStream; 2]>>,
+    is_blocked: AtomicBool,
 }
 
 impl FlakyProxy {
@@ -43,6 +47,9 @@ impl FlakyProxy {
         let accepting = Arc::clone(&shared);
         let running = tokio::spawn(async move {
             while let Ok((client, _)) = listener.accept().await {
+                if accepting.is_blocked.load(Ordering::Relaxed) {
+                    continue;
+                }
                 let cut = Arc::new(Notify::new());
                 locked(&accepting.cuts).push(Arc::clone(&cut));
                 tokio::spawn(forward(client, server_port, cut, Arc::clone(&accepting)));
@@ -61,6 +68,12 @@ impl FlakyProxy {
     #[must_use]
     pub fn opened(&self) -> usize {
         locked(&self.shared.cuts).len()
+    }
+
+    /// Cuts all connections and closes each new one at once, or lets new ones through again.
+    pub fn set_blocked(&self, is_blocked: bool) -> Result<()> {
+        self.shared.is_blocked.store(is_blocked, Ordering::Relaxed);
+        self.cut(0..if is_blocked { self.opened() } else { 0 })
     }
 
     /// Cuts some connections, by the order in which they were opened: neither side gets anything of

@@ -4,6 +4,7 @@
 //! - [`story()`] and [`story_alone`] run one story on a [`Testbed`] of its own, and keep screenshots and
 //!   logs if it fails;
 //! - [`Testbed`] is the real server and the players of one story;
+//! - [`story_on_internet`] runs one whose players are behind routers of their own ([`Internet`]);
 //! - [`Player`] is a person at a browser: what it does and sees, page by page ([`pages`]);
 //! - [`Browser`] is a Chromium or Firefox process with its own profile and driver. It finds
 //!   elements by role and accessible name ([`Role`]), as a person or a screen reader does, and
@@ -38,6 +39,7 @@ mod element;
 mod flaky_proxy;
 mod frames;
 mod input;
+mod internet;
 mod measurement;
 mod page_clock;
 pub mod pages;
@@ -63,6 +65,7 @@ pub use element::{Element, Role};
 pub use flaky_proxy::FlakyProxy;
 pub use frames::Frame;
 pub use input::Arrow;
+pub use internet::{Internet, Site};
 pub use measurement::{percentile, print_measurement, print_table};
 pub use peer_server::PeerServer;
 pub use player::Player;
@@ -72,4 +75,4 @@ pub use screenshot::{Area, Viewport};
 pub use server::Server;
 pub use slow_network::{Network, SlowNetwork};
 pub use static_site::StaticSite;
-pub use testbed::{Testbed, named_story, story, story_alone};
+pub use testbed::{Testbed, named_story, story, story_alone, story_on_internet};

@@ -3,11 +3,12 @@
 use std::{
     env,
     path::{Path, PathBuf},
+    time::Duration,
 };
 
 use anyhow::{Result, bail};
 
-use crate::process::Process;
+use crate::{drawing::processor_time, process::Process};
 
 /// The environment variable with the path of the server's binary.
 const PATH_VARIABLE: &str = "SEESAW_SERVER";
@@ -24,10 +25,10 @@ pub struct Server {
 }
 
 impl Server {
-    /// Starts a server with these options on a free port of this machine. Its log is written to
+    /// Starts a server with these options on a free port of `host`. Its log is written to
     /// `folder`.
-    pub(crate) async fn start(options: &[String], folder: &Path) -> Result<Self> {
-        let address = ["--port=0", "--listen=127.0.0.1"];
+    pub(crate) async fn start(host: &str, options: &[String], folder: &Path) -> Result<Self> {
+        let address = ["--port=0", "--listen", host];
         let arguments = address.into_iter().chain(options.iter().map(String::as_str));
         let process = Process::start(program()?, arguments, folder)?;
         let address = process.wait_for_line(parse_address).await?;
@@ -38,6 +39,16 @@ impl Server {
     #[must_use]
     pub fn address(&self) -> &str {
         &self.address
+    }
+
+    /// Its port.
+    pub fn port(&self) -> Result<u16> {
+        Ok(self.address.trim_end_matches('/').rsplit(':').next().unwrap_or_default().parse()?)
+    }
+
+    /// The processor time that it has used.
+    pub fn processor_time(&self) -> Result<Duration> {
+        processor_time(self.process.group())
     }
 
     /// The log so far.

@@ -18,6 +18,8 @@ use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 use crate::{
     browser::{Browser, Device, Engine},
     element::RECORD_ANNOUNCEMENTS,
+    internet::{self, Internet, Site},
+    measurement::print_measurement,
     player::Player,
     players::gather_in_lobby,
     server::Server,
@@ -25,6 +27,9 @@ use crate::{
 
 /// Where screenshots and logs of failed stories are kept.
 const ARTIFACTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/artifacts");
+
+/// The address of servers in stories without an internet.
+const LOOPBACK: &str = "127.0.0.1";
 
 /// Lets three stories run at a time, which spend much of their time waiting. Each starts several
 /// browsers, so more would be too much for a small machine.
@@ -59,6 +64,35 @@ pub fn story(run: impl AsyncFnOnce(&Testbed) -> Result<()>) -> Result<()> {
 /// If the story panics.
 pub fn story_alone(run: impl AsyncFnOnce(&Testbed) -> Result<()>) -> Result<()> {
     run_story(&test_name(), STORIES, run)
+}
+
+/// Like [`story`], on an [`Internet`] of its own, with the server on it. The story is skipped, with the reason, where
+/// no namespaces can be made.
+///
+/// # Errors
+/// Those of the story.
+///
+/// # Panics
+/// If the story panics.
+pub fn story_on_internet(run: impl AsyncFnOnce(&Testbed, &Internet) -> Result<()>) -> Result<()> {
+    if Internet::is_inside() {
+        let internet = Internet::build()?;
+        return story(async |testbed| run(testbed, &internet).await);
+    }
+    if let Some(reason) = Internet::obstacle() {
+        return print_measurement(&format!(
+            "skipped: it needs iproute2, nftables and namespaces ({reason})"
+        ));
+    }
+    let test = thread::current().name().context("a test has a thread with its name")?.to_owned();
+    let runtime = tokio::runtime::Builder::new_current_thread().build()?;
+    let _permit = runtime.block_on(PERMITS.acquire())?;
+    let output = Internet::command(&test)?.output()?;
+    let [said, complained] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
+    ensure!(said.contains("ok. 1 passed"), "in the namespaces:\n{said}{complained}");
+    said.lines()
+        .filter(|line| !line.is_empty() && !line.contains("test"))
+        .try_for_each(print_measurement)
 }
 
 /// Like [`story`], with a name of its own, and with a value that it returns: for programs, which are no
@@ -128,7 +162,8 @@ pub struct Testbed {
 impl Testbed {
     async fn start(permits: SemaphorePermit<'static>) -> Result<Self> {
         let folder = tempfile::tempdir().context("can't create a temporary folder")?;
-        let server = Server::start(&[], &folder.path().join("server")).await?;
+        let host = if Internet::is_inside() { internet::SERVER } else { LOOPBACK };
+        let server = Server::start(host, &[], &folder.path().join("server")).await?;
         let home = RefCell::new(server.address().to_owned());
         let permits = RefCell::new(Some(permits));
         let (players, programs) = (RefCell::default(), RefCell::default());
@@ -144,7 +179,7 @@ impl Testbed {
     /// Starts another server with these options, whose landing page further players open. It runs until
     /// the end of the story.
     pub async fn start_server(&self, options: &[String]) -> Result<Rc<Server>> {
-        let server = self.keep(Server::start(options, &self.path("other-server")).await?);
+        let server = self.keep(Server::start(LOOPBACK, options, &self.path("other-server")).await?);
         self.set_home(server.address());
         Ok(server)
     }
@@ -186,7 +221,23 @@ impl Testbed {
         name: &str,
         device: Device,
     ) -> Result<Rc<Player>> {
-        let browser = Browser::start(engine, device, &self.folder.path().join(name)).await?;
+        self.add_player(name, Browser::start(engine, device, None, &self.path(name)).await?).await
+    }
+
+    /// Starts a player in Chromium, on a machine of its own at a new site.
+    pub async fn player_at(
+        &self,
+        internet: &Internet,
+        site: Site,
+        name: &str,
+    ) -> Result<Rc<Player>> {
+        let launcher = internet.add_machine(name, site, self.folder.path())?;
+        let folder = self.path(name);
+        let browser = Browser::start(Engine::Chromium, Device::Desktop, Some(&launcher), &folder);
+        self.add_player(name, browser.await?).await
+    }
+
+    async fn add_player(&self, name: &str, browser: Browser) -> Result<Rc<Player>> {
         browser.add_preload_script(RECORD_ANNOUNCEMENTS).await?;
         let player = Rc::new(Player::new(name, browser, &self.home.borrow()));
         self.players.borrow_mut().push(Rc::clone(&player));

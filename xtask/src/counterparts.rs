@@ -26,6 +26,10 @@ const SERVER_PACKAGES: [(&str, &str); 3] =
 
 const PEBBLE: (&str, &str) = ("pebble", "pebble");
 
+/// The programs with which stories build networks, and their packages.
+const NETWORK_PACKAGES: [(&str, &str); 3] =
+    [("ip", "iproute2"), ("nft", "nftables"), ("sysctl", "procps")];
+
 /// Where Debian has programs that only administrators usually run.
 const ADMINISTRATORS_PATH: &str = "/usr/sbin";
 
@@ -42,6 +46,12 @@ impl Counterparts {
     /// # Errors
     /// One is missing and can't be installed.
     pub(crate) fn obtain(workspace: &Workspace) -> Result<Self> {
+        if cfg!(target_os = "linux") {
+            // Without them, the stories in namespaces say that they are skipped.
+            for package in NETWORK_PACKAGES {
+                progress::step(package.1, |step| Ok(obtain_package(step, package).ok()))?;
+            }
+        }
         Ok(Self {
             peer_server: progress::step("PeerServer", |step| obtain_peer_server(step, workspace))?,
             peerjs: progress::step("PeerJS", |step| obtain_peerjs(step, workspace))?,

@@ -64,11 +64,19 @@ const RECORD_CHAINS: &str = "{
 const COLUMNS: [&str; 4] =
     ["what takes the time", "median, in ms", "99 %, in ms", "processor of all browsers, in cores"];
 
+/// The pages that are measured.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Pages {
+    Bare,
+    Direct,
+    Relayed,
+}
+
 fn main() -> Result<()> {
     let mut rows = vec![measure_handshakes()?, measure_chains()?];
     for players in PLAYERS {
-        for has_game in [false, true] {
-            rows.extend(measure_presses(players, has_game)?);
+        for pages in [Pages::Bare, Pages::Direct, Pages::Relayed] {
+            rows.extend(measure_presses(players, pages)?);
         }
     }
     print_table(&COLUMNS, &rows);
@@ -80,9 +88,11 @@ fn row(name: &str, delays: &[f64], cores: Option<f64>) -> Value {
     json!([name, percentile(delays, 50), percentile(delays, 99), cores])
 }
 
-/// A guest's page is loaded again and again, and proves each time to the host who it is.
+/// A guest's page is loaded again and again, and proves each time to the host who it is. Without a relay that
+/// happens on a data channel, where it can be watched.
 fn measure_handshakes() -> Result<Value> {
     named_story("latency", async |testbed| {
+        testbed.start_server(&["--no-relay".into()]).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         ana.browser().add_preload_script(RECORD_HANDSHAKES).await?;
         gather_in_lobby(players).await?;
@@ -112,19 +122,25 @@ fn measure_chains() -> Result<Value> {
 }
 
 /// Measures pages that play a part of a round, or pages without a game.
-fn measure_presses(players: usize, has_game: bool) -> Result<Vec<Value>> {
+fn measure_presses(players: usize, pages: Pages) -> Result<Vec<Value>> {
     named_story("latency", async |testbed| {
+        if pages == Pages::Relayed {
+            testbed.start_server(&["--relay-only".into()]).await?;
+        }
         let names = NAMES.iter().take(players);
         let players = names.map(|name| testbed.player(name, Device::Desktop));
         let players = try_join_all(players).await?;
-        if has_game {
-            gather_in_lobby(&players).await?;
-            start_match(&players, 1, round_length::LONGEST).await?;
-            press_and_watch(&players, "pages of the game").await
-        } else {
+        if pages == Pages::Bare {
             connect_bare_pages(&players).await?;
-            press_and_watch(&players, "bare pages").await
+            return press_and_watch(&players, "bare pages").await;
         }
+        gather_in_lobby(&players).await?;
+        start_match(&players, 1, round_length::LONGEST).await?;
+        press_and_watch(
+            &players,
+            if pages == Pages::Direct { "pages, direct" } else { "pages, relayed" },
+        )
+        .await
     })
 }
 

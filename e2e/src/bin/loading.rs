@@ -73,8 +73,11 @@ fn main() -> Result<()> {
 
 fn print_joining() -> Result<()> {
     let mut rows = Vec::new();
-    for (device, network, slowdown) in DEVICES {
-        let runs = iter::repeat_with(|| join(network, slowdown)).take(RUNS);
+    let cases =
+        DEVICES.into_iter().flat_map(|device| [(device, None), (device, Some("--no-relay"))]);
+    for ((device, network, slowdown), option) in cases {
+        let device = option.map_or(device.into(), |option| format!("{device}, `{option}`"));
+        let runs = iter::repeat_with(|| join(network, slowdown, option)).take(RUNS);
         let runs = runs.collect::<Result<Vec<_>>>()?;
         let median =
             |at: usize| percentile(&runs.iter().map(|run| run[at]).collect::<Vec<_>>(), 50);
@@ -88,9 +91,10 @@ fn print_joining() -> Result<()> {
 }
 
 /// The time from the button "Join" until the host and the new player show that player, in milliseconds.
-fn join(network: Network, slowdown: u8) -> Result<[f64; 2]> {
+fn join(network: Network, slowdown: u8, option: Option<&str>) -> Result<[f64; 2]> {
     named_story("loading", async |testbed| {
-        let network = SlowNetwork::start(testbed.server(), network).await?;
+        let server = testbed.start_server(option.map(Into::into).as_slice()).await?;
+        let network = SlowNetwork::start(&server, network).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         for player in players {
             player.browser().add_preload_script(RECORD_JOINING).await?;

@@ -1,6 +1,6 @@
 //! Launches Chromium through ChromeDriver.
 
-use std::env;
+use std::{env, path::Path};
 
 use anyhow::{Context, Result};
 use serde_json::json;
@@ -32,17 +32,17 @@ const FLAGS: [&str; 11] = [
 const HINT: &str = "the tests need Chromium and ChromeDriver of one version: on PATH, or named by \
                       CHROME and CHROMEDRIVER; `cargo xtask setup` obtains them";
 
-pub(super) fn launch_config(device: Device) -> Result<LaunchConfig> {
+pub(super) fn launch_config(device: Device, launcher: Option<&Path>) -> Result<LaunchConfig> {
     Ok(LaunchConfig {
         program: env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into()),
         arguments: &["--port=0"],
         parse_port,
-        capabilities: capabilities(device)?.into(),
+        capabilities: capabilities(device, launcher)?.into(),
         hint: HINT,
     })
 }
 
-fn capabilities(device: Device) -> Result<ChromeCapabilities> {
+fn capabilities(device: Device, launcher: Option<&Path>) -> Result<ChromeCapabilities> {
     let mut capabilities = ChromeCapabilities::new();
     let more = env::var("CHROME_FLAGS").unwrap_or_default();
     for flag in FLAGS.into_iter().chain(more.split_whitespace()) {
@@ -57,7 +57,10 @@ fn capabilities(device: Device) -> Result<ChromeCapabilities> {
             capabilities.add_experimental_option("mobileEmulation", emulation)?;
         }
     }
-    if let Some(chrome) = env::var_os("CHROME") {
+    if launcher.is_some() {
+        capabilities.add_arg("--remote-debugging-pipe")?;
+    }
+    if let Some(chrome) = launcher.map(Into::into).or_else(|| env::var_os("CHROME")) {
         capabilities.set_binary(chrome.to_str().context("CHROME is not UTF-8")?)?;
     }
     capabilities.set_browser_log_level(LoggingPrefsLogLevel::All)?;

@@ -61,14 +61,20 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// Starts a browser with its profile and logs in `folder`, which must not exist yet.
+    /// Starts a browser with its profile and logs in `folder`, which must not exist yet. A `launcher` starts
+    /// Chromium on another machine.
     ///
     /// # Errors
     /// If the browser or its driver is missing, or their versions don't match.
-    pub(crate) async fn start(engine: Engine, device: Device, folder: &Path) -> Result<Self> {
+    pub(crate) async fn start(
+        engine: Engine,
+        device: Device,
+        launcher: Option<&Path>,
+        folder: &Path,
+    ) -> Result<Self> {
         fs::create_dir(folder).with_context(|| format!("can't create {}", folder.display()))?;
         let config = match engine {
-            Engine::Chromium => chromium::launch_config(device)?,
+            Engine::Chromium => chromium::launch_config(device, launcher)?,
             Engine::Firefox => firefox::launch_config(device)?,
         };
         let (process, port) = config.start_driver(folder).await?;

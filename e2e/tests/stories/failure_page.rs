@@ -178,15 +178,16 @@ fn a_crash_is_explained() -> Result<()> {
 }
 
 #[test]
-fn a_browser_without_web_rtc_can_only_practise() -> Result<()> {
+fn a_browser_without_web_rtc_can_only_practise_where_there_is_no_relay() -> Result<()> {
     story(async |testbed| {
+        testbed.start_server(&["--no-relay".into()]).await?;
         let ana = testbed.player("Ana", Device::Desktop).await?;
         ana.browser().add_preload_script("delete window.RTCPeerConnection").await?;
-        ana.browser().open(testbed.server().address()).await?;
+        ana.open_landing_page().await?.start_game("Ana").await?;
         let failure = ana.failure().await?;
         failure.wait_for_heading("This browser can’t play with others").await?;
         ana.inspect("7-no-web-rtc").await?;
-        failure.wait_for_text("Open the link in a current").await?;
+        failure.wait_for_text("This site has no relay").await?;
         failure.practise().await?;
         ana.round().await?;
         // After the practice a game with others is still impossible.

@@ -28,9 +28,8 @@ fn static_files_and_a_peer_server_are_enough_for_a_match() -> Result<()> {
         let proxy = host_statically(testbed).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         for player in players {
-            // Only our server knows addresses in the local network and draws QR codes.
+            // Only our server knows addresses in the local network.
             player.browser().ignore_console("invite.json");
-            player.browser().ignore_console("qr.svg");
         }
         gather_in_lobby(players).await?;
         reload_with_half_open_sockets(&proxy, players).await?;

@@ -1,4 +1,5 @@
-//! Paths between players: through a relay, through a relay that is restarted, and none at all.
+//! Paths between players at a server without a relay of its own: through a TURN server, through one that is
+//! restarted, and none at all.
 
 use std::rc::Rc;
 
@@ -74,12 +75,14 @@ fn a_path_that_dies_in_a_round_is_replaced() -> Result<()> {
 #[test]
 fn a_missing_path_is_explained() -> Result<()> {
     story_alone(async |testbed| {
+        testbed.start_server(&["--no-relay".into()]).await?;
         let [ana, ben] = testbed.players(["Ana", "Ben"]).await?;
         let link = ana.start_game().await?;
         ben.browser().open(&link.replace('#', "?relay#")).await?;
         ben.join_page().await?.join("Ben").await?;
+        testbed.let_next_begin();
         let failure = ben.failure().await?;
-        failure.wait_for_heading("No direct connection").await?;
+        failure.wait_for_heading("No relay answers").await?;
         ensure!(failure.has_button("Try again").await?, "the page offers no way on");
         // The players would find a path if one was allowed.
         gather_in_lobby(&[Rc::clone(&ana), Rc::clone(&ben)]).await
@@ -90,7 +93,7 @@ fn a_missing_path_is_explained() -> Result<()> {
 /// for some seconds. The story's players open its page.
 async fn relay_only(testbed: &Testbed, coturn: &Coturn, credentials_s: u32) -> Result<()> {
     let mut options = coturn.server_options(credentials_s);
-    options.push("--relay-only".to_owned());
+    options.extend(["--relay-only", "--no-relay"].map(String::from));
     testbed.start_server(&options).await.map(drop)
 }
 

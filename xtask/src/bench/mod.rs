@@ -53,6 +53,8 @@ enum Measurement {
     Latency,
     /// Games of up to a hundred players, with real connections (6 minutes)
     Players,
+    /// The server's work for games of bots that are all relayed (2 minutes)
+    Relay,
     /// The memory of a tab in which ten matches are played (2 minutes)
     Memory,
     /// The traffic and the processor time of the proofs of counts (1 minute)
@@ -98,7 +100,7 @@ impl Measurement {
     fn take(self, workspace: &Workspace, name: &str, beside: Option<&Path>) -> Result<Vec<Table>> {
         let program = match self {
             Self::Loading | Self::Latency => e2e::program(workspace, name)?,
-            Self::Frames | Self::Players | Self::Memory => {
+            Self::Frames | Self::Players | Self::Relay | Self::Memory => {
                 let mut program = e2e::program(workspace, name)?;
                 program.env("SEESAW_BOT", program::build(workspace, BOT, Build::Release)?);
                 program

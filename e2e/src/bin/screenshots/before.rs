@@ -47,9 +47,10 @@ pub(crate) async fn without_a_server(testbed: &Testbed, gallery: &Gallery) -> Re
 }
 
 pub(crate) async fn without_web_rtc(testbed: &Testbed, gallery: &Gallery) -> Result<()> {
+    testbed.start_server(&["--no-relay".into()]).await?;
     let alone = testbed.player("Alone", Device::Desktop).await?;
     alone.browser().add_preload_script("delete window.RTCPeerConnection").await?;
-    alone.browser().open(testbed.server().address()).await?;
+    alone.open_landing_page().await?.start_game("Alone").await?;
     alone.failure().await?;
     gallery.add(&alone, "27-failure-no-web-rtc").await
 }

@@ -1,0 +1,126 @@
+//! The server's relay: browsers that have no other path, direct paths that die, and pages that are cut off.
+
+use anyhow::{Result, ensure};
+use e2e::{
+    Device, FlakyProxy, Player, gather_in_lobby,
+    pages::{ResultRow, Score},
+    round_length, start_match, story,
+    wait::{Poll, until},
+    wait_for_result,
+};
+use tokio::try_join;
+
+use crate::networks::play_round;
+
+/// Keeps the peer connections that have opened their control channel in `paths`.
+pub(crate) const RECORD_PATHS: &str = "window.paths = [];
+    const createChannel = RTCPeerConnection.prototype.createDataChannel;
+    RTCPeerConnection.prototype.createDataChannel = function (label, options) {
+        const channel = createChannel.call(this, label, options);
+        if (label === 'control') channel.addEventListener('open', () => paths.push(this));
+        return channel;
+    };";
+
+/// Waits until a page has had this many direct paths.
+pub(crate) async fn wait_for_direct_paths(player: &Player, number: usize) -> Result<()> {
+    until(format!("direct path {number} of {}", player.name()), async || {
+        let paths: usize = player.browser().script("return paths.length", vec![]).await?;
+        Ok(Poll::ready_if(paths >= number, paths))
+    })
+    .await
+}
+
+/// What browsers and extensions leave of WebRTC.
+const WITHOUT_WEB_RTC: [&str; 5] = [
+    "delete window.RTCPeerConnection",
+    "window.RTCPeerConnection = function () { throw new Error('blocked'); }",
+    "window.RTCPeerConnection = class { createDataChannel() {} createOffer() {} close() {} }",
+    "for (const name of ['createOffer', 'createAnswer', 'setRemoteDescription'])
+        RTCPeerConnection.prototype[name] = () => new Promise(() => {});",
+    "for (const name of ['createAnswer', 'setLocalDescription', 'addIceCandidate', 'getStats'])
+        RTCPeerConnection.prototype[name] = () => { throw new Error('blocked'); };",
+];
+
+/// The page is served over plain HTTP under a name, so it has no WebCrypto either.
+#[test]
+fn browsers_without_web_rtc_join_and_host_through_the_relay() -> Result<()> {
+    story(async |testbed| {
+        testbed.set_home(&testbed.server().address().replace("127.0.0.1", "seesaw.test"));
+        let [ana] = testbed.players(["Ana"]).await?;
+        for (number, script) in WITHOUT_WEB_RTC.into_iter().enumerate() {
+            let other = testbed.player(&format!("Other{number}"), Device::Desktop).await?;
+            other.browser().add_preload_script(script).await?;
+            gather_in_lobby(&[ana.clone(), other.clone()]).await?;
+            gather_in_lobby(&[other.clone(), ana.clone()]).await?;
+            let problems = other.browser().console_problems().await?;
+            ensure!(problems.is_empty(), "{script}: {problems:?}");
+            other.browser().close_tab().await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn relayed_guests_play_on_together_when_their_host_leaves() -> Result<()> {
+    story(async |testbed| {
+        testbed.start_server(&["--relay-only".into()]).await?;
+        let players @ [ana, ben, _] = &testbed.game(["Ana", "Ben", "Cat"]).await?;
+        until("the tags of both guests", async || {
+            let items = ana.lobby().await?.items().await?;
+            let tagged: Vec<bool> = items.iter().map(|item| item.contains("via server")).collect();
+            Ok(Poll::ready_if(tagged == [false, true, true], format!("{items:?}")))
+        })
+        .await?;
+        ana.inspect("2-lobby-relayed").await?;
+        ana.browser().close_tab().await?;
+        ben.wait_for_announcement("You are the host now").await?;
+        ben.lobby().await?.wait_for_players(&["Ben", "Cat"]).await?;
+        play_round(&players[1..]).await
+    })
+}
+
+#[test]
+fn a_direct_path_that_is_closed_is_bridged_by_the_relay_and_made_anew() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ben.browser().add_preload_script(RECORD_PATHS).await?;
+        gather_in_lobby(players).await?;
+        wait_for_direct_paths(ben, 1).await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        for path in 2..4 {
+            ben.browser().script::<()>("paths.at(-1).close()", vec![]).await?;
+            ben.press_alternately(5).await?;
+            wait_for_direct_paths(ben, path).await?;
+        }
+        ana.round().await?.wait_for_score("Ben", Score::of(10, 10)).await?;
+        ben.browser().press_statistics_key().await?;
+        ben.wait_for_statistics("Host: Ana, term 1").await
+    })
+}
+
+#[test]
+fn a_page_that_is_cut_off_says_so_and_names_no_winner_until_it_is_back() -> Result<()> {
+    story(async |testbed| {
+        let proxy = testbed.keep(FlakyProxy::start(testbed.server().port()?).await?);
+        let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ben.browser().ignore_console("WebSocket connection to");
+        let link = ana.start_game().await?;
+        let through_proxy = format!("http://{}/?relay", proxy.address());
+        ben.join_game(&link.replace(testbed.server().address(), &through_proxy)).await?;
+        // A pause does not end while nobody is there to play the next round with.
+        start_match(players, 2, round_length::INSPECTED).await?;
+        try_join!(ana.press_alternately(2), ben.press_alternately(1))?;
+        ana.round().await?.wait_for_score("Ben", Score::of(1, 1)).await?;
+
+        proxy.set_blocked(true)?;
+        try_join!(ana.press_alternately(4), ben.press_alternately(4))?;
+        ben.wait_for_text("You are cut off from the others").await?;
+        for player in players {
+            player.result().await?.wait_for_heading("Not decided yet").await?;
+        }
+        ben.inspect("5-undecided").await?;
+        proxy.set_blocked(false)?;
+        let rows = [ResultRow::of("Ana", 6, 6, 11), ResultRow::of("Ben", 5, 5, 0)];
+        wait_for_result(players, "Ana wins round 1", 11, &rows).await
+    })
+}
