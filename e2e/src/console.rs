@@ -28,6 +28,9 @@ impl fmt::Display for ConsoleMessage {
 /// was about to host and finds another host.
 const CLOSED_EARLY: &str = "WebSocket is closed before the connection is established";
 
+/// Chromium's error on each page that is served over plain HTTP, as in a local network.
+const INSECURE: &str = "Cross-Origin-Opener-Policy header has been ignored";
+
 /// All messages since the browser started.
 #[derive(Debug, Default)]
 pub(crate) struct ConsoleLog {
@@ -56,7 +59,7 @@ impl ConsoleLog {
     pub(crate) fn problems(&self) -> Vec<String> {
         let ignored = self.ignored.borrow();
         let is_problem = |message: &&ConsoleMessage| {
-            let mut harmless = ignored.iter().chain([&CLOSED_EARLY]);
+            let mut harmless = ignored.iter().chain([&CLOSED_EARLY, &INSECURE]);
             message.level != Level::Info && !harmless.any(|text| message.text.contains(text))
         };
         self.messages.borrow().iter().filter(is_problem).map(ToString::to_string).collect()

@@ -62,9 +62,7 @@ impl State {
         match self {
             Self::CheckingTab(_) | Self::Stranger | Self::OpeningKey => Page::Connecting,
             Self::Keyless | Self::Unreadable | Self::Elsewhere => Page::Failure,
-            Self::Playing { .. } => {
-                self.snapshot().map_or(Page::Connecting, |snapshot| Page::of(snapshot))
-            }
+            Self::Playing { shown, .. } => shown.page(),
         }
     }
 

@@ -14,7 +14,7 @@ use crate::components::{
 use crate::memory::{person, preferences};
 use crate::pages;
 use crate::text::{self, Failure, Remedy, words};
-use crate::view_model::{self, Obstacle, Page, Shown};
+use crate::view_model::{self, Page, Shown};
 
 impl GamePage {
     /// The whole page: the bars around it, its content, and what lies above it. A display has the content alone.
@@ -66,16 +66,14 @@ impl GamePage {
         let on_press = ctx.link().callback(Msg::Pressed);
         let on_preference = &ctx.props().on_preference;
         let reactions = || reaction_switch(preferences::wants_reactions(), on_preference);
-        match Page::of(snapshot) {
+        match shown.page() {
             // The player has left, and the landing page follows.
             Page::Landing | Page::Join => Html::default(),
             Page::Connecting if !self.is_online => pages::connecting(words().no_network()),
-            Page::Connecting | Page::Lobby | Page::Failure
-                if reach.obstacle == Some(Obstacle::NoWebRtc) && view_model::is_alone(snapshot) =>
-            {
+            Page::Connecting => pages::connecting(text::waiting_for(snapshot.connection)),
+            Page::Failure if reach.lacks_web_rtc(snapshot) => {
                 page_of_failure(ctx, text::no_web_rtc())
             }
-            Page::Connecting => pages::connecting(text::waiting_for(snapshot.connection)),
             Page::Failure => page_of_failure(
                 ctx,
                 text::failure_of(snapshot.connection, self.is_online, reach.obstacle),

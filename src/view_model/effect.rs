@@ -77,6 +77,16 @@ impl Shown {
         self.snapshot.as_ref()
     }
 
+    /// The page that is shown.
+    #[must_use]
+    pub(crate) fn page(&self) -> Page {
+        match self.snapshot() {
+            None => Page::Connecting,
+            Some(snapshot) if self.reach.lacks_web_rtc(snapshot) => Page::Failure,
+            Some(snapshot) => Page::of(snapshot),
+        }
+    }
+
     /// What is known of the paths to the others.
     #[must_use]
     pub(crate) const fn reach(&self) -> &Reach {

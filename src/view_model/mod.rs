@@ -34,7 +34,7 @@ pub(crate) use player::{
     taken_colours, waited_for,
 };
 pub(crate) use press_log::{PlayedRound, PressLog};
-pub(crate) use reach::{Obstacle, Reach, Rivals, is_alone, is_cut_off};
+pub(crate) use reach::{Obstacle, Reach, Rivals, is_cut_off};
 pub use recording::Recording;
 pub use rhythm::Emphasis;
 pub(crate) use round::{

@@ -4,6 +4,8 @@ use game::{Connection, Phase, Snapshot};
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
 
+use super::page::Page;
+
 /// The paths of a page, and what is wrong with them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Reach {
@@ -25,8 +27,17 @@ pub(crate) enum Obstacle {
     NoWebRtc,
 }
 
+impl Reach {
+    /// Whether the player waits in vain, because its browser can reach nobody.
+    pub(crate) fn lacks_web_rtc(&self, snapshot: &Snapshot) -> bool {
+        self.obstacle == Some(Obstacle::NoWebRtc)
+            && matches!(Page::of(snapshot), Page::Connecting | Page::Lobby | Page::Failure)
+            && is_alone(snapshot)
+    }
+}
+
 /// Whether this player is the only one who is connected.
-pub(crate) fn is_alone(snapshot: &Snapshot) -> bool {
+fn is_alone(snapshot: &Snapshot) -> bool {
     snapshot.players.iter().all(|player| player.id == snapshot.me || !player.connected)
 }
 

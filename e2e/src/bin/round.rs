@@ -12,8 +12,6 @@ fn main() -> Result<()> {
         testbed.set_home(&address);
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         for player in players {
-            // The browser ignores this header outside of a secure context, and says so.
-            player.browser().ignore_console("Cross-Origin-Opener-Policy header has been ignored");
             // A page of `trunk serve` listens for the next build, which only trunk's own port tells.
             player.browser().ignore_console(".well-known/trunk/ws");
         }

@@ -35,8 +35,6 @@ fn a_match_between_plain_http_and_a_secure_context() -> Result<()> {
     story(async |testbed| {
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         let link = ana.start_game().await?.replace("127.0.0.1", "seesaw.test");
-        // The browser ignores this header outside of a secure context, and says so.
-        ben.browser().ignore_console("Cross-Origin-Opener-Policy header has been ignored");
         ben.join_game(&link).await?.wait_for_players(&["Ana", "Ben"]).await?;
         let is_secure: bool = ben.browser().script("return isSecureContext", vec![]).await?;
         ensure!(!is_secure, "the story needs a page without WebCrypto");

@@ -2,9 +2,7 @@
 
 use std::time::Duration;
 
-use game::{
-    Connection, Control, Event, GameState, Input, LinkId, Opening, RefusalReason, limits,
-};
+use game::{Connection, Control, Event, GameState, Input, LinkId, Opening, RefusalReason, limits};
 use practice::Clients;
 use practice::clients::{Sent, config, key, player};
 use proof::key::{Signature, SignedBy};
