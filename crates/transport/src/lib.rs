@@ -49,6 +49,7 @@
 //! | `opening.rs` | a link until both ends have introduced themselves |
 //! | `link.rs` | a link after that: which path each message takes |
 //! | `stream.rs` | the order of control messages across paths |
+//! | `echoes.rs` | the second copies of live messages |
 //! | `cipher.rs` | the keys and nonces of a link |
 //! | `direct.rs` | the attempts at a direct path |
 //! | `hearing.rs` | whether the peer is heard, and on which path |
@@ -60,6 +61,7 @@ extern crate alloc;
 
 mod cipher;
 mod direct;
+mod echoes;
 mod hearing;
 mod io;
 pub mod limits;

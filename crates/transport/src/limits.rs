@@ -47,6 +47,10 @@ pub const BOTH_PATHS: Duration = Duration::from_millis(1_250);
 /// A direct path in doubt is closed when the peer has been heard only through the relay for this long.
 pub const GIVE_UP_AFTER: Duration = Duration::from_millis(2_500);
 
+/// How many live messages are remembered, so that their copies on the other path are known: two seconds' worth.
+/// A later copy reaches the session, which bears what a network repeats.
+pub const AWAITED_ECHOES: usize = 128;
+
 // Control messages.
 
 /// How many bytes of control messages may wait for their acknowledgement: twice the most that a session answers at

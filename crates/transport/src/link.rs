@@ -18,6 +18,7 @@ use protocol::transport::{Content, Header, Note, Packet, Record, Route};
 
 use crate::cipher::Cipher;
 use crate::direct::{self, Direct};
+use crate::echoes::{Echoes, Path};
 use crate::hearing::Hearing;
 use crate::limits;
 use crate::shell::Shell;
@@ -44,6 +45,7 @@ pub(crate) struct Link {
     stream: Stream,
     direct: Direct,
     hearing: Hearing,
+    echoes: Echoes,
     /// Whether messages take the relay.
     is_relaying: bool,
     resends: Resends,
@@ -83,6 +85,7 @@ impl Link {
             stream: Stream::default(),
             direct,
             hearing: Hearing::default(),
+            echoes: Echoes::default(),
             is_relaying: true,
             resends: Resends::default(),
             congestion: Congestion::default(),
@@ -142,10 +145,10 @@ impl Link {
             }
             Input::Received { channel, bytes, .. } => {
                 self.hearing.hear_directly();
-                if channel == Channel::Live {
-                    cx.shell.report(Input::Received { link: self.id, channel, bytes });
-                } else {
+                if channel == Channel::Control {
                     self.receive(&bytes, cx);
+                } else if !self.echoes.is_echo(Path::Direct, &bytes) {
+                    cx.shell.report(Input::Received { link: self.id, channel, bytes });
                 }
             }
             Input::Congested { .. } => self.congestion.of_direct = true,
@@ -185,6 +188,7 @@ impl Link {
         let received = |channel| Input::Received { link, channel, bytes: body.to_vec() };
         match header.content {
             Content::Nothing => {}
+            Content::Live if self.echoes.is_echo(Path::Relay, body) => {}
             Content::Live => cx.shell.report(received(Channel::Live)),
             Content::Control | Content::Note if !self.stream.accept(header.sent, body) => {}
             Content::Control => cx.shell.report(received(Channel::Control)),

@@ -36,6 +36,8 @@ pub(crate) struct Socket {
     heard_at: Instant,
     /// The socket that is to take over, and when it was asked for.
     spare: Option<(SocketId, Instant)>,
+    /// Whether a spare was opened beside the present socket. Even one that was given up may have reached the server.
+    had_spare: bool,
 }
 
 /// What the transport has to do about an input of a socket.
@@ -60,6 +62,7 @@ impl Socket {
             round_trip: None,
             heard_at: now,
             spare: None,
+            had_spare: false,
         }
     }
 
@@ -102,10 +105,10 @@ impl Socket {
     ) -> Change {
         if self.spare.take_if(|(spare, _)| *spare == socket).is_some() {
             self.close(shell);
-            self.current = Some(socket);
+            (self.current, self.had_spare) = (Some(socket), false);
         } else if self.current != Some(socket) {
             return Change::Nothing;
-        } else if self.spare.is_some() && envelope.kind == Kind::IdTaken {
+        } else if self.had_spare && envelope.kind == Kind::IdTaken {
             // The spare has taken it.
             return self.handle_closed(socket, shell);
         }
@@ -167,7 +170,7 @@ impl Socket {
             return self.handle_closed(spare, shell);
         }
         let (socket, address, token) = (shell.new_socket(), self.address, self.token.clone());
-        self.spare = Some((socket, now));
+        (self.spare, self.had_spare) = (Some((socket, now)), true);
         shell.command(Command::OpenSocket { socket, address, token });
         Change::Nothing
     }

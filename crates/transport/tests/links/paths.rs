@@ -1,6 +1,7 @@
 //! A link takes the best path that there is, and loses nothing when that changes.
 
-use game::{Input, LinkId};
+use game::{Connection, Control, Ending, Input, LinkId, SocketId};
+use protocol::signalling::{Envelope, Kind};
 
 use crate::world::{GUEST, HOST, World};
 
@@ -83,4 +84,40 @@ fn a_link_begins_on_the_direct_path_if_the_relay_carries_nothing() {
     world.pass_ms(500);
     assert!(world.is_joined());
     world.assert_nothing_lost();
+}
+
+#[test]
+fn a_reaction_that_takes_both_paths_is_shown_once() {
+    let mut world = joined(true);
+    world.has_direct_path = false;
+    world.pass_ms(1_700);
+    world.has_direct_path = true;
+    let records = world.records;
+    let reaction = 1.try_into().expect("there are several");
+    world.feed(GUEST, Input::Control(Control::React(reaction)));
+    world.pass_ms(200);
+    assert!(world.records > records && !is_relayed(&world), "both paths are in use");
+    assert_eq!(world.pages[HOST].reactions, 1);
+}
+
+/// The server closes a socket as taken when the spare arrives, however late that is.
+#[test]
+fn a_spare_that_was_given_up_is_not_taken_for_another_tab() {
+    let mut world = joined(false);
+    let old = SocketId(1);
+    world.kill_sockets(GUEST);
+    world.opens_sockets = false;
+    world.pass_ms(1_700);
+    assert_eq!(world.pages[GUEST].sockets, 2);
+    // The old socket is heard again, so that it outlasts the spare.
+    for _ in 0..45 {
+        world.feed(
+            GUEST,
+            Input::Signalled { socket: old, envelope: Envelope::bare(Kind::Heartbeat) },
+        );
+        world.pass_ms(100);
+    }
+    world.feed(GUEST, Input::Signalled { socket: old, envelope: Envelope::bare(Kind::IdTaken) });
+    let connection = world.pages[GUEST].session.snapshot(world.now).connection;
+    assert_ne!(connection, Connection::Ended(Ending::Replaced));
 }

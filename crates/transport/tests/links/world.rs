@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use game::{Command, Config, Connection, Input, LinkId, Opening, Session, SocketId};
+use game::{Command, Config, Connection, Event, Input, LinkId, Opening, Session, SocketId};
 use practice::IDEAL;
 use proof::key::Secret;
 use protocol::id::{Address, GameId};
@@ -33,6 +33,8 @@ pub(crate) struct Page {
     /// The control messages that the session has sent, and those that it has got.
     pub(crate) sent: Vec<Vec<u8>>,
     pub(crate) received: Vec<Vec<u8>>,
+    /// How many reactions the session has shown.
+    pub(crate) reactions: usize,
     /// How many links the session has had.
     pub(crate) links: usize,
     /// How many peer connections and sockets the shell has made.
@@ -49,6 +51,8 @@ pub(crate) struct World {
     pub(crate) pages: [Page; 2],
     /// Whether peer connections open, and carry anything.
     pub(crate) has_direct_path: bool,
+    /// Whether new sockets get an answer.
+    pub(crate) opens_sockets: bool,
     pub(crate) tamper: Tamper,
     /// Changes a session description on its way. It gets the sender too.
     pub(crate) rewrite: Box<dyn FnMut(usize, &mut String)>,
@@ -84,6 +88,7 @@ impl Page {
             config,
             sent: Vec::new(),
             received: Vec::new(),
+            reactions: 0,
             links: 0,
             connections: 0,
             sockets: 0,
@@ -104,6 +109,7 @@ impl World {
             now,
             pages: [HOST, GUEST].map(|at| Page::new(at, now)),
             has_direct_path,
+            opens_sockets: true,
             tamper: Box::new(|_, record| vec![record]),
             rewrite: Box::new(|_, _| {}),
             seen: Vec::new(),
@@ -144,6 +150,8 @@ impl World {
         loop {
             let page = &mut self.pages[at];
             while let Some(output) = page.session.poll_output() {
+                let is_reaction = matches!(output, game::Output::Event(Event::Reacted { .. }));
+                page.reactions += usize::from(is_reaction);
                 let game::Output::Command(command) = output else { continue };
                 if let Command::Send { channel: Channel::Control, bytes, .. } = &command {
                     page.sent.push(bytes.to_vec());
@@ -174,8 +182,10 @@ impl World {
         match command {
             Command::OpenSocket { socket, address, .. } => {
                 self.pages[at].sockets += 1;
-                self.registered.insert(address.to_peer_id(), (at, socket));
-                self.send(at, Input::Signalled { socket, envelope: relay::announcement() });
+                if self.opens_sockets {
+                    self.registered.insert(address.to_peer_id(), (at, socket));
+                    self.send(at, Input::Signalled { socket, envelope: relay::announcement() });
+                }
             }
             Command::Signal { socket, envelope } => self.signal(at, socket, envelope),
             Command::MakeOffer { link } | Command::MakeAnswer { link, .. } => {

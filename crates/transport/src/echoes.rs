@@ -1,0 +1,61 @@
+//! The second copies of live messages that took both paths. A session that got both would show a reaction twice, and
+//! charge the peer twice for it.
+
+use alloc::collections::VecDeque;
+use core::hash::Hasher;
+
+use crate::limits;
+
+/// The way by which a message came.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Path {
+    Direct,
+    Relay,
+}
+
+/// The hashes of the latest live messages that have come by one path only.
+#[derive(Debug, Default)]
+pub(crate) struct Echoes(VecDeque<(u64, Path)>);
+
+impl Echoes {
+    /// Whether a message has come before by the other path. Each message has one such copy at most, so one that is
+    /// sent twice still arrives twice.
+    pub(crate) fn is_echo(&mut self, path: Path, message: &[u8]) -> bool {
+        let mut hasher = fnv::FnvHasher::default();
+        hasher.write(message);
+        let hash = hasher.finish();
+        if let Some(at) = self.0.iter().position(|&(it, by)| it == hash && by != path) {
+            self.0.remove(at);
+            return true;
+        }
+        if self.0.len() == limits::AWAITED_ECHOES {
+            self.0.pop_front();
+        }
+        self.0.push_back((hash, path));
+        false
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Path::{Direct, Relay};
+    use super::*;
+
+    #[test]
+    fn a_message_that_is_sent_twice_on_both_paths_arrives_twice() {
+        let mut echoes = Echoes::default();
+        let found = [Direct, Direct, Relay, Relay, Relay].map(|path| echoes.is_echo(path, b"wave"));
+        assert_eq!(found, [false, false, true, true, false]);
+        assert!(!echoes.is_echo(Direct, b"another"));
+    }
+
+    #[test]
+    fn only_the_latest_messages_are_remembered() {
+        let mut echoes = Echoes::default();
+        for number in 0..=limits::AWAITED_ECHOES {
+            echoes.is_echo(Direct, &number.to_be_bytes());
+        }
+        assert!(echoes.is_echo(Relay, &1_usize.to_be_bytes()));
+        assert!(!echoes.is_echo(Relay, &0_usize.to_be_bytes()));
+    }
+}
