@@ -4,7 +4,7 @@
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use game::LeadershipRole;
+use game::{LeadershipRole, LinkId};
 use protocol::peer::{self, Message};
 use protocol::time::GameTime;
 
@@ -31,13 +31,19 @@ const PONG_BYTES: usize = 16;
 pub(super) struct ClockChecker {
     /// For each tab, since when it has run and been well connected with the host.
     steady_since: Vec<Moment>,
-    /// For each tab, its pings by their nonce: when each was sent and answered.
-    pings: Vec<BTreeMap<u32, (Moment, Option<Moment>)>>,
+    /// For each tab, when its unanswered pings were sent, by their nonce.
+    pings: Vec<BTreeMap<u32, Moment>>,
+    /// For each tab, who answered each of its pings, and after what time.
+    round_trips: Vec<Vec<(TabId, Duration)>>,
 }
 
 impl ClockChecker {
     pub(super) fn new(tabs: usize) -> Self {
-        Self { steady_since: vec![Moment::default(); tabs], pings: vec![BTreeMap::new(); tabs] }
+        Self {
+            steady_since: vec![Moment::default(); tabs],
+            pings: vec![BTreeMap::new(); tabs],
+            round_trips: vec![Vec::new(); tabs],
+        }
     }
 
     /// Compares all clocks with the host's. `host_known_since` says since when a tab has known the
@@ -69,47 +75,48 @@ impl ClockChecker {
             let network = &scene.env.network;
             let relayed = if scene.plan.has_relay { network.jitter() } else { Duration::ZERO };
             let allowed = CLOCK_ERROR + (network.asymmetry(tab, host) + relayed) / 2;
-            if by > allowed && !self.is_explained_by_relay(scene, page, by, time) {
+            if by > allowed && !self.is_explained_by_relay(scene, (page, host), by, time) {
                 return Err(Violation::ClockOff { tab, by, allowed });
             }
         }
         Ok(())
     }
 
-    /// The session in a tab sends or gets a live message.
-    pub(super) fn note_live(&mut self, now: Moment, tab: TabId, is_sent: bool, bytes: &[u8]) {
-        let pings = &mut self.pings[tab.index()];
-        match (bytes.len() <= PONG_BYTES).then(|| peer::decode(bytes)) {
-            Some(Ok(Message::Ping { nonce, .. })) if is_sent => {
-                pings.insert(nonce, (now, None));
-            }
-            Some(Ok(Message::Pong { nonce, .. })) if !is_sent => {
-                if let Some((_, answered_at)) = pings.get_mut(&nonce) {
-                    answered_at.get_or_insert(now);
-                }
-            }
-            _ => {}
+    /// The session in a tab sends a live message.
+    pub(super) fn note_sent(&mut self, now: Moment, tab: TabId, bytes: &[u8]) {
+        if let Some(Message::Ping { nonce, .. }) = decode_short(bytes) {
+            self.pings[tab.index()].insert(nonce, now);
+        }
+    }
+
+    /// The session in a tab gets a live message.
+    pub(super) fn note_received(&mut self, scene: &Scene, tab: TabId, link: LinkId, bytes: &[u8]) {
+        if let Some(Message::Pong { nonce, .. }) = decode_short(bytes)
+            && let Some(sent_at) = self.pings[tab.index()].remove(&nonce)
+            && let Some(peer) = scene.peer(tab, link)
+        {
+            self.round_trips[tab.index()].push((peer, scene.env.now().since(sent_at)));
         }
     }
 
     /// Whether a clock that is off `by` so much is as good as the relay allows. On a socket, what follows a lost packet
-    /// waits for it, so that all samples may be slow. The error is then at most half of a round trip.
+    /// waits for it, so that all samples may be slow, or none has come. The error is then at most half of a round trip.
     fn is_explained_by_relay(
         &self,
         scene: &Scene,
-        page: &Tab,
+        (page, host): (&Tab, TabId),
         by: Duration,
         time: Duration,
     ) -> bool {
         let is_recent = |at: Moment| scene.env.now().since(at) <= time;
         let has_losses = scene.plan.quality.loss_ppm > 0 || !scene.plan.faults.is_empty();
-        let round_trips =
-            self.pings[page.id().index()].values().filter_map(|&(sent_at, answered_at)| {
-                answered_at.filter(|&at| is_recent(at)).map(|at| at.since(sent_at))
-            });
+        let now = page.local(scene.env.now());
+        let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
+        let to_host = self.round_trips[page.id().index()].iter().filter(|(peer, _)| *peer == host);
+        let slowest = to_host.rev().take(samples).map(|&(_, round_trip)| round_trip).max();
         has_losses
             && page.relayed_at().is_some_and(is_recent)
-            && round_trips.max().is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2)
+            && slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2)
     }
 
     /// Notes which tabs have bad samples of the host's clock now: those that are not its guests,
@@ -130,6 +137,10 @@ impl ClockChecker {
             }
         }
     }
+}
+
+fn decode_short(bytes: &[u8]) -> Option<Message> {
+    (bytes.len() <= PONG_BYTES).then(|| peer::decode(bytes).ok())?
 }
 
 /// Whether the page has greeted a host and follows it.

@@ -92,7 +92,7 @@ impl Checkers {
         bytes: &[u8],
     ) -> Result<(), Violation> {
         if channel == Channel::Live {
-            self.clocks.note_live(scene.env.now(), tab, true, bytes);
+            self.clocks.note_sent(scene.env.now(), tab, bytes);
         } else if !scene.tabs[tab].is_byzantine() {
             self.order.note_sent(&scene.tabs[tab], link, bytes);
         }
@@ -112,7 +112,7 @@ impl Checkers {
         if channel == Channel::Control {
             return self.order.check(&scene.tabs[tab], link, bytes);
         }
-        self.clocks.note_live(scene.env.now(), tab, false, bytes);
+        self.clocks.note_received(scene, tab, link, bytes);
         Ok(())
     }
 
