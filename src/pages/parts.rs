@@ -40,6 +40,16 @@ pub(super) fn go_on(
     next: Option<(&'static str, Control)>,
     on_control: &Callback<Control>,
 ) -> Html {
+    go_on_below(text::own_place(snapshot), snapshot, next, on_control)
+}
+
+/// The same below any words in place of the player's place.
+pub(super) fn go_on_below(
+    place: String,
+    snapshot: &Snapshot,
+    next: Option<(&'static str, Control)>,
+    on_control: &Callback<Control>,
+) -> Html {
     let next = next
         .filter(|_| snapshot.is_host())
         .map(|(label, control)| control_button("primary", label, control, on_control));
@@ -61,7 +71,7 @@ pub(super) fn go_on(
     let buttons = [next, ready, pause].map(Option::unwrap_or_default).into();
     let waiting = text::waiting_in_pause(snapshot);
     let content = vec![
-        text_in("p", "place", text::own_place(snapshot)),
+        text_in("p", "place", place),
         // Screen readers would say each second of a countdown.
         if snapshot.next_in.is_some() {
             text_in("p", "waiting", waiting)

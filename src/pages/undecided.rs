@@ -3,7 +3,7 @@
 use game::{Control, Phase, Snapshot};
 use yew::prelude::*;
 
-use super::parts::{course_of, end_match, go_on, trouble, ways_out};
+use super::parts::{course_of, end_match, go_on_below, trouble, ways_out};
 use crate::components::{Column, control_button, element, frame, heading, standings, text_in};
 use crate::text::words;
 use crate::view_model::{self, Page};
@@ -38,7 +38,7 @@ pub(crate) fn undecided(
     ];
     let content = vec![
         element("div", "headline", headline),
-        go_on(snapshot, next, on_control),
+        go_on_below(String::new(), snapshot, next, on_control),
         course_of(snapshot, vec![standings(words().results(), columns, snapshot)], None),
         element("div", "on", vec![ways_out(snapshot, reactions, on_control)]),
     ];

@@ -118,6 +118,8 @@ fn a_page_that_is_cut_off_says_so_and_names_no_winner_until_it_is_back() -> Resu
         for player in players {
             player.result().await?.wait_for_heading("Not decided yet").await?;
         }
+        let text: String = ben.browser().script("return document.body.innerText", vec![]).await?;
+        ensure!(!text.contains("You win") && !text.contains("Ben wins"), "{text}");
         ben.inspect("5-undecided").await?;
         proxy.set_blocked(false)?;
         let rows = [ResultRow::of("Ana", 6, 6, 11), ResultRow::of("Ben", 5, 5, 0)];
