@@ -316,10 +316,10 @@ impl Signalling {
                 self.retry_host_address(now);
             }
         } else if let Some(host) = &mut self.host {
-            if let Some(socket) = host.wanted.take_if(|socket| socket.id == id) {
-                if let Some(former) = host.held.replace(socket) {
-                    self.commands.push(Command::CloseSocket { socket: former.id });
-                }
+            if let Some(socket) = host.wanted.take_if(|socket| socket.id == id)
+                && let Some(former) = host.held.replace(socket)
+            {
+                self.commands.push(Command::CloseSocket { socket: former.id });
             }
             if let Some(socket) = host.held.as_ref().filter(|socket| socket.id == id) {
                 host.has_first = socket.host_index() == Some(0);
