@@ -21,6 +21,7 @@ const TOLERANCE: Duration = Duration::from_millis(20);
 
 #[derive(Clone, Copy, Debug)]
 struct Sample {
+    sent: Instant,
     round_trip: Duration,
     offset: Offset,
 }
@@ -91,10 +92,14 @@ impl Clock {
         game: GameTime,
         received: Instant,
     ) -> Result<(), ClockJump> {
+        // A pong that was overtaken tells less than the last sample. After a change of path many of them may come.
+        if self.samples.last().is_some_and(|last| sent < last.sent) {
+            return Ok(());
+        }
         let round_trip = received.saturating_since(sent);
         let read = if mutants::is(Mutant::Clock) { sent } else { sent + round_trip / 2 };
         let offset = Offset::between(read, game);
-        let sample = Sample { round_trip, offset };
+        let sample = Sample { sent, round_trip, offset };
         if self.samples.iter().any(|earlier| earlier.contradicts(&sample)) {
             let steps = self.samples.iter().map(|earlier| earlier.step_to(&sample));
             let by = steps.min().unwrap_or_default().max(TOLERANCE);
@@ -172,6 +177,16 @@ mod tests {
         assert_eq!(clock.sample(local(0), game(5_005), local(10)), Ok(()));
         assert_eq!(clock.sample(local(1_000), game(6_300), local(1_400)), Ok(()));
         assert_eq!(clock.game(local(2_000)), game(7_000));
+    }
+
+    #[test]
+    fn pongs_that_were_overtaken_do_not_displace_the_samples() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(1_000), game(6_005), local(1_010)), Ok(()));
+        for sent in 0..20 {
+            assert_eq!(clock.sample(local(sent), game(10_995), local(6_000)), Ok(()));
+        }
+        assert_eq!(clock.game(local(7_000)), game(12_000));
     }
 
     #[test]
