@@ -300,7 +300,8 @@ impl Transport {
                 }
             }
             Some(Carrier::Plain { awaited_until }) => {
-                if awaited_until.take_if(|at| *at <= now).is_some() {
+                let overdue = awaited_until.take_if(|at| *at <= now);
+                if overdue.is_some() {
                     self.shell.webrtc = WebRtc::Silent;
                 }
             }

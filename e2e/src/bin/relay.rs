@@ -37,7 +37,7 @@ fn measure(games: usize, bots: usize) -> Result<Value> {
         let before = server.processor_time()?;
         let start = |_| Crowd::start(testbed, server.address(), bots, &options);
         let crowds = (0..games).map(start).collect::<Result<Vec<_>>>()?;
-        let reports = try_join_all(crowds.iter().map(|crowd| crowd.report())).await?;
+        let reports = try_join_all(crowds.iter().map(Crowd::report)).await?;
         let cores = (server.processor_time()? - before).as_secs_f64() / f64::from(ROUND_SECS);
         let sum = |of: fn(&CrowdReport) -> u64| reports.iter().map(of).sum::<u64>();
         let worst = |of: fn(&CrowdReport) -> f64| reports.iter().map(of).fold(0.0, f64::max);

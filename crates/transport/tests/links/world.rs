@@ -25,6 +25,9 @@ const STEP: Duration = Duration::from_millis(10);
 /// What the server passes on in place of a record. It gets the sender and the record.
 pub(crate) type Tamper = Box<dyn FnMut(usize, Vec<u8>) -> Vec<Vec<u8>>>;
 
+/// Changes a session description on its way. It gets the sender too.
+pub(crate) type Rewrite = Box<dyn FnMut(usize, &mut String)>;
+
 /// A session with its transport.
 pub(crate) struct Page {
     pub(crate) session: Session,
@@ -54,8 +57,7 @@ pub(crate) struct World {
     /// Whether new sockets get an answer.
     pub(crate) opens_sockets: bool,
     pub(crate) tamper: Tamper,
-    /// Changes a session description on its way. It gets the sender too.
-    pub(crate) rewrite: Box<dyn FnMut(usize, &mut String)>,
+    pub(crate) rewrite: Rewrite,
     /// Every byte of the players that the server has seen.
     pub(crate) seen: Vec<u8>,
     /// How many records it has got.
