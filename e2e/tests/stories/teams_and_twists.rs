@@ -1,5 +1,5 @@
 //! Matches with teams, and with each of the twists. Their rules have quick tests in
-//! `crates/practice/tests/session/teams_and_twists.rs`.
+//! `testing/session-tests/tests/session/teams_and_twists.rs`.
 
 use anyhow::Result;
 use e2e::{

@@ -9,7 +9,7 @@ use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
-const ARROWS: [(&str, &[&str]); 23] = [
+const ARROWS: [(&str, &[&str]); 24] = [
     ("artwork", &[]),
     ("load", &[]),
     ("delta-crdt", &[]),
@@ -23,6 +23,7 @@ const ARROWS: [(&str, &[&str]); 23] = [
     ("counter-store", &["counter"]),
     ("practice", &["proof", "protocol", "game"]),
     ("transport", &["proof", "protocol", "game", "practice"]),
+    ("session-tests", &["proof", "protocol", "game", "practice"]),
     ("session-bench", &["protocol", "game", "practice"]),
     ("simulation", &["proof", "protocol", "game", "transport", "broker", "practice"]),
     ("counter-simulation", &["protocol", "counter", "counter-store", "practice"]),

@@ -56,12 +56,14 @@ pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {
 
 fn rules() -> Vec<Rule> {
     let rule = |folder: &str, words, because| Rule { folder: folder.to_owned(), words, because };
-    let mut rules =
-        vec![rule("crates", BROWSER_WORDS, "only the app and its second module know the browser")];
+    let mut rules = Vec::from(["crates", "testing", "bench"].map(|folder| {
+        rule(folder, BROWSER_WORDS, "only the app and its second module know the browser")
+    }));
     rules.extend(SANS_IO.map(|package| {
         // `delta-crdt` is the name that `crates/crdt` has in a registry.
         let folder = package.trim_start_matches("delta-");
-        rule(&format!("crates/{folder}"), LINT_WORDS, "the strict lints stay on in sans-IO crates")
+        let parent = if package.ends_with("simulation") { "testing" } else { "crates" };
+        rule(&format!("{parent}/{folder}"), LINT_WORDS, "the strict lints stay on in sans-IO crates")
     }));
     rules
 }

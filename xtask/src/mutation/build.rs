@@ -12,10 +12,10 @@ use fs_err as fs;
 use super::{schema::Schema, sources::Source};
 use crate::{files, process::capture, process::command, progress::Step, workspace::Workspace};
 
-/// The tests that look for mutants: all of `crdt`, `game`, `practice` and `session-bench`, and the seeds of the simulation.
+/// The tests that look for mutants: all of these packages, apart from [`LEFT_OUT`].
 const CARGO: &str = "test --no-run --message-format json --tests --package delta-crdt --package game \
-    --package practice --package session-bench --package simulation --config profile.dev.debug=false \
-    --config profile.dev.package.sha2.opt-level=3";
+    --package practice --package session-tests --package session-bench --package simulation \
+    --config profile.dev.debug=false --config profile.dev.package.sha2.opt-level=3";
 
 /// The model check takes minutes, and its model is not mutated.
 const LEFT_OUT: &str = "host_change_model";

@@ -1,5 +1,5 @@
 //! The session, as clients on a perfect network see it: matches, host migration, refusals,
-//! statistics. These tests are above `game` because they need this crate's network, and a crate
+//! statistics. These tests are above `game` because they need the network of `practice`, and a crate
 //! depends on nothing above it, not even for its tests.
 
 mod absences;

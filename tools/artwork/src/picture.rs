@@ -12,7 +12,7 @@ use resvg::{
 };
 
 /// The root of the repository. All paths are relative to it.
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 /// The background colour of `icon.svg`: red, green, blue.
 const BACKGROUND: (u8, u8, u8) = (0x2c, 0x2a, 0x6b);
@@ -31,7 +31,7 @@ pub(crate) const PICTURES: [Picture; 5] = [
     icon("static/icons/maskable-512.png", 512, Margin::Background(MASKABLE_SAFE_ZONE)),
     icon("static/icons/apple-touch-180.png", 180, Margin::Background(APPLE_SAFE_ZONE)),
     Picture {
-        drawing: "artwork/preview.svg",
+        drawing: "tools/artwork/preview.svg",
         file: "static/preview.png",
         // The size that social networks and messengers show uncropped (<https://ogp.me>).
         width: 1_200,
