@@ -4,7 +4,7 @@
 //! | Modules | Purpose |
 //! | --- | --- |
 //! | `play`, `test`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup`, `trunk_hook` | the commands |
-//! | `app`, `split`, `shrink`, `traps`, `dead_data`, `compress` | the build of the app and of the server that carries it |
+//! | `app`, `split`, `shrink`, `traps`, `compress` | the build of the app and of the server that carries it |
 //! | `tools`, `packages`, `browser`, `counterparts`, `rust` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
 //! | `workspace`, `process`, `program`, `serve`, `progress`, `files`, `suite`, `table`, `report` | shared helpers |
@@ -14,7 +14,6 @@ mod bench;
 mod browser;
 mod compress;
 mod counterparts;
-mod dead_data;
 mod dist;
 mod e2e;
 mod files;

@@ -12,13 +12,11 @@ use fs_err as fs;
 use wasmparser::{Parser, Payload};
 
 use crate::{
-    dead_data,
     files::{files_below, has_extension},
     process::run_quietly,
     progress::Step,
     shrink::App,
     tools::{BINARYEN, Toolbox, WASM_SPLIT},
-    traps,
 };
 
 /// The feature of the app that marks the function.
@@ -58,12 +56,9 @@ pub(crate) fn split(
     if scratch.exists() {
         fs::remove_dir_all(scratch)?;
     }
-    let whole = scratch.with_extension("wasm");
-    let compiled = fs::read(wasm)?;
-    let reports = traps::reports(&compiled)?;
-    fs::write(&whole, dead_data::cleared(compiled, &reports)?)?;
+    fs::create_dir_all(scratch)?;
     let mut cut = tools.command("wasm-split-cli", "--target web --out-name")?;
-    cut.arg(&app.name).arg(whole).arg(scratch);
+    cut.arg(&app.name).arg(wasm).arg(scratch);
     run_quietly(step, cut)?;
 
     let line =

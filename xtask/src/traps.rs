@@ -106,7 +106,7 @@ impl Reencode for Traps {
 }
 
 /// The indices of the functions that report a panic, by the module's section of names.
-pub(crate) fn reports(wasm: &[u8]) -> Result<HashSet<u32>> {
+fn reports(wasm: &[u8]) -> Result<HashSet<u32>> {
     let mut found = HashSet::new();
     for payload in Parser::new(0).parse_all(wasm) {
         if let Payload::CustomSection(section) = payload?
@@ -141,7 +141,7 @@ fn without_hashes(name: &str) -> String {
 }
 
 /// How many functions the module imports; they have the first indices.
-pub(crate) fn imported_functions(wasm: &[u8]) -> Result<u32> {
+fn imported_functions(wasm: &[u8]) -> Result<u32> {
     for payload in Parser::new(0).parse_all(wasm) {
         if let Payload::ImportSection(imports) = payload? {
             let mut functions = 0;
