@@ -10,6 +10,7 @@ mod seeds;
 mod subject;
 mod summary;
 mod suspicion;
+#[expect(deprecated, reason = "`--relays` is released, and is deprecated with its model")]
 mod topology;
 
 use std::{ops::Range, process::ExitCode};
@@ -48,8 +49,8 @@ struct Options {
     /// Run short matches in which only the links are bad, and fail if a player claims the host's place unasked
     #[arg(long, conflicts_with_all = ["mutants", "counter", "suspicion"])]
     false_alarms: bool,
-    /// Compare how soon a press reaches a hundred players through the host alone, and through a tree of relays
-    #[arg(long, exclusive = true)]
+    /// Deprecated: compare the star with a tree of relays, in a model without sessions
+    #[arg(long, exclusive = true, hide = true)]
     relays: bool,
 }
 
@@ -66,6 +67,7 @@ fn main() -> ExitCode {
 fn run(options: &Options) -> Result<()> {
     match options {
         Options { relays: true, .. } => {
+            eprintln!("warning: --relays is deprecated; `cargo xtask bench players` measures real sessions");
             topology::print_comparison();
             Ok(())
         }

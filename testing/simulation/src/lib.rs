@@ -26,7 +26,6 @@
 //!   loop.
 //! - [`observation`] lets code outside of this crate look at every step.
 //! - [`host_losses`] measures how soon a host that died is replaced, and which others lose their place.
-//! - [`topology`] compares the star with a tree of relays, in a model without sessions.
 
 mod byzantine;
 mod checkers;
@@ -55,6 +54,10 @@ mod strike;
 mod tab;
 mod tabs;
 mod time;
+#[cfg_attr(
+    not(test),
+    deprecated(note = "the game is a star (ADR 0003), and this model does not follow its changes")
+)]
 pub mod topology;
 mod trace;
 mod users;
