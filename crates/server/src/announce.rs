@@ -6,7 +6,7 @@ use std::io::{self, Write};
 use qrcode::QrCode;
 use qrcode::render::unicode::Dense1x2;
 
-use crate::addresses;
+use crate::net::addresses;
 use crate::service::Server;
 
 /// Writes the addresses to `out`. The first line is for programs: `listening on ` and the address

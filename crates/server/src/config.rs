@@ -9,16 +9,16 @@ use broker::limits;
 use broker::relay::RelayConfig;
 
 use crate::acme::AcmeConfig;
-use crate::base_path::BasePath;
 use crate::counter::{ADDRESS_COUNTERS, CounterConfig};
-use crate::ice::IceConfig;
-use crate::nats::NatsConfig;
-use crate::nats_login::NatsLogin;
-use crate::origins::AllowedOrigins;
-use crate::proxies::TrustedProxies;
-use crate::public_url::PublicUrl;
-use crate::signalling_url::SignallingUrl;
-use crate::stun::StunListen;
+use crate::http::base_path::BasePath;
+use crate::http::origins::AllowedOrigins;
+use crate::http::public_url::PublicUrl;
+use crate::ice::servers::IceConfig;
+use crate::ice::stun::StunListen;
+use crate::nats::client::NatsConfig;
+use crate::nats::login::NatsLogin;
+use crate::net::proxies::TrustedProxies;
+use crate::site::signalling_url::SignallingUrl;
 use crate::tls::CertificateSource;
 
 /// The default port: the usual one for a web server without root privileges.

@@ -16,6 +16,18 @@
 //! It answers STUN on the UDP port with the same number. The rules of the signalling protocol and of the relay are in
 //! [`broker`]; this crate does the I/O.
 //!
+//! `service.rs` puts the parts together, and gives each its own settings of the [`Config`]. A folder imports only from
+//! the rows below it:
+//!
+//! | folder | what it is for |
+//! | --- | --- |
+//! | `cli` | options and variables |
+//! | `site`, `counter` | the app's files; the world counter |
+//! | `signalling`, `ice`, `acme` | the realm and its relay; ICE servers and STUN; certificates of an authority |
+//! | `http`, `nats` | ports, headers and WebSockets; the connection to other nodes |
+//! | `net`, `tls` | sockets, clients' addresses and their limits; certificates |
+//! | `system` | the clock and files |
+//!
 //! The program is `src/main.rs`. The crate is a library too, so that tests can run the server in
 //! their own process, on any free port:
 //!
@@ -33,80 +45,47 @@
 //! ```
 
 mod acme;
-mod addresses;
 pub mod announce;
-mod assets;
-mod base_path;
 pub mod cli;
-mod client_stream;
-mod clock;
 mod config;
-mod connections;
 mod counter;
-mod csp;
-mod encoding;
-mod etag;
-mod fast_path;
-mod file_limit;
-mod files;
-mod headers;
-mod health;
+mod http;
 mod ice;
-mod ice_url;
-mod invite;
-mod listener;
 pub mod logs;
 mod metrics;
 mod nats;
-mod nats_login;
-mod origins;
-mod outbox;
-mod pem_file;
-mod permits;
-mod proxies;
-mod public_url;
-mod qr;
-mod query;
-mod realm;
+mod net;
 mod service;
 mod signalling;
-mod signalling_url;
-mod socket;
-mod stun;
-mod tally;
-mod text_file;
+mod site;
+mod system;
 mod tls;
-mod turn_secret;
-mod upgrade;
-mod websocket;
 
 /// The checks of the server's parsers that the fuzz targets call.
 #[doc(hidden)]
 pub mod fuzzing {
-    pub use crate::counter::check_import;
-    pub use crate::fast_path::check_plain_request;
-    pub use crate::websocket::check_frames;
+    pub use crate::counter::{check_import, check_plain_request};
+    pub use crate::http::websocket::check_frames;
 }
 
 pub use acme::{AcmeConfig, AcmeError, Domain, DomainError};
-pub use base_path::{BasePath, BasePathError};
 pub use broker::relay::RelayConfig;
 pub use config::Config;
 pub use counter::{BackupError, CounterCommand, CounterConfig, CounterError, UnusableStore};
 pub use counter_store::StoreError;
-pub use file_limit::raise_file_limit;
-pub use ice::IceConfig;
-pub use ice_url::{IceUrlError, StunUrl, TurnUrl};
-pub use listener::BindError;
-pub use nats::NatsConfig;
-pub use nats_login::{NatsLogin, NatsSecret, NatsSecretError};
-pub use origins::{AllowedOrigins, Origin, OriginError};
-pub use pem_file::PemFault;
-pub use proxies::{FORWARDED_FOR, TrustedProxies};
-pub use public_url::{PublicUrl, PublicUrlError};
+pub use http::base_path::{BasePath, BasePathError};
+pub use http::origins::{AllowedOrigins, Origin, OriginError};
+pub use http::public_url::{PublicUrl, PublicUrlError};
+pub use ice::servers::IceConfig;
+pub use ice::stun::StunListen;
+pub use ice::turn_secret::{TurnSecret, TurnSecretError};
+pub use ice::url::{IceUrlError, StunUrl, TurnUrl};
+pub use nats::client::NatsConfig;
+pub use nats::login::{NatsLogin, NatsSecret, NatsSecretError};
+pub use net::listener::BindError;
+pub use net::proxies::{FORWARDED_FOR, TrustedProxies};
+pub use net::tally::{Refusal, Tally};
 pub use service::{RealmFailed, Reload, Server, StartError};
-pub use signalling_url::{SignallingUrl, SignallingUrlError};
-pub use stun::StunListen;
-pub use tally::{Refusal, Tally};
-pub use tls::{CertificateError, CertificateFiles, CertificateSource};
-pub use turn_secret::{TurnSecret, TurnSecretError};
+pub use site::signalling_url::{SignallingUrl, SignallingUrlError};
+pub use system::file_limit::raise_file_limit;
+pub use tls::{CertificateError, CertificateFiles, CertificateSource, PemFault};

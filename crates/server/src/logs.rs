@@ -9,7 +9,7 @@ use tracing_subscriber::fmt::layer;
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
 
-/// The NATS client logs each attempt to connect, twice a second. [`crate::nats`] logs what matters of it. A
+/// The NATS client logs each attempt to connect, twice a second. [`crate::nats::client`] logs what matters of it. A
 /// filter that names the client comes later and counts.
 const QUIET: &str = "async_nats=off";
 

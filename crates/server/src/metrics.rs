@@ -22,8 +22,8 @@ use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::{Registry, Unit};
 
 use crate::counter::{Status, WorldCounter};
-use crate::realm::{NodeStatistics, Realm, RealmStatus, RelayStatistics};
-use crate::tally::{Refusal, Tally};
+use crate::net::tally::{Refusal, Tally};
+use crate::signalling::realm::{NodeStatistics, Realm, RealmStatus, RelayStatistics};
 
 /// The media type of the format.
 const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";

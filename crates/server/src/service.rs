@@ -15,25 +15,27 @@ use tower_http::catch_panic::CatchPanicLayer;
 use tracing::{error, info, warn};
 
 use crate::acme::{Acme, AcmeError};
-use crate::base_path::BasePath;
 use crate::config::Config;
-use crate::connections::Port;
-use crate::counter::{self, CounterError, Counting, Opened};
-use crate::fast_path::FastPath;
-use crate::files::Site;
-use crate::health::Readiness;
-use crate::invite::Invitation;
-use crate::listener::{BindError, listen};
+use crate::counter::{self, CounterConfig, CounterError, Counting, FastPath, Opened};
+use crate::http::base_path::BasePath;
+use crate::http::health::Readiness;
+use crate::http::port::Port;
+use crate::http::public_url::PublicUrl;
+use crate::http::{headers, health};
+use crate::ice::servers::{self, Servers};
+use crate::ice::stun::Stun;
 use crate::metrics::Sources;
-use crate::permits::Permits;
-use crate::public_url::PublicUrl;
-use crate::realm::Realm;
-use crate::stun::Stun;
-use crate::tally::Tally;
+use crate::net::addresses;
+use crate::net::listener::{BindError, listen};
+use crate::net::permits::Permits;
+use crate::net::tally::Tally;
+use crate::signalling::realm::Realm;
+use crate::site::files::Site;
+use crate::site::invite::Invitation;
+use crate::site::{files, invite, qr};
+use crate::system::file_limit;
 use crate::tls::{CertificateError, CertificateSource, Tls};
-use crate::{
-    addresses, file_limit, files, headers, health, ice, invite, metrics, nats, qr, signalling,
-};
+use crate::{metrics, signalling};
 
 /// How long the server waits for open connections at shutdown before it drops them.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(900);
@@ -186,14 +188,19 @@ impl Server {
         let realm = Arc::new(realm.with_relay(self.config.relay));
         let (running, stop_realm) = (Arc::clone(&realm), stopping.clone());
         let mut realm_task = tasks.spawn(async move { running.run(stop_realm).await });
-        let started = self
-            .counter
-            .take()
-            .map(|opened| opened.start(&self.config, readiness.clone(), stopping.clone(), &tasks));
+        let bus = self.config.nats.clone().map(|nats| (nats, self.config.nats_login.clone()));
+        let started = self.counter.take().map(|opened| {
+            opened.start(
+                &self.config.path,
+                bus.clone(),
+                readiness.clone(),
+                stopping.clone(),
+                &tasks,
+            )
+        });
         let (counter, counter_thread) = started.unzip();
-        if let Some(nats) = self.config.nats.clone() {
-            let login = self.config.nats_login.clone();
-            tasks.spawn(nats::serve(nats, login, Arc::clone(&realm), readiness.clone()));
+        if let Some((nats, login)) = bus {
+            tasks.spawn(signalling::bus::serve(nats, login, Arc::clone(&realm), readiness.clone()));
         }
         if let Some((listener, _)) = self.metrics.take() {
             let (realm, tally, counter) = (Arc::clone(&realm), self.tally(), counter.clone());
@@ -203,16 +210,24 @@ impl Server {
             tasks.spawn(self.port(router, &stopping, &tasks).serve(listener));
         }
         self.start_acme(&stopping, &tasks);
-        let counting =
-            counter.map(|counter| Counting::new(counter, Arc::clone(&realm), &self.config));
+        let Config {
+            max_connections_per_address: connections,
+            new_counters_per_address: names,
+            ..
+        } = self.config;
+        let counting = counter.map(|it| Counting::new(it, Arc::clone(&realm), connections, names));
         let router = self.router(Arc::clone(&realm), counting.clone(), &readiness, tasks.clone());
         let port = Port {
             tls: self.tls.clone(),
-            realm: Some(realm),
-            counting: counter_thread.zip(self.fast_path(counting).await),
+            charge: Box::new(move |source, bytes| realm.charge(source, bytes)),
             ..self.port(router, &stopping, &tasks)
         };
-        tasks.spawn(port.serve(self.listener));
+        match counter_thread.zip(self.fast_path(counting).await) {
+            Some((thread, fast)) => {
+                tasks.spawn(counter::serve_port(port, self.listener, thread, fast))
+            }
+            None => tasks.spawn(port.serve(self.listener)),
+        };
         if let Some(stun) = self.stun {
             tasks.spawn(stun.serve(stopping.clone()));
         }
@@ -244,7 +259,7 @@ impl Server {
         }
     }
 
-    /// A port without TLS, whose requests are free and do not count. A panic in a handler ends its request
+    /// A port without TLS, whose requests are free. A panic in a handler ends its request
     /// with a 500, and nothing else.
     fn port(&self, router: Router, stop: &CancellationToken, tasks: &TaskTracker) -> Port {
         let config = &self.config;
@@ -255,12 +270,11 @@ impl Server {
             tls: None,
             permits: Permits::new(max_connections, config.max_connections_per_address),
             proxies: config.proxies.clone(),
-            realm: None,
+            charge: Box::new(|_, _| Ok(())),
             refused: config.origins.guard(refused),
             head_timeout: config.head_timeout,
             lifetime: config.connection_lifetime,
             write_timeout: config.write_timeout,
-            counting: None,
             tally: self.tally(),
             stop: stop.clone(),
             tasks: tasks.clone(),
@@ -268,11 +282,11 @@ impl Server {
     }
 
     /// The fast path for requests that count. It can't serve connections with TLS.
-    async fn fast_path(&self, counting: Option<Counting>) -> Option<Arc<FastPath>> {
+    async fn fast_path(&self, counting: Option<Counting>) -> Option<FastPath> {
         let counting = counting.filter(|_| !self.uses_tls())?;
         let Config { path, origins, .. } = &self.config;
         let layers = |routes| headers::secure(origins.guard(routes), false);
-        Some(Arc::new(FastPath::new(counting, path, layers).await))
+        Some(FastPath::new(counting, path, layers).await)
     }
 
     /// All routes of the public port.
@@ -285,25 +299,42 @@ impl Server {
     ) -> Router {
         let config = &self.config;
         let scheme = addresses::scheme(self.uses_tls());
-        let invitation = Invitation::new(config, scheme, self.address);
-        let mut guarded = signalling::routes(Arc::clone(&realm), tasks.clone(), config);
+        let invitation =
+            Invitation::new(self.public_url(), &config.path, config.lan, scheme, self.address);
+        let mut guarded =
+            signalling::routes::routes(Arc::clone(&realm), tasks.clone(), config.allow_discovery);
         if let Some(counting) = counting {
-            guarded = guarded.merge(counter::routes(counting, tasks, config));
+            let (timeout, lifetime) = (config.head_timeout, config.connection_lifetime);
+            guarded = guarded.merge(counter::routes(counting, tasks, timeout, lifetime));
         }
-        let ice = ice::Servers::new(config, self.stun.as_ref().map(Stun::address));
+        let ice = Servers::new(
+            config.ice.clone(),
+            self.public_url(),
+            self.stun.as_ref().map(Stun::address),
+        );
         let app = Router::new()
             .route("/health", get(health::serve))
             .route("/invite.json", get(invite::serve).with_state(invitation))
-            .route("/ice", get(ice::serve).with_state(Arc::new(ice)))
+            .route("/ice", get(servers::serve).with_state(Arc::new(ice)))
             .route("/qr.svg", get(qr::serve).with_state(realm))
             .merge(config.origins.guard(guarded))
-            .fallback_service(get(files::serve).with_state(Site::new(config)));
+            .fallback_service(get(files::serve).with_state(site(config)));
         // The health checks are at the root too, where a balancer looks for them.
         let router = config.path.mount(app).merge(health::routes(readiness.clone()));
         // A certificate that no authority signed is for a local network, where other services of
         // the same host name may have no TLS.
         let hsts = config.acme.is_some() || matches!(config.tls, Some(CertificateSource::Files(_)));
         headers::secure(router, hsts)
+    }
+}
+
+fn site(config: &Config) -> Site {
+    Site {
+        assets: files::assets(config.dist.as_deref()),
+        path: config.path.clone(),
+        public_url: config.public_url.clone(),
+        signalling: config.signalling.clone(),
+        has_counter: config.counter.as_ref().is_some_and(CounterConfig::has_world),
     }
 }
 

@@ -21,7 +21,7 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use super::plain_http::Challenges;
 use super::{AcmeConfig, AcmeError};
-use crate::pem_file;
+use crate::tls::pem_file;
 
 /// How the state of an order is polled. An authority usually validates and issues within seconds.
 const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(120));

@@ -6,8 +6,8 @@ use std::str::FromStr;
 
 use tokio_rustls::rustls::pki_types::DnsName;
 
-use crate::base_path::BasePath;
-use crate::public_url::PublicUrl;
+use crate::http::base_path::BasePath;
+use crate::http::public_url::PublicUrl;
 
 /// The port that an address with `https` need not name.
 const HTTPS_PORT: u16 = 443;

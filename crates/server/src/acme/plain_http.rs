@@ -9,7 +9,7 @@ use axum::http::{StatusCode, Uri};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 
-use crate::public_url::PublicUrl;
+use crate::http::public_url::PublicUrl;
 use crate::tls::Tls;
 
 /// The response while a redirect would lead to a failed handshake.

@@ -8,7 +8,7 @@ use clap::Args;
 use clap::builder::BoolishValueParser;
 use ipnet::IpNet;
 
-use crate::proxies::{FORWARDED_FOR, TrustedProxies};
+use crate::net::proxies::{FORWARDED_FOR, TrustedProxies};
 use crate::tls::{CertificateFiles, CertificateSource};
 
 /// The proxies that `--proxied` trusts if `--trust-proxy` names none: those on this machine.

@@ -7,10 +7,10 @@ use broker::relay::RelayConfig;
 use clap::builder::BoolishValueParser;
 use clap::{ArgGroup, Args};
 
-use crate::ice::IceConfig;
-use crate::ice_url::{StunUrl, TurnUrl};
-use crate::stun::StunListen;
-use crate::turn_secret::TurnSecret;
+use crate::ice::servers::IceConfig;
+use crate::ice::stun::StunListen;
+use crate::ice::turn_secret::TurnSecret;
+use crate::ice::url::{StunUrl, TurnUrl};
 
 /// The relay, STUN and the ICE servers.
 #[derive(Args, Clone, Debug)]

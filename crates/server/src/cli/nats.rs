@@ -6,10 +6,10 @@ use async_nats::ServerAddr;
 use clap::{ArgGroup, Args};
 use tokio_rustls::rustls::pki_types::CertificateDer;
 
-use crate::nats::NatsConfig;
-use crate::nats_login::{NatsLogin, NatsSecret, without_login};
-use crate::pem_file;
+use crate::nats::client::NatsConfig;
+use crate::nats::login::{NatsLogin, NatsSecret, without_login};
 use crate::tls::CertificateError;
+use crate::tls::pem_file;
 
 /// NATS.
 #[derive(Args, Clone, Debug)]

@@ -9,9 +9,9 @@ use protocol::limits::SIGNAL_HEARTBEAT;
 use protocol::signalling::KEY;
 
 use super::{duration, limit};
-use crate::origins::{AllowedOrigins, Origin, OriginError};
-use crate::public_url::PublicUrl;
-use crate::signalling_url::{SignallingUrl, SignallingUrlError};
+use crate::http::origins::{AllowedOrigins, Origin, OriginError};
+use crate::http::public_url::PublicUrl;
+use crate::site::signalling_url::{SignallingUrl, SignallingUrlError};
 
 /// The realm's rules.
 #[derive(Args, Clone, Debug)]

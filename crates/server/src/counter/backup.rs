@@ -17,8 +17,8 @@ use sha2::{Digest, Sha256};
 
 use super::store::{self, UnusableStore};
 use super::worker::random_incarnation;
-use crate::clock::Clock;
-use crate::text_file;
+use crate::system::clock::Clock;
+use crate::system::text_file;
 
 /// The first line of a back-up, before its version.
 const HEADING: &str = "seesaw counter ";

@@ -15,8 +15,8 @@ use tokio_util::sync::CancellationToken;
 use tracing::warn;
 
 use super::handle::WorldCounter;
-use crate::nats::{self, NatsConfig};
-use crate::nats_login::NatsLogin;
+use crate::nats::client::{NatsConfig, connect, publish};
+use crate::nats::login::NatsLogin;
 
 /// Carries messages until `stop` is cancelled.
 pub(crate) async fn serve(
@@ -35,7 +35,7 @@ pub(crate) async fn serve(
     };
     let name = format!("seesaw counter {}", counter.status().incarnation);
     let options = ConnectOptions::new().name(name).no_echo();
-    let Some(client) = nats::connect(&config, &login, options, on_event).await else { return };
+    let Some(client) = connect(&config, &login, options, on_event).await else { return };
     let subject = format!("{}.counter", config.realm);
     let messages = match client.subscribe(subject.clone()).await {
         Ok(messages) => messages,
@@ -44,7 +44,7 @@ pub(crate) async fn serve(
     let receiving = receive(messages, &counter, &doubtful);
     let publishing = async {
         while let Some(message) = outgoing.recv().await {
-            nats::publish(&client, subject.clone(), message).await;
+            publish(&client, subject.clone(), message).await;
         }
     };
     tokio::select! {

@@ -10,7 +10,7 @@ use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
 use super::problem::Problem;
-use crate::text_file;
+use crate::system::text_file;
 
 /// The header with which a client names a request that it may repeat, and its older name.
 const KEY_HEADERS: [HeaderName; 2] =

@@ -1,12 +1,11 @@
 //! Counts what a request asks for, within what its source may count. The rules are here for all ways
 //! on which requests arrive.
 
-use std::fmt::Write as _;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use ::counter::limits::{LEAST_AGE, SLOTS};
-use ::counter::{Answer, CounterName, Direction, Input, Refusal, RequestId, Value};
+use ::counter::{Answer, CounterName, Direction, Input, Refusal, RequestId};
 use broker::{Source, charged_bytes};
 use tokio::time::sleep;
 
@@ -14,10 +13,10 @@ use super::change::Change;
 use super::handle::WorldCounter;
 use super::new_names::NewNames;
 use super::problem::Problem;
-use crate::config::Config;
-use crate::permits::{Permit, Permits};
-use crate::realm::Realm;
-use crate::tally::Refusal as Limit;
+use super::value::value_json;
+use crate::net::permits::{Permit, Permits};
+use crate::net::tally::Refusal as Limit;
+use crate::signalling::realm::Realm;
 
 /// The bytes that each counted press is charged to its source. By the default of `--address-rate`,
 /// one address can add what a thousand players press, 25 times a second each.
@@ -44,9 +43,6 @@ const REMEMBERED_SLOTS: usize = 8 * SLOTS;
 const FURTHER_NAMES: usize = 250_000;
 const FURTHER_NAMES_OF_ADDRESS: usize = 10_000;
 
-/// The usual length of a value as JSON.
-const JSON_BYTES: usize = 128;
-
 /// The counter, and whom it charges. Clones share it.
 #[derive(Clone, Debug)]
 pub(crate) struct Counting {
@@ -61,12 +57,18 @@ pub(crate) struct Counting {
 }
 
 impl Counting {
-    pub(crate) fn new(counter: WorldCounter, realm: Arc<Realm>, config: &Config) -> Self {
+    /// One address may follow counters on `connections` at once, and make `new_counters` in an hour.
+    pub(crate) fn new(
+        counter: WorldCounter,
+        realm: Arc<Realm>,
+        connections: usize,
+        new_counters: usize,
+    ) -> Self {
         // The number of connections bounds the total.
-        let subscribers = Permits::new(usize::MAX, config.max_connections_per_address);
+        let subscribers = Permits::new(usize::MAX, connections);
         let slots = Permits::new(REMEMBERED_SLOTS, SLOTS_OF_ADDRESS);
         let further_names = Permits::new(FURTHER_NAMES, FURTHER_NAMES_OF_ADDRESS);
-        let new_names = Arc::new(Mutex::new(NewNames::new(config.new_counters_per_address)));
+        let new_names = Arc::new(Mutex::new(NewNames::new(new_counters)));
         Self { counter, realm, subscribers, further_names, new_names, slots }
     }
 
@@ -165,19 +167,10 @@ impl Counting {
     }
 }
 
-/// The value of a counter as JSON. Counts are strings, since JavaScript's numbers are exact only up to 2⁵³.
-pub(crate) fn value_json(name: &CounterName, value: Value) -> String {
-    let (sum, Value { p, n }) = (value.difference(), value);
-    let mut json = String::with_capacity(JSON_BYTES);
-    let _ = write!(json, r#"{{"name":"{name}","value":"{sum}","p":"{p}","n":"{n}"}}"#);
-    json
-}
-
 #[cfg(test)]
 mod tests {
     use std::net::IpAddr;
 
-    use serde_json::json;
     use tokio::sync::mpsc;
 
     use super::*;
@@ -190,7 +183,7 @@ mod tests {
         let node =
             ::counter::Node::new(config, ::counter::Incarnation(1), [], now).expect("no rows");
         let counter = WorldCounter::new(mpsc::channel(1).0, node, Vec::new());
-        Counting::new(counter, Arc::new(realm), &Config::default())
+        Counting::new(counter, Arc::new(realm), 10, 10)
     }
 
     #[tokio::test(start_paused = true)]
@@ -204,14 +197,5 @@ mod tests {
         reserve(2).expect("another address has taken none");
         sleep(2 * LEAST_AGE).await;
         reserve(1).expect("the counter may give up its first slots");
-    }
-
-    #[test]
-    fn a_value_is_json_with_counts_as_texts() {
-        let name = "world".parse().expect("a name");
-        let json = value_json(&name, Value { p: 1, n: u64::MAX });
-        let value: serde_json::Value = serde_json::from_str(&json).expect("it is JSON");
-        assert_eq!(value["value"], "-18446744073709551614");
-        assert_eq!((&value["p"], &value["n"]), (&json!("1"), &json!("18446744073709551615")));
     }
 }

@@ -7,8 +7,8 @@ use ::counter::{CounterName, Value};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use super::counting::value_json;
 use super::live::Update;
+use super::value::value_json;
 
 /// The longest silence towards subscribers. Proxies close a connection after a minute.
 const SILENCE: Duration = Duration::from_secs(20);

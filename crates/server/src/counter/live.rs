@@ -16,8 +16,8 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use crate::permits::Permit;
-use crate::websocket::{CloseFrame, Decoder, Incoming, Outgoing, finish};
+use crate::http::websocket::{CloseFrame, Decoder, Incoming, Outgoing, finish};
+use crate::net::permits::Permit;
 
 /// The most bytes of a subscriber that wait to be handled. A subscriber has nothing to say: it sends
 /// only control frames, which have at most 139 bytes.

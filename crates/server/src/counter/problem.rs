@@ -7,8 +7,8 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
-use super::routes::{BODY_BYTES, JSON};
-use super::selection::{LONGEST_PAGE, NAMES};
+use super::limits::{BODY_BYTES, LONGEST_PAGE, NAMES};
+use crate::http::json::JSON;
 
 /// When a client may try again if something is busy or taken.
 const RETRY: Duration = Duration::from_secs(1);

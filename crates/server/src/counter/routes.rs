@@ -16,16 +16,16 @@ use tokio::time::{Instant, timeout};
 use tokio_util::task::TaskTracker;
 
 use super::change::Change;
-use super::counting::{Counting, value_json};
+use super::counting::Counting;
+use super::limits::BODY_BYTES;
 use super::live::{self, Updates};
 use super::problem::Problem;
 use super::selection::Selection;
-use crate::config::Config;
-use crate::etag::is_known;
-use crate::{text_file, upgrade};
-
-/// The longest body, in bytes. A client that hands over has eight tokens of some 200 bytes each.
-pub(super) const BODY_BYTES: usize = 4_096;
+use super::value::value_json;
+use crate::http::etag::is_known;
+use crate::http::json::JSON;
+use crate::http::upgrade;
+use crate::system::text_file;
 
 /// How many bytes the operating system keeps for a subscriber that reads slowly: some 50 updates.
 const SEND_BUFFER_BYTES: usize = 4_096;
@@ -44,10 +44,6 @@ const EMBED_HEADERS: [(HeaderName, &str); 3] = [
 /// The charge for each counter that a request follows, in presses: about as much as for a request. A
 /// counter stays among the followed ones for a second after its last subscriber.
 const FOLLOW_PRESSES: u64 = 25;
-
-/// The headers of every answer that counts.
-pub(crate) const JSON: [(HeaderName, &str); 2] =
-    [(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "no-store")];
 
 #[derive(Clone)]
 struct CounterState {
@@ -83,9 +79,13 @@ impl FromRequestParts<CounterState> for Name {
     }
 }
 
-/// The routes. The origins of the configuration say which pages may use them.
-pub(crate) fn routes(counting: Counting, tasks: TaskTracker, config: &Config) -> Router {
-    let (body_timeout, stream_lifetime) = (config.head_timeout, config.connection_lifetime);
+/// The routes, with the time that a body may take and that a stream of events lasts.
+pub(crate) fn routes(
+    counting: Counting,
+    tasks: TaskTracker,
+    body_timeout: Duration,
+    stream_lifetime: Duration,
+) -> Router {
     Router::new()
         .route("/counter", get(read))
         .route("/increment", post(add).layer(Extension(Direction::Up)))

@@ -3,14 +3,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use super::limits::{LONGEST_PAGE, NAMES, USUAL_PAGE};
 use super::problem::Problem;
-
-/// The most counters that one request names. A head of 16 kB has room for them.
-pub(super) const NAMES: usize = 100;
-
-/// The usual and the greatest number of counters on one page of a list. The latter is some 100 kB.
-const USUAL_PAGE: usize = 100;
-pub(super) const LONGEST_PAGE: usize = 1_000;
 
 /// The parameters of a list, as an error names them.
 const KNOWN: &str = "`names` alone, or `prefix`, `after` and `limit`";

@@ -13,7 +13,7 @@ use tokio::net::TcpStream;
 use tokio::runtime::{self, Handle};
 use tokio_util::task::TaskTracker;
 
-use crate::base_path::BasePath;
+use crate::http::base_path::BasePath;
 
 /// The most tasks that a new connection waits for. With tokio's default of 31, the last of a thousand
 /// connections that begin at once waits for a second.

@@ -23,8 +23,8 @@ use super::counting::LARGEST_AMOUNT;
 use super::handle::{Reply, Status, Work, WorldCounter};
 use super::store::{self, DiskStore};
 use super::{CounterConfig, CounterError};
-use crate::clock::Clock;
-use crate::health::Readiness;
+use crate::http::health::Readiness;
+use crate::system::clock::Clock;
 
 /// How many inputs wait at most. Handlers wait for room, and so does the connection to NATS.
 const INBOX: usize = 4_096;

@@ -1,0 +1,118 @@
+//! The world counter as a service: a node of the [`counter`] crate with its store, its HTTP routes,
+//! and the messages to other nodes. `docs/COUNTER.md` describes it for those who use it.
+//!
+//! [`worker`] owns the node and the [`store`], on the counter's own [`thread`]. Handlers reach them
+//! through [`WorldCounter`].
+
+mod backup;
+mod bus;
+mod change;
+mod checkpoints;
+mod connections;
+mod counting;
+mod fast_path;
+mod followers;
+mod handle;
+mod limits;
+mod live;
+mod new_names;
+mod problem;
+mod routes;
+mod selection;
+mod store;
+mod thread;
+mod value;
+mod worker;
+
+use std::path::PathBuf;
+
+use ::counter::{CounterName, OnDemand, RestoreError};
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use tracing::error;
+
+pub use self::backup::{BackupError, CounterCommand, check_import};
+pub(crate) use self::connections::serve_port;
+pub(crate) use self::counting::Counting;
+pub(crate) use self::fast_path::FastPath;
+pub use self::fast_path::check_plain_request;
+pub(crate) use self::handle::{Status, WorldCounter};
+pub(crate) use self::routes::routes;
+pub use self::store::UnusableStore;
+use self::thread::CounterThread;
+use self::worker::Worker;
+use crate::http::base_path::BasePath;
+use crate::http::health::Readiness;
+use crate::nats::client::NatsConfig;
+use crate::nats::login::NatsLogin;
+
+/// How many counters one address may make in an hour, unless the operator says otherwise. A visitor
+/// makes one for each page that nobody has seen before.
+pub(crate) const ADDRESS_COUNTERS: usize = 1_000;
+
+/// The world counter's settings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CounterConfig {
+    /// The file with the counts. It is created if there is none.
+    pub store: PathBuf,
+    /// The names of the counters that exist from the start. `/counter` means the first.
+    pub names: Vec<CounterName>,
+}
+
+impl CounterConfig {
+    /// Whether there is the counter in which the app counts (`static/counter.js`).
+    pub(crate) fn has_world(&self) -> bool {
+        self.names.iter().any(|name| name.as_str() == "world")
+    }
+}
+
+/// Why the counter can't start.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum CounterError {
+    /// The store can't be used.
+    #[error(transparent)]
+    Store(#[from] UnusableStore),
+    /// The stored rows can't be understood.
+    #[error("the counter can't start from its store")]
+    Restore(#[from] RestoreError),
+}
+
+/// A counter whose store is open, and which does not run yet.
+pub(crate) struct Opened {
+    worker: Worker,
+    counter: WorldCounter,
+    /// The messages for the other nodes.
+    messages: mpsc::Receiver<Vec<u8>>,
+}
+
+impl Opened {
+    /// Opens the store. An error tells the operator what is wrong with it.
+    pub(crate) fn new(config: &CounterConfig, on_demand: &OnDemand) -> Result<Self, CounterError> {
+        let (worker, counter, messages) = Worker::open(config, on_demand)?;
+        Ok(Self { worker, counter, messages })
+    }
+
+    /// Runs the counter until `stop` is cancelled, with the other nodes if there is a bus. `tasks`
+    /// wait until the store is closed.
+    pub(crate) fn start(
+        self,
+        path: &BasePath,
+        bus: Option<(NatsConfig, NatsLogin)>,
+        readiness: Readiness,
+        stop: CancellationToken,
+        tasks: &TaskTracker,
+    ) -> (WorldCounter, CounterThread) {
+        let Self { worker, counter, messages } = self;
+        if let Some((nats, login)) = bus {
+            tasks.spawn(bus::serve(nats, login, counter.clone(), messages, stop.clone()));
+        }
+        let work = tasks.track_future(worker.run(readiness.clone(), stop));
+        let on_panic = move || {
+            readiness.set_counting(false);
+            error!("the counter has stopped after a fault in the program; restart the server");
+        };
+        (counter, CounterThread::start(path, tasks.clone(), work, on_panic))
+    }
+}

@@ -1,0 +1,119 @@
+//! `/healthz` and `/readyz`, for service managers and load balancers.
+//!
+//! `/healthz` says that the process serves requests. `/readyz` says whether new clients should be
+//! sent here: not while the server stops, not while the world counter can't store anything, and not
+//! while the server has lost the other nodes of its realm.
+//! `/readyz?local` is for balancers. It says only whether the server stops: players meet in games while
+//! all nodes have lost each other, and while nothing is counted.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use axum::Router;
+use axum::extract::{RawQuery, State};
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+
+use crate::http::json::JSON;
+
+/// The conditions that `/readyz` reports. Clones share them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Readiness(Arc<Flags>);
+
+#[derive(Debug, Default)]
+struct Flags {
+    stopping: AtomicBool,
+    /// Whether the server belongs to a realm of several nodes and is not connected to them.
+    isolated: AtomicBool,
+    /// Whether there is a world counter that can't store anything.
+    not_counting: AtomicBool,
+}
+
+impl Readiness {
+    /// From now on the server is not ready.
+    pub(crate) fn stop(&self) {
+        self.0.stopping.store(true, Ordering::Relaxed);
+    }
+
+    /// Sets whether the connection to the other nodes is lost.
+    pub(crate) fn set_isolated(&self, isolated: bool) {
+        self.0.isolated.store(isolated, Ordering::Relaxed);
+    }
+
+    /// Sets whether the world counter can store what it counts.
+    pub(crate) fn set_counting(&self, counting: bool) {
+        self.0.not_counting.store(!counting, Ordering::Relaxed);
+    }
+
+    /// Why the server is not ready, if it is not. `local` leaves out what concerns no game of this node.
+    fn obstacle(&self, local: bool) -> Option<&'static str> {
+        if self.0.stopping.load(Ordering::Relaxed) {
+            Some("stopping\n")
+        } else if local {
+            None
+        } else if self.0.not_counting.load(Ordering::Relaxed) {
+            Some(
+                "nothing is counted: the world counter can't use its store, or has stopped; see the log\n",
+            )
+        } else if self.0.isolated.load(Ordering::Relaxed) {
+            Some("NATS is not connected: only clients of this node reach each other\n")
+        } else {
+            None
+        }
+    }
+}
+
+/// The two routes.
+pub(crate) fn routes(readiness: Readiness) -> Router {
+    Router::new().route("/healthz", get("ok")).route("/readyz", get(ready)).with_state(readiness)
+}
+
+/// `/health`, below the server's path: `/healthz` as JSON, where clients of a counter look for it.
+pub(crate) async fn serve() -> Response {
+    (JSON, r#"{"status":"ok"}"#).into_response()
+}
+
+async fn ready(State(readiness): State<Readiness>, RawQuery(query): RawQuery) -> Response {
+    let uncached = [(header::CACHE_CONTROL, "no-store")];
+    match readiness.obstacle(is_local(query.as_deref().unwrap_or_default())) {
+        None => (uncached, "ready\n").into_response(),
+        Some(obstacle) => (StatusCode::SERVICE_UNAVAILABLE, uncached, obstacle).into_response(),
+    }
+}
+
+/// Whether a query has `local`, alone or with a value that does not say no.
+fn is_local(query: &str) -> bool {
+    let is_no = |value: &str| ["0", "false", "no"].iter().any(|no| value.eq_ignore_ascii_case(no));
+    form_urlencoded::parse(query.as_bytes()).any(|(name, value)| name == "local" && !is_no(&value))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_balancer_keeps_a_node_without_the_others_and_one_with_a_full_disk() {
+        let readiness = Readiness::default();
+        assert_eq!(readiness.obstacle(false), None);
+        readiness.set_isolated(true);
+        assert!(readiness.obstacle(false).is_some_and(|why| why.contains("NATS")));
+        assert_eq!(readiness.obstacle(true), None);
+        readiness.set_isolated(false);
+        readiness.set_counting(false);
+        assert!(readiness.obstacle(false).is_some_and(|why| why.contains("store")));
+        assert_eq!(readiness.obstacle(true), None);
+        readiness.set_counting(true);
+        assert_eq!(readiness.obstacle(false), None);
+        readiness.stop();
+        assert_eq!(readiness.obstacle(true), Some("stopping\n"));
+    }
+
+    #[test]
+    fn local_may_have_a_value_and_neighbours() {
+        assert!(
+            ["local", "local=", "local=1", "local=true", "a=b&local"].into_iter().all(is_local)
+        );
+        assert!(!["", "local=0", "local=False", "locale=de"].into_iter().any(is_local));
+    }
+}

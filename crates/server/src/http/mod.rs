@@ -1,0 +1,13 @@
+//! HTTP and WebSockets, as all routes need them. [`port`] serves the connections.
+
+pub(crate) mod base_path;
+pub(crate) mod etag;
+pub(crate) mod headers;
+pub(crate) mod health;
+pub(crate) mod json;
+pub(crate) mod origins;
+pub(crate) mod port;
+pub(crate) mod public_url;
+pub(crate) mod query;
+pub(crate) mod upgrade;
+pub(crate) mod websocket;

@@ -1,0 +1,263 @@
+//! Accepts TCP connections and serves HTTP/1.1 on them, over TLS if there is a certificate. It limits
+//! how many are open at once, in all and from each source, how long and how large the head of a request
+//! may be, and how long a response may stay unread.
+//!
+//! Handlers find three extensions in each request: the connection's [`Permit`], its address
+//! ([`ConnectInfo`]), and the [`Source`] of the client, which may be behind a proxy.
+
+use std::convert::Infallible;
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Router;
+use axum::body::Body;
+use axum::extract::ConnectInfo;
+use axum::http::uri::Authority;
+use axum::http::{HeaderValue, Request, StatusCode, Version, header};
+use axum::response::{IntoResponse, Response};
+use broker::Source;
+use hyper::body::Incoming;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::time::{Instant, sleep, sleep_until};
+use tokio_rustls::server::TlsStream;
+use tokio_util::either::Either;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use tower::ServiceExt;
+use tracing::{debug, warn};
+
+use crate::net::client_stream::ClientStream;
+use crate::net::permits::{Permit, Permits};
+use crate::net::proxies::TrustedProxies;
+use crate::net::tally::Tally;
+use crate::tls::Tls;
+
+/// How long to wait after an error such as too many open files before accepting again.
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_secs(1);
+
+/// How long a connection may take for its last responses after its lifetime. The longest is a stream of
+/// events, which lasts as long as the lifetime.
+const LAST_RESPONSES_TIMEOUT: Duration = Duration::from_secs(240);
+
+/// How long a trusted proxy may keep a connection that it does not use. The proxy must close it first,
+/// because a request that is sent while the server closes it fails. Google's load balancers wait for
+/// 600 s, and others not as long.
+const PROXY_IDLE_TIMEOUT: Duration = Duration::from_secs(620);
+
+/// The bytes that a request is charged, in proportion to its work.
+const REQUEST_BYTES: usize = 1_000;
+
+/// The bytes that a TLS handshake is charged. Those of one source can then take a third of a core if the key is
+/// of RSA, and less with others.
+const HANDSHAKE_BYTES: usize = 5_000;
+
+/// The longest head of a request, in bytes. A longer one is refused.
+const HEAD_BYTES: usize = 16 * 1024;
+
+/// Charges a source some bytes. The error is how long a source that sent too much has to wait.
+pub(crate) type Charge = Box<dyn Fn(Source, usize) -> Result<(), Duration> + Send + Sync>;
+
+/// The services and the limits of the connections to one port.
+pub(crate) struct Port {
+    pub(crate) router: Router,
+    pub(crate) tls: Option<Tls>,
+    pub(crate) permits: Arc<Permits>,
+    /// The limit of one source does not hold for these.
+    pub(crate) proxies: TrustedProxies,
+    /// Each request is charged to its source with this.
+    pub(crate) charge: Charge,
+    /// Responds to the requests of a source that sent too much, in a way that pages of other sites can
+    /// read.
+    pub(crate) refused: Router,
+    /// How long a client may take to send the head of a request, or to begin with it.
+    pub(crate) head_timeout: Duration,
+    /// How long a connection serves requests one after the other.
+    pub(crate) lifetime: Duration,
+    pub(crate) write_timeout: Duration,
+    pub(crate) tally: Arc<Tally>,
+    pub(crate) stop: CancellationToken,
+    /// The tasks of the connections, which the server waits for when it stops.
+    pub(crate) tasks: TaskTracker,
+}
+
+impl Port {
+    /// Serves connections by the router until the server stops.
+    pub(crate) async fn serve(self, listener: TcpListener) {
+        self.serve_with(listener, |port, stream, client, permit| {
+            port.serve_requests(stream, Vec::new(), client, permit)
+        })
+        .await;
+    }
+
+    /// Accepts connections until the server stops. Each is given to `serve`, in a task of its own.
+    pub(crate) async fn serve_with<F: Future<Output = ()> + Send + 'static>(
+        self,
+        listener: TcpListener,
+        serve: impl Fn(Arc<Self>, TcpStream, SocketAddr, Permit) -> F,
+    ) {
+        let port = Arc::new(self);
+        let accepting = async {
+            loop {
+                let (stream, client) = accept(&listener).await;
+                let is_proxy = port.proxies.trusts(client.ip());
+                match port.permits.acquire((!is_proxy).then(|| client.ip().into())) {
+                    Ok(permit) => {
+                        // Signalling messages are small and latency matters more than packet count.
+                        if let Err(error) = stream.set_nodelay(true) {
+                            debug!(%error, "can't disable Nagle's algorithm");
+                        }
+                        port.tasks.spawn(serve(Arc::clone(&port), stream, client, permit));
+                    }
+                    // The connection is closed by dropping it.
+                    Err(refusal) => port.tally.count_refused(refusal),
+                }
+            }
+        };
+        port.stop.run_until_cancelled(accepting).await;
+    }
+
+    /// Serves the requests of a connection by the router. `unread` was read of it before.
+    pub(crate) async fn serve_requests(
+        self: Arc<Self>,
+        stream: TcpStream,
+        unread: Vec<u8>,
+        client: SocketAddr,
+        permit: Permit,
+    ) {
+        let Some(stream) = self.handshake(stream, client).await else { return };
+        let stream = ClientStream::new(unread, stream, self.write_timeout);
+        let permit = Arc::new(permit);
+        let end = Instant::now() + self.lifetime;
+        let answer = service_fn(async |request: Request<Incoming>| {
+            let mut response = self.respond(request.map(Body::new), client, &permit).await;
+            if Instant::now() >= end {
+                // The client learns it before it sends another request, which would be lost. The response to
+                // an upgrade has this header already.
+                let close = HeaderValue::from_static("close");
+                response.headers_mut().entry(header::CONNECTION).or_insert(close);
+            }
+            Ok::<_, Infallible>(response)
+        });
+        let head_timeout = self.head_timeout(client);
+        let connection = http1::Builder::new()
+            .timer(TokioTimer::new())
+            .header_read_timeout(head_timeout)
+            .max_buf_size(HEAD_BYTES)
+            // A client that has closed its side still reads the response (RFC 9112 section 9.6).
+            .half_close(true)
+            .serve_connection(TokioIo::new(stream), answer)
+            .with_upgrades();
+        let mut connection = std::pin::pin!(connection);
+        let ended = tokio::select! {
+            ended = connection.as_mut() => ended,
+            () = self.stop.cancelled() => {
+                connection.as_mut().graceful_shutdown();
+                connection.await
+            }
+            () = sleep_until(end + LAST_RESPONSES_TIMEOUT + head_timeout) => return,
+        };
+        if let Err(error) = ended {
+            debug!(%error, "a connection failed");
+        }
+    }
+
+    /// Accepts TLS, if the server has a certificate; `None` if that fails, or if the client's source has sent
+    /// too much.
+    async fn handshake(
+        &self,
+        stream: TcpStream,
+        client: SocketAddr,
+    ) -> Option<Either<TcpStream, Box<TlsStream<TcpStream>>>> {
+        let Some(tls) = &self.tls else {
+            return Some(Either::Left(stream));
+        };
+        if !self.proxies.trusts(client.ip()) {
+            (self.charge)(client.ip().into(), HANDSHAKE_BYTES).ok()?;
+        }
+        let accepted = self.stop.run_until_cancelled(tls.accept(stream)).await?;
+        let accepted = accepted.inspect_err(|error| debug!(%error, "a TLS handshake failed"));
+        Some(Either::Right(Box::new(accepted.ok()?)))
+    }
+
+    /// The router's response, unless the source of the request has sent too much.
+    async fn respond(
+        &self,
+        mut request: Request<Body>,
+        client: SocketAddr,
+        permit: &Arc<Permit>,
+    ) -> Response {
+        let source = self.proxies.source(client, request.headers());
+        if let Err(wait) = self.charge(source) {
+            return self.refuse(request, wait).await;
+        }
+        if !has_one_host(&request) {
+            let text = "A request of HTTP/1.1 needs exactly one valid `Host` header.\n";
+            return (StatusCode::BAD_REQUEST, text).into_response();
+        }
+        request.extensions_mut().insert(Arc::clone(permit));
+        request.extensions_mut().insert(ConnectInfo(client));
+        request.extensions_mut().insert(source);
+        let Ok(response) = self.router.clone().oneshot(request).await;
+        response
+    }
+
+    /// The last response to a source that has sent too much, and has to wait.
+    pub(crate) async fn refuse(&self, request: Request<Body>, wait: Duration) -> Response {
+        let Ok(mut response) = self.refused.clone().oneshot(request).await;
+        let headers = response.headers_mut();
+        headers.insert(header::RETRY_AFTER, wait.as_secs().saturating_add(1).into());
+        headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
+        response
+    }
+
+    /// Charges a request to its source. The error is how long a source that sent too much has to wait.
+    pub(crate) fn charge(&self, source: Source) -> Result<(), Duration> {
+        (self.charge)(source, REQUEST_BYTES)
+    }
+
+    /// How long the client may take to send the head of a request, or to begin with it.
+    pub(crate) fn head_timeout(&self, client: SocketAddr) -> Duration {
+        if self.proxies.trusts(client.ip()) { PROXY_IDLE_TIMEOUT } else { self.head_timeout }
+    }
+}
+
+/// Whether a request names its host as RFC 9112 section 3.2 demands.
+fn has_one_host(request: &Request<Body>) -> bool {
+    let mut hosts = request.headers().get_all(header::HOST).iter();
+    match (hosts.next(), hosts.next()) {
+        (None, _) => request.version() == Version::HTTP_10,
+        (Some(host), second) => second.is_none() && is_host(host.as_bytes()),
+    }
+}
+
+/// Whether this may be the value of a `Host` header.
+pub(crate) fn is_host(value: &[u8]) -> bool {
+    let is_usual = |byte: &u8| byte.is_ascii_alphanumeric() || b"-.:".contains(byte);
+    value.iter().all(is_usual) || (!value.contains(&b'@') && Authority::try_from(value).is_ok())
+}
+
+/// The next connection and its client's address.
+async fn accept(listener: &TcpListener) -> (TcpStream, SocketAddr) {
+    loop {
+        match listener.accept().await {
+            Ok(accepted) => return accepted,
+            Err(error) if concerns_one_connection(&error) => {}
+            Err(error) => {
+                warn!(%error, "can't accept a connection");
+                sleep(ACCEPT_RETRY_DELAY).await;
+            }
+        }
+    }
+}
+
+/// Whether an error of `accept` concerns the accepted connection only, so that the next one can be
+/// accepted at once.
+fn concerns_one_connection(error: &io::Error) -> bool {
+    use io::ErrorKind::{ConnectionAborted, ConnectionRefused, ConnectionReset};
+    matches!(error.kind(), ConnectionAborted | ConnectionRefused | ConnectionReset)
+}

@@ -1,0 +1,106 @@
+//! The public URL of the game, which the operator may configure. Link previews need it: they accept
+//! only absolute URLs of pictures (<https://ogp.me>), and a server behind a proxy does not know its
+//! own public origin.
+
+use std::fmt::{self, Display, Formatter};
+use std::str::FromStr;
+
+use thiserror::Error;
+
+use crate::http::origins::Origin;
+
+/// How the built page refers to its preview picture.
+const RELATIVE_PREVIEW: &str = r#"content="preview.png""#;
+
+/// The characters that are allowed besides ASCII letters and digits. Other characters of a URL have
+/// no use here or a meaning in HTML.
+const ALLOWED_PUNCTUATION: &str = "-._~:/[]%";
+
+/// The public URL of the folder that contains the page. Parsed from text such as
+/// `https://seesaw.example/games`; a slash is appended if it has none.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PublicUrl(String);
+
+/// Why a text is not a [`PublicUrl`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+#[non_exhaustive]
+pub enum PublicUrlError {
+    /// It does not begin with `https://` or `http://` and a host.
+    #[error("it must begin with https:// or http:// and a host")]
+    NoOrigin,
+    /// It contains this character, which is neither an ASCII letter, a digit, nor one of
+    /// `-._~:/[]%`.
+    #[error("it must not contain {0:?}")]
+    Character(char),
+}
+
+impl FromStr for PublicUrl {
+    type Err = PublicUrlError;
+
+    fn from_str(text: &str) -> Result<Self, PublicUrlError> {
+        let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
+        if host.is_none_or(|host| host.is_empty() || host.starts_with('/')) {
+            return Err(PublicUrlError::NoOrigin);
+        }
+        let invalid =
+            text.chars().find(|&c| !c.is_ascii_alphanumeric() && !ALLOWED_PUNCTUATION.contains(c));
+        match invalid {
+            Some(character) => Err(PublicUrlError::Character(character)),
+            None => Ok(Self(format!("{}/", text.trim_end_matches('/')))),
+        }
+    }
+}
+
+impl Display for PublicUrl {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl PublicUrl {
+    /// The origin of the page, as browsers write it.
+    pub(crate) fn origin(&self) -> Option<Origin> {
+        self.split().0.to_ascii_lowercase().parse().ok()
+    }
+
+    /// The scheme with the host, and the path.
+    pub(crate) fn split(&self) -> (&str, &str) {
+        let path = self.0.match_indices('/').nth(2);
+        self.0.split_at(path.expect("parsing has put a slash behind the host").0)
+    }
+
+    /// The page with the absolute URL of its preview picture.
+    pub(crate) fn with_absolute_preview(&self, page: &str) -> String {
+        page.replace(RELATIVE_PREVIEW, &format!(r#"content="{}preview.png""#, self.0))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_http_urls_without_special_characters_are_accepted() {
+        for text in ["https://seesaw.example", "https://seesaw.example/"] {
+            assert_eq!(text.parse(), Ok(PublicUrl("https://seesaw.example/".into())), "{text}");
+        }
+        assert!("http://[::1]:8080/games/see%20saw".parse::<PublicUrl>().is_ok());
+        for text in ["", "seesaw.example", "ftp://seesaw.example", "https://", "https:///a"] {
+            assert_eq!(text.parse::<PublicUrl>(), Err(PublicUrlError::NoOrigin), "{text}");
+        }
+        for (text, character) in [("http://a/?b", '?'), ("http://a\"><b", '"'), ("http://ä", 'ä')]
+        {
+            assert_eq!(text.parse::<PublicUrl>(), Err(PublicUrlError::Character(character)));
+        }
+    }
+
+    #[test]
+    fn the_preview_is_replaced_exactly_once() {
+        let url: PublicUrl = "https://seesaw.example/games".parse().expect("a public URL");
+        let built = include_str!("../../../../index.html");
+        let page = url.with_absolute_preview(built);
+        let picture = r#"property="og:image" content="https://seesaw.example/games/preview.png""#;
+        assert_eq!(page.matches(picture).count(), 1);
+        assert_eq!(page.len() - built.len(), "https://seesaw.example/games/".len());
+    }
+}

@@ -1,0 +1,163 @@
+//! How this node proves itself to NATS, and which NATS it trusts. Nothing here shows a secret in
+//! debug output or in an error.
+
+use std::path::Path;
+use std::{fmt, io};
+
+use async_nats::{ConnectOptions, ServerAddr};
+use percent_encoding::percent_decode_str;
+use tokio_rustls::rustls::crypto::ring;
+use tokio_rustls::rustls::pki_types::CertificateDer;
+use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+
+use crate::system::text_file;
+
+/// The length of the seed of an nkey, which begins with `SU` if it is a user's.
+const SEED_CHARACTERS: usize = 58;
+
+/// The login at NATS, besides what the servers' addresses contain.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct NatsLogin {
+    /// What proves this node. It takes the place of a login in the addresses.
+    pub secret: Option<NatsSecret>,
+    /// The authorities of NATS's certificate, in place of the system's. With any, TLS is required.
+    pub authorities: Vec<CertificateDer<'static>>,
+}
+
+/// A token, a password, an nkey, or the credentials of a user.
+#[derive(Clone, PartialEq, Eq)]
+pub struct NatsSecret(Kind);
+
+#[derive(Clone, PartialEq, Eq)]
+enum Kind {
+    Token(String),
+    Password {
+        user: String,
+        password: String,
+    },
+    Seed(String),
+    /// A JWT and a seed, in the form of a `.creds` file.
+    Credentials(String),
+}
+
+/// Why a file is no [`NatsSecret`].
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum NatsSecretError {
+    /// The file can't be read as text.
+    #[error("can't read the file: {0}")]
+    File(#[from] io::Error),
+    /// It has no valid seed.
+    #[error("it holds no whole seed of a user's nkey, which has 58 characters and begins with SU")]
+    NoSeed,
+    /// It has no JWT.
+    #[error("it holds no user JWT; for a seed alone use `--nats-nkey`")]
+    NoJwt,
+}
+
+impl NatsSecret {
+    /// A token.
+    #[must_use]
+    pub fn token(token: &str) -> Self {
+        Self(Kind::Token(token.to_owned()))
+    }
+
+    /// Reads the seed of an nkey from a file, which may hold other text too.
+    ///
+    /// # Errors
+    ///
+    /// If the file can't be read, or holds no seed.
+    pub fn read_nkey(file: impl AsRef<Path>) -> Result<Self, NatsSecretError> {
+        Ok(Self(Kind::Seed(seed(&text_file::read(file.as_ref())?)?.to_owned())))
+    }
+
+    /// Reads a credentials file (`.creds`).
+    ///
+    /// # Errors
+    ///
+    /// If the file can't be read, or lacks the JWT or the seed.
+    pub fn read_credentials(file: impl AsRef<Path>) -> Result<Self, NatsSecretError> {
+        let text = text_file::read(file.as_ref())?;
+        let is_jwt = |word: &&str| word.starts_with("eyJ") && word.split('.').count() == 3;
+        let jwt = text.split_whitespace().find(is_jwt).ok_or(NatsSecretError::NoJwt)?;
+        let credentials = credentials(jwt, seed(&text)?);
+        ConnectOptions::with_credentials(&credentials).map_err(|_| NatsSecretError::NoJwt)?;
+        Ok(Self(Kind::Credentials(credentials)))
+    }
+
+    /// The login of an address: a user with a password, or a token alone.
+    pub(crate) fn of(server: &ServerAddr) -> Option<Self> {
+        let decoded = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
+        let user = server.username().map(decoded);
+        Some(Self(match server.password().map(decoded) {
+            Some(password) => Kind::Password { user: user.unwrap_or_default(), password },
+            None => Kind::Token(user?),
+        }))
+    }
+}
+
+impl fmt::Debug for NatsSecret {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str("NatsSecret")
+    }
+}
+
+impl NatsLogin {
+    /// Adds the login to the client's options. All servers get the same, so that none is spoken to
+    /// in the clear if one of them is meant to have TLS.
+    pub(crate) fn apply(&self, options: ConnectOptions, servers: &[ServerAddr]) -> ConnectOptions {
+        let secret = self.secret.clone().or_else(|| servers.iter().find_map(NatsSecret::of));
+        let is_secure = |server: &ServerAddr| match server.scheme() {
+            "tls" => secret.is_some(),
+            scheme => scheme == "wss",
+        };
+        let mut options = options.require_tls(servers.iter().any(is_secure));
+        if !self.authorities.is_empty() {
+            options = options.require_tls(true).tls_client_config(self.tls());
+        }
+        match secret.map(|secret| secret.0) {
+            None => options,
+            Some(Kind::Token(token)) => options.token(token),
+            Some(Kind::Password { user, password }) => options.user_and_password(user, password),
+            Some(Kind::Seed(seed)) => options.nkey(seed),
+            Some(Kind::Credentials(text)) => {
+                options.credentials(&text).expect("they were checked when they were read")
+            }
+        }
+    }
+
+    fn tls(&self) -> ClientConfig {
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(self.authorities.iter().cloned());
+        ClientConfig::builder_with_provider(ring::default_provider().into())
+            .with_safe_default_protocol_versions()
+            .expect("the provider has them")
+            .with_root_certificates(roots)
+            .with_no_client_auth()
+    }
+}
+
+/// The address without its login, as it may be logged.
+pub(crate) fn without_login(server: &ServerAddr) -> ServerAddr {
+    let mut url = server.clone().into_inner();
+    // These fail only for an address without a host, which has no login.
+    let _ = (url.set_password(None), url.set_username(""));
+    ServerAddr::from_url(url).expect("the scheme is the same")
+}
+
+/// The first word of a text that is the seed of a user. The client checks its checksum.
+fn seed(text: &str) -> Result<&str, NatsSecretError> {
+    let is_seed = |word: &&str| {
+        word.len() == SEED_CHARACTERS
+            && word.starts_with("SU")
+            && ConnectOptions::with_credentials(&credentials("a", word)).is_ok()
+    };
+    text.split_whitespace().find(is_seed).ok_or(NatsSecretError::NoSeed)
+}
+
+/// The strict form of a credentials file.
+fn credentials(jwt: &str, seed: &str) -> String {
+    let part = |name, text| format!("-----BEGIN {name}-----\n{text}\n------END {name}------\n");
+    part("NATS USER JWT", jwt) + &part("USER NKEY SEED", seed)
+}

@@ -1,0 +1,10 @@
+//! The signalling server and its relay: the I/O around [`broker`].
+//!
+//! [`routes`] accepts a [`socket`], whose task calls the [`realm`]. The realm answers through the socket's
+//! [`outbox`], and reaches other nodes over the [`bus`].
+
+pub(crate) mod bus;
+mod outbox;
+pub(crate) mod realm;
+pub(crate) mod routes;
+mod socket;

@@ -1,0 +1,247 @@
+//! The realm's other nodes: clients that wait until their id is claimed, and the messages between
+//! nodes. Which node holds which id is decided in [`broker::cluster`]; [`crate::signalling::bus`] carries the
+//! messages.
+
+use std::collections::BTreeMap;
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use broker::cluster::{Cluster, ClusterInput, ClusterOutput, NodeId, NodeMessage, TokenDigest};
+use broker::relay::Parcel;
+use broker::{ConnectParams, ConnectRefusal, Input, PeerId, SocketId, Source};
+use protocol::id::Address;
+use protocol::limits::QUEUED_SIGNALS;
+use protocol::signalling::Envelope;
+use sha2::{Digest, Sha256};
+use tokio::sync::mpsc;
+use tokio::time::Instant;
+
+use super::{RawPayload, Realm, State, expected_bytes};
+
+/// A message of this node, and the node that it is for. `None` stands for all nodes.
+pub(crate) type NodeOutgoing = (Option<NodeId>, NodeMessage<RawPayload>);
+
+/// A frame of the relay, the node that it is for, and when it expires if it does.
+pub(crate) type ParcelOutgoing = (NodeId, Parcel, Option<Instant>);
+
+/// Statistics of the realm's other nodes, for the metrics.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct NodeStatistics {
+    /// Whether the bus between the nodes is connected.
+    pub(crate) connected: bool,
+    /// The other nodes that are heard.
+    pub(crate) nodes: usize,
+    /// The ids that they hold.
+    pub(crate) remote_ids: usize,
+    /// Messages of clients that were sent to other nodes.
+    pub(crate) forwarded: u64,
+    /// Messages of clients that came from other nodes.
+    pub(crate) delivered: u64,
+    /// Messages between nodes that were dropped because too many waited for the bus.
+    pub(crate) dropped: u64,
+}
+
+/// A node among others.
+#[derive(Debug)]
+pub(super) struct Nodes {
+    cluster: Cluster<RawPayload>,
+    claiming: BTreeMap<SocketId, Claiming>,
+    outgoing: mpsc::Sender<NodeOutgoing>,
+    /// Apart from the other messages, so that the relay can't crowd them out.
+    parcels: mpsc::Sender<ParcelOutgoing>,
+    statistics: NodeStatistics,
+}
+
+/// A client whose id is being claimed.
+#[derive(Debug)]
+struct Claiming {
+    source: Source,
+    params: ConnectParams,
+    /// The messages that it sent already, with their lengths; at most [`QUEUED_SIGNALS`] messages.
+    early: Vec<(Envelope<RawPayload>, usize)>,
+}
+
+impl Realm {
+    /// Makes the realm a node among others. Messages for them go to `outgoing`, and frames to `parcels`.
+    pub(crate) fn join(
+        &self,
+        cluster: Cluster<RawPayload>,
+        outgoing: mpsc::Sender<NodeOutgoing>,
+        parcels: mpsc::Sender<ParcelOutgoing>,
+    ) {
+        let (claiming, statistics) = (BTreeMap::new(), NodeStatistics::default());
+        self.lock().nodes = Some(Nodes { cluster, claiming, outgoing, parcels, statistics });
+    }
+
+    /// The bus between the nodes is connected, or it is lost.
+    pub(crate) fn set_connected(&self, connected: bool) {
+        let input = if connected { ClusterInput::Connected } else { ClusterInput::Disconnected };
+        self.lock().cluster_input(input);
+    }
+
+    /// A message of another node arrived.
+    pub(crate) fn received_from(&self, from: NodeId, message: NodeMessage<RawPayload>) {
+        self.lock().cluster_input(ClusterInput::Received { from, message });
+    }
+
+    /// Statistics of the realm's other nodes; `None` if it is the only one.
+    pub(crate) fn node_statistics(&self) -> Option<NodeStatistics> {
+        let state = self.lock();
+        let nodes = state.nodes.as_ref()?;
+        Some(NodeStatistics {
+            connected: nodes.cluster.is_connected(),
+            nodes: nodes.cluster.nodes(),
+            remote_ids: nodes.cluster.remote_ids(),
+            ..nodes.statistics
+        })
+    }
+}
+
+impl State {
+    /// Connects a client, at once or when its id is claimed.
+    pub(super) fn connect(&mut self, socket: SocketId, source: Source, params: ConnectParams) {
+        // A client that has timed out does not hold its id any more.
+        self.input(Input::Tick);
+        let id = self.broker.id_to_claim(&params);
+        let (Some(nodes), Some(id)) = (&mut self.nodes, id) else {
+            return self.input(Input::Connected { socket, source, params });
+        };
+        let token = digest(&params.token);
+        nodes.claiming.insert(socket, Claiming { source, params, early: Vec::new() });
+        let unix_micros =
+            SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_micros();
+        let unix_micros = u64::try_from(unix_micros).unwrap_or(u64::MAX);
+        self.cluster_input(ClusterInput::Claim { socket, id, token, unix_micros });
+    }
+
+    /// Handles a message of a client, or keeps it until the client's id is claimed.
+    pub(super) fn receive(
+        &mut self,
+        socket: SocketId,
+        message: Envelope<RawPayload>,
+        bytes: usize,
+    ) {
+        let claiming = self.nodes.as_mut().and_then(|nodes| nodes.claiming.get_mut(&socket));
+        match claiming {
+            Some(claiming) if claiming.early.len() < QUEUED_SIGNALS => {
+                claiming.early.push((message, bytes));
+            }
+            Some(_) => {}
+            None => self.input(Input::Received { socket, message, bytes }),
+        }
+    }
+
+    /// A socket is closed, whose client may be waiting for its id.
+    pub(super) fn forget_claim(&mut self, socket: SocketId) {
+        if let Some(nodes) = &mut self.nodes
+            && nodes.claiming.remove(&socket).is_some()
+        {
+            self.cluster_input(ClusterInput::Closed { socket });
+        }
+    }
+
+    /// Time has passed.
+    pub(super) fn tick(&mut self) {
+        self.input(Input::Tick);
+        self.cluster_input(ClusterInput::Tick);
+    }
+
+    /// An id of this node is free.
+    pub(super) fn release(&mut self, id: PeerId) {
+        self.cluster_input(ClusterInput::Release { id });
+    }
+
+    /// Passes a message on to the node of its destination.
+    pub(super) fn forward(&mut self, message: Envelope<RawPayload>, source: Option<Source>) {
+        if let Some(nodes) = &mut self.nodes {
+            nodes.statistics.forwarded += 1;
+        }
+        self.cluster_input(ClusterInput::Forward { message, source });
+    }
+
+    /// Passes a frame on to the node of its destination. Returns whether there was room for it, or `None` if no such
+    /// node is reached.
+    pub(super) fn forward_parcel(
+        &self,
+        parcel: Parcel,
+        expires_at: Option<Instant>,
+    ) -> Option<bool> {
+        let nodes = self.nodes.as_ref().filter(|nodes| nodes.cluster.is_connected())?;
+        let id = Address::Player { game: parcel.game, player: parcel.to }.to_peer_id();
+        Some(nodes.parcels.try_send((nodes.cluster.node_of(&id)?, parcel, expires_at)).is_ok())
+    }
+
+    /// Says goodbye to the other nodes. After the message the channel to them is closed.
+    pub(super) fn leave_nodes(&mut self) {
+        self.cluster_input(ClusterInput::Stop);
+        self.nodes = None;
+    }
+
+    /// Handles one input and carries out all commands that result.
+    fn cluster_input(&mut self, input: ClusterInput<RawPayload>) {
+        let Some(nodes) = &mut self.nodes else {
+            return;
+        };
+        nodes.cluster.handle_input(self.now, input);
+        while let Some(output) = self.nodes.as_mut().and_then(|nodes| nodes.cluster.poll_output()) {
+            self.carry_out(output);
+        }
+    }
+
+    fn carry_out(&mut self, output: ClusterOutput<RawPayload>) {
+        match output {
+            ClusterOutput::Broadcast(message) => self.send_out((None, message)),
+            ClusterOutput::Send { to, message } => self.send_out((Some(to), message)),
+            ClusterOutput::Admit { socket } => self.admit(socket),
+            ClusterOutput::Refuse { socket } => {
+                if let Some(nodes) = &mut self.nodes {
+                    nodes.claiming.remove(&socket);
+                }
+                self.refuse(socket, ConnectRefusal::IdTaken);
+            }
+            ClusterOutput::Evict { id, same_client } => {
+                self.input(Input::Evicted { id, same_client });
+            }
+            ClusterOutput::Appeared { id } => self.input(Input::Appeared { id }),
+            ClusterOutput::Vanished { id } => self.input(Input::Vanished { id }),
+            ClusterOutput::Deliver { message, source } => {
+                if let Some(nodes) = &mut self.nodes {
+                    nodes.statistics.delivered += 1;
+                }
+                let bytes = expected_bytes(&message);
+                self.input(Input::Forwarded { message, source, bytes });
+            }
+        }
+    }
+
+    /// Registers a client whose id is claimed. The broker may still refuse it, for another reason.
+    fn admit(&mut self, socket: SocketId) {
+        let claiming = self.nodes.as_mut().and_then(|nodes| nodes.claiming.remove(&socket));
+        let Some(Claiming { source, params, early }) = claiming else {
+            return;
+        };
+        let id = PeerId::new(&params.id);
+        self.input(Input::Connected { socket, source, params });
+        match id {
+            Some(id) if self.broker.socket_of(id.as_str()) != Some(socket) => self.release(id),
+            _ => {}
+        }
+        for (message, bytes) in early {
+            self.input(Input::Received { socket, message, bytes });
+        }
+    }
+
+    fn send_out(&mut self, message: NodeOutgoing) {
+        if let Some(nodes) = &mut self.nodes
+            && nodes.cluster.is_connected()
+            && nodes.outgoing.try_send(message).is_err()
+        {
+            nodes.statistics.dropped += 1;
+        }
+    }
+}
+
+/// Other nodes see this instead of the token.
+fn digest(token: &str) -> TokenDigest {
+    let hash = Sha256::digest(token);
+    TokenDigest(*hash.first_chunk().expect("a SHA-256 has 32 bytes"))
+}

@@ -1,0 +1,138 @@
+//! The realm's relay: it carries out what [`broker::relay`] decides, and counts it for the metrics.
+
+use std::time::Duration;
+
+use broker::relay::{Parcel, Relay, RelayConfig, Verdict};
+use broker::{Input, SocketId};
+use protocol::relay::Frame;
+use tokio::time::Instant;
+
+use super::{Realm, State};
+use crate::http::websocket::{CloseFrame, Outgoing};
+
+/// How long a live frame may wait for its socket, or for the bus between the nodes. The next press has newer counts.
+const LIVE_LIFETIME: Duration = Duration::from_millis(250);
+
+/// What the relay has done since the server started.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct RelayStatistics {
+    /// Pairs of players that have exchanged frames lately.
+    pub(crate) links: usize,
+    /// Frames that were queued for a socket of this node.
+    pub(crate) frames: u64,
+    /// Their bytes.
+    pub(crate) bytes: u64,
+    /// Live frames beyond their sender's limits.
+    pub(crate) over_limit: u64,
+    /// Frames whose destination was not there.
+    pub(crate) absent: u64,
+    /// Frames that found no room, and live ones that waited too long.
+    pub(crate) late: u64,
+}
+
+/// The relay of a realm that has one.
+#[derive(Debug)]
+pub(super) struct Relaying {
+    pub(super) relay: Relay,
+    statistics: RelayStatistics,
+}
+
+impl Realm {
+    /// The same realm with a relay, if there is a configuration.
+    pub(crate) fn with_relay(self, config: Option<RelayConfig>) -> Self {
+        let statistics = RelayStatistics::default();
+        self.lock().relaying = config.map(|it| Relaying { relay: Relay::new(it), statistics });
+        self
+    }
+
+    /// Takes a message that arrived on a socket, if it is meant for the relay. Returns whether it is. The error is the
+    /// frame with which the socket is to be closed.
+    pub(crate) fn relay(&self, socket: SocketId, message: &[u8]) -> Result<bool, CloseFrame> {
+        if Frame::is_meant(message) { self.lock().relay(socket, message) } else { Ok(false) }
+    }
+
+    /// A frame of another node's client arrived.
+    pub(crate) fn received_parcel(&self, parcel: &Parcel) {
+        let mut state = self.lock();
+        if !state.deliver(parcel) {
+            state.count(|statistics| &mut statistics.absent);
+        }
+    }
+
+    /// Counts a live frame that waited too long for the bus between the nodes.
+    pub(crate) fn count_late_parcel(&self) {
+        self.lock().count(|statistics| &mut statistics.late);
+    }
+
+    /// `None` if the realm has no relay.
+    pub(crate) fn relay_statistics(&self) -> Option<RelayStatistics> {
+        let state = self.lock();
+        let Relaying { relay, statistics } = state.relaying.as_ref()?;
+        let late = statistics.late + self.unwritten.expired();
+        Some(RelayStatistics { links: relay.links(), late, ..*statistics })
+    }
+}
+
+impl State {
+    fn relay(&mut self, socket: SocketId, message: &[u8]) -> Result<bool, CloseFrame> {
+        let Some(Relaying { relay, .. }) = &mut self.relaying else { return Ok(false) };
+        let Some(source) = relay.source(socket) else { return Ok(false) };
+        let (verdict, paid_at) = relay.receive(self.now, socket, message);
+        let outbox = self.outboxes.get(&socket);
+        if let Some(outbox) = outbox.filter(|_| paid_at > self.now) {
+            outbox.pause(paid_at);
+        }
+        match (verdict, outbox) {
+            (Verdict::Echo, Some(outbox)) => {
+                // A client whose outbox is full learns the same from the missing answer.
+                let _ = outbox.send(Outgoing::binary(message), source, self.outbox_bytes);
+            }
+            (Verdict::Pass(parcel), _) => self.pass(parcel),
+            (Verdict::OverLimit, _) => self.count(|statistics| &mut statistics.over_limit),
+            (Verdict::Echo | Verdict::Unregistered, _) => {
+                self.input(Input::Frame { socket, bytes: message.len() });
+            }
+            (Verdict::Invalid, _) => return Err(CloseFrame::new(1003, "not a frame of the relay")),
+        }
+        Ok(true)
+    }
+
+    fn pass(&mut self, parcel: Parcel) {
+        if self.deliver(&parcel) {
+            return;
+        }
+        let expires_at = expiry(&parcel);
+        match self.forward_parcel(parcel, expires_at) {
+            Some(true) => {}
+            Some(false) => self.count(|statistics| &mut statistics.late),
+            None => self.count(|statistics| &mut statistics.absent),
+        }
+    }
+
+    /// Returns whether the destination is at this node.
+    fn deliver(&mut self, parcel: &Parcel) -> bool {
+        let Some(Relaying { relay, statistics }) = &mut self.relaying else { return false };
+        let socket = relay.deliver(self.now, parcel);
+        let Some(outbox) = socket.and_then(|socket| self.outboxes.get(&socket)) else {
+            return false;
+        };
+        let frame = Outgoing::binary(&parcel.frame);
+        if outbox.send_until(frame, expiry(parcel), parcel.source, self.outbox_bytes).is_ok() {
+            statistics.frames += 1;
+            statistics.bytes += parcel.frame.len() as u64;
+        } else {
+            statistics.late += 1;
+        }
+        true
+    }
+
+    fn count(&mut self, which: fn(&mut RelayStatistics) -> &mut u64) {
+        if let Some(relaying) = &mut self.relaying {
+            *which(&mut relaying.statistics) += 1;
+        }
+    }
+}
+
+fn expiry(parcel: &Parcel) -> Option<Instant> {
+    parcel.is_live().then(|| Instant::now() + LIVE_LIFETIME)
+}

@@ -1,0 +1,66 @@
+//! The content security policy of the app's pages ([CSP level 3](https://www.w3.org/TR/CSP3/)).
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use sha2::{Digest, Sha256};
+
+use crate::site::signalling_url::origin_in_page;
+
+/// The value of the `Content-Security-Policy` header for a page with this HTML.
+///
+/// It allows scripts from this server, WebAssembly, and the inline scripts of the page itself,
+/// which are listed by hash: trunk starts the app with one. Inline styles are allowed because Yew
+/// sets `style` attributes, and workers from blobs because the app's timer worker is one. The page
+/// may connect to its own origin, and to the signalling server that it names.
+pub(crate) fn policy(html: &str) -> String {
+    let hashes: String = inline_scripts(html)
+        .map(|script| format!(" 'sha256-{}'", STANDARD.encode(Sha256::digest(script))))
+        .collect();
+    let signalling = origin_in_page(html).map(|origin| format!(" {origin}")).unwrap_or_default();
+    format!(
+        "default-src 'self'; \
+         script-src 'self' 'wasm-unsafe-eval'{hashes}; \
+         style-src 'self' 'unsafe-inline'; \
+         img-src 'self' data: blob:; \
+         connect-src 'self'{signalling}; \
+         worker-src 'self' blob:; \
+         object-src 'none'; \
+         base-uri 'self'; \
+         form-action 'none'; \
+         frame-ancestors 'none'"
+    )
+}
+
+/// The texts of the page's inline scripts. The page comes from our own build, so its tags have the
+/// form in which trunk writes them: lower case, and without a `>` in an attribute.
+fn inline_scripts(html: &str) -> impl Iterator<Item = &str> {
+    html.split("<script").skip(1).filter_map(|rest| {
+        let (attributes, rest) = rest.split_once('>')?;
+        let (script, _) = rest.split_once("</script>")?;
+        (!attributes.contains(" src=")).then_some(script)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_inline_scripts_are_listed_by_hash() {
+        let html = r#"<head><script src="/a.js"></script>
+            <script type="module" nonce="x">alert(1)</script><style>p{}</style></head>"#;
+        assert_eq!(inline_scripts(html).collect::<Vec<_>>(), ["alert(1)"]);
+        // printf 'alert(1)' | openssl dgst -sha256 -binary | base64
+        let hash = "'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='";
+        assert!(policy(html).contains(&format!("script-src 'self' 'wasm-unsafe-eval' {hash};")));
+        assert!(policy("<p>").contains("script-src 'self' 'wasm-unsafe-eval';"));
+    }
+
+    #[test]
+    fn the_signalling_server_that_the_page_names_may_be_reached() {
+        let page = |address| format!(r#"<meta name="seesaw-signalling" content="{address}">"#);
+        let elsewhere = policy(&page("https://peers.example/peerjs?key=peerjs"));
+        assert!(elsewhere.contains("connect-src 'self' wss://peers.example;"), "{elsewhere}");
+        assert!(policy(&page("peerjs?key=peerjs")).contains("connect-src 'self';"));
+    }
+}

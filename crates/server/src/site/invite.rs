@@ -1,0 +1,104 @@
+//! `/invite.json`: the origins at which other machines reach this server. A page that was opened at
+//! `localhost` needs them to show a link that works on other machines.
+//!
+//! With a public URL, such as that of a tunnel, the answer is that one. The addresses on the local network are
+//! private. The server tells them only if the operator asked for it (`--lan`), and then only to pages on this
+//! machine. Pages elsewhere already know an address that works. Without the option nobody gets
+//! them: a proxy on this machine has a loopback address, may name a loopback host, and need not
+//! leave any mark in the request, so a request does not show that it came through one.
+
+use std::net::{IpAddr, SocketAddr};
+
+use axum::extract::{ConnectInfo, State};
+use axum::http::{HeaderMap, header};
+use axum::response::{IntoResponse, Response};
+use serde_json::json;
+
+use crate::http::base_path::BasePath;
+use crate::http::public_url::PublicUrl;
+use crate::net::addresses;
+use crate::net::proxies::is_proxied;
+
+/// The facts about the server that the handler needs.
+#[derive(Clone, Debug)]
+pub(crate) struct Invitation {
+    /// What the page puts before its own path to get the public URL.
+    public: Option<String>,
+    /// Whether the origins on the local network may be told at all.
+    lan: bool,
+    /// `http` or `https`.
+    scheme: &'static str,
+    /// The socket address that the server listens on.
+    listening: SocketAddr,
+}
+
+impl Invitation {
+    pub(crate) fn new(
+        public_url: Option<&PublicUrl>,
+        path: &BasePath,
+        lan: bool,
+        scheme: &'static str,
+        listening: SocketAddr,
+    ) -> Self {
+        let public = public_url.map(ToString::to_string);
+        let public = public.and_then(|url| url.strip_suffix(path.as_str()).map(Into::into));
+        Self { public, lan, scheme, listening }
+    }
+}
+
+/// Responds with the origins that the client may know. The most likely one comes first.
+pub(crate) async fn serve(
+    State(Invitation { public, lan, scheme, listening }): State<Invitation>,
+    ConnectInfo(client): ConnectInfo<SocketAddr>,
+    headers: HeaderMap,
+) -> Response {
+    let host = headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
+    let tell = lan && !is_proxied(&headers) && is_this_machine(client.ip(), host);
+    let origins = match public {
+        Some(public) => vec![public],
+        None if tell => addresses::lan_origins(scheme, listening),
+        None => Vec::new(),
+    };
+    let headers = [(header::CONTENT_TYPE, "application/json"), (header::CACHE_CONTROL, "no-store")];
+    (headers, json!({ "origins": origins }).to_string()).into_response()
+}
+
+/// Whether a request comes from a page that was opened on this machine, under a loopback name. The
+/// client's address alone is not enough: a proxy on this machine has a loopback address too, and
+/// another site may let its host name resolve to this machine (DNS rebinding).
+fn is_this_machine(client: IpAddr, host: &str) -> bool {
+    let name = match host.rsplit_once(':') {
+        Some((name, port)) if !port.ends_with(']') => name,
+        _ => host,
+    };
+    // A dual-stack socket reports IPv4 addresses as IPv4-mapped IPv6 addresses.
+    client.to_canonical().is_loopback() && is_loopback_name(name)
+}
+
+fn is_loopback_name(name: &str) -> bool {
+    let bare = name.strip_prefix('[').and_then(|name| name.strip_suffix(']')).unwrap_or(name);
+    name == "localhost"
+        || name.ends_with(".localhost")
+        || bare.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_loopback_clients_with_a_loopback_host_are_this_machine() {
+        let ip = |text: &str| text.parse::<IpAddr>().expect("an address");
+        let own =
+            ["localhost:8080", "localhost", "127.0.0.1:80", "[::1]:80", "[::1]", "a.localhost"];
+        for host in own {
+            for client in ["127.0.0.1", "::1", "::ffff:127.0.0.1"] {
+                assert!(is_this_machine(ip(client), host), "{client} {host}");
+            }
+            assert!(!is_this_machine(ip("192.168.1.7"), host), "{host}");
+        }
+        for host in ["seesaw.example", "192.168.1.20:8080", "localhost.example:80", ""] {
+            assert!(!is_this_machine(ip("127.0.0.1"), host), "{host}");
+        }
+    }
+}

@@ -1,0 +1,258 @@
+//! TLS with the certificate of the operator, or with one that the server signs itself.
+//!
+//! Browsers give a page its full powers (a secure context) only over TLS or at `localhost`. A
+//! certificate of its own therefore lets phones on a local network use a server there, after its
+//! owner has accepted the certificate once.
+
+pub(crate) mod pem_file;
+
+use std::io;
+use std::net::IpAddr;
+use std::path::Path;
+use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
+
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+use tokio_rustls::TlsAcceptor;
+use tokio_rustls::rustls::crypto::ring;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::rustls::server::{ClientHello, ResolvesServerCert};
+use tokio_rustls::rustls::sign::CertifiedKey;
+use tokio_rustls::rustls::{self, ServerConfig};
+use tokio_rustls::server::TlsStream;
+
+use self::pem_file::load;
+pub use self::pem_file::{CertificateError, CertificateFiles, PemFault};
+
+/// How long a client may take for the TLS handshake.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Where the certificate comes from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CertificateSource {
+    /// From files of the operator.
+    Files(CertificateFiles),
+    /// Made and signed by the server. The files, if they are given, keep it, so that its users need
+    /// not accept another one after each start.
+    SelfSigned(Option<CertificateFiles>),
+}
+
+/// Accepts TLS connections. Clones share the certificate.
+#[derive(Clone)]
+pub(crate) struct Tls {
+    acceptor: TlsAcceptor,
+    certificate: Arc<Certificate>,
+}
+
+/// The certificate for new connections. A reload replaces it; connections that are open keep theirs.
+#[derive(Debug)]
+struct Certificate {
+    /// `None` if it comes from an authority.
+    source: Option<CertificateSource>,
+    current: RwLock<Option<Arc<CertifiedKey>>>,
+}
+
+impl ResolvesServerCert for Certificate {
+    fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
+        self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+impl Tls {
+    /// Loads or makes the certificate. A certificate that is made names `addresses` and
+    /// `localhost`.
+    pub(crate) fn new(
+        source: CertificateSource,
+        addresses: &[IpAddr],
+    ) -> Result<Self, CertificateError> {
+        if let CertificateSource::SelfSigned(Some(files)) = &source
+            && !files.certificate.exists()
+            && !files.key.exists()
+        {
+            let (certificate, key) = self_sign(addresses)?;
+            write(&files.key, &key)?;
+            if let Err(error) = write(&files.certificate, &certificate) {
+                // A key alone would be taken for the operator's.
+                let _ = std::fs::remove_file(&files.key);
+                return Err(error);
+            }
+        }
+        let current = match &source {
+            CertificateSource::Files(files) | CertificateSource::SelfSigned(Some(files)) => {
+                load(files)?
+            }
+            CertificateSource::SelfSigned(None) => {
+                let (certificate, key) = self_sign(addresses)?;
+                parse(&certificate, &key)?
+            }
+        };
+        let current = RwLock::new(Some(Arc::new(current)));
+        Ok(Self::serving(Certificate { source: Some(source), current })?)
+    }
+
+    /// Handshakes fail until [`Tls::set_certificate`].
+    pub(crate) fn without_certificate() -> Result<Self, rustls::Error> {
+        Self::serving(Certificate { source: None, current: RwLock::default() })
+    }
+
+    /// Serves new connections with this certificate.
+    pub(crate) fn set_certificate(&self, certificate: CertifiedKey) {
+        let certificate = Some(Arc::new(certificate));
+        *self.certificate.current.write().unwrap_or_else(PoisonError::into_inner) = certificate;
+    }
+
+    pub(crate) fn has_certificate(&self) -> bool {
+        self.certificate.current.read().unwrap_or_else(PoisonError::into_inner).is_some()
+    }
+
+    fn serving(certificate: Certificate) -> Result<Self, rustls::Error> {
+        let certificate = Arc::new(certificate);
+        let mut config = ServerConfig::builder_with_provider(ring::default_provider().into())
+            .with_safe_default_protocol_versions()?
+            .with_no_client_auth()
+            .with_cert_resolver(Arc::<Certificate>::clone(&certificate));
+        config.alpn_protocols = vec![b"http/1.1".to_vec()];
+        Ok(Self { acceptor: TlsAcceptor::from(Arc::new(config)), certificate })
+    }
+
+    /// Reads the certificate's files again. Returns whether there are any. After an error the present certificate
+    /// stays in use.
+    pub(crate) fn reload(&self) -> Result<bool, CertificateError> {
+        let Some(CertificateSource::Files(files) | CertificateSource::SelfSigned(Some(files))) =
+            &self.certificate.source
+        else {
+            return Ok(false);
+        };
+        self.set_certificate(load(files)?);
+        Ok(true)
+    }
+
+    /// Performs the handshake on a new connection. A browser that speaks plain HTTP is led to the same address
+    /// with TLS, and the connection ends: browsers do so when somebody types an address without a scheme.
+    pub(crate) async fn accept(&self, mut stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
+        let accepted = async {
+            let mut first = [0];
+            stream.peek(&mut first).await?;
+            // A TLS connection begins with a control character, and a method of HTTP with a letter.
+            if first[0].is_ascii_uppercase() {
+                lead_to_tls(&mut stream).await?;
+                return Err(io::ErrorKind::InvalidData.into());
+            }
+            self.acceptor.accept(stream).await
+        };
+        timeout(HANDSHAKE_TIMEOUT, accepted).await?
+    }
+}
+
+/// Answers a request over plain HTTP with a page that loads itself over TLS.
+async fn lead_to_tls(stream: &mut TcpStream) -> io::Result<()> {
+    // A connection that is closed with unread bytes may lose the response.
+    let mut request = [0; 4_096];
+    let _ = stream.read(&mut request).await?;
+    let page = "<script>location.protocol = \"https:\"</script>This server needs https.";
+    let head = "HTTP/1.1 400 Bad Request\r\nContent-Type: text/html\r\nConnection: close\r\n";
+    let response = format!("{head}Content-Length: {}\r\n\r\n{page}", page.len());
+    stream.write_all(response.as_bytes()).await?;
+    stream.shutdown().await
+}
+
+fn parse(certificate: &str, key: &str) -> Result<CertifiedKey, CertificateError> {
+    let made = "the PEM was made here";
+    let chain = vec![CertificateDer::from_pem_slice(certificate.as_bytes()).expect(made)];
+    let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).expect(made);
+    Ok(CertifiedKey::from_der(chain, key, &ring::default_provider())?)
+}
+
+/// A new certificate and its key, in PEM.
+fn self_sign(addresses: &[IpAddr]) -> Result<(String, String), rcgen::Error> {
+    let names: Vec<_> = std::iter::once("localhost".to_owned())
+        .chain(addresses.iter().map(ToString::to_string))
+        .collect();
+    let mut params = rcgen::CertificateParams::new(names)?;
+    params.distinguished_name.push(rcgen::DnType::CommonName, "Seesaw");
+    // Safari refuses certificates that are valid for more than 825 days, or that do not name this purpose.
+    params.extended_key_usages = vec![rcgen::ExtendedKeyUsagePurpose::ServerAuth];
+    let now = std::time::SystemTime::now();
+    // A phone's clock may be behind.
+    params.not_before = (now - Duration::from_secs(86_400)).into();
+    params.not_after = (now + Duration::from_secs(800 * 86_400)).into();
+    let key = rcgen::KeyPair::generate()?;
+    Ok((params.self_signed(&key)?.pem(), key.serialize_pem()))
+}
+
+/// Writes a file that only its owner may read.
+fn write(path: &Path, text: &str) -> Result<(), CertificateError> {
+    let mut options = std::fs::OpenOptions::new();
+    options.write(true).create(true).truncate(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    let written =
+        options.open(path).and_then(|mut file| io::Write::write_all(&mut file, text.as_bytes()));
+    written.map_err(|source| CertificateError::Write { path: path.to_owned(), source })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn files(folder: &Path) -> CertificateFiles {
+        CertificateFiles { certificate: folder.join("cert.pem"), key: folder.join("key.pem") }
+    }
+
+    fn certificate(tls: &Tls) -> Vec<u8> {
+        let current = tls.certificate.current.read().expect("no test panics with the lock");
+        current.as_ref().expect("it has one").cert[0].to_vec()
+    }
+
+    #[test]
+    fn a_certificate_of_its_own_is_kept_in_the_files() {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let source = CertificateSource::SelfSigned(Some(files(folder.path())));
+        let first = Tls::new(source.clone(), &[]).expect("the certificate is made");
+        let second = Tls::new(source, &[]).expect("the certificate is read");
+        assert_eq!(certificate(&first), certificate(&second));
+        let unkept = Tls::new(CertificateSource::SelfSigned(None), &[]).expect("it is made");
+        assert_ne!(certificate(&first), certificate(&unkept));
+    }
+
+    #[test]
+    fn a_key_whose_certificate_is_missing_is_not_replaced() {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let files = files(folder.path());
+        std::fs::write(&files.key, "the operator's").expect("the folder is writable");
+        let error = Tls::new(CertificateSource::SelfSigned(Some(files.clone())), &[]);
+        assert!(matches!(error, Err(CertificateError::Read { .. })));
+        assert_eq!(std::fs::read(&files.key).expect("it is there"), b"the operator's");
+    }
+
+    #[test]
+    fn a_reload_takes_the_new_files_and_keeps_the_old_certificate_if_they_are_bad() {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let files = files(folder.path());
+        let write_new = || {
+            let (certificate, key) = self_sign(&[]).expect("a certificate");
+            write(&files.certificate, &certificate).expect("the folder is writable");
+            write(&files.key, &key).expect("the folder is writable");
+        };
+        write_new();
+        let tls = Tls::new(CertificateSource::Files(files.clone()), &[]).expect("it is read");
+        let first = certificate(&tls);
+
+        write_new();
+        tls.reload().expect("the files are good");
+        let second = certificate(&tls);
+        assert_ne!(first, second);
+
+        let (_, other_key) = self_sign(&[]).expect("a certificate");
+        write(&files.key, &other_key).expect("the folder is writable");
+        assert!(matches!(tls.reload(), Err(CertificateError::Unusable(_))));
+        std::fs::write(&files.certificate, "nothing").expect("the folder is writable");
+        assert!(matches!(tls.reload(), Err(CertificateError::Empty { .. })));
+        std::fs::remove_file(&files.certificate).expect("the folder is writable");
+        assert!(matches!(tls.reload(), Err(CertificateError::Read { .. })));
+        assert_eq!(certificate(&tls), second);
+    }
+}
