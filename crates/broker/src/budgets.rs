@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 
 use protocol::time::Instant;
 
-use crate::config::Rate;
 use crate::limits;
-use crate::rate_limiter::RateLimiter;
+use crate::rate_limiter::{Rate, RateLimiter};
 
 /// A token bucket for each key, all with one [`Rate`].
 #[derive(Debug)]

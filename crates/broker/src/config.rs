@@ -6,6 +6,7 @@ use protocol::limits::QUEUED_SIGNALS;
 use protocol::signalling;
 
 use crate::limits;
+use crate::rate_limiter::Rate;
 
 /// The broker's limits and timeouts. The defaults are the constants of [`limits`], which document
 /// the reason for each value; tests and the simulation use smaller ones.
@@ -63,15 +64,6 @@ impl Default for Config {
             },
         }
     }
-}
-
-/// The capacity and the refill rate of a token bucket.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Rate {
-    /// How many bytes may be sent at once.
-    pub burst_bytes: usize,
-    /// How many bytes a second may be sent beyond the burst. Zero counts as one.
-    pub bytes_per_second: usize,
 }
 
 /// How many bytes a message counts against the limits: its length on the wire plus

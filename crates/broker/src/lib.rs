@@ -79,9 +79,10 @@ mod shares;
 
 pub use broker::Broker;
 pub use budgets::Budgets;
-pub use config::{Config, Rate, admits_share, charged_bytes};
+pub use config::{Config, admits_share, charged_bytes};
 pub use ids::{PeerId, SocketId, Source};
 pub use io::{
     CloseReason, Command, ConnectParams, ConnectRefusal, DeliveryFailure, Event, Input, Output,
 };
+pub use rate_limiter::Rate;
 pub use shares::Shares;

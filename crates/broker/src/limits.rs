@@ -3,7 +3,7 @@
 
 use core::time::Duration;
 
-use crate::config::Rate;
+use crate::rate_limiter::Rate;
 
 /// The longest peer id, in bytes; PeerJS's own are 36. Applications on PeerJS choose longer ones, of
 /// a name and a hash for example.

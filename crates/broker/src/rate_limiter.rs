@@ -9,7 +9,14 @@ use core::time::Duration;
 
 use protocol::time::Instant;
 
-use crate::config::Rate;
+/// The capacity and the refill rate of a token bucket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Rate {
+    /// How many bytes may be sent at once.
+    pub burst_bytes: usize,
+    /// How many bytes a second may be sent beyond the burst. Zero counts as one.
+    pub bytes_per_second: usize,
+}
 
 /// A token bucket, with the capacity and the refill rate of a [`Rate`].
 #[derive(Clone, Copy, Debug)]

@@ -15,10 +15,10 @@ use protocol::time::Instant;
 use serde::{Deserialize, Serialize};
 
 use crate::budgets::Budgets;
-use crate::config::Rate;
 use crate::ids::{PeerId, SocketId, Source};
 use crate::io::Event;
 use crate::limits;
+use crate::rate_limiter::Rate;
 
 /// A link counts for this long after its last frame. An idle one has a ping every four seconds.
 const LINK_LIFETIME: Duration = Duration::from_secs(10);

@@ -8,6 +8,7 @@ use redb::{
 
 use crate::error::StoreError;
 use crate::log::{self, Hash, Logged};
+use crate::pair::Pair;
 
 /// The version of the database's tables. A database without a version has the first.
 const VERSION: u8 = 1;
@@ -24,9 +25,6 @@ const LOG: TableDefinition<(), Hash> = TableDefinition::new("log");
 /// The seal of the log that the database needs, under the start for which it does. A program that
 /// does not know this table changes the start, and so makes the row void.
 const NEEDS: TableDefinition<Hash, Hash> = TableDefinition::new("needs");
-
-/// A key and its value.
-pub type Pair = (Vec<u8>, Vec<u8>);
 
 /// The rows of a database with its log.
 pub(crate) struct Content {

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use crate::content::Pair;
+use crate::pair::Pair;
 
 /// Why a store can't be used. The texts are for the operator.
 #[derive(Debug, thiserror::Error)]

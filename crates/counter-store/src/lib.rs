@@ -33,15 +33,16 @@ mod disk;
 mod error;
 mod files;
 mod log;
+mod pair;
 mod snapshot;
 mod store;
 
-pub use content::Pair;
 pub use disk::{Disk, DiskFile, Trouble};
 pub use error::StoreError;
 pub use files::{Files, Part};
 pub use log::LOG_BYTES;
 #[doc(hidden)]
 pub use log::check_damaged_log;
+pub use pair::Pair;
 pub use snapshot::{may_lack_log, read};
 pub use store::Store;

@@ -8,9 +8,10 @@ use std::io;
 use redb::backends::InMemoryBackend;
 use redb::{Database, DatabaseError, StorageBackend};
 
-use crate::content::{Content, Pair};
+use crate::content::Content;
 use crate::error::StoreError;
 use crate::files::{Files, Part, bytes};
+use crate::pair::Pair;
 
 /// How often the files are read. A busy server changes its database a few times a second, and
 /// reading takes milliseconds.

@@ -7,10 +7,11 @@ use counter::Row;
 use counter::mutants::{self, Mutant};
 use redb::{Builder, ConcurrencyMode, Database, StorageBackend};
 
-use crate::content::{self, Content, Pair};
+use crate::content::{self, Content};
 use crate::error::StoreError;
 use crate::files::{Files, Part, bytes};
 use crate::log::{Hash, Log, Starts};
+use crate::pair::Pair;
 
 /// How much of the file redb keeps in memory, in bytes. The rows of 100,000 counters fit.
 const CACHE_BYTES: usize = 16 * 1024 * 1024;

@@ -3,9 +3,8 @@
 
 use core::mem;
 
-use crate::counters::Id;
 use crate::exchange::NodeView;
-use crate::ids::RequestId;
+use crate::ids::{Id, RequestId};
 
 /// A request that was accepted.
 #[derive(Debug)]

@@ -12,18 +12,15 @@ use crate::entries::Entry;
 use crate::error::Refusal;
 use crate::exchange::{ClientView, NodeView};
 use crate::hands::Hands;
-use crate::ids::Incarnation;
+use crate::ids::{Id, Incarnation};
 use crate::io::Row;
 use crate::keys::Keys;
 use crate::limits::{ALL_COUNTERS, COUNTERS, LEAST_AGE, SHARED_SLOTS, SLOT_AGE};
 use crate::names::{CounterName, IdempotencyKey};
-use crate::node::Numbers;
+use crate::numbers::Numbers;
 use crate::rows::{self, Saved, SavedCounter};
 use crate::tree::Tree;
 use crate::value::Value;
-
-/// The number of a counter while its node runs. No counter is ever removed.
-pub(crate) type Id = usize;
 
 #[derive(Debug)]
 pub(crate) struct Counters {

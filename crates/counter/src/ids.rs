@@ -75,3 +75,6 @@ fn parse(text: &str) -> Result<u128, InvalidId> {
     let id = is_id.then(|| u128::from_str_radix(text, 16).ok()).flatten();
     id.ok_or(InvalidId)
 }
+
+/// The number of a counter while its node runs. No counter is ever removed.
+pub(crate) type Id = usize;

@@ -20,6 +20,7 @@ use crate::ids::{Incarnation, RequestId};
 use crate::io::{Answer, Input, Output};
 use crate::mutants::{self, Mutant};
 use crate::names::{CounterName, IdempotencyKey, NamePattern};
+use crate::numbers::Numbers;
 use crate::peers::NodeStatus;
 use crate::rows::{self, Saved};
 use crate::staged::Staged;
@@ -57,22 +58,6 @@ enum Store {
     Old,
     /// The node goes on as another one as soon as no commit is under way.
     Renewing(Incarnation),
-}
-
-/// Numbers for metrics.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Numbers {
-    /// The entries of all counters: one for each counter and each node that ever counted.
-    pub entries: usize,
-    /// Idempotency keys that are remembered.
-    pub keys: usize,
-    /// Clients whose hand-off is under way or was broken off.
-    pub slots: usize,
-    /// Clients whose pace is remembered.
-    pub hands: usize,
-    /// How many messages and entries of other nodes were ignored, because they could not be read or
-    /// there was no room for them.
-    pub ignored: u64,
 }
 
 impl Node {

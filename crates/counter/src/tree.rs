@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::counters::Id;
 use crate::entries::Entry;
+use crate::ids::Id;
 use crate::names::CounterName;
 
 /// Into how many parts a range is divided.

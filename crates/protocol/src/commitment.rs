@@ -8,7 +8,6 @@ use proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteArray;
 
-use crate::delta::Seal;
 use crate::id::Replica;
 use crate::stage::RoundId;
 
@@ -36,6 +35,18 @@ impl Commitment {
         let parts: [&[u8]; 5] = [&context, &most_presses, &positive, &negative, &seal];
         Statement::new(Purpose::Commitment, &parts)
     }
+}
+
+/// The end of a replica's count in a round: its player adds nothing more. The final number of presses is
+/// [`Commitment::most_presses`] less those that are unused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Seal {
+    /// The replica.
+    pub replica: Replica,
+    /// The presses that the replica could have made, and did not.
+    pub unused: u32,
+    /// The element of the replica's hash chain that proves it.
+    pub element: Element,
 }
 
 /// The hash of a final count and its seal, which a player sends before it shows them: a commitment scheme

@@ -10,10 +10,12 @@ use proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 
 use crate::commitment::Commitment;
+pub use crate::commitment::Seal;
 use crate::id::{PlayerId, Replica};
 use crate::membership::{Member, Removal};
 use crate::name::Name;
 use crate::stage::{Claim, RoundId, StageRecord};
+pub use crate::team::Team;
 
 /// A part of the replicated state; merging it is idempotent, commutative and associative.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,18 +98,6 @@ pub struct Count {
     pub negative: u32,
     /// The elements of the replica's hash chains that prove the increments and the decrements.
     pub elements: [Element; 2],
-}
-
-/// The end of a replica's count in a round: its player adds nothing more. The final number of presses is
-/// [`Commitment::most_presses`] less those that are unused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Seal {
-    /// The replica.
-    pub replica: Replica,
-    /// The presses that the replica could have made, and did not.
-    pub unused: u32,
-    /// The element of the replica's hash chain that proves it.
-    pub element: Element,
 }
 
 /// One replica's entry of the PN-Counter of the round that runs, in the short form of the live channel. At
@@ -207,7 +197,7 @@ impl StampedProfile {
     #[must_use]
     pub fn statement(&self, player: PlayerId) -> Statement {
         let player: [u8; 8] = player.into();
-        let bytes = crate::peer::plain_bytes(&(self.stamp, &self.profile));
+        let bytes = crate::encoding::plain_bytes(&(self.stamp, &self.profile));
         Statement::new(Purpose::Profile, &[&player, &bytes])
     }
 }
@@ -258,20 +248,6 @@ pub enum Participation {
     /// It is a spectator without a person, such as a television. It is not listed among the players,
     /// nobody waits for it, and it hosts only if nobody else is there.
     Display,
-}
-
-/// One of the two teams of a match with teams, named by its side of the seesaw.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Team {
-    /// The team on the left.
-    Left,
-    /// The team on the right.
-    Right,
-}
-
-impl Team {
-    /// Both teams, in the order in which they are shown.
-    pub const ALL: [Self; 2] = [Self::Left, Self::Right];
 }
 
 /// The number of colours, each with a symbol of its own, from which players choose.

@@ -76,7 +76,7 @@ pub fn hash_description(sdp: &str) -> PartHash {
 pub fn hash_hello(hello: &Hello) -> PartHash {
     let claim = hello.host_term().map(|term| Claim { term, signed_by: None });
     let hello = Hello { claim, request: None, ..hello.clone() };
-    hash(Purpose::Transcript, &[b"hello", &crate::peer::plain_bytes(&hello)])
+    hash(Purpose::Transcript, &[b"hello", &crate::encoding::plain_bytes(&hello)])
 }
 
 /// Digits of the number of a restart in its proof: 35 bits.

@@ -14,6 +14,8 @@ use smallvec::SmallVec;
 
 use crate::commitment::SealHash;
 use crate::delta::{Checksum, Delta, Digest, LiveCount, Section, StampedProfile};
+use crate::encoding::append;
+pub use crate::encoding::plain_bytes;
 use crate::gesture::Gesture;
 use crate::id::{GameId, PlayerId, Replica};
 use crate::invitation::InviteProof;
@@ -325,47 +327,6 @@ pub enum DecodeError {
 pub struct TooLongError {
     /// The length of the encoded message, in bytes.
     pub len: usize,
-}
-
-/// Encodes plain data.
-///
-/// # Panics
-///
-/// If `data` serialises a map or a sequence of unknown length, which postcard does not support.
-pub fn plain_bytes(data: &impl Serialize) -> Vec<u8> {
-    append(Vec::new(), data)
-}
-
-/// Appends the encoding of plain data to `bytes`.
-fn append(bytes: Vec<u8>, data: &impl Serialize) -> Vec<u8> {
-    // Not `expect`, which would bring the names of all errors into the app.
-    let Ok(bytes) = postcard::serialize_with_flavor(data, Appender(bytes)) else {
-        panic!("plain data is always encodable");
-    };
-    bytes
-}
-
-/// A vector to which postcard appends. Ids and elements come byte by byte, and [`postcard::to_extend`] makes an
-/// iterator of each byte.
-struct Appender(Vec<u8>);
-
-impl postcard::ser_flavors::Flavor for Appender {
-    type Output = Vec<u8>;
-
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
-        self.0.extend_from_slice(bytes);
-        Ok(())
-    }
-
-    #[inline]
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
-        self.0.push(byte);
-        Ok(())
-    }
-
-    fn finalize(self) -> postcard::Result<Vec<u8>> {
-        Ok(self.0)
-    }
 }
 
 /// Encodes a message.

@@ -6,10 +6,10 @@ use proof::hash::Purpose;
 use proof::key::{SignedBy, Statement};
 use serde::{Deserialize, Serialize};
 
-use crate::delta::Team;
 use crate::id::{PlayerId, Replica};
 use crate::invitation::{InviteCode, InviteCodes};
 use crate::settings::Settings;
+use crate::team::Team;
 use crate::time::GameTime;
 
 /// A host's term, as in leader election. The number rises with every change of host. No two
@@ -28,7 +28,7 @@ impl Term {
     /// no other game.
     #[must_use]
     pub fn statement(&self) -> Statement {
-        Statement::new(Purpose::Claim, &[&crate::peer::plain_bytes(self)])
+        Statement::new(Purpose::Claim, &[&crate::encoding::plain_bytes(self)])
     }
 }
 

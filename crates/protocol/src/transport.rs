@@ -133,7 +133,7 @@ impl<'a> Packet<'a> {
     /// The packet's bytes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        let mut bytes = crate::peer::plain_bytes(&self.header);
+        let mut bytes = crate::encoding::plain_bytes(&self.header);
         bytes.extend_from_slice(self.body);
         bytes
     }
@@ -177,7 +177,7 @@ impl Note {
     /// The note's bytes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        crate::peer::plain_bytes(self)
+        crate::encoding::plain_bytes(self)
     }
 
     /// Reads a note; `None` if the bytes are none that this version knows.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use protocol::time::Instant;
 
 use super::holding::{ClaimStamp, Holding};
-use super::messages::NodeId;
+use super::node_id::NodeId;
 use crate::ids::{PeerId, SocketId};
 
 /// A claim of this node.

@@ -6,7 +6,7 @@ use protocol::time::Instant;
 
 use super::NODE_TIMEOUT;
 use super::holding::{ClaimStamp, Holding, Summary, TokenDigest};
-use super::messages::NodeId;
+use super::node_id::NodeId;
 use crate::ids::PeerId;
 
 /// The most ids of other nodes that a node remembers, which bounds its memory to some 200 MB.

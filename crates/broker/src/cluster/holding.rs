@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::messages::NodeId;
+use super::node_id::NodeId;
 use crate::ids::PeerId;
 
 /// The start of a hash of a client's token. Nodes compare tokens without telling each other the

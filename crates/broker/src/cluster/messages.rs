@@ -1,22 +1,10 @@
 //! The messages between nodes.
 
-use core::fmt;
-
 use protocol::signalling::Envelope;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 use super::holding::{ClaimStamp, Holding, Summary};
 use crate::ids::{PeerId, Source};
-
-/// The number of a node, drawn at random at each start.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct NodeId(pub u64);
-
-impl fmt::Display for NodeId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:016x}", self.0)
-    }
-}
 
 /// A message between nodes. `P` is the type of the payload of clients' messages.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

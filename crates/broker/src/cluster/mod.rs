@@ -24,6 +24,7 @@ mod claims;
 mod directory;
 mod holding;
 mod messages;
+mod node_id;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -35,7 +36,8 @@ use protocol::time::Instant;
 use self::claims::{Claim, Claims};
 use self::directory::{Change, Directory};
 pub use self::holding::{ClaimStamp, Holding, Summary, TokenDigest};
-pub use self::messages::{NodeId, NodeMessage};
+pub use self::messages::NodeMessage;
+pub use self::node_id::NodeId;
 use crate::ids::{PeerId, SocketId, Source};
 
 /// How many holdings one message lists: below the 1 MB that a NATS server accepts, with ids of the
