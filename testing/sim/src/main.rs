@@ -67,7 +67,9 @@ fn main() -> ExitCode {
 fn run(options: &Options) -> Result<()> {
     match options {
         Options { relays: true, .. } => {
-            eprintln!("warning: --relays is deprecated; `cargo xtask bench players` measures real sessions");
+            eprintln!(
+                "warning: --relays is deprecated; `cargo xtask bench players` measures real sessions"
+            );
             topology::print_comparison();
             Ok(())
         }

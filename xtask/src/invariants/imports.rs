@@ -1,6 +1,7 @@
 //! The walls between the folders of the app: a table of what each may import, and a check that
-//! compares it with the sources.
+//! compares it with the sources. Some crates are searched for [`circles`] of imports too.
 
+mod circles;
 mod reader;
 
 use anyhow::{Context, Result};
@@ -179,7 +180,7 @@ pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {
             .with_context(|| format!("can't parse {}", file.display()))?;
         sources.push((name.display().to_string(), imports));
     }
-    Ok(compare(ROWS, &sources))
+    Ok([compare(ROWS, &sources), circles::check(workspace.root())?].concat())
 }
 
 /// The crates that the app can name.

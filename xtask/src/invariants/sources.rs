@@ -63,7 +63,11 @@ fn rules() -> Vec<Rule> {
         // `delta-crdt` is the name that `crates/crdt` has in a registry.
         let folder = package.trim_start_matches("delta-");
         let parent = if package.ends_with("simulation") { "testing" } else { "crates" };
-        rule(&format!("{parent}/{folder}"), LINT_WORDS, "the strict lints stay on in sans-IO crates")
+        rule(
+            &format!("{parent}/{folder}"),
+            LINT_WORDS,
+            "the strict lints stay on in sans-IO crates",
+        )
     }));
     rules
 }

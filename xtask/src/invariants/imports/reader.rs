@@ -22,11 +22,7 @@ pub(super) struct Import {
 /// All paths of a file in `src/` that lead out of the file, outside of its tests.
 pub(super) fn imports(file: &Path, text: &str, crates: &[String]) -> syn::Result<Vec<Import>> {
     let syntax = syn::parse_file(text)?;
-    let mut module = vec!["crate".to_owned()];
-    let parts = file.iter().filter_map(|part| part.to_str());
-    module.extend(parts.map(|part| part.trim_end_matches(".rs").to_owned()));
-    // These files have the name of the module that they are in.
-    module.pop_if(|last| ["mod", "lib", "main"].contains(&last.as_str()));
+    let module = module_of(file);
     let modules = syntax.items.iter().filter_map(|item| match item {
         Item::Mod(item) => Some(item.ident.to_string()),
         _ => None,
@@ -37,6 +33,16 @@ pub(super) fn imports(file: &Path, text: &str, crates: &[String]) -> syn::Result
     let mut visitor = Visitor { crates, module, imports: Vec::new() };
     visitor.visit_file(&syntax);
     Ok(visitor.imports)
+}
+
+/// The path of the module that a file in `src/` is.
+pub(super) fn module_of(file: &Path) -> Vec<String> {
+    let mut module = vec!["crate".to_owned()];
+    let parts = file.iter().filter_map(|part| part.to_str());
+    module.extend(parts.map(|part| part.trim_end_matches(".rs").to_owned()));
+    // These files have the name of the module that they are in.
+    module.pop_if(|last| ["mod", "lib", "main"].contains(&last.as_str()));
+    module
 }
 
 /// Collects imports from the syntax tree of a file.
