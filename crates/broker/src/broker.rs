@@ -1,6 +1,7 @@
 //! [`Broker`]: the state machine of a signalling realm. It takes one input at a time and answers
 //! with commands and events.
 
+mod codes;
 mod nodes;
 
 use std::collections::{BTreeSet, VecDeque};
@@ -8,8 +9,10 @@ use std::collections::{BTreeSet, VecDeque};
 use protocol::signalling::{Envelope, Kind};
 use protocol::time::Instant;
 
+use self::codes::is_code;
 use crate::accounts::Accounts;
 use crate::config::{Config, charged_bytes};
+use crate::guesses::Guesses;
 use crate::ids::{PeerId, SocketId, Source, Token};
 use crate::io::{
     CloseReason, Command, ConnectParams, ConnectRefusal, DeliveryFailure, Event, Input, Output,
@@ -31,6 +34,7 @@ pub struct Broker<P> {
     config: Config,
     registry: Registry,
     accounts: Accounts,
+    guesses: Guesses,
     queues: MessageQueues<P>,
     /// The ids that other nodes hold.
     remote: BTreeSet<PeerId>,
@@ -46,6 +50,7 @@ impl<P> Broker<P> {
             config,
             registry: Registry::default(),
             accounts: Accounts::default(),
+            guesses: Guesses::default(),
             queues: MessageQueues::new(),
             remote: BTreeSet::new(),
             outputs: VecDeque::new(),
@@ -165,6 +170,10 @@ impl<P> Broker<P> {
         }
         let id = PeerId::new(&params.id).ok_or(ConnectRefusal::TooLong)?;
         let token = Token::new(&params.token).ok_or(ConnectRefusal::TooLong)?;
+        let holder = self.registry.client_with_id(id.as_str());
+        if holder.is_none_or(|(_, client)| client.token != token) {
+            self.admit_code(now, source, params)?;
+        }
         let client = self.registry.client_with_id(id.as_str()).map(|(_, client)| client);
         match client {
             Some(client) if client.token != token => return Err(ConnectRefusal::IdTaken),
@@ -250,7 +259,14 @@ impl<P> Broker<P> {
         match (message.kind, dst) {
             (Kind::Leave, false) => self.close(now, socket, CloseReason::Left),
             (Kind::Offer | Kind::Answer | Kind::Candidate | Kind::Leave | Kind::Expire, true) => {
-                self.relay(now, src, source, message, bytes);
+                let code =
+                    message.dst.as_deref().filter(|&dst| is_code(dst) && dst != src.as_str());
+                if code.is_none_or(|code| self.may_try(now, source, code)) {
+                    self.relay(now, src, source, message, bytes);
+                } else {
+                    self.unregister(now, socket);
+                    self.command(Command::Refuse { socket, refusal: ConnectRefusal::TooManyCodes });
+                }
             }
             // Kinds that only a server sends are not relayed, and unknown kinds are ignored.
             (Kind::Heartbeat | Kind::Open | Kind::IdTaken | Kind::Error | Kind::Unknown, _)
@@ -294,7 +310,7 @@ impl<P> Broker<P> {
         self.queue(now, Route { src, dst }, source, message, bytes);
     }
 
-    /// Queues a message to an absent peer.
+    /// Queues a message to an absent peer. One to a join code expires at once: a person waits for the answer.
     fn queue(
         &mut self,
         now: Instant,
@@ -303,6 +319,9 @@ impl<P> Broker<P> {
         message: Envelope<P>,
         bytes: usize,
     ) {
+        if is_code(route.dst.as_str()) {
+            return self.notify(Kind::Expire, route.dst.as_str(), route.src.as_str());
+        }
         let message = (message, bytes);
         if let Err(QueueFull) = self.queues.push(now, route.clone(), source, message, &self.config)
         {

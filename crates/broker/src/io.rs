@@ -5,9 +5,10 @@
 use core::fmt;
 use core::time::Duration;
 
-use protocol::signalling::{Envelope, KEY, Kind};
+use protocol::signalling::{Envelope, KEY, Kind, TOO_MANY_CODES};
 use protocol::time::Instant;
 
+use crate::guesses::Guess;
 use crate::ids::{PeerId, SocketId, Source};
 
 /// The query parameters of the URL with which a client opens its socket,
@@ -216,6 +217,10 @@ pub enum ConnectRefusal {
     /// A client with another token has registered the id.
     #[error("ID is taken")]
     IdTaken,
+    /// The client's source has tried more join codes than [`limits::CODE_GUESSES`](crate::limits::CODE_GUESSES)
+    /// allows. This also ends the registration of a client that writes to one. `PeerServer` has no such limit.
+    #[error("{TOO_MANY_CODES}")]
+    TooManyCodes,
 }
 
 impl ConnectRefusal {
@@ -229,7 +234,8 @@ impl ConnectRefusal {
             | Self::TooLong
             | Self::Full
             | Self::SourceFull
-            | Self::RateLimited => Kind::Error,
+            | Self::RateLimited
+            | Self::TooManyCodes => Kind::Error,
         }
     }
 }
@@ -311,4 +317,7 @@ pub enum Event {
     },
     /// A message was relayed from one client to another, which is connected to this node.
     Relayed,
+    /// A source has paid for a guess at a join code. A node passes it to
+    /// [`Broker::note_guess`](crate::Broker::note_guess) of all others.
+    Guessed(Guess),
 }

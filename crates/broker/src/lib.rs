@@ -68,6 +68,7 @@ mod broker;
 mod budgets;
 pub mod cluster;
 mod config;
+mod guesses;
 mod ids;
 mod io;
 pub mod limits;
@@ -80,6 +81,7 @@ mod shares;
 pub use broker::Broker;
 pub use budgets::Budgets;
 pub use config::{Config, admits_share, charged_bytes};
+pub use guesses::Guess;
 pub use ids::{PeerId, SocketId, Source};
 pub use io::{
     CloseReason, Command, ConnectParams, ConnectRefusal, DeliveryFailure, Event, Input, Output,

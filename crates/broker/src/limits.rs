@@ -81,6 +81,18 @@ pub const SIGNAL_IDLE_BUCKETS: usize = 65_536;
 /// source may take a third of it. Further messages are dropped, and their senders are notified.
 pub const SIGNAL_OUTBOX_BYTES: usize = 2 * QUEUED_SIGNAL_BYTES_PER_PEER;
 
+/// How many different join codes one source may get wrong, or register, at once: the slips of a school class.
+/// All its further codes are refused.
+pub const CODE_GUESSES: usize = 20;
+
+/// After how long a source may try one join code more. With a thousand games among a billion codes, it then finds
+/// one in half a year.
+pub const CODE_GUESS_INTERVAL: Duration = Duration::from_secs(15);
+
+/// How many sources' guesses at join codes are remembered, which takes some 25 MB. With one more, the source
+/// that owes least is forgotten.
+pub const GUESSING_SOURCES: usize = 65_536;
+
 /// The charge for a frame of the relay beyond its own bytes, for the work that even an empty one takes.
 pub const RELAY_OVERHEAD_BYTES: usize = 128;
 

@@ -16,6 +16,14 @@ pub const KEY: &str = "peerjs";
 /// would in turn replace the newer socket.
 pub const CLOSE_REPLACED: u16 = 4000;
 
+/// How the id of a join code begins. A host registers such an id, and a newcomer sends it an offer. A code is
+/// short enough to be guessed, so our server limits how many an address may try.
+pub const CODE_PREFIX: &str = "seesaw-code-";
+
+/// The `msg` of the [`Kind::Error`] with which our server refuses an address that has tried too many join codes,
+/// whether this one is right or wrong. It then closes the socket.
+pub const TOO_MANY_CODES: &str = "Too many codes were tried from this address";
+
 /// A message's kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING-KEBAB-CASE")]

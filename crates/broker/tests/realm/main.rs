@@ -2,6 +2,7 @@
 //! random sequences of inputs compared with a naive model (`model`), and transcripts of the official
 //! server (`golden`).
 
+mod codes;
 mod golden;
 mod model;
 mod relay;

@@ -1,7 +1,8 @@
 //! Carries the messages between the nodes of a realm over [NATS](https://nats.io), core publish and
 //! subscribe.
 //!
-//! Every node subscribes to the realm's subject, to one of its own, and to another for the frames of its relay. NATS promises little: a
+//! Every node subscribes to the realm's subject, to one of its own, to one for the frames of its relay, and to one
+//! for guesses at join codes, which nodes of version 0.1.0 can't read. NATS promises little: a
 //! message is lost if its receiver is not connected, and a publisher does not learn it. Whether
 //! this node is connected is therefore measured: it sends itself a probe at every interval, and
 //! is connected while the probes arrive. All else follows from the messages ([`broker::cluster`]).
@@ -10,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_nats::{Client, ConnectOptions, Event, Message, Subscriber};
+use broker::Guess;
 use broker::cluster::{Cluster, NodeId, NodeMessage};
 use broker::relay::Parcel;
 use futures_util::StreamExt;
@@ -22,7 +24,7 @@ use uuid::Uuid;
 use crate::http::health::Readiness;
 use crate::nats::client::{NatsConfig, connect, publish};
 use crate::nats::login::NatsLogin;
-use crate::signalling::realm::{NodeOutgoing, ParcelOutgoing, RawPayload, Realm};
+use crate::signalling::realm::{Outbound, ParcelOutgoing, RawPayload, Realm};
 
 /// How many messages may wait to be published. The oldest is less than a second old then.
 const MAX_OUTGOING: usize = 65_536;
@@ -74,9 +76,10 @@ pub(crate) async fn serve(
     let subscribed = async {
         // In this order: when a probe arrives, all subscriptions are in use.
         let relay = bus.client.subscribe(bus.relay_subject(node)).await?;
+        let guesses = bus.client.subscribe(bus.guess_subject()).await?;
         let all = bus.client.subscribe(bus.subject(None)).await?;
         let own = bus.client.subscribe(bus.subject(Some(node))).await?;
-        Ok::<_, async_nats::SubscribeError>((all, own, relay))
+        Ok::<_, async_nats::SubscribeError>([all, own, relay, guesses])
     };
     match subscribed.await {
         Ok(subscriptions) => bus.run(subscriptions, (outgoing, parcels), &lost).await,
@@ -99,8 +102,8 @@ struct Bus {
 impl Bus {
     async fn run(
         mut self,
-        (mut all, mut own, mut relay): (Subscriber, Subscriber, Subscriber),
-        (mut outgoing, mut parcels): (mpsc::Receiver<NodeOutgoing>, mpsc::Receiver<ParcelOutgoing>),
+        [mut all, mut own, mut relay, mut guesses]: [Subscriber; 4],
+        (mut outgoing, mut parcels): (mpsc::Receiver<Outbound>, mpsc::Receiver<ParcelOutgoing>),
         lost: &Notify,
     ) {
         let mut probes = interval(PROBE_INTERVAL);
@@ -113,9 +116,11 @@ impl Bus {
                     Some(parcel) => self.realm.received_parcel(&parcel),
                     None => debug!("a message on NATS is not a frame of the relay"),
                 },
+                Some(message) = guesses.next() => self.receive_guess(&message),
                 Some(parcel) = parcels.recv() => self.publish_parcel(parcel).await,
                 message = outgoing.recv() => match message {
-                    Some((to, message)) => self.publish(to, &message).await,
+                    Some(Outbound::Message(to, message)) => self.publish(self.subject(to), &message).await,
+                    Some(Outbound::Guess(guess)) => self.publish(self.guess_subject(), &guess).await,
                     None => break,
                 },
                 () = lost.notified() => self.disconnect(),
@@ -132,7 +137,7 @@ impl Bus {
             warn!("NATS does not respond");
             self.disconnect();
         }
-        self.publish(Some(self.node), &()).await;
+        self.publish(self.subject(Some(self.node)), &()).await;
     }
 
     fn disconnect(&mut self) {
@@ -152,6 +157,14 @@ impl Bus {
         }
     }
 
+    fn receive_guess(&self, message: &Message) {
+        match serde_json::from_slice::<Packet<Guess>>(&message.payload) {
+            Ok(Packet { from, .. }) if from == self.node => {}
+            Ok(Packet { message, .. }) => self.realm.received_guess(message),
+            Err(error) => debug!(%error, "a message on NATS is not a guess"),
+        }
+    }
+
     fn hear_probe(&mut self) {
         if self.heard.replace(Instant::now()).is_none() {
             info!(realm = self.name, "joined the realm on NATS");
@@ -160,10 +173,10 @@ impl Bus {
         }
     }
 
-    async fn publish(&self, to: Option<NodeId>, message: &impl Serialize) {
+    async fn publish(&self, subject: String, message: &impl Serialize) {
         let packet = Packet { from: self.node, message };
         let payload = serde_json::to_vec(&packet).expect("messages can be serialized");
-        publish(&self.client, self.subject(to), payload).await;
+        publish(&self.client, subject, payload).await;
     }
 
     async fn publish_parcel(&self, (to, parcel, expires_at): ParcelOutgoing) {
@@ -171,6 +184,10 @@ impl Bus {
             return self.realm.count_late_parcel();
         }
         publish(&self.client, self.relay_subject(to), parcel.encode()).await;
+    }
+
+    fn guess_subject(&self) -> String {
+        format!("{}.guesses", self.name)
     }
 
     /// The subject on which a node gets the frames of its relay.

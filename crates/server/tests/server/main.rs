@@ -1,6 +1,7 @@
 //! Tests of the server over real sockets. Each test starts its own server on a free port and waits
 //! for messages, never for a fixed time.
 
+mod codes;
 mod counter;
 mod counter_api;
 mod counter_connections;

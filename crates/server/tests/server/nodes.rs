@@ -76,7 +76,7 @@ fn config(nats: SocketAddr) -> Config {
 }
 
 /// A node that has joined.
-async fn node(nats: SocketAddr) -> TestServer {
+pub(crate) async fn node(nats: SocketAddr) -> TestServer {
     let server = TestServer::start(config(nats));
     until_ready(server.address, 200).await;
     server
@@ -89,7 +89,7 @@ async fn until_ready(address: SocketAddr, status: u16) {
 
 /// Waits until a client of one node reaches a client of another, by offers that are repeated as a
 /// page repeats them. Returns how many offers were lost, and after how long one arrived.
-async fn introduce(from: &mut Client, to: &mut Client, name: &str) -> (usize, Duration) {
+pub(crate) async fn introduce(from: &mut Client, to: &mut Client, name: &str) -> (usize, Duration) {
     let started = Instant::now();
     let mut lost = 0;
     loop {

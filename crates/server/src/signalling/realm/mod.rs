@@ -18,7 +18,7 @@ use broker::{
     Output, PeerId, SocketId, Source,
 };
 use protocol::id::Address;
-use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
+use protocol::signalling::{CLOSE_REPLACED, CODE_PREFIX, Envelope, Kind, Payload};
 use protocol::time::Instant;
 use serde::Serialize;
 use serde_json::value::RawValue;
@@ -27,7 +27,7 @@ use tracing::debug;
 use uuid::Uuid;
 
 use self::nodes::Nodes;
-pub(crate) use self::nodes::{NodeOutgoing, NodeStatistics, ParcelOutgoing};
+pub(crate) use self::nodes::{NodeStatistics, Outbound, ParcelOutgoing};
 pub(crate) use self::relay::RelayStatistics;
 use self::relay::Relaying;
 use crate::http::websocket::{CloseFrame, Outgoing};
@@ -235,10 +235,11 @@ impl Realm {
         self.tally.count_refused(refusal);
     }
 
-    /// The registered ids of all nodes, in ascending order.
+    /// The registered ids of all nodes, in ascending order. Join codes are left out: they admit to a game.
     pub(crate) fn peer_ids(&self) -> Vec<String> {
         let state = self.lock();
         let ids = state.broker.peer_ids().chain(state.broker.remote_ids());
+        let ids = ids.filter(|id| !id.as_str().starts_with(CODE_PREFIX));
         ids.map(ToString::to_string).collect::<BTreeSet<_>>().into_iter().collect()
     }
 
@@ -294,8 +295,10 @@ impl State {
                     if let Some(relaying) = &mut self.relaying {
                         relaying.relay.observe(&event);
                     }
-                    if let Event::Unregistered { id, .. } = event {
-                        self.release(id);
+                    match event {
+                        Event::Unregistered { id, .. } => self.release(id),
+                        Event::Guessed(guess) => self.share(guess),
+                        _ => {}
                     }
                 }
             }
@@ -327,7 +330,9 @@ impl State {
             ConnectRefusal::IdTaken => Refusal::IdTaken,
             ConnectRefusal::Full => Refusal::Clients,
             ConnectRefusal::SourceFull => Refusal::ClientsOfAddress,
-            ConnectRefusal::RateLimited => Refusal::RequestsOfAddress,
+            ConnectRefusal::RateLimited | ConnectRefusal::TooManyCodes => {
+                Refusal::RequestsOfAddress
+            }
             // Missing, invalid or too long; the enum is non-exhaustive.
             _ => Refusal::InvalidParameters,
         });

@@ -7,7 +7,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use broker::cluster::{Cluster, ClusterInput, ClusterOutput, NodeId, NodeMessage, TokenDigest};
 use broker::relay::Parcel;
-use broker::{ConnectParams, ConnectRefusal, Input, PeerId, SocketId, Source};
+use broker::{ConnectParams, ConnectRefusal, Guess, Input, PeerId, SocketId, Source};
 use protocol::id::Address;
 use protocol::limits::QUEUED_SIGNALS;
 use protocol::signalling::Envelope;
@@ -17,8 +17,14 @@ use tokio::time::Instant;
 
 use super::{RawPayload, Realm, State, expected_bytes};
 
-/// A message of this node, and the node that it is for. `None` stands for all nodes.
-pub(crate) type NodeOutgoing = (Option<NodeId>, NodeMessage<RawPayload>);
+/// What this node tells others.
+#[derive(Debug)]
+pub(crate) enum Outbound {
+    /// A message, and the node that it is for. `None` stands for all nodes.
+    Message(Option<NodeId>, NodeMessage<RawPayload>),
+    /// For all nodes.
+    Guess(Guess),
+}
 
 /// A frame of the relay, the node that it is for, and when it expires if it does.
 pub(crate) type ParcelOutgoing = (NodeId, Parcel, Option<Instant>);
@@ -45,7 +51,7 @@ pub(crate) struct NodeStatistics {
 pub(super) struct Nodes {
     cluster: Cluster<RawPayload>,
     claiming: BTreeMap<SocketId, Claiming>,
-    outgoing: mpsc::Sender<NodeOutgoing>,
+    outgoing: mpsc::Sender<Outbound>,
     /// Apart from the other messages, so that the relay can't crowd them out.
     parcels: mpsc::Sender<ParcelOutgoing>,
     statistics: NodeStatistics,
@@ -65,7 +71,7 @@ impl Realm {
     pub(crate) fn join(
         &self,
         cluster: Cluster<RawPayload>,
-        outgoing: mpsc::Sender<NodeOutgoing>,
+        outgoing: mpsc::Sender<Outbound>,
         parcels: mpsc::Sender<ParcelOutgoing>,
     ) {
         let (claiming, statistics) = (BTreeMap::new(), NodeStatistics::default());
@@ -81,6 +87,12 @@ impl Realm {
     /// A message of another node arrived.
     pub(crate) fn received_from(&self, from: NodeId, message: NodeMessage<RawPayload>) {
         self.lock().cluster_input(ClusterInput::Received { from, message });
+    }
+
+    /// Another node has charged a source for a guess at a join code.
+    pub(crate) fn received_guess(&self, guess: Guess) {
+        let state = &mut *self.lock();
+        state.broker.note_guess(state.now, guess);
     }
 
     /// Statistics of the realm's other nodes; `None` if it is the only one.
@@ -105,12 +117,17 @@ impl State {
         let (Some(nodes), Some(id)) = (&mut self.nodes, id) else {
             return self.input(Input::Connected { socket, source, params });
         };
+        if let Err(refusal) = self.broker.admit_code(self.now, source, &params) {
+            return self.refuse(socket, refusal);
+        }
         let token = digest(&params.token);
         nodes.claiming.insert(socket, Claiming { source, params, early: Vec::new() });
         let unix_micros =
             SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_micros();
         let unix_micros = u64::try_from(unix_micros).unwrap_or(u64::MAX);
         self.cluster_input(ClusterInput::Claim { socket, id, token, unix_micros });
+        // The broker reports what it has charged for the code.
+        self.input(Input::Tick);
     }
 
     /// Handles a message of a client, or keeps it until the client's id is claimed.
@@ -148,6 +165,11 @@ impl State {
     /// An id of this node is free.
     pub(super) fn release(&mut self, id: PeerId) {
         self.cluster_input(ClusterInput::Release { id });
+    }
+
+    /// Tells the other nodes of a guess at a join code.
+    pub(super) fn share(&mut self, guess: Guess) {
+        self.send_out(Outbound::Guess(guess));
     }
 
     /// Passes a message on to the node of its destination.
@@ -189,8 +211,10 @@ impl State {
 
     fn carry_out(&mut self, output: ClusterOutput<RawPayload>) {
         match output {
-            ClusterOutput::Broadcast(message) => self.send_out((None, message)),
-            ClusterOutput::Send { to, message } => self.send_out((Some(to), message)),
+            ClusterOutput::Broadcast(message) => self.send_out(Outbound::Message(None, message)),
+            ClusterOutput::Send { to, message } => {
+                self.send_out(Outbound::Message(Some(to), message))
+            }
             ClusterOutput::Admit { socket } => self.admit(socket),
             ClusterOutput::Refuse { socket } => {
                 if let Some(nodes) = &mut self.nodes {
@@ -230,7 +254,7 @@ impl State {
         }
     }
 
-    fn send_out(&mut self, message: NodeOutgoing) {
+    fn send_out(&mut self, message: Outbound) {
         if let Some(nodes) = &mut self.nodes
             && nodes.cluster.is_connected()
             && nodes.outgoing.try_send(message).is_err()

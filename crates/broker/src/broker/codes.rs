@@ -1,0 +1,63 @@
+//! The broker's rules for join codes: ids that begin with [`CODE_PREFIX`], and are short enough to be guessed.
+//!
+//! Whatever tells a client if a code is held needs a guess to be left for its source. Without one, right and wrong
+//! codes are refused alike.
+
+use protocol::signalling::CODE_PREFIX;
+use protocol::time::Instant;
+
+use super::Broker;
+use crate::guesses::Guess;
+use crate::ids::Source;
+use crate::io::{ConnectParams, ConnectRefusal, Event};
+
+/// Whether an id is that of a join code.
+pub(super) fn is_code(id: &str) -> bool {
+    id.starts_with(CODE_PREFIX)
+}
+
+impl<P> Broker<P> {
+    /// Charges a source for the attempt to register an id, if that is a join code. The broker does this itself for
+    /// each client that connects. A node calls it before it [claims](Self::id_to_claim) the id too, because the
+    /// answer to a claim tells whether the code is held. The same code and token are charged once.
+    ///
+    /// # Errors
+    /// The source has no guess left, and the client must be refused.
+    pub fn admit_code(
+        &mut self,
+        now: Instant,
+        source: Source,
+        ConnectParams { id, token, .. }: &ConnectParams,
+    ) -> Result<(), ConnectRefusal> {
+        if !is_code(id) {
+            return Ok(());
+        }
+        // With the token, so that a host's code is not free for others at its address.
+        let guess = Guess::new(source, id, token);
+        if !self.guesses.is_paid(now, guess) && !self.guesses.can_pay(now, source) {
+            return Err(ConnectRefusal::TooManyCodes);
+        }
+        self.charge_guess(now, guess);
+        Ok(())
+    }
+
+    /// Charges for a guess that another node has [reported](Event::Guessed).
+    pub fn note_guess(&mut self, now: Instant, guess: Guess) {
+        self.guesses.charge(now, guess);
+    }
+
+    /// Whether a source may send a message to the join code `code`. Only one that nobody holds is charged.
+    pub(super) fn may_try(&mut self, now: Instant, source: Source, code: &str) -> bool {
+        let can_pay = self.guesses.can_pay(now, source);
+        if can_pay && self.registry.socket_of(code).is_none() && !self.remote.contains(code) {
+            self.charge_guess(now, Guess::new(source, code, ""));
+        }
+        can_pay
+    }
+
+    fn charge_guess(&mut self, now: Instant, guess: Guess) {
+        if self.guesses.charge(now, guess) {
+            self.event(Event::Guessed(guess));
+        }
+    }
+}

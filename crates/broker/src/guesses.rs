@@ -1,0 +1,125 @@
+//! How many join codes each source may still try.
+//!
+//! A source pays once for each different guess, from a token bucket as in [`crate::rate_limiter`]. What it has paid
+//! for is remembered until its bucket is full again.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use protocol::time::Instant;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+use crate::ids::Source;
+use crate::limits::{CODE_GUESS_INTERVAL, CODE_GUESSES, GUESSING_SOURCES};
+
+/// A source has written to a join code that nobody holds, or has tried to register one. The nodes of a realm tell
+/// each other, so that the source has one budget at all of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Guess {
+    source: Source,
+    /// Of a cryptographic hash, because a source that could make two guesses look equal would try one for free.
+    digest: u64,
+}
+
+impl Guess {
+    /// A guess at the id `code`. A registration has a `token`, and a message an empty one.
+    pub(crate) fn new(source: Source, code: &str, token: &str) -> Self {
+        let length = (code.len() as u64).to_be_bytes();
+        let hash =
+            Sha256::new().chain_update(length).chain_update(code).chain_update(token).finalize();
+        Self { source, digest: u64::from_be_bytes(*hash.first_chunk().expect("it has 32 bytes")) }
+    }
+}
+
+/// The accounts of the sources whose buckets are not full.
+///
+/// Invariant: `order` holds each account once, with its `full_at`.
+#[derive(Debug, Default)]
+pub(crate) struct Guesses {
+    accounts: BTreeMap<Source, Account>,
+    order: BTreeSet<(Instant, Source)>,
+}
+
+#[derive(Debug)]
+struct Account {
+    /// When the bucket is full again.
+    full_at: Instant,
+    /// The digests of the last [`CODE_GUESSES`] guesses.
+    paid: VecDeque<u64>,
+}
+
+impl Guesses {
+    /// Whether a source can pay for another guess.
+    pub(crate) fn can_pay(&self, now: Instant, source: Source) -> bool {
+        let owed = self.accounts.get(&source).map(|account| account.full_at.saturating_since(now));
+        owed.unwrap_or_default().as_micros().div_ceil(CODE_GUESS_INTERVAL.as_micros())
+            < CODE_GUESSES as u128
+    }
+
+    /// Whether the source has paid for this guess already.
+    pub(crate) fn is_paid(&self, now: Instant, guess: Guess) -> bool {
+        let account = self.accounts.get(&guess.source).filter(|account| account.full_at > now);
+        account.is_some_and(|account| account.paid.contains(&guess.digest))
+    }
+
+    /// Charges for a guess unless it is paid, and returns whether it did. Guesses that several nodes have allowed
+    /// at the same moment put the source into debt.
+    pub(crate) fn charge(&mut self, now: Instant, guess: Guess) -> bool {
+        if self.is_paid(now, guess) {
+            return false;
+        }
+        let Guess { source, digest } = guess;
+        self.forget(now, source);
+        let new = || Account { full_at: now, paid: VecDeque::new() };
+        let account = self.accounts.entry(source).or_insert_with(new);
+        self.order.remove(&(account.full_at, source));
+        account.full_at = account.full_at + CODE_GUESS_INTERVAL;
+        self.order.insert((account.full_at, source));
+        if account.paid.len() == CODE_GUESSES {
+            account.paid.pop_front();
+        }
+        account.paid.push_back(digest);
+        true
+    }
+
+    /// Forgets the accounts whose buckets are full, and makes room for that of `source`.
+    fn forget(&mut self, now: Instant, source: Source) {
+        while let Some(&(full_at, first)) = self.order.first() {
+            let is_crowded =
+                self.accounts.len() >= GUESSING_SOURCES && !self.accounts.contains_key(&source);
+            if full_at > now && !is_crowded {
+                break;
+            }
+            self.order.pop_first();
+            self.accounts.remove(&first);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use core::net::{IpAddr, Ipv4Addr};
+
+    use super::*;
+
+    const START: Instant = Instant::from_micros(1_000_000);
+
+    fn guess(source: usize, digest: u64) -> Guess {
+        let address = Ipv4Addr::from_bits(source.try_into().unwrap());
+        Guess { source: IpAddr::from(address).into(), digest }
+    }
+
+    #[test]
+    fn many_sources_take_bounded_memory_and_do_not_free_one_that_owes_more() {
+        let mut guesses = Guesses::default();
+        (0..100).for_each(|digest| assert!(guesses.charge(START, guess(0, digest))));
+        (1..GUESSING_SOURCES + 9)
+            .for_each(|source| assert!(guesses.charge(START, guess(source, 0))));
+        assert_eq!([guesses.accounts.len(), guesses.order.len()], [GUESSING_SOURCES; 2]);
+        assert_eq!(guesses.accounts[&guess(0, 0).source].paid.len(), CODE_GUESSES);
+        assert!(!guesses.can_pay(START, guess(0, 0).source));
+
+        guesses.charge(START + CODE_GUESS_INTERVAL, guess(0, 0));
+        assert_eq!([guesses.accounts.len(), guesses.order.len()], [1; 2]);
+    }
+}
