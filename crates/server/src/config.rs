@@ -18,6 +18,7 @@ use crate::ice::stun::StunListen;
 use crate::nats::client::NatsConfig;
 use crate::nats::login::NatsLogin;
 use crate::net::proxies::TrustedProxies;
+use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
 use crate::tls::CertificateSource;
 
@@ -56,6 +57,8 @@ pub struct Config {
     pub proxies: TrustedProxies,
     /// The origins whose pages may use the signalling and the counter.
     pub origins: AllowedOrigins,
+    /// The pages that may show the game in a frame; empty for none.
+    pub frame_ancestors: Vec<FrameAncestor>,
     /// Whether a page that is opened on this machine learns the machine's addresses on the local
     /// network, at `/invite.json`. Not behind a proxy: its clients may look like this machine.
     pub lan: bool,
@@ -113,6 +116,7 @@ impl Default for Config {
             acme: None,
             proxies: TrustedProxies::default(),
             origins: AllowedOrigins::default(),
+            frame_ancestors: Vec::new(),
             lan: false,
             metrics: None,
             nats: None,

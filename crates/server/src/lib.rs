@@ -86,6 +86,7 @@ pub use net::listener::BindError;
 pub use net::proxies::{FORWARDED_FOR, TrustedProxies};
 pub use net::tally::{Refusal, Tally};
 pub use service::{RealmFailed, Reload, Server, StartError};
+pub use site::frame_ancestor::{FrameAncestor, FrameAncestorError};
 pub use site::signalling_url::{SignallingUrl, SignallingUrlError};
 pub use system::file_limit::raise_file_limit;
 pub use tls::{CertificateError, CertificateFiles, CertificateSource, PemFault};

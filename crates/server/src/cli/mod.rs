@@ -32,6 +32,7 @@ use crate::counter::CounterCommand;
 use crate::http::base_path::BasePath;
 use crate::http::public_url::PublicUrl;
 use crate::logs::{LEVEL, filter};
+use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
 
 /// Serves the Seesaw app and its signalling server on one port.
@@ -76,6 +77,12 @@ pub struct Cli {
     /// WebSocket with its key, such as `wss://peers.example/peerjs?key=peerjs`
     #[arg(long, value_name = "URL", env = "SEESAW_SIGNALLING")]
     pub signalling: Option<SignallingUrl>,
+
+    /// A site that may show the game in a frame, such as `https://blog.example` or `https://*.example.org`, or
+    /// `self`, or `*` for all; may be given several times, or with commas [default: none]
+    #[arg(long, alias = "frame-ancestor", value_name = "ORIGIN", value_delimiter = ',', num_args = 1..,
+          env = "SEESAW_FRAME_ANCESTORS")]
+    pub frame_ancestors: Vec<FrameAncestor>,
 
     #[command(flatten)]
     ice: IceOptions,
@@ -141,6 +148,7 @@ impl From<&Cli> for Config {
             acme: cli.acme.config(),
             proxies: cli.proxies.trusted(),
             origins: cli.realm.origins(cli.public_url.as_ref()),
+            frame_ancestors: cli.frame_ancestors.clone(),
             lan: cli.lan,
             metrics: cli.metrics,
             drain_delay: cli.drain_delay,
@@ -191,6 +199,11 @@ impl Cli {
             Err(error) => return Err(words.explain(error)),
         };
         let cli = Self::from_arg_matches(&matches)?;
+        let ancestors = || cli.frame_ancestors.iter().map(FrameAncestor::is_nobody);
+        if ancestors().any(|is_nobody| is_nobody) && !ancestors().all(|is_nobody| is_nobody) {
+            let cause = "`--frame-ancestors` (SEESAW_FRAME_ANCESTORS) has `none` beside a site";
+            return Err(command.clone().error(ErrorKind::ArgumentConflict, cause));
+        }
         let warnings = [cli.nats.warning(), cli.counter.warning()];
         words.warnings.extend(warnings.into_iter().flatten().map(str::to_owned));
         Ok((cli, matches, words.warnings))
@@ -453,6 +466,14 @@ mod tests {
             (("SEESAW_LISTEN", "[::1]"), "--listen=::1"),
             (("SEESAW_METRICS", "localhost:9464"), "--metrics=127.0.0.1:9464"),
             (("SEESAW_METRICS", ":9464"), "--metrics=0.0.0.0:9464"),
+            (
+                ("SEESAW_FRAME_ANCESTORS", "'self' HTTPS://A.example/"),
+                "--frame_ancestors self https://a.example",
+            ),
+            (
+                ("SEESAW_FRAME_ANCESTORS", "\"a.example, *\""),
+                "--frame-ancestors=a.example --frame-ancestor *",
+            ),
             (("SEESAW_TRUST_PROXY", "::ffff:10.0.0.0/104"), "--trust-proxy=10.0.0.0/8"),
         ] {
             assert_eq!(meaning("", &[variable]), meaning(words, &[]), "{variable:?}");
@@ -507,6 +528,8 @@ mod tests {
             ("SEESAW_LISTEN", "8080", "no IP address"),
             ("SEESAW_MAX_CONNECTIONS", "0", "refuse everybody"),
             ("SEESAW_NATS", "wss://a", "WebSocket"),
+            ("SEESAW_FRAME_ANCESTORS", "https://a.example/blog", "leave out the path"),
+            ("SEESAW_FRAME_ANCESTORS", "'none' 'self'", "beside a site"),
             ("RUST_LOG", "inof", "no level"),
         ] {
             let error = read(&[], &[(name, value)]).expect_err(name).to_string();

@@ -4,6 +4,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256};
 
+use crate::site::frame_ancestor::{self, FrameAncestor};
 use crate::site::signalling_url::origin_in_page;
 
 /// The value of the `Content-Security-Policy` header for a page with this HTML.
@@ -11,12 +12,13 @@ use crate::site::signalling_url::origin_in_page;
 /// It allows scripts from this server, WebAssembly, and the inline scripts of the page itself,
 /// which are listed by hash: trunk starts the app with one. Inline styles are allowed because Yew
 /// sets `style` attributes, and workers from blobs because the app's timer worker is one. The page
-/// may connect to its own origin, and to the signalling server that it names.
-pub(crate) fn policy(html: &str) -> String {
+/// may connect to its own origin, and to the signalling server that it names. Only `ancestors` may embed it.
+pub(crate) fn policy(html: &str, ancestors: &[FrameAncestor]) -> String {
     let hashes: String = inline_scripts(html)
         .map(|script| format!(" 'sha256-{}'", STANDARD.encode(Sha256::digest(script))))
         .collect();
     let signalling = origin_in_page(html).map(|origin| format!(" {origin}")).unwrap_or_default();
+    let ancestors = frame_ancestor::sources(ancestors);
     format!(
         "default-src 'self'; \
          script-src 'self' 'wasm-unsafe-eval'{hashes}; \
@@ -27,7 +29,7 @@ pub(crate) fn policy(html: &str) -> String {
          object-src 'none'; \
          base-uri 'self'; \
          form-action 'none'; \
-         frame-ancestors 'none'"
+         frame-ancestors {ancestors}"
     )
 }
 
@@ -52,15 +54,17 @@ mod tests {
         assert_eq!(inline_scripts(html).collect::<Vec<_>>(), ["alert(1)"]);
         // printf 'alert(1)' | openssl dgst -sha256 -binary | base64
         let hash = "'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='";
-        assert!(policy(html).contains(&format!("script-src 'self' 'wasm-unsafe-eval' {hash};")));
-        assert!(policy("<p>").contains("script-src 'self' 'wasm-unsafe-eval';"));
+        assert!(
+            policy(html, &[]).contains(&format!("script-src 'self' 'wasm-unsafe-eval' {hash};"))
+        );
+        assert!(policy("<p>", &[]).contains("script-src 'self' 'wasm-unsafe-eval';"));
     }
 
     #[test]
     fn the_signalling_server_that_the_page_names_may_be_reached() {
         let page = |address| format!(r#"<meta name="seesaw-signalling" content="{address}">"#);
-        let elsewhere = policy(&page("https://peers.example/peerjs?key=peerjs"));
+        let elsewhere = policy(&page("https://peers.example/peerjs?key=peerjs"), &[]);
         assert!(elsewhere.contains("connect-src 'self' wss://peers.example;"), "{elsewhere}");
-        assert!(policy(&page("peerjs?key=peerjs")).contains("connect-src 'self';"));
+        assert!(policy(&page("peerjs?key=peerjs"), &[]).contains("connect-src 'self';"));
     }
 }

@@ -4,6 +4,7 @@
 use std::io::{self, Write};
 use std::ops::RangeInclusive;
 use std::path::Path;
+use std::sync::Arc;
 
 use axum::body::Bytes;
 use axum::extract::State;
@@ -20,6 +21,7 @@ use crate::site::assets::{Asset, Assets};
 use crate::site::counter_script::with_counter;
 use crate::site::csp;
 use crate::site::encoding::{Encoding, by_preference};
+use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
 
 /// The app's only page.
@@ -56,12 +58,18 @@ pub(crate) struct Site {
     pub(crate) public_url: Option<PublicUrl>,
     pub(crate) signalling: Option<SignallingUrl>,
     pub(crate) has_counter: bool,
+    pub(crate) frame_ancestors: Arc<[FrameAncestor]>,
 }
 
 impl Site {
     /// Whether the page is served as it was built.
     const fn serves_page_as_built(&self) -> bool {
         self.public_url.is_none() && self.signalling.is_none() && !self.has_counter
+    }
+
+    /// The content security policy of a page.
+    fn policy(&self, html: &str) -> HeaderValue {
+        HeaderValue::try_from(csp::policy(html, &self.frame_ancestors)).expect("a policy is ASCII")
     }
 
     /// The text of a page; empty if there is none at this path.
@@ -112,7 +120,7 @@ pub(crate) async fn serve(State(site): State<Site>, uri: Uri, headers: HeaderMap
     let mut response = if is_known(&headers, &etag) {
         StatusCode::NOT_MODIFIED.into_response()
     } else {
-        full_response(&site, path, encoding, &asset).await
+        full_response(path, encoding, &asset)
     };
     let cache = if is_hashed(path) { IMMUTABLE } else { REVALIDATE };
     let headers = response.headers_mut();
@@ -120,8 +128,11 @@ pub(crate) async fn serve(State(site): State<Site>, uri: Uri, headers: HeaderMap
     headers
         .insert(header::ETAG, HeaderValue::try_from(etag).expect("hexadecimal digits in quotes"));
     headers.insert(header::VARY, HeaderValue::from_static("accept-encoding"));
+    // These are in a 304 too: its headers replace those that the browser has stored.
+    if content_type(path) == HTML {
+        headers.insert(header::CONTENT_SECURITY_POLICY, site.policy(&site.html(path).await));
+    }
     if path == PREVIEW {
-        // In a 304 too: its headers replace those that the browser has stored.
         let any = HeaderValue::from_static("cross-origin");
         headers.insert("cross-origin-resource-policy", any);
     }
@@ -168,16 +179,10 @@ fn gzip(bytes: &[u8]) -> io::Result<Vec<u8>> {
 }
 
 /// A response with the file as its body.
-async fn full_response(site: &Site, path: &str, encoding: Encoding, asset: &Asset) -> Response {
+fn full_response(path: &str, encoding: Encoding, asset: &Asset) -> Response {
     let mut response = asset.bytes.clone().into_response();
     let headers = response.headers_mut();
-    let content_type = content_type(path);
-    if content_type == HTML {
-        let policy = csp::policy(&site.html(path).await);
-        let policy = HeaderValue::try_from(policy).expect("a policy is ASCII");
-        headers.insert(header::CONTENT_SECURITY_POLICY, policy);
-    }
-    let content_type = HeaderValue::try_from(content_type).expect("a media type is ASCII");
+    let content_type = HeaderValue::try_from(content_type(path)).expect("a media type is ASCII");
     headers.insert(header::CONTENT_TYPE, content_type);
     if encoding != Encoding::Identity {
         headers.insert(header::CONTENT_ENCODING, HeaderValue::from_static(encoding.name()));
@@ -200,8 +205,7 @@ async fn not_found(site: &Site, path: &str, headers: &HeaderMap) -> Response {
     // A proxy may have removed a part of the path.
     let home = site.public_url.as_ref().map_or(site.path.as_str().into(), PublicUrl::to_string);
     let page = page.replace(RELATIVE_HOME, &format!(r#"href="{home}""#));
-    let policy = HeaderValue::try_from(csp::policy(&page)).expect("a policy is ASCII");
-    let headers = [(header::CONTENT_SECURITY_POLICY, policy)];
+    let headers = [(header::CONTENT_SECURITY_POLICY, site.policy(&page))];
     (StatusCode::NOT_FOUND, headers, Html(page)).into_response()
 }
 

@@ -5,6 +5,7 @@ mod counter_script;
 mod csp;
 mod encoding;
 pub(crate) mod files;
+pub(crate) mod frame_ancestor;
 pub(crate) mod invite;
 pub(crate) mod qr;
 pub(crate) mod signalling_url;

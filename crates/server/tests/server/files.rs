@@ -7,6 +7,7 @@ use flate2::read::GzDecoder;
 use server::Config;
 use tempfile::TempDir;
 
+use crate::program::start_with;
 use crate::support::{Response, TestServer, request};
 
 const PAGE: &str = "<!doctype html><script type=\"module\">start()</script>";
@@ -212,4 +213,28 @@ async fn without_an_app_the_response_explains_how_to_build_it() {
     let response = server.get("/", &[]).await;
     assert_eq!(response.status, 503);
     assert!(response.text().contains("cargo xtask play"), "{response:?}");
+}
+
+/// A browser keeps the policy that it has stored, unless a 304 brings another.
+#[tokio::test]
+async fn only_the_named_sites_may_embed_the_game_also_in_a_browser_that_has_the_page() {
+    let (closed, folder) = start();
+    let stored = closed.get("/", &[]).await;
+    let ancestors = |response: &Response| {
+        let policy = response.header("content-security-policy").expect("a page has a policy");
+        policy.split("; ").find_map(|it| it.strip_prefix("frame-ancestors ")).map(str::to_owned)
+    };
+    assert_eq!(ancestors(&stored).as_deref(), Some("'none'"));
+
+    let dist = folder.path().join("dist");
+    let option = "--frame-ancestors=self,https://*.example.org";
+    let (_program, open) =
+        start_with(&["--dist", dist.to_str().expect("it is text"), option]).await;
+    let known = [("If-None-Match", stored.header("etag").expect("a file has a tag"))];
+    for (headers, status) in [(&[][..], 200), (&known, 304)] {
+        let response = request(open, "GET", "/", headers).await;
+        assert_eq!(response.status, status);
+        assert_eq!(ancestors(&response).as_deref(), Some("'self' https://*.example.org"));
+        assert_eq!(response.header("x-frame-options"), None);
+    }
 }
