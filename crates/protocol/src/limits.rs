@@ -7,6 +7,10 @@ use core::time::Duration;
 /// peer of another version is refused, and its player reads why.
 pub const PROTOCOL_VERSION: u32 = 14;
 
+/// The version that a host names when it refuses a peer that does not know the Party rules. It is later than
+/// [`PROTOCOL_VERSION`], so that the peer asks its player to update.
+pub const PARTY_VERSION: u32 = 15;
+
 /// The largest message on a data channel, in bytes. 16 KiB is the size that every browser accepts
 /// in one piece (RFC 8831 section 6.6 and practice). The link to the sender of a larger message is
 /// closed.

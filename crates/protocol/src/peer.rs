@@ -240,7 +240,25 @@ pub struct Hello {
 /// Bytes that are used once.
 pub type Nonce = serde_bytes::ByteArray<16>;
 
+/// The end of the nonce of a peer that knows the Party rules. A further field would make the hello unreadable to
+/// peers that don't. TLS 1.3 marks its random bytes for the same reason (RFC 8446 section 4.1.3). The proofs of the
+/// handshake cover the mark, and another peer's nonce has it once in 2³² times.
+const PARTY_MARK: [u8; 4] = *b"prty";
+
 impl Hello {
+    /// The nonce of a peer that knows the Party rules. It keeps the first twelve of these bytes.
+    #[must_use]
+    pub fn marked_nonce(mut random: [u8; 16]) -> Nonce {
+        random[16 - PARTY_MARK.len()..].copy_from_slice(&PARTY_MARK);
+        Nonce::new(random)
+    }
+
+    /// Whether the sender can read and play a match with the [Party rules](crate::settings::Settings::party).
+    #[must_use]
+    pub fn knows_party(&self) -> bool {
+        self.nonce.ends_with(&PARTY_MARK)
+    }
+
     /// The sender's replica. The other side knows that it is the sender's once it has its proof.
     #[must_use]
     pub fn replica(&self) -> Replica {

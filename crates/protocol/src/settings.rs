@@ -28,10 +28,15 @@ pub struct Settings {
     pause_secs: Option<u8>,
     teams: bool,
     twist: Option<Twist>,
+    party: bool,
 }
 
 /// The settings as they are encoded, not validated yet.
 type Fields = (u8, u8, Option<u8>, bool, Option<Twist>);
+
+/// The bit of the number of rounds that stands for the Party rules. So classic settings have the bytes that every
+/// peer of protocol 14 reads, and a peer that does not know Party can't mistake it for a classic match.
+const PARTY: u8 = 0x80;
 
 /// The settings are outside the rules' bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -55,7 +60,8 @@ impl Settings {
     /// [`SettingsError`] outside 1 to 9 rounds or 5 to 60 seconds.
     pub fn new(rounds: u8, round_secs: u8) -> Result<Self, SettingsError> {
         let Self { pause_secs, teams, twist, .. } = Self::default();
-        Self::try_from((rounds, round_secs, pause_secs, teams, twist))
+        let settings = Self::try_from((rounds, round_secs, pause_secs, teams, twist))?;
+        if settings.party { Err(SettingsError) } else { Ok(settings) }
     }
 
     /// The number of rounds in the match.
@@ -94,6 +100,12 @@ impl Settings {
     pub const fn twist(self) -> Option<Twist> {
         self.twist
     }
+
+    /// Whether the match has the Party rules in place of the classic ones.
+    #[must_use]
+    pub const fn party(self) -> bool {
+        self.party
+    }
 }
 
 /// The same settings with one of them changed. A number out of bounds becomes the nearest that is
@@ -128,16 +140,30 @@ impl Settings {
     pub const fn with_twist(self, twist: Option<Twist>) -> Self {
         Self { twist, ..self }
     }
+
+    /// With the Party rules, or the classic ones. Only a peer that [knows them](crate::peer::Hello::knows_party)
+    /// can read such settings.
+    #[must_use]
+    pub const fn with_party(self, party: bool) -> Self {
+        Self { party, ..self }
+    }
 }
 
 fn nearest(number: u8, range: RangeInclusive<u8>) -> u8 {
     number.clamp(*range.start(), *range.end())
 }
 
-/// Three rounds of fifteen seconds with pauses of eight, without teams and twists.
+/// Three classic rounds of fifteen seconds with pauses of eight, without teams and twists.
 impl Default for Settings {
     fn default() -> Self {
-        Self { rounds: 3, round_secs: 15, pause_secs: Some(8), teams: false, twist: None }
+        Self {
+            rounds: 3,
+            round_secs: 15,
+            pause_secs: Some(8),
+            teams: false,
+            twist: None,
+            party: false,
+        }
     }
 }
 
@@ -146,18 +172,19 @@ impl TryFrom<Fields> for Settings {
 
     fn try_from(fields: Fields) -> Result<Self, SettingsError> {
         let (rounds, round_secs, pause_secs, teams, twist) = fields;
+        let (rounds, party) = (rounds & !PARTY, rounds & PARTY != 0);
         let is_valid = (1..=ROUNDS).contains(&rounds)
             && Self::ROUND_SECS.contains(&round_secs)
             && pause_secs.is_none_or(|secs| Self::PAUSE_SECS.contains(&secs));
-        let settings = Self { rounds, round_secs, pause_secs, teams, twist };
+        let settings = Self { rounds, round_secs, pause_secs, teams, twist, party };
         if is_valid { Ok(settings) } else { Err(SettingsError) }
     }
 }
 
 impl From<Settings> for Fields {
     fn from(settings: Settings) -> Self {
-        let Settings { rounds, round_secs, pause_secs, teams, twist } = settings;
-        (rounds, round_secs, pause_secs, teams, twist)
+        let Settings { rounds, round_secs, pause_secs, teams, twist, party } = settings;
+        (if party { rounds | PARTY } else { rounds }, round_secs, pause_secs, teams, twist)
     }
 }
 
@@ -168,7 +195,7 @@ mod tests {
     #[test]
     fn bounds_are_kept() {
         assert!(Settings::new(1, 5).is_ok() && Settings::new(9, 60).is_ok());
-        for (rounds, secs) in [(0, 15), (10, 15), (3, 4), (3, 61)] {
+        for (rounds, secs) in [(0, 15), (10, 15), (3, 4), (3, 61), (PARTY | 3, 15)] {
             assert_eq!(Settings::new(rounds, secs), Err(SettingsError), "{rounds} × {secs} s");
         }
         for pause in [0, 2, 61] {

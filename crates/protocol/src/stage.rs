@@ -103,7 +103,8 @@ pub struct StageRecord {
     pub invite_codes: InviteCodes,
     /// When the pause ends by itself; `None` for a round, and for a pause that waits for people.
     pub next_at: Option<GameTime>,
-    /// The team of each player who has played in this match, if it has teams.
+    /// The team of each player who has played in this match, if it has teams. In a lobby, the teams that the last
+    /// match's scores propose, from the strongest player to the weakest.
     pub teams: Vec<(PlayerId, Team)>,
     /// How many earlier matches of the game each player has won.
     pub wins: Vec<(PlayerId, u8)>,

@@ -229,6 +229,18 @@ fn the_released_messages_keep_their_meaning() {
 }
 
 #[test]
+fn party_is_one_bit_of_the_settings_and_a_mark_in_the_nonce() {
+    let party = Settings::default().with_party(true);
+    assert_eq!(protocol::peer::plain_bytes(&party), hex("830f010800 00"));
+    let stage = Some(StageRecord { settings: party, ..stage() });
+    let message = Message::Delta(Delta { stage, ..Delta::default() });
+    assert_eq!(decode(&encode(&message).expect("it is small")), Ok(message));
+    let marked = Hello { nonce: Hello::marked_nonce([0xdd; 16]), ..hello() };
+    assert_eq!(marked.nonce[..], hex(&("dd".repeat(12) + "70727479")));
+    assert!(marked.knows_party() && !hello().knows_party());
+}
+
+#[test]
 fn a_hello_of_another_version_is_reported_with_its_version() {
     let theirs = PROTOCOL_VERSION + 1;
     let [version, ..] = theirs.to_le_bytes();
