@@ -38,7 +38,7 @@
 //!
 //! # Where to read on
 //!
-//! - [`rules`]: how a round and a match are scored.
+//! - [`rules`]: how a round and a match are scored; [`party`]: the same by the Party rules.
 //! - [`GameState`]: the replicated state, a product of CRDTs; [`Changes`] names what a merge changed.
 //! - [`Writer`]: how a replica proves its counts, so that nobody else can raise them.
 //! - [`guard`]: what a host accepts from a guest.
@@ -64,6 +64,7 @@ pub mod mutants;
 mod numbers;
 mod output;
 mod pace;
+pub mod party;
 mod plausible;
 pub mod rules;
 mod session;
@@ -81,6 +82,8 @@ pub use keys::Keys;
 pub use output::{Command, Event, Output, RefusalReason};
 pub use pace::most_presses;
 pub use session::{Leadership, LeadershipRole, LinkStatistics, Session, SessionStatistics};
-pub use snapshot::{Connection, Ending, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot};
+pub use snapshot::{
+    Connection, Ending, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
+};
 pub use state::GameState;
 pub use writer::Writer;

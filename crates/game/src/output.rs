@@ -200,6 +200,9 @@ pub enum RefusalReason {
     /// The host lets nobody new in.
     #[error("nobody is let in")]
     Closed,
+    /// The match has the Party rules, which the sender does not know.
+    #[error("no Party rules")]
+    Outdated,
     /// The sender is new, and does not know the game's invite code.
     #[error("old link")]
     Uninvited,

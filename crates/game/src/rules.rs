@@ -21,6 +21,7 @@ use protocol::id::PlayerId;
 use protocol::settings::{Settings, Twist};
 
 use crate::input::Direction;
+use crate::party::{self, RoundKind};
 
 /// A player's presses of a round, over all its incarnations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -51,7 +52,8 @@ pub struct Outcome {
     /// The winner. There are several if tied, in the order in which they were given, and none if
     /// nobody scored.
     pub winners: Vec<PlayerId>,
-    /// The points that each winner gets, `min(ΣP, ΣN)`.
+    /// The points that each winner gets, `min(ΣP, ΣN)`. By the Party rules, those that all players
+    /// [share](party::pot).
     pub pot: u64,
 }
 
@@ -90,20 +92,39 @@ pub struct Standing {
     pub presses: u64,
 }
 
+impl Standing {
+    fn add(&mut self, tally: Tally, points: u64) {
+        self.points = self.points.saturating_add(points);
+        self.balanced = self.balanced.saturating_add(tally.balanced());
+        self.presses = self.presses.saturating_add(tally.positive.saturating_add(tally.negative));
+    }
+}
+
 /// Adds a round with these tallies to the standings of a match, and returns its outcome.
 pub fn score(
     standings: &mut LiteMap<PlayerId, Standing>,
     tallies: &LiteMap<PlayerId, Tally>,
 ) -> Outcome {
     let outcome = outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
-    for (&player, tally) in tallies {
-        let standing = standings.entry(player).or_default();
-        let presses = tally.positive.saturating_add(tally.negative);
-        standing.balanced = standing.balanced.saturating_add(tally.balanced());
-        standing.presses = standing.presses.saturating_add(presses);
-        if outcome.winners.contains(&player) {
-            standing.points = standing.points.saturating_add(outcome.pot);
-        }
+    for (&player, &tally) in tallies {
+        let points = if outcome.winners.contains(&player) { outcome.pot } else { 0 };
+        standings.entry(player).or_default().add(tally, points);
+    }
+    outcome
+}
+
+/// As [`score`], by the [Party rules](party). `largest` is the largest pot of the rounds before.
+pub fn score_party(
+    standings: &mut LiteMap<PlayerId, Standing>,
+    tallies: &LiteMap<PlayerId, Tally>,
+    kind: RoundKind,
+    largest: u64,
+) -> Outcome {
+    let mut outcome = outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
+    outcome.pot = party::pot(kind, outcome.pot, largest);
+    let shares = party::shares(&tallies.values().copied().collect::<Vec<_>>(), outcome.pot);
+    for ((&player, &tally), share) in tallies.iter().zip(shares) {
+        standings.entry(player).or_default().add(tally, share);
     }
     outcome
 }

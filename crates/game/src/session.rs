@@ -99,6 +99,7 @@ use crate::input::{Control, Input};
 use crate::limits;
 use crate::numbers::Numbers;
 use crate::output::{Command, Output};
+use crate::party::Fouls;
 use crate::signalling::Signalling;
 use crate::snapshot::Ending;
 use crate::state::GameState;
@@ -141,6 +142,8 @@ pub struct Session {
     writers: Writers,
     /// The rhythm of this player's presses in the last round that it has played.
     rhythm: Rhythm,
+    /// Its presses on red in that round.
+    fouls: Fouls,
     sealing: Sealing,
     replicated: Replicated,
     clock: Clock,
@@ -190,6 +193,7 @@ impl Session {
             profile: StampedProfile { stamp: 0, profile: profile.clone(), signed_by: None },
             writers: Writers::default(),
             rhythm: Rhythm::default(),
+            fouls: Fouls::default(),
             sealing: Sealing::default(),
             replicated: Replicated::default(),
             clock: Clock::set(now, limits::FIRST_TIME),
@@ -320,6 +324,7 @@ impl Session {
             self.advance_role(now);
             self.writers.expire(now, self.replicated.state(), self.me);
             self.advance_round(now);
+            self.refuse_outdated(now);
             self.advance_gestures(now);
             self.advance_departures(now);
         }

@@ -13,6 +13,10 @@ use protocol::stage::RoundId;
 
 use crate::rules::{Outcome, Tally};
 
+mod party;
+
+pub use party::LateStart;
+
 /// A snapshot of a session at one instant.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Snapshot {
@@ -39,7 +43,7 @@ pub struct Snapshot {
     /// match, without displays. They are in order of arrival in the lobby, and in order of rank in a
     /// round, at its result and on the podium; those without a rank come last.
     pub players: Vec<PlayerSnapshot>,
-    /// The round's global balanced count so far, `min(ΣP, ΣN)`.
+    /// The round's global balanced count so far, `min(ΣP, ΣN)`. In a final, the [double pot](crate::party::pot).
     pub pot: u64,
     /// The players whose presses of the round are left out, because they contradict what these players' pages
     /// have said before. On the podium, those of the match.
@@ -55,7 +59,7 @@ pub struct Snapshot {
     /// whole seconds. `None` if it waits for somebody.
     pub next_in: Option<Duration>,
     /// Whether this player's presses do not count yet, or will not when the countdown ends, because it leads
-    /// and the others have a [head start](protocol::settings::Twist::HeadStart).
+    /// and [starts late](Self::late_start).
     pub starts_late: bool,
     /// How many matches of the game each player has won, the most first. On the podium the match that is over is
     /// one of them.

@@ -17,7 +17,7 @@ use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteProof;
 use protocol::limits::{PLAYERS, PROTOCOL_VERSION};
 use protocol::membership::Member;
-use protocol::peer::{Hello, Nonce, Refusal};
+use protocol::peer::{Hello, Refusal};
 use protocol::time::Instant;
 
 use super::Session;
@@ -38,7 +38,7 @@ impl Session {
             version: PROTOCOL_VERSION,
             game: self.game,
             key: self.key,
-            nonce: Nonce::new(truncated(random)),
+            nonce: Hello::marked_nonce(truncated(random)),
             incarnation: self.me.incarnation,
             request: self.request,
             profile: self.profile.clone(),
@@ -106,7 +106,11 @@ impl Session {
         let mut peer = Peer::new(replica, said_it_hosts, proved_code, now);
         peer.request = hello.request;
         peer.claim = hello.claim;
+        peer.knows_party = hello.knows_party();
         link.establish(peer);
+        if self.hosts_party() && !hello.knows_party() {
+            return self.refuse(now, id, RefusalReason::Outdated);
+        }
         if !self.has_host() && !was_member && !is_invited {
             // The peer only knows the game's id, or an older link than this player.
             self.end_dial(id, DialEnd::Refused(Ending::Uninvited));
@@ -137,6 +141,20 @@ impl Session {
             }
         } else {
             self.meet_guest(now, id, hello, was_member || is_invited);
+        }
+    }
+
+    fn hosts_party(&self) -> bool {
+        self.is_host() && self.state().stage().is_some_and(|record| record.settings.party())
+    }
+
+    /// As the host of a Party match: tells the guests that can't play it to update.
+    pub(super) fn refuse_outdated(&mut self, now: Instant) {
+        let is_outdated = |link: &Link| link.peer().is_some_and(|peer| !peer.knows_party);
+        while self.hosts_party()
+            && let Some(id) = self.links.find(&is_outdated)
+        {
+            self.refuse(now, id, RefusalReason::Outdated);
         }
     }
 

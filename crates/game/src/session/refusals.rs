@@ -1,6 +1,6 @@
 //! Refused messages: the session reports each of them, and closes the link for some reasons.
 
-use protocol::limits::PROTOCOL_VERSION;
+use protocol::limits::{PARTY_VERSION, PROTOCOL_VERSION};
 use protocol::peer::{DecodeError, Message, Refusal};
 use protocol::time::Instant;
 
@@ -43,6 +43,7 @@ fn refusal_for(reason: RefusalReason, are_too_many: bool) -> Option<Refusal> {
             Some(Refusal::Version { ours: PROTOCOL_VERSION })
         }
         RefusalReason::Undecodable(_) | RefusalReason::OutOfPlace => Some(Refusal::Malformed),
+        RefusalReason::Outdated => Some(Refusal::Version { ours: PARTY_VERSION }),
         RefusalReason::OtherGame => Some(Refusal::OtherGame),
         RefusalReason::Removed => Some(Refusal::Removed),
         RefusalReason::Full => Some(Refusal::Full),

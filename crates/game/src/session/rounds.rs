@@ -13,6 +13,7 @@ use super::scores::Scores;
 use super::{Session, stages};
 use crate::input::Direction;
 use crate::mutants::{self, Mutant};
+use crate::party::{self, Fouls, Lights};
 use crate::state::Span;
 use crate::{limits, rules};
 
@@ -30,13 +31,16 @@ impl Session {
         let plays = state.roster().contains(&self.me.player);
         let is_sealed = state.is_sealed(span.round, self.me.player);
         let is_early = || {
-            at < span.starts_at + Settings::HEAD_START
-                && stages::starts_late(record, &Scores::of(state), self.me.player)
+            at < span.starts_at + party::late_start(record.settings, span.round.round_no)
+                && stages::leads_alone(record, &Scores::of(state), self.me.player)
         };
         if plays && !is_sealed && span.starts_at <= at && at < span.ends_at && !is_early() {
             let since_start = at.saturating_since(span.starts_at);
             let direction = rules::direction(key, record.settings, since_start);
-            if let Some(writer) = self.writers.get_mut(span.round) {
+            let lights = self.lights();
+            if let Some(writer) = self.writers.get_mut(span.round)
+                && lights.is_none_or(|lights| self.fouls.judge(lights, since_start))
+            {
                 if at + limits::HIDDEN_FINISH < span.ends_at {
                     writer.press(direction);
                 } else {
@@ -45,6 +49,33 @@ impl Session {
                 self.rhythm.press(key, pressed_at);
                 self.merge_own(span.round);
             }
+        }
+    }
+
+    /// The traffic light of the round that is played or shown, if it is a final.
+    #[must_use]
+    pub fn lights(&self) -> Option<Lights> {
+        let record = self.state().stage()?;
+        Lights::of(self.game, record.settings, record.round)
+    }
+
+    /// This player's presses on red, if it plays or has played the final that is shown.
+    #[must_use]
+    pub fn fouls(&self) -> Option<&Fouls> {
+        self.lights().and(self.writer(self.state().stage()?.round)).map(|_| &self.fouls)
+    }
+
+    /// Wakes the session when the Party rules change whose presses count, so that the page shows it at once.
+    fn watch_party(&mut self, now: Instant, span: Span) {
+        let Some(record) = self.state().stage().filter(|it| it.settings.party()) else { return };
+        let since_start = self.clock.game(now).saturating_since(span.starts_at);
+        let waits = [
+            party::late_start(record.settings, span.round.round_no).checked_sub(since_start),
+            self.lights().map(|lights| lights.at(since_start).left),
+            self.fouls().and_then(|fouls| fouls.held_for(since_start)),
+        ];
+        if let Some(wait) = waits.into_iter().flatten().filter(|wait| !wait.is_zero()).min() {
+            self.wake.wake_at(self.clock.local(span.starts_at + since_start + wait));
         }
     }
 
@@ -64,6 +95,7 @@ impl Session {
             self.call(record);
         }
         self.commit(now, span);
+        self.watch_party(now, span);
         for at in [span.starts_at, span.ends_at, span.ends_at + limits::SEAL_GRACE] {
             let at = self.clock.local(at);
             if at > now {

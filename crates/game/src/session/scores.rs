@@ -7,6 +7,7 @@ use litemap::LiteMap;
 use protocol::id::PlayerId;
 use protocol::stage::{RoundId, StageRecord};
 
+use crate::party::{self, RoundKind};
 use crate::rules::{self, Outcome, Standing, Tally, TeamScore};
 use crate::state::GameState;
 
@@ -29,11 +30,29 @@ impl Scores {
         let mut scores = Self::default();
         for round in state.rounds().filter(|&round| record.has_result(round)) {
             let tallies = state.tallies(round);
-            let outcome = rules::score(&mut scores.standings, &tallies);
+            let kind = RoundKind::of(record.settings, round.round_no);
+            let largest = scores.largest_pot(round);
+            let outcome = if record.settings.party() {
+                rules::score_party(&mut scores.standings, &tallies, kind, largest)
+            } else {
+                rules::score(&mut scores.standings, &tallies)
+            };
             scores.outcomes.push((round, outcome));
-            scores.teams.push(team_scores(state, record, round, &tallies));
+            let weigh = |it: TeamScore| TeamScore { balanced: it.balanced * kind.weight(), ..it };
+            scores.teams.push(team_scores(state, record, round, &tallies).map(weigh));
         }
         scores
+    }
+
+    /// The pot of the stage's round, if its global balanced count is this.
+    pub(super) fn pot(&self, record: &StageRecord, balanced: u64) -> u64 {
+        let kind = RoundKind::of(record.settings, record.round.round_no);
+        party::pot(kind, balanced, self.largest_pot(record.round))
+    }
+
+    fn largest_pot(&self, before: RoundId) -> u64 {
+        let earlier = self.outcomes.iter().filter(|&&(round, _)| round < before);
+        earlier.map(|(_, outcome)| outcome.pot).max().unwrap_or(0)
     }
 
     /// The sums of the teams' scores per head, in millionths.
@@ -50,6 +69,11 @@ impl Scores {
         let won = rules::teams_won(self.per_head());
         let winners = record.teams.iter().filter(|&&(_, team)| won[team as usize]);
         winners.map(|&(player, _)| player).collect()
+    }
+
+    /// The sum of a player's balanced counts.
+    pub(super) fn strength(&self, player: PlayerId) -> u64 {
+        self.standings.get(&player).map_or(0, |standing| standing.balanced)
     }
 
     /// The presses of all players.

@@ -15,6 +15,7 @@ use protocol::time::Instant;
 use super::role::Role;
 use super::scores::{self, Scores};
 use super::{Session, stages};
+use crate::party;
 use crate::rules::{self, Standing, Tally};
 use crate::snapshot::{Connection, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 
@@ -36,7 +37,7 @@ impl Session {
             settings: record.map_or_else(Settings::default, |record| record.settings),
             match_no: record.map_or(0, |record| record.round.match_no),
             round: record.map_or(0, |record| record.round.round_no),
-            pot: rules::outcome_of(tallies).pot,
+            pot: record.map_or(0, |record| scores.pot(record, rules::outcome_of(tallies).pot)),
             contradicted: self.contradicted(&phase),
             late: record.map_or(0, |record| self.late(record, &scores)),
             pressed: self.pressed(&phase, &scores),
@@ -134,14 +135,13 @@ impl Session {
     }
 
     fn starts_late(&self, record: &StageRecord, scores: &Scores, phase: &Phase) -> bool {
-        let is_waiting = match phase {
-            Phase::Countdown { .. } => true,
-            Phase::Playing { left } => {
-                *left + Settings::HEAD_START > record.settings.round_length()
-            }
-            _ => false,
+        let since_start = match *phase {
+            Phase::Countdown { .. } => Duration::ZERO,
+            Phase::Playing { left } => record.settings.round_length().saturating_sub(left),
+            _ => return false,
         };
-        is_waiting && stages::starts_late(record, scores, self.me.player)
+        since_start < party::late_start(record.settings, record.round.round_no)
+            && stages::leads_alone(record, scores, self.me.player)
     }
 
     /// The teams of the match. Until they are dealt, as they would be now.

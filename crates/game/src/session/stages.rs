@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use protocol::delta::{Profile, Team};
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
-use protocol::settings::{Settings, Twist};
+use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::GameTime;
 
@@ -124,24 +124,61 @@ pub(super) fn teams(
     if !record.settings.teams() {
         return Vec::new();
     }
-    // After a podium these are the scores of the last match.
     let scores = Scores::of(state);
-    let wish = |&player: &PlayerId| {
-        let held = record.teams.iter().find(|&&(other, _)| other == player).map(|&(_, team)| team);
-        let chosen = || state.profile(player).and_then(|profile| profile.team);
-        let strength = scores.standings.get(&player).map_or(0, |standing| standing.balanced);
-        (player, held.or_else(chosen), strength)
-    };
-    let mut players: Vec<_> = roster.iter().map(wish).collect();
-    let want_all = |team| players.iter().all(|&(_, wanted, _)| wanted == Some(team));
-    if record.stage == Stage::Lobby && players.len() > 1 && Team::ALL.into_iter().any(want_all) {
-        // Each team needs a player.
-        players.iter_mut().for_each(|(_, wanted, _)| *wanted = None);
+    let held = |player| record.teams.iter().find(|&&(it, _)| it == player).map(|&(_, team)| team);
+    if record.stage == Stage::Lobby {
+        return first_teams(state, &scores, &record.teams, roster);
     }
-    let mut teams = rules::deal(&players);
+    let wish = |&it: &PlayerId| (it, held(it).or(chosen_team(state, it)), scores.strength(it));
+    let mut teams = rules::deal(&roster.iter().map(wish).collect::<Vec<_>>());
     teams.extend(record.teams.iter().filter(|(player, _)| !roster.contains(player)));
     teams.truncate(PLAYERS);
     teams
+}
+
+/// The teams of the first round. In a lobby the state has lost the last match's counts, and only has the
+/// [`proposed_teams`]. They stand unless players came, went or chose otherwise. Then their order tells the strengths.
+fn first_teams(
+    state: &GameState,
+    scores: &Scores,
+    proposed: &[(PlayerId, Team)],
+    roster: &[PlayerId],
+) -> Vec<(PlayerId, Team)> {
+    let stands = proposed.len() == roster.len()
+        && roster.iter().all(|&player| {
+            let chosen = chosen_team(state, player);
+            proposed.iter().any(|&(it, team)| it == player && chosen.is_none_or(|it| it == team))
+        });
+    let wish = |&player: &PlayerId| {
+        let place = proposed.iter().position(|&(it, _)| it == player);
+        let wanted = place.filter(|_| stands).map(|at| proposed[at].1);
+        let weaker = place.map_or(0, |at| (proposed.len() - at) as u64);
+        let strength = if scores.standings.is_empty() { weaker } else { scores.strength(player) };
+        (player, wanted.or(chosen_team(state, player)), strength)
+    };
+    let mut players: Vec<_> = roster.iter().map(wish).collect();
+    let want_all = |team| players.iter().all(|&(_, wanted, _)| wanted == Some(team));
+    if players.len() > 1 && Team::ALL.into_iter().any(want_all) {
+        // Each team needs a player.
+        players.iter_mut().for_each(|(_, wanted, _)| *wanted = None);
+    }
+    rules::deal(&players)
+}
+
+/// Even teams for the players of a match that is over, from the strongest player to the weakest.
+fn proposed_teams(state: &GameState, scores: &Scores) -> Vec<(PlayerId, Team)> {
+    let wish = |&it: &PlayerId| (it, chosen_team(state, it), scores.strength(it));
+    let mut teams: Vec<(PlayerId, Team)> = Vec::new();
+    for (player, team) in rules::deal(&scores.standings.keys().map(wish).collect::<Vec<_>>()) {
+        let at = teams.partition_point(|&(it, _)| scores.strength(it) >= scores.strength(player));
+        teams.insert(at, (player, team));
+    }
+    teams.truncate(PLAYERS);
+    teams
+}
+
+fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
+    state.profile(player)?.team
 }
 
 fn podium(record: &StageRecord, last: u8) -> StageRecord {
@@ -163,7 +200,8 @@ pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
     let is_over = |record: &&StageRecord| record.stage.is_pause() && record.stage != Stage::Lobby;
     let record = state.stage().filter(is_over)?;
     let round = RoundId { match_no: record.round.match_no.checked_add(1)?, round_no: 0 };
-    let (teams, wins) = (Vec::new(), wins(record, &Scores::of(state)));
+    let scores = Scores::of(state);
+    let (teams, wins) = (proposed_teams(state, &scores), wins(record, &scores));
     Some(StageRecord { round, teams, wins, next_at: None, stage: Stage::Lobby, ..record.clone() })
 }
 
@@ -198,15 +236,14 @@ pub(super) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)>
     ordered
 }
 
-/// Whether a player starts this round later than the others, because it leads ([`Twist::HeadStart`]).
-/// `scores` are those of the rounds before.
-pub(super) fn starts_late(record: &StageRecord, scores: &Scores, player: PlayerId) -> bool {
+/// Whether a player, or its team, alone leads the match. `scores` are those of the rounds before.
+pub(super) fn leads_alone(record: &StageRecord, scores: &Scores, player: PlayerId) -> bool {
     let leaders = scores.leaders(record);
     let is_tied = match record.settings.teams() {
         true => rules::teams_won(scores.per_head()) == [true; 2],
         false => leaders.len() > 1,
     };
-    record.settings.twist() == Some(Twist::HeadStart) && leaders.contains(&player) && !is_tied
+    leaders.contains(&player) && !is_tied
 }
 
 /// The lobby with other settings.

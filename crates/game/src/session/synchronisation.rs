@@ -174,12 +174,13 @@ impl Session {
         let interval = live_interval(players);
         let state = self.replicated.state();
         for (id, peer) in self.links.peers_mut() {
+            let knows_party = peer.knows_party;
             let due = peer.deltas.take_due(now, interval);
             if let Some(at) = due.rest_at {
                 self.wake.wake_at(at);
             }
             if let Some(keys) = due.control {
-                self.outbox.send_delta(id, state.delta(&keys));
+                self.outbox.send_delta(id, readable(state.delta(&keys), knows_party));
             }
             if let Some(keys) = due.live {
                 self.outbox.send_counts(id, state, keys.as_slice());
@@ -204,7 +205,7 @@ impl Session {
             keys.extend(&counts.written_by(&writes));
         }
         if !keys.is_empty() {
-            self.outbox.send_delta(id, state.delta(&keys));
+            self.outbox.send_delta(id, readable(state.delta(&keys), peer.knows_party));
         }
     }
 
@@ -362,7 +363,8 @@ impl Session {
             let me = self.me.player;
             keys = keys.written_by(&|player| player == me || !self.presence.contains(player));
         }
-        let parts = chunks(state.delta(&keys), limits::ENTRIES_PER_MESSAGE);
+        let knows_party = self.links.peer(id).is_some_and(|peer| peer.knows_party);
+        let parts = chunks(readable(state.delta(&keys), knows_party), limits::ENTRIES_PER_MESSAGE);
         let last = parts.len().saturating_sub(1);
         let push = |(at, delta)| Message::Push { delta, last: at == last };
         let parts: Vec<Message> = parts.into_iter().enumerate().map(push).collect();
@@ -397,6 +399,13 @@ impl Session {
         };
         self.receive_delta(now, id, relation, &mut delta, delivery);
     }
+}
+
+/// The part of a delta that a peer can decode. One that does not know the Party rules would take such a stage for
+/// misconduct.
+fn readable(mut delta: Delta, knows_party: bool) -> Delta {
+    delta.stage.take_if(|record| record.settings.party() && !knows_party);
+    delta
 }
 
 /// An offset of up to one interval, fixed by the guest's id. It spreads the digests that follow on a change in

@@ -11,6 +11,7 @@ use super::Session;
 use super::rhythm::Rhythm;
 use crate::limits;
 use crate::output::Command;
+use crate::party::Fouls;
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
 
@@ -78,7 +79,7 @@ impl Session {
             if let Some(statement) = writer.unsigned() {
                 self.outbox.command(Command::Sign { statement });
             }
-            self.rhythm = Rhythm::default();
+            (self.rhythm, self.fouls) = (Rhythm::default(), Fouls::default());
         }
         self.merge_own(span.round);
     }

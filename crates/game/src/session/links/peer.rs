@@ -23,6 +23,8 @@ pub(crate) struct Peer {
     pub(crate) request: Option<SignedBy>,
     /// The term that the peer has last named as the highest that it knows.
     pub(crate) claim: Option<Claim>,
+    /// Whether the peer's hello says that it knows the Party rules.
+    pub(crate) knows_party: bool,
     /// Whether the peer has said that it leaves.
     pub(crate) said_goodbye: bool,
     /// Pings, and when the peer was last heard.
@@ -50,6 +52,7 @@ impl Peer {
             is_confirmed: false,
             request: None,
             claim: None,
+            knows_party: false,
             said_goodbye: false,
             liveness: Liveness::new(now),
             deltas: DeltaQueue::new(now),

@@ -5,6 +5,7 @@
 mod connections;
 mod handshakes;
 mod hosts;
+mod party;
 mod rounds;
 mod script;
 mod standby;

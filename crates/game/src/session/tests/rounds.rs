@@ -161,6 +161,7 @@ fn players_who_all_want_one_team_are_dealt_anew_only_in_a_lobby_of_several() {
     let Script { session, .. } = Script::guest(1, 3);
     let on_the_right = |stage, team, players: &[_]| {
         let mut record = one_team(stage);
+        record.teams.truncate(players.len());
         record.teams.iter_mut().for_each(|(_, held)| *held = team);
         let teams = stages::teams(session.state(), &record, players);
         teams.iter().filter(|(it, team)| players.contains(it) && *team == Team::Right).count()

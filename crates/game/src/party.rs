@@ -1,0 +1,179 @@
+//! The Party rules, which a host can choose in place of the classic ones
+//! ([`Settings::party`]). Like [those](crate::rules), they are pure functions.
+//!
+//! - Every place of a round earns a [share](shares) of the pot.
+//! - The match escalates ([`RoundKind`]): after the plain rounds the leader [starts late](late_start).
+//! - The final is played for a double [pot], under a [traffic light](Lights). A press on red costs
+//!   time ([`Fouls`]).
+//!
+//! A page applies the late start and the light to its own presses, by leaving them out of its count. So counts,
+//! proofs and messages are those of a classic match.
+//!
+//! ```
+//! use game::party::{self, RoundKind};
+//! use game::rules::Tally;
+//! use protocol::settings::Settings;
+//!
+//! let settings = Settings::default().with_party(true);
+//! let kinds = [1, 2, 3].map(|round| RoundKind::of(settings, round));
+//! assert_eq!(kinds, [RoundKind::Plain, RoundKind::LeaderLate, RoundKind::Final]);
+//!
+//! let tallies = [20, 40, 10].map(|count| Tally { positive: count, negative: count });
+//! assert_eq!(party::shares(&tallies, 70), [20, 40, 10]);
+//! ```
+
+mod fouls;
+mod lights;
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use protocol::settings::{Settings, Twist};
+
+use crate::rules::{self, Tally};
+pub use fouls::Fouls;
+pub use lights::{Light, Lights, Signal, Stop};
+
+/// How much later the leader starts: about the lead that a fast player gains in a round. In a short round it is a
+/// fifth of the round.
+const LATE_START: Duration = Duration::from_secs(2);
+
+/// The rules of one round.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RoundKind {
+    /// Everybody starts at once. All rounds of a classic match are plain.
+    Plain,
+    /// The leader of the match starts late.
+    LeaderLate,
+    /// The last round: the leader starts late, the pot is double, and there is a traffic light.
+    Final,
+}
+
+impl RoundKind {
+    /// The kind of a round, by its number from 1. Of the rounds before the final, the first half is plain.
+    #[must_use]
+    pub const fn of(settings: Settings, round_no: u8) -> Self {
+        if settings.party() && round_no == settings.rounds() {
+            Self::Final
+        } else if settings.party() && round_no > settings.rounds() / 2 {
+            Self::LeaderLate
+        } else {
+            Self::Plain
+        }
+    }
+
+    /// How many times the round counts.
+    #[must_use]
+    pub const fn weight(self) -> u64 {
+        match self {
+            Self::Plain | Self::LeaderLate => 1,
+            Self::Final => 2,
+        }
+    }
+}
+
+/// How much later than the others the leader of the match starts a round, by the Party rules or by
+/// [`Twist::HeadStart`]. Zero if all start at once.
+#[must_use]
+pub fn late_start(settings: Settings, round_no: u8) -> Duration {
+    match RoundKind::of(settings, round_no) {
+        _ if settings.twist() == Some(Twist::HeadStart) => Settings::HEAD_START,
+        RoundKind::Plain => Duration::ZERO,
+        RoundKind::LeaderLate | RoundKind::Final => LATE_START.min(settings.round_length() / 5),
+    }
+}
+
+/// The points that a round is played for. `balanced` is its global balanced count, and `largest` the largest pot of
+/// the rounds before it. The final doubles the greater of the two, because the light keeps its own count low.
+#[must_use]
+pub fn pot(kind: RoundKind, balanced: u64, largest: u64) -> u64 {
+    match kind {
+        RoundKind::Plain | RoundKind::LeaderLate => balanced,
+        RoundKind::Final => balanced.max(largest).saturating_mul(kind.weight()),
+    }
+}
+
+/// The share of the pot for each tally, in their order. Each place gets half as much as the one before it, and tied
+/// players split what their places get. Shares are rounded. Whoever has pressed a key gets at least one point, and
+/// nobody else has a place.
+#[must_use]
+pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
+    let pressed: Vec<Tally> =
+        tallies.iter().copied().filter(|&it| it != Tally::default()).collect();
+    let ranks = rules::ranks(&pressed);
+    // The weights of all places from this one on, which is counted from 0. Their product with a pot that hands
+    // can make is below 2⁶⁴.
+    let from = |place: usize| 1_u64 << 40_usize.saturating_sub(place);
+    let whole = from(0) - from(pressed.len());
+    let mut places = ranks.iter().map(|&rank| {
+        let (first, tied) = (rank as usize - 1, ranks.iter().filter(|&&it| it == rank).count());
+        let (weight, parts) = (from(first) - from(first + tied), whole * tied as u64);
+        (pot.saturating_mul(weight).saturating_add(parts / 2) / parts).max(1)
+    });
+    let share = |&tally| if tally == Tally::default() { 0 } else { places.next().unwrap_or(0) };
+    tallies.iter().map(share).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn party(rounds: u8) -> Settings {
+        Settings::default().with_party(true).with_rounds(rounds)
+    }
+
+    fn shares_of(counts: &[u64], pot: u64) -> Vec<u64> {
+        let tally = |&count| Tally { positive: count, negative: count };
+        shares(&counts.iter().map(tally).collect::<Vec<_>>(), pot)
+    }
+
+    #[test]
+    fn a_match_of_any_length_escalates_to_a_final() {
+        use RoundKind::{Final as F, LeaderLate as L, Plain as P};
+        let kinds = |settings: Settings| {
+            (1..=settings.rounds()).map(|round| RoundKind::of(settings, round)).collect::<Vec<_>>()
+        };
+        assert_eq!(kinds(party(1)), [F]);
+        assert_eq!(kinds(party(2)), [P, F]);
+        assert_eq!(kinds(party(4)), [P, P, L, F]);
+        assert_eq!(kinds(party(9)), [P, P, P, P, L, L, L, L, F]);
+        assert_eq!(kinds(Settings::default()), [P, P, P]);
+    }
+
+    #[test]
+    fn the_leader_starts_two_seconds_late_and_less_in_a_short_round() {
+        let millis = |settings| [1, 2, 3].map(|round| late_start(settings, round).as_millis());
+        assert_eq!(millis(party(3)), [0, 2_000, 2_000]);
+        assert_eq!(millis(party(3).with_round_secs(5)), [0, 1_000, 1_000]);
+        assert_eq!(millis(party(3).with_twist(Some(Twist::HeadStart))), [3_000; 3]);
+        assert_eq!(millis(Settings::default()), [0; 3]);
+    }
+
+    #[test]
+    fn the_final_doubles_the_largest_pot() {
+        assert_eq!([pot(RoundKind::Final, 90, 150), pot(RoundKind::Final, 90, 0)], [300, 180]);
+        assert_eq!(pot(RoundKind::LeaderLate, 90, 150), 90);
+    }
+
+    #[test]
+    fn shares_halve_from_place_to_place() {
+        assert_eq!(shares_of(&[3, 9, 5, 7], 150), [10, 80, 20, 40]);
+        assert_eq!(shares_of(&[2, 1], 100), [67, 33]);
+        assert_eq!(shares_of(&[4], 4), [4]);
+    }
+
+    #[test]
+    fn tied_players_split_what_their_places_get() {
+        assert_eq!(shares_of(&[9, 5, 5, 1], 150), [80, 30, 30, 10]);
+        assert_eq!(shares_of(&[5; 3], 90), [30; 3]);
+    }
+
+    #[test]
+    fn nobody_who_pressed_ends_on_zero_and_nobody_else_has_a_place() {
+        assert_eq!(shares_of(&[0, 2, 0, 1], 90), [0, 60, 0, 30]);
+        assert_eq!(shares(&[Tally { positive: 3, negative: 0 }], 0), [1]);
+        let crowd = shares_of(&Vec::from_iter(1..=128), 8_256);
+        assert_eq!((crowd[0], crowd[127]), (1, 4_128));
+        assert_eq!(shares_of(&[0, 0], 0), [0, 0]);
+    }
+}

@@ -1,0 +1,88 @@
+//! The cost of presses on red: the player's keys count for nothing while the others go on.
+
+use core::ops::Range;
+use core::time::Duration;
+
+use super::{Light, Lights};
+
+/// One player's presses on red in a round, and what they cost. Times are those since the start of the round.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Fouls {
+    presses: u32,
+    cost: Duration,
+    /// The time after the last stop with a foul in which no press counts.
+    hold: Range<Duration>,
+}
+
+impl Fouls {
+    /// For how long each press on red holds the player back once the light is green.
+    pub const COST: Duration = Duration::from_secs(1);
+
+    /// The most that one stop can cost: the shortest green.
+    pub const MOST: Duration = Duration::from_secs(2);
+
+    /// Judges a press, and returns whether it counts.
+    pub fn judge(&mut self, lights: Lights, since_start: Duration) -> bool {
+        let signal = lights.at(since_start);
+        if signal.light != Light::Red {
+            return self.held_for(since_start).is_none();
+        }
+        let green = since_start + signal.left;
+        if self.hold.start != green {
+            self.hold = green..green;
+        }
+        let end = (self.hold.end + Self::COST).min(green + Self::MOST);
+        self.cost += end - self.hold.end;
+        self.hold.end = end;
+        self.presses = self.presses.saturating_add(1);
+        false
+    }
+
+    /// How often the player has pressed on red.
+    #[must_use]
+    pub const fn presses(&self) -> u32 {
+        self.presses
+    }
+
+    /// The time that these presses cost in all.
+    #[must_use]
+    pub const fn cost(&self) -> Duration {
+        self.cost
+    }
+
+    /// For how much longer the player is held back although the light is not red; `None` if it is not.
+    #[must_use]
+    pub fn held_for(&self, since_start: Duration) -> Option<Duration> {
+        self.hold.contains(&since_start).then(|| self.hold.end - since_start)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::lights::tests::lights;
+    use super::*;
+
+    const MICRO: Duration = Duration::from_micros(1);
+
+    #[test]
+    fn a_press_on_red_holds_the_player_back_for_a_second_of_green() {
+        let (lights, mut fouls) = (lights(1, 1, 15), Fouls::default());
+        let stop = lights.stops().next().unwrap();
+        assert!(fouls.judge(lights, stop.red - MICRO), "amber is only a warning");
+        assert!(!fouls.judge(lights, stop.red));
+        assert_eq!(fouls.held_for(stop.green), Some(Fouls::COST));
+        assert!(!fouls.judge(lights, stop.green + Fouls::COST - MICRO));
+        assert!(fouls.judge(lights, stop.green + Fouls::COST));
+        assert_eq!((fouls.presses(), fouls.cost()), (1, Fouls::COST));
+    }
+
+    #[test]
+    fn each_stop_costs_two_seconds_at_most() {
+        let (lights, mut fouls) = (lights(1, 1, 15), Fouls::default());
+        for stop in lights.stops().take(2) {
+            assert!((0..5).all(|_| !fouls.judge(lights, stop.red)));
+            assert_eq!(fouls.held_for(stop.green), Some(Fouls::MOST));
+        }
+        assert_eq!((fouls.presses(), fouls.cost()), (10, 2 * Fouls::MOST));
+    }
+}
