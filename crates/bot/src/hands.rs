@@ -1,9 +1,10 @@
 //! The hands of a bot: they press ← and → in turns, at a pace that varies around its mean as that of
-//! people does.
+//! people does. In a final they watch the light as people do.
 
 use core::time::Duration;
 
 use game::{Direction, Session};
+use practice::Attention;
 use practice::random::Rng;
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Instant;
@@ -19,6 +20,7 @@ const MARGIN: Duration = Duration::from_millis(50);
 pub(crate) struct Hands {
     pause: Duration,
     rng: Rng,
+    attention: Attention,
     last: Direction,
     /// The latest round that the hands know of.
     round: Option<RoundId>,
@@ -28,7 +30,8 @@ pub(crate) struct Hands {
 impl Hands {
     /// Hands with this mean time between two presses.
     pub(crate) fn new(pause: Duration, rng: Rng) -> Self {
-        Self { pause, rng, last: Direction::Left, round: None, press_at: None }
+        let attention = Attention::new(rng.clone().bits());
+        Self { pause, rng, attention, last: Direction::Left, round: None, press_at: None }
     }
 
     /// When the next press is due.
@@ -60,6 +63,12 @@ impl Hands {
             if session.game_time(now) + MARGIN >= ends_at {
                 self.press_at = None;
                 break;
+            }
+            let since_start = session.game_time(at).saturating_since(*starts_at);
+            if let Some(wait) = session.lights().and_then(|it| self.attention.wait(it, since_start))
+            {
+                self.press_at = Some(at + wait);
+                continue;
             }
             let percent = self.rng.between(100 - UNEVENNESS, 100 + UNEVENNESS);
             let percent = u32::try_from(percent).expect("it is about a hundred");

@@ -5,7 +5,9 @@ use std::cell::RefCell;
 use std::mem::replace;
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, Input, Output, Phase, Session, Snapshot, StartGate};
+use game::{
+    Connection, Control, Ending, Input, Output, Phase, Session, Snapshot, StartGate, Writer,
+};
 use protocol::time::Instant;
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep_until;
@@ -114,8 +116,13 @@ impl Player {
     fn press(&mut self) {
         // The time goes on between two presses, and the round may be over.
         while let Some((round, direction, at)) = self.hands.press(&self.session, self.clock.now()) {
-            self.recorder.borrow_mut().record_press(self.number, round, at);
+            let before = self.session.writer(round).map(Writer::presses);
             self.handle(Input::Press { direction, at });
+            // The report is about presses that get lost, not about those that the Party rules leave out.
+            let is_party = self.session.state().stage().is_some_and(|it| it.settings.party());
+            if !is_party || self.session.writer(round).map(Writer::presses) != before {
+                self.recorder.borrow_mut().record_press(self.number, round, at);
+            }
         }
     }
 

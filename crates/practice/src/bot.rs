@@ -11,6 +11,7 @@ use protocol::invitation::Invitation;
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Instant;
 
+use crate::attention::Attention;
 use crate::opponent::{Hands, Opponent};
 use crate::random::Rng;
 
@@ -21,6 +22,7 @@ pub struct Bot {
     session: Session,
     key: PublicKey,
     hands: Hands,
+    attention: Attention,
     /// The latest round that the hands know of.
     round: Option<RoundId>,
     press_at: Option<Instant>,
@@ -46,7 +48,15 @@ impl Bot {
             seed: session_seed,
             secret: Secret(hash(Purpose::Ideal, &[key.as_bytes()])),
         };
-        Self { session: Session::new(config, now), key, hands, round: None, press_at: None }
+        let attention = Attention::new(rng.bits());
+        Self {
+            session: Session::new(config, now),
+            key,
+            hands,
+            attention,
+            round: None,
+            press_at: None,
+        }
     }
 
     /// The public key of the bot, one of [`proof::ideal`].
@@ -87,6 +97,13 @@ impl Bot {
         }
         // The presses are due at their own times: a shell that wakes the bot late does not slow it down.
         while let Some(at) = self.press_at.filter(|&at| at <= now) {
+            let since_start = self.session.game_time(at).saturating_since(starts_at);
+            if let Some(wait) =
+                self.session.lights().and_then(|it| self.attention.wait(it, since_start))
+            {
+                self.press_at = Some(at + wait);
+                continue;
+            }
             let press = self.hands.press().filter(|_| self.session.game_time(at) < ends_at);
             self.press_at = press.and_then(|(_, pause)| Some(at + pause?));
             if let Some((direction, _)) = press {

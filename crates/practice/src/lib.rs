@@ -71,6 +71,7 @@
 //! Read on in [`Practice`] (the bots around a session), [`Clients`] (any number of sessions, for
 //! tests) and [`Loopback`] (the network that both of them use).
 
+mod attention;
 mod bot;
 pub mod clients;
 pub mod entries;
@@ -82,6 +83,7 @@ pub mod random;
 mod signatures;
 mod user;
 
+pub use attention::Attention;
 pub use bot::Bot;
 pub use clients::Clients;
 pub use ghost::{GHOST_LETTERS, Ghost, GhostError};

@@ -105,15 +105,16 @@ impl Plan {
     }
 }
 
-/// Short rounds, in half of the runs with teams or a twist.
+/// Short rounds, in most runs with teams, a twist or the Party rules.
 fn settings(rng: &mut Rng, rounds: u8) -> Settings {
-    let twist = rng.pick(&[None, None, None, Some(Twist::SwappedSides), Some(Twist::HeadStart)]);
-    Settings::default()
+    let classic = Settings::default();
+    let [swapped, late] =
+        [Twist::SwappedSides, Twist::HeadStart].map(|it| classic.with_twist(Some(it)));
+    rng.pick(&[classic, classic, classic.with_party(true), swapped, late])
         .with_rounds(rounds)
         .with_round_secs(5)
         .with_pause_secs(rng.pick(&[None, Some(3), Some(3), Some(8)]))
         .with_teams(rng.percent(25))
-        .with_twist(twist)
 }
 
 /// Mostly two to four players, sometimes up to 40.

@@ -19,6 +19,7 @@ use crate::plan::Player;
 use crate::scene::Scene;
 use crate::tab::{self, Tab};
 use crate::time::Moment;
+use practice::Attention;
 use practice::random::Rng;
 
 /// How long a host waits for the other players before it starts without them.
@@ -44,6 +45,7 @@ pub(crate) struct Users {
 struct User {
     /// The mean time between two presses.
     pace: Duration,
+    attention: Attention,
     spectates: bool,
     /// How many rounds the user has begun. Planned presses of earlier ones are dropped.
     run: u32,
@@ -83,6 +85,7 @@ impl Users {
     pub(crate) fn new(plans: &[Player], mut rng: Rng) -> Self {
         let user = |plan: &Player| User {
             pace: plan.pace,
+            attention: Attention::new(rng.clone().bits()),
             spectates: plan.spectates,
             run: 0,
             round: None,
@@ -150,7 +153,13 @@ impl Users {
         let right = user.presses.is_multiple_of(2) != deviates;
         let direction = if right { Direction::Right } else { Direction::Left };
         let pace = u64::try_from(user.pace.as_micros()).unwrap_or(u64::MAX);
-        let after = Duration::from_micros(self.rng.between(pace / 2, pace * 3 / 2));
+        let mut after = Duration::from_micros(self.rng.between(pace / 2, pace * 3 / 2));
+        if let (Some(session), Some((_, starts_at))) = (tab.session(), user.round)
+            && let Some(lights) = session.lights()
+        {
+            let next = session.game_time(tab.local(now)).saturating_since(starts_at) + after;
+            after += user.attention.wait(lights, next).unwrap_or_default();
+        }
         Some((Input::Press { direction, at: tab.local(now) }, NextPress { after, run }))
     }
 }

@@ -157,6 +157,30 @@ fn the_teams_of_the_next_match_are_about_equally_strong() {
 }
 
 #[test]
+fn teams_that_are_formed_in_the_lobby_after_a_match_part_its_strongest_players() {
+    let mut clients = playing(3, one_round());
+    for (client, balanced) in [(0, 15), (1, 5), (2, 14)] {
+        score(&mut clients, client, balanced);
+    }
+    clients.pass(6 * SECOND);
+    clients.control(0, Control::ToLobby);
+    clients.control(0, Control::Settings(one_round().with_teams(true)));
+    let teams = |clients: &Clients| {
+        let snapshot = clients.snapshot(clients.count() - 1);
+        let team = |of| snapshot.player(player(of)).and_then(|it| it.team).expect("it has one");
+        (0..clients.count()).map(team).collect::<Vec<_>>()
+    };
+    let (left, right) = (Team::Left, Team::Right);
+    assert_eq!(teams(&clients), [left, right, right]);
+    clients.join(clients::config(3, Opening::Join), Duration::ZERO);
+    assert_eq!(teams(&clients), [left, right, right, left], "a newcomer sees the same");
+    let profile = game::profile("Right", 0).expect("letters are a name");
+    clients.control(0, Control::Profile(Profile { team: Some(right), ..profile }));
+    clients.control(0, Control::Start);
+    assert_eq!(teams(&clients), [right, left, left, right], "a choice counts");
+}
+
+#[test]
 fn a_player_who_misses_a_round_comes_back_to_its_team() {
     let team = |clients: &Clients, client, of| {
         clients.snapshot(client).player(player(of)).and_then(|player| player.team)

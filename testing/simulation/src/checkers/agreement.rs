@@ -289,6 +289,7 @@ struct Scores {
     points: BTreeMap<PlayerId, u64>,
     /// The sums of the teams' scores per head.
     teams: [f64; 2],
+    largest_pot: u64,
 }
 
 impl Scores {
@@ -311,20 +312,42 @@ impl Scores {
                 let sum = sums.entry(replica.player).or_default();
                 *sum = (sum.0 + u64::from(positive), sum.1 + u64::from(negative));
             }
-            scores.add_points(&sums);
-            scores.add_teams(&sums, &record.teams);
+            let is_final = record.settings.party() && round.round_no == record.settings.rounds();
+            if record.settings.party() {
+                scores.add_shares(&sums, is_final);
+            } else {
+                scores.add_points(&sums);
+            }
+            for _ in 0..=u8::from(is_final) {
+                scores.add_teams(&sums, &record.teams);
+            }
         }
         scores
     }
 
     fn add_points(&mut self, sums: &BTreeMap<PlayerId, (u64, u64)>) {
-        let pot =
-            sums.values().map(|sum| sum.0).sum::<u64>().min(sums.values().map(|sum| sum.1).sum());
+        let pot = pot(sums);
         let best = sums.values().map(|&(p, n)| (p.min(n), u64::MAX - p.abs_diff(n))).max();
         for (&player, &(p, n)) in sums {
             if p.min(n) > 0 && Some((p.min(n), u64::MAX - p.abs_diff(n))) == best {
                 *self.points.entry(player).or_default() += pot;
             }
+        }
+    }
+
+    /// The Party rules. A run has so few players that the last place can have a weight of 1.
+    fn add_shares(&mut self, sums: &BTreeMap<PlayerId, (u64, u64)>, is_final: bool) {
+        self.largest_pot = self.largest_pot.max(pot(sums));
+        let pot = if is_final { 2 * self.largest_pot } else { pot(sums) };
+        let pressed = sums.iter().filter(|(_, sum)| **sum != (0, 0));
+        let key = |&(p, n): &(u64, u64)| (p.min(n), u64::MAX - p.abs_diff(n));
+        let mut keys: Vec<_> = pressed.clone().map(|(_, sum)| key(sum)).collect();
+        keys.sort_unstable();
+        for (&player, sum) in pressed {
+            let places = (0..keys.len()).filter(|&place| keys[place] == key(sum));
+            let weight: u64 = places.clone().map(|place| 1 << place).sum();
+            let parts = ((1 << keys.len()) - 1) * places.count() as u64;
+            *self.points.entry(player).or_default() += ((pot * weight + parts / 2) / parts).max(1);
         }
     }
 
@@ -365,4 +388,8 @@ impl Scores {
         };
         teams.iter().zip(&self.teams).all(is_near)
     }
+}
+
+fn pot(sums: &BTreeMap<PlayerId, (u64, u64)>) -> u64 {
+    sums.values().map(|sum| sum.0).sum::<u64>().min(sums.values().map(|sum| sum.1).sum())
 }

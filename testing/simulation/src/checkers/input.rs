@@ -1,8 +1,9 @@
 //! Compares a session before and after one input: a press counts exactly if the rules accept it,
 //! and no count is closed before its end.
 
+use game::party::{self, Light};
 use game::{Direction, Input, Session, Writer};
-use protocol::settings::{Settings, Twist};
+use protocol::settings::Twist;
 use protocol::stage::{RoundId, Stage};
 use protocol::time::{GameTime, Instant};
 
@@ -77,7 +78,8 @@ impl BeforeInput {
 /// The round in which a press at the local time `at` must count. This applies the rules once more,
 /// independently of the session: the time lies within the round, the player is in its roster, and
 /// the player's count is not closed. Where the sides are swapped, the keys have changed their meaning
-/// in its second half. Only who leads, and therefore starts later, is taken from the session.
+/// in its second half. Who leads and therefore starts later, the light of a final and the player's fouls are
+/// taken from the session.
 fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direction)> {
     let me = session.replica().player;
     let state = session.state();
@@ -85,14 +87,16 @@ fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direc
     let Stage::Round { starts_at, roster } = &record.stage else { return None };
     let game = session.game_time(at);
     let length = record.settings.round_length();
+    let since_start = game.saturating_since(*starts_at);
     let counts = roster.contains(&me)
         && !state.is_sealed(record.round, me)
         && !is_closed(session, record.round)
         && *starts_at <= game
         && game < *starts_at + length
-        && !(record.settings.twist() == Some(Twist::HeadStart)
-            && game < *starts_at + Settings::HEAD_START
-            && session.snapshot(at).starts_late);
+        && !(since_start < party::late_start(record.settings, record.round.round_no)
+            && session.snapshot(at).starts_late)
+        && session.lights().is_none_or(|lights| lights.at(since_start).light != Light::Red)
+        && session.fouls().is_none_or(|fouls| fouls.held_for(since_start).is_none());
     let left = (*starts_at + length).saturating_since(game);
     let is_swapped = record.settings.twist() == Some(Twist::SwappedSides) && 2 * left <= length;
     let counted = match key {

@@ -1,0 +1,73 @@
+//! The attention with which a bot watches the traffic light of a final.
+//!
+//! Like a person, it mostly stops while the light is amber, now and then notices the light too late, and takes a
+//! moment to go on. Some are more careless than others, whatever their pace.
+
+use core::time::Duration;
+
+use game::party::{Lights, Stop};
+
+use crate::random::Rng;
+
+/// The time to react to a light that one watches, in milliseconds.
+const REACTION_MS: (u64, u64) = (200, 420);
+
+/// The time to react to a light that one has not watched, in milliseconds.
+const LAPSE_MS: (u64, u64) = (500, 1_300);
+
+/// How many stops the most careless players notice late, in percent.
+const MOST_CARELESS: u64 = 50;
+
+/// The attention of one player.
+#[derive(Clone, Debug)]
+pub struct Attention {
+    rng: Rng,
+    /// How many stops it notices late, in percent.
+    carelessness: u64,
+    /// The latest stop, and from when until when the hands rest in it.
+    rest: Option<(Stop, Duration, Duration)>,
+}
+
+impl Attention {
+    /// The attention with this seed.
+    #[must_use]
+    pub fn new(seed: u64) -> Self {
+        let mut rng = Rng::new(seed);
+        Self { carelessness: rng.below(MOST_CARELESS + 1), rng, rest: None }
+    }
+
+    /// How long the hands put off a press that is due at this time since the start of the round. `None` if they
+    /// make it.
+    pub fn wait(&mut self, lights: Lights, since_start: Duration) -> Option<Duration> {
+        let stop = lights.stops().take_while(|stop| stop.amber <= since_start).last()?;
+        if self.rest.is_none_or(|(known, ..)| known != stop) {
+            let to_stop = if self.rng.percent(self.carelessness) { LAPSE_MS } else { REACTION_MS };
+            let [stops, goes] =
+                [to_stop, REACTION_MS].map(|(low, high)| self.rng.millis(low, high));
+            self.rest = Some((stop, stop.amber + stops, stop.green + goes));
+        }
+        let (_, from, until) = self.rest?;
+        (from..until).contains(&since_start).then(|| until - since_start)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::id::GameId;
+    use protocol::settings::Settings;
+    use protocol::stage::RoundId;
+
+    use super::*;
+
+    #[test]
+    fn most_players_rest_by_the_time_that_the_light_is_red_and_go_on_soon_after_it() {
+        let (settings, round) =
+            (Settings::default().with_party(true), RoundId { match_no: 1, round_no: 3 });
+        let lights = Lights::of(GameId::from_random(1), settings, round).unwrap();
+        let stop = lights.stops().next().unwrap();
+        let resting =
+            |at| (0..1_000).filter(|&it| Attention::new(it).wait(lights, at).is_some()).count();
+        assert!((700..800).contains(&resting(stop.red)));
+        assert_eq!([stop.amber, stop.green + Duration::from_millis(420)].map(resting), [0, 0]);
+    }
+}

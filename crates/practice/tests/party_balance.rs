@@ -1,0 +1,99 @@
+//! How often the fastest of four wins a match, among the bots of a practice. Their paces differ by about a fifth,
+//! as those of people do. The bots play by the rules' pure functions, so that a thousand matches take a moment.
+
+use std::time::Duration;
+
+use game::Direction;
+use game::party::{self, Fouls, Lights, RoundKind};
+use game::rules::{self, Tally};
+use litemap::LiteMap;
+use practice::{Attention, User};
+use protocol::id::{GameId, PlayerId};
+use protocol::settings::Settings;
+use protocol::stage::RoundId;
+
+const MATCHES: u64 = 1_000;
+const LENGTH: Duration = Duration::from_secs(15);
+
+/// The presses of a round that count.
+fn play(
+    user: &mut User,
+    attention: &mut Attention,
+    late: Duration,
+    lights: Option<Lights>,
+) -> Tally {
+    let (mut at, mut fouls, mut tally) = (user.start_round(), Fouls::default(), Tally::default());
+    while at < LENGTH {
+        if let Some(wait) = lights.and_then(|lights| attention.wait(lights, at)) {
+            at += wait;
+            continue;
+        }
+        let (direction, pause) = user.press();
+        if at >= late && lights.is_none_or(|lights| fouls.judge(lights, at)) {
+            tally.positive += u64::from(direction == Direction::Right);
+            tally.negative += u64::from(direction == Direction::Left);
+        }
+        at += pause;
+    }
+    tally
+}
+
+/// A user's mean score in ten plain rounds.
+fn speed(seed: u64) -> u64 {
+    let (mut user, mut attention) = (User::new(seed), Attention::new(seed));
+    (0..10).map(|_| play(&mut user, &mut attention, Duration::ZERO, None).balanced()).sum::<u64>()
+        / 10
+}
+
+/// The winners of a match among the users with these seeds.
+fn winners(settings: Settings, seeds: [u64; 4]) -> Vec<PlayerId> {
+    let mut players =
+        seeds.map(|it| (PlayerId::from_random(it), User::new(it), Attention::new(!it)));
+    let (mut standings, mut largest) = (LiteMap::new(), 0);
+    for round_no in 1..=settings.rounds() {
+        let round = RoundId { match_no: 1, round_no };
+        let lights = Lights::of(GameId::from_random(seeds[0]), settings, round);
+        let (leaders, late) = (rules::leaders(&standings), party::late_start(settings, round_no));
+        let tallies = players.iter_mut().map(|(id, user, attention)| {
+            let late = if leaders == [*id] { late } else { Duration::ZERO };
+            (*id, play(user, attention, late, lights))
+        });
+        let (tallies, kind) = (tallies.collect(), RoundKind::of(settings, round_no));
+        let outcome = match settings.party() {
+            true => rules::score_party(&mut standings, &tallies, kind, largest),
+            false => rules::score(&mut standings, &tallies),
+        };
+        largest = largest.max(outcome.pot);
+    }
+    rules::leaders(&standings)
+}
+
+fn percent_won_by_the_fastest(settings: Settings) -> u64 {
+    let is_won = |number: &u64| {
+        let seeds = [0, 1, 2, 3].map(|seat| 4 * number + seat);
+        let fastest = seeds.into_iter().max_by_key(|&seed| speed(seed)).expect("there are four");
+        winners(settings, seeds).contains(&PlayerId::from_random(fastest))
+    };
+    let percent = (0..MATCHES).filter(is_won).count() as u64 * 100 / MATCHES;
+    println!("the fastest wins {percent} % of the matches");
+    percent
+}
+
+#[test]
+fn the_paces_of_the_bots_differ_by_about_a_fifth() {
+    let speeds: Vec<u64> = (0..MATCHES).map(speed).collect();
+    let mean = speeds.iter().sum::<u64>() / MATCHES;
+    let variance = speeds.iter().map(|speed| speed.abs_diff(mean).pow(2)).sum::<u64>() / MATCHES;
+    let percent = (variance * 10_000).isqrt() / mean;
+    assert!((17..=25).contains(&percent), "a standard deviation of {percent} %");
+}
+
+#[test]
+fn the_fastest_of_four_wins_most_classic_matches() {
+    assert!((85..=95).contains(&percent_won_by_the_fastest(Settings::default())));
+}
+
+#[test]
+fn the_fastest_of_four_wins_a_little_more_than_half_of_the_party_matches() {
+    assert!((50..=65).contains(&percent_won_by_the_fastest(Settings::default().with_party(true))));
+}

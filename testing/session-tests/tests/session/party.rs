@@ -1,0 +1,155 @@
+//! Matches by the Party rules.
+
+use std::time::Duration;
+
+use game::party::{Fouls, Light, RoundKind};
+use game::{Control, Direction, LateStart, Opening, Phase};
+use practice::Clients;
+use practice::clients::player;
+use protocol::settings::Settings;
+
+use crate::SECOND;
+
+fn party(rounds: u8) -> Settings {
+    Settings::default().with_party(true).with_rounds(rounds).with_pause_secs(None)
+}
+
+/// Clients at the first instant of a match.
+fn playing(players: usize, settings: Settings) -> Clients {
+    let mut clients = Clients::connected(players);
+    clients.control(0, Control::Settings(settings));
+    start(&mut clients, Control::Start);
+    clients
+}
+
+fn start(clients: &mut Clients, control: Control) {
+    clients.control(0, control);
+    clients.pass(Duration::from_millis(3_400));
+}
+
+fn score(clients: &mut Clients, balanced: &[usize]) {
+    for (client, &balanced) in balanced.iter().enumerate() {
+        clients.press(client, Direction::Right, balanced);
+        clients.press(client, Direction::Left, balanced);
+    }
+    clients.pass(Duration::from_millis(20));
+}
+
+fn finish(clients: &mut Clients) {
+    let has_result = |it: &Clients| matches!(it.snapshot(0).phase, Phase::Result { .. });
+    clients.pass_until("the result", 20 * SECOND, has_result);
+}
+
+fn pass_until_light(clients: &mut Clients, light: Light) {
+    let shows = |it: &Clients| it.snapshot(0).light().is_some_and(|signal| signal.light == light);
+    clients.pass_until("the light", 5 * SECOND, shows);
+}
+
+/// The points of all players, as the last client shows them.
+fn points(clients: &Clients) -> Vec<u64> {
+    let snapshot = clients.snapshot(clients.count() - 1);
+    (0..clients.count()).map(|of| snapshot.player(player(of)).expect("it plays").points).collect()
+}
+
+#[test]
+fn a_match_escalates_and_every_place_earns_a_share() {
+    let mut clients = playing(3, party(3));
+    assert_eq!(clients.snapshot(2).late_start(), None);
+    score(&mut clients, &[20, 10, 5]);
+    finish(&mut clients);
+    let result = clients.snapshot(2);
+    assert_eq!((points(&clients), result.shares()), (vec![20, 10, 5], vec![20, 10, 5]));
+    assert_eq!(result.next_round_kind(), Some(RoundKind::LeaderLate));
+    let late = LateStart { players: vec![player(0)], by: 2 * SECOND, left: 2 * SECOND };
+    assert_eq!(result.late_start(), Some(late.clone()));
+
+    start(&mut clients, Control::Next);
+    clients.pass(SECOND);
+    assert_eq!(clients.snapshot(2).late_start(), Some(LateStart { left: SECOND, ..late }));
+    score(&mut clients, &[9, 4, 2]);
+    clients.pass(SECOND);
+    assert!(clients.snapshot(2).late_start().is_none() && !clients.snapshot(0).starts_late);
+    score(&mut clients, &[1]);
+    finish(&mut clients);
+    assert_eq!(points(&clients), [21, 14, 7], "only the leader's last presses count");
+
+    start(&mut clients, Control::Next);
+    let last = clients.snapshot(0);
+    assert_eq!((last.round_kind(), last.next_round_kind()), (RoundKind::Final, None));
+    assert_eq!((last.pot, last.starts_late), (70, true));
+    score(&mut clients, &[9, 1, 2]);
+    finish(&mut clients);
+    assert_eq!(points(&clients), [21, 14 + 23, 7 + 47]);
+    clients.control(0, Control::Next);
+    assert_eq!(clients.snapshot(1).phase, Phase::Podium { winners: vec![player(2)] });
+    assert!(!clients.snapshot(1).was_one_sided());
+}
+
+#[test]
+fn a_press_on_red_costs_a_second_of_green() {
+    let mut clients = playing(2, party(1));
+    pass_until_light(&mut clients, Light::Amber);
+    score(&mut clients, &[1, 1]);
+    pass_until_light(&mut clients, Light::Red);
+    assert_eq!(clients.snapshot(1).light(), clients.snapshot(0).light());
+    clients.press(1, Direction::Left, 1);
+    pass_until_light(&mut clients, Light::Green);
+    score(&mut clients, &[2, 2]);
+    clients.pass(Fouls::COST);
+    score(&mut clients, &[4, 4]);
+    finish(&mut clients);
+    let counts = clients.snapshot(0).players.into_iter().map(|it| (it.positive, it.negative));
+    assert_eq!(counts.collect::<Vec<_>>(), [(7, 7), (5, 5)]);
+    let fouls = |client| clients.session(client).fouls().map(|it| (it.presses(), it.cost()));
+    assert_eq!([0, 1].map(fouls), [Some((0, Duration::ZERO)), Some((1, Fouls::COST))]);
+}
+
+#[test]
+fn a_session_is_woken_when_the_light_changes() {
+    let mut clients = playing(2, party(1));
+    for _ in 0..6 {
+        clients.pass(clients.snapshot(0).light().expect("it is a final").left - SECOND / 1_000);
+        let change = clients.local(0) + SECOND / 1_000;
+        assert!(clients.session(0).next_wake() <= Some(change));
+        clients.pass(SECOND / 1_000);
+    }
+}
+
+#[test]
+fn the_leading_team_starts_late_and_the_final_counts_twice() {
+    let mut clients = playing(4, party(2).with_teams(true));
+    score(&mut clients, &[6, 3, 6, 3]);
+    finish(&mut clients);
+    start(&mut clients, Control::Next);
+    let late = clients.snapshot(1).late_start().expect("a team leads");
+    assert_eq!(late.players, [player(0), player(2)]);
+    score(&mut clients, &[9, 2, 9, 2]);
+    finish(&mut clients);
+    let teams = clients.snapshot(1).teams.expect("there are teams");
+    assert_eq!(teams.map(|team| team.match_per_head), [6_000_000, 7_000_000]);
+}
+
+#[test]
+fn a_reload_and_a_change_of_host_keep_the_rules() {
+    let mut clients = playing(3, party(2));
+    score(&mut clients, &[20, 10, 5]);
+    finish(&mut clients);
+    clients.pass(2 * SECOND);
+    let again = clients.reload(0, Opening::Create, Duration::ZERO);
+    assert_eq!(clients.snapshot(again).settings, party(2), "from what it has saved");
+    clients.pass(5 * SECOND);
+    assert_eq!(clients.snapshot(again).shares(), [20, 10, 5]);
+}
+
+#[test]
+fn a_classic_match_is_one_sided_if_one_player_takes_all_by_a_wide_margin() {
+    for (scores, is_one_sided) in [([21, 17, 8], true), ([21, 20, 8], false), ([9, 9, 1], false)] {
+        let mut clients = playing(3, party(1).with_party(false));
+        score(&mut clients, &scores);
+        finish(&mut clients);
+        assert!(!clients.snapshot(1).was_one_sided(), "it is not over");
+        assert_eq!(clients.snapshot(1).shares(), points(&clients));
+        clients.control(0, Control::Next);
+        assert_eq!(clients.snapshot(1).was_one_sided(), is_one_sided, "{scores:?}");
+    }
+}
