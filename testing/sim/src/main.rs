@@ -40,6 +40,9 @@ struct Options {
     /// Run only this seed, and print a log of everything that happens
     #[arg(long, conflicts_with_all = ["seeds", "from"])]
     replay: Option<u64>,
+    /// Print the hash of each seed's trace. A change that keeps the behaviour keeps all of them
+    #[arg(long, conflicts_with = "replay")]
+    traces: bool,
     /// Break one rule of the game after another, and check that seeds find it
     #[arg(long, conflicts_with = "replay")]
     mutants: bool,
@@ -85,6 +88,10 @@ fn run_subject<S: Subject>(options: &Options) -> Result<()> {
         _ if options.suspicion => suspicion::run(&seeds),
         _ if options.mutants => mutants::run(options.counter, &seeds),
         Some(seed) => replay::<S>(seed),
+        None if options.traces => {
+            print_traces::<S>(seeds);
+            Ok(())
+        }
         None => run_all::<S>(seeds),
     }
 }
@@ -99,6 +106,12 @@ fn replay<S: Subject>(seed: u64) -> Result<()> {
     }
     println!("{}", played.line);
     Ok(())
+}
+
+fn print_traces<S: Subject>(seeds: Range<u64>) {
+    for (seed, (trace, is_sound)) in seeds.clone().zip(seeds::traces::<S>(seeds)) {
+        println!("{seed} {trace:016x}{}", if is_sound { "" } else { " ✗" });
+    }
 }
 
 fn run_all<S: Subject>(seeds: Range<u64>) -> Result<()> {

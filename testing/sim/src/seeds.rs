@@ -57,6 +57,11 @@ pub(crate) fn run<S: Subject>(seeds: Range<u64>) -> (Outcome<S>, Duration) {
     (outcome, bar.elapsed())
 }
 
+/// The hash of each seed's trace, and whether the seed broke no promise.
+pub(crate) fn traces<S: Subject>(seeds: Range<u64>) -> Vec<(u64, bool)> {
+    seeds.into_par_iter().map(S::run).map(|played| (played.trace, played.is_sound)).collect()
+}
+
 /// Runs a seed. The error is a line about its violation, its panic or its second trace.
 fn run_one<S: Subject>(seed: u64) -> Result<S::Tally, String> {
     let played = panic::catch_unwind(AssertUnwindSafe(|| S::run(seed)))

@@ -1,8 +1,12 @@
 //! The trace of a run: a hash, which is the same for every run of a seed, and on request a log.
 
+use core::fmt::{self, Write as _};
+
+use game::{Command, Output};
+
 use crate::time::Moment;
 
-/// A running hash of all steps and sent messages, and a log if one is kept.
+/// A running hash of all steps and all outputs of sessions, and a log if one is kept.
 #[derive(Debug)]
 pub(crate) struct Trace {
     hash: u64,
@@ -20,12 +24,30 @@ impl Trace {
     }
 
     /// Adds bytes to the hash.
-    pub(crate) fn mix_bytes(&mut self, bytes: &[u8]) {
+    fn mix_bytes(&mut self, bytes: &[u8]) {
         self.mix(bytes.len() as u64);
         for chunk in bytes.chunks(8) {
             let mut word = [0; 8];
             word[..chunk.len()].copy_from_slice(chunk);
             self.mix(u64::from_le_bytes(word));
+        }
+    }
+
+    /// Adds a command or an event to the hash.
+    pub(crate) fn mix_output(&mut self, output: &Output) {
+        // The frequent and the large ones are not formatted, which would take most of a run's time.
+        match output {
+            Output::Command(Command::Send { link, channel, bytes }) => {
+                self.mix(u64::from(link.0) << 16 | u64::from(channel.id()));
+                self.mix_bytes(bytes);
+            }
+            Output::Command(Command::Save(bytes)) => self.mix_bytes(bytes),
+            Output::Command(Command::Sign { statement }) => self.mix_bytes(statement.as_bytes()),
+            Output::Command(Command::Verify { link, checks }) => {
+                self.mix(link.0.into());
+                checks.iter().for_each(|check| self.mix_bytes(check.statement.as_bytes()));
+            }
+            _ => write!(self, "{output:?}").expect("a hash takes any text"),
         }
     }
 
@@ -47,5 +69,12 @@ impl Trace {
 
     pub(crate) fn into_lines(self) -> Vec<String> {
         self.lines.unwrap_or_default()
+    }
+}
+
+impl fmt::Write for Trace {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.mix_bytes(text.as_bytes());
+        Ok(())
     }
 }

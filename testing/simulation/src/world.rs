@@ -298,6 +298,7 @@ impl World<'_> {
         let mut outputs = 0;
         while let Some(output) = self.scene.tabs[tab].poll_output() {
             outputs += 1;
+            self.scene.env.trace.mix_output(&output);
             match output {
                 Output::Command(command) => self.carry_out(tab, command, inputs),
                 Output::Event(event) => {
@@ -312,6 +313,8 @@ impl World<'_> {
                 }
             }
         }
+        let wake = self.scene.tabs[tab].session().and_then(game::Session::next_wake);
+        self.scene.env.trace.mix(wake.unwrap_or_default().as_micros());
         let tally = &mut self.scene.env.tally;
         tally.outputs = tally.outputs.max(outputs);
         if outputs > OUTPUTS {

@@ -40,7 +40,6 @@ impl World<'_> {
         self.scene.env.note(|| describe::command(tab, &command));
         let command = match command {
             Command::Send { link, channel, bytes } => {
-                self.scene.env.trace.mix_bytes(&bytes);
                 let checked = self.checkers.sends(&self.scene, tab, link, channel, &bytes);
                 self.fail_on(checked);
                 let bytes = self.byzantine.damage(&mut self.scene, tab, bytes.into_vec());
