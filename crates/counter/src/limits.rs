@@ -97,6 +97,6 @@ pub const HANDS: usize = 65_536;
 pub const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The time between two heartbeats, each of which lets the others compare all counters. With it, the
-/// node writes what nobody waits for: counts of other nodes, and what was forgotten. A failed commit
-/// is tried again then.
+/// node writes what nobody waits for: counts of other nodes, unless many more are being fetched, and what was
+/// forgotten. A failed commit is tried again then.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);

@@ -456,7 +456,11 @@ impl Node {
         self.hands.expire(self.clock.now());
         self.gossip.forget_silent(self.clock.now());
         self.counters.expire(self.clock.now());
-        self.is_save_due |= self.incarnation.is_changed() || self.counters.is_changed();
+        // A walk brings counters in the order of their hashes, so a store that is sorted by name would rewrite most
+        // of its pages for each part. The other node has them meanwhile.
+        let may_write = !self.walks.has_far_to_go();
+        self.is_save_due |=
+            self.incarnation.is_changed() || (may_write && self.counters.is_changed());
     }
 
     fn publish_bulk(&mut self, message: &Bulk) {

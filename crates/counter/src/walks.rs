@@ -46,6 +46,11 @@ impl Walks {
         }
     }
 
+    /// Whether more ranges differ than one question takes, so that many counts are still to come.
+    pub(crate) fn has_far_to_go(&self) -> bool {
+        self.walk.as_ref().is_some_and(|walk| !walk.pending.is_empty())
+    }
+
     /// The next question, unless an answer is awaited.
     pub(crate) fn ask(&mut self, now: Instant, tree: &Tree) -> Option<Bulk> {
         self.walk.take_if(|walk| now >= walk.asked_at + ANSWER_TIMEOUT);

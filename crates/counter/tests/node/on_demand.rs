@@ -128,6 +128,28 @@ fn a_new_node_fetches_everything_once() {
     assert!((20_000..21_000).contains(&carried(&messages)), "{}", carried(&messages));
 }
 
+/// Each commit of counters from all over the names makes the store rewrite most of its pages.
+#[test]
+fn the_commits_of_a_new_node_do_not_grow_with_the_time_that_it_fetches() {
+    let mut shells = [pages(1, Rows::new()), pages(2, Rows::new())];
+    (0..40_000).for_each(|page| count(&mut shells[0], page));
+    shells[0].work();
+    shells[0].pass(SECOND);
+    let mut seconds = 0;
+    // A question and its answer take a second.
+    while shells[1].rows.len() <= 40_000 {
+        for turn in [0, 1] {
+            for bytes in shells[turn].pass(SECOND).published {
+                shells[1 - turn].handle(Input::Message { bytes });
+            }
+        }
+        seconds += 1;
+        assert!(seconds < 100, "it has stored {} rows", shells[1].rows.len());
+    }
+    assert!(seconds > 10, "{seconds}");
+    assert!(shells[1].commits <= 4, "{} commits in {seconds} s", shells[1].commits);
+}
+
 #[test]
 fn nodes_agree_after_lost_and_repeated_messages_failed_commits_and_crashes() {
     for seed in 0..40 {
