@@ -3,11 +3,12 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::process::Stdio;
 
+use qrcode::{Color, QrCode};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 use tokio::process::{Child, Command};
 
-use crate::support::{Client, request, within};
+use crate::support::{Client, print_skipped, request, within};
 
 pub(crate) fn program(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_seesaw-server"));
@@ -61,6 +62,48 @@ async fn the_program_listens_on_the_printed_address_and_stops_at_sigterm() {
             within(child.wait()).await.expect("the program can be waited for").code(),
             Some(0)
         );
+    }
+}
+
+/// The modules of a QR code as a dark terminal shows them: each character is two, and its ink is light.
+fn modules(lines: &[String]) -> Vec<Vec<Color>> {
+    let row = |line: &String, light: [char; 2]| {
+        line.chars()
+            .map(|it| if light.contains(&it) { Color::Light } else { Color::Dark })
+            .collect()
+    };
+    lines.iter().flat_map(|line| [row(line, ['█', '▀']), row(line, ['█', '▄'])]).collect()
+}
+
+#[tokio::test]
+async fn without_options_it_prints_the_address_for_friends_and_its_qr_code() {
+    /// The light modules that a scanner needs on each side.
+    const MARGIN: usize = 4;
+    let is_local = |it: &if_addrs::Interface| it.is_loopback() || !it.ip().is_ipv4();
+    if if_addrs::get_if_addrs().expect("the system lists them").iter().all(is_local) {
+        return print_skipped("this machine is in no network");
+    }
+    // `PORT` is not one of the program's own variables.
+    let mut child = program(&[]).env_clear().env("PORT", "0").spawn().expect("the program starts");
+    let mut lines = BufReader::new(child.stdout.take().expect("stdout is piped")).lines();
+    let mut next = async || within(lines.next_line()).await.expect("text").expect("a line");
+    let port = next().await.rsplit_once(':').expect("an address").1.to_owned();
+    assert_eq!([next().await, next().await], ["", "Others on your network can open:"]);
+    let url = next().await.trim().to_owned();
+    assert!(url.starts_with("http://") && url.ends_with(&port) && !url.contains("//127."), "{url}");
+    while !next().await.is_empty() {}
+
+    let code = QrCode::new(&url).expect("an address is short");
+    let side = code.width() + 2 * MARGIN;
+    let mut drawn = Vec::new();
+    while 2 * drawn.len() < side {
+        drawn.push(next().await);
+    }
+    let inner = |at: usize| at.checked_sub(MARGIN).filter(|&at| at < code.width());
+    for (y, row) in modules(&drawn).into_iter().take(side).enumerate() {
+        let expected =
+            (0..side).map(|x| inner(x).zip(inner(y)).map_or(Color::Light, |at| code[at]));
+        assert_eq!(row, expected.collect::<Vec<_>>(), "row {y}");
     }
 }
 
