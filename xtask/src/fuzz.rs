@@ -50,6 +50,9 @@ pub(crate) struct Options {
     /// Minutes per target
     #[arg(long, default_value_t = 5)]
     minutes: u32,
+    /// Seconds per target, in place of the minutes
+    #[arg(long, conflicts_with = "minutes", value_parser = clap::value_parser!(u32).range(1..))]
+    seconds: Option<u32>,
     /// Fuzz only this target
     target: Option<String>,
 }
@@ -78,10 +81,11 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         targets.retain(|target| target.name == *only);
         ensure!(!targets.is_empty(), "there is no target {only}; there are {}", names.join(", "));
     }
+    let seconds = options.seconds.unwrap_or(options.minutes.saturating_mul(60));
     for target in &targets {
         progress::step(&target.name, |step| {
             let corpus = folder.join("corpus").join(&target.name);
-            let output = run_quietly(step, fuzzing(target, &corpus, options.minutes)?)?;
+            let output = run_quietly(step, fuzzing(target, &corpus, seconds)?)?;
             let inputs = executed(&output).context("libFuzzer prints no statistics")?;
             let kept = fs::read_dir(&corpus)?.count();
             step.outcome(&format!("{inputs} inputs, {kept} kept"));
@@ -119,9 +123,8 @@ fn targets_of(program: &Path) -> Result<Vec<Target>> {
 
 /// The command that fuzzes `target`. It keeps useful inputs in `corpus`, and the input of a crash
 /// beside that folder.
-fn fuzzing(target: &Target, corpus: &Path, minutes: u32) -> Result<Command> {
+fn fuzzing(target: &Target, corpus: &Path, seconds: u32) -> Result<Command> {
     fs::create_dir_all(corpus)?;
-    let seconds = minutes * 60;
     let arguments = format!(
         ". -artifact_prefix=../{}- -max_total_time={seconds} -max_len={LONGEST_INPUT} \
          -len_control=0 -timeout={SLOW_SECONDS} -verbosity=0 -print_final_stats=1",
