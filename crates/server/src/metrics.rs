@@ -31,6 +31,10 @@ const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=
 /// The media type of the classic format.
 const CLASSIC: &str = "text/plain; version=0.0.4; charset=utf-8";
 
+/// The released name of `seesaw_gossip_ignored`. Prometheus' linter forbids a counter the word `counter` in its name,
+/// so the classic format, which it reads, gives this one no type.
+const DEPRECATED: &str = "seesaw_counter_ignored";
+
 /// Where the values come from.
 #[derive(Clone, Debug)]
 pub(crate) struct Sources {
@@ -87,6 +91,7 @@ fn classic(open_metrics: &str) -> String {
             help = said;
         } else if let Some((name, kind)) = comment("# TYPE ") {
             let (end, kind) = match kind {
+                "counter" if name == DEPRECATED => ("_total", "untyped"),
                 "counter" => ("_total", kind),
                 "info" => ("_info", "gauge"),
                 _ => ("", kind),
@@ -193,7 +198,14 @@ fn describe_counter(registry: &mut Registry, status: &Status, counter: &WorldCou
         ],
     );
     let ignored = "Messages and counts of other nodes that were ignored";
-    counters(registry, [("seesaw_counter_ignored", ignored, numbers.ignored)]);
+    let renamed = "Deprecated: use seesaw_gossip_ignored_total";
+    counters(
+        registry,
+        [
+            ("seesaw_gossip_ignored", ignored, numbers.ignored),
+            (DEPRECATED, renamed, numbers.ignored),
+        ],
+    );
     let counted = Family::<[(&str, String); 2], Counter>::default();
     // Counters that are made on demand are left out: each would be a time series.
     for name in counter.names().iter().collect::<BTreeSet<_>>() {

@@ -114,7 +114,11 @@ async fn every_metric_of_the_dashboard_exists() {
         .iter()
         .filter(|name| name.starts_with("seesaw_") && !shown.contains(**name))
         .collect();
-    assert!(forgotten.is_empty(), "no panel shows {forgotten:?}");
+    assert_eq!(
+        forgotten,
+        [&"seesaw_counter_ignored_total"],
+        "only the deprecated one has no panel"
+    );
 }
 
 #[test]

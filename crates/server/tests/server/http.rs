@@ -156,17 +156,32 @@ async fn both_kinds_of_socket_repeat_the_code_of_a_close() {
     }
 }
 
+/// What old versions of promtool say about released names. Current ones apply this rule only to counters.
+const OLD_OBJECTION: &str = "metric name should not include type 'counter'";
+
 #[tokio::test]
-async fn promtool_accepts_the_metrics() {
-    let metrics = Some(([127, 0, 0, 1], 0).into());
-    let server = TestServer::start(Config { metrics, ..Config::default() });
+async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions() {
+    let (folder, metrics) =
+        (tempfile::tempdir().expect("a folder"), Some(([127, 0, 0, 1], 0).into()));
+    let server = TestServer::start(Config { metrics, ..config(folder.path()) });
     let metrics = server.metrics.expect("the config asks for them");
     let response = crate::support::request(metrics, "GET", "/metrics", &[("Accept", "*/*")]).await;
-    assert!(response.text().contains("# TYPE seesaw_build_info gauge\n"), "{}", response.text());
+    let text = response.text();
+    assert!(text.contains("# TYPE seesaw_build_info gauge\n"), "{text}");
+    assert!(text.contains("\nseesaw_counter_ignored_total 0\n"), "{text}");
+    let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE "));
+    for counter in types.filter_map(|line| line.strip_suffix(" counter")) {
+        assert!(!counter.contains("_counter_"), "{counter}");
+    }
     let mut promtool = Command::new("promtool");
-    let Ok(mut promtool) = promtool.args(["check", "metrics"]).stdin(Stdio::piped()).spawn() else {
+    promtool.args(["check", "metrics"]).stdin(Stdio::piped()).stderr(Stdio::piped());
+    let Ok(mut promtool) = promtool.spawn() else {
         return print_skipped("there is no promtool; `apt-get install prometheus`");
     };
     promtool.stdin.take().expect("it is piped").write_all(&response.body).await.expect("it reads");
-    assert!(within(promtool.wait()).await.expect("it can be waited for").success());
+    let output = within(promtool.wait_with_output()).await.expect("it can be waited for");
+    let objections = String::from_utf8(output.stderr).expect("it is text");
+    let released = ["entries", "ignored_total", "keys", "nodes", "ready", "slots"];
+    let old = released.map(|name| format!("seesaw_counter_{name} {OLD_OBJECTION}\n")).concat();
+    assert!(output.status.success() || objections == old, "{objections}");
 }
