@@ -38,6 +38,11 @@ impl Name {
     ///
     /// [`NameError::Empty`] if nothing visible remains.
     pub fn clean(text: &str) -> Result<Self, NameError> {
+        let mut text: String = text.into();
+        for (whole, short) in FLAGS {
+            text = text.replace(whole, short);
+        }
+        text.retain(|c| !is_within_word(c));
         let mut name = String::new();
         for word in text.split(|c: char| c.is_whitespace() || is_invisible(c)) {
             // A mark without a letter before it would be drawn over whatever is before the name.
@@ -63,7 +68,7 @@ impl Name {
         if is_visible { Ok(Self(name)) } else { Err(NameError::Empty) }
     }
 
-    /// The name as text.
+    /// The name as it is sent. [`Display`](fmt::Display) writes it as it is shown, which differs in a few flags.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -90,8 +95,30 @@ impl From<Name> for String {
 
 impl fmt::Display for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        let mut rest = self.as_str();
+        while let Some(first) = rest.chars().next() {
+            let letter = &rest[..first.len_utf8()];
+            let flag = FLAGS.into_iter().find(|(_, short)| rest.starts_with(short));
+            let (shown, sent) = flag.unwrap_or((letter, letter));
+            f.write_str(shown)?;
+            rest = &rest[sent.len()..];
+        }
+        Ok(())
     }
+}
+
+/// The flags of England, Scotland and Wales, and their forms in a name. They are spelled with tag characters, which
+/// can hide any text and which peers refuse. A variation selector stands for the tags.
+const FLAGS: [(&str, &str); 3] = [
+    ("🏴\u{e0067}\u{e0062}\u{e0065}\u{e006e}\u{e0067}\u{e007f}", "🏴\u{fe00}"),
+    ("🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}", "🏴\u{fe01}"),
+    ("🏴\u{e0067}\u{e0062}\u{e0077}\u{e006c}\u{e0073}\u{e007f}", "🏴\u{fe02}"),
+];
+
+/// The invisible characters that stand inside a word, and leave no space when they are removed: the soft hyphen, the
+/// Mongolian vowel separator, word joiners, tags, and the selectors of an ideograph's variants.
+const fn is_within_word(c: char) -> bool {
+    matches!(c, '\u{ad}' | '\u{180e}' | '\u{2060}' | '\u{feff}' | '\u{e0000}'..='\u{e0fff}')
 }
 
 /// Cuts a text after at most [`NAME_CHARS`] characters, where a grapheme cluster ends if it has one
@@ -185,6 +212,24 @@ mod tests {
         assert_eq!(clean("αβγ👩‍🚀"), Ok("αβγ👩‍🚀".into()), "joined emoji stay whole");
         assert_eq!(clean(&"x".repeat(50)), Ok("x".repeat(NAME_CHARS)));
         assert_eq!(clean("nineteen characters x"), Ok("nineteen characters".into()));
+    }
+
+    #[test]
+    fn the_flag_of_scotland_does_not_turn_black() {
+        for (flag, _) in FLAGS {
+            let typed = format!("Isla Catriona Mac {flag}");
+            let name = Name::clean(&typed).unwrap();
+            assert_eq!(name.to_string(), typed);
+            assert!(!name.as_str().chars().any(is_invisible), "peers refuse tags");
+            assert_eq!(Name::try_from(String::from(name.clone())), Ok(name));
+        }
+    }
+
+    #[test]
+    fn an_invisible_character_inside_a_word_does_not_split_it() {
+        for (typed, shown) in [("Jo\u{ad}hanna", "Johanna"), ("葛\u{e0100}城", "葛城")] {
+            assert_eq!(Name::clean(typed).unwrap().as_str(), shown);
+        }
     }
 
     #[test]
