@@ -39,6 +39,8 @@ pub enum Purpose {
     Ideal,
     /// A key with which a link encrypts what it sends through the relay.
     Relay,
+    /// The code by which somebody knocks at a game, and the secrets of those who hold and call it.
+    JoinCode,
 }
 
 impl Purpose {
@@ -62,6 +64,7 @@ impl Purpose {
             Self::Removal => b"seesaw:leave",
             Self::Ideal => b"seesaw:ideal",
             Self::Relay => b"seesaw:relay",
+            Self::JoinCode => b"seesaw:knock",
         }
     }
 }

@@ -26,6 +26,7 @@ pub mod gesture;
 pub mod handshake;
 pub mod id;
 pub mod invitation;
+pub mod join_code;
 pub mod limits;
 pub mod membership;
 pub mod name;

@@ -1,0 +1,146 @@
+//! A newcomer's side of the door.
+
+use core::time::Duration;
+
+use game::LinkId;
+use proof::key::Secret;
+use protocol::handshake;
+use protocol::invitation::Invitation;
+use protocol::join_code::{Call, JoinCode, Reply};
+use protocol::name::Name;
+use protocol::signalling::{Envelope, Kind, Payload, TOO_MANY_CODES};
+use protocol::time::Instant;
+use protocol::transport::Record;
+
+use super::line::{Line, text_of};
+use super::{Action, Heard, Side};
+use crate::cipher::KeyPair;
+
+/// The interval of the knocks. Two may be lost before the host forgets the newcomer.
+const REPEAT: Duration = Duration::from_millis(2_500);
+
+/// The time without a reply after which the newcomer gives up. A new host has taken the code over by then.
+const PATIENCE: Duration = Duration::from_secs(15);
+
+/// What has become of a knock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Answer {
+    /// Nobody has replied yet.
+    NotYet,
+    /// The host has heard it, and has not decided.
+    Heard,
+    /// The host has given the link.
+    Admitted(Invitation),
+    /// The host says no.
+    Refused,
+    /// No game has this code, or its host does not reply.
+    Unknown,
+    /// The server has had too many wrong codes from this address.
+    TooManyGuesses,
+    /// The server can't be reached.
+    Unreachable,
+}
+
+/// Knocks until the answer is final.
+#[derive(Debug)]
+pub struct Knocker {
+    code: JoinCode,
+    name: Name,
+    secret: Secret,
+    pair: KeyPair,
+    line: Line,
+    answer: Answer,
+    next_knock: Instant,
+    gives_up_at: Instant,
+}
+
+impl Knocker {
+    /// Knocks under a name. `secret` is new for each knocker.
+    #[must_use]
+    pub fn new(now: Instant, code: JoinCode, name: Name, secret: Secret) -> Self {
+        let mut knocker = Self {
+            code,
+            name,
+            pair: KeyPair::new(&secret, LinkId(0)),
+            secret,
+            line: Line::default(),
+            answer: Answer::NotYet,
+            next_knock: now,
+            gives_up_at: now + PATIENCE,
+        };
+        knocker.knock(now);
+        knocker
+    }
+
+    /// The answer so far.
+    #[must_use]
+    pub const fn answer(&self) -> Answer {
+        self.answer
+    }
+
+    const fn waits(&self) -> bool {
+        matches!(self.answer, Answer::NotYet | Answer::Heard)
+    }
+
+    fn knock(&mut self, now: Instant) {
+        if !self.line.is_open() {
+            self.line.open_as_caller(now, &self.secret);
+        }
+        let call = Call::Knock { key: self.pair.public(), name: self.name.clone() };
+        self.line.send(Kind::Offer, self.code.to_peer_id(), call.encode());
+        self.next_knock = now + REPEAT;
+    }
+
+    /// The answer that a message gives, if it gives one.
+    fn read(&self, envelope: &Envelope<Payload>) -> Option<Answer> {
+        if envelope.kind == Kind::Error {
+            let reason = envelope.payload.as_ref()?.msg.as_deref()?;
+            return (reason == TOO_MANY_CODES).then_some(Answer::TooManyGuesses);
+        }
+        envelope.src.as_ref().filter(|&sender| *sender == self.code.to_peer_id())?;
+        match (envelope.kind, Reply::decode(text_of(envelope))) {
+            // A code that was held a moment ago may be passing to a new host.
+            (Kind::Expire, _) if self.answer == Answer::NotYet => Some(Answer::Unknown),
+            (Kind::Answer, Some(Reply::Wait)) => Some(Answer::Heard),
+            (Kind::Answer, Some(Reply::No)) => Some(Answer::Refused),
+            (Kind::Answer, Some(Reply::Link { key, record })) => {
+                let mut cipher = self.pair.agree(handshake::Side::Offerer, key)?;
+                let link = cipher.open(&Record::decode(&record)?)?;
+                core::str::from_utf8(&link).ok()?.parse().ok().map(Answer::Admitted)
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Side for Knocker {
+    fn handle_input(&mut self, now: Instant, heard: Heard) {
+        if !self.waits() {
+            return;
+        }
+        match heard {
+            Heard::Signal(envelope) => {
+                if let Some(answer) = self.read(&envelope) {
+                    (self.answer, self.gives_up_at) = (answer, now + PATIENCE);
+                }
+            }
+            Heard::Closed if self.answer == Answer::NotYet => self.answer = Answer::Unreachable,
+            Heard::Closed => self.line.close(),
+            Heard::Tick if self.gives_up_at <= now => {
+                self.answer =
+                    if self.line.is_open() { Answer::Unknown } else { Answer::Unreachable };
+            }
+            Heard::Tick if self.next_knock <= now => self.knock(now),
+            Heard::Tick => {}
+        }
+        if self.waits() { self.line.advance(now) } else { self.line.close() }
+    }
+
+    fn poll_output(&mut self) -> Option<Action> {
+        self.line.poll_output()
+    }
+
+    fn next_wake(&self) -> Option<Instant> {
+        self.line.next_wake(self.waits().then(|| self.next_knock.min(self.gives_up_at)))
+    }
+}

@@ -1,0 +1,65 @@
+//! The way into a game by its [code](protocol::join_code), sans-IO.
+//!
+//! | who | type | what it does |
+//! | --- | --- | --- |
+//! | the host | [`Keeper`] | holds the code, and gives the link to those whom the host admits |
+//! | a newcomer | [`Knocker`] | asks for the link |
+//! | another player, or a display | [`Finder`] | learns which code the host holds, in order to show it |
+//!
+//! Each has a signalling socket of its own, which the session knows nothing of.
+
+mod finder;
+mod keeper;
+mod knocker;
+mod line;
+
+use alloc::string::String;
+
+use protocol::signalling::{Envelope, Payload};
+use protocol::time::Instant;
+
+pub use finder::Finder;
+pub use keeper::{Keeper, Policy};
+pub use knocker::{Answer, Knocker};
+
+/// The number of codes that a game tries. Among a thousand games, one in 10¹⁴ finds all of them taken.
+const ATTEMPTS: u8 = 3;
+
+/// Something that happened outside.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Heard {
+    /// A message on the socket that was opened last.
+    Signal(Envelope<Payload>),
+    /// That socket is closed.
+    Closed,
+    /// Time has passed, as [`Side::next_wake`] asked for.
+    Tick,
+}
+
+/// Something that the shell must do.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Open a signalling socket in place of the one before.
+    Open {
+        /// The id to hold.
+        id: String,
+        /// The secret by which the server knows the holder again.
+        token: String,
+    },
+    /// Send a message, as soon as the socket is open.
+    Send(Envelope<Payload>),
+    /// Close the socket.
+    Close,
+}
+
+/// One side of the door, as its shell sees it.
+pub trait Side {
+    /// Takes what has happened.
+    fn handle_input(&mut self, now: Instant, heard: Heard);
+
+    /// The next thing to do.
+    fn poll_output(&mut self) -> Option<Action>;
+
+    /// When the side needs a [`Heard::Tick`].
+    fn next_wake(&self) -> Option<Instant>;
+}

@@ -1,0 +1,163 @@
+//! The sides of the door, on a server that behaves as PeerServer does.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use proof::key::Secret;
+use protocol::id::GameId;
+use protocol::invitation::{Invitation, InviteCode};
+use protocol::join_code::JoinCode;
+use protocol::name::Name;
+use protocol::signalling::{Envelope, Kind};
+use protocol::time::Instant;
+use transport::door::{Action, Answer, Finder, Heard, Keeper, Knocker, Policy, Side};
+
+const START: Instant = Instant::from_micros(0);
+
+fn link() -> Invitation {
+    Invitation { game: GameId::from_random(7), code: InviteCode::from_random(0x1234_5678_9abc) }
+}
+
+fn keeper() -> Keeper {
+    Keeper::new(START, link(), Secret([1; 32]))
+}
+
+fn knocker(now: Instant, number: u8) -> Knocker {
+    let name = Name::clean(&format!("Guest {number}")).unwrap();
+    Knocker::new(now, JoinCode::of(link(), 0), name, Secret([number; 32]))
+}
+
+#[derive(Default)]
+struct Server {
+    elapsed: Duration,
+    /// The token and the place of the side that holds each id.
+    ids: BTreeMap<String, (String, usize)>,
+    /// Everything that was passed on.
+    seen: String,
+}
+
+impl Server {
+    fn now(&self) -> Instant {
+        START + self.elapsed
+    }
+
+    /// Lets the sides talk for some seconds. Each keeps its place in the list.
+    fn run(&mut self, secs: u64, sides: &mut [&mut dyn Side]) {
+        for _ in 0..secs * 10 {
+            for at in 0..sides.len() {
+                if sides[at].next_wake().is_some_and(|due| due <= self.now()) {
+                    sides[at].handle_input(self.now(), Heard::Tick);
+                }
+                while let Some(action) = sides[at].poll_output() {
+                    if let Some((to, heard)) = self.carry_out(at, action)
+                        && let Some(side) = sides.get_mut(to)
+                    {
+                        side.handle_input(self.now(), heard);
+                    }
+                }
+            }
+            self.elapsed += Duration::from_millis(100);
+        }
+    }
+
+    fn carry_out(&mut self, side: usize, action: Action) -> Option<(usize, Heard)> {
+        let own = self.ids.iter().find(|(_, held)| held.1 == side).map(|(id, _)| id.clone());
+        match action {
+            Action::Open { id, token } if self.ids.get(&id).is_some_and(|it| it.0 != token) => {
+                Some((side, Heard::Signal(Envelope::bare(Kind::IdTaken))))
+            }
+            Action::Open { id, token } => self.ids.insert(id, (token, side)).and(None),
+            Action::Close => self.ids.remove(&own?).and(None),
+            Action::Send(envelope) => {
+                self.seen += &format!("{envelope:?}");
+                let (src, dst) = (Some(own?), envelope.dst.clone()?);
+                Some(match self.ids.get(&dst) {
+                    Some(&(_, to)) => (to, Heard::Signal(Envelope { src, ..envelope })),
+                    None => {
+                        let expired = Envelope { src: Some(dst), ..Envelope::bare(Kind::Expire) };
+                        (side, Heard::Signal(expired))
+                    }
+                })
+            }
+        }
+    }
+}
+
+#[test]
+fn only_whom_the_host_admits_gets_the_link_and_the_server_never_sees_it() {
+    let (mut server, mut host) = (Server::default(), keeper());
+    let [mut friend, mut stranger] = [2, 3].map(|number| knocker(START, number));
+    server.run(60, &mut [&mut host, &mut friend, &mut stranger]);
+    assert_eq!([friend.answer(), stranger.answer()], [Answer::Heard; 2]);
+    let waiting: Vec<_> = host.waiting().map(|(at, name)| (at, name.to_string())).collect();
+    assert_eq!(waiting, [(1, "Guest 2".into()), (2, "Guest 3".into())]);
+
+    host.decide(1, true);
+    host.decide(2, false);
+    server.run(1, &mut [&mut host, &mut friend, &mut stranger]);
+    assert_eq!([friend.answer(), stranger.answer()], [Answer::Admitted(link()), Answer::Refused]);
+    assert_eq!(server.ids.len(), 1, "both have closed their sockets");
+    let secret = &link().to_string()[12..];
+    let in_hex = protocol::join_code::to_hex(secret.as_bytes());
+    assert!(!server.seen.contains(secret) && !server.seen.contains(&in_hex));
+}
+
+#[test]
+fn a_policy_decides_for_those_who_wait_and_those_who_come() {
+    for (policy, expected) in
+        [(Policy::Open, Answer::Admitted(link())), (Policy::Closed, Answer::Refused)]
+    {
+        let (mut server, mut host, mut early) = (Server::default(), keeper(), knocker(START, 2));
+        server.run(1, &mut [&mut host, &mut early]);
+        host.set_policy(policy);
+        let mut late = knocker(server.now(), 3);
+        server.run(1, &mut [&mut host, &mut early, &mut late]);
+        assert_eq!([early.answer(), late.answer()], [expected; 2]);
+    }
+}
+
+#[test]
+fn a_code_without_a_game_is_unknown() {
+    let mut lost = knocker(START, 2);
+    Server::default().run(1, &mut [&mut lost]);
+    assert_eq!((lost.answer(), lost.next_wake()), (Answer::Unknown, None));
+}
+
+#[test]
+fn a_game_whose_code_is_taken_has_the_next_one_on_every_screen() {
+    let (mut server, mut host) = (Server::default(), keeper());
+    server.ids.insert(JoinCode::of(link(), 0).to_peer_id(), ("of another game".into(), 9));
+    let mut guest = Finder::new(START, link(), Secret([2; 32]));
+    server.run(10, &mut [&mut host, &mut guest]);
+    assert_eq!([host.code(), guest.code()], [Some(JoinCode::of(link(), 1)); 2]);
+    assert_eq!(guest.next_wake(), None);
+}
+
+#[test]
+fn no_code_is_shown_if_the_host_holds_none() {
+    let mut guest = Finder::new(START, link(), Secret([2; 32]));
+    Server::default().run(60, &mut [&mut guest]);
+    assert_eq!((guest.code(), guest.next_wake()), (None, None));
+}
+
+#[test]
+fn a_new_host_takes_over_the_code_and_those_who_wait() {
+    let (mut server, mut friend) = (Server::default(), knocker(START, 2));
+    server.run(1, &mut [&mut keeper(), &mut friend]);
+    let mut successor = Keeper::new(server.now(), link(), Secret([9; 32]));
+    successor.set_policy(Policy::Open);
+    server.run(5, &mut [&mut successor, &mut friend]);
+    assert_eq!(friend.answer(), Answer::Admitted(link()));
+}
+
+#[test]
+fn the_host_remembers_few_knocks_and_forgets_those_who_have_gone() {
+    let (mut server, mut host) = (Server::default(), keeper());
+    let mut crowd: Vec<_> = (2..100).map(|number| knocker(START, number)).collect();
+    let mut sides: Vec<&mut dyn Side> = vec![&mut host];
+    sides.extend(crowd.iter_mut().map(|knocker| knocker as &mut dyn Side));
+    server.run(6, &mut sides);
+    assert_eq!(host.waiting().count(), 40);
+    server.run(9, &mut [&mut host]);
+    assert_eq!(host.waiting().count(), 0);
+}
