@@ -162,7 +162,9 @@ class World extends HTMLElement {
     // Fair presses lean by about the root of their number. The steepest tilt is 16 degrees.
     const lean = Number(value);
     const tilt = Math.round((1_600 * lean) / (Math.abs(lean) + Math.sqrt(Number(world)) + 1));
-    this.parentElement.querySelector('.plank')?.style.setProperty('--tilt', tilt);
+    const plank = this.parentElement.querySelector('.plank');
+    plank?.style.setProperty('--tilt', tilt);
+    plank?.toggleAttribute('data-leans', true);
   }
 }
 

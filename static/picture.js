@@ -27,37 +27,63 @@ const colour = (name, element = document.documentElement) =>
 
 // Writes a line of text around the middle `x`, in letters of this size, or in smaller ones if it is too wide.
 const write = (context, line, ink, [x, y], size, width = WIDTH) => {
-  const choose = (size) => (context.font = `800 ${size}px ui-rounded, system-ui, sans-serif`);
+  const choose = (size) => (context.font = `600 ${size}px Fredoka, ui-rounded, system-ui, sans-serif`);
   choose(size);
   choose(Math.min(size, (size * width) / context.measureText(line).width));
   context.fillStyle = colour(ink);
   context.fillText(line, x, y);
 };
 
-// Draws a step, and above it the marks, the name and the score of its player or its team.
+// Draws a path of a character as the page does.
+const drawPath = (context, path) => {
+  const { fill, stroke, strokeWidth } = getComputedStyle(path);
+  const outline = new Path2D(path.getAttribute('d'));
+  context.save();
+  const face = path.closest('g')?.transform.baseVal.consolidate()?.matrix;
+  if (face) context.transform(face.a, face.b, face.c, face.d, face.e, face.f);
+  Object.assign(context, { fillStyle: fill, strokeStyle: stroke, lineCap: 'round', lineJoin: 'round' });
+  context.lineWidth = parseFloat(strokeWidth);
+  if (fill !== 'none') context.fill(outline);
+  context.stroke(outline);
+  context.restore();
+};
+
+// Whether the browser gives a page back what it has drawn. Against fingerprinting some give stripes or a blank, and
+// others only change the last bit of a colour.
+const canReadCanvas = () => {
+  const context = document.createElement('canvas').getContext('2d');
+  context.fillStyle = '#4080c0';
+  context.fillRect(0, 0, 16, 16);
+  const drawn = [0x40, 0x80, 0xc0, 0xff];
+  const { data } = context.getImageData(0, 0, 16, 16);
+  return data.filter((value, at) => Math.abs(value - drawn[at % 4]) > 8).length < data.length / 8;
+};
+
+// Draws a step with its place and its score, and on it the characters and the name of its player or its team.
 const drawStep = (context, step, left, width) => {
   const { place } = step.dataset;
   const height = HEIGHTS[place - 1];
   const [top, middle] = [FLOOR - height, left + width / 2];
   const marks = [...step.querySelectorAll('.mark')];
   marks.forEach((mark, index) => {
-    // A mark is a path in a square of 24.
-    context.setTransform(4, 0, 0, 4, middle + 96 * (index - marks.length / 2), top - 250);
-    context.fillStyle = colour('player', mark);
-    context.fill(new Path2D(mark.querySelector('path').getAttribute('d')));
+    // A character is drawn in a square of 24.
+    const scale = marks.length > 1 ? 4.4 : 8;
+    context.setTransform(scale, 0, 0, scale, middle + 24 * scale * (index - marks.length / 2), top - 22.2 * scale);
+    for (const path of mark.querySelectorAll('path')) drawPath(context, path);
   });
   context.resetTransform();
   context.beginPath();
   // Safari 15 has no `roundRect`.
   (context.roundRect ?? context.rect).call(context, left, top, width, height, 28);
-  context.fillStyle = colour(place === '1' ? 'accent' : 'card');
+  context.fillStyle = colour(place === '1' ? 'gold' : 'soft');
   context.fill();
   context.strokeStyle = colour('line');
   context.lineWidth = 4;
   context.stroke();
-  write(context, text('.name', step), 'ink', [middle, top - 92], 46, width);
-  write(context, text('b', step), 'ink', [middle, top - 28], 56, width);
-  write(context, place, place === '1' ? 'on-accent' : 'ink', [middle, top + 120], 104);
+  const ink = place === '1' ? 'face' : 'ink';
+  write(context, text('.name', step), 'ink', [middle, top - (marks.length > 1 ? 120 : 190)], 50, width);
+  write(context, place, ink, [middle, top + 105], 104);
+  write(context, text('b', step), ink, [middle, top + 172], 56, width);
 };
 
 const draw = () => {
@@ -67,7 +93,7 @@ const draw = () => {
   context.fillStyle = colour('paper');
   context.fillRect(0, 0, SIZE, SIZE);
   context.textAlign = 'center';
-  write(context, text('.brand'), 'faint', [SIZE / 2, 130], 60);
+  write(context, 'Seesaw', 'faint', [SIZE / 2, 130], 60);
   write(context, text('main h1'), 'ink', [SIZE / 2, 250], 92);
   // The second stands to the left of the first.
   const [first, ...others] = [...document.querySelector('.steps').children].slice(0, MOST_STEPS);
@@ -92,6 +118,7 @@ const download = (file) => {
 
 // Shares the picture. `src/browser/picture.rs` calls it.
 export const share = async () => {
+  if (!canReadCanvas()) throw new Error('the browser does not let the page read a canvas');
   const file = new File([await draw()], 'seesaw.png', { type: 'image/png' });
   const data = { files: [file] };
   if (!navigator.canShare?.(data)) return download(file);

@@ -21,7 +21,7 @@ const CACHE_PREFIX = `seesaw ${PAGE_URL} `;
 const CACHE_NAME = `${CACHE_PREFIX}1`;
 
 // The form in which trunk names such files. The server has the same rule.
-const HASHED_NAME = /-[0-9a-f]{8,16}(_bg)?\.[a-z]+$/;
+const HASHED_NAME = /-[0-9a-f]{8,16}(_bg)?\.[a-z0-9]+$/;
 
 // The texts of a language, which are cached when a page first asks for them.
 const TEXTS = /\.txt$/;
@@ -75,8 +75,8 @@ async function cacheFirst(request) {
   const response = await fetch(request);
   if (response.ok && TEXTS.test(request.url)) {
     const copy = response.clone();
-    const cache = await caches.open(CACHE_NAME).catch(() => undefined);
-    await cache?.put(request, copy);
+    // Storage may be full, and the page needs its texts all the same.
+    await caches.open(CACHE_NAME).then((cache) => cache.put(request, copy)).catch(() => {});
   }
   return response;
 }
@@ -85,11 +85,9 @@ async function networkFirst(request) {
   return fetchFresh(request).catch(() => fromCache(request));
 }
 
-// The cached response, if there is one. Opening the cache fails where the browser grants no
-// storage.
+// The cached response, if there is one. Reading fails where the browser grants no storage, or has damaged it.
 async function fromCache(request) {
-  const cache = await caches.open(CACHE_NAME).catch(() => undefined);
-  return cache?.match(request);
+  return caches.open(CACHE_NAME).then((cache) => cache.match(request)).catch(() => undefined);
 }
 
 // Fetches with revalidation. A server error counts as a network failure, and so does the refusal of an
@@ -137,7 +135,8 @@ function hashedFiles(html) {
 // page's head; the answer is 'outdated', once the newer version is cached, or none.
 async function reportNewVersion(client, head) {
   const response = await fetchFresh(PAGE_URL);
-  await cacheVersion(response.clone());
+  // Without room for it, a reload fetches the newer version.
+  await cacheVersion(response.clone()).catch(({ name }) => name === 'QuotaExceededError' || Promise.reject());
   const current = hashedFiles(head);
   const latest = response.ok ? hashedFiles(await response.text()) : [];
   if (latest.some((file) => !current.includes(file))) client.postMessage('outdated');

@@ -1,8 +1,9 @@
 //! The root component: shows the landing page, the question for a new player's name, a game or a
-//! failure, by the page's address, and the bar with the preferences below it. [`mount`] starts it.
+//! failure, by the page's address, [`mount`] starts it.
 //!
 //! The code of a game is in a part of its own, which [`second_part`] loads.
 
+mod content;
 mod second_part;
 
 use core::cell::RefCell;
@@ -14,8 +15,10 @@ use gloo::timers::callback::Timeout;
 use protocol::delta::{Participation, Profile};
 use protocol::id::GameId;
 use protocol::invitation::{Invitation, InviteCode};
+use protocol::name::Name;
 use yew::prelude::*;
 
+use self::content::Content;
 use self::second_part::{GameCode, SecondPart};
 
 use crate::browser;
@@ -25,15 +28,15 @@ use crate::browser::focus::PageFocus;
 use crate::browser::random;
 use crate::browser::service_worker::UpdateWatch;
 use crate::browser::shortcuts;
-use crate::components::{self, Preference};
-use crate::game_page::GamePageProps;
+use crate::components::{self, Preference, Switches};
+use crate::game_page::{GamePageProps, KnockPageProps};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, Probe, Takeover};
 use crate::memory::person;
 use crate::memory::preferences;
-use crate::pages;
+use crate::pages::{self, Entrance};
 use crate::text::{self, Remedy, words};
-use crate::view_model::{Page, Route, Shortcut};
+use crate::view_model::{Page, Pasted, Route, Shortcut};
 
 /// How long the first page waits for the texts of its language, in milliseconds.
 const TEXTS_TIMEOUT_MS: u32 = 2_000;
@@ -45,6 +48,7 @@ const TEXTS_TIMEOUT_MS: u32 = 2_000;
 ///
 /// If the page has no element with the id `app`.
 pub fn mount() {
+    address::mend();
     let shell = browser::shell();
     let broken = shell.clone();
     crash::on_trap(move || {
@@ -77,6 +81,14 @@ enum Msg {
     GameStarted(Profile),
     /// The person starts a game that this screen only shows.
     ScreenStarted,
+    /// The person has changed its name or its character.
+    ProfileChosen(Profile),
+    /// The person has entered a link or a code, after its name (`true`) or in place of it.
+    LinkEntered(Pasted, bool),
+    /// The person knocks with this profile at the game whose code is in the address.
+    Knocked(Profile),
+    /// The host has answered a knock with the link.
+    Admitted(Invitation),
     /// A new player joins a game with this profile.
     GameJoined(GameId, Profile),
     /// The token of a player whose tab is in the game that a new player is about to join; `None` if no
@@ -113,6 +125,8 @@ struct App {
     prepared: Option<String>,
     /// The profile that the forms start with.
     suggestion: Profile,
+    /// Whether the person has given its name for the code in the address.
+    is_named: bool,
     page_focus: PageFocus,
     /// Whether the statistics are open. They are shown in a game only.
     statistics: bool,
@@ -130,7 +144,7 @@ impl Component for App {
         let on_address = ctx.link().callback(|()| Msg::AddressChanged);
         let on_shortcut = ctx.link().callback(Msg::Shortcut);
         load_second_part(ctx);
-        let content = Content::of_page();
+        let content = Content::of_page(false);
         // A suggested name is kept, so that the person has the same one everywhere.
         let suggestion = person::suggestion();
         person::remember(&suggestion);
@@ -143,6 +157,7 @@ impl Component for App {
             second_part: SecondPart::Coming,
             prepared: None,
             suggestion,
+            is_named: false,
             page_focus: PageFocus::default(),
             statistics: false,
             update_ready: false,
@@ -160,16 +175,30 @@ impl Component for App {
         match msg {
             Msg::AddressChanged | Msg::IdentityLost => self.follow_address(ctx),
             Msg::GameStarted(profile) => {
-                address::go(Some(create_game(profile)));
+                address::go(&Route::Game(create_game(profile)));
                 self.follow_address(ctx)
             }
             Msg::ScreenStarted => {
                 let participation = Participation::Display;
                 let profile = Profile { participation, ..person::suggestion() };
-                let invitation = create_game(profile);
-                address::go(Some(invitation));
-                address::replace(invitation, true);
+                address::go(&Route::Display(create_game(profile)));
                 self.follow_address(ctx)
+            }
+            Msg::ProfileChosen(profile) => {
+                person::remember(&profile);
+                self.suggestion = profile;
+                true
+            }
+            Msg::LinkEntered(link, is_named) => {
+                address::follow(&link) && self.arrive(ctx, is_named)
+            }
+            Msg::Knocked(profile) => {
+                person::remember(&profile);
+                self.arrive(ctx, true)
+            }
+            Msg::Admitted(invitation) => {
+                address::replace(invitation, address::is_display());
+                self.arrive(ctx, true)
             }
             Msg::GameJoined(game, profile) => {
                 let fresh = Identity::fresh(Opening::Join, profile);
@@ -178,7 +207,7 @@ impl Component for App {
                 self.follow_address(ctx)
             }
             Msg::GameLeft => {
-                address::go(None);
+                address::go(&Route::Landing);
                 self.follow_address(ctx)
             }
             Msg::Reload => {
@@ -226,14 +255,19 @@ impl Component for App {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let on_choice = ctx.link().callback(Msg::PreferenceChosen);
         let (sounds, extra_keys) = (preferences::wants_sounds(), preferences::wants_extra_keys());
-        let in_game = matches!(self.content, Content::Game { is_display: false, .. });
-        let statistics = in_game.then_some(self.statistics);
-        let on_reload = ctx.link().callback(|_| Msg::Reload);
-        components::nodes(vec![
-            self.page(ctx),
-            components::preferences(sounds, extra_keys, statistics, &on_choice),
-            components::update_notice(self.update_ready, on_reload),
-        ])
+        let switches = Switches { sounds, extra_keys, statistics: None };
+        // A game has a menu of its own.
+        let is_drawn = matches!(
+            (self.content, self.second_part),
+            (Content::Game { .. }, SecondPart::Loaded(_))
+        );
+        html! {
+            <>
+                { self.page(ctx) }
+                { (!is_drawn).then(|| components::menu("", Html::default(), switches, &on_choice)) }
+                { components::update_notice(self.update_ready, ctx.link().callback(|_| Msg::Reload)) }
+            </>
+        }
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
@@ -244,10 +278,10 @@ impl Component for App {
         }
         let page = match (self.content, self.second_part) {
             (Content::Landing, _) => Page::Landing,
-            (Content::Join(_), _) => Page::Join,
-            (Content::Game { .. }, SecondPart::Coming) => Page::Connecting,
-            (Content::Game { .. }, SecondPart::Loaded(_)) => {
-                // The game page has a focus of its own.
+            (Content::Join(_) | Content::Code(_), _) => Page::Join,
+            (content, SecondPart::Coming) if content.is_game() => Page::Connecting,
+            (content, SecondPart::Loaded(_)) if content.is_game() => {
+                // The second part's pages have a focus of their own.
                 self.page_focus = PageFocus::default();
                 return;
             }
@@ -276,51 +310,11 @@ fn parked_player(content: Content) -> Option<String> {
     identity::parked(game).map(|(player, _)| player.token)
 }
 
-/// The content of the window, above the preferences.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Content {
-    Landing,
-    /// The question for the name of a new player, who joins this game.
-    Join(GameId),
-    /// A game that this tab has an identity in, or that it shows as a display; `None` for a practice.
-    Game {
-        game: Option<GameId>,
-        is_display: bool,
-    },
-    /// The address can't name a game.
-    WrongLink,
-}
-
-impl Content {
-    /// The content at the page's present address.
-    fn of_page() -> Self {
-        match address::route() {
-            Route::Practice | Route::Challenge(_) => Self::Game { game: None, is_display: false },
-            Route::Landing => Self::Landing,
-            Route::Game(Invitation { game, .. }) if Identity::load(game).is_none() => {
-                Self::Join(game)
-            }
-            Route::Game(Invitation { game, .. }) => {
-                Self::Game { game: Some(game), is_display: false }
-            }
-            // Some browsers in apps open the display in the player's own tab, which must stay the player's.
-            Route::Display(Invitation { game, .. }) => {
-                Self::Game { game: Some(game), is_display: !is_player(game) }
-            }
-            Route::Wrong => Self::WrongLink,
-        }
-    }
-
-    /// Whether the second part of the code draws this.
-    fn is_game(self) -> bool {
-        matches!(self, Self::Game { .. })
-    }
-}
-
 impl App {
     /// Shows the content at the page's present address. Returns whether it is another one than before.
     fn follow_address(&mut self, ctx: &Context<Self>) -> bool {
-        let content = Content::of_page();
+        let content = Content::of_page(self.is_named);
+        self.is_named &= matches!(content, Content::Knock { .. });
         if content.is_game() && matches!(self.second_part, SecondPart::Missing) {
             self.second_part = SecondPart::Coming;
             load_second_part(ctx);
@@ -336,6 +330,19 @@ impl App {
             self.prepare();
         }
         is_new
+    }
+
+    /// Follows an address that the person has entered. Who has given its name is not asked for it again, unless it may
+    /// want to go on as an earlier player.
+    fn arrive(&mut self, ctx: &Context<Self>, is_named: bool) -> bool {
+        self.is_named = is_named;
+        if let content @ Content::Join(game) = Content::of_page(is_named)
+            && is_named
+            && parked_player(content).is_none()
+        {
+            enter_game(game, &Identity::fresh(Opening::Join, person::suggestion()));
+        }
+        self.follow_address(ctx)
     }
 
     /// Prepares the connection of a new player, while it is asked for its name.
@@ -367,14 +374,22 @@ impl App {
             };
             pages::failure(failure, &ctx.link().callback(on_remedy))
         };
-        match self.content {
-            Content::Landing => {
-                let on_choice = Callback::from(|profile| person::remember(&profile));
-                let on_enter = ctx.link().callback(Msg::GameStarted);
+        let entrance = |on_enter| Entrance {
+            suggestion: self.suggestion.clone(),
+            on_choice: ctx.link().callback(Msg::ProfileChosen),
+            on_enter,
+            on_link: Some(ctx.link().callback(|link| Msg::LinkEntered(link, false))),
+        };
+        match (self.content, self.second_part) {
+            (Content::Landing, _) => {
+                let on_code = ctx.link().callback(|link| Msg::LinkEntered(link, true));
                 let on_screen = ctx.link().callback(|_| Msg::ScreenStarted);
-                pages::landing(&self.suggestion, &on_choice, &on_enter, on_screen)
+                pages::landing(entrance(ctx.link().callback(Msg::GameStarted)), &on_code, on_screen)
             }
-            Content::Join(game) => {
+            (Content::Code(_), _) => {
+                pages::join(entrance(ctx.link().callback(Msg::Knocked)), "", None)
+            }
+            (Content::Join(game), _) => {
                 let on_enter = ctx.link().callback(move |profile| Msg::GameJoined(game, profile));
                 let on_continue = ctx.link().callback(move |_| Msg::ContinueHere(game));
                 let on_continue = self.other_player.is_some().then_some(on_continue);
@@ -383,34 +398,38 @@ impl App {
                     (None, Some(_)) => words().other_tab_closed(),
                     (None, None) => "",
                 };
-                pages::join(&self.suggestion, hint, on_continue, &on_enter)
+                pages::join(entrance(on_enter), hint, on_continue)
             }
-            Content::WrongLink => failure(text::wrong_link()),
-            Content::Game { game, is_display } => match self.second_part {
-                SecondPart::Coming => pages::connecting(words().loading_game()),
-                SecondPart::Missing => failure(text::not_loaded()),
-                SecondPart::Loaded(GameCode { draw, .. }) => {
-                    let props = GamePageProps {
-                        game,
-                        is_display,
-                        language: text::current_language(),
-                        statistics: self.statistics && !is_display,
-                        on_leave: ctx.link().callback(|()| Msg::GameLeft),
-                        on_identity_lost: ctx.link().callback(|()| Msg::IdentityLost),
-                        on_start: ctx.link().callback(Msg::GameStarted),
-                        on_preference: ctx.link().callback(Msg::PreferenceChosen),
-                    };
-                    // Another game is a new component, and so is its display.
-                    draw(format!("{}{is_display}", self.key).into(), props)
-                }
-            },
+            (Content::WrongLink, _) => failure(text::wrong_link()),
+            (_, SecondPart::Coming) => pages::connecting(words().loading_game()),
+            (_, SecondPart::Missing) => failure(text::not_loaded()),
+            (Content::Knock { code, is_display }, SecondPart::Loaded(GameCode { knock, .. })) => {
+                let name = Name::clean(words().tv()).ok().filter(|_| is_display);
+                let name = name.unwrap_or_else(|| self.suggestion.name.clone());
+                let props = KnockPageProps {
+                    code,
+                    profile: Profile::new(name, self.suggestion.colour),
+                    on_admitted: ctx.link().callback(Msg::Admitted),
+                    on_leave: ctx.link().callback(|()| Msg::GameLeft),
+                };
+                knock(self.key.as_str().into(), props)
+            }
+            (Content::Game { game, is_display }, SecondPart::Loaded(GameCode { draw, .. })) => {
+                let props = GamePageProps {
+                    game,
+                    is_display,
+                    language: text::current_language(),
+                    statistics: self.statistics && !is_display,
+                    on_leave: ctx.link().callback(|()| Msg::GameLeft),
+                    on_identity_lost: ctx.link().callback(|()| Msg::IdentityLost),
+                    on_start: ctx.link().callback(Msg::GameStarted),
+                    on_preference: ctx.link().callback(Msg::PreferenceChosen),
+                };
+                // Another game is a new component, and so is its display.
+                draw(format!("{}{is_display}", self.key).into(), props)
+            }
         }
     }
-}
-
-/// Whether this tab has an identity in the game, other than that of a display.
-fn is_player(game: GameId) -> bool {
-    Identity::load(game).is_some_and(|identity| !identity.profile.is_display())
 }
 
 /// Makes a game with a link of its own, and enters it.

@@ -14,13 +14,15 @@ use yew::prelude::*;
 use yew::virtual_dom::Key;
 
 use crate::driver::prepare;
-use crate::game_page::{GamePage, GamePageProps};
+use crate::game_page::{GamePage, GamePageProps, KnockPage, KnockPageProps};
 
 /// The functions of the second part.
 #[derive(Clone, Copy)]
 pub(super) struct GameCode {
     /// Draws a game. Another key makes it a new component.
     pub(super) draw: fn(Key, GamePageProps) -> Html,
+    /// Knocks at a game.
+    pub(super) knock: fn(Key, KnockPageProps) -> Html,
     /// Prepares the connection of a new player with this token to a game.
     pub(super) prepare: fn(GameId, String),
 }
@@ -39,7 +41,11 @@ pub(super) enum SecondPart {
 /// asynchronous, and it first loads the second part.
 #[cfg_attr(feature = "split", wasm_split_helpers::wasm_split(game, fallible))]
 fn game_page() -> Result<GameCode, LoadError> {
-    Ok(GameCode { draw: |key, props| html! { <GamePage {key} ..props /> }, prepare })
+    Ok(GameCode {
+        draw: |key, props| html! { <GamePage {key} ..props /> },
+        knock: |key, props| html! { <KnockPage {key} ..props /> },
+        prepare,
+    })
 }
 
 /// Loads the second part, unless it is there.

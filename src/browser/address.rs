@@ -5,7 +5,7 @@ use protocol::invitation::Invitation;
 use wasm_bindgen::JsValue;
 
 use crate::browser;
-use crate::view_model::{self, Route};
+use crate::view_model::{self, Pasted, Route};
 
 /// The route of the page's current address.
 #[must_use]
@@ -54,17 +54,48 @@ fn link(origin: Option<&str>, fragment: &str) -> String {
     format!("{origin}{}{fragment}", location.pathname().unwrap_or_default())
 }
 
-/// Changes the page's address to that of a game, or of the landing page, and adds an entry to the
-/// history.
-pub(crate) fn go(game: Option<Invitation>) {
+/// Changes the page's address to that of a route, and adds an entry to the history.
+pub(crate) fn go(route: &Route) {
     let location = browser::window().location();
-    let landing =
-        || location.pathname().unwrap_or_default() + &location.search().unwrap_or_default();
-    let address = game.map_or_else(landing, fragment);
+    let page = location.pathname().unwrap_or_default() + &location.search().unwrap_or_default();
     if let Ok(history) = browser::window().history() {
         // Some browsers refuse hundreds of changes in a minute. Then the page stays where it is.
-        let _ = history.push_state_with_url(&JsValue::NULL, "", Some(&address));
+        let _ =
+            history.push_state_with_url(&JsValue::NULL, "", Some(&(page + &route.to_fragment())));
     }
+}
+
+/// Goes where a pasted link leads. Returns whether that is on this page, and not on another site.
+pub(crate) fn follow(pasted: &Pasted) -> bool {
+    let here = link_to_landing(None);
+    let is_here =
+        |site: &String| site.trim_end_matches('/').eq_ignore_ascii_case(here.trim_end_matches('/'));
+    let Some(site) = pasted.site.as_ref().filter(|site| !is_here(site)) else {
+        go(&pasted.route);
+        return true;
+    };
+    // It throws for an address that is none, and the page stays.
+    let _ = browser::window().location().assign(&format!("{site}{}", pasted.route.to_fragment()));
+    false
+}
+
+/// Moves a link that a messenger has encoded from the query back into the fragment.
+pub(crate) fn mend() {
+    let window = browser::window();
+    let encoded = Route::in_query(&window.location().search().unwrap_or_default());
+    if let (Some(encoded), Route::Landing, Ok(history)) = (encoded, route(), window.history()) {
+        let _ = history.replace_state_with_url(
+            &JsValue::NULL,
+            "",
+            Some(&link(None, &encoded.to_fragment())),
+        );
+    }
+}
+
+/// Whether the page is a big screen, by its address.
+#[must_use]
+pub(crate) fn is_display() -> bool {
+    matches!(route(), Route::Display(_) | Route::Code { is_display: true, .. })
 }
 
 /// Changes the page's address to another link of the same game, or of its display. A query behind the link

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use game::Direction;
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, HtmlElement, KeyboardEvent};
+use web_sys::{Element, Event, KeyboardEvent};
 
 use crate::browser::paddles;
 
@@ -16,44 +16,70 @@ use crate::browser::paddles;
 struct KeyDown {
     /// The direction, if the key has one.
     direction: Option<Direction>,
-    /// The physical key: a keyboard may have two keys for one arrow.
+    /// The physical key: a keyboard may have two keys for one arrow. Empty if the event does not name it, as those
+    /// of remote controls and keyboards on the screen.
     code: String,
     /// Whether the event is an automatic repetition of a held key.
     repeat: bool,
     /// Whether Ctrl, Alt or Meta is held, so that the key is a shortcut of the browser or the
     /// system.
     shortcut: bool,
-    /// Whether the focus is in an element in which arrows move a text cursor or a choice.
-    in_field: bool,
+    focus: Focus,
+}
+
+/// What arrows mean to the element that has the focus.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Focus {
+    /// Nothing.
+    Free,
+    /// They move the cursor in a text, or change a choice that was reached with the keyboard.
+    Field,
+    /// They would change a choice that was clicked. Whoever clicks it and then presses an arrow wants to play.
+    ClickedChoice,
 }
 
 impl KeyDown {
-    /// Reads a browser's event. `letters` is asked whether the keys A and D are arrows too. They are
-    /// those at the places of A and D on an English keyboard, whatever letters they have on another.
+    /// Reads a browser's event. `by_pointer` says whether a pointer has moved the focus last.
     #[must_use]
-    fn read(event: &KeyboardEvent, letters: fn() -> bool) -> Self {
-        let direction = match (event.key().as_str(), event.code().as_str()) {
-            ("ArrowLeft", _) => Some(Direction::Left),
-            ("ArrowRight", _) => Some(Direction::Right),
-            (_, "KeyA") if letters() => Some(Direction::Left),
-            (_, "KeyD") if letters() => Some(Direction::Right),
-            _ => None,
-        };
+    fn read(event: &KeyboardEvent, letters: fn() -> bool, by_pointer: bool) -> Self {
+        let target = event.target();
+        let target = target.as_ref().and_then(JsCast::dyn_ref);
         Self {
-            direction,
-            code: event.code(),
+            direction: direction_of(event, letters),
+            code: code_of(event),
             repeat: event.repeat(),
             shortcut: event.ctrl_key() || event.alt_key() || event.meta_key(),
-            in_field: event.target().is_some_and(|target| is_field(target.dyn_ref())),
+            focus: target.map_or(Focus::Free, |target| Focus::of(target, by_pointer)),
         }
     }
 }
 
-/// Whether arrows have a function in this element.
-fn is_field(target: Option<&Element>) -> bool {
-    let Some(target) = target else { return false };
-    let editable = target.dyn_ref::<HtmlElement>().is_some_and(HtmlElement::is_content_editable);
-    editable || matches!(target.tag_name().as_str(), "INPUT" | "SELECT" | "TEXTAREA")
+/// The direction of a key, by whichever of its fields the event has. `letters` is asked whether the keys A and D are
+/// arrows too. They are those at the places of A and D on an English keyboard, whatever letters they have on another.
+fn direction_of(event: &KeyboardEvent, letters: fn() -> bool) -> Option<Direction> {
+    match (event.key().as_str(), code_of(event).as_str(), event.key_code()) {
+        ("ArrowLeft" | "Left", ..) | (_, "ArrowLeft", _) | (.., 37) => Some(Direction::Left),
+        ("ArrowRight" | "Right", ..) | (_, "ArrowRight", _) | (.., 39) => Some(Direction::Right),
+        (_, "KeyA", _) | ("a" | "A", "", _) if letters() => Some(Direction::Left),
+        (_, "KeyD", _) | ("d" | "D", "", _) if letters() => Some(Direction::Right),
+        _ => None,
+    }
+}
+
+fn code_of(event: &KeyboardEvent) -> String {
+    Some(event.code()).filter(|code| code != "Unidentified").unwrap_or_default()
+}
+
+impl Focus {
+    fn of(target: &Element, by_pointer: bool) -> Self {
+        let is = |selector| target.matches(selector).unwrap_or(false);
+        if is("input[type=radio], select") {
+            return if by_pointer { Self::ClickedChoice } else { Self::Field };
+        }
+        let has_cursor = is("input:not([type=checkbox]), textarea");
+        let is_text = is(":read-write:not([type=number])");
+        if is_text || (has_cursor && !by_pointer) { Self::Field } else { Self::Free }
+    }
 }
 
 /// The decision about a key that went down.
@@ -74,20 +100,24 @@ impl HeldKeys {
     fn down(&mut self, key: KeyDown, in_round: bool) -> Verdict {
         const NOTHING: Verdict = Verdict { press: None, prevent_default: false };
         let Some(direction) = key.direction else { return NOTHING };
-        if key.shortcut || (key.in_field && !in_round) {
+        if key.shortcut || (key.focus == Focus::Field && !in_round) {
             return NOTHING;
         }
-        // Some systems repeat a held key without setting `repeat`.
-        let first = !key.repeat && !self.0.iter().any(|(held, _)| *held == key.code);
+        // Some systems repeat a held key without setting `repeat`. They repeat only the last one, so an earlier key
+        // has come up without an event.
+        let is_last = self.0.last().is_some_and(|held| is_same(held, &key.code, Some(direction)));
+        let first = !key.repeat && !is_last;
         if first {
+            self.up(&key.code, Some(direction));
             self.0.push((key.code, direction));
         }
-        Verdict { press: first.then_some(direction), prevent_default: in_round }
+        let prevent_default = in_round || key.focus == Focus::ClickedChoice;
+        Verdict { press: first.then_some(direction), prevent_default }
     }
 
     /// A key came up.
-    fn up(&mut self, code: &str) {
-        self.0.retain(|(held, _)| held != code);
+    fn up(&mut self, code: &str, direction: Option<Direction>) {
+        self.0.retain(|held| !is_same(held, code, direction));
     }
 
     /// The `keyup` events of held keys will not come.
@@ -109,9 +139,14 @@ impl HeldKeys {
     }
 }
 
+/// Whether an event is about a key that is held: by the key's code, or by its direction if a code is missing.
+fn is_same(held: &(String, Direction), code: &str, direction: Option<Direction>) -> bool {
+    if held.0.is_empty() || code.is_empty() { Some(held.1) == direction } else { held.0 == code }
+}
+
 /// Listens for the two keys until it is dropped.
 pub struct Keyboard {
-    _listeners: [EventListener; 3],
+    _listeners: [EventListener; 4],
 }
 
 impl Keyboard {
@@ -137,19 +172,26 @@ impl Keyboard {
     ) -> Self {
         let window = crate::browser::window();
         let held = Rc::new(RefCell::new(HeldKeys::default()));
+        let by_pointer = Rc::new(Cell::new(false));
 
         // In the capture phase, so that no element can stop the event. Not passive, so that
         // scrolling can be prevented.
         let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
         let down = {
-            let held = Rc::clone(&held);
+            let (held, by_pointer) = (Rc::clone(&held), Rc::clone(&by_pointer));
             move |event: &Event| {
                 // Autofill sends `keydown` events that are not keyboard events.
                 let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return };
                 if !is_genuine(event) {
                     return;
                 }
-                let key = KeyDown::read(key, letters);
+                by_pointer.set(by_pointer.get() && key.key() != "Tab");
+                let is_upright = matches!(key.key().as_str(), "ArrowUp" | "ArrowDown");
+                let key = KeyDown::read(key, letters, by_pointer.get());
+                // A finger that misses ← or → must not change the choice either.
+                if is_upright && key.focus == Focus::ClickedChoice {
+                    event.prevent_default();
+                }
                 let verdict = held.borrow_mut().down(key, in_round.get());
                 if verdict.prevent_default {
                     event.prevent_default();
@@ -168,7 +210,7 @@ impl Keyboard {
                 if key.key() == "Meta" {
                     held.borrow_mut().clear();
                 } else {
-                    held.borrow_mut().up(&key.code());
+                    held.borrow_mut().up(&code_of(key), direction_of(key, letters));
                 }
                 held.borrow().move_paddles();
             }
@@ -181,6 +223,7 @@ impl Keyboard {
             EventListener::new_with_options(&window, "keydown", options, down),
             EventListener::new_with_options(&window, "keyup", options, up),
             EventListener::new(&window, "blur", blur),
+            EventListener::new(&window, "pointerdown", move |_| by_pointer.set(true)),
         ];
         Self { _listeners: listeners }
     }
@@ -196,7 +239,7 @@ mod tests {
             code: "ArrowRight".into(),
             repeat: false,
             shortcut: false,
-            in_field: false,
+            focus: Focus::Free,
         }
     }
 
@@ -207,7 +250,7 @@ mod tests {
         let repeated = held.down(KeyDown { repeat: true, ..right() }, true);
         assert_eq!(repeated, Verdict { press: None, prevent_default: true });
         assert_eq!(held.down(right(), true).press, None, "even if `repeat` is not set");
-        held.up("ArrowRight");
+        held.up("ArrowRight", Some(Direction::Right));
         assert_eq!(held.down(right(), true).press, Some(Direction::Right));
     }
 
@@ -216,9 +259,9 @@ mod tests {
         let mut held = HeldKeys::default();
         let _ = held.down(right(), true);
         let _ = held.down(KeyDown { code: "KeyD".into(), ..right() }, true);
-        held.up("ArrowRight");
+        held.up("ArrowRight", Some(Direction::Right));
         assert!(held.holds(Direction::Right) && !held.holds(Direction::Left));
-        held.up("KeyD");
+        held.up("KeyD", Some(Direction::Right));
         assert!(!held.holds(Direction::Right));
     }
 
@@ -240,9 +283,39 @@ mod tests {
 
     #[test]
     fn arrows_in_a_text_field_count_only_while_a_round_runs() {
-        let typing = KeyDown { in_field: true, ..right() };
+        let typing = KeyDown { focus: Focus::Field, ..right() };
         assert_eq!(HeldKeys::default().down(typing.clone(), false).press, None);
         assert_eq!(HeldKeys::default().down(typing, true).press, Some(Direction::Right));
+    }
+
+    #[test]
+    fn overlapping_keys_without_a_code_both_count() {
+        let key =
+            |direction| KeyDown { direction: Some(direction), code: String::new(), ..right() };
+        let mut held = HeldKeys::default();
+        for direction in [Direction::Left, Direction::Right] {
+            assert_eq!(held.down(key(direction), true).press, Some(direction));
+        }
+        held.up("ArrowLeft", Some(Direction::Left));
+        assert!(held.holds(Direction::Right) && !held.holds(Direction::Left));
+    }
+
+    #[test]
+    fn keys_in_turn_count_although_they_never_come_up() {
+        let left =
+            KeyDown { direction: Some(Direction::Left), code: "ArrowLeft".into(), ..right() };
+        let mut held = HeldKeys::default();
+        for key in [right(), left.clone(), right(), left] {
+            assert_eq!(held.down(key.clone(), true).press, key.direction);
+        }
+        assert_eq!(held.0.len(), 2);
+    }
+
+    #[test]
+    fn after_a_click_on_a_choice_arrows_play_and_do_not_change_it() {
+        let verdict =
+            HeldKeys::default().down(KeyDown { focus: Focus::ClickedChoice, ..right() }, false);
+        assert_eq!(verdict, Verdict { press: Some(Direction::Right), prevent_default: true });
     }
 
     #[test]

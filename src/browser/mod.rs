@@ -5,6 +5,7 @@
 
 pub(crate) mod address;
 pub(crate) mod alarm;
+pub(crate) mod back;
 pub(crate) mod clipboard;
 pub(crate) mod clock;
 pub(crate) mod crash;
@@ -21,9 +22,11 @@ pub(crate) mod picture;
 pub(crate) mod random;
 pub(crate) mod reachable_origin;
 pub mod reactions;
+mod remote;
 pub(crate) mod service_worker;
 pub(crate) mod share_sheet;
 pub(crate) mod shortcuts;
+pub(crate) mod sleep;
 pub(crate) mod sound;
 pub mod storage;
 pub(crate) mod tab_channel;
@@ -87,6 +90,19 @@ fn document() -> Document {
 #[must_use]
 fn root() -> Element {
     document().document_element().expect("a document has a root")
+}
+
+/// Gives the `html` element an attribute for the style sheet, or takes it away.
+fn mark_root(name: &str, is_marked: bool) {
+    // It fails only for a name that no attribute can have.
+    let _ = root().toggle_attribute_with_force(name, is_marked);
+}
+
+/// Gives the tab this title.
+pub(crate) fn set_title(title: &str) {
+    if document().title() != title {
+        document().set_title(title);
+    }
 }
 
 /// The element of `index.html` that the app is drawn into. Until then it shows a static shell.

@@ -11,23 +11,18 @@ pub(crate) struct Still(());
 impl Still {
     /// Stops the animations.
     pub(crate) fn new() -> Self {
-        set(true);
+        browser::mark_root(STILL, true);
         Self(())
     }
 }
 
 impl Drop for Still {
     fn drop(&mut self) {
-        set(false);
+        browser::mark_root(STILL, false);
     }
 }
 
 /// Whether the page has no animations.
 pub(super) fn is_still() -> bool {
     browser::root().has_attribute(STILL)
-}
-
-fn set(still: bool) {
-    // It fails only for a name that no attribute can have.
-    let _ = browser::root().toggle_attribute_with_force(STILL, still);
 }

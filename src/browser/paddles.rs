@@ -18,8 +18,7 @@ pub(super) fn set_held(direction: Direction, held: bool) {
         if held && motion::is_still() {
             return;
         }
-        // It fails only for a name that no attribute can have.
-        let _ = browser::root().toggle_attribute_with_force(name, held);
+        browser::mark_root(name, held);
     };
     // Nothing cancels it, or a paddle could stay down.
     browser::soon(toggle).forget();

@@ -50,6 +50,11 @@ pub(super) fn when_visible(act: impl Fn() + 'static) -> EventListener {
 /// Calls `act` when the tab becomes visible or hidden, with whether it is visible, until the listener is dropped.
 pub(crate) fn when_seen_or_hidden(act: impl Fn(bool) + 'static) -> EventListener {
     EventListener::new(&browser::document(), "visibilitychange", move |_| {
-        act(browser::document().visibility_state() == VisibilityState::Visible);
+        act(is_visible());
     })
+}
+
+/// Whether the tab is visible.
+pub(crate) fn is_visible() -> bool {
+    browser::document().visibility_state() == VisibilityState::Visible
 }

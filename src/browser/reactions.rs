@@ -1,21 +1,27 @@
-//! Shows the reactions that float over the players' rows. The page is not drawn for them: each is added to an
+//! Shows the reactions that float over the players' characters. The page is not drawn for them: each is added to an
 //! empty element of its sender's row, and removed when it has faded.
 
 use gloo::timers::callback::Timeout;
 use protocol::id::PlayerId;
+use web_sys::Element;
 
 use crate::browser;
 
-/// How long a reaction is shown: as long as its animation (`static/style/game/19-reactions.css`).
+/// How long a reaction is shown: as long as its animation (`static/style/game/14-reactions.css`).
 const SHOWN_MS: u32 = 2_500;
 
 /// The greatest number of reactions at once over one row. A further one replaces the oldest.
 const OF_PLAYER: u32 = 3;
 
-/// Shows this picture over the player's row, if the page has an element whose id is that of the player.
+/// The element for the reactions of players whom the page does not show.
+const OF_OTHERS: &str = "reactions";
+
+/// Shows this picture in the element whose id is that of the player. If none is shown, it floats at the page's edge.
 pub fn show(player: PlayerId, picture: &str) {
     let document = browser::document();
-    let Some(row) = document.get_element_by_id(&player.to_string()) else { return };
+    let is_shown = |row: &Element| browser::has(row, "offsetParent");
+    let own = document.get_element_by_id(&player.to_string()).filter(is_shown);
+    let Some(row) = own.or_else(|| document.get_element_by_id(OF_OTHERS)) else { return };
     let Ok(reaction) = document.create_element("span") else { return };
     reaction.set_text_content(Some(picture));
     if row.child_element_count() >= OF_PLAYER

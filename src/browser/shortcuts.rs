@@ -1,10 +1,10 @@
-//! Listens for the keys of [`Shortcut`], and for the gestures that let a page make sounds.
+//! Listens for the keys of [`Shortcut`] and of a remote control, and for the gestures that let a page make sounds.
 
 use gloo::events::EventListener;
 use wasm_bindgen::JsCast;
 use web_sys::{Event, KeyboardEvent};
 
-use crate::browser;
+use crate::browser::{self, remote};
 use crate::view_model::Shortcut;
 
 /// Calls `on_shortcut` for each key that is a shortcut, and `on_gesture` for each key and each
@@ -18,10 +18,9 @@ pub(crate) fn listen(
     let keydown = move |event: &Event| {
         on_gesture();
         // Autofill sends `keydown` events that are not keyboard events.
-        let shortcut = event
-            .dyn_ref::<KeyboardEvent>()
-            .and_then(|event| Shortcut::of_key(&event.key(), event.repeat()));
-        if let Some(shortcut) = shortcut {
+        let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
+        remote::steer(event);
+        if let Some(shortcut) = Shortcut::of_key(&event.key(), event.repeat()) {
             on_shortcut(shortcut);
         }
     };

@@ -2,9 +2,11 @@
 
 use core::cell::RefCell;
 
+use js_sys::Reflect;
 use wasm_bindgen::JsValue;
 use web_sys::{AudioContext, AudioContextState, OscillatorType};
 
+use crate::browser;
 use crate::view_model::Note;
 
 /// The gain at which a note begins: loud enough for a party, and not so loud that it startles.
@@ -21,6 +23,11 @@ thread_local! {
 /// Makes the audio context, or resumes it. To be called within a gesture (a key or a touch):
 /// browsers refuse it at any other time.
 pub(crate) fn unlock() {
+    // An iPhone's silent switch mutes Web Audio of every other type, and this person has asked for sounds.
+    let session = browser::property(&browser::window().navigator(), "audioSession");
+    if session.is_object() {
+        let _ = Reflect::set(&session, &"type".into(), &"playback".into());
+    }
     CONTEXT.with_borrow_mut(|context| {
         match context {
             // Only a closed context can't be resumed, and nothing here closes it.

@@ -22,7 +22,7 @@ pub(crate) fn chart(title: &'static str, mark: &'static str, chart: &Chart<'_>) 
     let whole = width + width.div_ceil(LEADS);
     let mut drawn = Markup::default();
     drawn.add(
-        r#"<h2>{0}</h2><div class="chart" role="img" aria-label="{1}"><div class="plot"><svg viewBox="0 0 {2} 1000" preserveAspectRatio="none"><path d="M0 1000H{3}V0"/>"#,
+        r#"<h3>{0}</h3><div class="chart" role="img" aria-label="{1}"><div class="plot"><svg viewBox="0 0 {2} 1000" preserveAspectRatio="none"><path d="M0 1000H{3}V0"/>"#,
         &[title, &text::in_words(title, mark, leaders)],
         &[whole, width],
     );
@@ -82,7 +82,7 @@ fn add_label(drawn: &mut Markup, place: u64, tied: &[&Line<'_>]) {
             drawn.add_mark(line.player.colour);
         }
         names += if at == 0 { "" } else { ", " };
-        names += line.player.name.as_str();
+        names += &text::isolated(&line.player.name);
     }
     let end = tied.first().map_or(0, |line| line.end);
     drawn.add(r#"<span class="name">{0}</span><b>{1}</b></span>"#, &[&names], &[end]);

@@ -1,32 +1,27 @@
-//! Confetti for those who won, made of their own symbols.
+//! Confetti for those who won.
 
-use game::{PlayerSnapshot, Snapshot};
+use game::Snapshot;
+use protocol::delta::COLOURS;
 use protocol::id::PlayerId;
 use yew::prelude::*;
 
-use super::markup::Markup;
-use crate::view_model::{self, Page};
+use crate::view_model;
 
 /// The number of pieces. Each is a layer that the graphics processor moves.
-const PIECES: u64 = 28;
+const PIECES: u16 = 36;
 
-/// Symbols of the winners that fall once over the page, if this player is one of them. The style sheet
-/// moves them, and leaves them out for those who want less motion.
+/// Pieces that fall once over the page, if this player is among the winners, or is a display. The style sheet moves
+/// them, and leaves them out for those who want less motion.
 pub(crate) fn confetti(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
-    if !view_model::has_won(snapshot, winners, snapshot.me) {
-        return Html::default();
-    }
-    let has_won = |player: &&PlayerSnapshot| view_model::has_won(snapshot, winners, player.id);
-    let mut confetti = Markup::default();
-    // Other markup on each page, so that the pieces fall again on the podium.
-    let page = Page::of(snapshot).name();
-    confetti.add("<div class=confetti aria-hidden=true data-on={0}>", &[page], &[]);
-    for (piece, winner) in (0..PIECES).zip(snapshot.players.iter().filter(has_won).cycle()) {
+    let is_display = snapshot.player(snapshot.me).is_none() && !winners.is_empty();
+    let piece = |piece: u16| {
         // Steps that have no common divisor with 100 spread the pieces without order.
-        confetti.add("<i style=--x:{0};--t:{1}>", &[], &[piece * 37 % 100, piece * 61 % 100]);
-        confetti.add_mark(winner.colour);
-        confetti.add("</i>", &[], &[]);
+        let style = format!("--x: {}; --t: {}", piece * 37 % 100, piece * 61 % 100);
+        html! { <i {style} data-colour={(piece % u16::from(COLOURS)).to_string()} /> }
+    };
+    html! {
+        if is_display || view_model::has_won(snapshot, winners, snapshot.me) {
+            <div class="confetti" aria-hidden="true">{ for (0..PIECES).map(piece) }</div>
+        }
     }
-    confetti.add("</div>", &[], &[]);
-    confetti.html()
 }

@@ -30,7 +30,7 @@ pub(crate) fn heading(text: impl Into<AttrValue>) -> Html {
 }
 
 /// An element with a role and a class. An empty string stands for none.
-pub(crate) fn with_role(
+fn with_role(
     role: &'static str,
     tag: &'static str,
     class: &'static str,

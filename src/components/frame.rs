@@ -2,13 +2,11 @@
 
 use yew::prelude::*;
 
-use super::element::{element, nodes};
-use crate::text::words;
 use crate::view_model::Page;
 
-/// A page in its frame. The first `h1` of `content` is the page's heading.
-pub(crate) fn frame(page: Page, content: Vec<Html>) -> Html {
-    let brand = html! { <header class="brand" aria-hidden="true">{ words().title() }</header> };
-    let main = html! { <main data-layout={page.heading_of().name()}>{ nodes(content) }</main> };
-    element("div", "frame", vec![brand, main])
+/// A page in its frame. The first `h1` of `content` is the page's heading. Another page has new elements, so its
+/// sheets are closed and its animations start.
+pub(crate) fn frame(page: Page, content: Html) -> Html {
+    let layout = page.heading_of().name();
+    html! { <div class="frame"><main key={layout} data-layout={layout}>{ content }</main></div> }
 }

@@ -2,8 +2,15 @@
 
 use yew::prelude::*;
 
-/// A text of the app in which each arrow is drawn as a key.
+use super::element::{nodes, text_in};
+
+const ARROWS: [char; 2] = ['←', '→'];
+
+/// A text in which each arrow is drawn as a key.
 pub(crate) fn keycaps(text: &'static str) -> Html {
-    let text = text.replace('←', "<kbd>←</kbd>").replace('→', "<kbd>→</kbd>");
-    Html::from_html_unchecked(text.into())
+    let parts = text.split_inclusive(ARROWS).flat_map(|part| {
+        let (words, arrow) = part.split_at(part.trim_end_matches(ARROWS).len());
+        [words.into(), if arrow.is_empty() { Html::default() } else { text_in("kbd", "", arrow) }]
+    });
+    nodes(parts.collect())
 }

@@ -1,8 +1,5 @@
-//! Elements without listeners, as markup in a string that the browser parses. An element of `html!`
-//! adds some 400 bytes to the app, one in a string little more than its own letters. Elements that
-//! can be pressed, or that change sixty times a second, are made with `html!`.
+//! The hundreds of points of a chart, as markup in a string that the browser parses.
 
-use game::PlayerSnapshot;
 use protocol::delta::Colour;
 use yew::prelude::*;
 
@@ -23,12 +20,6 @@ impl Markup {
     /// Adds the mark of a colour.
     pub(super) fn add_mark(&mut self, colour: Colour) {
         self.0.push_str(&mark_as_text(colour.into()));
-    }
-
-    /// Adds a player's mark and name.
-    pub(super) fn add_name(&mut self, player: &PlayerSnapshot) {
-        self.add_mark(player.colour);
-        self.add(r#"<span class="name">{0}</span>"#, &[player.name.as_str()], &[]);
     }
 
     /// The elements, to be drawn.

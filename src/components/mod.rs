@@ -1,34 +1,36 @@
 //! The parts that pages are made of. They know Yew, the view model and the texts, and touch no
 //! network, storage or clock.
 //!
-//! Most are plain functions, because each type of component adds 2 kB to the compressed app. Only
-//! the parts that would otherwise be drawn sixty times a second are components: one whose properties
-//! are unchanged is not drawn again.
+//! Most are plain functions. A part is a component if it has a state, or if it would otherwise be drawn sixty times a
+//! second: one whose properties are unchanged is not drawn again.
 
 mod button;
 mod chart;
 mod choices;
+mod code_form;
 mod confetti;
-mod dialog;
+mod crowd;
 mod element;
 mod facts;
 mod frame;
-mod icon;
+pub(crate) mod icon;
 mod keycaps;
 mod live_region;
 mod mark;
 mod markup;
 mod name_form;
 mod paddles;
-mod practice_bar;
+mod pot;
 mod preferences;
 mod qr_code;
+mod questions;
+mod race;
 mod reactions;
-mod relayed;
-mod score_row;
+mod room;
 mod seesaw;
 mod settings;
 mod share;
+mod sheet;
 mod standings;
 mod statistics;
 mod steps;
@@ -39,32 +41,33 @@ mod world;
 
 pub(crate) use button::{button, control_button};
 pub(crate) use chart::chart;
-pub(crate) use choices::{choices, control_check};
+pub(crate) use choices::control_check;
+pub(crate) use code_form::{code_form, display_form};
 pub(crate) use confetti::confetti;
-pub(crate) use dialog::dialog;
-pub(crate) use element::{element, heading, nodes, status, text_in, with_role};
+pub(crate) use crowd::{crowd, ranking, warming_up};
+pub(crate) use element::{element, heading, status, text_in};
 pub(crate) use facts::{awards, facts};
 pub(crate) use frame::frame;
-pub(crate) use icon::signal;
 pub(crate) use keycaps::keycaps;
 pub(crate) use live_region::{focus_warning, live_region, offline_notice};
-pub(crate) use mark::mark;
-pub(crate) use name_form::name_form;
+pub(crate) use name_form::NameForm;
 pub(crate) use paddles::paddles;
-pub(crate) use practice_bar::{practice_bar, practice_link};
-pub(crate) use preferences::{Preference, preferences, sound_switch};
+pub(crate) use pot::{pot, pouring};
+pub(crate) use preferences::{Preference, Switches, menu, sound_offer, sound_switch};
 pub(crate) use qr_code::qr_code;
-pub(crate) use reactions::{floating, picture_of, reaction_bar, reaction_switch};
-pub(crate) use relayed::{relay_tag, with_relayed};
-pub(crate) use score_row::ScoreRow;
-pub(crate) use seesaw::seesaw;
-pub(crate) use settings::{other_rules_to_try, settings_form};
+pub(crate) use questions::{knock, leaving};
+pub(crate) use race::race;
+pub(crate) use reactions::{picture_of, reaction_sheet, reaction_switch};
+pub(crate) use room::{Room, in_room, join_code, notice, of_room};
+pub(crate) use seesaw::{Rider, seesaw};
+pub(crate) use settings::{other_rules_to_try, party_card, settings_form};
 pub use share::SharedLink;
-pub(crate) use share::{CHALLENGE_FIELD, LINK_FIELD, share, share_challenge, share_result};
+pub(crate) use share::{CHALLENGE_FIELD, LINK_FIELD, invitation, share_challenge, share_result};
+pub(crate) use sheet::{Opener, sheet};
 pub(crate) use standings::{Column, columns_of_result, standings};
 pub(crate) use statistics::{STATISTICS_FIELD, statistics};
-pub(crate) use steps::steps;
-pub(crate) use timer::timer;
+pub(crate) use steps::{duel, steps};
+pub(crate) use timer::{clock, dots, light, sand};
 pub(crate) use toasts::{Toast, toasts};
 pub(crate) use update_notice::update_notice;
 pub(crate) use world::{world, world_and_you};

@@ -1,110 +1,128 @@
-//! The form for a player's name, and for its colour and symbol.
+//! The form for a player's name and character.
 
-use protocol::delta::{Colour, Profile};
-use protocol::limits::NAME_CHARS;
+use protocol::delta::{COLOURS, Colour, Profile};
 use protocol::name::Name;
-use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::button::button;
-use super::element::{element, nodes, text_in};
-use super::mark::mark;
+use super::icon::{AFTER, BEFORE, icon_button};
+use super::mark::character;
 use crate::text::words;
+use crate::view_model::{Mood, Pasted, Route};
 
-/// The selector of the name's field.
-const NAME: &str = "[name=name]";
+/// The properties of [`NameForm`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct NameFormProps {
+    /// The profile that the form starts with.
+    pub(crate) suggestion: Profile,
+    /// The colours that can't be chosen, as bits.
+    #[prop_or_default]
+    pub(crate) taken: u16,
+    /// The class and the label of the button.
+    pub(crate) button: (&'static str, &'static str),
+    /// Gets each valid choice.
+    #[prop_or_default]
+    pub(crate) on_change: Callback<Profile>,
+    pub(crate) on_submit: Callback<Profile>,
+    /// Gets a link or a code that was entered in place of a name. Without it, that is refused.
+    #[prop_or_default]
+    pub(crate) on_link: Option<Callback<Pasted>>,
+}
 
-/// Asks for a name and a colour, starting with those of `suggestion`. `taken` is the set of colours,
-/// as bits, that can't be chosen. `on_change` gets each valid choice. The form is submitted only with a
-/// valid name, by a button with this class and label; inside a dialog that closes it. The fields keep what
-/// was typed and chosen when the form is drawn again.
-pub(crate) fn name_form(
-    button_class: &'static str,
-    button_label: &'static str,
-    suggestion: &Profile,
-    taken: u16,
-    on_change: &Callback<Profile>,
-    on_submit: Callback<Profile>,
-) -> Html {
-    let &Profile { ref name, colour, participation, team, .. } = suggestion;
-    // If the player had to take another colour, the form starts again.
-    let key = format!("{} {name}", u8::from(colour));
-    // The present choice in the form; `None` without a valid name.
-    let chosen = move |form: &Element| {
-        let name = Name::clean(&field(form, NAME)?.value()).ok()?;
-        let choice = field(form, ":checked").and_then(|field| field.value().parse::<u8>().ok());
-        let colour = choice.map_or(colour, Colour::from);
-        Some(Profile { participation, team, ..Profile::new(name, colour) })
+/// Asks for a name and a character. The form is submitted only with a valid name; inside a dialog that closes it. It
+/// keeps what was typed and chosen when it is drawn again.
+#[component]
+pub(crate) fn NameForm(props: &NameFormProps) -> Html {
+    let (field, chosen) = (use_node_ref(), use_state(|| None));
+    let profile =
+        Profile { colour: chosen.unwrap_or(props.suggestion.colour), ..props.suggestion.clone() };
+    let step = |by| {
+        let colour = next_free(profile.colour, by, props.taken);
+        let (field, chosen, on_change) = (field.clone(), chosen.clone(), props.on_change.clone());
+        let profile = Profile { colour, ..profile.clone() };
+        Callback::from(move |_| {
+            chosen.set(Some(colour));
+            on_change.emit(entered(&field, &profile).unwrap_or_else(|_| profile.clone()));
+        })
     };
-    let on_change = on_change.clone();
-    let onchange = move |event: Event| {
-        let form = event.target_unchecked_into::<Element>().closest("form").ok().flatten();
-        if let Some(profile) = form.as_ref().and_then(chosen) {
-            on_change.emit(profile);
+    let onchange = {
+        let (field, profile, on_change) = (field.clone(), profile.clone(), props.on_change.clone());
+        move |_| entered(&field, &profile).into_iter().for_each(|it| on_change.emit(it))
+    };
+    let onsubmit = {
+        let (field, profile) = (field.clone(), profile.clone());
+        let (on_submit, on_link) = (props.on_submit.clone(), props.on_link.clone());
+        move |event: SubmitEvent| {
+            let entry = entered(&field, &profile);
+            let form: Element = event.target_unchecked_into();
+            if entry.is_err() || !matches!(form.closest("dialog"), Ok(Some(_))) {
+                event.prevent_default();
+            }
+            match (entry, &on_link) {
+                (Ok(profile), _) => on_submit.emit(profile),
+                (Err(Some(link)), Some(on_link)) if link.route != Route::Wrong => {
+                    on_link.emit(link)
+                }
+                (Err(Some(_)), _) => refuse(&field, words().link_is_no_name()),
+                (Err(None), _) => refuse(&field, words().name_needed()),
+            }
         }
     };
-    let onsubmit = move |event: SubmitEvent| {
-        let form: Element = event.target_unchecked_into();
-        // A form outside of a dialog must not navigate.
-        if !matches!(form.closest("dialog"), Ok(Some(_))) {
-            event.prevent_default();
-        }
-        if let Some(profile) = chosen(&form) {
-            on_submit.emit(profile);
-        } else if let Some(field) = field(&form, NAME) {
-            event.prevent_default();
-            // The browser shows it beside the field.
-            field.set_custom_validity(words().name_needed());
-            field.report_validity();
-        }
-    };
-    let oninput = |event: InputEvent| {
-        event.target_unchecked_into::<HtmlInputElement>().set_custom_validity("");
-    };
-    // Typing replaces the name, and a second click places the caret in it.
-    let onfocus = |event: FocusEvent| {
-        let field: HtmlInputElement = event.target_unchecked_into();
-        if field.value() == field.default_value() {
-            field.select();
-        }
-    };
-    let field = html! {
-        <input type="text" name="name" ~defaultValue={name.as_str()} {onfocus}
-            maxlength={NAME_CHARS.to_string()} autocomplete="nickname" spellcheck="false" />
-    };
-    let content = nodes(vec![
-        element("label", "", vec![text_in("span", "", words().your_name()), field]),
-        colours(colour, taken),
-        button(button_class, button_label, Callback::noop()),
-    ]);
+    let symbol = words().symbols()[usize::from(u8::from(profile.colour))];
     // The form checks the name itself. An error that the browser remembers would outlast a new name.
     html! {
-        <form {key} class="name-form" method="dialog" novalidate=true {onsubmit} {oninput} {onchange}>
-            { content }
+        <form class="name-form" method="dialog" novalidate=true {onsubmit} {onchange}>
+            <div class="who">
+                { icon_button(BEFORE, words().previous_character(), step(COLOURS - 1)) }
+                <span role="status"><span class="said">{ symbol }</span>{ character(profile.colour, Mood::Calm) }</span>
+                { icon_button(AFTER, words().next_character(), step(1)) }
+                <input ref={field} type="text" name="name" ~defaultValue={props.suggestion.name.to_string()}
+                    aria-label={words().your_name()} placeholder={words().your_name()} autocomplete="nickname"
+                    spellcheck="false" dir="auto" onfocus={select_suggestion} oninput={accept_again} />
+            </div>
+            { button(props.button.0, props.button.1, Callback::noop()) }
         </form>
     }
 }
 
-/// The colours to choose from, by a click or with the arrow keys.
-fn colours(mine: Colour, taken: u16) -> Html {
-    let choice = |(colour, symbol): (u8, &&'static str)| {
-        let is_mine = colour == u8::from(mine);
-        let disabled = !is_mine && taken >> colour & 1 == 1;
-        html! {
-            <label>
-                <input type="radio" name="colour" value={colour.to_string()} aria-label={*symbol}
-                    {disabled} ~defaultChecked={is_mine} />
-                { mark(colour) }
-            </label>
-        }
-    };
-    let mut content = vec![text_in("legend", "", words().your_colour())];
-    content.extend((0..).zip(words().symbols()).map(choice));
-    element("fieldset", "choices colours", content)
+/// The profile with the name in the field.
+///
+/// # Errors
+///
+/// The field holds a link or a code, or nothing visible.
+fn entered(field: &NodeRef, profile: &Profile) -> Result<Profile, Option<Pasted>> {
+    let text = field.cast::<HtmlInputElement>().ok_or(None)?.value();
+    if let Some(link) = Pasted::in_place_of_name(&text) {
+        return Err(Some(link));
+    }
+    Ok(Profile { name: Name::clean(&text).map_err(|_| None)?, ..profile.clone() })
 }
 
-/// The first field of a form that matches the selector.
-fn field(form: &Element, selector: &str) -> Option<HtmlInputElement> {
-    form.query_selector(selector).ok()??.dyn_into().ok()
+fn next_free(from: Colour, by: u8, taken: u16) -> Colour {
+    let mut colours = (1..COLOURS).map(|steps| Colour::from(u8::from(from) + by * steps));
+    colours.find(|&colour| taken >> u8::from(colour) & 1 == 0).unwrap_or(from)
+}
+
+/// Lets the browser say beside a field why its text is refused.
+pub(super) fn refuse(field: &NodeRef, reason: &str) {
+    if let Some(field) = field.cast::<HtmlInputElement>() {
+        field.set_custom_validity(reason);
+        field.report_validity();
+    }
+}
+
+/// Takes a refusal back, when the person types.
+#[expect(clippy::needless_pass_by_value, reason = "it is a listener")]
+pub(super) fn accept_again(event: InputEvent) {
+    event.target_unchecked_into::<HtmlInputElement>().set_custom_validity("");
+}
+
+/// Typing replaces the name, and a second click places the caret in it.
+#[expect(clippy::needless_pass_by_value, reason = "it is a listener")]
+fn select_suggestion(event: FocusEvent) {
+    let field: HtmlInputElement = event.target_unchecked_into();
+    if field.value() == field.default_value() {
+        field.select();
+    }
 }

@@ -1,38 +1,51 @@
 //! The two paddles: buttons to press on a touch screen.
 
 use game::Direction;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, EventTarget, TouchList};
 use yew::prelude::*;
 
-use super::element::element;
+use super::icon::{LEFT, RIGHT, icon};
 use crate::text::words;
+use crate::view_model::{Fingers, Moment, Sighting, Stream};
+
+#[derive(PartialEq, Properties)]
+struct Props {
+    on_press: Callback<(Direction, f64)>,
+    names: [&'static str; 2],
+}
 
 /// Two buttons that count when a finger touches them, not when it is lifted. Several fingers may
 /// press at the same time. `on_press` takes each press, with the time stamp of its event in
 /// milliseconds.
 pub(crate) fn paddles(on_press: &Callback<(Direction, f64)>) -> Html {
-    let left = paddle(on_press, Direction::Left, words().left(), "←");
-    let right = paddle(on_press, Direction::Right, words().right(), "→");
-    element("div", "paddles", vec![left, right])
+    html! { <Paddles on_press={on_press.clone()} names={[words().left(), words().right()]} /> }
 }
 
-fn paddle(
-    on_press: &Callback<(Direction, f64)>,
-    direction: Direction,
-    name: &'static str,
-    sign: &'static str,
-) -> Html {
-    let (on_press, on_click) = (on_press.clone(), on_press.clone());
-    let onpointerdown = move |event: PointerEvent| {
-        // The button must not take the focus, and the browser must not start a gesture.
-        event.prevent_default();
-        if event.is_trusted() {
-            on_press.emit((direction, event.time_stamp()));
-        }
+#[component]
+fn Paddles(Props { on_press, names: [left, right] }: &Props) -> Html {
+    let fingers = use_mut_ref(Fingers::default);
+    let see = {
+        let (fingers, on_press) = (fingers.clone(), on_press.clone());
+        Callback::from(move |sightings: Vec<Sighting>| {
+            for sighting in sightings {
+                if fingers.borrow_mut().see(sighting) {
+                    on_press.emit((sighting.side, sighting.at_ms));
+                }
+            }
+        })
     };
-    // Some screen readers and switches press a button without a pointer. Then a click has no number.
+    let pointer =
+        |moment| see.reform(move |event| of_pointer(&event, moment).into_iter().collect());
+    let touch = |moment| see.reform(move |event| of_touches(&event, moment));
+    let on_press = on_press.clone();
     let onclick = move |event: MouseEvent| {
-        if event.is_trusted() && event.detail() == 0 {
-            on_click.emit((direction, event.time_stamp()));
+        // The click of a screen reader or of a switch has no number.
+        let is_press = event.is_trusted()
+            && event.detail() == 0
+            && fingers.borrow().is_press(event.time_stamp());
+        if let Some(side) = side_of(event.target()).filter(|_| is_press) {
+            on_press.emit((side, event.time_stamp()));
         }
     };
     // A key that is held would click again and again.
@@ -41,9 +54,56 @@ fn paddle(
             event.prevent_default();
         }
     };
-    let oncontextmenu = |event: MouseEvent| event.prevent_default();
     html! {
-        <button type="button" class="paddle" aria-label={name} tabindex="-1" {onpointerdown}
-            {onclick} {onkeydown} {oncontextmenu}>{ sign }</button>
+        <div class="paddles" {onclick} {onkeydown} oncontextmenu={|event: MouseEvent| event.prevent_default()}
+            onpointerdown={pointer(Moment::Start)} onpointermove={pointer(Moment::Rest)}
+            onpointerup={pointer(Moment::End)} onpointercancel={pointer(Moment::End)}
+            ontouchstart={touch(Moment::Start)} ontouchmove={touch(Moment::Rest)}
+            ontouchend={touch(Moment::End)} ontouchcancel={touch(Moment::End)}>
+            <button type="button" class="paddle" aria-label={*left} tabindex="-1">{ icon(LEFT) }</button>
+            <button type="button" class="paddle" aria-label={*right} tabindex="-1">{ icon(RIGHT) }</button>
+        </div>
     }
+}
+
+fn of_pointer(event: &PointerEvent, moment: Moment) -> Option<Sighting> {
+    // The button must not take the focus, and the browser must not start a gesture.
+    event.prevent_default();
+    // A finger stays with the paddle that it has touched. A mouse passes over it, and can be released on it.
+    let is_shown = moment == Moment::Start || event.pointer_type() == "touch";
+    let side = side_of(event.target()).filter(|_| is_shown && event.is_trusted())?;
+    Some(Sighting {
+        stream: Stream::Pointer,
+        id: event.pointer_id(),
+        moment,
+        side,
+        at_ms: event.time_stamp(),
+    })
+}
+
+/// The fingers that an event is about, and then all that are on the screen.
+fn of_touches(event: &TouchEvent, moment: Moment) -> Vec<Sighting> {
+    let read = |list: TouchList, moment| {
+        (0..list.length()).filter_map(move |at| {
+            let touch = list.item(at).filter(|_| event.is_trusted())?;
+            // Two fingers that land at once on both paddles make two events, each of which names both.
+            let is_own = moment == Moment::Rest || touch.target() == event.target();
+            let (id, side) = (touch.identifier(), side_of(touch.target()).filter(|_| is_own)?);
+            Some(Sighting { stream: Stream::Touch, id, moment, side, at_ms: event.time_stamp() })
+        })
+    };
+    let changed: Vec<_> = read(event.changed_touches(), moment).collect();
+    let list = event.changed_touches();
+    let is_changed =
+        |id| (0..list.length()).any(|at| list.item(at).is_some_and(|it| it.identifier() == id));
+    changed
+        .into_iter()
+        .chain(read(event.touches(), Moment::Rest).filter(|it| !is_changed(it.id)))
+        .collect()
+}
+
+/// The side of a paddle; `None` for the gap between them, and for all else.
+fn side_of(target: Option<EventTarget>) -> Option<Direction> {
+    let paddle = target?.dyn_into::<Element>().ok()?.closest(".paddle").ok()??;
+    Some(if paddle.next_element_sibling().is_some() { Direction::Left } else { Direction::Right })
 }

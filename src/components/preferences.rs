@@ -1,9 +1,10 @@
-//! The bar with the preferences, which every page has.
+//! The menu in the corner of every page, with the person's preferences.
 
 use yew::prelude::*;
 
-use super::element::{element, nodes};
-use super::icon::icon;
+use super::element::{element, text_in};
+use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, icon};
+use super::sheet::{Opener, sheet};
 use crate::text::{self, Language, words};
 use crate::view_model::STATISTICS_KEY;
 
@@ -21,34 +22,55 @@ pub(crate) enum Preference {
     Statistics(bool),
 }
 
-/// A button for each other language, named in that language, one for the sounds, one for the keys A and
-/// D and gamepads and, in a game, one for the statistics. `sounds`, `extra_keys` and `statistics` say
-/// whether they are on.
-pub(crate) fn preferences(
-    sounds: bool,
-    extra_keys: bool,
-    statistics: Option<bool>,
+/// The preferences that are on.
+#[derive(Clone, Copy)]
+pub(crate) struct Switches {
+    pub(crate) sounds: bool,
+    pub(crate) extra_keys: bool,
+    /// `None` outside of a game.
+    pub(crate) statistics: Option<bool>,
+}
+
+/// The menu: `first`, which a game puts there, the preferences, the other languages, and the rules. It closes when its
+/// key changes.
+pub(crate) fn menu(
+    key: &'static str,
+    first: Html,
+    on: Switches,
     on_choice: &Callback<Preference>,
 ) -> Html {
     let current = text::current_language();
     let others = text::languages().into_iter().filter(|language| *language != current);
     let language = |language: &'static Language| {
         let onclick = on_choice.reform(move |_| Preference::Language(language));
-        html! {
-            <button type="button" class="quiet" lang={language.code} {onclick}>
-                { language.name }
-            </button>
-        }
+        html! { <button type="button" lang={language.code} {onclick}>{ language.name }</button> }
     };
-    let keys =
-        toggle(words().extra_keys(), KEYS, None, extra_keys, Preference::ExtraKeys, on_choice);
-    let mut content: Vec<Html> = others.map(language).collect();
-    content.extend([sound_switch(sounds, on_choice), element("span", "keys", vec![keys])]);
-    if let Some(open) = statistics {
-        let (name, key) = (words().statistics(), Some(STATISTICS_KEY));
-        content.push(toggle(name, STATISTICS, key, open, Preference::Statistics, on_choice));
-    }
-    element("div", "preferences", content)
+    let statistics = on.statistics.map(|open| {
+        toggle(
+            words().statistics(),
+            BARS,
+            Some(STATISTICS_KEY),
+            open,
+            Preference::Statistics,
+            on_choice,
+        )
+    });
+    let switches = vec![
+        sound_switch(on.sounds, on_choice),
+        toggle(words().extra_keys(), KEYS, None, on.extra_keys, Preference::ExtraKeys, on_choice),
+        statistics.unwrap_or_default(),
+    ];
+    let rules = words().rules().iter().map(|rule| text_in("li", "", *rule)).collect();
+    let body = html! {
+        <>
+            { first }
+            { element("div", "preferences", switches) }
+            { element("div", "row", others.map(language).collect()) }
+            <h3>{ words().how_to_play() }</h3>
+            { element("ol", "rules", rules) }
+        </>
+    };
+    html! { <nav {key} class="menu">{ sheet("", Opener::Icon(MENU), words().menu(), body) }</nav> }
 }
 
 /// The button that turns the sounds on and off.
@@ -57,17 +79,11 @@ pub(crate) fn sound_switch(on: bool, on_choice: &Callback<Preference>) -> Html {
     toggle(words().sounds(), loudspeaker, None, on, Preference::Sounds, on_choice)
 }
 
-/// A loudspeaker with waves, as a path in a square of 24.
-const LOUD: &str = "M4 9h4l5-4v14l-5-4H4zM16.5 8.5a5 5 0 0 1 0 7M19 6a8.5 8.5 0 0 1 0 12";
-
-/// A loudspeaker with a cross.
-const SILENT: &str = "M4 9h4l5-4v14l-5-4H4zM16.5 9l6 6M22.5 9l-6 6";
-
-/// A key with the letter A.
-const KEYS: &str = "M4 4h16v16H4zM9 16l3-8l3 8M10 13.5h4";
-
-/// Three bars.
-const STATISTICS: &str = "M5 20v-6M12 20V4M19 20V10";
+/// The offer to turn the sounds on.
+pub(crate) fn sound_offer(on_choice: &Callback<Preference>) -> Html {
+    let onclick = on_choice.reform(|_| Preference::Sounds(true));
+    html! { <button type="button" class="offer" {onclick}>{ icon(LOUD) }<span>{ words().sound_on() }</span></button> }
+}
 
 /// A button that turns a preference on and off. `key` is a key that does the same.
 fn toggle(
@@ -79,10 +95,9 @@ fn toggle(
     on_choice: &Callback<Preference>,
 ) -> Html {
     let onclick = on_choice.reform(move |_| preference(!on));
-    let content = nodes(vec![icon(strokes), name.into()]);
     html! {
-        <button type="button" class="quiet" aria-pressed={on.to_string()} title={key} {onclick}>
-            { content }
+        <button type="button" class="switch" aria-pressed={on.to_string()} title={key} {onclick}>
+            { icon(strokes) }<span>{ name }</span>
         </button>
     }
 }

@@ -1,4 +1,4 @@
-//! The six reactions: the buttons that send them, and the place over a player's row where they float. Screen
+//! The six reactions: the buttons that send them, and the place over a player's character where they float. Screen
 //! readers name the buttons, and do not read out what others send.
 
 use game::Control;
@@ -7,8 +7,9 @@ use protocol::id::PlayerId;
 use yew::prelude::*;
 
 use super::choices::check;
-use super::element::element;
+use super::icon::SMILE;
 use super::preferences::Preference;
+use super::sheet::{Opener, sheet};
 use crate::text::words;
 
 /// The picture of each reaction.
@@ -19,15 +20,17 @@ pub(crate) fn picture_of(reaction: Reaction) -> &'static str {
     PICTURES[usize::from(u8::from(reaction))]
 }
 
-/// A button for each reaction.
-pub(crate) fn reaction_bar(on_control: &Callback<Control>) -> Html {
+/// The sheet with a button for each reaction, which closes it, and with the `switch` for those of others.
+pub(crate) fn reaction_sheet(switch: Html, on_control: &Callback<Control>) -> Html {
     let button = |(index, (picture, name)): (u8, (&&'static str, &&'static str))| {
         let reaction = Reaction::try_from(index).ok()?;
         let onclick = on_control.reform(move |_: MouseEvent| Control::React(reaction));
         Some(html! { <button aria-label={*name} title={*name} {onclick}>{ *picture }</button> })
     };
     let buttons = (0..).zip(PICTURES.iter().zip(words().reactions())).filter_map(button);
-    element("div", "reactions", buttons.collect())
+    let body =
+        html! { <><form class="reactions" method="dialog">{ for buttons }</form>{ switch }</> };
+    sheet("unfolds react", Opener::Icon(SMILE), words().react(), body)
 }
 
 /// The choice to see the reactions of others.
@@ -35,8 +38,8 @@ pub(crate) fn reaction_switch(on: bool, on_choice: &Callback<Preference>) -> Htm
     check(words().show_reactions(), on, on_choice.reform(move |_| Preference::Reactions(!on)))
 }
 
-/// The element in a player's row to which `browser::reactions` adds the player's reactions. The key keeps them
-/// from another player's row.
+/// The element at a player's character to which `browser::reactions` adds the player's reactions. The key keeps them
+/// from another player.
 pub(crate) fn floating(player: PlayerId) -> Html {
     let id = player.to_string();
     html! { <span key={&*id} class="floating" aria-hidden="true" {id} /> }

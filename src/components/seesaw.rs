@@ -1,41 +1,51 @@
-//! The drawing of the seesaw.
+//! The drawing of a seesaw, with a character on it.
 
+use protocol::delta::Colour;
 use yew::prelude::*;
 
-use super::element::nodes;
+use super::mark::character;
 use crate::text::words;
-use crate::view_model::Balance;
+use crate::view_model::{Balance, Mood};
 
-/// The drawing's box. Its top is that of a weight with its ring at the steepest tilt.
-const BOX: &str = "0 -20 400 182";
+/// The character on a seesaw.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Rider {
+    pub(crate) colour: Colour,
+    pub(crate) mood: Mood,
+    /// It hops whenever this changes.
+    pub(crate) presses: u64,
+}
 
-/// The parts that never move.
-const GROUND: &str =
-    r#"<path class="ground" d="M20 158H380"/><path class="fulcrum" d="M200 92l38 64h-76z"/>"#;
+impl Rider {
+    /// A character that nobody moves.
+    pub(crate) const fn at_rest(colour: Colour, mood: Mood) -> Self {
+        Self { colour, mood, presses: 0 }
+    }
+}
 
-/// The plank and its weights.
-const PLANK: &str = r#"<rect x="24" y="81" width="352" height="14" rx="7"/><circle class="weight" cx="62" cy="52" r="30"/><circle class="weight" cx="338" cy="52" r="30"/>"#;
-
-const ARROWS: &str =
-    r#"<path class="arrow" d="M76 52H48m11-11l-11 11l11 11M324 52h28m-11-11l11 11l-11 11"/>"#;
-
-const PIVOT: &str = r#"<circle class="pivot" cx="200" cy="88" r="8"/>"#;
-
-/// A plank on a fulcrum that tilts to the side with more presses. The weights on it show the counts,
-/// or arrows if there are none. The weight of the side to press next is marked.
-pub(crate) fn seesaw(balance: &Balance) -> Html {
-    let Balance { tilt, counts, press } = *balance;
-    let drawn = |markup| Html::from_html_unchecked(AttrValue::Static(markup));
-    let count = |x, count| html! { <text {x} y="61">{ count }</text> };
-    let weights = match counts {
-        None => drawn(ARROWS),
-        Some([left, right]) => nodes(vec![count("62", left), count("338", right)]),
-    };
-    let plank = nodes(vec![drawn(PLANK), weights]);
-    let plank = html! { <g class="plank" style={format!("--tilt: {tilt}")}>{ plank }</g> };
-    let content = nodes(vec![drawn(GROUND), plank, drawn(PIVOT)]);
+/// A plank on a fulcrum that tilts to the side with more presses. The weights on it show the counts, and that of the
+/// side to press next is marked.
+pub(crate) fn seesaw(balance: &Balance, rider: Option<Rider>) -> Html {
     html! {
-        <svg class="seesaw" viewBox={BOX} role="img" aria-label={words().seesaw()}
-            data-press={press}>{ content }</svg>
+        <div class="seesaw large" role="img" aria-label={words().seesaw()} data-press={balance.press}>
+            { plank(balance.tilt, balance.counts, rider) }
+        </div>
+    }
+}
+
+/// The same without numbers, beside a player's name.
+pub(crate) fn small_seesaw(tilt: i32, rider: Rider) -> Html {
+    html! { <div class="seesaw">{ plank(tilt, None, Some(rider)) }</div> }
+}
+
+fn plank(tilt: i32, counts: Option<[u64; 2]>, rider: Option<Rider>) -> Html {
+    // The style sheet has one animation under three names. So it starts again after one press, and after two at once.
+    let hop = rider.filter(|it| it.presses > 0).map(|it| (it.presses % 3).to_string());
+    html! {
+        <div class="plank" style={format!("--tilt: {tilt}")}>
+            <b class="weight">{ counts.map(|[left, _]| left) }</b>
+            <span class="toy" data-hop={hop}>{ rider.map(|it| character(it.colour, it.mood)) }</span>
+            <b class="weight">{ counts.map(|[_, right]| right) }</b>
+        </div>
     }
 }

@@ -10,49 +10,63 @@ use yew::prelude::*;
 
 use super::choices::{check, choices};
 use super::element::{element, status, text_in};
+use super::room::notice;
 use crate::text::{self, words};
 use crate::view_model;
 
 /// The pauses after a round that can be chosen, in seconds. `None`: the host goes on by hand.
 const PAUSES: [Option<u8>; 5] = [None, Some(5), Some(8), Some(15), Some(30)];
 
-/// The twists in the order of their names in the texts.
-const TWISTS: [Option<Twist>; 4] =
-    [None, Some(Twist::Blind), Some(Twist::SwappedSides), Some(Twist::HeadStart)];
+/// The twists that are offered, after none. Swapped sides are not: they change nothing for somebody who alternates.
+const TWISTS: [Option<Twist>; 3] = [None, Some(Twist::Blind), Some(Twist::HeadStart)];
 
 /// From this number of players on teams are worth a try.
 const TEAMS: usize = 4;
 
-/// The host's buttons that play another match at once: with another twist, after its rule, in teams, and by the
-/// usual rules. The twists are offered from the last to the first.
-pub(crate) fn other_rules_to_try(snapshot: &Snapshot, on_control: &Callback<Control>) -> Vec<Html> {
-    let settings = snapshot.settings;
-    let at = TWISTS.iter().position(|&twist| twist == settings.twist()).unwrap_or_default();
-    // In a match of one round nobody leads, so a head start would mean nothing.
-    let last = TWISTS.len() - if settings.rounds() == 1 { 2 } else { 1 };
-    let next = if at > 1 { at - 1 } else { last };
-    let button = |settings, label: String| {
-        let control = Control::Rematch(settings);
-        let onclick = on_control.reform(move |_: MouseEvent| control.clone());
-        html! { <button class="quiet" {onclick}>{ label }</button> }
-    };
-    let to_try = |name| text::fill(words().try_twist(), &[name]);
-    let name = words().twists()[next];
-    let rule = format!("{name}: {}", words().twist_rules()[next - 1]);
-    let twisted = button(settings.with_twist(TWISTS[next]), to_try(name));
-    let mut buttons = vec![text_in("p", "hint", rule), twisted];
-    if !settings.teams() && view_model::waited_for(snapshot).count() >= TEAMS {
-        buttons.push(button(settings.with_teams(true), to_try(words().two_teams())));
-    }
-    if at > 0 || settings.teams() {
-        let usual = settings.with_twist(None).with_teams(false);
-        buttons.push(button(usual, words().without_twist().into()));
-    }
-    buttons
+fn twist_name(twist: Option<Twist>) -> &'static str {
+    words().twists()[twist.map_or(0, |twist| twist as usize + 1)]
 }
 
-/// Fields for the rounds, and the choices that make a match another game. What is seldom needed can be unfolded:
-/// the pause, and `more`.
+/// The host's buttons that play another match at once, each with its rule: Party, a twist, teams, and the usual rules.
+pub(crate) fn other_rules_to_try(snapshot: &Snapshot, on_control: &Callback<Control>) -> Vec<Html> {
+    let now = snapshot.settings;
+    let mut offers = vec![(now.with_party(true), words().party(), words().party_rule())];
+    // In a match of one round nobody leads, so a head start would mean nothing.
+    for &twist in &TWISTS[1..if now.rounds() == 1 { 2 } else { 3 }] {
+        let twisted = now.with_twist(twist);
+        offers.push((twisted, twist_name(twist), text::twist_rule(twisted).unwrap_or_default()));
+    }
+    if view_model::waited_for(snapshot).count() >= TEAMS {
+        offers.push((now.with_teams(true), words().two_teams(), words().team_rule()));
+    }
+    let button = |settings, label: String, rule: &'static str| {
+        let onclick = on_control.reform(move |_: MouseEvent| Control::Rematch(settings));
+        (settings != now).then(
+            || html! { <><button {onclick}>{ label }</button><p class="hint">{ rule }</p></> },
+        )
+    };
+    let usual = now.with_party(false).with_twist(None).with_teams(false);
+    let offer =
+        |(settings, name, rule)| button(settings, text::fill(words().try_twist(), &[name]), rule);
+    offers
+        .into_iter()
+        .filter_map(offer)
+        .chain(button(usual, words().without_twist().into(), ""))
+        .collect()
+}
+
+/// The card that turns the Party rules on and off.
+pub(crate) fn party_card(settings: Settings, on_change: &Callback<Settings>) -> Html {
+    let onclick = on_change.reform(move |_: MouseEvent| settings.with_party(!settings.party()));
+    html! {
+        <button class="switch card" aria-pressed={settings.party().to_string()} aria-label={words().party()}
+            title={words().party_rule()} {onclick}>
+            <span>{ words().party() }<small>{ words().party_in_short() }</small></span>
+        </button>
+    }
+}
+
+/// Fields for the rounds, the choices that make a match another game, and `more`.
 pub(crate) fn settings_form(
     settings: Settings,
     more: Html,
@@ -62,19 +76,20 @@ pub(crate) fn settings_form(
     let on_secs = on_change.reform(move |secs| settings.with_round_secs(secs));
     let twist = TWISTS.iter().position(|&twist| twist == settings.twist());
     let on_twist = on_change.reform(move |at| settings.with_twist(TWISTS[at]));
-    let twists: Vec<_> = words().twists().iter().map(|name| AttrValue::Static(name)).collect();
-    let teams = settings.teams();
-    let on_teams = on_change.reform(move |_| settings.with_teams(!teams));
-    let summary = text_in("summary", "", words().more_settings());
-    let content = vec![
-        number(words().rounds(), settings.rounds(), 1..=ROUNDS, on_rounds),
-        number(words().seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs),
-        choices("twist", words().twist(), &twists, twist, &on_twist),
-        status("hint", text::twist_rule(settings).unwrap_or_default()),
-        check(words().two_teams(), teams, on_teams),
-        element("details", "", vec![summary, pause(settings, on_change), more]),
-    ];
-    element("div", "settings", content)
+    let twists = TWISTS.map(|twist| AttrValue::Static(twist_name(twist)));
+    let on_teams = on_change.reform(move |_| settings.with_teams(!settings.teams()));
+    html! {
+        <div class="settings">
+            { number(words().rounds(), settings.rounds(), 1..=ROUNDS, on_rounds) }
+            { number(words().seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
+            { choices("twist", words().twist(), &twists, twist, &on_twist) }
+            { status("hint", text::twist_rule(settings).unwrap_or_default()) }
+            { check(words().two_teams(), settings.teams(), on_teams) }
+            { pause(settings, on_change) }
+            { more }
+            { notice() }
+        </div>
+    }
 }
 
 /// The choice of the pause after a round.
@@ -90,7 +105,8 @@ fn pause(settings: Settings, on_change: &Callback<Settings>) -> Html {
 }
 
 /// A field for a number within bounds. What is typed counts at once, as the nearest number that is allowed. The
-/// field shows that one when it is left; an empty field, whose number is NaN, shows the current value. The field keeps what is being typed when the page is drawn again.
+/// field shows that one when it is left; an empty field, whose number is NaN, shows the current value. The field keeps
+/// what is being typed when the page is drawn again.
 fn number(
     label: &'static str,
     value: u8,

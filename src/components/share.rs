@@ -6,6 +6,7 @@ use yew::prelude::*;
 use super::button::button;
 use super::element::{element, text_in};
 use super::qr_code::qr_code;
+use super::room::{door_switch, notice};
 use crate::text::words;
 use crate::view_model::display_link;
 
@@ -29,20 +30,25 @@ pub struct SharedLink {
     pub on_share: Option<Callback<String>>,
 }
 
-/// The link as a QR code and as text, with a sentence about it and buttons that copy and share it, or show the game
-/// on a big screen. `is_primary` says whether to share it is the next thing to do.
-pub(crate) fn share(link: &SharedLink, sentence: &'static str, is_primary: bool) -> Html {
+/// The ways to invite: the link as a QR code and as text, with buttons that copy and share it or show the game on a
+/// big screen, and the host's choice about the code.
+pub(crate) fn invitation(link: &SharedLink, is_closed: bool) -> Html {
     let SharedLink { url, local, .. } = link;
-    let code = (!local).then(|| qr_code(url));
-    let hint = local.then(|| text_in("p", "hint", words().local_hint()));
-    let content = vec![
-        code.unwrap_or_default(),
-        text_in("p", "", sentence),
-        buttons(words().copy_link(), String::new(), link, is_primary, big_screen(url)),
-        field(LINK_FIELD, words().link_to_this_game(), url.clone()),
-        hint.unwrap_or_default(),
-    ];
-    element("section", "share", content)
+    let sentence = match is_closed {
+        true => words().door_is_closed(),
+        false if *local => words().local_hint(),
+        false => words().share_sentence(),
+    };
+    html! {
+        <>
+            { (!local).then(|| qr_code(url)) }
+            <p class="hint">{ sentence }</p>
+            { field(LINK_FIELD, words().link_to_this_game(), url.clone()) }
+            { buttons(words().copy_link(), String::new(), link, big_screen(url)) }
+            { door_switch() }
+            { notice() }
+        </>
+    }
 }
 
 /// The game on a big screen, in a window of its own. That window gets no copy of this tab's identity, because it
@@ -58,19 +64,19 @@ fn big_screen(url: &str) -> Html {
 /// The result of a match as a text with the link after it, and the same buttons.
 pub(crate) fn share_result(result: String, link: &SharedLink) -> Html {
     let field = field(LINK_FIELD, words().result_to_share(), format!("{result} {}", link.url));
-    let buttons = buttons(words().copy_result(), result, link, false, Html::default());
-    element("section", "", vec![field, buttons])
+    let buttons = buttons(words().copy_result(), result, link, Html::default());
+    element("section", "entries", vec![field, buttons])
 }
 
-/// A button that shows the link of a challenge, with the same buttons.
+/// The link of a challenge, with the same buttons.
 pub(crate) fn share_challenge(link: &SharedLink) -> Html {
     let content = vec![
-        text_in("summary", "button", words().challenge()),
-        text_in("p", "", words().challenge_sentence()),
+        text_in("h3", "", words().challenge()),
+        text_in("p", "hint", words().challenge_sentence()),
         field(CHALLENGE_FIELD, words().challenge_link(), link.url.clone()),
-        buttons(words().copy_link(), words().challenge_text().into(), link, false, Html::default()),
+        buttons(words().copy_link(), words().challenge_text().into(), link, Html::default()),
     ];
-    element("details", "challenge", content)
+    element("section", "entries", content)
 }
 
 fn field(id: &'static str, label: &'static str, text: String) -> Html {
@@ -81,20 +87,10 @@ fn field(id: &'static str, label: &'static str, text: String) -> Html {
     }
 }
 
-/// The buttons that share a text. If it is the next thing to do, the system's share sheet is the
-/// primary one, or the copy where there is no sheet. `more` stands beside them.
-fn buttons(
-    copy: &'static str,
-    text: String,
-    link: &SharedLink,
-    is_primary: bool,
-    more: Html,
-) -> Html {
+/// The buttons that copy a field, and that share the link after a text. `more` stands beside them.
+fn buttons(copy: &'static str, text: String, link: &SharedLink, more: Html) -> Html {
     let SharedLink { on_copy, on_share, .. } = link;
-    let class = |is_first| if is_primary && is_first { "primary" } else { "" };
-    let share = on_share.as_ref().map(|on_share| {
-        button(class(true), words().share_link(), on_share.reform(move |_| text.clone()))
-    });
-    let copy = button(class(share.is_none()), copy, on_copy.clone());
-    element("div", "row", vec![copy, share.unwrap_or_default(), more])
+    let share =
+        on_share.as_ref().map(|it| button("", words().send(), it.reform(move |_| text.clone())));
+    element("div", "row", vec![button("", copy, on_copy.clone()), share.unwrap_or_default(), more])
 }

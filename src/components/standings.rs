@@ -5,10 +5,9 @@ use protocol::delta::Participation;
 use yew::prelude::*;
 
 use super::element::{element, nodes, text_in};
-use super::mark::mark;
-use super::reactions::floating;
+use super::mark::character;
 use crate::text::{self, words};
-use crate::view_model::gap_to_next;
+use crate::view_model::Mood;
 
 /// A column after that of the player.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,8 +18,6 @@ pub(crate) enum Column {
     Balanced,
     /// The balanced presses of the whole match.
     Total,
-    /// The distance to the next better player.
-    Gap,
     Points,
 }
 
@@ -40,20 +37,18 @@ impl Column {
             Self::Right => words().right(),
             Self::Left => words().left(),
             Self::Balanced | Self::Total => words().score(),
-            Self::Gap => words().gap(),
             Self::Points => words().points(),
         }
     }
 
-    fn of(self, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u64> {
+    fn of(self, player: &PlayerSnapshot) -> u64 {
         match self {
-            Self::Place => Some(player.rank.into()),
-            Self::Right => Some(player.positive),
-            Self::Left => Some(player.negative),
-            Self::Balanced => Some(player.balanced),
-            Self::Total => Some(player.total_balanced),
-            Self::Gap => gap_to_next(snapshot, player),
-            Self::Points => Some(player.points),
+            Self::Place => player.rank.into(),
+            Self::Right => player.positive,
+            Self::Left => player.negative,
+            Self::Balanced => player.balanced,
+            Self::Total => player.total_balanced,
+            Self::Points => player.points,
         }
     }
 }
@@ -67,7 +62,6 @@ pub(crate) fn columns_of_result(snapshot: &Snapshot, last: bool) -> &'static [Co
 }
 
 /// A table with a row for each player who has a rank, sorted by rank, and the spectators below it.
-/// Reactions float over the rows of those who sent them.
 pub(crate) fn standings(caption: &'static str, columns: &[Column], snapshot: &Snapshot) -> Html {
     let heading = |column: &Column| {
         html! { <th scope="col" aria-label={column.heading()}>{ column.sign() }</th> }
@@ -79,10 +73,7 @@ pub(crate) fn standings(caption: &'static str, columns: &[Column], snapshot: &Sn
     }
     let row = |player: &&PlayerSnapshot| {
         let mut cells = vec![html! { <th scope="row">{ who(player, snapshot) }</th> }];
-        cells.extend(columns.iter().map(|column| {
-            let number = column.of(player, snapshot).map(|number| number.to_string());
-            text_in("td", "", number.unwrap_or_default())
-        }));
+        cells.extend(columns.iter().map(|column| text_in("td", "", column.of(player).to_string())));
         html! {
             <tr key={player.id.to_bits()} data-me={(player.id == snapshot.me).then_some("")}>
                 { nodes(cells) }
@@ -119,10 +110,12 @@ fn sort_by_total(players: &mut [&PlayerSnapshot]) {
     }
 }
 
-/// A player's mark, name and team, with its reactions.
+/// A player's character, name and team.
 fn who(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
-    let mut content =
-        vec![mark(player.colour.into()), text_in("span", "name", player.name.as_str().to_owned())];
+    let mut content = vec![
+        character(player.colour, Mood::Calm),
+        text_in("span", "name", text::name(snapshot, player)),
+    ];
     if player.id == snapshot.me {
         content.push(text_in("span", "tag you", words().you()));
     }
@@ -131,6 +124,5 @@ fn who(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
         content.push(text_in("span", "tag", words().watching()));
     }
     content.extend(text::team(player.team).map(|team| text_in("span", "tag", team)));
-    content.push(floating(player.id));
     element("div", "", content)
 }

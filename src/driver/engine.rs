@@ -1,6 +1,7 @@
 //! The session and what it works with.
 
 use game::{Command, Connection, Event, Input, LeadershipRole, Output, Session, Snapshot};
+use protocol::delta::Profile;
 use protocol::peer::{self, Message};
 use protocol::stage::Stage;
 use protocol::time::Instant;
@@ -9,7 +10,7 @@ use transport::Incoming;
 use crate::browser::alarm::Alarm;
 use crate::browser::clock;
 use crate::driver::backend::Backend;
-use crate::view_model::{Reach, Rivals, Statistics, Traffic};
+use crate::view_model::{Penalty, Reach, Rivals, Statistics, Traffic};
 
 /// A session with its backend and its alarm.
 pub(super) struct Engine {
@@ -66,7 +67,13 @@ impl Engine {
     /// What there is to show. The transport notices a dead socket some seconds before the session does.
     pub(super) fn look(&self, now: Instant) -> (Snapshot, Reach) {
         let mut snapshot = self.session.snapshot(now);
-        let Some(online) = self.backend.online() else { return (snapshot, Reach::default()) };
+        let penalty = self.session.fouls().map_or_else(Penalty::default, |fouls| Penalty {
+            fouls: fouls.presses(),
+            is_held: snapshot.since_start().and_then(|time| fouls.held_for(time)).is_some(),
+        });
+        let Some(online) = self.backend.online() else {
+            return (snapshot, Reach { penalty, ..Reach::default() });
+        };
         let (transport, state) = (online.transport(), self.session.state());
         if let Connection::Connected { server } = &mut snapshot.connection {
             *server &= !transport.is_server_silent();
@@ -83,7 +90,12 @@ impl Engine {
         let is_open =
             |round, player| state.is_member(player) && !state.sealed(round).any(|it| it == player);
         let is_undecided = self.rivals.may_play_on(&snapshot, is_open);
-        (snapshot, Reach { relayed, obstacle: online.obstacle(), is_undecided })
+        let mut linked =
+            transport.links().filter_map(|(link, _)| self.session.linked_replica(link));
+        let has_display =
+            linked.any(|peer| state.profile(peer.player).is_some_and(Profile::is_display));
+        let obstacle = online.obstacle();
+        (snapshot, Reach { relayed, obstacle, is_undecided, has_display, penalty })
     }
 
     pub(super) fn statistics(&self, at: Instant, frames: u64) -> Statistics {

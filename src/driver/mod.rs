@@ -7,10 +7,12 @@
 //! decides that.
 
 mod backend;
+mod door;
 mod engine;
 mod online;
 mod queue;
 mod screen;
+mod unseen;
 
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -33,11 +35,13 @@ use crate::driver::engine::Engine;
 use crate::driver::online::Online;
 use crate::driver::queue::InputQueue;
 use crate::driver::screen::Screen;
+use crate::driver::unseen::Unseen;
 use crate::memory::preferences;
 use crate::net;
 use crate::view_model::{self, Page, Reach, Statistics};
 
 pub(crate) use backend::prepare;
+pub(crate) use door::DoorDriver;
 
 /// The functions that the driver calls.
 #[derive(Clone)]
@@ -120,6 +124,8 @@ struct Core {
     busy: Cell<bool>,
     engine: RefCell<Engine>,
     screen: Screen,
+    /// Takes the place of the screen while the page is hidden. It is made when that first happens.
+    unseen: RefCell<Option<Unseen>>,
     /// What the page was last told of the paths.
     reach: RefCell<Reach>,
     gamepads: Gamepads,
@@ -155,6 +161,7 @@ impl Core {
                     alarm,
                 )),
                 screen: Screen::default(),
+                unseen: RefCell::default(),
                 reach: RefCell::default(),
                 gamepads: Gamepads::new(weak_callback(this, Self::press)),
                 wake_lock: WakeLock::default(),
@@ -208,10 +215,13 @@ impl Core {
         self.publish();
     }
 
-    /// Lets the page be drawn with the newest snapshot, as soon as the screen is ready for it. A hidden page
-    /// has no frames, and needs none.
+    /// Lets the page be drawn with the newest snapshot, as soon as the screen is ready for it.
     fn publish(&self) {
-        self.screen.change_comes(self.task(Self::draw_in_turn));
+        if page_lifecycle::is_visible() {
+            return self.screen.change_comes(self.task(Self::draw_in_turn));
+        }
+        let mut unseen = self.unseen.borrow_mut();
+        unseen.get_or_insert_with(|| Unseen::new(self.task(Self::draw))).change_comes();
     }
 
     fn draw_in_turn(&self) {
@@ -240,6 +250,9 @@ impl Core {
             core.publish();
         });
         self.screen.set_timer(change, on_change);
+        if let Some(unseen) = self.unseen.borrow_mut().as_mut() {
+            unseen.drawn(change.filter(|_| !page_lifecycle::is_visible()));
+        }
         let on_frame = weak_callback(&self.this, Self::frame_begins);
         if let Some(snapshot) = self.screen.draw(snapshot, on_frame) {
             self.callbacks.on_snapshot.emit(snapshot);

@@ -8,7 +8,7 @@ use protocol::settings::Settings;
 use super::bots;
 use crate::browser::address;
 use crate::memory::person;
-use crate::text::{self, words};
+use crate::text::words;
 use crate::view_model::{PlayedRound, Route};
 
 /// The other side of a practice.
@@ -16,20 +16,16 @@ pub(super) struct Opposition {
     pub(super) opponents: Vec<Opponent>,
     /// The settings of the match.
     pub(super) settings: Settings,
-    /// The sentence that the player reads first, if there is one.
-    pub(super) greeting: Option<String>,
 }
 
-/// The opponents that the page's address asks for: the ghost of a challenge, or bots and the ghost of
-/// the person's own best round.
-///
-/// # Errors
-///
-/// The address holds a challenge that can't be read.
-pub(super) fn opposition(me: &Profile, seed: u64) -> Result<Opposition, GhostError> {
-    if let Route::Challenge(packed) = address::route() {
-        return Ghost::decode(&packed).map(|ghost| challenge(ghost, me.colour));
-    }
+/// The ghost of the challenge in the page's address, or why it can't be read; `None` if there is none.
+pub(super) fn in_address() -> Option<Result<Ghost, GhostError>> {
+    let Route::Challenge(packed) = address::route() else { return None };
+    Some(Ghost::decode(&packed))
+}
+
+/// The opponents of a practice: bots, and the ghost of the person's own best round.
+pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
     let (count, settings) = (address::bots(), Settings::default());
     let mut opponents: Vec<_> =
         bots::profiles(count, seed, me.colour).map(Opponent::Simulated).collect();
@@ -39,21 +35,16 @@ pub(super) fn opposition(me: &Profile, seed: u64) -> Result<Opposition, GhostErr
         let colour = Colour::from(u8::from(me.colour).wrapping_add(count + 1));
         Opponent::Recorded(ghost.renamed(words().your_ghost(), colour))
     }));
-    Ok(Opposition { opponents, settings, greeting: None })
+    Opposition { opponents, settings }
 }
 
 /// One round of the ghost's own length against it. The player keeps its colour.
-fn challenge(ghost: Ghost, mine: Colour) -> Opposition {
+pub(super) fn challenge(ghost: Ghost, mine: Colour) -> Opposition {
     let name = ghost.profile().name.to_string();
-    let greeting = Some(text::challenged(&name, ghost.balanced()));
     let colour = ghost.profile().colour;
     let colour = if colour == mine { Colour::from(u8::from(mine) + 1) } else { colour };
     let settings = Settings::new(1, ghost.round_secs()).unwrap_or_default();
-    Opposition {
-        opponents: vec![Opponent::Recorded(ghost.renamed(&name, colour))],
-        settings,
-        greeting,
-    }
+    Opposition { opponents: vec![Opponent::Recorded(ghost.renamed(&name, colour))], settings }
 }
 
 /// A played round, packed for a link or for the device's memory. `None` if it has too many presses.
@@ -84,9 +75,8 @@ mod tests {
 
     #[test]
     fn a_challenge_is_one_round_of_its_own_length_against_its_ghost() {
-        let Opposition { opponents, settings, greeting } = challenge(ghost(3), Colour::from(4));
+        let Opposition { opponents, settings } = challenge(ghost(3), Colour::from(4));
         assert_eq!((settings.rounds(), settings.round_length().as_secs()), (1, 20));
-        assert_eq!(greeting.as_deref(), Some("Ana has a score of 1. Beat that!"));
         let [Opponent::Recorded(same)] = &opponents[..] else { panic!("{opponents:?}") };
         assert_eq!(*same, ghost(3));
     }

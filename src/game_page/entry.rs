@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use game::{Config, Connection, Control, Ending, Opening, Snapshot};
-use practice::Practice;
+use practice::{Ghost, Practice};
 use proof::ideal;
 use proof::key::PublicKey;
 use protocol::delta::{Colour, Participation, Profile};
@@ -35,6 +35,8 @@ pub(super) enum State {
     OpeningKey,
     /// The script that keeps the keys could not be loaded.
     Keyless,
+    /// The address holds this challenge, which the person has not accepted yet.
+    Challenged(Ghost),
     /// The address holds a challenge that can't be read.
     Unreadable,
     /// The player went on in another tab.
@@ -61,6 +63,7 @@ impl State {
     pub(super) fn page(&self) -> Page {
         match self {
             Self::CheckingTab(_) | Self::Stranger | Self::OpeningKey => Page::Connecting,
+            Self::Challenged(_) => Page::Join,
             Self::Keyless | Self::Unreadable | Self::Elsewhere => Page::Failure,
             Self::Playing { shown, .. } => shown.page(),
         }
@@ -140,7 +143,7 @@ pub(super) fn display(game: GameId, callbacks: &Callbacks) -> State {
     let stored = Identity::load(game).filter(|identity| identity.profile.is_display());
     // A duplicate of the tab is another display.
     let stored = stored.filter(|_| !identity::is_held(game)).and_then(Identity::next_incarnation);
-    let name = Name::clean(words().display()).expect("the word is visible");
+    let name = Name::clean(words().tv()).expect("the word is visible");
     let participation = Participation::Display;
     let profile = Profile { participation, ..Profile::new(name, Colour::default()) };
     let identity = if let Some(identity) = stored {
@@ -173,16 +176,24 @@ pub(super) fn key_opened(
     play(game, keys.public(), identity, BackendChoice::Browser(keys), callbacks)
 }
 
-/// Makes a game with bots, or with the ghost of a challenge, which exists in this tab only. Returns also
-/// the sentence that the player reads first, if there is one.
-pub(super) fn practise(callbacks: &Callbacks) -> (State, Option<String>) {
+/// Begins a practice, or introduces the challenge in the page's address.
+pub(super) fn play_alone(callbacks: &Callbacks) -> State {
+    match challenge::in_address() {
+        None => practise(None, callbacks),
+        Some(Ok(ghost)) => State::Challenged(ghost),
+        Some(Err(_)) => State::Unreadable,
+    }
+}
+
+/// Makes a game with the ghost of a challenge, or else with bots. It exists in this tab only.
+pub(super) fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
     let game = GameId::from_random(random::bits());
     let profile = person::suggestion();
     let seed = random::bits();
-    let Ok(opposition) = challenge::opposition(&profile, seed) else {
-        return (State::Unreadable, None);
+    let Opposition { opponents, settings } = match ghost {
+        Some(ghost) => challenge::challenge(ghost, profile.colour),
+        None => challenge::practice(&profile, seed),
     };
-    let Opposition { opponents, settings, greeting } = opposition;
     let identity = Identity::fresh(Opening::Create, profile);
     let key = ideal::key(seed);
     let practice = Practice::new(game, key, opponents, seed, clock::now());
@@ -190,7 +201,7 @@ pub(super) fn practise(callbacks: &Callbacks) -> (State, Option<String>) {
     if let State::Playing { driver, .. } = &state {
         driver.control(Control::Settings(settings));
     }
-    (state, greeting)
+    state
 }
 
 fn play(

@@ -8,7 +8,10 @@
 
 mod bots;
 mod challenge;
+mod door;
 mod entry;
+mod guards;
+mod knock;
 mod sharing;
 mod statistics;
 mod toasts;
@@ -38,7 +41,9 @@ use crate::browser::vibration;
 use crate::browser::wake_lock::AlwaysAwake;
 use crate::components;
 use crate::driver;
+use crate::game_page::door::Door;
 use crate::game_page::entry::State;
+use crate::game_page::guards::Guards;
 use crate::game_page::sharing::Field;
 use crate::game_page::statistics::OpenStatistics;
 use crate::game_page::toasts::Toasts;
@@ -47,7 +52,9 @@ use crate::memory::other_tabs;
 use crate::memory::person;
 use crate::memory::preferences;
 use crate::text::{self, Language, Remedy, words};
-use crate::view_model::{self, Best, Effect, News, PressLog, Reach, Recording, Score};
+use crate::view_model::{self, Best, Effect, News, Page, PressLog, Reach, Recording, Score};
+
+pub(crate) use knock::{KnockPage, KnockPageProps};
 
 /// The interval at which a display that has failed tries again, in milliseconds. Somebody may start the game,
 /// or the server, in the meantime.
@@ -106,6 +113,18 @@ pub(crate) enum Msg {
     /// The device has a network, or has lost it.
     OnlineChanged(bool),
     StatisticsDue,
+    /// The person starts the round of a challenge with this profile.
+    ChallengeAccepted(Profile),
+    /// Something has happened at the door.
+    DoorNews,
+    /// Whether the host lets in everybody who has the code.
+    DoorChosen(bool),
+    /// Whether the host lets in the knock with this number.
+    KnockAnswered(u32, bool),
+    /// The player has gone back in a match.
+    WentBack,
+    /// Whether it meant to leave.
+    LeavingAnswered(bool),
 }
 
 /// The component that draws a game or a practice.
@@ -119,6 +138,12 @@ pub(crate) struct GamePage {
     presses: PressLog,
     /// The person's best score, if the last round is one that this player played.
     best: Option<Best>,
+    door: Door,
+    /// `None` on a display, which nobody touches.
+    guards: Option<Guards>,
+    /// These stay the same, so that the parts that get them are not drawn again.
+    on_press: Callback<(Direction, f64)>,
+    on_door: Callback<bool>,
     page_focus: PageFocus,
     window_has_focus: bool,
     is_online: bool,
@@ -152,24 +177,31 @@ impl Component for GamePage {
             },
         };
         let &GamePageProps { game, is_display, .. } = ctx.props();
-        let (state, greeting) = match game {
-            None => entry::practise(&callbacks),
+        let state = match game {
+            None => entry::play_alone(&callbacks),
             Some(game) => {
                 let on_origin = ctx.link().callback(Msg::OriginFound);
                 reachable_origin::ask(move |origin| on_origin.emit(origin));
                 let enter = if is_display { entry::display } else { entry::enter };
-                (enter(game, &callbacks), None)
+                enter(game, &callbacks)
             }
         };
         let on_focus = ctx.link().callback(Msg::FocusChanged);
         let on_online = ctx.link().callback(Msg::OnlineChanged);
-        let mut page = Self {
+        if is_display {
+            preferences::unlock_sounds();
+        }
+        Self {
             callbacks,
             state,
             origin: None,
             recording: Recording::default(),
             presses: PressLog::default(),
             best: None,
+            door: Door::new(ctx.link().callback(|()| Msg::DoorNews)),
+            guards: (!is_display).then(|| Guards::new(ctx.link().callback(|()| Msg::WentBack))),
+            on_press: ctx.link().callback(Msg::Pressed),
+            on_door: ctx.link().callback(Msg::DoorChosen),
             page_focus: PageFocus::default(),
             window_has_focus: focus::window_has_focus(),
             is_online: online::is_online(),
@@ -182,11 +214,7 @@ impl Component for GamePage {
             _visibility: game.filter(|_| !is_display).map(park_while_hidden),
             _awake: is_display.then(AlwaysAwake::new),
             retry: None,
-        };
-        if let Some(greeting) = greeting {
-            page.toast(ctx, greeting.into());
         }
-        page
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -210,7 +238,10 @@ impl Component for GamePage {
             }
             Msg::Reach(reach) => {
                 let State::Playing { shown, .. } = &mut self.state else { return false };
-                shown.set_reach(reach);
+                if let Some(effect) = shown.set_reach(reach) {
+                    self.carry_out(ctx, effect, None);
+                }
+                self.follow_door(ctx);
             }
             Msg::Event(event) => {
                 let State::Playing { shown, .. } = &self.state else { return false };
@@ -245,6 +276,16 @@ impl Component for GamePage {
             }
             Msg::OnlineChanged(is_online) => self.is_online = is_online,
             Msg::StatisticsDue => return self.measure(),
+            Msg::ChallengeAccepted(profile) => self.accept_challenge(&profile),
+            Msg::DoorNews => return self.door.work(),
+            Msg::DoorChosen(is_open) => {
+                self.door.choose(is_open);
+                self.follow_door(ctx);
+            }
+            Msg::KnockAnswered(number, admits) => self.door.decide(number, admits),
+            Msg::WentBack => self.ask_to_leave(true),
+            Msg::LeavingAnswered(true) => self.control(ctx, Control::Leave),
+            Msg::LeavingAnswered(false) => self.ask_to_leave(false),
         }
         true
     }
@@ -263,10 +304,23 @@ impl Component for GamePage {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
-        self.page_focus.after_drawing(self.state.page());
+        let (page, knock) = (self.state.page(), self.knock());
+        let snapshot = self.state.snapshot().map(Rc::as_ref);
+        self.page_focus.after_drawing(page);
+        browser::set_title(&text::title(
+            snapshot,
+            knock.as_ref().map(|(_, name, _)| name.as_str()),
+        ));
+        if let Some(guards) = &mut self.guards {
+            guards.page_drawn(page, snapshot, knock.map(|(number, ..)| number));
+        }
         if ctx.props().is_display && self.retry.is_none() && self.state.has_failed() {
             self.retry = Some(Interval::new(RETRY_MS, address::reload_if_served));
         }
+    }
+
+    fn destroy(&mut self, _ctx: &Context<Self>) {
+        browser::set_title(words().title());
     }
 }
 
@@ -286,8 +340,12 @@ impl GamePage {
                 if let (State::Playing { shown, .. }, Some(new)) = (&mut self.state, new) {
                     self.recording.observe(new);
                     self.presses.observe(new);
+                    if shown.page() == Page::Lobby && Page::of(new) == Page::Countdown {
+                        preferences::close_sound_offer();
+                    }
                     shown.show(Rc::clone(new));
                 }
+                self.follow_door(ctx);
                 return true;
             }
             Effect::RecordScore(score) => {
@@ -339,6 +397,27 @@ impl GamePage {
         false
     }
 
+    fn follow_door(&mut self, ctx: &Context<Self>) {
+        if let (State::Playing { shown, .. }, Some(_)) = (&self.state, ctx.props().game)
+            && let Some(snapshot) = shown.snapshot()
+        {
+            self.door.follow(snapshot, ctx.props().is_display, shown.reach().has_display);
+        }
+    }
+
+    fn ask_to_leave(&mut self, asks: bool) {
+        if let Some(guards) = &mut self.guards {
+            guards.set_asks_to_leave(asks);
+        }
+    }
+
+    fn accept_challenge(&mut self, profile: &Profile) {
+        if let State::Challenged(ghost) = &self.state {
+            person::remember(profile);
+            self.state = entry::practise(Some(ghost.clone()), &self.callbacks);
+        }
+    }
+
     /// Keeps the last round for practices, if it was the person's best.
     fn remember_best_round(&self) {
         let (Some(best), State::Playing { identity, .. }) = (self.best, &self.state) else {
@@ -382,6 +461,7 @@ impl GamePage {
 
     /// Gives this tab's player to the tab that asked for it.
     fn hand_over(&mut self, ctx: &Context<Self>) {
+        self.door = Door::new(Callback::noop());
         // The session saves itself when its driver is dropped.
         let before = core::mem::replace(&mut self.state, State::Elsewhere);
         let State::Playing { identity, driver, .. } = before else { return };
@@ -430,7 +510,7 @@ fn carry_out_remedy(ctx: &Context<GamePage>, remedy: Remedy) {
     match remedy {
         // After a reload the tab enters the game again, as the same player.
         Remedy::TryAgain | Remedy::Reload => address::reload(),
-        Remedy::StartNew => ctx.props().on_leave.emit(()),
+        Remedy::StartNew | Remedy::OtherCode => ctx.props().on_leave.emit(()),
         // This remedy is a link.
         Remedy::Practise => {}
     }

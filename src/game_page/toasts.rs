@@ -36,6 +36,11 @@ impl Toasts {
         self.shown.retain(|(toast, _)| toast.id != id);
     }
 
+    /// The text of the newest toast; empty if there is none.
+    pub(super) fn latest(&self) -> AttrValue {
+        self.shown.last().map(|(toast, _)| toast.text.clone()).unwrap_or_default()
+    }
+
     pub(super) fn draw(&self) -> Html {
         components::toasts(self.shown.iter().map(|(toast, _)| toast))
     }

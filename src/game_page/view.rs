@@ -5,39 +5,95 @@ use yew::prelude::*;
 
 use super::entry::State;
 use super::sharing::{self, Field};
-use super::{GamePage, GamePageProps, Msg, challenge};
+use super::{GamePage, Msg, challenge};
 use crate::browser::address;
 use crate::components::{
-    Preference, SharedLink, focus_warning, live_region, nodes, offline_notice, practice_bar,
-    reaction_switch, sound_switch, with_relayed,
+    self, Opener, Preference, Room, SharedLink, Switches, button, focus_warning, in_room,
+    live_region, notice, offline_notice, reaction_switch, share_challenge, sheet, sound_offer,
+    sound_switch,
 };
 use crate::memory::{person, preferences};
-use crate::pages;
+use crate::pages::{self, Entrance, Occasion};
 use crate::text::{self, Failure, Remedy, words};
 use crate::view_model::{self, Page, Shown};
 
 impl GamePage {
-    /// The whole page: the bars around it, its content, and what lies above it. A display has the content alone.
+    /// The whole page: its content, and what lies above it. A display has only the switch of its sounds there.
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
+        let on_preference = &ctx.props().on_preference;
+        let content = in_room(self.room(), self.content(ctx));
+        let reactions = html! { <span id="reactions" class="floating" aria-hidden="true" /> };
         if ctx.props().is_display {
-            return self.content(ctx);
+            let sounds = sound_switch(preferences::wants_sounds(), on_preference);
+            return html! { <>{ content }<nav class="menu on-tv">{ sounds }</nav>{ reactions }</> };
         }
         let statistics = self.statistics.as_ref().map(|statistics| {
             let on_copy = ctx.link().callback(|_| Msg::Copy(Field::Statistics));
-            let on_close = |_| Preference::Statistics(false);
-            statistics.draw(on_copy, ctx.props().on_preference.reform(on_close))
+            statistics.draw(on_copy, on_preference.reform(|_| Preference::Statistics(false)))
         });
         let presses_are_lost = !self.window_has_focus
             && self.state.snapshot().is_some_and(|snapshot| view_model::takes_presses(snapshot));
-        nodes(vec![
-            practice(ctx),
-            offline_notice(!self.is_online && ctx.props().game.is_some()),
-            self.content(ctx),
-            focus_warning(presses_are_lost),
-            live_region(&self.announcement),
-            statistics.unwrap_or_default(),
-            self.toasts.draw(),
-        ])
+        html! {
+            <>
+                { offline_notice(!self.is_online && ctx.props().game.is_some()) }
+                { self.question(ctx) }
+                { content }
+                { self.menu(ctx) }
+                { focus_warning(presses_are_lost) }
+                { live_region(&self.announcement) }
+                { statistics }
+                { self.toasts.draw() }
+                { reactions }
+            </>
+        }
+    }
+
+    fn room(&self) -> Room {
+        let relayed = match &self.state {
+            State::Playing { shown, .. } => shown.reach().relayed.clone(),
+            _ => Vec::new(),
+        };
+        let door = self.door.is_open().map(|is_open| (is_open, self.on_door.clone()));
+        Room { relayed, code: self.door.code(), door, notice: self.toasts.latest() }
+    }
+
+    /// The number and the name of the knock that the host is asked about, and how many wait behind it. A round is not
+    /// interrupted.
+    pub(super) fn knock(&self) -> Option<(u32, String, usize)> {
+        let (number, name, more) = self.door.knock()?;
+        (self.state.page().heading_of() != Page::Playing)
+            .then(|| (number, text::isolated(name), more))
+    }
+
+    fn question(&self, ctx: &Context<Self>) -> Option<Html> {
+        if self.guards.as_ref()?.asks_to_leave() {
+            return Some(components::leaving(&ctx.link().callback(Msg::LeavingAnswered)));
+        }
+        let (number, name, more) = self.knock()?;
+        let on_answer = ctx.link().callback(move |admits| Msg::KnockAnswered(number, admits));
+        Some(components::knock(&name, more, &on_answer))
+    }
+
+    fn menu(&self, ctx: &Context<Self>) -> Html {
+        let (props, page) = (ctx.props(), self.state.page().heading_of());
+        let entries = match self.state.snapshot() {
+            _ if matches!(page, Page::Connecting | Page::Failure) => Html::default(),
+            Some(snapshot) if props.game.is_some() => {
+                let reactions =
+                    reaction_switch(preferences::wants_reactions(), &props.on_preference);
+                pages::game_menu(snapshot, reactions, &ctx.link().callback(Msg::Control))
+            }
+            _ => pages::practice_menu(
+                props.on_start.reform(|_| person::suggestion()),
+                props.on_leave.reform(|_| ()),
+            ),
+        };
+        let switches = Switches {
+            sounds: preferences::wants_sounds(),
+            extra_keys: preferences::wants_extra_keys(),
+            statistics: Some(props.statistics),
+        };
+        components::menu(page.name(), entries, switches, &props.on_preference)
     }
 
     fn content(&self, ctx: &Context<Self>) -> Html {
@@ -46,6 +102,20 @@ impl GamePage {
                 return pages::connecting(words().checking_tab());
             }
             State::OpeningKey => return pages::connecting(words().reaching_server()),
+            State::Challenged(ghost) => {
+                let entrance = Entrance {
+                    suggestion: person::suggestion(),
+                    on_choice: Callback::noop(),
+                    on_enter: ctx.link().callback(Msg::ChallengeAccepted),
+                    on_link: None,
+                };
+                let name = text::isolated(&ghost.profile().name);
+                let (title, dare) = (
+                    text::fill(words().challenges_you(), &[&name]),
+                    text::challenged(&name, ghost.balanced()),
+                );
+                return pages::challenge(entrance, title, ghost.profile().colour, dare);
+            }
             State::Playing { shown, .. } => {
                 return match shown.snapshot() {
                     None => pages::connecting(words().reaching_server()),
@@ -63,7 +133,6 @@ impl GamePage {
     fn page(&self, ctx: &Context<Self>, snapshot: &Snapshot, shown: &Shown) -> Html {
         let reach = shown.reach();
         let on_control = ctx.link().callback(Msg::Control);
-        let on_press = ctx.link().callback(Msg::Pressed);
         let on_preference = &ctx.props().on_preference;
         let reactions = || reaction_switch(preferences::wants_reactions(), on_preference);
         match shown.page() {
@@ -80,25 +149,44 @@ impl GamePage {
             ),
             _ if reach.is_undecided && ctx.props().is_display => pages::undecided_on_tv(snapshot),
             Page::Result | Page::Podium if reach.is_undecided => {
-                pages::undecided(snapshot, reactions(), &on_control)
+                pages::undecided(snapshot, &on_control)
             }
-            _ if ctx.props().is_display => pages::tv(snapshot, &self.game_link(ctx, snapshot)),
+            _ if ctx.props().is_display => {
+                pages::tv(snapshot, shown.emphasis().race, &self.game_link(ctx, snapshot))
+            }
             Page::Lobby => {
                 let link = self.game_link(ctx, snapshot);
-                let sounds = sound_switch(preferences::wants_sounds(), on_preference);
-                let lobby =
-                    pages::lobby(snapshot, &link, sounds, reactions(), &on_control, &on_press);
-                with_relayed(&reach.relayed, lobby)
+                let sounds = preferences::is_sound_offer_due().then(|| sound_offer(on_preference));
+                pages::lobby(
+                    snapshot,
+                    &link,
+                    sounds.unwrap_or_default(),
+                    reactions(),
+                    &on_control,
+                    &self.on_press,
+                )
             }
             Page::Countdown | Page::Playing | Page::Tally => {
-                pages::round(snapshot, shown.emphasis(), &on_press)
+                pages::round(snapshot, shown.emphasis(), &self.on_press)
             }
             Page::Result => {
                 // In a practice many players leave here.
                 let is_practice = ctx.props().game.is_none();
-                let more =
-                    if is_practice { self.ways_to_share(ctx, None) } else { Html::default() };
-                pages::result(snapshot, &self.recording, self.best, more, reactions(), &on_control)
+                let more = self.challenge(ctx).filter(|_| is_practice).map(|challenge| {
+                    sheet(
+                        "",
+                        Opener::Text("quiet"),
+                        words().share_link(),
+                        html! { <>{ challenge }{ notice() }</> },
+                    )
+                });
+                let occasion = Occasion {
+                    best: self.best,
+                    fouls: reach.penalty.fouls,
+                    more: more.unwrap_or_default(),
+                    reactions: (!is_practice).then(reactions),
+                };
+                pages::result_of(snapshot, &self.recording, occasion, &on_control)
             }
             Page::Podium => {
                 let link = ctx.props().game.map(|_| {
@@ -106,23 +194,23 @@ impl GamePage {
                     let url = address::link_to_landing(self.origin.as_deref());
                     sharing::shared_link(url, ctx.link().callback(|_| Msg::Copy(Field::Result)))
                 });
-                let on_picture = ctx.link().callback(|_| Msg::PictureWanted);
-                let more = self.ways_to_share(ctx, Some(on_picture));
+                let picture =
+                    button("", words().picture(), ctx.link().callback(|_| Msg::PictureWanted));
+                let more = html! { <>{ picture }{ self.challenge(ctx) }</> };
                 pages::podium(snapshot, link.as_ref(), more, reactions(), &on_control)
             }
         }
     }
 
-    /// A challenge, if a round of this player is known, and the podium as a picture.
-    fn ways_to_share(&self, ctx: &Context<Self>, on_picture: Option<Callback<MouseEvent>>) -> Html {
-        let State::Playing { identity, .. } = &self.state else { return Html::default() };
-        let best = self.presses.best();
-        let packed = best.and_then(|round| challenge::packed(round, &identity.profile));
-        let challenge = packed.map(|packed| {
-            let url = address::link_to_challenge(&packed, self.origin.as_deref());
-            sharing::shared_link(url, ctx.link().callback(|_| Msg::Copy(Field::Challenge)))
-        });
-        pages::ways_to_share(challenge.as_ref(), on_picture)
+    /// The link of a challenge, if a round of this player is known.
+    fn challenge(&self, ctx: &Context<Self>) -> Option<Html> {
+        let State::Playing { identity, .. } = &self.state else { return None };
+        let packed = challenge::packed(self.presses.best()?, &identity.profile)?;
+        let url = address::link_to_challenge(&packed, self.origin.as_deref());
+        Some(share_challenge(&sharing::shared_link(
+            url,
+            ctx.link().callback(|_| Msg::Copy(Field::Challenge)),
+        )))
     }
 
     fn game_link(&self, ctx: &Context<Self>, snapshot: &Snapshot) -> SharedLink {
@@ -140,12 +228,4 @@ fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {
         failure.remedies = &[Remedy::TryAgain];
     }
     pages::failure(failure, &ctx.link().callback(Msg::RemedyChosen))
-}
-
-/// The bar of a practice; nothing in a game with people.
-fn practice(ctx: &Context<GamePage>) -> Html {
-    let GamePageProps { game: None, on_leave, on_start, .. } = ctx.props() else {
-        return Html::default();
-    };
-    practice_bar(on_start.reform(|_| person::suggestion()), on_leave.reform(|_| ()))
 }

@@ -1,6 +1,7 @@
 //! The person's preferences for all games: the language, whether the page plays sounds and shows
 //! reactions, and whether the keys A and D and gamepads count.
 
+use crate::browser::address;
 use crate::browser::language::{self, OfferedLanguage};
 use crate::browser::sound;
 use crate::browser::spawn;
@@ -11,6 +12,12 @@ const LANGUAGE_KEY: &str = "seesaw.language";
 
 /// The key is present if sounds are wanted.
 const SOUNDS_KEY: &str = "seesaw.sounds";
+
+/// The key is present if a big screen is to be silent.
+const QUIET_DISPLAY_KEY: &str = "seesaw.quiet-display";
+
+/// The key is present once sounds were offered.
+const SOUNDS_OFFERED_KEY: &str = "seesaw.sounds-offered";
 
 /// The key is present if no reactions are wanted.
 const NO_REACTIONS_KEY: &str = "seesaw.no-reactions";
@@ -35,16 +42,36 @@ pub(crate) fn choose_language(language: &'static Language, done: impl FnOnce() +
     set_language(language, Box::new(done));
 }
 
-/// Whether the page plays sounds; it does not until the person turns them on.
+/// Whether the page plays sounds. A big screen does until they are turned off, and another page once they are
+/// turned on.
 #[must_use]
 pub(crate) fn wants_sounds() -> bool {
+    if address::is_display() {
+        return Memory::Person.load(QUIET_DISPLAY_KEY).is_none();
+    }
     Memory::Person.load(SOUNDS_KEY).is_some()
+}
+
+/// Whether sounds are still to be offered: the person has neither chosen, nor begun a match after the offer.
+#[must_use]
+pub(crate) fn is_sound_offer_due() -> bool {
+    !wants_sounds() && Memory::Person.load(SOUNDS_OFFERED_KEY).is_none()
+}
+
+/// Notes that sounds were offered.
+pub(crate) fn close_sound_offer() {
+    mark(SOUNDS_OFFERED_KEY, true);
 }
 
 /// Turns sounds on or off, on later visits too. To be called within a gesture, as
 /// [`sound::unlock`] is.
 pub(crate) fn choose_sounds(wanted: bool) {
-    mark(SOUNDS_KEY, wanted);
+    if address::is_display() {
+        mark(QUIET_DISPLAY_KEY, !wanted);
+    } else {
+        mark(SOUNDS_KEY, wanted);
+        close_sound_offer();
+    }
     unlock_sounds();
 }
 

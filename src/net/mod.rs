@@ -22,7 +22,7 @@ use protocol::peer::Channel;
 pub(crate) use ice::{wants_relay, warm_up};
 use link::{ClosingLink, Connection, Link};
 pub(crate) use offer::prepare as prepare_offer;
-use socket::Socket;
+pub(crate) use socket::Socket;
 use table::Table;
 
 /// The function that takes each [`Input`] of the network, as it happens.
@@ -33,7 +33,7 @@ pub type FrameSink = Rc<dyn Fn(SocketId, Vec<u8>)>;
 
 /// Opens the socket that a session is going to ask for, with this address and token.
 pub(crate) fn preconnect(address: Address, token: &str) {
-    if let Ok(url) = socket::url(address, token) {
+    if let Ok(url) = socket::url(&address.to_peer_id(), token) {
         preconnection::open(&url);
     }
 }
@@ -73,7 +73,8 @@ impl Network {
     pub fn carry_out(&mut self, command: Command) {
         match command {
             Command::OpenSocket { socket: id, address, token } => {
-                match Socket::open(id, address, &token, &self.sink, &self.frames) {
+                let (sink, frames) = (Rc::clone(&self.sink), Rc::clone(&self.frames));
+                match Socket::open(id, &address.to_peer_id(), &token, sink, frames) {
                     Ok(socket) => self.sockets.insert(id, socket),
                     Err(_) => (self.sink)(Input::SocketClosed { socket: id }),
                 }

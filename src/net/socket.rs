@@ -6,7 +6,6 @@ use std::rc::Rc;
 use game::{Input, SocketId};
 use gloo::events::EventListener;
 use js_sys::{ArrayBuffer, Uint8Array};
-use protocol::id::Address;
 use protocol::limits::{QUEUED_SIGNALS, SIGNAL_BYTES, SIGNAL_LEASE};
 use protocol::peer::Channel;
 use protocol::relay::{self, FRAME_BYTES};
@@ -23,7 +22,7 @@ use crate::browser::{meta, window};
 const META: &str = "seesaw-signalling";
 
 /// A socket that is open or being opened. Dropping it closes it, and nothing more is reported.
-pub(super) struct Socket {
+pub(crate) struct Socket {
     shared: Rc<Shared>,
     _listeners: [EventListener; 4],
 }
@@ -39,20 +38,19 @@ struct Shared {
 
 impl Socket {
     /// Starts to open a socket, or takes over the one that was opened ahead.
-    pub(super) fn open(
+    pub(crate) fn open(
         id: SocketId,
-        address: Address,
+        peer_id: &str,
         token: &str,
-        sink: &Sink,
-        frames: &FrameSink,
+        sink: Sink,
+        frames: FrameSink,
     ) -> Result<Self, JsValue> {
-        let url = url(address, token)?;
+        let url = url(peer_id, token)?;
         let (socket, answer) = match preconnection::take(&url) {
             Some(opened) => opened,
             None => (WebSocket::new(&url)?, None),
         };
         socket.set_binary_type(BinaryType::Arraybuffer);
-        let (sink, frames) = (Rc::clone(sink), Rc::clone(frames));
         let shared = Rc::new(Shared { id, sink, frames, socket, waiting: RefCell::default() });
         let on = |kind, handle: fn(&Shared, &JsValue)| {
             let shared = Rc::clone(&shared);
@@ -73,7 +71,7 @@ impl Socket {
     }
 
     /// Sends a message, at once or as soon as the socket is open.
-    pub(super) fn send(&self, envelope: &Envelope<Payload>) {
+    pub(crate) fn send(&self, envelope: &Envelope<Payload>) {
         let text = json::encode(envelope);
         if self.shared.socket.ready_state() != WebSocket::CONNECTING {
             // It throws only before the socket is open, and does nothing after it was closed.
@@ -153,13 +151,12 @@ impl Shared {
 }
 
 /// The address of a new socket, by the protocol of `PeerServer`.
-pub(super) fn url(address: Address, token: &str) -> Result<String, JsValue> {
+pub(super) fn url(id: &str, token: &str) -> Result<String, JsValue> {
     let server = meta(META).unwrap_or_default();
     let server = Url::new_with_base(&server, &window().location().href()?)?.href();
     // `http` and `https` become `ws` and `wss`, as WebSocket itself does it in newer browsers.
     let (scheme, rest) = server.strip_prefix("http").map_or(("", &*server), |rest| ("ws", rest));
     let token = js_sys::encode_uri_component(token);
-    let id = address.to_peer_id();
     // A server that knows neither leases nor the relay ignores both.
     let (lease, relay) = (SIGNAL_LEASE.as_secs(), relay::PARAMETER);
     Ok(format!("{scheme}{rest}&id={id}&token={token}&lease={lease}&{relay}=1"))

@@ -6,91 +6,83 @@ use yew::prelude::*;
 use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::{
-    ScoreRow, element, frame, heading, nodes, paddles, seesaw, status, text_in, timer, with_role,
+    Rider, clock, dots, frame, heading, light, paddles, pot, race, sand, seesaw,
 };
 use crate::text::{self, words};
-use crate::view_model::{self, Balance, Emphasis, Page, PlayerRow};
+use crate::view_model::{self, Balance, Emphasis, Page, Race};
 
-/// From this number of players on the rows are closer together: a laptop's window has no room for
-/// more ordinary ones.
-const CROWD: usize = 12;
-
-/// The clock, the seesaw, all players' counts and the paddles. `on_press` takes the direction of the paddle
+/// The clock, the race, this player's seesaw and the paddles. `on_press` takes the direction of the paddle
 /// that was touched, and the time stamp of the event in milliseconds.
 pub fn round(
     snapshot: &Snapshot,
     emphasis: Emphasis,
     on_press: &Callback<(Direction, f64)>,
 ) -> Html {
-    let me = snapshot.player(snapshot.me);
-    let plays = me.is_some_and(|me| me.plays);
-    let team = text::team(me.and_then(|me| me.team));
+    let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let is_blind = view_model::is_blind(snapshot);
-    let mut round = text::round_of(snapshot.round, snapshot.settings.rounds());
-    if let Some(team) = team {
-        round = round + " · " + team;
-    }
-    let mut content = vec![
-        heading(round),
-        trouble(snapshot),
-        board(snapshot, plays, is_blind, emphasis),
-        seesaw(&Balance::of(snapshot)),
-        scores(snapshot),
-        commentary(snapshot, plays),
-    ];
-    if plays {
-        content.push(paddles(on_press));
-        // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
-        content = vec![with_role("application", "div", "", content)];
-    }
+    let own = me.filter(|_| !is_blind).map(|me| {
+        let class = if emphasis.is_enlarged { "enlarged" } else { "" };
+        html! { <>{ words().score() }<strong ~className={class}>{ me.balanced }</strong></> }
+    });
+    let rider = me.map(|me| Rider {
+        colour: me.colour,
+        mood: emphasis.race.mood(me, snapshot),
+        presses: me.positive.saturating_add(me.negative),
+    });
+    // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
+    let content = html! {
+        <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")}>
+            { title(snapshot, me.and_then(|me| text::team(me.team))) }
+            { trouble(snapshot) }
+            <div class="board">
+                <p class="own" style={format!("--glow: {}", emphasis.glow)}>{ own }</p>
+                { clock(snapshot) }
+                { stake(snapshot) }
+            </div>
+            { sand(snapshot) }
+            { stage(snapshot, emphasis.race) }
+            <div class="play" data-swapped={view_model::is_swapped(snapshot).then_some("")}>
+                { light(snapshot) }
+                { seesaw(&Balance::of(snapshot), rider) }
+            </div>
+            { commentary(snapshot, me.is_some(), emphasis.penalty) }
+            { me.map(|_| paddles(on_press)) }
+        </div>
+    };
     frame(Page::of(snapshot), content)
 }
 
-/// The player's own score, the clock and the pot.
-fn board(snapshot: &Snapshot, plays: bool, is_blind: bool, emphasis: Emphasis) -> Html {
-    let Emphasis { glow, is_enlarged } = emphasis;
-    let own = snapshot.player(snapshot.me).filter(|_| plays && !is_blind).map(|me| {
-        let count =
-            text_in("strong", if is_enlarged { "enlarged" } else { "" }, me.balanced.to_string());
-        nodes(vec![words().score().into(), count])
-    });
-    let pot = vec![words().pot().into(), text_in("strong", "", snapshot.pot.to_string())];
-    // Between teams, the pot decides nothing.
-    let pot = if is_blind || snapshot.teams.is_some() { Vec::new() } else { pot };
-    let own = html! { <p class="own" style={format!("--glow: {glow}")}>{ own }</p> };
-    element("div", "board", vec![own, clock(snapshot), element("p", "pot", pot)])
+/// The heading with the number of the round, and this player's team.
+pub(super) fn title(snapshot: &Snapshot, team: Option<&str>) -> Html {
+    let mut round = text::round_of(snapshot.round, snapshot.settings.rounds());
+    round.extend(team.into_iter().flat_map(|team| [" · ", team]));
+    html! { <div class="title">{ heading(round) }{ dots(snapshot) }</div> }
 }
 
-pub(super) fn clock(snapshot: &Snapshot) -> Html {
-    match snapshot.phase {
-        Phase::Countdown { left } => timer(words().countdown(), view_model::count(left), None),
-        Phase::Playing { left } => {
-            let remaining = view_model::remaining_permille(left, snapshot.round_length());
-            timer(words().time_left(), view_model::seconds(left), Some(remaining))
-        }
-        _ => status("waiting timer", words().counting()),
-    }
+/// The pot, unless it is hidden or, between teams, decides nothing.
+pub(super) fn stake(snapshot: &Snapshot) -> Option<Html> {
+    (!view_model::is_blind(snapshot) && snapshot.teams.is_none()).then(|| pot(snapshot))
 }
 
-/// The players' scores, or that a blind finish hides them.
-pub(super) fn scores(snapshot: &Snapshot) -> Html {
-    if view_model::is_blind(snapshot) {
-        return status("scores waiting", words().scores_are_hidden());
-    }
-    let scale = view_model::bar_scale(snapshot);
-    let rows = snapshot.players.len();
-    // The list follows the row of a player who plays.
-    let mine = snapshot.players.iter().position(|player| player.id == snapshot.me && player.plays);
-    let shown = mine.map_or(0..rows, |mine| view_model::rows_around(mine, rows));
-    let row = |(row, player)| {
-        let PlayerRow { id, .. } = player;
-        html! { <ScoreRow key={id.to_bits()} {player} {row} {scale} /> }
-    };
-    let content =
-        nodes(view_model::in_steady_order(snapshot, &shown).into_iter().map(row).collect());
-    let style = format!("--rows: {rows}; --mine: {}", mine.unwrap_or_default());
+/// The race, or the curtain of a blind finish. In the countdown, the rule of a special round lies over it.
+pub(super) fn stage(snapshot: &Snapshot, so_far: Race) -> Html {
+    let is_countdown = matches!(snapshot.phase, Phase::Countdown { .. });
+    // A page that has followed no race deals the lanes now.
+    let so_far = if so_far == Race::default() { so_far.after(None, snapshot) } else { so_far };
     html! {
-        <ul class="scores" aria-label={words().scores()} {style} data-follows={mine.map(|_| "")}
-            data-crowd={(rows >= CROWD).then_some("")} tabindex="0">{ content }</ul>
+        <div class="stage">
+            if view_model::is_blind(snapshot) {
+                <p class="curtain" role="status">{ words().scores_are_hidden() }</p>
+            } else {
+                { race(snapshot, so_far) }
+            }
+            if let Some((name, rule)) = text::special(snapshot).filter(|_| is_countdown) {
+                <div class="announcement">
+                    <h2>{ name }</h2>
+                    <p>{ rule }</p>
+                    <p class="late">{ text::late_start(snapshot) }</p>
+                </div>
+            }
+        </div>
     }
 }

@@ -1,121 +1,134 @@
-//! A game on a big screen, to be read from across the room. It has no controls. The link to the game is
-//! always there, so that whoever comes in can play.
+//! A game on a big screen, to be read from across the room. It has no controls. The way into the game is always
+//! there, so that whoever comes in can play.
 
-use game::{Phase, PlayerSnapshot, Snapshot};
+use game::{Phase, Snapshot};
 use protocol::id::PlayerId;
 use yew::prelude::*;
 
-use super::players::toy;
-use super::round::{clock, scores};
+use super::round::{stage, stake, title};
 use crate::components::{
-    SharedLink, awards, columns_of_result, element, floating, heading, keycaps, nodes, qr_code,
-    seesaw, standings, steps, text_in,
+    SharedLink, awards, clock, confetti, crowd, dots, heading, join_code, keycaps, light, of_room,
+    pouring, qr_code, ranking, sand, steps,
 };
 use crate::text::{self, words};
-use crate::view_model::{self, Balance, Page};
+use crate::view_model::{self, Page, Race};
+
+/// The awards beside the podium.
+const AWARDS: usize = 4;
 
 /// The page of a display, for each page that players see.
-pub(crate) fn tv(snapshot: &Snapshot, link: &SharedLink) -> Html {
-    let mut content = match &snapshot.phase {
-        Phase::Unknown | Phase::Lobby => lobby(snapshot),
-        Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => race(snapshot),
-        Phase::Result { winners, last } => result(snapshot, winners, *last),
+pub(crate) fn tv(snapshot: &Snapshot, race: Race, link: &SharedLink) -> Html {
+    let content = match &snapshot.phase {
+        Phase::Unknown | Phase::Lobby => lobby(snapshot, link),
+        Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
+            round(snapshot, race)
+        }
+        Phase::Result { winners, .. } => result(snapshot, winners),
         Phase::Podium { winners } => podium(snapshot, winners),
     };
-    content.push(way_in(snapshot, link));
+    let page = Page::of(snapshot).heading_of();
+    let line = match page {
+        Page::Playing if view_model::is_swapped(snapshot) => words().sides_swapped().into(),
+        Page::Playing => String::new(),
+        _ => text::waiting_in_pause(snapshot),
+    };
     html! {
-        <main class="tv" data-shows={Page::of(snapshot).heading_of().name()}>{ nodes(content) }</main>
+        <main key={page.name()} class="tv" data-shows={page.name()}>
+            { content }
+            <footer>
+                <p class="waiting">{ line }</p>
+                if page != Page::Lobby && !snapshot.door_closed {
+                    <p class="way-in">{ site(link) }{ " " }{ join_code() }</p>
+                }
+            </footer>
+        </main>
     }
 }
 
-/// The code and the link by which somebody in the room joins, or why there is none.
-fn way_in(snapshot: &Snapshot, link: &SharedLink) -> Html {
-    let hindrance = if snapshot.door_closed {
-        words().door_is_closed()
-    } else if link.local {
-        words().local_hint()
-    } else {
-        ""
-    };
-    if !hindrance.is_empty() {
-        return element("aside", "", vec![text_in("p", "", hindrance)]);
+/// The address of the game's site, without what need not be typed.
+fn site(link: &SharedLink) -> String {
+    let address = link.url.split('#').next().unwrap_or_default();
+    address.split_once("//").map_or(address, |(_, rest)| rest).trim_end_matches('/').into()
+}
+
+fn lobby(snapshot: &Snapshot, link: &SharedLink) -> Html {
+    let (site, url) = (site(link), link.url.clone());
+    // A host of an older version holds no code, and then the link is all there is.
+    let how = of_room(move |room| match room.code {
+        Some(_) => html! { <p class="how">{ text::fill(words().go_and_type(), &[&site]) }</p> },
+        None => html! { <p class="how">{ words().scan() }<small>{ &url }</small></p> },
+    });
+    html! {
+        <>
+            <div class="welcome">
+                <div>
+                    { heading(words().title()) }
+                    if snapshot.door_closed {
+                        <p class="how">{ words().door_is_closed() }</p>
+                    } else {
+                        { how }
+                        { join_code() }
+                    }
+                </div>
+                if link.local {
+                    <p class="hint">{ words().local_hint() }</p>
+                } else if !snapshot.door_closed {
+                    { qr_code(&link.url) }
+                }
+            </div>
+            { crowd(snapshot) }
+            <p class="rule">{ keycaps(words().tagline()) }{ " " }{ text::settings(snapshot.settings) }</p>
+            <p class="hint">{ text::matches_won(snapshot) }</p>
+        </>
     }
-    // The scheme of an address need not be typed.
-    let typed = link.url.split_once('/').map_or("", |(_, rest)| rest.trim_start_matches('/'));
-    let lines = typed.split_inclusive('#').map(|line| text_in("span", "", line.to_owned()));
-    let lines = element("p", "", lines.collect());
-    let scan = text_in("h2", "", words().scan());
-    element("aside", "", vec![scan, qr_code(&link.url), lines])
 }
 
-fn lobby(snapshot: &Snapshot) -> Vec<Html> {
-    vec![
-        heading(words().title()),
-        seesaw(&Balance::of_warm_ups(snapshot)),
-        element("p", "tagline", vec![keycaps(text::main_rule(snapshot.settings))]),
-        present(snapshot),
-        text_in("p", "place", text::matches_won(snapshot)),
-        waiting(snapshot),
-    ]
+fn round(snapshot: &Snapshot, race: Race) -> Html {
+    html! {
+        <>
+            <div class="board">{ title(snapshot, None) }{ clock(snapshot) }{ stake(snapshot) }{ light(snapshot) }</div>
+            { sand(snapshot) }
+            { stage(snapshot, race) }
+        </>
+    }
 }
 
-/// The players, whose symbols move with their warm-up, and their reactions.
-fn present(snapshot: &Snapshot) -> Html {
-    let player = |player: &PlayerSnapshot| {
-        let name = AttrValue::from(player.name.as_str().to_owned());
-        html! {
-            <li key={player.id.to_bits()} data-player-name={name.clone()}
-                data-ready={player.ready.then_some("")}>
-                { toy(player) }{ name }{ text::team(player.team).map(|team| text_in("span", "tag", team)) }
-                { floating(player.id) }
-            </li>
+fn result(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
+    let list = match view_model::by_points(snapshot) {
+        Some(rows) => {
+            let name = text::fill_in(words().points_after(), &[], &[snapshot.round.into()]);
+            ranking(snapshot, &name, &rows, |player| player.points)
         }
+        None => ranking(snapshot, words().score(), &view_model::ranking(snapshot), |player| {
+            player.balanced
+        }),
     };
-    let players = nodes(snapshot.players.iter().map(player).collect());
-    html! { <ul class="present" aria-label={words().players()}>{ players }</ul> }
-}
-
-/// The seesaw of everybody's presses, and who leads.
-fn race(snapshot: &Snapshot) -> Vec<Html> {
-    let line = match snapshot.phase {
-        Phase::Countdown { .. } => text::main_rule(snapshot.settings).into(),
-        _ if view_model::is_swapped(snapshot) => words().sides_swapped().into(),
-        _ if view_model::is_blind(snapshot) => String::new(),
-        _ if snapshot.teams.is_none() => format!("{} {}", words().pot(), snapshot.pot),
-        _ => text::team_scores(snapshot),
+    let why = match snapshot.teams {
+        Some(_) => text::team_scores(snapshot) + &text::remarks(snapshot),
+        None => text::why(snapshot, winners),
     };
-    vec![
-        heading(text::round_of(snapshot.round, snapshot.settings.rounds())),
-        clock(snapshot),
-        seesaw(&Balance::of(snapshot)),
-        text_in("p", "place", line),
-        scores(snapshot),
-    ]
+    html! {
+        <>
+            <div class="title">
+                { heading(text::round_won(&text::winners(snapshot, winners), snapshot.round)) }
+                { dots(snapshot) }
+            </div>
+            { pouring(snapshot, winners) }
+            <div class="verdict"><p class="why">{ why }</p><p class="late">{ text::late_start(snapshot) }</p></div>
+            { list }
+            { confetti(snapshot, winners) }
+        </>
+    }
 }
 
-fn result(snapshot: &Snapshot, winners: &[PlayerId], last: bool) -> Vec<Html> {
-    let columns = columns_of_result(snapshot, last);
-    vec![
-        heading(text::round_won(&text::winners(snapshot, winners), snapshot.round)),
-        text_in("p", "place", text::team_scores(snapshot)),
-        text_in("p", "why", text::why(snapshot, winners)),
-        text_in("p", "place", text::so_far(snapshot)),
-        standings(words().results(), columns, snapshot),
-        waiting(snapshot),
-    ]
-}
-
-fn podium(snapshot: &Snapshot, winners: &[PlayerId]) -> Vec<Html> {
-    vec![
-        heading(text::match_won(&text::winners(snapshot, winners))),
-        steps(snapshot),
-        awards(snapshot),
-        present(snapshot),
-        text_in("p", "place", text::matches_won(snapshot)),
-        waiting(snapshot),
-    ]
-}
-
-fn waiting(snapshot: &Snapshot) -> Html {
-    text_in("p", "waiting", text::waiting_in_pause(snapshot))
+fn podium(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
+    html! {
+        <>
+            <div class="title">{ heading(text::match_won(&text::winners(snapshot, winners))) }</div>
+            { steps(snapshot) }
+            <div class="verdict"><p class="why">{ text::matches_won(snapshot) }</p></div>
+            <div class="honours">{ awards(snapshot, AWARDS) }</div>
+            { confetti(snapshot, winners) }
+        </>
+    }
 }

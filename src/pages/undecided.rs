@@ -3,17 +3,13 @@
 use game::{Control, Phase, Snapshot};
 use yew::prelude::*;
 
-use super::parts::{course_of, end_match, go_on_below, trouble, ways_out};
-use crate::components::{Column, control_button, element, frame, heading, standings, text_in};
+use super::parts::{end_match, main_action, trouble, waiting};
+use crate::components::{Column, control_button, frame, heading, standings};
 use crate::text::words;
 use crate::view_model::{self, Page};
 
-/// The counts that this page knows, and the ways on. `reactions` is the switch for these.
-pub(crate) fn undecided(
-    snapshot: &Snapshot,
-    reactions: Html,
-    on_control: &Callback<Control>,
-) -> Html {
+/// The counts that this page knows, and the ways on.
+pub(crate) fn undecided(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
     let problem = words().undecided();
     let has_rival = view_model::waited_for(snapshot).count() > 1;
     let (columns, next): (&[_], _) = match snapshot.phase {
@@ -28,20 +24,19 @@ pub(crate) fn undecided(
     let gives_up = snapshot.is_host() && !view_model::is_cut_off(snapshot) && next.is_none();
     let give_up = gives_up.then(|| match snapshot.phase {
         Phase::Result { .. } => end_match(on_control),
-        _ => control_button("quiet", words().lobby(), Control::ToLobby, on_control),
+        _ => control_button("", words().lobby(), Control::ToLobby, on_control),
     });
-    let headline = vec![
-        heading(problem.heading),
-        text_in("p", "why", problem.sentence),
-        trouble(snapshot),
-        give_up.unwrap_or_default(),
-    ];
-    let content = vec![
-        element("div", "headline", headline),
-        go_on_below(String::new(), snapshot, next, on_control),
-        course_of(snapshot, vec![standings(words().results(), columns, snapshot)], None),
-        element("div", "on", vec![ways_out(snapshot, reactions, on_control)]),
-    ];
+    let content = html! {
+        <div class="undecided">
+            <div class="title">{ heading(problem.heading) }</div>
+            <p class="why">{ problem.sentence }</p>
+            { trouble(snapshot) }
+            { standings(words().results(), columns, snapshot) }
+            { main_action(snapshot, next, on_control) }
+            { waiting(snapshot) }
+            { give_up }
+        </div>
+    };
     frame(Page::of(snapshot), content)
 }
 
@@ -50,9 +45,11 @@ pub(crate) fn undecided_on_tv(snapshot: &Snapshot) -> Html {
     let problem = words().undecided();
     html! {
         <main class="tv" data-shows={Page::Result.name()}>
-            { heading(problem.heading) }
-            <p class="why">{ problem.sentence }</p>
-            { standings(words().results(), &[Column::Balanced], snapshot) }
+            <div class="undecided">
+                { heading(problem.heading) }
+                <p class="why">{ problem.sentence }</p>
+                { standings(words().results(), &[Column::Balanced], snapshot) }
+            </div>
         </main>
     }
 }

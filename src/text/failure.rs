@@ -1,6 +1,7 @@
 //! Texts about failures, each with the ways out that the page offers.
 
 use game::{Connection, Ending};
+use transport::door::Answer;
 
 use super::catalogue::Problem;
 use super::words;
@@ -15,6 +16,8 @@ pub(crate) enum Remedy {
     Reload,
     /// Start a new game.
     StartNew,
+    /// Go back to the field for a code.
+    OtherCode,
     /// Practise against bots, which needs neither server nor network. It is a link.
     Practise,
 }
@@ -27,6 +30,7 @@ impl Remedy {
             Self::TryAgain => words().try_again(),
             Self::Reload => words().reload(),
             Self::StartNew => words().start_a_new_game(),
+            Self::OtherCode => words().other_code(),
             Self::Practise => words().practise(),
         }
     }
@@ -64,6 +68,19 @@ pub(crate) fn unreadable_challenge() -> Failure {
         problem: words().unreadable_challenge(),
         remedies: &[Remedy::Practise, Remedy::StartNew],
     }
+}
+
+/// The failure of a knock, if that is its answer.
+#[must_use]
+pub(crate) fn failure_of_knock(answer: Answer, is_online: bool) -> Option<Failure> {
+    let problem = match answer {
+        Answer::NotYet | Answer::Heard | Answer::Admitted(_) => return None,
+        Answer::Unreachable => return Some(failure(Ending::ServerUnreachable, is_online)),
+        Answer::Unknown => words().unknown_code(),
+        Answer::Refused => words().not_let_in(),
+        Answer::TooManyGuesses => words().too_many_codes(),
+    };
+    Some(Failure { problem, remedies: &[Remedy::OtherCode, Remedy::TryAgain] })
 }
 
 /// The failure of a snapshot. While the host is absent, the page goes on looking for it.

@@ -6,26 +6,34 @@
 mod catalogue;
 mod failure;
 mod language;
+mod name;
 mod pause;
 mod place;
 mod result;
+mod show;
 mod statistics;
 mod words;
 
-use game::{Connection, Event, Phase, PlayerSnapshot, Snapshot};
+use game::party::Light;
+use game::{Connection, Event, Phase, PlayerSnapshot, RefusalReason, Snapshot};
 use protocol::name::Name;
 
 use crate::view_model::News;
 
 pub(crate) use failure::{
-    Failure, Remedy, failure, failure_of, no_web_rtc, not_loaded, unreadable_challenge, wrong_link,
+    Failure, Remedy, failure, failure_of, failure_of_knock, no_web_rtc, not_loaded,
+    unreadable_challenge, wrong_link,
 };
 pub(crate) use language::{
     Language, current_language, language_of_tag, languages, offer, use_language, words,
 };
-pub(crate) use pause::{main_rule, rules_in_short, settings, twist_rule, waiting_in_pause};
-pub(crate) use place::{Step, matches_won, own_place, so_far, steps, team, team_scores, winners};
+pub(crate) use name::{isolated, name};
+pub(crate) use pause::{settings, twist_rule, waiting_in_pause};
+pub(crate) use place::{
+    Step, matches_won, own_place, own_standing, so_far, steps, team, team_scores, winners,
+};
 pub(crate) use result::{challenged, decimal, in_words, new_best, remarks, to_share, why};
+pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use statistics::statistics;
 
 /// Puts values into a text: the first for `{0}`, the second for `{1}`. Braces in the
@@ -88,7 +96,7 @@ pub(crate) fn round_of(round: u8, rounds: u8) -> String {
 
 /// The heading that names the winners of a round.
 #[must_use]
-pub(crate) fn round_won(names: &[&str], round: u8) -> String {
+pub(crate) fn round_won(names: &[impl AsRef<str>], round: u8) -> String {
     let template = match names {
         [] => return fill_in(words().nobody_scores(), &[], &[round.into()]),
         [_] => words().one_wins_round(),
@@ -99,10 +107,10 @@ pub(crate) fn round_won(names: &[&str], round: u8) -> String {
 
 /// The heading that names the winners of the match.
 #[must_use]
-pub(crate) fn match_won(names: &[&str]) -> String {
+pub(crate) fn match_won(names: &[impl AsRef<str>]) -> String {
     match names {
         [] => words().nobody_wins_match().into(),
-        [one] => fill(words().one_wins_match(), &[one]),
+        [one] => fill(words().one_wins_match(), &[one.as_ref()]),
         several => fill(words().several_win_match(), &[&listing(several)]),
     }
 }
@@ -139,17 +147,22 @@ pub(crate) fn event(event: &Event, snapshot: &Snapshot) -> Option<String> {
         Event::Left { name } => (words().left_the_game(), name),
         Event::Removed { name, by: None } => (words().removed(), name),
         Event::Removed { name, by: Some(by) } => {
-            return Some(fill(words().removed_by(), &[name.as_str(), by.as_str()]));
+            return Some(fill(words().removed_by(), &[&isolated(name), &isolated(by)]));
         }
         Event::HostChanged { host } if *host == snapshot.me => {
             return Some(words().you_host().into());
         }
-        Event::HostChanged { host } => (words().hosts(), &snapshot.player(*host)?.name),
+        Event::HostChanged { host } => {
+            return Some(fill(words().hosts(), &[&name(snapshot, snapshot.player(*host)?)]));
+        }
         Event::StartedOver => return Some(words().started_over().into()),
         Event::Crowded => return Some(words().crowded().into()),
+        Event::Refused { reason: RefusalReason::Outdated, .. } => {
+            return Some(words().outdated().into());
+        }
         Event::Reacted { .. } | Event::Refused { .. } => return None,
     };
-    Some(fill(template, &[name.as_str()]))
+    Some(fill(template, &[&isolated(name)]))
 }
 
 /// The sentence that a screen reader says about news of the game.
@@ -157,7 +170,9 @@ pub(crate) fn event(event: &Event, snapshot: &Snapshot) -> Option<String> {
 pub(crate) fn news(news: News, snapshot: &Snapshot) -> String {
     match news {
         News::Count(count) => count.to_string(),
-        News::Go => words().go().into(),
+        News::Go | News::Light(Light::Green) => words().go().into(),
+        // Speech takes as long as the warning lasts.
+        News::Light(Light::Amber | Light::Red) => words().stop().into(),
         News::SoonOver => words().soon_over().into(),
         News::SidesSwapped => words().sides_swapped().into(),
         News::TimeUp => words().time_up().into(),
@@ -192,13 +207,13 @@ fn outcome(snapshot: &Snapshot) -> String {
 const MOST_LISTED: usize = 4;
 
 /// Names as a list in a sentence.
-fn listing(names: &[&str]) -> String {
+fn listing(names: &[impl AsRef<str>]) -> String {
     let told = if names.len() > MOST_LISTED { MOST_LISTED - 1 } else { names.len() };
     let mut listed = String::new();
     for (at, name) in names[..told].iter().enumerate() {
         let between = if at + 1 == names.len() { words().and() } else { ", " };
         listed += if at == 0 { "" } else { between };
-        listed += name;
+        listed += name.as_ref();
     }
     if told < names.len() {
         listed += &fill_in(words().and_others(), &[], &[(names.len() - told) as u64]);
@@ -224,11 +239,11 @@ mod tests {
 
     #[test]
     fn any_number_of_winners_is_named() {
-        assert_eq!(round_won(&[], 1), "Nobody scores in round 1");
+        assert_eq!(round_won(&[""; 0], 1), "Nobody scores in round 1");
         assert_eq!(round_won(&["Ana"], 1), "Ana wins round 1");
         assert_eq!(round_won(&["Ana", "Ben"], 2), "Ana and Ben win round 2");
         assert_eq!(match_won(&["Ana", "Ben", "Cid"]), "Ana, Ben and Cid win the match");
-        assert_eq!(match_won(&[]), "Nobody wins the match");
+        assert_eq!(match_won(&[""; 0]), "Nobody wins the match");
         load_and_use("es");
         assert_eq!(match_won(&["Ana", "Ben", "Cid"]), "Ana, Ben y Cid ganan la partida");
     }

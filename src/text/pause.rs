@@ -11,13 +11,6 @@ use crate::view_model;
 /// A pause names the players that it waits for, if there are no more than these.
 const FEW: usize = 2;
 
-/// The rule that makes a match special: that of its twist, or of teams. Without either, how to play.
-#[must_use]
-pub(crate) fn main_rule(settings: Settings) -> &'static str {
-    let teams = settings.teams().then(|| words().team_rule());
-    twist_rule(settings).or(teams).unwrap_or(words().tagline())
-}
-
 /// Says how long a pause lasts, for which players it waits, or both.
 #[must_use]
 pub(crate) fn waiting_in_pause(snapshot: &Snapshot) -> String {
@@ -40,7 +33,8 @@ pub(crate) fn waiting_in_pause(snapshot: &Snapshot) -> String {
             words().waiting_for_you().into()
         }
         None if ready > 0 && (1..=FEW).contains(&missing.len()) => {
-            let names: Vec<_> = missing.iter().map(|player| player.name.as_str()).collect();
+            let names: Vec<_> =
+                missing.iter().map(|player| super::name(snapshot, player)).collect();
             fill(words().waiting_for(), &[&listing(&names)])
         }
         None => how_many(),
@@ -64,6 +58,9 @@ pub(crate) fn settings(settings: Settings) -> String {
         if settings.rounds() == 1 { words().one_round() } else { words().several_rounds() };
     let numbers = [settings.rounds(), settings.round_secs()].map(u64::from);
     let mut text = fill_in(rounds, &[], &numbers) + ".";
+    if settings.party() {
+        text = format!("{}: {text}", words().party());
+    }
     if settings.teams() {
         text = text + " " + words().two_teams() + ".";
     }
@@ -71,15 +68,6 @@ pub(crate) fn settings(settings: Settings) -> String {
         text = text + " " + rule;
     }
     text
-}
-
-/// The rules of a match in three lines, and that of its twist.
-#[must_use]
-pub(crate) fn rules_in_short(settings: Settings) -> Vec<&'static str> {
-    let mut rules = words().in_short().to_vec();
-    rules.push(if settings.teams() { words().team_rule() } else { words().rules()[2] });
-    rules.extend(twist_rule(settings));
-    rules
 }
 
 /// The rule of a match's twist, if it has one.
@@ -129,13 +117,5 @@ mod tests {
             "{}",
             settings(other)
         );
-    }
-
-    #[test]
-    fn between_teams_the_rules_say_which_team_wins() {
-        let usual = Settings::default();
-        let last = |settings| rules_in_short(settings)[2];
-        assert!(last(usual).ends_with("the most points win."), "{}", last(usual));
-        assert_eq!(last(usual.with_teams(true)), "The team with the better average score wins.");
     }
 }

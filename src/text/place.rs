@@ -4,7 +4,7 @@ use game::{Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use protocol::delta::{Colour, Team};
 use protocol::id::PlayerId;
 
-use super::{decimal, fill, fill_in, listing, words};
+use super::{decimal, fill, fill_in, listing, name, words};
 use crate::view_model::{self, Gap, Place};
 
 /// How many players of a team are shown on its step.
@@ -14,8 +14,9 @@ const BEST: usize = 3;
 /// nobody has won any.
 #[must_use]
 pub(crate) fn matches_won(snapshot: &Snapshot) -> String {
-    let winner =
-        |&(player, wins): &(PlayerId, u8)| Some(with_number(snapshot.player(player)?, wins.into()));
+    let winner = |&(player, wins): &(PlayerId, u8)| {
+        Some(with_number(snapshot, snapshot.player(player)?, wins.into()))
+    };
     let winners = snapshot.wins.iter().filter(|_| snapshot.match_no > 1).filter_map(winner);
     naming(words().matches_won(), &winners.collect::<Vec<_>>())
 }
@@ -34,12 +35,12 @@ pub(crate) fn so_far(snapshot: &Snapshot) -> String {
     }
     let most = snapshot.players.iter().map(|player| player.points).max().filter(|&most| most > 0);
     let leaders = snapshot.players.iter().filter(|player| Some(player.points) == most);
-    let leaders = leaders.map(|player| with_number(player, player.points));
+    let leaders = leaders.map(|player| with_number(snapshot, player, player.points));
     naming(words().so_far(), &leaders.collect::<Vec<_>>())
 }
 
-fn with_number(player: &PlayerSnapshot, number: u64) -> String {
-    fill_in("{0}\u{a0}{1}", &[player.name.as_str()], &[number])
+fn with_number(snapshot: &Snapshot, player: &PlayerSnapshot, number: u64) -> String {
+    fill_in("{0}\u{a0}{1}", &[&name(snapshot, player)], &[number])
 }
 
 /// A sentence that names players. Empty without players.
@@ -47,14 +48,22 @@ fn naming(template: &str, players: &[String]) -> String {
     if players.is_empty() {
         return String::new();
     }
-    let players: Vec<&str> = players.iter().map(String::as_str).collect();
-    fill(template, &[&listing(&players)])
+    fill(template, &[&listing(players)])
 }
 
 /// This player's place, "3rd of 8, 4 behind Ana", or that it has won: "You win the match, 6 ahead of Ben".
 /// Empty if it has none, and for the players of a team that has not won.
 #[must_use]
 pub(crate) fn own_place(snapshot: &Snapshot) -> String {
+    match own_standing(snapshot) {
+        [place, rival] if rival.is_empty() => place,
+        [place, rival] => format!("{place}, {rival}"),
+    }
+}
+
+/// The two parts of [`own_place`]: the place, and the distance to the nearest rival.
+#[must_use]
+pub(crate) fn own_standing(snapshot: &Snapshot) -> [String; 2] {
     let has_won = match &snapshot.phase {
         Phase::Result { winners, .. } | Phase::Podium { winners } => {
             view_model::has_won(snapshot, winners, snapshot.me)
@@ -63,24 +72,29 @@ pub(crate) fn own_place(snapshot: &Snapshot) -> String {
     };
     let is_over = usize::from(matches!(snapshot.phase, Phase::Podium { .. }));
     if snapshot.teams.is_some() {
-        return if has_won { words().your_team_wins()[is_over].into() } else { String::new() };
+        return [
+            if has_won { words().your_team_wins()[is_over] } else { "" }.into(),
+            String::new(),
+        ];
     }
     let Some(Place { rank, of, rival }) = view_model::own_place(snapshot) else {
-        return String::new();
+        return Default::default();
     };
     let place = match has_won {
         true => words().you_win()[is_over].into(),
         false => fill_in(words().place_of(), &[&ordinal(rank)], &[of]),
     };
-    let Some(rival) = rival else { return place };
-    let (template, by) = match rival.gap {
-        // Equal scores whose order other counts decide.
-        Gap::Ahead(0) | Gap::Behind(0) => return place,
-        Gap::Ahead(by) => (words().place_ahead(), by),
-        Gap::Behind(by) => (words().place_behind(), by),
-        Gap::Level => (words().place_level(), 0),
-    };
-    fill_in(template, &[&place, rival.name], &[by])
+    let distance = rival.and_then(|rival| {
+        let (template, by) = match rival.gap {
+            // Equal scores whose order other counts decide.
+            Gap::Ahead(0) | Gap::Behind(0) => return None,
+            Gap::Ahead(by) => (words().ahead_of(), by),
+            Gap::Behind(by) => (words().behind(), by),
+            Gap::Level => (words().level_with(), 0),
+        };
+        Some(fill_in(template, &[&name(snapshot, rival.player)], &[by]))
+    });
+    [place, distance.unwrap_or_default()]
 }
 
 /// A place as an ordinal number.
@@ -98,13 +112,15 @@ fn ordinal(place: u32) -> String {
 
 /// The names of those who won: of the players, or of the teams if there are any.
 #[must_use]
-pub(crate) fn winners<'snapshot>(
-    snapshot: &'snapshot Snapshot,
-    winners: &[PlayerId],
-) -> Vec<&'snapshot str> {
-    let Some(teams) = &snapshot.teams else { return view_model::names(snapshot, winners) };
+pub(crate) fn winners(snapshot: &Snapshot, winners: &[PlayerId]) -> Vec<String> {
+    let Some(teams) = &snapshot.teams else { return names(snapshot, winners) };
     let teams = teams.iter().zip(words().teams()).filter(|(team, _)| team.won);
-    teams.map(|(_, name)| *name).collect()
+    teams.map(|(_, &name)| name.into()).collect()
+}
+
+/// The names of these players.
+pub(super) fn names(snapshot: &Snapshot, players: &[PlayerId]) -> Vec<String> {
+    players.iter().filter_map(|&id| Some(name(snapshot, snapshot.player(id)?))).collect()
 }
 
 /// The average score of each team, as a sentence; empty without teams.
@@ -126,11 +142,11 @@ fn averages(snapshot: &Snapshot, per_head: fn(&TeamSnapshot) -> u64) -> String {
 
 /// A step of the podium, on which a player stands, or a team.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Step<'snapshot> {
+pub(crate) struct Step {
     /// The place from 1, which equal ones share.
     pub(crate) place: u32,
-    pub(crate) name: &'snapshot str,
-    /// The player's points, if it has any, or the team's average.
+    pub(crate) name: String,
+    /// The player's [number](view_model::match_score), if it has one, or the team's average.
     pub(crate) score: String,
     /// The colour of the player, or those of the team's best players.
     pub(crate) colours: Vec<Colour>,
@@ -139,9 +155,9 @@ pub(crate) struct Step<'snapshot> {
 /// The steps of the podium. The second one is drawn to the left of the first, so the left team comes
 /// second.
 #[must_use]
-pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step<'_>> {
+pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step> {
     let Some(teams) = snapshot.teams.filter(|teams| teams.iter().any(|team| team.won)) else {
-        return view_model::on_podium(snapshot).map(step_of).collect();
+        return view_model::on_podium(snapshot).map(|player| step_of(snapshot, player)).collect();
     };
     let step = |team: Team| {
         let per_head = teams[team as usize].per_head;
@@ -149,7 +165,7 @@ pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step<'_>> {
         let members = snapshot.players.iter().filter(|it| it.team == Some(team) && it.rank > 0);
         Step {
             place: 1 + u32::from(is_second),
-            name: words().teams()[team as usize],
+            name: words().teams()[team as usize].into(),
             score: decimal(per_head / 100_000),
             colours: members.take(BEST).map(|player| player.colour).collect(),
         }
@@ -157,11 +173,12 @@ pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step<'_>> {
     Vec::from([Team::Right, Team::Left].map(step))
 }
 
-fn step_of(player: &PlayerSnapshot) -> Step<'_> {
+fn step_of(snapshot: &Snapshot, player: &PlayerSnapshot) -> Step {
+    let score = view_model::match_score(snapshot, player);
     Step {
         place: player.rank,
-        name: player.name.as_str(),
-        score: if player.points > 0 { player.points.to_string() } else { String::new() },
+        name: name(snapshot, player),
+        score: if score > 0 { score.to_string() } else { String::new() },
         colours: Vec::from([player.colour]),
     }
 }
@@ -224,7 +241,7 @@ mod tests {
         assert_eq!(so_far(&snapshot), "So far: Ana\u{a0}60 and Ben\u{a0}60");
         let team = |match_per_head| TeamSnapshot { match_per_head, ..TeamSnapshot::default() };
         snapshot.teams = Some([team(28_000_000), team(18_000_000)]);
-        assert_eq!(so_far(&snapshot), "So far: Left team: 28.0 · Right team: 18.0");
+        assert_eq!(so_far(&snapshot), "So far: Team Fox: 28.0 · Team Owl: 18.0");
         snapshot.outcomes.truncate(1);
         assert_eq!(so_far(&snapshot), "", "the result says it");
     }
@@ -236,22 +253,20 @@ mod tests {
         assert_eq!(winners(&snapshot, &ids), ["Ana"]);
         let team = |per_head, won| TeamSnapshot { per_head, won, ..TeamSnapshot::default() };
         snapshot.teams = Some([team(4_550_000, false), team(5_000_000, true)]);
-        assert_eq!(winners(&snapshot, &ids), ["Right team"]);
-        assert_eq!(team_scores(&snapshot), "Left team: 4.5 · Right team: 5.0");
+        assert_eq!(winners(&snapshot, &ids), ["Team Owl"]);
+        assert_eq!(team_scores(&snapshot), "Team Fox: 4.5 · Team Owl: 5.0");
         let steps = steps(&snapshot);
-        let steps: Vec<_> = steps.iter().map(|it| (it.place, it.name, it.score.as_str())).collect();
-        assert_eq!(steps, [(1, "Right team", "5.0"), (2, "Left team", "4.5")]);
+        let steps: Vec<_> =
+            steps.iter().map(|it| (it.place, it.name.as_str(), it.score.as_str())).collect();
+        assert_eq!(steps, [(1, "Team Owl", "5.0"), (2, "Team Fox", "4.5")]);
         snapshot.teams = Some([team(0, false), team(0, false)]);
         assert!(
-            super::steps(&snapshot).iter().all(|step| step.name != "Left team"),
+            super::steps(&snapshot).iter().all(|step| step.name != "Team Fox"),
             "nobody scored"
         );
         snapshot.teams = Some([team(5_000_000, true), team(4_550_000, false)]);
         let shared = crate::text::to_share(&snapshot, &ids);
-        assert!(
-            shared.contains("🥇 \u{2068}Left team\u{2069} 5.0, 🥈 \u{2068}Right team\u{2069} 4.5"),
-            "{shared}"
-        );
+        assert!(shared.contains("🥇 Team Fox 5.0, 🥈 Team Owl 4.5"), "{shared}");
         snapshot.teams = Some([team(4_550_000, false), team(5_000_000, true)]);
         assert_eq!(crate::text::why(&snapshot, &ids), "", "the averages say it");
         snapshot.phase = Phase::Podium { winners: Vec::new() };

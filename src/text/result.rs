@@ -3,9 +3,10 @@
 use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
 
-use super::{Step, fill, fill_in, match_won, steps, words};
+use super::place::names;
+use super::{Step, fill, fill_in, isolated, match_won, name, steps, words};
+use crate::view_model::Best;
 use crate::view_model::chart::Leader;
-use crate::view_model::{self, Best};
 
 /// The medals of the first three places, in the text that is shared.
 const MEDALS: [&str; 3] = ["🥇 ", "🥈 ", "🥉 "];
@@ -26,15 +27,18 @@ pub(crate) fn remarks(snapshot: &Snapshot) -> String {
         remarks.push(' ');
         remarks.push_str(&fill_in(words().late(), &[], &[snapshot.late]));
     }
-    for name in view_model::names(snapshot, &snapshot.contradicted) {
+    for name in names(snapshot, &snapshot.contradicted) {
         remarks.push(' ');
-        remarks.push_str(&fill(words().contradicted(), &[name]));
+        remarks.push_str(&fill(words().contradicted(), &[&name]));
     }
     remarks
 }
 
 fn reason(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     let pot = snapshot.pot;
+    if snapshot.settings.party() {
+        return fill_in(words().pot_is_shared(), &[], &[pot]);
+    }
     let Some(winner) = winners.first().and_then(|&id| snapshot.player(id)) else {
         return fill_in(words().nobody_takes_pot(), &[], &[pot]);
     };
@@ -46,7 +50,7 @@ fn reason(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     let is_level = |player: &&PlayerSnapshot| player.id != winner.id && player.balanced == balanced;
     if let Some(other) = snapshot.players.iter().find(is_level) {
         why.push(' ');
-        why.push_str(&fill(words().as_many(), &[other.name.as_str()]));
+        why.push_str(&fill(words().as_many(), &[&name(snapshot, other)]));
     }
     why
 }
@@ -82,7 +86,7 @@ pub(crate) fn in_words(title: &str, mark: &str, leaders: &[Leader<'_>]) -> Strin
     let mut text = title.to_owned();
     for &Leader { mark: at, player, number } in leaders {
         let at = fill_in(mark, &[], &[at]);
-        text.push_str(&fill_in("; {0}: {1} {2}", &[&at, player.name.as_str()], &[number]));
+        text.push_str(&fill_in("; {0}: {1} {2}", &[&at, &isolated(&player.name)], &[number]));
     }
     text
 }
@@ -101,12 +105,11 @@ pub(crate) fn to_share(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     for Step { place, name, score, .. } in steps {
         let medal = usize::try_from(place).ok().and_then(|place| MEDALS.get(place - 1));
         let separator = if result.is_empty() { "" } else { ", " };
-        let texts = [separator, medal.copied().unwrap_or_default(), name, &score];
-        // The isolates keep a name that is written from right to left beside its medal (UAX #9).
-        result.push_str(fill("{0}{1}\u{2068}{2}\u{2069} {3}", &texts).trim_end());
+        let texts = [separator, medal.copied().unwrap_or_default(), &name, &score];
+        result.push_str(fill("{0}{1}{2} {3}", &texts).trim_end());
     }
     if result.is_empty() {
-        result = match_won(&view_model::names(snapshot, winners));
+        result = match_won(&names(snapshot, winners));
     }
     fill(words().shared_result(), &[&result])
 }
@@ -186,10 +189,7 @@ mod tests {
             (player.points, player.rank) = (points, rank);
         }
         let text = to_share(&snapshot, &[snapshot.players[0].id]);
-        assert_eq!(
-            text,
-            "Seesaw: 🥇 \u{2068}Ana\u{2069} 97, 🥈 \u{2068}Ben\u{2069} 54, 🥈 \u{2068}Cid\u{2069} 54. Beat us:"
-        );
+        assert_eq!(text, "Seesaw: 🥇 Ana 97, 🥈 Ben 54, 🥈 Cid 54. Beat us:");
         for player in &mut snapshot.players {
             player.total_balanced = 0;
         }

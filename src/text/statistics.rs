@@ -70,7 +70,7 @@ fn connection(connection: Connection) -> &'static str {
 
 /// A player's name, or its id if it is not shown.
 fn name(snapshot: &Snapshot, id: PlayerId) -> String {
-    snapshot.player(id).map_or_else(|| id.to_string(), |player| player.name.to_string())
+    snapshot.player(id).map_or_else(|| id.to_string(), |player| super::name(snapshot, player))
 }
 
 /// A time in milliseconds with a tenth.

@@ -23,17 +23,21 @@ catalogue! {
         seesaw: "Seesaw",
         your_name: "Your name",
         name_needed: "Please enter a name with visible characters.",
-        your_colour: "Your colour and symbol",
+        link_is_no_name: "This is a link, and it leads to no game from here. Enter your name.",
+        previous_character: "Previous character",
+        next_character: "Next character",
         /// The symbol of each colour.
         symbols: [
             "Circle", "Triangle", "Square", "Diamond", "Star", "Plus", "Heart", "Wedge", "Hexagon",
             "Moon", "Cross", "Pentagon",
         ],
         start_a_game: "Start a game",
+        code_or_link: "Code or link",
+        no_code: "Enter the six characters that the host sees, or paste the whole link.",
+        other_code: "Enter another code",
         how_to_play: "How to play",
-        /// The last one is also told to a guest, after `in_short`.
         rules: [
-            "Start a game and share its link. Anyone who opens it can play: no account, nothing to install.",
+            "Start a game, and tell your friends its code or send them its link. No account, nothing to install.",
             "You have a few seconds to hit ←\u{a0}and\u{a0}→. Your score is the smaller of your two counts.",
             "Everybody fills the pot. The best score takes it as points, and the most points win.",
         ],
@@ -49,10 +53,17 @@ catalogue! {
         connecting: "Connecting",
         /// Shown while the second part of the app's code is loaded.
         loading_game: "Loading the game…",
-        /// The button that starts a practice.
-        practise: "Practise now",
+        /// The link that starts a practice.
+        practise: "Practise",
+        /// The name of a big screen.
+        tv: "TV",
+        tv_sentence: "This screen shows the game, and everybody plays on a phone.",
         /// The button that shows a new game on this screen, for players who come with their phones.
         start_on_tv: "Start on a TV",
+        tv_has_game: "Has the game begun?",
+        show_the_game: "Show it",
+        /// The key that removes the last character of a code.
+        delete: "Delete",
         try_again: "Try again",
         reload: "Reload",
         /// Said when the server has a newer version of the page.
@@ -63,9 +74,11 @@ catalogue! {
         /// The button that lets these keys count like ← and →.
         extra_keys: "Keys A and D, gamepad",
         statistics: "Statistics",
+        close: "Close",
+        menu: "Menu",
         wrong_link: {
             "This link doesn’t lead to a game",
-            "A part of the link may be missing. Ask for it again, or start a game yourself."
+            "It may be mistyped, or a part of it may be missing. Ask for it again, or start a game yourself."
         },
         /// The second part of the app's code can't be loaded.
         not_loaded: {
@@ -91,21 +104,31 @@ catalogue! {
         world_and_you: "You added {1} of the world’s {0} presses",
         reaching_server: "Reaching the server…",
         finding_host: "Looking for the host…",
+        /// Said to somebody who has knocked.
+        host_decides: "Waiting for the host to let you in…",
         checking_tab: "Looking for your place in the game…",
         lobby: "Lobby",
+        invite: "Invite",
+        /// Above the code on a big screen; 0 is the site’s address.
+        go_and_type: "Go to {0} and type",
+        /// 0 is a name.
+        knocks: "{0} wants to join",
+        let_in: "Let in",
+        not_now: "Not now",
+        let_all_in: "Let in everybody who has the code",
         link_to_this_game: "Link to this game",
         copy_link: "Copy link",
         link_copied: "Link copied",
         selected: "Selected. Copy it with your browser’s Copy command",
         share_link: "Share",
+        /// The button that opens the system’s share sheet.
+        send: "Send…",
         /// The button that shows the game on a big screen.
         show_on_tv: "Show on a TV",
-        /// The name of a big screen, where one is named.
-        display: "TV",
         /// Above the QR code on a big screen.
         scan: "Scan to play",
         qr_code: "QR code of the link",
-        share_sentence: "Anyone who opens this link joins your game.",
+        share_sentence: "Friends type the code on this site, or open the link.",
         local_hint: "This address works on this computer only. To invite others, open the page at the \
             network address that the server prints.",
         players: "Players",
@@ -116,19 +139,20 @@ catalogue! {
         /// The tag of a player whose messages pass the relay, and its explanation.
         via_server: "via server",
         via_server_hint: "There is no direct path, so the server passes the game on. It is encrypted, and counts the same.",
-        good_connection: "good connection",
         slow_connection: "slow connection",
-        change_profile: "Change name and colour",
+        change_profile: "Change name and character",
         save: "Save",
         cancel: "Cancel",
         watch_instead: "Watch instead of playing",
         rounds: "Rounds",
         seconds: "Seconds",
         start: "Start now",
-        practice: "Practice",
         start_a_real_game: "Start a real game",
         waiting_for_player: "Waiting for another player",
         leave: "Leave",
+        /// Asked of a player who goes back in a match.
+        leave_the_match: "Leave the match?",
+        stay: "Stay",
         removal_hint: "To keep this player out, replace the link too.",
         /// The button that confirms the removal.
         remove_now: "Remove",
@@ -148,7 +172,12 @@ catalogue! {
         you_chose_to_watch: "You are watching. After the round you can choose to play",
         /// 0 is a round, 1 how many there are.
         round_of: "Round {0} of {1}",
+        /// In the title of the tab; 0 is a number.
+        round_starts_in: "The round starts in {0}",
         results: "Results",
+        all_scores: "All scores",
+        /// 0 is a round.
+        points_after: "Points after round {0}",
         player: "Player",
         score: "Score",
         points: "Points",
@@ -182,6 +211,15 @@ catalogue! {
         mechanical: "Presses a second, as regular as a machine’s",
         most_even: "Most even player",
         new_best: "New personal best",
+        /// One thing about a player’s round. The placeholders are numbers; in the second text 0 is an arrow.
+        feats: [
+            "Presses on red: {0}",
+            "{1} of your {0} presses had no partner",
+            "{0} more than in round 1",
+            "Nobody pressed faster",
+            "Perfectly balanced",
+            "{0} presses a second",
+        ],
         /// The decimal separator.
         decimal: ".",
         next_round: "Next round",
@@ -211,12 +249,16 @@ catalogue! {
         challenge_text: "Seesaw: can you beat my round?",
         /// Said to whoever opens the link; 0 is a name, 1 a number.
         challenged: "{0} has a score of {1}. Beat that!",
+        /// 0 is a name.
+        challenges_you: "{0} challenges you",
+        start_challenge: "Start",
         /// The name of an opponent that plays the person’s own best round again.
         your_ghost: "Your best round",
         /// The button that shares the podium as a picture.
         picture: "Share a picture",
-        no_picture: "The picture could not be made",
+        no_picture: "This browser lets the page make no picture. Copy the result instead",
         play_again: "Play again",
+        other_rules: "Other rules",
         /// Stands between the last two names of a list.
         and: " and ",
         /// Ends a list of which only the first names are told; 0 is the number of the others.
@@ -259,7 +301,6 @@ catalogue! {
         keys_go_elsewhere: "Click here, or your keys don’t count",
         copy: "Copy",
         copied: "Copied",
-        close: "Close",
         connected: "Connected",
         /// A line of the statistics: 0 is the version, 1 the version of the protocol.
         page_line: "Seesaw {0}, protocol {1}",
@@ -292,9 +333,8 @@ catalogue! {
         },
         host_absent: {
             "The host is not there",
-            "Nobody is hosting this game at the moment. The host’s phone may be showing \
-             another app. Once the host is back, you join automatically. If the game is over, start a new one \
-             and share its link."
+            "The link may be mistyped. If it is right, the host’s phone may be showing another app, and you \
+             join as soon as the host is back. If the game is over, start a new one."
         },
         no_route: {
             "The connection breaks off",
@@ -334,8 +374,20 @@ catalogue! {
             "The host lets nobody new into this game at the moment. Ask the host to open it."
         },
         uninvited: {
-            "This link is out of date",
-            "The host has replaced it with a new one. Ask for the new link."
+            "This link may be mistyped",
+            "Check each letter. If all are right, the host has replaced the link: ask for the new one."
+        },
+        unknown_code: {
+            "No game has this code",
+            "Check the six characters. If they are right, the host’s phone may be showing another app."
+        },
+        not_let_in: {
+            "The host has not let you in",
+            "Ask the host, and check that this is the code of the right game."
+        },
+        too_many_codes: {
+            "Too many wrong codes",
+            "They came from your network. Wait a minute, or ask for the game’s link."
         },
         replaced: {
             "Open in another tab",
@@ -350,13 +402,11 @@ catalogue! {
             "You left",
             "The game goes on without you."
         },
-        /// 0 is the host's name.
-        invites: "{0} invites you to play",
-        /// The rules for a guest, in the order in which they matter. In each text the arrows are drawn as
-        /// keys or paddles. The last one of `rules` follows, or `team_rule` between teams.
-        in_short: ["Hit ← and → as fast as you can.", "Your score is the smaller of your two counts."],
-        /// Beside the seesaw of the lobby.
-        warm_up: "Warm up: nothing counts yet",
+        /// Below the seesaw of the lobby, before the first press.
+        warm_up: "Warm up: hit ← and →",
+        /// The same after it; 0 is a number.
+        score_is_smaller: "Your score is the smaller count: {0}",
+        smaller_counts: "Your score is the smaller of your two counts.",
         /// The button that says that the player is ready to go on.
         ready: "Ready",
         /// Stands beside a player's name.
@@ -381,7 +431,7 @@ catalogue! {
         /// The accessible name of the button with what a host can do with a player; 0 is a name.
         manage: "Manage {0}",
         make_host: "Make host",
-        more_settings: "More settings",
+        settings: "Settings",
         /// A choice of seconds, of which the first is `by_hand`.
         pause_after_round: "Next round after",
         by_hand: "a click",
@@ -399,14 +449,44 @@ catalogue! {
         /// The same without a twist.
         without_twist: "Back to the usual rules",
         /// Said to a player who starts later than the others.
-        you_start_late: "In the lead: you start 3 seconds later",
+        you_start_late: "In the lead: you start later",
+        /// 0 is a name, 1 a number.
+        starts_late: "{0} starts {1} s late",
+        /// Beside a player who starts late.
+        waits: "waits",
+        takes_the_lead: "takes the lead",
+        /// The name of the lane of all who have none; 0 is their number.
+        more_players: "{0} more",
+        /// The name of the other rules.
+        party: "Party",
+        party_in_short: "Every place scores",
+        party_rule: "Every place earns a share of the pot, the leader starts late, and the final counts double.",
+        /// Offered after a one-sided match.
+        try_party: "Make it closer: play Party",
+        outdated: "Somebody’s page is too old for Party, and must be reloaded",
+        /// The name of a round in which the leader starts late.
+        chase: "Chase",
+        chase_rule: "Whoever leads starts after the others.",
+        final_round: "Final",
+        final_rule: "Double pot! Stop when the light turns red: a press on red holds you back.",
+        /// The light is amber.
+        watch_out: "Watch out",
+        /// The light is red.
+        stop: "Stop!",
+        /// Said while presses on red are paid for.
+        held_back: "Pressed on red: wait!",
+        /// 0 is the pot.
+        pot_is_shared: "The pot of {0} is shared: each place gets half as much as the one before.",
         /// Leads from the podium to the lobby.
         change_settings: "Settings and link",
         two_teams: "Two teams",
+        change_team: "Change team",
         team_rule: "The team with the better average score wins.",
-        your_team: "Your team",
-        /// The teams, by their side of the seesaw.
-        teams: ["Left team", "Right team"],
+        /// The names of the teams. They must not sound like the keys.
+        teams: [
+            "Team Fox",
+            "Team Owl",
+        ],
         /// 0 is a team, 1 its average score.
         team_average: "{0}: {1}",
         close_door: "Let nobody new in",
@@ -417,6 +497,9 @@ catalogue! {
         /// The names of the reactions.
         reactions: ["Applause", "Laughter", "Surprise", "Fire", "Tears", "Heart"],
         show_reactions: "Show reactions",
+        react: "React",
+        /// The button that offers the sounds.
+        sound_on: "Sound on",
         /// First, second, third, and every other place; 0 is the number.
         ordinals: ["{0}st", "{0}nd", "{0}rd", "{0}th"],
         /// In place of `place_of`, for the winner of a round or a match.
@@ -425,14 +508,12 @@ catalogue! {
         your_team_wins: ["Your team wins the round", "Your team wins the match"],
         /// 0 is a place such as “3rd”, 1 the number of players.
         place_of: "{0} of {1}",
-        /// 0 is such a text as `place_of`, 1 a name, 2 a number.
-        place_behind: "{0}, {2} behind {1}",
-        /// 0 is such a text as `place_of`, 1 a name, 2 a number.
-        place_ahead: "{0}, {2} ahead of {1}",
-        /// 0 is such a text as `place_of`, 1 a name.
-        place_level: "{0}, level with {1}",
-        /// The heading of a column: the distance to the next better player.
-        gap: "Gap",
+        /// 0 is a name, 1 a number.
+        behind: "{1} behind {0}",
+        /// 0 is a name, 1 a number.
+        ahead_of: "{1} ahead of {0}",
+        /// 0 is a name.
+        level_with: "level with {0}",
         /// Stands before the names of the spectators.
         also_watching: "Watching",
         awards: "Awards",

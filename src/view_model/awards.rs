@@ -13,7 +13,7 @@ const CROOKED: u64 = 5;
 /// A deed that has an award, in the order of their names in the texts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Deed {
-    /// Balanced presses more than the next player, if they are so few.
+    /// Balanced presses that the winner has more than the second, if they are so few.
     PhotoFinish,
     /// The most points by which the winner of the match was behind.
     Comeback,
@@ -37,11 +37,6 @@ impl Deed {
         Self::SteadiestHand,
         Self::MostCrooked,
     ];
-
-    /// Orders numbers of this deed: the greater, the better.
-    fn merit(self, number: u64) -> u64 {
-        if self == Self::PhotoFinish { u64::MAX - number } else { number }
-    }
 }
 
 /// A player's deed. An award is given for the best one of its kind.
@@ -52,61 +47,59 @@ pub(crate) struct Award {
     pub(crate) number: u64,
 }
 
-/// The awards of a match that is over. Nobody has two before everybody who scored has one.
+/// The awards of a match that is over. Nobody has done better than the holder of one, or it is not given. Who has
+/// scored and holds none gets one for its score.
 #[must_use]
 pub(crate) fn awards(snapshot: &Snapshot) -> Vec<Award> {
-    let players = snapshot.players.iter().filter(|player| player.total_balanced > 0);
-    give(&players.flat_map(|player| deeds(player, snapshot)).collect::<Vec<_>>())
-}
-
-/// Gives each award once, to the best of those who have none yet. Those who are left get one for
-/// their balanced presses, and only then the other awards go to the very best.
-fn give(deeds: &[Award]) -> Vec<Award> {
+    let players = || snapshot.players.iter().filter(|player| player.total_presses > 0);
     let mut given: Vec<Award> = Vec::new();
-    let best = |deed: Deed, may_have: &dyn Fn(PlayerId) -> bool| {
-        let of_kind = deeds.iter().filter(|award| award.deed == deed && may_have(award.player));
-        // Among equals the first, who has the better rank.
-        of_kind.rev().max_by_key(|award| deed.merit(award.number)).copied()
-    };
+    let has_none = |given: &[Award], id| given.iter().all(|award| award.player != id);
     for deed in Deed::CONTESTED {
-        let has_none = |player| given.iter().all(|award| award.player != player);
-        let award = best(deed, &has_none);
-        given.extend(award);
+        let number = |player| measure(deed, player, snapshot);
+        let Some(best) = players().filter_map(number).max().filter(|&best| best > 0) else {
+            continue;
+        };
+        let holders =
+            players().filter(|&it| number(it) == Some(best) && deserves(deed, it, snapshot));
+        // Among equals the better ranked of those who have none yet.
+        let holder = holders.rev().max_by_key(|player| has_none(&given, player.id));
+        given.extend(holder.map(|player| Award { player: player.id, deed, number: best }));
     }
-    for award in deeds.iter().filter(|award| award.deed == Deed::Balanced) {
-        if given.iter().all(|other| other.player != award.player) {
-            given.push(*award);
-        }
-    }
-    for deed in Deed::CONTESTED {
-        if given.iter().all(|award| award.deed != deed) {
-            given.extend(best(deed, &|_| true));
+    for player in players().filter(|player| player.total_balanced > 0) {
+        if has_none(&given, player.id) {
+            given.push(Award {
+                player: player.id,
+                deed: Deed::Balanced,
+                number: player.total_balanced,
+            });
         }
     }
     given
 }
 
-/// The deeds of a player who has scored in the match.
-fn deeds(player: &PlayerSnapshot, snapshot: &Snapshot) -> impl Iterator<Item = Award> + use<> {
-    let &PlayerSnapshot { id, total_balanced: balanced, total_presses: presses, .. } = player;
-    let others = || snapshot.players.iter().filter(|other| other.id != id);
-    let leads = others().filter_map(|other| balanced.checked_sub(other.total_balanced));
-    let most = others().map(|other| other.total_balanced).max().unwrap_or(0);
-    let crooked = presses.saturating_sub(2 * balanced);
-    // Between teams, pots decide nothing.
-    let takes_pots = snapshot.teams.is_none();
-    let deeds = [
-        (Deed::PhotoFinish, leads.min().filter(|&lead| lead <= PHOTO_FINISH)),
-        (Deed::Comeback, (takes_pots && player.rank == 1).then(|| most_behind(id, snapshot))),
-        (Deed::FastestStart, first_pot(id, snapshot).filter(|_| takes_pots)),
-        // One press on either side is steady too, but easy.
-        (Deed::SteadiestHand, (2 * balanced >= most).then(|| 200 * balanced / presses.max(1))),
-        (Deed::MostCrooked, Some(crooked).filter(|&presses| presses >= CROOKED)),
-        (Deed::Balanced, Some(balanced)),
-    ];
-    let award =
-        move |(deed, number): (_, Option<_>)| Some(Award { player: id, deed, number: number? });
-    deeds.into_iter().filter_map(award).filter(|award| award.number > 0)
+/// A player's number of a deed, if it has done it.
+fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u64> {
+    let &PlayerSnapshot { id, total_balanced: balanced, total_presses: presses, rank, .. } = player;
+    let others = snapshot.players.iter().filter(|other| other.id != id && other.rank > 0);
+    // Only by the classic rules, and without teams, does the winner of a round take its pot.
+    let takes_pots = snapshot.teams.is_none() && !snapshot.settings.party();
+    match deed {
+        Deed::PhotoFinish => {
+            let lead = balanced.checked_sub(others.map(|other| other.total_balanced).max()?)?;
+            (rank == 1 && snapshot.teams.is_none() && lead <= PHOTO_FINISH).then_some(lead)
+        }
+        Deed::Comeback => (takes_pots && rank == 1).then(|| most_behind(id, snapshot)),
+        Deed::FastestStart => first_pot(id, snapshot).filter(|_| takes_pots),
+        Deed::SteadiestHand => Some(200 * balanced / presses.max(1)),
+        Deed::MostCrooked => Some(presses.saturating_sub(2 * balanced)).filter(|&it| it >= CROOKED),
+        Deed::Balanced => Some(balanced),
+    }
+}
+
+/// Whether the best number of a deed is worth an award. One press on either side is steady too, but easy.
+fn deserves(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> bool {
+    let is_near = |other: &PlayerSnapshot| 2 * player.total_balanced >= other.total_balanced;
+    deed != Deed::SteadiestHand || snapshot.players.iter().all(is_near)
 }
 
 /// The most points by which a player was behind the leader after a round of the match.
@@ -165,25 +158,16 @@ mod tests {
     }
 
     #[test]
-    fn deeds_are_read_from_the_course_of_a_match() {
+    fn each_award_goes_to_the_best() {
         let snapshot = podium([(50, 5), (48, 0), (9, 30)], [(1, 31), (0, 40), (0, 36)]);
-        let deeds_of =
-            |player: usize| deeds(&snapshot.players[player], &snapshot).collect::<Vec<_>>();
-        let ana = [
+        let expected = [
             award(0, Deed::PhotoFinish, 2),
             award(0, Deed::Comeback, 31),
-            award(0, Deed::SteadiestHand, 95),
-            award(0, Deed::MostCrooked, 5),
-            award(0, Deed::Balanced, 50),
-        ];
-        assert_eq!(deeds_of(0), ana);
-        let ben = [
             award(1, Deed::FastestStart, 31),
             award(1, Deed::SteadiestHand, 100),
-            award(1, Deed::Balanced, 48),
+            award(2, Deed::MostCrooked, 30),
         ];
-        assert_eq!(deeds_of(1), ben);
-        assert_eq!(deeds_of(2), [award(2, Deed::MostCrooked, 30), award(2, Deed::Balanced, 9)]);
+        assert_eq!(awards(&snapshot), expected);
     }
 
     #[test]
@@ -216,20 +200,12 @@ mod tests {
     }
 
     #[test]
-    fn nobody_has_two_awards_before_everybody_has_one() {
-        let mut deeds = Vec::new();
-        for deed in Deed::CONTESTED {
-            deeds.push(award(0, deed, 1));
-        }
-        deeds.extend((0..9).map(|player| award(player, Deed::Balanced, 3)));
-        deeds.push(award(4, Deed::FastestStart, 1));
-        let given = give(&deeds);
-        let first = &given[..9];
-        for player in 0..9 {
-            let of_player = first.iter().filter(|award| award.player == id(player));
-            assert_eq!(of_player.count(), 1, "{player}");
-        }
-        assert!(first.contains(&award(4, Deed::FastestStart, 1)), "the best has an award already");
-        assert_eq!(given.len(), 12, "the other three go to the best");
+    fn nobody_is_the_steadiest_beside_a_steadier_player_and_the_last_has_no_photo_finish() {
+        let snapshot = podium([(50, 8), (10, 0), (9, 1)], [(0, 31), (0, 40), (0, 36)]);
+        let is_false =
+            |award: &Award| matches!(award.deed, Deed::SteadiestHand | Deed::PhotoFinish);
+        let awards = awards(&snapshot);
+        assert!(!awards.iter().any(is_false), "{awards:?}");
+        assert!(awards.contains(&award(2, Deed::Balanced, 9)));
     }
 }

@@ -93,7 +93,9 @@ pub(crate) fn of_round<'snapshot>(
 #[must_use]
 pub(crate) fn of_match(snapshot: &Snapshot) -> Option<Chart<'_>> {
     let last = u64::from(snapshot.outcomes.last()?.0.round_no);
-    if last < 2 {
+    // One straight line says nothing, and outcomes do not tell the shares of a Party match or a team's score.
+    let has_contest = snapshot.players.iter().filter(|player| player.points > 0).count() > 1;
+    if last < 2 || !has_contest || snapshot.settings.party() || snapshot.teams.is_some() {
         return None;
     }
     let mut curves = Vec::new();

@@ -14,9 +14,10 @@ use super::connection::ConnectionHistory;
 use super::news::{News, news};
 use super::page::Page;
 use super::player::colour_to_take;
+use super::race::Race;
 use super::reach::Reach;
 use super::rhythm::{Emphasis, Feedback, Rhythm};
-use super::sounds::{Note, notes};
+use super::sounds::{Note, beat, notes};
 
 /// Something that the game page does.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -67,6 +68,7 @@ pub(crate) struct Shown {
     /// The last round whose result was shown.
     scored: Option<RoundId>,
     rhythm: Rhythm,
+    race: Race,
     reach: Reach,
 }
 
@@ -93,14 +95,17 @@ impl Shown {
         &self.reach
     }
 
-    pub(crate) fn set_reach(&mut self, reach: Reach) {
-        self.reach = reach;
+    /// Takes what is known of the paths. A result that has become final is news.
+    pub(crate) fn set_reach(&mut self, reach: Reach) -> Option<Effect<'static>> {
+        let was_undecided = core::mem::replace(&mut self.reach, reach).is_undecided;
+        let snapshot = self.snapshot().filter(|_| was_undecided && !self.reach.is_undecided)?;
+        news(None, snapshot).filter(|news| news.names_winners()).map(Effect::Announce)
     }
 
-    /// How this player's score stands out.
+    /// What a round shows besides its snapshot.
     #[must_use]
     pub(crate) fn emphasis(&self) -> Emphasis {
-        self.rhythm.emphasis()
+        Emphasis { race: self.race, penalty: self.reach.penalty, ..self.rhythm.emphasis() }
     }
 
     /// The effects of a new snapshot. `practice` says whether the game is against bots.
@@ -132,6 +137,9 @@ impl Shown {
                 effects.push(Effect::Play(notes));
             }
         }
+        if let Some(notes) = beat(old, new) {
+            effects.push(Effect::Play(notes));
+        }
         if let Some(feedback) = self.rhythm.after(old, new).feedback(old, new) {
             effects.push(Effect::Answer(feedback));
         }
@@ -151,6 +159,7 @@ impl Shown {
     pub(crate) fn show(&mut self, new: Rc<Snapshot>) {
         self.connection = self.connection.after(new.connection);
         self.rhythm = self.rhythm.after(self.snapshot.as_deref(), &new);
+        self.race = self.race.after(self.snapshot.as_deref(), &new);
         if Page::of(&new) == Page::Result {
             self.scored = Some(new.round_id());
         }
@@ -161,6 +170,7 @@ impl Shown {
     #[must_use]
     pub(crate) fn effect_of_event<'event>(&self, event: &'event Event) -> Option<Effect<'event>> {
         match event {
+            Event::Refused { reason: RefusalReason::Outdated, .. } => Some(Effect::SayEvent(event)),
             Event::Refused { reason, .. } => Some(Effect::LogRefusal(*reason)),
             // Before the first snapshot the page shows none of the players.
             _ if self.snapshot.is_none() => None,

@@ -54,17 +54,17 @@ pub(crate) fn fastest(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
     pressed.rev().max_by_key(|player| presses(player))
 }
 
-/// The player who pressed most evenly, among those with at least half of the best balanced count:
-/// one press on either side is even too, but easy.
+/// The player who pressed most evenly, if it has at least half of the best balanced count: one press on either
+/// side is even too, but easy.
 #[must_use]
 pub(crate) fn most_even(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
     let most = snapshot.players.iter().map(|player| player.balanced).max()?;
-    let eligible =
-        |player: &&PlayerSnapshot| player.balanced > 0 && player.balanced >= most.div_ceil(2);
-    snapshot.players.iter().filter(eligible).rev().max_by_key(|player| even_permille(player))
+    let most_even = snapshot.players.iter().rev().max_by_key(|player| even_permille(player));
+    most_even.filter(|player| player.balanced > 0 && player.balanced >= most.div_ceil(2))
 }
 
-fn presses(player: &PlayerSnapshot) -> u64 {
+/// The presses of both keys.
+pub(super) fn presses(player: &PlayerSnapshot) -> u64 {
     player.positive.saturating_add(player.negative)
 }
 
@@ -97,7 +97,12 @@ mod tests {
 
     #[test]
     fn the_most_even_player_has_at_least_half_of_the_best_count() {
-        assert_eq!(name(most_even(&pressed(&[(41, 44), (40, 41), (1, 1)]))), Some("Ben"));
+        assert_eq!(name(most_even(&pressed(&[(41, 44), (40, 41), (1, 2)]))), Some("Ben"));
+        assert_eq!(
+            most_even(&pressed(&[(41, 44), (40, 41), (1, 1)])),
+            None,
+            "Cid is more even than Ben"
+        );
         assert_eq!(name(most_even(&pressed(&[(5, 5), (4, 4)]))), Some("Ana"));
         assert_eq!(most_even(&pressed(&[(9, 0)])), None);
         assert_eq!(most_even(&pressed(&[])), None);

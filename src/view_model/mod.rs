@@ -7,11 +7,15 @@ pub(crate) mod chart;
 mod connection;
 mod effect;
 mod facts;
+mod fingers;
 mod news;
 mod page;
+mod pasted;
 mod place;
 mod player;
 mod press_log;
+mod race;
+mod ranking;
 mod reach;
 mod recording;
 mod rhythm;
@@ -26,20 +30,21 @@ pub(crate) use connection::ConnectionQuality;
 pub(crate) use effect::{Effect, Score, Shown};
 pub use facts::Best;
 pub(crate) use facts::{even_permille, fastest, is_faster_than_hands, most_even, pace_tenths};
+pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
 pub(crate) use news::News;
 pub(crate) use page::Page;
-pub(crate) use place::{Gap, Place, gap_to_next, own_place};
-pub(crate) use player::{
-    PlayerRow, all_left, has_won, in_steady_order, keep_rows, names, on_podium, rows_around,
-    taken_colours, waited_for,
-};
+pub(crate) use pasted::Pasted;
+pub(crate) use place::{Gap, Place, match_score, own_place};
+pub(crate) use player::{all_left, has_won, keep_rows, on_podium, taken_colours, waited_for};
 pub(crate) use press_log::{PlayedRound, PressLog};
-pub(crate) use reach::{Obstacle, Reach, Rivals, is_cut_off};
+pub(crate) use race::{Mood, Race};
+pub(crate) use ranking::{Feat, Row, by_points, feat, ranking};
+pub(crate) use reach::{Obstacle, Penalty, Reach, Rivals, is_cut_off};
 pub use recording::Recording;
 pub use rhythm::Emphasis;
 pub(crate) use round::{
     Balance, bar_scale, count, is_blind, is_running, is_swapped, look_alike, missing_side,
-    next_change, permille, remaining_permille, seconds, takes_presses,
+    next_change, permille, pot_permille, remaining_permille, seconds, takes_presses,
 };
 pub(crate) use route::{PRACTICE_LINK, Route, bots, challenge_fragment, display_link};
 pub(crate) use shortcut::{STATISTICS_KEY, Shortcut};

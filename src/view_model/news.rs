@@ -3,9 +3,11 @@
 
 use core::time::Duration;
 
+use game::party::Light;
 use game::{Phase, Snapshot};
 use protocol::id::PlayerId;
 
+use super::round::light;
 use super::{count, has_won, is_swapped};
 
 /// The time left when a screen reader announces that the round is soon over.
@@ -24,6 +26,8 @@ pub(crate) enum News {
     SoonOver,
     /// The keys have changed their meaning.
     SidesSwapped,
+    /// The light of a final has changed.
+    Light(Light),
     /// Presses no longer count.
     TimeUp,
     /// The round has a result.
@@ -63,6 +67,9 @@ pub(crate) fn news(before: Option<&Snapshot>, after: &Snapshot) -> Option<News> 
             if is_swapped(after) && !before.is_some_and(is_swapped) =>
         {
             Some(News::SidesSwapped)
+        }
+        (Playing { .. }, Playing { .. }) if before.and_then(light) != light(after) => {
+            light(after).map(News::Light)
         }
         (Playing { .. }, Playing { .. }) if after.starts_late => None,
         (_, Playing { .. }) if after.starts_late => Some(News::StartsLate),

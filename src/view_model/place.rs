@@ -16,7 +16,7 @@ pub(crate) struct Place<'snapshot> {
 /// The nearest player ahead, or the nearest behind if this player leads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Rival<'snapshot> {
-    pub(crate) name: &'snapshot str,
+    pub(crate) player: &'snapshot PlayerSnapshot,
     pub(crate) gap: Gap,
 }
 
@@ -48,23 +48,24 @@ pub(crate) fn own_place(snapshot: &Snapshot) -> Option<Place<'_>> {
             core::cmp::Ordering::Equal => Gap::Level,
             core::cmp::Ordering::Greater => Gap::Ahead(own.saturating_sub(theirs)),
         };
-        Rival { name: rival.name.as_str(), gap }
+        Rival { player: rival, gap }
     });
     Some(Place { rank: me.rank, of: ranked().count() as u64, rival })
 }
 
 /// The number by which the players of a snapshot are compared.
 fn score(player: &PlayerSnapshot, snapshot: &Snapshot) -> u64 {
-    if matches!(snapshot.phase, Phase::Podium { .. }) { player.points } else { player.balanced }
+    if matches!(snapshot.phase, Phase::Podium { .. }) {
+        match_score(snapshot, player)
+    } else {
+        player.balanced
+    }
 }
 
-/// The distance in points to the next better player, for each row of the podium; `None` for the
-/// first.
+/// A player's number on the podium: its points. After a single round that is its score, which says how close it was.
 #[must_use]
-pub(crate) fn gap_to_next(snapshot: &Snapshot, player: &PlayerSnapshot) -> Option<u64> {
-    let better = snapshot.players.iter().filter(|other| (1..player.rank).contains(&other.rank));
-    let next = better.max_by_key(|other| other.rank)?;
-    Some(next.points.saturating_sub(player.points))
+pub(crate) fn match_score(snapshot: &Snapshot, player: &PlayerSnapshot) -> u64 {
+    if snapshot.outcomes.len() == 1 { player.total_balanced } else { player.points }
 }
 
 #[cfg(test)]
@@ -83,7 +84,7 @@ mod tests {
     }
 
     fn rival(snapshot: &Snapshot) -> Option<(&str, Gap)> {
-        own_place(snapshot)?.rival.map(|rival| (rival.name, rival.gap))
+        own_place(snapshot)?.rival.map(|rival| (rival.player.name.as_str(), rival.gap))
     }
 
     #[test]
@@ -108,8 +109,10 @@ mod tests {
         let mut snapshot = ranked(&[("Me", 5, 2), ("Ana", 9, 1)]);
         snapshot.phase = Phase::Podium { winners: Vec::new() };
         assert_eq!(rival(&snapshot), Some(("Ana", Gap::Behind(40))));
-        assert_eq!(gap_to_next(&snapshot, &snapshot.players[0]), Some(40));
-        assert_eq!(gap_to_next(&snapshot, &snapshot.players[1]), None);
+        snapshot.outcomes =
+            vec![(snapshot.round_id(), game::rules::Outcome { winners: vec![], pot: 129 })];
+        let after_one_round = snapshot.players.iter().map(|it| match_score(&snapshot, it));
+        assert!(after_one_round.eq(snapshot.players.iter().map(|it| it.total_balanced)));
     }
 
     #[test]

@@ -1,46 +1,8 @@
 //! Players, as the views show them: rows, places, winners and colours.
 
-use core::ops::Range;
-
 use game::{Connection, Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::{COLOURS, Colour, Participation};
 use protocol::id::PlayerId;
-use protocol::name::Name;
-
-/// The data of a player in the list of a round. A row is drawn again only when they have changed.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct PlayerRow {
-    pub(crate) id: PlayerId,
-    pub(crate) name: Name,
-    pub(crate) colour: u8,
-    pub(crate) me: bool,
-    pub(crate) connected: bool,
-    pub(crate) plays: bool,
-    pub(crate) positive: u64,
-    pub(crate) negative: u64,
-    pub(crate) balanced: u64,
-    pub(crate) is_proved: bool,
-    /// The player's team, 0 for the left one.
-    pub(crate) team: Option<u8>,
-}
-
-impl PlayerRow {
-    fn of(player: &PlayerSnapshot, me: PlayerId) -> Self {
-        Self {
-            id: player.id,
-            name: player.name.clone(),
-            colour: player.colour.into(),
-            me: player.id == me,
-            connected: player.connected,
-            plays: player.plays,
-            positive: player.positive,
-            negative: player.negative,
-            balanced: player.balanced,
-            is_proved: player.is_proved,
-            team: player.team.map(|team| team as u8),
-        }
-    }
-}
 
 /// Whether a player is among the winners: in a match with teams, whether its team is.
 #[must_use]
@@ -52,34 +14,9 @@ pub(crate) fn has_won(snapshot: &Snapshot, winners: &[PlayerId], player: PlayerI
     }
 }
 
-/// The most rows that a player's page has while a round runs. The same number is the height of the
-/// list in `static/style/game/09-rows.css`.
-const ROWS: usize = 31;
-
-/// The rows around that of a player, from 0. The list follows its row, so the others are out of sight. With a
-/// hundred rows the browser would take twice as long for styles and layout.
-#[must_use]
-pub(crate) fn rows_around(row: usize, rows: usize) -> Range<usize> {
-    let first = row.saturating_sub(ROWS / 2).min(rows.saturating_sub(ROWS));
-    first..first + ROWS
-}
-
-/// The players in these rows, from 0, each with its row, sorted by id. The order does not change with the
-/// rows: an element that moves in the document loses its animation.
-#[must_use]
-pub(crate) fn in_steady_order(snapshot: &Snapshot, rows: &Range<usize>) -> Vec<(usize, PlayerRow)> {
-    let mut steady: Vec<(usize, PlayerRow)> = Vec::new();
-    let players = snapshot.players.iter().enumerate();
-    for (row, player) in players.filter(|(row, _)| rows.contains(row)) {
-        let at = steady.partition_point(|(_, before)| before.id < player.id);
-        steady.insert(at, (row, PlayerRow::of(player, snapshot.me)));
-    }
-    steady
-}
-
 /// Lets players with equal balanced counts keep the rows that they have in `shown`, while a round runs.
 /// Their ranks change with almost every press, because the smaller difference between P and N decides, and
-/// rows that move so often can't be read.
+/// nobody has overtaken anybody by that.
 pub(crate) fn keep_rows(snapshot: &mut Snapshot, shown: &Snapshot) {
     if !matches!(snapshot.phase, Phase::Playing { .. }) {
         return;
@@ -120,16 +57,6 @@ pub(crate) fn all_left(snapshot: &Snapshot) -> bool {
     let connected = matches!(snapshot.connection, Connection::Connected { .. });
     let connected = connected && !super::is_cut_off(snapshot);
     in_match && connected && waited_for(snapshot).all(|player| player.id == snapshot.me)
-}
-
-/// The names of these players.
-#[must_use]
-pub(crate) fn names<'snapshot>(
-    snapshot: &'snapshot Snapshot,
-    players: &[PlayerId],
-) -> Vec<&'snapshot str> {
-    let named = players.iter().filter_map(|&id| snapshot.player(id));
-    named.map(|player| player.name.as_str()).collect()
 }
 
 /// The colours that the other players have, as a set of bits; none if they have all, since colours are then
@@ -240,13 +167,6 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn players_are_named_in_their_order_and_unknown_ones_left_out() {
-        let snapshot = snapshot(&[("Ana", 1), ("Ben", 2)]);
-        let ids = [2, 1, 0].map(PlayerId::from_random);
-        assert_eq!(names(&snapshot, &ids), ["Ben", "Ana"]);
-    }
-
-    #[test]
     fn the_later_of_two_players_with_one_colour_takes_another() {
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0)]);
         snapshot.players[1].colour = Colour::from(1);
@@ -279,31 +199,6 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn the_order_stays_when_rows_change() {
-        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0)]);
-        let order = |snapshot: &Snapshot| {
-            let steady = in_steady_order(snapshot, &(0..3)).into_iter();
-            let (rows, names): (Vec<_>, Vec<_>) =
-                steady.map(|(row, player)| (row, player.name.to_string())).unzip();
-            (rows, names.join(" "))
-        };
-        assert_eq!(order(&snapshot), (vec![0, 1, 2], "Ana Ben Cid".into()));
-        snapshot.players.rotate_left(1);
-        assert_eq!(order(&snapshot), (vec![2, 0, 1], "Ana Ben Cid".into()));
-    }
-
-    #[test]
-    fn a_player_of_a_hundred_sees_the_rows_around_its_own() {
-        assert_eq!(rows_around(50, 100), 35..66);
-        assert_eq!(rows_around(3, 100), 0..31);
-        assert_eq!(rows_around(99, 100), 69..100);
-        assert_eq!(rows_around(5, 8), 0..31, "all");
-        let snapshot = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0)]);
-        let shown = in_steady_order(&snapshot, &(1..31));
-        assert_eq!(shown.iter().map(|(row, _)| *row).collect::<Vec<_>>(), [1, 2]);
-    }
-
-    #[test]
     fn a_row_moves_up_when_its_player_is_ahead() {
         let playing = |players: &[(&str, u64)]| {
             let left = Duration::from_secs(5);
@@ -331,12 +226,6 @@ pub(crate) mod tests {
         snapshot.players[1].colour = Colour::from(1);
         snapshot.players[2].colour = Colour::from(11);
         assert_eq!(taken_colours(&snapshot), 1 << 1 | 1 << 11);
-    }
-
-    #[test]
-    fn one_player_is_me() {
-        let rows = in_steady_order(&snapshot(&[("Ana", 1), ("Ben", 2)]), &(0..2));
-        assert_eq!(rows.iter().map(|(_, player)| player.me).collect::<Vec<_>>(), [true, false]);
     }
 
     #[test]

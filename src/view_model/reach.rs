@@ -1,4 +1,4 @@
-//! What a page knows about its way to the others, beyond the session's snapshot.
+//! What a page knows beyond the session's snapshot, mostly about its way to the others.
 
 use game::{Connection, Phase, Snapshot};
 use protocol::id::PlayerId;
@@ -14,6 +14,18 @@ pub(crate) struct Reach {
     pub(crate) obstacle: Option<Obstacle>,
     /// Whether the result that is shown is not final, because others may have played on without this page.
     pub(crate) is_undecided: bool,
+    /// Whether a display is linked with this page.
+    pub(crate) has_display: bool,
+    pub(crate) penalty: Penalty,
+}
+
+/// What this player's presses on red have cost it in a final.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Penalty {
+    /// The number of such presses.
+    pub(crate) fouls: u32,
+    /// Whether its presses count for nothing now, although the light is not red.
+    pub(crate) is_held: bool,
 }
 
 /// Why a page may find no way to the others. All are of a server without a relay.

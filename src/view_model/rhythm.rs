@@ -6,6 +6,8 @@ use core::time::Duration;
 
 use game::{Phase, Snapshot};
 
+use super::race::Race;
+use super::reach::Penalty;
 use super::round::{is_blind, millis};
 use super::sounds::{Note, OVERTAKING, POPS};
 
@@ -35,13 +37,15 @@ pub(crate) struct Rhythm {
     has_scored: bool,
 }
 
-/// How the player's own score stands out in a round.
+/// What a round shows besides its snapshot: how the player's own score stands out, and the race so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Emphasis {
     /// The strength with which the player's streak glows, from 0 to 3.
     pub(crate) glow: usize,
     /// Whether the score is enlarged: from a balanced press until the next press that is none.
     pub(crate) is_enlarged: bool,
+    pub(crate) race: Race,
+    pub(crate) penalty: Penalty,
 }
 
 /// The sound and the vibration of a balanced press.
@@ -83,7 +87,7 @@ impl Rhythm {
     #[must_use]
     pub(crate) fn emphasis(self) -> Emphasis {
         let glow = GLOWS.iter().filter(|&&length| self.streak >= length).count();
-        Emphasis { glow, is_enlarged: self.has_scored }
+        Emphasis { glow, is_enlarged: self.has_scored, ..Emphasis::default() }
     }
 
     /// The feedback on a new snapshot; `self` is the rhythm after it. `None` without a new balanced

@@ -2,6 +2,7 @@
 
 use core::time::Duration;
 
+use game::party::Light;
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use protocol::settings::Twist;
 
@@ -14,7 +15,7 @@ const STEEPEST: i64 = 1_600;
 /// be seen, and twenty differ from ten.
 const HALF_TILT: i64 = 6;
 
-/// The balanced presses per second that a full bar stands for at first. More of them take over ten
+/// The balanced presses per second at the end of a lane at first. More of them take over ten
 /// presses per second, which few players reach.
 const FULL_BAR_PER_SECOND: u64 = 5;
 
@@ -40,10 +41,10 @@ pub(crate) fn seconds(left: Duration) -> u64 {
     left.as_secs() + u64::from(left.subsec_nanos() > 0)
 }
 
-/// The part of a round that is left, in thousandths and in whole seconds, as the clock shows them.
+/// The part of a round that is left when the clock shows its next second, in thousandths.
 #[must_use]
 pub(crate) fn remaining_permille(left: Duration, length: Duration) -> u32 {
-    permille(seconds(left), length.as_secs())
+    permille(seconds(left).saturating_sub(1), length.as_secs())
 }
 
 /// The time that the page's clock shows: of the countdown, the round or the pause. `None` if no clock
@@ -74,7 +75,8 @@ pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
 #[must_use]
 pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
     let (old_time, new_time) = (time_left(old), time_left(new));
-    if old_time.map(seconds) != new_time.map(seconds) || is_swapped(old) != is_swapped(new) {
+    let staged = |it: &Snapshot| (is_swapped(it), light(it), it.late_start().is_some());
+    if old_time.map(seconds) != new_time.map(seconds) || staged(old) != staged(new) {
         return false;
     }
     for (player, old) in new.players.iter_mut().zip(&old.players) {
@@ -94,6 +96,11 @@ fn set_time(phase: &mut Phase, time: Option<Duration>) {
     if let (Phase::Countdown { left } | Phase::Playing { left }, Some(time)) = (phase, time) {
         *left = time;
     }
+}
+
+/// The colour of the light, while a final is played.
+pub(super) fn light(snapshot: &Snapshot) -> Option<Light> {
+    snapshot.light().map(|signal| signal.light)
 }
 
 /// Whether a round runs, or its countdown.
@@ -176,14 +183,15 @@ impl Balance {
         Self { tilt: tilt(lean), counts, press }
     }
 
-    /// The balance of everybody's warm-up in the lobby.
+    /// The balance of a player in its lane. It turns over with swapped sides, as the player's own seesaw does.
     #[must_use]
-    pub(crate) fn of_warm_ups(snapshot: &Snapshot) -> Self {
-        let mut sum = (0_u32, 0_u32);
-        for PlayerSnapshot { warm_up: (positive, negative), .. } in &snapshot.players {
-            sum = (sum.0.saturating_add(*positive), sum.1.saturating_add(*negative));
+    pub(crate) fn of_player(player: &PlayerSnapshot, snapshot: &Snapshot) -> Self {
+        let (mut sides, mut lean) = Self::sum(core::slice::from_ref(player));
+        if is_swapped(snapshot) {
+            sides.reverse();
+            lean = -lean;
         }
-        Self { press: None, ..Self::of_warm_up(sum) }
+        Self { tilt: tilt(lean), counts: Some(sides), press: None }
     }
 
     /// The balance of this player's warm-up in the lobby. There are no counts before the first press.
@@ -229,16 +237,24 @@ fn tilt(lean: i64) -> i32 {
     i32::try_from(tilt).expect("the tilt is less than `STEEPEST`")
 }
 
-/// The balanced count that a full bar stands for. It is the same for all bars. It doubles when a
-/// player exceeds it, so that most presses move one bar only.
+/// The balanced count at the end of a lane. It is the same for all lanes. It grows by an eighth when a player
+/// exceeds it, so that most presses move one racer only.
 #[must_use]
 pub(crate) fn bar_scale(snapshot: &Snapshot) -> u64 {
     let most = snapshot.players.iter().map(|player| player.balanced).max().unwrap_or(0);
     let mut full = FULL_BAR_PER_SECOND * snapshot.round_length().as_secs();
     while full < most {
-        full = full.saturating_mul(2);
+        full = full.saturating_add(full / 8);
     }
     full
+}
+
+/// How full the pot is, in thousandths. It is full when every player is at the end of its lane.
+#[must_use]
+pub(crate) fn pot_permille(snapshot: &Snapshot) -> u32 {
+    let players = snapshot.players.iter().filter(|player| player.plays).count() as u64;
+    let whole = players * snapshot.round_kind().weight();
+    permille(snapshot.pot, whole.saturating_mul(bar_scale(snapshot)))
 }
 
 /// A span in milliseconds, in 64 bits: WebAssembly has no division of `u128`, and the function for it takes a
@@ -380,7 +396,7 @@ mod tests {
         let full = |balanced| bar_scale(&snapshot(&[("Ana", 0), ("Ben", balanced)]));
         assert_eq!(full(0), 75);
         assert_eq!(full(75), 75);
-        assert_eq!(full(76), 150);
+        assert_eq!(full(76), 84);
         assert_eq!(full(u64::MAX), u64::MAX);
     }
 
@@ -392,11 +408,11 @@ mod tests {
     }
 
     #[test]
-    fn the_bar_of_the_clock_moves_when_the_clock_changes() {
+    fn the_bar_of_the_clock_heads_for_the_next_second() {
         let remaining =
             |millis| remaining_permille(Duration::from_millis(millis), Duration::from_secs(10));
-        assert_eq!([remaining(10_000), remaining(9_001), remaining(9_000)], [1_000, 1_000, 900]);
-        assert_eq!([remaining(1), remaining(0)], [100, 0]);
+        assert_eq!([remaining(10_000), remaining(9_001), remaining(9_000)], [900, 900, 800]);
+        assert_eq!([remaining(1), remaining(0)], [0, 0]);
     }
 
     fn playing(millis: u64) -> Snapshot {

@@ -2,8 +2,14 @@
 //! servers; the query names the number of bots of a practice.
 
 use protocol::invitation::Invitation;
+use protocol::join_code::{self, JoinCode};
 
-/// The fragment of a practice. An invitation has 24 characters, so this is none.
+use super::pasted::plain;
+
+/// The number of characters of an invitation.
+const INVITATION_LENGTH: usize = 24;
+
+/// The fragment of a practice. It is neither an invitation nor a code.
 const PRACTICE: &str = "practice";
 
 /// The first word of the fragment of a challenge; the packed ghost follows.
@@ -30,6 +36,8 @@ pub(crate) enum Route {
     Game(Invitation),
     /// A game on a big screen, without a player.
     Display(Invitation),
+    /// The game that has this code, for a player or for a big screen.
+    Code { code: JoinCode, is_display: bool },
     /// A game against bots.
     Practice,
     /// A round against the ghost that is packed into this text.
@@ -42,21 +50,62 @@ impl Route {
     /// Reads a fragment, with or without its `#`.
     ///
     /// Programs that find links in a text often take the punctuation after a link as its end, and
-    /// others append parameters of their own. So the first word counts, and what follows it does not.
+    /// others append parameters of their own. So what follows an invitation does not count. An invitation and a code
+    /// may be written in groups.
     #[must_use]
     pub(crate) fn from_fragment(fragment: &str) -> Self {
-        let mut words = fragment
-            .split(|letter: char| !letter.is_ascii_alphanumeric())
-            .filter(|word| !word.is_empty());
-        match words.next() {
-            None => Self::Landing,
-            Some(PRACTICE) => Self::Practice,
-            Some(CHALLENGE) => Self::Challenge(words.next().unwrap_or_default().to_owned()),
-            Some(word) => match word.parse() {
-                Ok(invitation) if words.next() == Some(DISPLAY) => Self::Display(invitation),
-                Ok(invitation) => Self::Game(invitation),
-                Err(_) => Self::Wrong,
-            },
+        let text = plain(fragment).to_ascii_lowercase();
+        let words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
+        let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+        if let Some((letters, rest)) = joined(&words, INVITATION_LENGTH)
+            && let Ok(invitation) = letters.parse()
+        {
+            let is_display = rest.first() == Some(&DISPLAY);
+            return if is_display { Self::Display(invitation) } else { Self::Game(invitation) };
+        }
+        if let Some((letters, rest @ ([] | [DISPLAY]))) = joined(&words, join_code::LENGTH)
+            && let Ok(code) = letters.parse()
+        {
+            return Self::Code { code, is_display: !rest.is_empty() };
+        }
+        match words[..] {
+            [] if !fragment.contains('%') => Self::Landing,
+            [PRACTICE, ..] => Self::Practice,
+            [CHALLENGE, ref rest @ ..] => {
+                Self::Challenge(rest.first().copied().unwrap_or_default().into())
+            }
+            _ => Self::Wrong,
+        }
+    }
+
+    /// The route in a query, where a messenger has encoded the `#` of a link.
+    #[must_use]
+    pub(crate) fn in_query(query: &str) -> Option<Self> {
+        let route = Self::from_fragment(plain(query).rsplit_once('#')?.1);
+        (!matches!(route, Self::Landing | Self::Wrong)).then_some(route)
+    }
+
+    /// The same game for a big screen; [`Self::Wrong`] if this is no game with people.
+    #[must_use]
+    pub(crate) fn on_display(&self) -> Self {
+        match *self {
+            Self::Game(invitation) | Self::Display(invitation) => Self::Display(invitation),
+            Self::Code { code, .. } => Self::Code { code, is_display: true },
+            _ => Self::Wrong,
+        }
+    }
+
+    /// The fragment of this route, with its `#`; empty if it has none.
+    #[must_use]
+    pub(crate) fn to_fragment(&self) -> String {
+        match self {
+            Self::Landing | Self::Wrong => String::new(),
+            Self::Game(invitation) => format!("#{invitation}"),
+            Self::Display(invitation) => display_link(&format!("#{invitation}")),
+            Self::Code { code, is_display: false } => format!("#{code}"),
+            Self::Code { code, is_display: true } => display_link(&format!("#{code}")),
+            Self::Practice => PRACTICE_LINK.into(),
+            Self::Challenge(ghost) => challenge_fragment(ghost),
         }
     }
 
@@ -66,10 +115,20 @@ impl Route {
     pub(crate) fn key(&self) -> String {
         match self {
             Self::Game(invitation) | Self::Display(invitation) => invitation.to_string(),
-            Self::Challenge(ghost) => challenge_fragment(ghost),
+            Self::Challenge(_) | Self::Code { .. } => self.to_fragment(),
             Self::Landing | Self::Practice | Self::Wrong => String::new(),
         }
     }
+}
+
+/// The first words as one, if together they have this length, and the words after them.
+fn joined<'a>(words: &'a [&'a str], length: usize) -> Option<(String, &'a [&'a str])> {
+    let mut letters = String::new();
+    let last = words.iter().position(|word| {
+        letters += word;
+        letters.len() >= length
+    })?;
+    (letters.len() == length).then(|| (letters, &words[last + 1..]))
 }
 
 /// The link to a game's display, by the link to the game.
@@ -133,6 +192,23 @@ mod tests {
         assert_eq!(Route::from_fragment("#challenge/04f8a)."), challenge);
         let cut_short = Route::from_fragment("#challenge/");
         assert_ne!(cut_short.key(), Route::Practice.key(), "a practice can follow on it");
+    }
+
+    #[test]
+    fn a_link_whose_mark_was_encoded_leads_to_the_game() {
+        assert_eq!(Route::in_query(&format!("?x%23{INVITATION}")), Some(Route::Game(INVITATION)));
+        assert_eq!(Route::in_query("?bots=3&colour=%23fff"), None);
+    }
+
+    #[test]
+    fn every_route_is_read_from_its_own_fragment() {
+        let code = Route::Code { code: "KTW482".parse().unwrap(), is_display: false };
+        let game = Route::Game(INVITATION);
+        for route in
+            [code.on_display(), code, game.on_display(), game, Route::Practice, Route::Landing]
+        {
+            assert_eq!(Route::from_fragment(&route.to_fragment()), route);
+        }
     }
 
     #[test]

@@ -1,6 +1,10 @@
 //! The sounds of the game: a few notes for each turn of it.
 
+use game::party::Light;
+use game::{Phase, Snapshot};
+
 use super::news::News;
+use super::round::seconds;
 
 /// A tone.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -37,12 +41,30 @@ const WIN: &[Note] = &[
     note(1046.5, 0.36, 0.8),
 ];
 
-/// A win of the match: the same when the step of the winner appears.
-const MATCH_WIN: &[Note] = &[
-    note(523.3, 1.6, 0.3),
-    note(659.3, 1.72, 0.3),
-    note(784.0, 1.84, 0.3),
-    note(1046.5, 1.96, 0.8),
+/// The fanfare of a match: a note for the third and the second step, and a call when the winner's appears.
+const FANFARE: &[Note] = &[
+    note(392.0, 0.0, 0.4),
+    note(440.0, 0.7, 0.4),
+    note(523.3, 1.6, 0.15),
+    note(523.3, 1.75, 0.15),
+    note(523.3, 1.9, 0.15),
+    note(784.0, 2.05, 0.4),
+    note(659.3, 2.35, 0.2),
+    note(784.0, 2.5, 1.2),
+    note(1046.5, 2.5, 1.2),
+];
+
+/// The light turns amber: three quick warnings.
+const WARNING: &[Note] = &[note(740.0, 0.0, 0.1), note(740.0, 0.15, 0.1), note(740.0, 0.3, 0.1)];
+
+/// The light turns red: two low notes that clash.
+const STOP: &[Note] = &[note(196.0, 0.0, 0.6), note(207.7, 0.0, 0.6)];
+
+/// One second of the drum under a round, in each third of it: two, three and four beats, each time higher.
+const BEATS: [&[Note]; 3] = [
+    &[note(130.8, 0.0, 0.15), note(130.8, 0.5, 0.15)],
+    &[note(146.8, 0.0, 0.12), note(146.8, 0.333, 0.12), note(146.8, 0.667, 0.12)],
+    &[note(196.0, 0.0, 0.1), note(196.0, 0.25, 0.1), note(196.0, 0.5, 0.1), note(196.0, 0.75, 0.1)],
 ];
 
 /// A balanced press, by the number of them in a second: up a pentatonic scale, in which any two
@@ -66,14 +88,48 @@ pub(super) const OVERTAKING: &[Note] = &[note(1046.5, 0.0, 0.05), note(2093.0, 0
 pub(crate) fn notes(news: News) -> &'static [Note] {
     match news {
         News::Count(_) | News::SoonOver => TICK,
-        News::Go => GO,
+        News::Go | News::Light(Light::Green) => GO,
+        News::Light(Light::Amber) => WARNING,
+        News::Light(Light::Red) => STOP,
         News::SidesSwapped => SWAP,
         News::TimeUp => END,
         News::RoundOver { won: true } => WIN,
-        News::MatchOver { won: true } => MATCH_WIN,
+        News::MatchOver { won: true } => FANFARE,
         News::RoundOver { won: false }
         | News::MatchOver { won: false }
         | News::StartsLate
         | News::PauseEnds => &[],
+    }
+}
+
+/// The beats of the second that has begun between two snapshots of a round, if one has. Their pace rises.
+#[must_use]
+pub(crate) fn beat(before: Option<&Snapshot>, after: &Snapshot) -> Option<&'static [Note]> {
+    let (Phase::Playing { left: was }, Phase::Playing { left }) = (&before?.phase, &after.phase)
+    else {
+        return None;
+    };
+    let thirds_left = seconds(*left).saturating_sub(1) * 3 / after.round_length().as_secs();
+    let beats = BEATS.iter().rev().nth(usize::try_from(thirds_left).ok()?)?;
+    (seconds(*was) != seconds(*left)).then_some(beats)
+}
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    #[test]
+    fn the_pace_rises_through_a_round() {
+        let at = |millis| Snapshot {
+            phase: Phase::Playing { left: Duration::from_millis(millis) },
+            ..snapshot(&[("Ana", 0)])
+        };
+        let beats =
+            |secs: u64| beat(Some(&at(secs * 1_000 + 1)), &at(secs * 1_000)).map(<[_]>::len);
+        assert_eq!([14, 11, 10, 6, 5, 1].map(beats), [2, 2, 3, 3, 4, 4].map(Some));
+        assert_eq!(beat(Some(&at(4_900)), &at(4_800)), None);
     }
 }

@@ -10,7 +10,7 @@ use protocol::delta::{Colour, Participation, Profile, Team};
 use protocol::id::{GameId, PlayerId};
 use protocol::invitation::Invitation;
 use protocol::name::Name;
-use protocol::settings::Settings;
+use protocol::settings::{Settings, Twist};
 use seesaw::browser::reactions;
 use seesaw::pages::{self, Best, Recording, SharedLink};
 use wasm_bindgen::JsCast;
@@ -36,7 +36,9 @@ fn Page(props: &PageProps) -> Html {
     match snapshot.phase {
         Phase::Lobby => {
             let [sounds, reactions] = Default::default();
-            pages::lobby(snapshot, &link(), sounds, reactions, on_control, &Callback::noop())
+            let lobby =
+                pages::lobby(snapshot, &link(), sounds, reactions, on_control, &Callback::noop());
+            html! { <>{ lobby }{ pages::game_menu(snapshot, Html::default(), on_control) }</> }
         }
         Phase::Result { .. } => {
             let best = Some(Best { balanced: 2, new: true });
@@ -173,6 +175,21 @@ impl Shown {
         self.find(selector).expect("it is there").unchecked_into::<HtmlElement>().click();
     }
 
+    /// Clicks the button with this text.
+    fn press(&self, label: &str) {
+        let buttons = self.root.query_selector_all("button").unwrap();
+        let mut buttons = (0..buttons.length()).filter_map(|at| buttons.item(at));
+        let button = buttons.find(|it| it.text_content().as_deref() == Some(label));
+        button.expect("it is there").unchecked_into::<HtmlElement>().click();
+    }
+
+    /// Steps to the next character in the open sheet, and waits for the one of this colour.
+    async fn next_character(&self, colour: u8) {
+        self.click("dialog[open] [aria-label='Next character']");
+        let shown = format!("dialog[open] .mark[data-colour='{colour}']");
+        self.until(&shown, |page| page.find(&shown).is_some()).await;
+    }
+
     fn input(&self, selector: &str) -> HtmlInputElement {
         self.find(selector).expect("it is there").unchecked_into()
     }
@@ -197,12 +214,12 @@ async fn a_lobby_shows_its_link_and_its_players() {
     let lobby = Shown::of(Phase::Lobby).await;
     assert_eq!(lobby.text("h1"), "Lobby");
     assert_eq!(lobby.input("[aria-label='Link to this game']").value(), LINK);
-    let code = lobby.attribute(".share img", "src");
+    let code = lobby.attribute(".invite img", "src");
     assert!(
         code.is_some_and(|code| code.starts_with("data:image/svg+xml,")),
         "the link's secret goes to no server"
     );
-    assert!(lobby.text(".players li").contains("Ana"));
+    assert!(lobby.text(".crowd li").contains("Ana"));
     assert!(lobby.find("[aria-label='Manage Ben']").is_some());
     assert!(lobby.find("[aria-label='Manage Ana']").is_none(), "a player does not remove itself");
 }
@@ -217,7 +234,7 @@ async fn the_last_three_reactions_of_a_player_stay_when_the_page_is_drawn_again(
     assert_eq!(lobby.text(OF_BEN), "234");
     let mut changed = snapshot(Phase::Lobby);
     changed.players.insert(1, player(2, "Cat", 0, 0));
-    lobby.changes(changed, "Cat", |lobby| lobby.text(".players").contains("Cat")).await;
+    lobby.changes(changed, "Cat", |lobby| lobby.text(".crowd").contains("Cat")).await;
     assert_eq!(lobby.text(OF_BEN), "234");
 }
 
@@ -225,13 +242,13 @@ async fn the_last_three_reactions_of_a_player_stay_when_the_page_is_drawn_again(
 async fn a_removal_takes_a_confirmation() {
     const OPEN: &str = "dialog[open]";
     let lobby = Shown::of(Phase::Lobby).await;
-    lobby.click("[aria-label='Manage Ben']");
-    assert_eq!(lobby.text(&format!("{OPEN} h2")), "Ben");
-    lobby.click(&format!("{OPEN} .row button"));
+    lobby.press("Manage Ben");
+    assert_eq!(lobby.text(&format!("{OPEN} h2")), "Manage Ben");
+    lobby.click(&format!("{OPEN} [aria-label=Close]"));
     assert!(lobby.find(OPEN).is_none(), "it is cancelled");
     assert!(lobby.wanted.borrow().is_empty());
 
-    lobby.click("[aria-label='Manage Ben']");
+    lobby.press("Manage Ben");
     lobby.click(&format!("{OPEN} button.alarm"));
     assert!(lobby.find(OPEN).is_none(), "it is answered");
     assert_eq!(*lobby.wanted.borrow(), [Control::Remove(PlayerId::from_random(1))]);
@@ -240,13 +257,13 @@ async fn a_removal_takes_a_confirmation() {
 #[wasm_bindgen_test]
 async fn a_player_changes_its_name_and_takes_a_free_colour() {
     let lobby = Shown::of(Phase::Lobby).await;
-    lobby.click("[aria-label='Change name and colour']");
-    assert!(lobby.input("dialog[open] [value='1']").disabled(), "it is Ben's");
+    lobby.press("Change name and character");
     lobby.input("dialog[open] [name=name]").set_value("  Ann ");
-    lobby.click("dialog[open] [value='7']");
+    // Ben has the first colour after Ana's.
+    lobby.next_character(2).await;
     lobby.click("dialog[open] .primary");
     let name = Name::clean("Ann").unwrap();
-    let profile = Profile::new(name, Colour::from(7));
+    let profile = Profile::new(name, Colour::from(2));
     assert_eq!(*lobby.wanted.borrow(), [Control::Profile(profile)]);
     assert!(lobby.find("dialog[open]").is_none(), "it is answered");
 }
@@ -254,19 +271,18 @@ async fn a_player_changes_its_name_and_takes_a_free_colour() {
 #[wasm_bindgen_test]
 async fn a_chosen_colour_stays_when_another_player_takes_one() {
     let mut lobby = Shown::of(Phase::Lobby).await;
-    lobby.click("[aria-label='Change name and colour']");
-    lobby.click("dialog[open] [value='7']");
+    lobby.press("Change name and character");
+    lobby.next_character(2).await;
     let mut joined = snapshot(Phase::Lobby);
-    joined.players.push(player(2, "Cid", 0, 0));
-    let is_taken = |lobby: &Shown| lobby.input("dialog[open] [value='2']").disabled();
-    lobby.changes(joined, "the colour of Cid is taken", is_taken).await;
-    assert!(lobby.input("dialog[open] [value='7']").checked());
+    joined.players.push(player(3, "Cid", 0, 0));
+    lobby.changes(joined, "Cid", |lobby| lobby.text(".crowd").contains("Cid")).await;
+    lobby.next_character(4).await;
 }
 
 #[wasm_bindgen_test]
 async fn an_invisible_name_is_refused_with_a_message() {
     let lobby = Shown::of(Phase::Lobby).await;
-    lobby.click("[aria-label='Change name and colour']");
+    lobby.press("Change name and character");
     lobby.input("dialog[open] [name=name]").set_value(" \u{200b} ");
     lobby.click("dialog[open] .primary");
     let message = lobby.input("dialog[open] [name=name]").validation_message().unwrap();
@@ -279,7 +295,7 @@ async fn a_spectator_can_choose_to_play() {
     let mut watching = snapshot(Phase::Lobby);
     watching.players[0].participation = Participation::Spectator;
     let lobby = Shown::at(watching).await;
-    let watch = ".quiet-row .watch input";
+    let watch = ".entries .watch input";
     assert!(lobby.input(watch).checked());
     lobby.click(watch);
     let profile = Profile::new(Name::clean("Ana").unwrap(), Colour::from(0));
@@ -292,7 +308,7 @@ async fn text_that_the_host_is_typing_stays_when_a_player_joins() {
     lobby.input("[type=number]").set_value("7");
     let mut fuller = snapshot(Phase::Lobby);
     fuller.players.push(player(2, "Cat", 0, 0));
-    lobby.changes(fuller, "Cat", |lobby| lobby.text(".players").contains("Cat")).await;
+    lobby.changes(fuller, "Cat", |lobby| lobby.text(".crowd").contains("Cat")).await;
     assert_eq!(lobby.input("[type=number]").value(), "7");
 }
 
@@ -302,7 +318,7 @@ async fn a_name_that_a_guest_is_typing_stays_when_it_becomes_the_host() {
     guest.host = Some(PlayerId::from_random(1));
     guest.start = StartGate::NotHost;
     let mut lobby = Shown::at(guest).await;
-    lobby.click("[aria-label='Change name and colour']");
+    lobby.press("Change name and character");
     lobby.input("dialog[open] [name=name]").set_value("Anna");
     let is_host = |lobby: &Shown| lobby.find(".settings").is_some();
     lobby.changes(snapshot(Phase::Lobby), "the settings", is_host).await;
@@ -314,6 +330,7 @@ async fn a_name_that_a_guest_is_typing_stays_when_it_becomes_the_host() {
 async fn a_number_counts_while_it_is_typed_as_the_nearest_that_is_allowed() {
     let document = web_sys::window().unwrap().document().unwrap().unchecked_into::<HtmlDocument>();
     let lobby = Shown::of(Phase::Lobby).await;
+    lobby.click("button[aria-label=Settings]");
     let seconds = lobby.input(".settings label:nth-of-type(2) input");
     let wanted = |secs| Control::Settings(Settings::default().with_round_secs(secs));
     seconds.focus().unwrap();
@@ -328,17 +345,15 @@ async fn a_number_counts_while_it_is_typed_as_the_nearest_that_is_allowed() {
 }
 
 #[wasm_bindgen_test]
-async fn a_player_without_a_choice_sees_the_team_that_it_is_dealt() {
+async fn a_player_without_a_choice_sees_the_team_that_it_is_dealt_and_can_change_it() {
     let mut teams = snapshot(Phase::Lobby);
     teams.settings = teams.settings.with_teams(true);
     teams.players[0].team = Some(Team::Right);
     let lobby = Shown::at(teams).await;
-    let right = ".here > .choices label:last-of-type input";
-    assert!(lobby.input(right).checked());
-    // A player who wants to be sure of it can choose it.
-    lobby.click(right);
+    assert!(lobby.text("[data-player-name=Ana] .tags").contains("Team Owl"));
+    lobby.press("Change team");
     let [Control::Profile(profile)] = &lobby.wanted.borrow()[..] else { panic!("no choice") };
-    assert_eq!(profile.team, Some(Team::Right));
+    assert_eq!(profile.team, Some(Team::Left));
 }
 
 #[wasm_bindgen_test]
@@ -348,13 +363,10 @@ async fn a_lobby_shows_the_quality_of_each_connection_and_what_it_waits_for() {
     guest.start = StartGate::NotHost;
     guest.players[1].round_trip = Some(Duration::from_millis(900));
     let lobby = Shown::at(guest).await;
-    assert!(lobby.find("[data-player-name=Ben] [aria-label='slow connection']").is_some());
-    assert!(
-        lobby.find("[data-player-name=Ana] [role=img]").is_none(),
-        "its round trip is not known"
-    );
+    assert_eq!(lobby.text("[data-player-name=Ben] .sign"), "slow connection");
+    assert!(lobby.find("[data-player-name=Ana] .sign").is_none(), "its round trip is not known");
     assert_eq!(lobby.text(".actions .waiting"), "0 of 2 ready");
-    assert_eq!(lobby.text(".rules .tagline"), "Ana invites you to play");
+    assert_eq!(lobby.text(".rules-row .hint"), "3 rounds of 15 seconds.");
 }
 
 #[wasm_bindgen_test]
@@ -362,19 +374,34 @@ async fn a_round_shows_the_time_and_all_counts() {
     let round = Shown::of(Phase::Playing { left: Duration::from_millis(12_001) }).await;
     assert_eq!(round.text("h1"), "Round 1 of 3");
     assert_eq!(round.text("[role=timer][aria-label='Time left']"), "13");
-    assert_eq!(round.text("[data-player-name='Ben'] .counts"), "←\u{202f}4→\u{202f}5");
+    assert_eq!(round.text("[data-player-name='Ben'] .counts"), "←\u{202f}4 →\u{202f}5");
     assert_eq!(round.text("[data-player-name='Ben'] .balanced"), "4");
     assert_eq!(round.text(".pot strong"), "7");
     // Ana leans to the left.
-    assert_eq!(round.attribute(".plank", "style").as_deref(), Some("--tilt: -400"));
+    assert_eq!(round.attribute(".play .plank", "style").as_deref(), Some("--tilt: -400"));
 }
 
 #[wasm_bindgen_test]
-async fn the_list_of_scores_follows_the_own_row() {
-    let mut round = snapshot(Phase::Playing { left: Duration::from_secs(9) });
-    round.me = round.players[1].id;
-    let style = Shown::at(round).await.attribute(".scores", "style");
-    assert!(style.as_deref().is_some_and(|style| style.ends_with("--mine: 1")), "{style:?}");
+async fn with_swapped_sides_the_own_lane_and_the_own_seesaw_agree() {
+    let mut round = snapshot(Phase::Playing { left: Duration::from_secs(3) });
+    round.settings = round.settings.with_twist(Some(Twist::SwappedSides));
+    let round = Shown::at(round).await;
+    assert_eq!(round.text(".play .plank"), "24");
+    assert_eq!(round.text("[data-me] .counts"), "←\u{202f}2 →\u{202f}4");
+}
+
+#[wasm_bindgen_test]
+async fn a_name_is_text_wherever_it_is_shown() {
+    const NAME: &str = "<i id=x>&amp;{0}";
+    let winners = || vec![PlayerId::from_random(1)];
+    let playing = Phase::Playing { left: Duration::from_secs(3) };
+    let result = Phase::Result { winners: winners(), last: false };
+    for phase in [Phase::Lobby, playing, result, Phase::Podium { winners: winners() }] {
+        let mut snapshot = snapshot(phase);
+        snapshot.players[1].name = Name::clean(NAME).unwrap();
+        let page = Shown::at(snapshot).await;
+        assert!(page.find("#x").is_none() && page.text("main").contains(NAME));
+    }
 }
 
 #[wasm_bindgen_test]
@@ -395,7 +422,7 @@ async fn a_result_names_the_winner_and_what_was_won() {
         "A score of 4 (←\u{202f}4,\u{a0}→\u{202f}5) takes the pot of 7 as points."
     );
     assert_eq!(result.attribute("[data-pot]", "data-pot").as_deref(), Some("7"));
-    assert_eq!(result.text("[data-new]"), "New personal best2");
+    assert_eq!(result.text(".feat"), "New personal best");
     assert_eq!(result.root.query_selector_all("tbody tr").unwrap().length(), 2);
     assert_eq!(
         result.attribute("[role='img']", "aria-label").as_deref(),
@@ -414,5 +441,5 @@ async fn a_podium_has_steps_for_players_who_scored() {
     assert_eq!(podium.root.query_selector_all(".steps li").unwrap().length(), 1);
     assert_eq!(podium.text(".steps [data-place='1'] .name"), "Ben");
     let shared = podium.input("[aria-label='Result to share']").value();
-    assert_eq!(shared, format!("Seesaw: 🥇 \u{2068}Ben\u{2069} 7. Beat us: {LINK}"));
+    assert_eq!(shared, format!("Seesaw: 🥇 Ben 7. Beat us: {LINK}"));
 }

@@ -23,13 +23,16 @@ const LOBBY_BUDGET: u64 = 300_000;
 /// The extensions of the files that players download: what the page is made of, the service worker
 /// and the manifest. Pictures are not among them: browsers fetch the tab's icon later, the service
 /// worker fetches the larger icons after the page was drawn, and the preview is for other sites.
-const CODE: [&str; 5] = ["html", "css", "js", "wasm", "webmanifest"];
+const CODE: [&str; 6] = ["html", "css", "js", "wasm", "webmanifest", "woff2"];
 
 /// The only text file that is not the texts of a language.
 const ROBOTS: &str = "robots.txt";
 
 /// The beginnings of the names of code that only few players download.
 const OPTIONAL: [&str; 4] = ["ed25519", "picture-", "counter-", "404"];
+
+/// The beginnings of the names of the files that the first page does not wait for, and the lobby has.
+const LOBBY: [&str; 3] = ["game-", "keys-", "fredoka-"];
 
 /// The moment at which a player downloads a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,9 +56,7 @@ impl Stage {
             _ if is_code && OPTIONAL.iter().any(|start| name.starts_with(start)) => {
                 Some(Self::Optional)
             }
-            _ if is_code && (name.starts_with("game-") || name.starts_with("keys-")) => {
-                Some(Self::Lobby)
-            }
+            _ if is_code && LOBBY.iter().any(|start| name.starts_with(start)) => Some(Self::Lobby),
             _ if is_code => Some(Self::FirstPage),
             _ if has_extension(file, &["txt"]) && name != ROBOTS => Some(Self::Optional),
             _ => None,

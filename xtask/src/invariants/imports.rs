@@ -64,6 +64,7 @@ const ROWS: &[Row] = &[
             "practice",
             "proof",
             "protocol",
+            "transport::door",
             "yew::Callback",
             "yew::prelude",
         ],
@@ -91,9 +92,11 @@ const ROWS: &[Row] = &[
             "qrcode",
             "wasm_bindgen::JsCast",
             "web_sys::Element",
+            "web_sys::EventTarget",
             "web_sys::HtmlDialogElement",
             "web_sys::HtmlFormElement",
             "web_sys::HtmlInputElement",
+            "web_sys::TouchList",
             "yew::prelude",
             "yew::virtual_dom",
         ],
@@ -165,7 +168,7 @@ const ROWS: &[Row] = &[
         ],
     ),
     // These know neither the browser nor Yew.
-    ("text", &["crate::view_model", "game", "protocol"]),
+    ("text", &["crate::view_model", "game", "protocol", "transport::door"]),
     ("view_model", &["game", "protocol"]),
 ];
 

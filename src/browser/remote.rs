@@ -1,0 +1,62 @@
+//! Moves the focus with the arrow keys, which are all that the remote control of a TV has.
+
+use wasm_bindgen::JsCast;
+use web_sys::{DomRect, Element, HtmlElement, KeyboardEvent};
+
+use crate::browser;
+
+/// The elements that can be reached.
+const CONTROLS: &str = "a[href], button, input";
+
+/// Moves the focus to the nearest control in the direction of an arrow key. On the pages on which a player presses,
+/// ← and → play, and nothing is done.
+pub(super) fn steer(event: &KeyboardEvent) {
+    let document = browser::document();
+    let find = |selector| document.query_selector(selector).ok().flatten();
+    let focused = find(":is(a, button, input):focus");
+    let is_typing = find("input[type=text]:focus:not(:placeholder-shown)").is_some();
+    let direction = match event.key().as_str() {
+        "ArrowUp" => (0.0, -1.0),
+        "ArrowDown" => (0.0, 1.0),
+        "ArrowLeft" if !is_typing => (-1.0, 0.0),
+        "ArrowRight" if !is_typing => (1.0, 0.0),
+        _ => return,
+    };
+    let is_shortcut = event.alt_key() || event.ctrl_key() || event.meta_key() || event.shift_key();
+    let page = find(".tv, [data-layout=landing], [data-layout=failure], [data-layout=connecting]");
+    let Some(scope) = find("dialog[open]").or_else(|| find("body")) else { return };
+    if !is_shortcut
+        && page.is_some()
+        && let Some(next) = nearest(&scope, focused.as_ref(), direction)
+    {
+        event.prevent_default();
+        // It fails only for an element that can't have the focus.
+        let _ = next.focus();
+    }
+}
+
+/// The nearest control in a direction; the first one if none has the focus.
+fn nearest(scope: &Element, from: Option<&Element>, (x, y): (f64, f64)) -> Option<HtmlElement> {
+    let middle = |area: &DomRect| (area.x() + area.width() / 2.0, area.y() + area.height() / 2.0);
+    let from = from.map(Element::get_bounding_client_rect);
+    let controls = scope.query_selector_all(CONTROLS).ok()?;
+    let mut best: Option<(f64, HtmlElement)> = None;
+    for control in (0..controls.length()).filter_map(|at| controls.item(at)) {
+        let control: HtmlElement = control.unchecked_into();
+        let area = control.get_bounding_client_rect();
+        if area.width() == 0.0 {
+            continue;
+        }
+        let Some(from) = &from else { return Some(control) };
+        let ((x0, y0), (x1, y1)) = (middle(from), middle(&area));
+        let ahead = (x1 - x0) * x + (y1 - y0) * y;
+        let aside = ((x1 - x0) * y).abs() + ((y1 - y0) * x).abs();
+        // Up and down lead to the next row, and left and right stay in theirs.
+        let distance = if x == 0.0 { ahead + aside / 10.0 } else { ahead + aside * 10.0 };
+        let leaves_it = ahead > (from.width() * x.abs() + from.height() * y.abs()) / 2.0;
+        if leaves_it && best.as_ref().is_none_or(|(least, _)| distance < *least) {
+            best = Some((distance, control));
+        }
+    }
+    best.map(|(_, control)| control)
+}

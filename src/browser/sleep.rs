@@ -1,0 +1,68 @@
+//! Keeps new buttons from being pressed by fingers that are still busy with the page before.
+//!
+//! While the page sleeps, the style sheet lets pointers pass through its controls. It wakes when they have paused.
+
+use core::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
+
+use crate::browser::{self, clock};
+
+/// The attribute of the root element that the style sheet obeys.
+const ASLEEP: &str = "data-asleep";
+
+/// The pause after which the page wakes, in milliseconds. The slowest players tap twice a second.
+const PAUSE_MS: u32 = 700;
+
+/// The events that show a busy pointer. An iPhone may report a tap by its end alone.
+const INPUT: [&str; 3] = ["pointerdown", "pointerup", "touchend"];
+
+/// Watches the pointers until it is dropped.
+pub(crate) struct Sleep {
+    shared: Rc<Shared>,
+    _listeners: [EventListener; 3],
+}
+
+#[derive(Default)]
+struct Shared {
+    last_input_ms: Cell<Option<f64>>,
+    wakes: RefCell<Option<Timeout>>,
+}
+
+impl Sleep {
+    pub(crate) fn new() -> Self {
+        let shared = Rc::new(Shared::default());
+        let watcher = Rc::clone(&shared);
+        let listeners = browser::listen(INPUT, move || {
+            watcher.last_input_ms.set(Some(clock::time_stamp()));
+            if browser::root().has_attribute(ASLEEP) {
+                watcher.sleep();
+            }
+        });
+        Self { shared, _listeners: listeners }
+    }
+
+    /// Controls have appeared or moved. The page sleeps if a pointer was busy a moment ago, or if a round has just
+    /// ended, in which a player may only have drawn breath.
+    pub(crate) fn controls_change(&self, after_round: bool) {
+        let is_recent = |then| clock::time_stamp() - then < f64::from(PAUSE_MS);
+        if after_round || self.shared.last_input_ms.get().is_some_and(is_recent) {
+            self.shared.sleep();
+        }
+    }
+}
+
+impl Shared {
+    fn sleep(&self) {
+        browser::mark_root(ASLEEP, true);
+        self.wakes.replace(Some(Timeout::new(PAUSE_MS, || browser::mark_root(ASLEEP, false))));
+    }
+}
+
+impl Drop for Sleep {
+    fn drop(&mut self) {
+        browser::mark_root(ASLEEP, false);
+    }
+}

@@ -1,0 +1,89 @@
+//! The players of a pause as characters, which move with their warm-up and carry their reactions.
+
+use game::{PlayerSnapshot, Snapshot};
+use yew::prelude::*;
+
+use super::icon::{TICK, WEAK_SIGNAL, icon};
+use super::mark::character;
+use super::reactions::floating;
+use super::room::relay_tag;
+use super::seesaw::{Rider, small_seesaw};
+use crate::text::{self, words};
+use crate::view_model::{Balance, ConnectionQuality, Mood, Row};
+
+/// The numbers of players from which on the characters are one size smaller.
+const SIZES: [usize; 4] = [4, 7, 15, 41];
+
+/// A player's character in the warm-up.
+pub(crate) fn warming_up(player: &PlayerSnapshot) -> Rider {
+    let (positive, negative) = player.warm_up;
+    let mood = Mood::of(i64::from(positive) - i64::from(negative), player.ready);
+    Rider { colour: player.colour, mood, presses: u64::from(positive) + u64::from(negative) }
+}
+
+/// Everybody who is in the game.
+pub(crate) fn crowd(snapshot: &Snapshot) -> Html {
+    let size = SIZES.iter().filter(|&&from| snapshot.players.len() >= from).count();
+    html! {
+        <ul class="crowd" aria-label={words().players()} data-size={size.to_string()} tabindex="0">
+            { for snapshot.players.iter().map(|player| member(player, snapshot)) }
+        </ul>
+    }
+}
+
+fn member(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
+    let &PlayerSnapshot { id, host, connected, plays, ready, team, .. } = player;
+    let tags = [
+        (id == snapshot.me).then(|| words().you()),
+        host.then(|| words().host()),
+        (!plays).then(|| words().watching()),
+        (!connected).then(|| words().away()),
+        text::team(team),
+    ];
+    let sign = |strokes, name| html! { <span class="sign">{ icon(strokes) }<span class="said">{ name }</span></span> };
+    let is_slow = ConnectionQuality::of(player) == Some(ConnectionQuality::Slow);
+    html! {
+        <li key={id.to_bits()} data-away={(!connected).then_some("")} data-ready={ready.then_some("")}
+            data-team={team.map(|team| (team as u8).to_string())} data-player-name={player.name.to_string()}>
+            <div class="figure">
+                { small_seesaw(Balance::of_warm_up(player.warm_up).tilt, warming_up(player)) }
+                { floating(id) }
+            </div>
+            <p>
+                <span class="name">{ text::name(snapshot, player) }</span>
+                { ready.then(|| sign(TICK, words().is_ready())) }
+                { is_slow.then(|| sign(WEAK_SIGNAL, words().slow_connection())) }
+            </p>
+            <p class="tags">
+                { for tags.into_iter().flatten().map(|tag| html! { <span class="tag">{ tag }</span> }) }
+                { relay_tag(id) }
+            </p>
+        </li>
+    }
+}
+
+/// A short list of players under a name, each with what the round has brought it and with one number.
+pub(crate) fn ranking(
+    snapshot: &Snapshot,
+    name: &str,
+    rows: &[Row<'_>],
+    number: fn(&PlayerSnapshot) -> u64,
+) -> Html {
+    let row = |&Row { player, gain, is_near }: &Row<'_>| {
+        let mood = if player.rank == 1 && player.balanced > 0 { Mood::Glad } else { Mood::Calm };
+        html! {
+            <li key={player.id.to_bits()} data-colour={u8::from(player.colour).to_string()}
+                data-me={(player.id == snapshot.me).then_some("")} data-near={is_near.then_some("")}
+                data-player-name={player.name.to_string()}>
+                <div class="figure">{ character(player.colour, mood) }{ floating(player.id) }</div>
+                <span class="name">{ text::name(snapshot, player) }</span>
+                { text::team(player.team).map(|team| html! { <span class="tag">{ team }</span> }) }
+                if gain > 0 {
+                    <span class="gain">{ format!("+{gain}") }</span>
+                }
+                <strong>{ number(player) }</strong>
+            </li>
+        }
+    };
+    html! { <section class="ranking"><h2>{ name }</h2><ol>{ for rows.iter().map(row) }</ol></section> }
+}

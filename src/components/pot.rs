@@ -1,0 +1,46 @@
+//! The pot: it fills in a round, and at the result it pours to the winners.
+
+use game::Snapshot;
+use protocol::id::PlayerId;
+use yew::prelude::*;
+
+use super::mark::character;
+use crate::text::words;
+use crate::view_model::{self, Mood};
+
+/// The coins on their way, and the most winners that are drawn.
+const COINS: usize = 9;
+const WINNERS: usize = 3;
+
+/// The pot of a running round.
+pub(crate) fn pot(snapshot: &Snapshot) -> Html {
+    let label = html! { <><span class="said">{ words().pot() }{ " " }</span><strong>{ snapshot.pot }</strong></> };
+    jar(view_model::pot_permille(snapshot), label)
+}
+
+fn jar(filled: u32, label: Html) -> Html {
+    html! { <div class="pot"><div class="jar"><i style={format!("--filled: {filled}")} /></div>{ label }</div> }
+}
+
+/// The winners of a round, with the pot that pours to them. Between teams there is no pot. The heading says the same
+/// to a screen reader.
+pub(crate) fn pouring(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
+    let players = snapshot.players.iter().zip(snapshot.shares());
+    let won = players.filter(|(player, _)| view_model::has_won(snapshot, winners, player.id));
+    let won: Vec<_> = won.take(WINNERS).collect();
+    let gain = won.first().map(|&(_, gain)| gain).filter(|_| snapshot.teams.is_none());
+    html! {
+        <div class="scene" aria-hidden="true" data-pot={snapshot.pot.to_string()} data-pours={gain.map(|_| "")}>
+            if snapshot.teams.is_none() {
+                { jar(view_model::pot_permille(snapshot), Html::default()) }
+            }
+            <div class="winners" style={format!("--of: {}", won.len())}>
+                { for won.iter().map(|(player, _)| character(player.colour, Mood::Glad)) }
+            </div>
+            if let Some(gain) = gain {
+                { for (0..COINS).map(|coin| html! { <i class="coin" style={format!("--n: {coin}")} /> }) }
+                <strong class="gain">{ format!("+{gain}") }</strong>
+            }
+        </div>
+    }
+}

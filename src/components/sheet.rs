@@ -1,0 +1,60 @@
+//! A sheet: what a page has one tap away, in a dialog behind a button. The browser moves the focus into it and back,
+//! makes the rest of the page inert, and closes it on Escape. A form with `method="dialog"` closes it too.
+
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlDialogElement, HtmlFormElement};
+use yew::prelude::*;
+
+use super::icon::{CLOSE, icon};
+use crate::text::words;
+
+/// The button of a sheet.
+#[derive(Clone, Copy)]
+pub(crate) enum Opener {
+    /// The sheet's name, as a button with this class.
+    Text(&'static str),
+    /// An icon of these strokes.
+    Icon(&'static str),
+}
+
+/// A button with a name, and the sheet of that name. A sheet of the class `unfolds` is a part of a wide page.
+pub(crate) fn sheet(
+    class: &'static str,
+    opener: Opener,
+    name: impl Into<AttrValue>,
+    body: Html,
+) -> Html {
+    let (name, dialog) = (name.into(), NodeRef::default());
+    let onclick = {
+        let dialog = dialog.clone();
+        move |_| open(&dialog)
+    };
+    let (look, label, face) = match opener {
+        Opener::Text(look) => (look, None, name.clone().into()),
+        Opener::Icon(strokes) => ("icon", Some(name.clone()), icon(strokes)),
+    };
+    html! {
+        <div ~className={format!("sheet {class}")}>
+            <button type="button" ~className={look} aria-haspopup="dialog" aria-label={label.clone()} title={label}
+                {onclick}>{ face }</button>
+            <dialog ref={dialog} closedby="any" aria-label={name.clone()}>
+                <form class="top" method="dialog">
+                    <h2>{ name }</h2>
+                    <button class="icon" aria-label={words().close()}>{ icon(CLOSE) }</button>
+                </form>
+                { body }
+            </dialog>
+        </div>
+    }
+}
+
+fn open(dialog: &NodeRef) {
+    if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
+        // Discards changes that were not saved.
+        if let Ok(Some(form)) = dialog.query_selector(":scope > .name-form") {
+            form.unchecked_into::<HtmlFormElement>().reset();
+        }
+        // It throws only if the dialog is open already.
+        let _ = dialog.show_modal();
+    }
+}

@@ -1,0 +1,90 @@
+//! Runs a [side of the door](transport::door) on a signalling socket of its own.
+
+use core::cell::RefCell;
+use std::rc::Rc;
+
+use game::{Input, SocketId};
+use transport::door::{Action, Heard, Side};
+use yew::Callback;
+
+use crate::browser::alarm::Alarm;
+use crate::browser::clock;
+use crate::net::Socket;
+
+/// A side of the door with its socket. Dropping it closes the socket.
+pub(crate) struct DoorDriver<S> {
+    side: S,
+    socket: Option<Socket>,
+    /// Rings in a hidden tab too, where a host waits while it sends the code to its friends.
+    alarm: Alarm,
+    /// What has happened, in order. A socket's events are dropped with it.
+    heard: Rc<RefCell<Vec<Heard>>>,
+    on_news: Callback<()>,
+}
+
+impl<S: Side> DoorDriver<S> {
+    /// Starts a side. `on_news` is called whenever something has happened, and must lead to [`Self::work`].
+    pub(crate) fn start(side: S, on_news: Callback<()>) -> Self {
+        let heard = Rc::default();
+        let report = reporter(&heard, &on_news);
+        let alarm = Alarm::new(move || report(Heard::Tick));
+        let mut driver = Self { side, socket: None, alarm, heard, on_news };
+        driver.work();
+        driver
+    }
+
+    pub(crate) const fn side(&self) -> &S {
+        &self.side
+    }
+
+    /// Tells the side something.
+    pub(crate) fn tell(&mut self, act: impl FnOnce(&mut S)) {
+        act(&mut self.side);
+        self.work();
+    }
+
+    /// Hands the side what has happened, and does what it asks for.
+    pub(crate) fn work(&mut self) {
+        loop {
+            while let Some(action) = self.side.poll_output() {
+                self.carry_out(action);
+            }
+            let mut heard = self.heard.borrow_mut();
+            if heard.is_empty() {
+                break;
+            }
+            let next = heard.remove(0);
+            if next == Heard::Tick {
+                self.alarm.rang();
+            }
+            self.side.handle_input(clock::now(), next);
+        }
+        self.alarm.set(self.side.next_wake(), clock::now());
+    }
+
+    fn carry_out(&mut self, action: Action) {
+        if let Action::Send(envelope) = &action {
+            return self.socket.iter().for_each(|socket| socket.send(envelope));
+        }
+        self.socket = None;
+        self.heard.borrow_mut().retain(|heard| *heard == Heard::Tick);
+        let Action::Open { id, token } = action else { return };
+        let report = reporter(&self.heard, &self.on_news);
+        let sink = Rc::new(move |input| match input {
+            Input::Signalled { envelope, .. } => report(Heard::Signal(envelope)),
+            _ => report(Heard::Closed),
+        });
+        match Socket::open(SocketId(0), &id, &token, sink, Rc::new(|_, _| {})) {
+            Ok(socket) => self.socket = Some(socket),
+            Err(_) => self.heard.borrow_mut().push(Heard::Closed),
+        }
+    }
+}
+
+fn reporter(heard: &Rc<RefCell<Vec<Heard>>>, on_news: &Callback<()>) -> impl Fn(Heard) + use<> {
+    let (heard, on_news) = (Rc::clone(heard), on_news.clone());
+    move |news| {
+        heard.borrow_mut().push(news);
+        on_news.emit(());
+    }
+}

@@ -1,0 +1,60 @@
+//! Keeps input from doing what the player did not mean: a tap on a button that has just appeared, and Back in a match.
+
+use game::{Snapshot, StartGate};
+use yew::Callback;
+
+use crate::browser::back::BackGuard;
+use crate::browser::sleep::Sleep;
+use crate::view_model::Page;
+
+/// What decides which buttons a page has, and where.
+#[derive(Clone, Copy, PartialEq)]
+struct Controls {
+    page: Page,
+    start: Option<StartGate>,
+    has_pause: bool,
+    /// The knock that is asked about.
+    knock: Option<u32>,
+    asks_to_leave: bool,
+}
+
+/// The guards of a player's page.
+pub(super) struct Guards {
+    sleep: Sleep,
+    back: BackGuard,
+    controls: Option<Controls>,
+    /// Whether the player has gone back in a match, and has not said yet what it meant.
+    asks_to_leave: bool,
+}
+
+impl Guards {
+    pub(super) fn new(on_back: Callback<()>) -> Self {
+        let back = BackGuard::new(move || on_back.emit(()));
+        Self { sleep: Sleep::new(), back, controls: None, asks_to_leave: false }
+    }
+
+    pub(super) const fn asks_to_leave(&self) -> bool {
+        self.asks_to_leave
+    }
+
+    pub(super) const fn set_asks_to_leave(&mut self, asks: bool) {
+        self.asks_to_leave = asks;
+    }
+
+    /// To be called after each drawing.
+    pub(super) fn page_drawn(
+        &mut self,
+        page: Page,
+        snapshot: Option<&Snapshot>,
+        knock: Option<u32>,
+    ) {
+        let page = page.heading_of();
+        self.back.set_armed(matches!(page, Page::Playing | Page::Result));
+        let has_pause = snapshot.is_some_and(|snapshot| snapshot.next_in.is_some());
+        let start = snapshot.map(|snapshot| snapshot.start);
+        let now = Controls { page, start, has_pause, knock, asks_to_leave: self.asks_to_leave };
+        if let Some(before) = self.controls.replace(now).filter(|&before| before != now) {
+            self.sleep.controls_change(before.page == Page::Playing && page != Page::Playing);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! The page of a person who has a game's code, and knocks until the host gives the link.
+
+use protocol::delta::Profile;
+use protocol::invitation::Invitation;
+use protocol::join_code::JoinCode;
+use transport::door::{Answer, Knocker};
+use yew::prelude::*;
+
+use crate::browser::focus::PageFocus;
+use crate::browser::{clock, online, random};
+use crate::driver::DoorDriver;
+use crate::pages;
+use crate::text::{self, Failure, Remedy};
+use crate::view_model::Page;
+
+/// The properties of [`KnockPage`].
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct KnockPageProps {
+    pub(crate) code: JoinCode,
+    /// Who knocks.
+    pub(crate) profile: Profile,
+    pub(crate) on_admitted: Callback<Invitation>,
+    /// The person gives up.
+    pub(crate) on_leave: Callback<()>,
+}
+
+/// The messages of a [`KnockPage`].
+pub(crate) enum Msg {
+    News,
+    RemedyChosen(Remedy),
+}
+
+/// The component that knocks.
+pub(crate) struct KnockPage {
+    knocker: DoorDriver<Knocker>,
+    page_focus: PageFocus,
+}
+
+impl Component for KnockPage {
+    type Message = Msg;
+    type Properties = KnockPageProps;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        Self { knocker: knock(ctx), page_focus: PageFocus::default() }
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        let before = self.knocker.side().answer();
+        match msg {
+            Msg::News => self.knocker.work(),
+            Msg::RemedyChosen(Remedy::TryAgain) => self.knocker = knock(ctx),
+            Msg::RemedyChosen(_) => ctx.props().on_leave.emit(()),
+        }
+        match self.knocker.side().answer() {
+            answer if answer == before => return false,
+            Answer::Admitted(invitation) => ctx.props().on_admitted.emit(invitation),
+            _ => {}
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let KnockPageProps { code, profile, on_leave, .. } = ctx.props();
+        if let Some(failure) = self.failure() {
+            return pages::failure(failure, &ctx.link().callback(Msg::RemedyChosen));
+        }
+        let is_heard = self.knocker.side().answer() != Answer::NotYet;
+        pages::knocking(*code, profile.colour, is_heard, on_leave.reform(|_| ()))
+    }
+
+    fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
+        let page = if self.failure().is_some() { Page::Failure } else { Page::Connecting };
+        self.page_focus.after_drawing(page);
+    }
+}
+
+impl KnockPage {
+    fn failure(&self) -> Option<Failure> {
+        text::failure_of_knock(self.knocker.side().answer(), online::is_online())
+    }
+}
+
+fn knock(ctx: &Context<KnockPage>) -> DoorDriver<Knocker> {
+    let KnockPageProps { code, profile, .. } = ctx.props();
+    let knocker = Knocker::new(clock::now(), *code, profile.name.clone(), random::secret());
+    DoorDriver::start(knocker, ctx.link().callback(|()| Msg::News))
+}

@@ -1,0 +1,103 @@
+//! Texts of the show: the rule that is announced before a round, what a result says of its reader, and the title of
+//! the tab.
+
+use game::party::RoundKind;
+use game::{Direction, Phase, Snapshot};
+
+use super::{decimal, fill, fill_in, listing, name, round_of, twist_rule, words};
+use crate::view_model::{self, Feat};
+
+/// The name and the rule of what makes the present round special, if anything does.
+#[must_use]
+pub(crate) fn special(snapshot: &Snapshot) -> Option<(&'static str, &'static str)> {
+    let settings = snapshot.settings;
+    match snapshot.round_kind() {
+        RoundKind::Final => Some((words().final_round(), words().final_rule())),
+        RoundKind::LeaderLate => Some((words().chase(), words().chase_rule())),
+        RoundKind::Plain if settings.twist().is_none() && settings.teams() => {
+            Some((words().two_teams(), words().team_rule()))
+        }
+        RoundKind::Plain => {
+            Some((words().twists()[settings.twist()? as usize + 1], twist_rule(settings)?))
+        }
+    }
+}
+
+/// The sentence that names who starts late; empty if nobody does.
+#[must_use]
+pub(crate) fn late_start(snapshot: &Snapshot) -> String {
+    let Some(late) = snapshot.late_start() else { return String::new() };
+    let players: Vec<_> = late.players.iter().filter_map(|&id| snapshot.player(id)).collect();
+    let names: Vec<_> = match players.first().and_then(|player| super::team(player.team)) {
+        Some(team) => vec![team.into()],
+        None => players.iter().map(|player| name(snapshot, player)).collect(),
+    };
+    fill_in(words().starts_late(), &[&listing(&names)], &[view_model::seconds(late.by)])
+}
+
+/// The sentence about a player's round.
+#[must_use]
+pub(crate) fn feat(feat: Feat) -> String {
+    let texts = words().feats();
+    match feat {
+        Feat::NewBest => words().new_best().into(),
+        Feat::Fouls(presses) => fill_in(texts[0], &[], &[presses.into()]),
+        Feat::Wasted(Direction::Left, presses) => fill_in(texts[1], &["←"], &[presses]),
+        Feat::Wasted(Direction::Right, presses) => fill_in(texts[1], &["→"], &[presses]),
+        Feat::Improved(by) => fill_in(texts[2], &[], &[by]),
+        Feat::Fastest => texts[3].into(),
+        Feat::Even => texts[4].into(),
+        Feat::Pace(tenths) => fill(texts[5], &[&decimal(tenths)]),
+    }
+}
+
+/// The title of the tab, which a player reads while it waits in another one. `knocker` wants to be let in.
+#[must_use]
+pub(crate) fn title(snapshot: Option<&Snapshot>, knocker: Option<&str>) -> String {
+    let news = match (snapshot.map(|snapshot| (snapshot, &snapshot.phase)), knocker) {
+        (Some((_, Phase::Countdown { left })), _) => {
+            fill_in(words().round_starts_in(), &[], &[view_model::count(*left)])
+        }
+        (Some((snapshot, Phase::Playing { .. })), _) => {
+            format!("{} {}", words().go(), round_of(snapshot.round, snapshot.settings.rounds()))
+        }
+        (_, Some(knocker)) => fill(words().knocks(), &[knocker]),
+        _ => return words().title().into(),
+    };
+    format!("{news} · {}", words().title())
+}
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use protocol::settings::Twist;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    #[test]
+    fn the_title_says_that_a_round_starts() {
+        let mut snapshot = snapshot(&[("Ana", 0)]);
+        assert_eq!(title(Some(&snapshot), None), "Seesaw");
+        assert_eq!(title(Some(&snapshot), Some("Ben")), "Ben wants to join · Seesaw");
+        (snapshot.round, snapshot.phase) = (1, Phase::Countdown { left: Duration::from_secs(2) });
+        assert_eq!(title(Some(&snapshot), Some("Ben")), "The round starts in 2 · Seesaw");
+        snapshot.phase = Phase::Playing { left: Duration::from_secs(2) };
+        assert_eq!(title(Some(&snapshot), None), "Go! Round 1 of 3 · Seesaw");
+    }
+
+    #[test]
+    fn each_special_round_is_announced_by_its_name() {
+        let mut snapshot = snapshot(&[("Ana", 0)]);
+        let classic = snapshot.settings;
+        let mut announced = |settings, round| {
+            (snapshot.settings, snapshot.round) = (settings, round);
+            special(&snapshot).map(|(name, _)| name)
+        };
+        let party = [1, 2, 3].map(|round| announced(classic.with_party(true), round));
+        assert_eq!(party, [None, Some("Chase"), Some("Final")]);
+        assert_eq!(announced(classic, 3), None);
+        assert_eq!(announced(classic.with_twist(Some(Twist::Blind)), 1), Some("Blind finish"));
+    }
+}

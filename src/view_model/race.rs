@@ -1,0 +1,229 @@
+//! The race of a round: who runs in which lane, who has just overtaken somebody, and who has just taken the lead.
+
+use core::time::Duration;
+
+use game::party::Light;
+use game::{Phase, PlayerSnapshot, Snapshot};
+use protocol::delta::Team;
+use protocol::id::PlayerId;
+use protocol::stage::RoundId;
+
+/// The number of lanes: as many names as a TV shows readably. Two teams have half of them each.
+const LANES: usize = 14;
+
+/// The lead over a player in a lane by which somebody from the field takes that lane. Without it, two level players
+/// would take turns in it with every press.
+const MARGIN: u64 = 3;
+
+/// The lead over the leader by which a player takes the lead, and the score from which on there is a leader.
+const CLEAR_LEAD: (u64, u64) = (2, 5);
+
+/// How long a character cheers, and a change of the lead is called out.
+const CHEER: Duration = Duration::from_millis(1_200);
+
+/// The `|P − N|` from which on a character is worried.
+const TIPPING: u64 = 4;
+
+/// The face of a character.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Mood {
+    #[default]
+    Calm,
+    Glad,
+    Worried,
+}
+
+impl Mood {
+    /// The face of a player who leans by `P − N`.
+    pub(crate) const fn of(lean: i64, is_glad: bool) -> Self {
+        match is_glad {
+            _ if lean.unsigned_abs() >= TIPPING => Self::Worried,
+            true => Self::Glad,
+            false => Self::Calm,
+        }
+    }
+}
+
+/// A player, and the time left in the round when it last had a reason to cheer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Runner {
+    id: PlayerId,
+    cheered: Option<Duration>,
+}
+
+/// The race so far.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Race {
+    round: Option<RoundId>,
+    lanes: [Option<Runner>; LANES],
+    leader: Option<Runner>,
+}
+
+impl Race {
+    /// The race after a new snapshot. A player keeps its lane for as long as it has one.
+    #[must_use]
+    pub(crate) fn after(self, before: Option<&Snapshot>, after: &Snapshot) -> Self {
+        if !matches!(super::Page::of(after).heading_of(), super::Page::Playing) {
+            return Self::default();
+        }
+        let round = Some(after.round_id());
+        let mut race = if self.round == round { self } else { Self { round, ..Self::default() } };
+        race.deal_lanes(after);
+        if let (Some(before), Phase::Playing { left }) = (before, &after.phase) {
+            for runner in race.lanes.iter_mut().flatten() {
+                if has_overtaken(runner.id, before, after) {
+                    runner.cheered = Some(*left);
+                }
+            }
+            race.follow_lead(after, *left);
+        }
+        race
+    }
+
+    /// The players in the lanes, from the top.
+    pub(crate) fn runners(self, snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSnapshot> {
+        self.lanes.into_iter().flatten().filter_map(|runner| snapshot.player(runner.id))
+    }
+
+    /// The players who play without a lane of their own.
+    pub(crate) fn field(self, snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSnapshot> {
+        snapshot.players.iter().filter(move |it| it.plays && self.runner(it.id).is_none())
+    }
+
+    /// A player's face.
+    pub(crate) fn mood(self, player: &PlayerSnapshot, snapshot: &Snapshot) -> Mood {
+        if snapshot.light().is_some_and(|signal| signal.light == Light::Red) {
+            return Mood::Worried;
+        }
+        let cheers = self.runner(player.id).is_some_and(|runner| runner.cheers(snapshot));
+        Mood::of(player.value, cheers && !super::is_blind(snapshot))
+    }
+
+    /// The player who has just taken the lead from another one.
+    pub(crate) fn new_leader(self, snapshot: &Snapshot) -> Option<PlayerId> {
+        self.leader.filter(|leader| leader.cheers(snapshot)).map(|leader| leader.id)
+    }
+
+    fn runner(&self, id: PlayerId) -> Option<&Runner> {
+        self.lanes.iter().flatten().find(|runner| runner.id == id)
+    }
+
+    fn deal_lanes(&mut self, snapshot: &Snapshot) {
+        let chosen = match snapshot.teams {
+            None => self.best(snapshot, None, LANES),
+            Some(_) => Team::ALL.map(|team| self.best(snapshot, Some(team), LANES / 2)).concat(),
+        };
+        for lane in &mut self.lanes {
+            lane.take_if(|runner| !chosen.contains(&runner.id));
+        }
+        for player in snapshot.players.iter().filter(|player| chosen.contains(&player.id)) {
+            if self.runner(player.id).is_none()
+                && let Some(free) = self.lanes.iter_mut().find(|lane| lane.is_none())
+            {
+                *free = Some(Runner { id: player.id, cheered: None });
+            }
+        }
+    }
+
+    /// This player, and the best of the others, of a team or of all.
+    fn best(&self, snapshot: &Snapshot, team: Option<Team>, lanes: usize) -> Vec<PlayerId> {
+        let mut best: Vec<(u64, PlayerId)> = Vec::new();
+        for player in snapshot.players.iter().filter(|it| it.plays && it.team == team) {
+            let claim = match self.runner(player.id) {
+                _ if player.id == snapshot.me => u64::MAX,
+                Some(_) => player.balanced.saturating_add(MARGIN),
+                None => player.balanced,
+            };
+            best.insert(best.partition_point(|&(other, _)| other >= claim), (claim, player.id));
+            best.truncate(lanes);
+        }
+        best.into_iter().map(|(_, id)| id).collect()
+    }
+
+    fn follow_lead(&mut self, snapshot: &Snapshot, left: Duration) {
+        let Some(first) = snapshot.players.first().filter(|_| snapshot.teams.is_none()) else {
+            return;
+        };
+        let (lead, least) = CLEAR_LEAD;
+        let leader = self.leader.and_then(|leader| snapshot.player(leader.id));
+        if first.balanced >= leader.map_or(least, |leader| leader.balanced.saturating_add(lead)) {
+            self.leader = Some(Runner { id: first.id, cheered: leader.map(|_| left) });
+        }
+    }
+}
+
+impl Runner {
+    fn cheers(&self, snapshot: &Snapshot) -> bool {
+        let Phase::Playing { left } = snapshot.phase else { return false };
+        self.cheered.is_some_and(|then| then.saturating_sub(left) < CHEER)
+    }
+}
+
+/// Whether a player has passed somebody who had scored.
+fn has_overtaken(id: PlayerId, before: &Snapshot, after: &Snapshot) -> bool {
+    let score = |snapshot: &Snapshot, id| snapshot.player(id).map_or(0, |player| player.balanced);
+    let (was, is) = (score(before, id), score(after, id));
+    let ahead = before.players.iter().take_while(|other| other.id != id);
+    is > was && ahead.filter(|other| other.balanced > 0).any(|other| score(after, other.id) < is)
+}
+
+#[cfg(test)]
+mod tests {
+    use core::cmp::Reverse;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    /// A running round of players with these scores, in the order of their ranks.
+    fn round(scores: &[u64], secs_left: u64) -> Snapshot {
+        let mut snapshot = snapshot(&scores.iter().map(|&it| ("Ana", it)).collect::<Vec<_>>());
+        snapshot.players.sort_by_key(|player| Reverse(player.balanced));
+        Snapshot { phase: Phase::Playing { left: Duration::from_secs(secs_left) }, ..snapshot }
+    }
+
+    fn race_of(rounds: &[Snapshot]) -> Race {
+        let befores = [None].into_iter().chain(rounds.iter().map(Some));
+        befores.zip(rounds).fold(Race::default(), |race, (before, after)| race.after(before, after))
+    }
+
+    fn lanes(rounds: &[Snapshot]) -> Vec<u64> {
+        let last = rounds.last().unwrap();
+        race_of(rounds).runners(last).map(|player| player.id.to_bits()).collect()
+    }
+
+    #[test]
+    fn lanes_keep_their_order_when_ranks_change() {
+        assert_eq!(lanes(&[round(&[0, 0, 0], 15), round(&[1, 9, 20], 9)]), [0, 1, 2]);
+    }
+
+    #[test]
+    fn of_a_hundred_a_clearly_better_player_takes_the_lane_of_the_worst_but_never_the_own() {
+        let mut scores = [10; 100];
+        let start = round(&scores, 15);
+        (scores[0], scores[5], scores[70]) = (0, 9, 11);
+        let level = round(&scores, 9);
+        assert_eq!(lanes(&[start.clone(), level]), (0..14).collect::<Vec<_>>());
+        scores[70] = 12;
+        let rounds = [start, round(&scores, 9)];
+        assert_eq!(lanes(&rounds)[..7], [0, 1, 2, 3, 4, 70, 6]);
+        assert_eq!(race_of(&rounds).field(&rounds[1]).count(), 86);
+    }
+
+    #[test]
+    fn who_overtakes_cheers_for_a_moment_and_who_tips_is_worried() {
+        let rounds = [round(&[4, 5], 10), round(&[6, 5], 9)];
+        let race = race_of(&rounds);
+        let moods = |it: &Snapshot| [0, 1].map(|at| race.mood(&it.players[at], it));
+        assert_eq!(moods(&rounds[1]), [Mood::Glad, Mood::Calm]);
+        let mut later = round(&[6, 5], 7);
+        later.players[1].value = -4;
+        assert_eq!(moods(&later), [Mood::Calm, Mood::Worried]);
+    }
+
+    #[test]
+    fn only_a_clear_change_of_the_lead_is_called_out() {
+        let rounds = [[0, 0], [6, 5], [6, 7], [6, 8]].map(|scores| round(&scores, 9));
+        let called = |end: usize| race_of(&rounds[..=end]).new_leader(&rounds[end]);
+        assert_eq!([1, 2, 3].map(called), [None, None, Some(PlayerId::from_random(1))]);
+    }
+}

@@ -1,0 +1,132 @@
+//! The short list of a result, and the one thing that a result says about its reader.
+
+use game::{Direction, Phase, PlayerSnapshot, Snapshot};
+
+use super::facts::{self, Best};
+
+/// The most rows of the list.
+const ROWS: usize = 8;
+
+/// The unused presses from which on a player is told of them.
+const WASTED: u64 = 5;
+
+/// A row of the list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Row<'snapshot> {
+    pub(crate) player: &'snapshot PlayerSnapshot,
+    /// The points that the round has brought. Zero between teams, where points decide nothing.
+    pub(crate) gain: u64,
+    /// Whether it is one of the three rows that a phone shows: the first, the own, and the nearest rival's.
+    pub(crate) is_near: bool,
+}
+
+/// The best players of a round in their order, and this player in any case.
+pub(crate) fn ranking(snapshot: &Snapshot) -> Vec<Row<'_>> {
+    let mut rows = all_rows(snapshot);
+    let mine = rows.iter().position(|row| row.player.id == snapshot.me).unwrap_or(0).max(2);
+    for (at, row) in rows.iter_mut().enumerate() {
+        row.is_near = at == 0 || at + 1 == mine || at == mine;
+    }
+    let others = if mine < ROWS { ROWS } else { ROWS - 2 };
+    let shown = (0..).zip(rows).filter(|(at, row)| *at < others || row.is_near);
+    shown.map(|(_, row)| row).collect()
+}
+
+/// The best players by their points in the match. `None` if points would tell too much or nothing: after the last
+/// of several rounds, which the podium follows, and between teams.
+pub(crate) fn by_points(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
+    if snapshot.teams.is_some() || matches!(snapshot.phase, Phase::Result { last: true, .. }) {
+        return None;
+    }
+    let mut rows: Vec<Row<'_>> = Vec::new();
+    for row in all_rows(snapshot) {
+        rows.insert(rows.partition_point(|it| it.player.points >= row.player.points), row);
+        rows.truncate(ROWS);
+    }
+    Some(rows)
+}
+
+fn all_rows(snapshot: &Snapshot) -> Vec<Row<'_>> {
+    let ranked = snapshot.players.iter().zip(snapshot.shares()).filter(|(it, _)| it.rank > 0);
+    let has_points = snapshot.teams.is_none();
+    let row =
+        |(player, gain)| Row { player, gain: if has_points { gain } else { 0 }, is_near: true };
+    ranked.map(row).collect()
+}
+
+/// Something true about a player's round.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Feat {
+    /// Presses on red.
+    Fouls(u32),
+    /// This person has never scored as much.
+    NewBest,
+    /// This many presses of one key had no counterpart.
+    Wasted(Direction, u64),
+    /// The score is higher by this than in the first round.
+    Improved(u64),
+    /// Nobody pressed as often.
+    Fastest,
+    /// Both counts are equal.
+    Even,
+    /// Tenths of presses a second.
+    Pace(u64),
+}
+
+/// The most notable thing about a player's round; `None` if it has not pressed.
+pub(crate) fn feat(
+    snapshot: &Snapshot,
+    player: &PlayerSnapshot,
+    best: Option<Best>,
+    fouls: u32,
+) -> Option<Feat> {
+    let presses = facts::presses(player);
+    let first = player.total_balanced.saturating_sub(player.balanced);
+    let is_outdone =
+        |other: &PlayerSnapshot| other.id == player.id || facts::presses(other) < presses;
+    Some(match player.value.unsigned_abs() {
+        _ if fouls > 0 => Feat::Fouls(fouls),
+        _ if presses == 0 => return None,
+        _ if best.is_some_and(|best| best.new) => Feat::NewBest,
+        wasted @ WASTED.. if player.value > 0 => Feat::Wasted(Direction::Right, wasted),
+        wasted @ WASTED.. => Feat::Wasted(Direction::Left, wasted),
+        _ if snapshot.round == 2 && (1..player.balanced).contains(&first) => {
+            Feat::Improved(player.balanced - first)
+        }
+        _ if player.rank > 1 && snapshot.players.iter().all(is_outdone) => Feat::Fastest,
+        0 => Feat::Even,
+        _ => Feat::Pace(facts::pace_tenths(player, snapshot.round_length())),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::id::PlayerId;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    #[test]
+    fn a_phone_shows_the_winner_the_nearest_rival_and_its_own_player() {
+        let mut snapshot = snapshot(&(0..20).map(|at| ("Ana", 99 - at)).collect::<Vec<_>>());
+        for (me, near) in [(0, [0, 1, 2]), (2, [0, 1, 2]), (7, [0, 6, 7]), (15, [0, 14, 15])] {
+            snapshot.me = PlayerId::from_random(me);
+            let rows = ranking(&snapshot);
+            let shown = rows.iter().filter(|row| row.is_near).map(|row| row.player.id.to_bits());
+            assert_eq!((shown.collect::<Vec<_>>(), rows.len()), (near.to_vec(), ROWS));
+        }
+    }
+
+    #[test]
+    fn what_is_said_of_a_player_follows_from_its_counts() {
+        let mut snapshot = snapshot(&[("Ana", 30), ("Ben", 20)]);
+        let bens = |snapshot: &Snapshot| feat(snapshot, &snapshot.players[1], None, 0);
+        assert_eq!(bens(&snapshot), Some(Feat::Even));
+        (snapshot.round, snapshot.players[1].total_balanced) = (2, 31);
+        assert_eq!(bens(&snapshot), Some(Feat::Improved(9)));
+        (snapshot.players[1].negative, snapshot.players[1].value) = (27, -7);
+        assert_eq!(bens(&snapshot), Some(Feat::Wasted(Direction::Left, 7)));
+        (snapshot.players[1].negative, snapshot.players[1].positive) = (0, 0);
+        assert_eq!(bens(&snapshot), None);
+    }
+}
