@@ -134,8 +134,12 @@ impl<F: Files> Store<F> {
         // The database needs only a log that is durable already, or a crash would look like a loss.
         let seal = log.as_ref().filter(|_| then == Then::Log).map(Log::seal);
         let all = self.logged.iter().chain(rows.iter().map(|(key, value)| (key, value)));
+        // In another order, a database that outgrows its cache reads and writes a page for each row. The sort is
+        // stable, so the last row of a key still counts.
+        let mut all: Vec<_> = all.collect();
+        all.sort_by_key(|(key, _)| *key);
         self.own_starts[1] = Some(start);
-        content::write(&database, all, start, seal)?;
+        content::write(&database, all.into_iter(), start, seal)?;
         self.own_starts[0] = Some(start);
         self.database = Some(database);
         self.logged.clear();
