@@ -68,7 +68,6 @@ pub mod party;
 mod plausible;
 pub mod rules;
 mod session;
-mod signalling;
 mod snapshot;
 mod state;
 mod token_bucket;
@@ -81,6 +80,8 @@ pub use input::{Control, Direction, Input, LinkId, SocketId};
 pub use keys::Keys;
 pub use output::{Command, Event, Output, RefusalReason};
 pub use pace::most_presses;
+#[doc(hidden)]
+pub use session::claims;
 pub use session::{Leadership, LeadershipRole, LinkStatistics, Session, SessionStatistics};
 pub use snapshot::{
     Connection, Ending, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,

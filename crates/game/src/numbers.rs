@@ -10,7 +10,6 @@ use crate::token_bucket::TokenBucket;
 #[derive(Clone, Debug)]
 pub(crate) struct Numbers {
     terms: TokenBucket,
-    own_terms: TokenBucket,
     matches: TokenBucket,
     /// The last term that was taken in. It holds if the state has none because this player has started over.
     /// Otherwise a host could part it from the others for good.
@@ -21,7 +20,6 @@ impl Numbers {
     pub(crate) const fn new(now: Instant) -> Self {
         Self {
             terms: TokenBucket::new(limits::TERMS, now),
-            own_terms: TokenBucket::new(limits::TERMS, now),
             matches: TokenBucket::new(limits::MATCHES, now),
             last_term: None,
         }
@@ -46,13 +44,6 @@ impl Numbers {
             self.last_term = Some(number);
         }
         is_possible
-    }
-
-    /// As the host: takes a term above that of a rival, if its number is possible. Returns whether it is.
-    pub(crate) fn take_own_term(&mut self, now: Instant, known: Option<u32>, number: u32) -> bool {
-        let rise = number.saturating_sub(known.unwrap_or(0));
-        self.own_terms.take(now, rise.saturating_mul(limits::OWN_TERM_COST))
-            && self.take_term(now, known, number)
     }
 
     /// Takes a match in, if its number is possible after the one that is known. Returns whether it is.

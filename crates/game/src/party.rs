@@ -28,9 +28,11 @@ mod lights;
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use litemap::LiteMap;
+use protocol::id::PlayerId;
 use protocol::settings::{Settings, Twist};
 
-use crate::rules::{self, Tally};
+use crate::rules::{self, Outcome, Standing, Tally};
 pub use fouls::Fouls;
 pub use lights::{Light, Lights, Signal, Stop};
 
@@ -112,6 +114,22 @@ pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
     });
     let share = |&tally| if tally == Tally::default() { 0 } else { places.next().unwrap_or(0) };
     tallies.iter().map(share).collect()
+}
+
+/// As [`rules::score`], by the Party rules. `largest` is the largest pot of the rounds before.
+pub fn score(
+    standings: &mut LiteMap<PlayerId, Standing>,
+    tallies: &LiteMap<PlayerId, Tally>,
+    kind: RoundKind,
+    largest: u64,
+) -> Outcome {
+    let mut outcome = rules::outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
+    outcome.pot = pot(kind, outcome.pot, largest);
+    let shares = shares(&tallies.values().copied().collect::<Vec<_>>(), outcome.pot);
+    for ((&player, &tally), share) in tallies.iter().zip(shares) {
+        standings.entry(player).or_default().add(tally, share);
+    }
+    outcome
 }
 
 #[cfg(test)]

@@ -21,7 +21,6 @@ use protocol::id::PlayerId;
 use protocol::settings::{Settings, Twist};
 
 use crate::input::Direction;
-use crate::party::{self, RoundKind};
 
 /// A player's presses of a round, over all its incarnations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -93,7 +92,7 @@ pub struct Standing {
 }
 
 impl Standing {
-    fn add(&mut self, tally: Tally, points: u64) {
+    pub(crate) fn add(&mut self, tally: Tally, points: u64) {
         self.points = self.points.saturating_add(points);
         self.balanced = self.balanced.saturating_add(tally.balanced());
         self.presses = self.presses.saturating_add(tally.positive.saturating_add(tally.negative));
@@ -109,22 +108,6 @@ pub fn score(
     for (&player, &tally) in tallies {
         let points = if outcome.winners.contains(&player) { outcome.pot } else { 0 };
         standings.entry(player).or_default().add(tally, points);
-    }
-    outcome
-}
-
-/// As [`score`], by the [Party rules](party). `largest` is the largest pot of the rounds before.
-pub fn score_party(
-    standings: &mut LiteMap<PlayerId, Standing>,
-    tallies: &LiteMap<PlayerId, Tally>,
-    kind: RoundKind,
-    largest: u64,
-) -> Outcome {
-    let mut outcome = outcome_of(tallies.iter().map(|(&player, &tally)| (player, tally)));
-    outcome.pot = party::pot(kind, outcome.pot, largest);
-    let shares = party::shares(&tallies.values().copied().collect::<Vec<_>>(), outcome.pot);
-    for ((&player, &tally), share) in tallies.iter().zip(shares) {
-        standings.entry(player).or_default().add(tally, share);
     }
     outcome
 }

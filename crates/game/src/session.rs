@@ -1,177 +1,89 @@
 //! The session of one player, as the host or as a guest, sans-IO.
 //!
-//! [`Session::handle_input`] takes one input in, and then does everything that is due at its time, in
-//! the order of [`Session::advance`]. The session coordinates; its state belongs to owners with
-//! private fields, each in a file of its own:
+//! The session only routes. Its state belongs to six owners, each of which reads only those before it, and never sees
+//! the session:
 //!
-//! - [`replicated`]: the replicated state and its digest;
-//! - [`links`]: the links by id; of a link its negotiation and its greeting, and of its peer the
-//!   liveness, the queue of deltas and the anti-entropy;
-//! - [`role`] and [`discovery`]: whether this player hosts, follows a host, or searches for one;
-//! - [`presence`] and [`absences`]: the players who are connected, and since when others are away;
-//! - [`pauses`] and [`gestures`]: who is ready to go on, and what players show each other meanwhile;
-//! - [`writers`]: this replica's own entries of each round, with their hash chains;
-//! - [`sealing`]: the hashes of the final counts of a round, and whether the counts are revealed;
-//! - [`outbox`] and [`wake_timer`]: what the shell must do, and when to wake the session;
-//! - [`buffers`]: the memory that every press needs;
-//! - [`persistence`] and [`page_lifecycle`]: what a reload brings back, and whether the page sleeps.
+//! 1. [`transport`]: sockets, and links until their channels are open;
+//! 2. [`peers`]: who is at the other end of a link, and whether it is still there;
+//! 3. [`membership`]: who is in the game, and who is connected;
+//! 4. [`election`]: who hosts;
+//! 5. [`replication`]: the replicated state, and what each peer lacks of it;
+//! 6. [`rounds`]: presses, seals, pauses, and the stages that a host calls.
 //!
-//! The other files say how the session acts on them. Their functions are named by what they react
-//! to: `handle_…` for inputs, `receive_…` for messages of a peer, `advance_…` for what is due at a
-//! time.
-//!
-//! - [`connect`]: from a dial at an address to open channels;
-//! - [`ice_restart`]: a new path for a link whose path died;
-//! - [`handshake`]: hellos and proofs, and whether a link may stay;
-//! - [`signing`] and [`verification`]: this player's signatures, and those in the messages of a peer;
-//! - [`messages`]: a peer's message, decoded and handed on; [`refusals`]: one that is refused;
-//! - [`merging`]: a delta, from the state to the queues of the peers;
-//! - [`synchronisation`]: deltas, digests, pulls and pushes; [`live_counts`]: counts while a round runs;
-//!   [`broadcast`]: those of a game with many players;
-//! - [`start_over`]: a guest whose state is ahead of its host's gives it up;
-//! - [`keep_alive`]: pings, and the end of links that fell silent; [`suspicion`]: a host that did;
-//! - [`leadership`]: how a player becomes the host, and what happens when the host is lost;
-//! - [`terms`]: which host a player follows; [`incumbency`]: when it keeps the one that it has;
-//!   [`host_search`]: how it finds the host;
-//! - [`removals`]: how the host removes a player, and how the others learn of it;
-//! - [`rounds`]: presses, and the stages that the host calls; [`stages`]: which one may follow;
-//! - [`scores`]: the scores of the match so far; [`rhythm`]: whether a program presses the keys;
-//! - [`snapshot`] and [`statistics`]: what there is to show.
+//! An owner puts what the shell must do into the [`outbox`], and returns what concerns other owners. This file routes
+//! inputs and time, [`messages`] what peers say, and [`events`] what owners return.
 
-mod absences;
-mod broadcast;
-mod buffers;
-mod connect;
-mod discovery;
-mod gestures;
-mod handshake;
-mod host_search;
-mod ice_restart;
-mod incumbency;
-mod keep_alive;
-mod leadership;
-mod links;
-mod live_counts;
-mod merging;
+mod election;
+mod events;
+mod identity;
+mod membership;
 mod messages;
 mod outbox;
 mod page_lifecycle;
-mod pauses;
+mod part;
+mod peers;
 mod persistence;
-mod presence;
-mod refusals;
-mod removals;
-mod replicated;
-mod rhythm;
-mod role;
+mod replication;
 mod rounds;
-mod scores;
-mod sealing;
-mod signing;
 mod snapshot;
-mod stages;
-mod start_over;
 mod statistics;
-mod suspicion;
-mod synchronisation;
-mod terms;
 #[cfg(test)]
 mod tests;
-mod verification;
-mod wake_timer;
-mod writers;
+mod transport;
 
-use alloc::vec::Vec;
+use alloc::collections::VecDeque;
 
-use crdt::GSet;
-use proof::key::{PublicKey, Secret, SignedBy};
-use protocol::delta::{Profile, StampedProfile};
-use protocol::id::{GameId, PlayerId, Replica};
-use protocol::invitation::{Invitation, InviteCodes};
+use protocol::delta::Profile;
+use protocol::id::Replica;
 use protocol::membership::Member;
-use protocol::peer::{Channel, Message, Vote};
-use protocol::stage::{RoundId, Stage};
-use protocol::time::{GameTime, Instant};
+use protocol::peer::{Channel, Vote};
+use protocol::stage::RoundId;
+use protocol::time::{GameTime, Instant, Offset};
 
 use crate::clock::Clock;
-use crate::config::{Config, Opening};
-use crate::input::{Control, Input};
+use crate::config::Config;
+use crate::input::{Control, Input, LinkId};
 use crate::limits;
-use crate::numbers::Numbers;
 use crate::output::{Command, Output};
-use crate::party::Fouls;
-use crate::signalling::Signalling;
-use crate::snapshot::Ending;
+use crate::party::{Fouls, Lights};
+use crate::snapshot::{Ending, Snapshot};
 use crate::state::GameState;
-use crate::token_bucket::TokenBucket;
 use crate::writer::Writer;
-use absences::Absences;
-use buffers::Buffers;
-use discovery::Discovery;
-use gestures::Gestures;
-use links::Links;
-use live_counts::UnprovedCounts;
+use election::{Election, Lost};
+use identity::Identity;
+use membership::Membership;
 use outbox::Outbox;
 use page_lifecycle::PageLifecycle;
-use pauses::Votes;
-use persistence::Persistence;
-use presence::Presence;
-use replicated::Replicated;
-use rhythm::Rhythm;
-use role::Role;
-use sealing::Sealing;
+use part::Part;
+use peers::{Peer, Peers};
+use persistence::Saved;
+use replication::Replication;
+use rounds::Rounds;
 pub use statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
-use terms::LoneTerms;
-use wake_timer::WakeTimer;
-use writers::Writers;
+use transport::Transport;
+
+/// The election's rules for a claim, for the model check.
+pub mod claims {
+    pub use super::election::{Case, Position, Verdict, Via, judge};
+}
 
 /// A player's session in a game. See the [crate]'s example.
 #[derive(Clone, Debug)]
 pub struct Session {
-    game: GameId,
-    /// The code that new players must know, and former ones: that of the link with which this page was
-    /// opened, or those of the latest stage that changed them.
-    invite_codes: InviteCodes,
-    me: Replica,
-    key: PublicKey,
-    secret: Secret,
-    /// This player's request to join, once the shell has signed it.
-    request: Option<SignedBy>,
-    /// This player's profile. The state may lose it if a host fills the state with others.
-    profile: StampedProfile,
-    writers: Writers,
-    /// The rhythm of this player's presses in the last round that it has played.
-    rhythm: Rhythm,
-    /// Its presses on red in that round.
-    fouls: Fouls,
-    sealing: Sealing,
-    replicated: Replicated,
+    identity: Identity,
+    /// The time of the present input.
+    now: Instant,
     clock: Clock,
-    role: Role,
-    presence: Presence,
-    absences: Absences,
-    /// The terms in which somebody has hosted alone while this host had guests.
-    lone_terms: LoneTerms,
-    /// The host that last took this player's place, and when.
-    relieved_by: Option<(Replica, Instant)>,
-    /// The players who have been the host of this session or of the saved one, and so may have removed its player.
-    followed: GSet<PlayerId>,
-    votes: Votes,
-    gestures: Gestures,
-    unproved_counts: UnprovedCounts,
-    numbers: Numbers,
-    links: Links,
-    /// How many more offers of strangers are answered.
-    strangers: TokenBucket,
-    signalling: Signalling,
-    outbox: Outbox,
-    buffers: Buffers,
-    wake: WakeTimer,
-    persistence: Persistence,
-    /// Whether this player was in the game with another version of the page, whose state this one can't read.
-    /// It begins the game anew if it finds nobody.
-    has_old_state: bool,
     page: PageLifecycle,
+    transport: Transport,
+    peers: Peers,
+    membership: Membership,
+    election: Election,
+    replication: Replication,
+    rounds: Rounds,
+    /// The links that are gone, and of which the election has not heard yet.
+    lost: VecDeque<Lost>,
+    outbox: Outbox,
 }
 
 impl Session {
@@ -179,97 +91,95 @@ impl Session {
     /// hosts the game or looks for its host.
     #[must_use]
     pub fn new(config: Config, now: Instant) -> Self {
-        let player = config.player();
-        let Config { invitation, key, incarnation, token, profile, opening, .. } = config;
-        let Config { saved, saved_age, seed, secret, .. } = config;
-        let Invitation { game, code } = invitation;
+        let (game, player) = (config.invitation.game, config.player());
+        let me = Replica { player, incarnation: config.incarnation };
+        let bytes = config.saved.unwrap_or_default();
+        let saved = Saved::decode(&bytes, game, player);
+        let time = saved.as_ref().map_or(limits::FIRST_TIME, |it| it.now + config.saved_age);
+        let has_old_state = Saved::is_of_unknown_format(&bytes, game, player);
         let mut session = Self {
-            game,
-            invite_codes: InviteCodes::new(code),
-            me: Replica { player, incarnation },
-            key,
-            secret,
-            request: None,
-            profile: StampedProfile { stamp: 0, profile: profile.clone(), signed_by: None },
-            writers: Writers::default(),
-            rhythm: Rhythm::default(),
-            fouls: Fouls::default(),
-            sealing: Sealing::default(),
-            replicated: Replicated::default(),
-            clock: Clock::set(now, limits::FIRST_TIME),
-            role: Role::Discovering(Discovery::new(now)),
-            presence: Presence::new(Vec::new()),
-            absences: Absences::new(),
-            lone_terms: LoneTerms::default(),
-            relieved_by: None,
-            followed: GSet::new(),
-            votes: Votes::new(now),
-            gestures: Gestures::new(now),
-            unproved_counts: UnprovedCounts::default(),
-            numbers: Numbers::new(now),
-            links: Links::new(),
-            strangers: TokenBucket::new(limits::STRANGERS, now),
-            // A xorshift generator with a seed of 0 would only ever give 0.
-            signalling: Signalling::new(game, player, token, seed | 1, now),
-            outbox: Outbox::new(),
-            buffers: Buffers::default(),
-            wake: WakeTimer::new(),
-            persistence: Persistence::new(),
-            has_old_state: false,
+            identity: Identity { game, me, key: config.key, secret: config.secret },
+            now,
+            clock: Clock::set(now, time),
             page: PageLifecycle::new(now),
+            transport: Transport::new(game, me, config.token, config.seed, now),
+            peers: Peers::default(),
+            membership: Membership::new(
+                player,
+                config.profile.clone(),
+                config.invitation.code,
+                has_old_state,
+            ),
+            election: Election::new(now),
+            replication: Replication::new(player, saved.as_ref().map(|it| &it.state), now),
+            rounds: Rounds::new(now),
+            lost: VecDeque::new(),
+            outbox: Outbox::default(),
         };
-        if let Some(bytes) = saved {
-            session.restore(now, &bytes, saved_age);
+        if let Some(saved) = saved {
+            session.membership.restore(session.replication.state(), saved.presence);
+            session.sign_own_claim();
         }
         session.outbox.command(Command::Sign { statement: Member::statement(player) });
-        session.set_profile(profile);
-        if session.hosts_at_once(opening) {
-            session.claim(now);
+        session.set_profile(config.profile);
+        if session.membership.is_alone_at_start(config.opening, session.state()) {
+            session.elect(election::Input::Alone);
         }
-        session.advance(now);
+        session.advance();
         session
     }
 
     /// Takes in what happened at `now`. Times must not fall from one call to the next.
     pub fn handle_input(&mut self, now: Instant, input: Input) {
-        if self.role.is_ended() {
+        if self.election.ending().is_some() {
             return;
         }
-        if self.page.record_call(now) {
-            self.forgive_silence(now);
-        }
-        let is_late = self.wake.next().is_some_and(|at| at + limits::SLEEP_THRESHOLD < now);
-        if is_late {
-            self.signalling.forgive_silence();
-            self.signalling.doubt_host_address(now);
-        }
-        if is_late || matches!(input, Input::Resumed) {
-            self.discover_anew(now);
-        }
+        self.handle_time(now, matches!(input, Input::Resumed));
+        let (state, out) = (self.replication.state(), &mut self.outbox);
         match input {
             Input::Tick => {}
-            Input::Press { direction, at } => self.handle_press(now, direction, at),
-            Input::Control(control) => self.handle_control(now, control),
-            Input::Signalled { socket, envelope } => self.handle_signalling(now, socket, envelope),
-            Input::SocketClosed { socket } => self.signalling.handle_closed(now, socket),
-            Input::Described { link, description } => self.handle_described(link, description),
-            Input::Gathered { link, candidate } => self.handle_gathered(link, candidate),
-            Input::LinkUp { link } => self.handle_link_up(now, link),
-            Input::LinkDown { link } => self.handle_link_down(now, link),
+            Input::Press { direction, at } => {
+                self.play(|it, facts, out| it.press(direction, at, facts, out));
+            }
+            Input::Control(control) => self.handle_control(control),
+            Input::Signalled { socket, envelope } => {
+                match self.transport.handle_signal(now, socket, envelope, state, out) {
+                    Some(transport::Event::Replaced) => self.stop(Some(Ending::Replaced)),
+                    // If ICE was restarted, the peer may be about to give the link up.
+                    Some(transport::Event::Answered(link)) => self.peers.probe(link),
+                    None => {}
+                }
+            }
+            Input::SocketClosed { socket } => self.transport.handle_socket_closed(now, socket),
+            Input::Described { link, description } => {
+                self.transport.handle_described(link, description, out);
+            }
+            Input::Gathered { link, candidate } => {
+                self.transport.handle_gathered(link, candidate, out);
+            }
+            Input::LinkUp { link } => self.handle_link_up(link),
+            Input::LinkDown { link } => self.handle_link_down(link),
             Input::Received { link, channel, bytes } => {
-                self.handle_received(now, link, channel, &bytes);
-                if channel == Channel::Live && self.awaits_broadcast(now) {
+                self.handle_received(link, channel, &bytes);
+                if channel == Channel::Live
+                    && self.with_replication(|it, facts, out| {
+                        it.awaits_broadcast(facts, out.next_wake())
+                    })
+                {
                     return;
                 }
             }
-            Input::Signed { statement, signature } => self.handle_signed(now, statement, signature),
-            Input::Verified { link, are_valid } => self.handle_verified(now, link, are_valid),
-            Input::Congested { link } => self.set_congested(link, true),
-            Input::Drained { link } => self.set_congested(link, false),
-            Input::Unloading => self.handle_unloading(now),
-            Input::Resumed => self.handle_resumed(now),
+            Input::Signed { statement, signature } => self.handle_signed(statement, signature),
+            Input::Verified { link, are_valid } => self.handle_verified(link, are_valid),
+            Input::Congested { link } => self.replication.set_congested(link, true),
+            Input::Drained { link } => self.replication.set_congested(link, false),
+            Input::Unloading => self.stop(None),
+            Input::Resumed => {
+                self.transport.retry(now);
+                self.elect(election::Input::Resumed);
+            }
         }
-        self.advance(now);
+        self.advance();
     }
 
     /// The next output: a command that the shell must carry out, or an event that it may show.
@@ -283,26 +193,165 @@ impl Session {
     /// ended.
     #[must_use]
     pub fn next_wake(&self) -> Option<Instant> {
-        self.wake.next()
+        self.outbox.next_wake()
+    }
+
+    /// If the page has slept, that nothing was heard meanwhile proves nothing, and its clock may have stood still.
+    fn handle_time(&mut self, now: Instant, is_resumed: bool) {
+        self.now = now;
+        if self.page.record_call(now) || is_resumed {
+            self.page.wake(now);
+            self.peers.forgive_silence(now);
+            if self.election.part().host_link().is_some() {
+                self.clock.resample();
+            }
+        }
+        let is_late = self.next_wake().is_some_and(|at| at + limits::SLEEP_THRESHOLD < now);
+        if is_late {
+            self.transport.handle_sleep(now);
+        }
+        if is_late || is_resumed {
+            self.elect(election::Input::Woke);
+        }
+    }
+
+    fn handle_control(&mut self, control: Control) {
+        let (is_host, state) = (self.is_host(), self.replication.state());
+        match control {
+            Control::Ready(true) => self.play(|it, facts, out| it.vote(Vote::Ready, facts, out)),
+            Control::Ready(false) => {
+                self.play(|it, facts, out| it.vote(Vote::NotReady, facts, out));
+            }
+            Control::Hold => self.play(|it, facts, out| it.vote(Vote::Hold, facts, out)),
+            Control::React(reaction) => {
+                self.with_rounds(|it, facts, out| it.react(reaction, facts, out));
+            }
+            Control::HandOver(player) => self.elect(election::Input::HandOver(player)),
+            Control::ReplaceLink if is_host => {
+                self.membership.replace_link(&self.identity.secret, &mut self.outbox);
+                self.play(|it, facts, _| it.call_again(facts));
+            }
+            Control::Remove(player) if is_host => {
+                self.membership.order_removal(player, state, &mut self.outbox);
+            }
+            Control::Profile(profile) => {
+                let mechanical_in = self.membership.profile().mechanical_in;
+                self.set_profile(Profile { mechanical_in, ..profile });
+            }
+            Control::Leave => self.stop(Some(Ending::Left)),
+            control => self.play(|it, facts, _| it.control(&control, facts)),
+        }
+    }
+
+    /// Does everything that is due, and finds out when more is.
+    fn advance(&mut self) {
+        self.settle();
+        self.outbox.clear_wake();
+        if self.state().is_removed(self.identity.me.player) {
+            self.stop(Some(Ending::Removed));
+        } else if !self.election.is_unloaded() {
+            self.advance_links();
+            for claim in self.with_election(|it, facts, out| it.due_claims(facts, out)) {
+                self.elect(claim);
+            }
+            self.elect(election::Input::Tick);
+            self.settle();
+            self.with_rounds(|it, facts, _| it.expire(facts));
+            while let Some(event) = self.with_rounds(Rounds::poll) {
+                self.route_rounds(event);
+            }
+            self.refuse_outdated();
+            self.with_rounds(Rounds::advance_gestures);
+            self.membership.advance(self.now, self.replication.state(), &mut self.outbox);
+        }
+        let has_ended = self.election.ending().is_some();
+        if !has_ended {
+            self.with_replication(Replication::flush);
+        }
+        match self.outbox.saving.next_save(self.now).filter(|_| self.is_member()) {
+            // A player whose session has ended may come back, and nobody else may have its last presses.
+            Some(due) if due <= self.now || has_ended => self.save(),
+            Some(due) => self.outbox.wake_at(due),
+            None => {}
+        }
+        self.transport.advance_sockets(self.now, &mut self.outbox);
+        if has_ended {
+            self.outbox.clear_wake();
+        }
+    }
+
+    /// Closes links that took too long or fell silent, and sends pings and checksums on the others.
+    fn advance_links(&mut self) {
+        self.transport.close_lost_offers(&mut self.outbox);
+        self.settle();
+        self.peers.overdue(self.now, &self.transport).into_iter().for_each(|link| self.close(link));
+        self.settle();
+        let mut position = 0;
+        while let Some(link) = self.peers.id_at(position) {
+            let pace = self.with_election(|it, facts, _| it.pace(link, facts));
+            self.peers.advance(self.now, link, pace, &mut self.outbox);
+            if self.with_replication(|it, facts, out| it.is_comparison_due(link, facts, out)) {
+                // In a round the report would bring only round trips, and they can wait.
+                if self.is_host() && !self.state().is_in_round() {
+                    self.send_presence(link);
+                }
+                self.replication.compare(self.now, link, &mut self.outbox);
+            }
+            position += 1;
+        }
+        let silent = |link| {
+            self.peers.get(link).and_then(|it| Some((it.player(), it.liveness().silent_since()?)))
+        };
+        self.transport.advance_links(self.now, &silent, &mut self.outbox);
+    }
+
+    /// Whether this player is in the game. A newcomer has nothing to save.
+    fn is_member(&self) -> bool {
+        self.state().is_member(self.identity.me.player)
+    }
+
+    fn save(&mut self) {
+        let saved = Saved {
+            format: persistence::FORMAT,
+            game: self.identity.game,
+            player: self.identity.me.player,
+            now: self.clock.game(self.now),
+            state: self.state().whole(),
+            presence: self.membership.presence().players().to_vec(),
+        };
+        self.outbox.command(Command::Save(saved.encode()));
+        self.outbox.saving.record_save(self.now);
+    }
+}
+
+/// Looking at a session.
+impl Session {
+    /// The data to show at `now`.
+    #[must_use]
+    pub fn snapshot(&self, now: Instant) -> Snapshot {
+        let Self { identity, membership, election, replication, rounds, .. } = self;
+        let (facts, has_server) = (self.membership_facts(now), self.transport.has_server());
+        snapshot::View { facts, identity, has_server, membership, election, replication, rounds }
+            .snapshot()
     }
 
     /// The replicated state.
     #[must_use]
     pub fn state(&self) -> &GameState {
-        self.replicated.state()
+        self.replication.state()
     }
 
     /// This replica: the player and its incarnation.
     #[must_use]
     pub fn replica(&self) -> Replica {
-        self.me
+        self.identity.me
     }
 
     /// This replica's own entries of a round, if it plays or has played it. They may have presses that the state
     /// still lacks ([`limits::HIDDEN_FINISH`]).
     #[must_use]
     pub fn writer(&self, round: RoundId) -> Option<&Writer> {
-        self.writers.get(round)
+        self.rounds.writer(round)
     }
 
     /// The game's time, as this session estimates it.
@@ -311,115 +360,135 @@ impl Session {
         self.clock.game(now)
     }
 
-    /// Does everything that is due, and finds out when more is.
-    fn advance(&mut self, now: Instant) {
-        self.wake.clear();
-        if self.state().is_removed(self.me.player) {
-            self.end(Ending::Removed);
-        } else if !matches!(self.role, Role::Unloaded) {
-            self.close_lost_offers(now);
-            self.advance_links(now);
-            self.advance_ice_restarts(now);
-            self.advance_deferred_claims(now);
-            self.advance_role(now);
-            self.writers.expire(now, self.replicated.state(), self.me);
-            self.advance_round(now);
-            self.refuse_outdated(now);
-            self.advance_gestures(now);
-            self.advance_departures(now);
-        }
-        if self.role.is_ended() {
-            self.wake.clear();
-            // The player may come back, and nobody else may have its last presses.
-            if self.next_save(now).is_some() {
-                self.save(now);
-            }
-        } else {
-            self.flush(now);
-            self.advance_saving(now);
-            if let Some(at) = self.signalling.advance(now) {
-                self.wake.wake_at(at);
-            }
-        }
-        self.outbox.commands(self.signalling.take_commands());
+    /// Whether this player hosts.
+    #[must_use]
+    pub fn is_host(&self) -> bool {
+        self.election.part().is_host()
     }
 
-    /// Whether a new session hosts without looking for a host: its player makes the game, or returns to a
-    /// game in which it was alone.
-    fn hosts_at_once(&self, opening: Opening) -> bool {
-        let (state, me) = (self.state(), self.me.player);
-        // A player that never got into the game does not return to it, nor does one that was loaded
-        // again before it knew who is in it.
-        let knows_host = state.host_term().is_some_and(|term| state.remembers(term.host.player));
-        let is_returning = state.is_member(me) && knows_host;
-        // The others may have gone on with the new version of the page.
-        let is_founder = opening == Opening::Create && !self.has_old_state;
-        // The player who replaced the link may be there.
-        let has_new_link = self.invite_codes != self.known_invite_codes();
-        (is_founder || is_returning) && self.presence.is_alone(me) && !has_new_link
+    /// The traffic light of the round that is played or shown, if it is a final.
+    #[must_use]
+    pub fn lights(&self) -> Option<Lights> {
+        let record = self.state().stage()?;
+        Lights::of(self.identity.game, record.settings, record.round)
+    }
+
+    /// This player's presses on red, if it plays or has played the final that is shown.
+    #[must_use]
+    pub fn fouls(&self) -> Option<&Fouls> {
+        self.lights().and(self.rounds.fouls(self.state().stage()?.round))
+    }
+
+    /// This session's knowledge of who hosts.
+    #[must_use]
+    pub fn leadership(&self) -> Leadership<'_> {
+        let role = match (self.election.part(), self.election.search()) {
+            (Part::Host, _) => LeadershipRole::Host,
+            (Part::Guest(link), _) => LeadershipRole::Guest { host: self.linked_replica(link) },
+            (_, Some(search)) => LeadershipRole::Discovering { line: search.line() },
+            _ if self.election.is_unloaded() => LeadershipRole::Unloaded,
+            _ => LeadershipRole::Ended,
+        };
+        Leadership { role, presence: self.membership.presence().players() }
+    }
+
+    /// Whether there is an established link with a replica.
+    #[must_use]
+    pub fn is_linked_with(&self, replica: Replica) -> bool {
+        self.peers.iter().any(|(_, peer)| peer.replica() == replica)
+    }
+
+    /// The replica at the other end of an established link.
+    #[must_use]
+    pub fn linked_replica(&self, link: LinkId) -> Option<Replica> {
+        self.peers.get(link).map(Peer::replica)
+    }
+
+    /// The statistics at `now`.
+    #[must_use]
+    pub fn statistics(&self, now: Instant) -> SessionStatistics {
+        let links = self.transport.iter().filter(|&(link, _)| !self.peers.is_down(link));
+        let links = links.map(|(link, _)| LinkStatistics {
+            link,
+            peer: self.linked_replica(link),
+            round_trip: self.peers.get(link).and_then(|peer| peer.liveness().round_trip()),
+            congested: self.replication.is_congested(link),
+        });
+        SessionStatistics {
+            me: self.identity.me,
+            term: self.state().host_term(),
+            offset: Offset::between(now, self.clock.game(now)),
+            clock_samples: self.clock.samples(),
+            links: links.collect(),
+        }
     }
 }
 
-/// Controls of the player, and the life of the page.
+/// An owner with what it may read, and with the outbox.
 impl Session {
-    fn handle_control(&mut self, now: Instant, control: Control) {
-        match control {
-            Control::Start => self.handle_next(now, &Stage::Lobby),
-            Control::Next => self.handle_next(now, &Stage::Result),
-            Control::Rematch(settings) => self.handle_rematch(now, settings),
-            Control::ToLobby => self.handle_to_lobby(),
-            Control::EndMatch => self.handle_end_match(),
-            Control::Ready(true) => self.handle_vote(now, Vote::Ready),
-            Control::Ready(false) => self.handle_vote(now, Vote::NotReady),
-            Control::Hold => self.handle_vote(now, Vote::Hold),
-            Control::HandOver(player) => self.ask_to_host(player),
-            Control::CloseDoor(door_closed) => self.handle_door(door_closed),
-            Control::ReplaceLink => self.handle_replace_link(),
-            Control::React(reaction) => self.handle_react(now, reaction),
-            Control::Settings(settings) => self.handle_settings(settings),
-            Control::Remove(player) => self.handle_remove(player),
-            Control::Profile(profile) => {
-                let mechanical_in = self.profile.profile.mechanical_in;
-                self.set_profile(Profile { mechanical_in, ..profile });
-            }
-            Control::Leave => self.end(Ending::Left),
-        }
+    fn membership_facts(&self, now: Instant) -> membership::Facts<'_> {
+        let Self { clock, peers, .. } = self;
+        membership::Facts { now, part: self.election.part(), clock, state: self.state(), peers }
     }
 
-    /// The page is closed or hidden, and may come back.
-    fn handle_unloading(&mut self, now: Instant) {
-        self.say_goodbye();
-        if self.state().is_member(self.me.player) {
-            self.save(now);
-        }
-        self.role = Role::Unloaded;
+    fn with_membership<T>(
+        &mut self,
+        act: impl FnOnce(&mut Membership, &membership::Facts, &mut Outbox) -> T,
+    ) -> T {
+        let (part, state) = (self.election.part(), self.replication.state());
+        let facts = membership::Facts {
+            now: self.now,
+            part,
+            clock: &self.clock,
+            state,
+            peers: &self.peers,
+        };
+        act(&mut self.membership, &facts, &mut self.outbox)
     }
 
-    /// The page is shown again, or there is another reason to check everything.
-    fn handle_resumed(&mut self, now: Instant) {
-        self.forgive_silence(now);
-        self.signalling.retry(now);
-        if matches!(self.role, Role::Unloaded) {
-            self.resume_role(now);
-        }
+    fn with_election<T>(
+        &mut self,
+        act: impl FnOnce(&mut Election, &election::Facts, &mut Outbox) -> T,
+    ) -> T {
+        let facts = election::Facts {
+            now: self.now,
+            game: self.identity.game,
+            me: self.identity.me,
+            is_waking: self.page.is_waking(self.now),
+            clock: &self.clock,
+            state: self.replication.state(),
+            numbers: self.replication.numbers(),
+            transport: &self.transport,
+            peers: &self.peers,
+            membership: &self.membership,
+        };
+        act(&mut self.election, &facts, &mut self.outbox)
     }
 
-    /// Ends the session.
-    fn end(&mut self, ending: Ending) {
-        self.say_goodbye();
-        self.role = Role::Ended(ending);
+    fn with_replication<T>(
+        &mut self,
+        act: impl FnOnce(&mut Replication, &replication::Facts, &mut Outbox) -> T,
+    ) -> T {
+        let Self { clock, peers, membership, .. } = self;
+        let facts = replication::Facts {
+            now: self.now,
+            part: self.election.part(),
+            clock,
+            peers,
+            membership,
+        };
+        act(&mut self.replication, &facts, &mut self.outbox)
     }
 
-    /// Sends what waits and a goodbye on every link, and then closes all links and sockets.
-    fn say_goodbye(&mut self) {
-        self.reveal_except(None);
-        for id in self.links.established() {
-            self.flush_reliably(id);
-            self.outbox.send(id, Message::Bye);
-        }
-        for id in self.links.take_all() {
-            self.outbox.close(id);
-        }
-        self.signalling.close();
+    fn with_rounds<T>(
+        &mut self,
+        act: impl FnOnce(&mut Rounds, &rounds::Facts, &mut Outbox) -> T,
+    ) -> T {
+        let (now, part, is_waking) =
+            (self.now, self.election.part(), self.page.is_waking(self.now));
+        let Self { identity, clock, peers, membership, replication, .. } = self;
+        let facts =
+            rounds::Facts { now, identity, part, is_waking, clock, peers, membership, replication };
+        act(&mut self.rounds, &facts, &mut self.outbox)
     }
 }

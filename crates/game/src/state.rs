@@ -22,6 +22,7 @@ use protocol::delta::{Count, Delta, Profile, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::ROUNDS;
 use protocol::membership::{Member, Removal};
+use protocol::name::Name;
 use protocol::stage::{Claim, RoundId, StageRecord, Term};
 
 use crate::changes::{Changes, MergeOutcome};
@@ -33,7 +34,7 @@ mod deltas;
 mod round;
 mod span;
 
-pub(crate) use span::Span;
+pub(crate) use span::{Span, following_round};
 
 /// A profile and its signature. At one stamp, a signed profile prevails over the same one without a
 /// signature.
@@ -182,6 +183,11 @@ impl GameState {
     /// Whether a player is a spectator without a person.
     pub(crate) fn is_display(&self, player: PlayerId) -> bool {
         self.profile(player).is_some_and(Profile::is_display)
+    }
+
+    /// The name under which a player's coming and going is announced. A display is nobody, and has none.
+    pub(crate) fn announced_name(&self, player: PlayerId) -> Option<Name> {
+        Some(self.profile(player).filter(|profile| !profile.is_display())?.name.clone())
     }
 
     /// A player's profile with its stamp and its signature.

@@ -60,7 +60,7 @@ fn winners(settings: Settings, seeds: [u64; 4]) -> Vec<PlayerId> {
         });
         let (tallies, kind) = (tallies.collect(), RoundKind::of(settings, round_no));
         let outcome = match settings.party() {
-            true => rules::score_party(&mut standings, &tallies, kind, largest),
+            true => party::score(&mut standings, &tallies, kind, largest),
             false => rules::score(&mut standings, &tallies),
         };
         largest = largest.max(outcome.pot);

@@ -13,7 +13,7 @@ const FOLDERS: [(&str, &str); 2] =
     [("crates/crdt/src", "crate::switch::is"), ("crates/game/src", "crdt::switch::is")];
 
 /// The simulation's own broken rules, and tests.
-const LEFT_OUT: [&str; 2] = ["crates/game/src/mutants.rs", "crates/game/src/session/tests/"];
+const LEFT_OUT: [&str; 3] = ["crates/game/src/mutants.rs", "/tests/", "/tests.rs"];
 
 /// A file that is mutated.
 pub(super) struct Source {
@@ -36,7 +36,7 @@ impl Source {
         for (folder, switch) in FOLDERS {
             for file in files_below(&root.join(folder))? {
                 let path = file.strip_prefix(root)?.to_string_lossy().replace('\\', "/");
-                if has_extension(&file, &["rs"]) && !LEFT_OUT.iter().any(|it| path.starts_with(it))
+                if has_extension(&file, &["rs"]) && !LEFT_OUT.iter().any(|it| path.contains(it))
                 {
                     let text = fs::read_to_string(&file)?;
                     let found = operators::find(&text).with_context(|| path.clone())?;

@@ -1,5 +1,5 @@
 //! The outputs of the session, in order: commands that the shell must carry out, and events that it
-//! may show.
+//! may show. It also keeps when the session wants to be woken and saved. Every owner writes to it.
 //!
 //! A message with this player's claim or request to join waits here until the shell has signed it, and the control
 //! messages after it on its link wait too. To the peer that is a delay of the network. So the rest of the session
@@ -12,14 +12,16 @@ use proof::key::{SignedBy, Statement};
 use protocol::delta::Delta;
 use protocol::membership::Member;
 use protocol::peer::{self, Bytes, Channel, Hello, Message};
+use protocol::time::Instant;
 
+use super::persistence::SaveTimer;
 use crate::chunks::chunks;
 use crate::input::LinkId;
 use crate::limits;
 use crate::output::{Command, Event, Output};
 
 /// The outputs that wait for [`Session::poll_output`](super::Session::poll_output).
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Outbox {
     outputs: VecDeque<Output>,
     /// How many of the outputs are events.
@@ -28,11 +30,23 @@ pub(super) struct Outbox {
     waiting: Vec<(LinkId, Message)>,
     /// The last message that was encoded, whose memory the next one takes.
     encoded: Vec<u8>,
+    /// The earliest of the times at which something is due.
+    wake: Option<Instant>,
+    pub(super) saving: SaveTimer,
 }
 
 impl Outbox {
-    pub(super) const fn new() -> Self {
-        Self { outputs: VecDeque::new(), events: 0, waiting: Vec::new(), encoded: Vec::new() }
+    /// Asks to be woken at this time, or earlier.
+    pub(super) fn wake_at(&mut self, at: Instant) {
+        self.wake = Some(self.wake.map_or(at, |earlier| earlier.min(at)));
+    }
+
+    pub(super) const fn next_wake(&self) -> Option<Instant> {
+        self.wake
+    }
+
+    pub(super) const fn clear_wake(&mut self) {
+        self.wake = None;
     }
 
     pub(super) fn poll(&mut self) -> Option<Output> {
@@ -45,10 +59,6 @@ impl Outbox {
 
     pub(super) fn command(&mut self, command: Command) {
         self.outputs.push_back(Output::Command(command));
-    }
-
-    pub(super) fn commands(&mut self, commands: Vec<Command>) {
-        self.outputs.extend(commands.into_iter().map(Output::Command));
     }
 
     /// Reports an event, unless [`limits::EVENTS`] of them wait already.
@@ -157,30 +167,19 @@ mod tests {
         Message::Claim(Claim { term: term(number), signed_by })
     }
 
-    /// The messages that leave now.
-    fn sent(outbox: &mut Outbox) -> Vec<(LinkId, Message)> {
-        let message = |output| match output {
-            Output::Command(Command::Send { link, bytes, .. }) => {
-                Some((link, peer::decode(&bytes).unwrap()))
-            }
-            _ => None,
-        };
-        core::iter::from_fn(|| outbox.poll()).filter_map(message).collect()
-    }
-
     #[test]
     fn messages_keep_their_order_on_a_link_in_whatever_order_signatures_arrive() {
-        let mut outbox = Outbox::new();
+        let mut outbox = Outbox::default();
         for message in [claim(1, false), Message::HandOver, claim(2, false)] {
             outbox.send(LINK, message);
         }
         outbox.send(OTHER, Message::Bye);
-        assert_eq!(sent(&mut outbox), [(OTHER, Message::Bye)]);
+        assert_eq!(outbox.take_messages(), [(OTHER, Message::Bye)]);
         outbox.sign(term(2).statement(), signed_by(2));
-        assert_eq!(sent(&mut outbox), []);
+        assert_eq!(outbox.take_messages(), []);
         outbox.sign(term(1).statement(), signed_by(1));
         let expected = [claim(1, true), Message::HandOver, claim(2, true)];
-        assert_eq!(sent(&mut outbox), expected.map(|message| (LINK, message)));
+        assert_eq!(outbox.take_messages(), expected.map(|message| (LINK, message)));
     }
 
     #[test]
@@ -197,31 +196,31 @@ mod tests {
             claim: None,
             has_guests: false,
         };
-        let mut outbox = Outbox::new();
+        let mut outbox = Outbox::default();
         outbox.send(LINK, Message::Hello(hello.clone()));
         outbox.sign(term(1).statement(), signed_by(1));
-        assert_eq!(sent(&mut outbox), []);
+        assert_eq!(outbox.take_messages(), []);
         outbox.sign(Member::statement(hello.replica().player), signed_by(2));
         let hello = Hello { request: Some(signed_by(2)), ..hello };
-        assert_eq!(sent(&mut outbox), [(LINK, Message::Hello(hello))]);
+        assert_eq!(outbox.take_messages(), [(LINK, Message::Hello(hello))]);
     }
 
     #[test]
     fn a_goodbye_does_not_wait_for_a_signature() {
-        let mut outbox = Outbox::new();
+        let mut outbox = Outbox::default();
         for link in [LINK, OTHER] {
             outbox.send(link, claim(1, false));
         }
         outbox.send(LINK, Message::Bye);
         outbox.close(LINK);
-        assert_eq!(sent(&mut outbox), [(LINK, Message::Bye)]);
+        assert_eq!(outbox.take_messages(), [(LINK, Message::Bye)]);
         outbox.sign(term(1).statement(), signed_by(1));
-        assert_eq!(sent(&mut outbox), [(OTHER, claim(1, true))]);
+        assert_eq!(outbox.take_messages(), [(OTHER, claim(1, true))]);
     }
 
     #[test]
     fn the_events_that_wait_are_bounded() {
-        let mut outbox = Outbox::new();
+        let mut outbox = Outbox::default();
         for _ in 0..2 {
             (0..=limits::EVENTS).for_each(|_| outbox.event(Event::Crowded));
             assert_eq!(core::iter::from_fn(|| outbox.poll()).count(), limits::EVENTS);

@@ -1,37 +1,27 @@
 //! Saving the session, so that after a reload the same player returns with its counts.
 
 use alloc::vec::Vec;
-use core::time::Duration;
 
 use protocol::delta::Delta;
 use protocol::id::{GameId, PlayerId};
 use protocol::time::{GameTime, Instant};
 use serde::{Deserialize, Serialize};
 
-use super::Session;
-use super::presence::Presence;
-use crate::changes::Changes;
-use crate::clock::Clock;
 use crate::limits;
-use crate::output::Command;
 
 /// The number of the format in which a session is saved. It does not follow the protocol's number. It rises when the
 /// bytes of [`Saved`] change, also through a type of the protocol, and [`Saved::decode`] then goes on to read the
 /// earlier formats.
-const FORMAT: u32 = 14;
+pub(super) const FORMAT: u32 = 14;
 
 /// Whether there is anything to save, and when the session was last saved.
-#[derive(Clone, Debug)]
-pub(super) struct Persistence {
+#[derive(Clone, Debug, Default)]
+pub(super) struct SaveTimer {
     is_unsaved: bool,
     saved_at: Option<Instant>,
 }
 
-impl Persistence {
-    pub(super) const fn new() -> Self {
-        Self { is_unsaved: false, saved_at: None }
-    }
-
+impl SaveTimer {
     /// Something changed that a reload must bring back.
     pub(super) fn mark_unsaved(&mut self) {
         self.is_unsaved = true;
@@ -43,85 +33,38 @@ impl Persistence {
     }
 
     /// When the session is to be saved, or `None` if nothing changed.
-    fn next_save(&self, now: Instant) -> Option<Instant> {
+    pub(super) fn next_save(&self, now: Instant) -> Option<Instant> {
         self.is_unsaved.then(|| self.saved_at.map_or(now, |at| at + limits::SAVE_INTERVAL))
     }
 
-    fn record_save(&mut self, now: Instant) {
+    pub(super) fn record_save(&mut self, now: Instant) {
         self.is_unsaved = false;
         self.saved_at = Some(now);
     }
 }
 
-impl Session {
-    /// Goes on with the state of an earlier page, which was saved this long ago.
-    pub(super) fn restore(&mut self, now: Instant, bytes: &[u8], saved_age: Duration) {
-        let (game, player) = (self.game, self.me.player);
-        self.has_old_state = Saved::is_of_unknown_format(bytes, game, player);
-        if let Some(saved) = Saved::decode(bytes, game, player) {
-            self.clock = Clock::set(now, saved.now + saved_age);
-            self.replicated.merge(Changes::default(), &saved.state);
-            self.sign_own_claim();
-            self.presence = Presence::new(saved.presence);
-            if let Some(term) = saved.state.claim.map(|claim| claim.term) {
-                self.followed.insert(term.host.player);
-            }
-            // The link with which the page was opened may be older than the state, or newer.
-            let link = self.invite_codes.present();
-            self.invite_codes = self.known_invite_codes();
-            self.invite_codes.learn(link);
-        }
-    }
-
-    /// When the session is to be saved, or `None` if there is nothing to save. A newcomer has nothing.
-    pub(super) fn next_save(&self, now: Instant) -> Option<Instant> {
-        self.persistence.next_save(now).filter(|_| self.state().is_member(self.me.player))
-    }
-
-    pub(super) fn advance_saving(&mut self, now: Instant) {
-        match self.next_save(now) {
-            Some(due) if due <= now => self.save(now),
-            Some(due) => self.wake.wake_at(due),
-            None => {}
-        }
-    }
-
-    pub(super) fn save(&mut self, now: Instant) {
-        let saved = Saved {
-            format: FORMAT,
-            game: self.game,
-            player: self.me.player,
-            now: self.clock.game(now),
-            state: self.state().whole(),
-            presence: self.presence.players().to_vec(),
-        };
-        self.outbox.command(Command::Save(saved.encode()));
-        self.persistence.record_save(now);
-    }
-}
-
 /// A saved session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Saved {
-    format: u32,
-    game: GameId,
-    player: PlayerId,
+pub(super) struct Saved {
+    pub(super) format: u32,
+    pub(super) game: GameId,
+    pub(super) player: PlayerId,
     /// The game's time when it was saved.
-    now: GameTime,
+    pub(super) now: GameTime,
     /// The whole replicated state.
-    state: Delta,
+    pub(super) state: Delta,
     /// The players who were connected.
-    presence: Vec<PlayerId>,
+    pub(super) presence: Vec<PlayerId>,
 }
 
 impl Saved {
-    fn encode(&self) -> Vec<u8> {
+    pub(super) fn encode(&self) -> Vec<u8> {
         protocol::peer::plain_bytes(self)
     }
 
     /// The saved session in these bytes, if it is that of this player of this game, in a known format.
     /// Otherwise the player starts anew.
-    fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
+    pub(super) fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
         match Self::format(bytes, game, player)? {
             FORMAT => postcard::from_bytes(bytes).ok(),
             _ => None,
@@ -129,7 +72,7 @@ impl Saved {
     }
 
     /// Whether these bytes were saved for this player of this game by a page whose format this one can't read.
-    fn is_of_unknown_format(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
+    pub(super) fn is_of_unknown_format(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
         Self::format(bytes, game, player).is_some_and(|format| format != FORMAT)
     }
 
@@ -191,7 +134,7 @@ mod tests {
     #[test]
     fn a_session_is_saved_once_an_interval_if_anything_changed() {
         let now = Instant::from_micros(0);
-        let mut persistence = Persistence::new();
+        let mut persistence = SaveTimer::default();
         assert_eq!(persistence.next_save(now), None);
         persistence.mark_unsaved();
         assert_eq!(persistence.next_save(now), Some(now));

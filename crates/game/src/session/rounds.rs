@@ -1,240 +1,246 @@
-//! The rounds of a match: a player's presses, and the stages that the host calls. [`stages`] says which stage
-//! may follow, and [`sealing`](super::sealing) how the counts become final.
+//! The owner of the course of a match: this player's presses and seals, the votes and gestures of a pause, and the
+//! stages that a host calls. It changes the replicated state only through its events.
 
-use protocol::delta::Delta;
+mod calls;
+mod gestures;
+mod pauses;
+mod rhythm;
+pub(super) mod scores;
+mod sealing;
+pub(super) mod stages;
+#[cfg(test)]
+mod tests;
+mod writers;
+
+use alloc::boxed::Box;
+
+use proof::key::{SignedBy, Statement};
 use protocol::id::PlayerId;
-use protocol::settings::Settings;
-use protocol::stage::{Stage, StageRecord};
-use protocol::time::Instant;
+use protocol::stage::{RoundId, StageRecord};
+use protocol::time::{GameTime, Instant};
 
-use super::links::Peer;
-use super::role::Role;
-use super::scores::Scores;
-use super::{Session, stages};
+use super::identity::Identity;
+use super::membership::{Membership, Presence};
+use super::outbox::Outbox;
+use super::part::Part;
+use super::peers::Peers;
+use super::replication::Replication;
+use crate::clock::Clock;
 use crate::input::Direction;
 use crate::mutants::{self, Mutant};
+use crate::output::Command;
 use crate::party::{self, Fouls, Lights};
-use crate::state::Span;
+use crate::state::{GameState, Span};
+use crate::writer::Writer;
 use crate::{limits, rules};
+use gestures::Gestures;
+use pauses::Votes;
+use rhythm::Rhythm;
+use scores::Scores;
+use sealing::Sealing;
+use writers::Writers;
 
-/// The player's part.
-impl Session {
-    /// A key was pressed. It counts if the round ran at the time stamp of the key event.
-    pub(super) fn handle_press(&mut self, now: Instant, key: Direction, at: Instant) {
-        let state = self.replicated.state();
-        let (Some(record), Some(span)) = (state.stage(), state.round_span()) else {
-            return self.handle_warm_up(key);
-        };
-        // A time stamp from the future is a fault of the shell, and gains nothing.
-        let pressed_at = at.min(now);
-        let at = self.clock.game(pressed_at);
-        let plays = state.roster().contains(&self.me.player);
-        let is_sealed = state.is_sealed(span.round, self.me.player);
-        let is_early = || {
-            at < span.starts_at + party::late_start(record.settings, span.round.round_no)
-                && stages::leads_alone(record, &Scores::of(state), self.me.player)
-        };
-        if plays && !is_sealed && span.starts_at <= at && at < span.ends_at && !is_early() {
-            let since_start = at.saturating_since(span.starts_at);
-            let direction = rules::direction(key, record.settings, since_start);
-            let lights = self.lights();
-            if let Some(writer) = self.writers.get_mut(span.round)
-                && lights.is_none_or(|lights| self.fouls.judge(lights, since_start))
-            {
-                if at + limits::HIDDEN_FINISH < span.ends_at {
-                    writer.press(direction);
-                } else {
-                    writer.press_hidden(direction);
-                }
-                self.rhythm.press(key, pressed_at);
-                self.merge_own(span.round);
-            }
-        }
+/// What the rounds read of the rest of the session.
+pub(super) struct Facts<'a> {
+    pub(super) now: Instant,
+    pub(super) identity: &'a Identity,
+    pub(super) part: Part,
+    /// Whether the page woke up just now.
+    pub(super) is_waking: bool,
+    pub(super) clock: &'a Clock,
+    pub(super) peers: &'a Peers,
+    pub(super) membership: &'a Membership,
+    pub(super) replication: &'a Replication,
+}
+
+impl Facts<'_> {
+    fn state(&self) -> &GameState {
+        self.replication.state()
     }
 
-    /// The traffic light of the round that is played or shown, if it is a final.
-    #[must_use]
-    pub fn lights(&self) -> Option<Lights> {
-        let record = self.state().stage()?;
-        Lights::of(self.game, record.settings, record.round)
+    const fn me(&self) -> PlayerId {
+        self.identity.me.player
     }
 
-    /// This player's presses on red, if it plays or has played the final that is shown.
-    #[must_use]
-    pub fn fouls(&self) -> Option<&Fouls> {
-        self.lights().and(self.writer(self.state().stage()?.round)).map(|_| &self.fouls)
+    const fn presence(&self) -> &Presence {
+        self.membership.presence()
     }
 
-    /// Wakes the session when the Party rules change whose presses count, so that the page shows it at once.
-    fn watch_party(&mut self, now: Instant, span: Span) {
-        let Some(record) = self.state().stage().filter(|it| it.settings.party()) else { return };
-        let since_start = self.clock.game(now).saturating_since(span.starts_at);
-        let waits = [
-            party::late_start(record.settings, span.round.round_no).checked_sub(since_start),
-            self.lights().map(|lights| lights.at(since_start).left),
-            self.fouls().and_then(|fouls| fouls.held_for(since_start)),
-        ];
-        if let Some(wait) = waits.into_iter().flatten().filter(|wait| !wait.is_zero()).min() {
-            self.wake.wake_at(self.clock.local(span.starts_at + since_start + wait));
-        }
-    }
-
-    /// Commits this replica to its count, seals it, and as the host calls the result, when it is time.
-    pub(super) fn advance_round(&mut self, now: Instant) {
-        let span = self.state().round_span();
-        self.reveal_except(span.map(|span| span.round));
-        let Some(span) = span else { return self.advance_pause(now) };
-        let game = self.clock.game(now);
-        if self.is_host() && span.starts_at > game + limits::START_AHEAD {
-            // An earlier host called a start that is too far away, while this player could not read the
-            // game's clock yet.
-            return self.call_in_time(now, stages::end_of_match(self.state()));
-        }
-        if self.is_host() {
-            let record = stages::with_latecomers(self.state(), &self.presence, game);
-            self.call(record);
-        }
-        self.commit(now, span);
-        self.watch_party(now, span);
-        for at in [span.starts_at, span.ends_at, span.ends_at + limits::SEAL_GRACE] {
-            let at = self.clock.local(at);
-            if at > now {
-                self.wake.wake_at(at);
-            }
-        }
-        if mutants::is(Mutant::Seal) && game >= span.starts_at {
-            self.close_count(span.round);
-            self.reveal_except(None);
-        }
-        // A guest that has not read its host's clock yet may be ahead, and would end its count too early.
-        let knows_time = self.role.host_link().is_none() || self.clock.samples() > 0;
-        if knows_time && game >= span.ends_at + limits::SEAL_GRACE {
-            self.advance_sealing(now, span);
-            if self.may_call_by_itself(now) {
-                self.close_round(now, span);
-            }
-        }
+    fn game_time(&self) -> GameTime {
+        self.clock.game(self.now)
     }
 }
 
-/// The host's part. A player that does not host calls nothing.
-impl Session {
-    /// The host goes on by hand: from the lobby with `Stage::Lobby`, and from a result with
-    /// `Stage::Result`. A click that arrives after the pause changes nothing.
-    pub(super) fn handle_next(&mut self, now: Instant, from: &Stage) {
-        let now = self.clock.game(now);
-        let state = self.replicated.state();
-        if state.stage().is_some_and(|record| record.stage == *from) {
-            self.call(stages::after_pause(state, &self.presence, now));
+/// What the rest of the session must do.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Event {
+    /// Merge this stage, which this host calls.
+    Call(Box<StageRecord>),
+    /// Merge this replica's [own entries](Rounds::writer) of a round.
+    Wrote(RoundId),
+    /// The same, with what was hidden. The live message with the presses before may have been lost.
+    Revealed(RoundId),
+    /// This player's presses of a round were as regular as a program's.
+    Mechanical(RoundId),
+    /// Other players are ready than before.
+    Voted,
+}
+
+/// This player's part in the rounds and pauses.
+#[derive(Clone, Debug)]
+pub(super) struct Rounds {
+    writers: Writers,
+    /// The rhythm of this player's presses in the last round that it has played.
+    rhythm: Rhythm,
+    /// Its presses on red in that round.
+    fouls: Fouls,
+    sealing: Sealing,
+    votes: Votes,
+    gestures: Gestures,
+    /// How many stages this player has called since it became the host.
+    step: u32,
+    /// The round whose entries were offered since [`poll`](Self::poll) last returned `None`. A full state refuses them.
+    offered: Option<RoundId>,
+}
+
+impl Rounds {
+    pub(super) fn new(now: Instant) -> Self {
+        Self {
+            writers: Writers::default(),
+            rhythm: Rhythm::default(),
+            fouls: Fouls::default(),
+            sealing: Sealing::default(),
+            votes: Votes::new(now),
+            gestures: Gestures::new(now),
+            step: 0,
+            offered: None,
         }
     }
 
-    pub(super) fn handle_to_lobby(&mut self) {
-        self.call(stages::next_match(self.replicated.state()));
-    }
-
-    /// Plays another match with these settings, or waits for players in its lobby.
-    pub(super) fn handle_rematch(&mut self, now: Instant, settings: Settings) {
-        let now = self.clock.game(now);
-        let state = self.replicated.state();
-        if matches!(state.stage().map(|record| &record.stage), Some(Stage::Podium { .. })) {
-            let lobby = || stages::next_match(state).map(|lobby| StageRecord { settings, ..lobby });
-            self.call(stages::rematch(state, &self.presence, settings, now).or_else(lobby));
-        }
-    }
-
-    pub(super) fn handle_end_match(&mut self) {
-        self.call(stages::end_of_match(self.replicated.state()));
-    }
-
-    pub(super) fn handle_settings(&mut self, settings: Settings) {
-        self.call(stages::lobby_with(self.replicated.state(), settings));
-    }
-
-    /// Lets nobody new in from now on, or everybody again.
-    pub(super) fn handle_door(&mut self, door_closed: bool) {
-        let record = self.state().stage().filter(|record| record.door_closed != door_closed);
-        self.call(record.map(|record| StageRecord { door_closed, ..record.clone() }));
-    }
-
-    /// As the host: new players must know another code from now on.
-    pub(super) fn handle_replace_link(&mut self) {
-        if self.is_host() {
-            self.invite_codes.replace(&self.secret);
-            self.call(self.state().stage().cloned());
-            // A host that came back with the former code would refuse everybody.
-            self.persistence.save_at_once();
-        }
-    }
-
-    /// Whether the host may call a stage by itself. It may not for a moment after it took over or was alone,
-    /// because others may be about to find it. After a sleep it may not until a guest has answered a ping, nor
-    /// while all guests are silent: its network may be gone.
-    pub(super) fn may_call_by_itself(&mut self, now: Instant) -> bool {
-        let Role::Host(hosting) = &self.role else { return false };
-        let (state, presence) = (self.replicated.state(), &self.presence);
-        // A player that has just come back may know of a stage that this host does not.
-        let is_here = |player| {
-            let link = self.links.with_player(player);
-            presence.contains(player) && !link.is_some_and(|link| self.is_catching_up(link))
+    /// A key was pressed. It counts if the round ran at the time stamp of the key event.
+    pub(super) fn press(
+        &mut self,
+        key: Direction,
+        at: Instant,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Option<Event> {
+        let (state, me) = (facts.state(), facts.me());
+        let Some((record, span)) = state.stage().zip(state.round_span()) else {
+            self.warm_up(key, facts, out);
+            return None;
         };
-        let is_missing = |&player: &PlayerId| state.is_member(player) && !is_here(player);
-        if let Some((players, until)) = hosting.awaited(now)
-            && players.iter().any(is_missing)
-        {
-            self.wake.wake_at(until);
-            return false;
+        // A time stamp from the future is a fault of the shell, and gains nothing.
+        let pressed_at = at.min(facts.now);
+        let at = facts.clock.game(pressed_at);
+        let since_start = at.saturating_since(span.starts_at);
+        let is_early = since_start < party::late_start(record.settings, span.round.round_no)
+            && stages::leads_alone(record, &Scores::of(state), me);
+        let counts = state.roster().contains(&me)
+            && !state.is_sealed(span.round, me)
+            && (span.starts_at..span.ends_at).contains(&at)
+            && !is_early;
+        let writer = self.writers.get_mut(span.round).filter(|_| counts)?;
+        let lights = Lights::of(facts.identity.game, record.settings, span.round);
+        if lights.is_some_and(|lights| !self.fouls.judge(lights, since_start)) {
+            return None;
         }
-        let is_heard = |peer: &Peer| peer.liveness.silent_since().is_none();
-        presence.is_alone(self.me.player)
-            || (self.links.peers().any(is_heard)
-                && (self.has_guests_besides(self.me.player) || !self.page.is_waking(now)))
-    }
-
-    /// Calls the result when every connected player has sealed, or the time for it is up.
-    fn close_round(&mut self, now: Instant, span: Span) {
-        let deadline = span.ends_at + limits::TALLY;
-        let state = self.replicated.state();
-        let game = self.clock.game(now);
-        if stages::unsealed(state, &self.presence).is_empty() || game >= deadline {
-            let result = |record: &StageRecord| {
-                let next_at = record.settings.pause().map(|pause| game + pause);
-                StageRecord { next_at, stage: Stage::Result, ..record.clone() }
-            };
-            self.call_in_time(now, state.stage().map(result));
+        let direction = rules::direction(key, record.settings, since_start);
+        if at + limits::HIDDEN_FINISH < span.ends_at {
+            writer.press(direction);
         } else {
-            self.wake.wake_at(self.clock.local(deadline));
+            writer.press_hidden(direction);
         }
+        self.rhythm.press(key, pressed_at);
+        Some(Event::Wrote(span.round))
     }
 
-    /// Calls a stage whose time has come, then advances it. The recursion ends because the times of a
-    /// new stage are in the future.
-    pub(super) fn call_in_time(&mut self, now: Instant, record: Option<StageRecord>) {
-        let called = |it: &Self| it.state().stage().map(|record| (record.term, record.step));
-        let before = called(self);
-        self.call(record);
-        if called(self) != before {
-            self.advance_round(now);
-        }
-    }
-
-    /// As the host: calls a stage, in the present term, as its next step and with the present invite
-    /// code.
-    pub(super) fn call(&mut self, record: Option<StageRecord>) {
-        let (Some(mut record), Role::Host(hosting)) = (record, &mut self.role) else { return };
-        record.step = hosting.next_step();
-        record.term = self.state().host_term().expect("a host holds a term");
-        record.invite_codes = self.invite_codes;
-        // Only a round that has its result now adds presses. Those that came late in earlier ones stay late.
-        let presses = |record: &StageRecord| Scores::at(self.state(), record).presses();
-        let held = self.state().stage();
-        let held = held.filter(|held| held.round.match_no == record.round.match_no);
-        record.presses = held.map_or(0, |held| {
-            let now = presses(held);
-            let late = self.sealing.late_presses(self.state(), record.round, self.me.player);
-            // Some of the presses may have been left out since.
-            held.presses.min(now) + presses(&record).saturating_sub(now).saturating_sub(late)
+    /// The next thing that is due. The session carries it out and polls again, until there is none. That ends, because
+    /// the times of a stage that is called are in the future.
+    pub(super) fn poll(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
+        let span = facts.state().round_span();
+        let event = self.reveal(span.map(|span| span.round), facts).or_else(|| match span {
+            Some(span) => self.poll_round(span, facts, out),
+            None => self.poll_pause(facts, out),
         });
-        self.merge(&Delta { stage: Some(record), ..Delta::default() }, None);
+        self.offered.take_if(|_| event.is_none());
+        event
+    }
+
+    /// Commits this replica to its count, seals it, and as the host calls the result, when it is time.
+    fn poll_round(&mut self, span: Span, facts: &Facts, out: &mut Outbox) -> Option<Event> {
+        if let Some(event) = self.amend_round(span, facts).or_else(|| self.commit(span, facts, out))
+        {
+            return Some(event);
+        }
+        let times = [span.starts_at, span.ends_at, span.ends_at + limits::SEAL_GRACE];
+        let times = times.into_iter().chain(self.next_party_change(span, facts));
+        times
+            .map(|at| facts.clock.local(at))
+            .filter(|&at| at > facts.now)
+            .for_each(|at| out.wake_at(at));
+        if mutants::is(Mutant::Seal) && facts.game_time() >= span.starts_at {
+            return self.close_count(span.round, facts).or_else(|| self.reveal(None, facts));
+        }
+        // A guest that has not read its host's clock yet may be ahead, and would end its count too early.
+        let knows_time = facts.part.host_link().is_none() || facts.clock.samples() > 0;
+        if !knows_time || facts.game_time() < span.ends_at + limits::SEAL_GRACE {
+            return None;
+        }
+        self.poll_sealing(span, facts, out).or_else(|| self.close_round(span, facts, out))
+    }
+
+    /// Commits this replica to the hash chains with which it proves its count of a round.
+    fn commit(&mut self, span: Span, facts: &Facts, out: &mut Outbox) -> Option<Event> {
+        if !facts.state().roster().contains(&facts.me()) || self.offered == Some(span.round) {
+            return None;
+        }
+        if self.writers.get(span.round).is_none() {
+            let length = span.ends_at.saturating_since(span.starts_at);
+            let make =
+                || Writer::new(span.round, facts.identity.me, &facts.identity.secret, length);
+            let statement = self.writers.insert_with(facts.now, make)?.unsigned()?;
+            out.command(Command::Sign { statement });
+            (self.rhythm, self.fouls) = (Rhythm::default(), Fouls::default());
+        }
+        self.writers.get(span.round).filter(|writer| !writer.is_known_to(facts.state()))?;
+        Some(Event::Wrote(*self.offered.insert(span.round)))
+    }
+
+    /// When the Party rules next change whose presses count. The page shows that at once.
+    fn next_party_change(&self, span: Span, facts: &Facts) -> Option<GameTime> {
+        let settings = facts.state().stage().map(|it| it.settings).filter(|it| it.party())?;
+        let since_start = facts.game_time().saturating_since(span.starts_at);
+        let lights = Lights::of(facts.identity.game, settings, span.round);
+        let waits = [
+            party::late_start(settings, span.round.round_no).checked_sub(since_start),
+            lights.map(|lights| lights.at(since_start).left),
+            lights.and(self.fouls(span.round)).and_then(|fouls| fouls.held_for(since_start)),
+        ];
+        Some(
+            span.starts_at
+                + since_start
+                + waits.into_iter().flatten().filter(|it| !it.is_zero()).min()?,
+        )
+    }
+
+    /// Gives a signature to the commitment that waits for it.
+    pub(super) fn sign(&mut self, statement: Statement, signed_by: SignedBy) -> Option<Event> {
+        self.writers.sign(statement, signed_by).map(Event::Wrote)
+    }
+
+    /// Forgets the own entries that the state has lacked for long.
+    pub(super) fn expire(&mut self, facts: &Facts) {
+        self.writers.expire(facts.now, facts.state(), facts.identity.me);
+    }
+
+    /// This replica's own entries of a round.
+    pub(super) fn writer(&self, round: RoundId) -> Option<&Writer> {
+        self.writers.get(round)
+    }
+
+    /// This player's presses on red, if it has played this round.
+    pub(super) fn fouls(&self, round: RoundId) -> Option<&Fouls> {
+        self.writers.get(round).map(|_| &self.fouls)
     }
 }

@@ -1,5 +1,4 @@
-//! Makes the [`Snapshot`] of a session: what there is to show at one instant. This file only
-//! reads the session.
+//! Makes the [`Snapshot`] of a session: what there is to show at one instant. It only reads the owners.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -10,28 +9,44 @@ use protocol::id::PlayerId;
 use protocol::invitation::Invitation;
 use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::Instant;
 
-use super::role::Role;
-use super::scores::{self, Scores};
-use super::{Session, stages};
+use super::election::{Discovery, Election};
+use super::identity::Identity;
+use super::membership::{Facts, Membership, Presence};
+use super::part::Part;
+use super::replication::Replication;
+use super::rounds::scores::{self, Scores};
+use super::rounds::{Rounds, stages};
 use crate::party;
 use crate::rules::{self, Standing, Tally};
 use crate::snapshot::{Connection, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
+use crate::state::GameState;
 
-impl Session {
-    /// The data to show at `now`.
-    #[must_use]
-    pub fn snapshot(&self, now: Instant) -> Snapshot {
+/// The owners at one instant.
+pub(super) struct View<'a> {
+    pub(super) facts: Facts<'a>,
+    pub(super) identity: &'a Identity,
+    pub(super) has_server: bool,
+    pub(super) membership: &'a Membership,
+    pub(super) election: &'a Election,
+    pub(super) replication: &'a Replication,
+    pub(super) rounds: &'a Rounds,
+}
+
+impl View<'_> {
+    pub(super) fn snapshot(&self) -> Snapshot {
         let record = self.state().stage();
         let tallies = record.map(|record| self.tallies(record)).unwrap_or_default();
         let scores = Scores::of(self.state());
-        let phase = record.map_or(Phase::Unknown, |record| self.phase(now, record, &scores));
+        let phase = record.map_or(Phase::Unknown, |record| self.phase(record, &scores));
         let teams = record.map(|record| self.teams(record)).unwrap_or_default();
         let players = self.players(&phase, &tallies, &scores.standings, &teams);
         Snapshot {
-            invitation: Invitation { game: self.game, code: self.known_invite_codes().present() },
-            me: self.me.player,
+            invitation: Invitation {
+                game: self.identity.game,
+                code: self.membership.known_codes(self.state()).present(),
+            },
+            me: self.me(),
             connection: self.connection(),
             host: self.state().host_term().map(|term| term.host.player),
             settings: record.map_or_else(Settings::default, |record| record.settings),
@@ -41,8 +56,8 @@ impl Session {
             contradicted: self.contradicted(&phase),
             late: record.map_or(0, |record| self.late(record, &scores)),
             pressed: self.pressed(&phase, &scores),
-            start: stages::start_gate(self.state(), &self.presence, self.is_host()),
-            next_in: record.and_then(|record| self.next_in(now, record)),
+            start: stages::start_gate(self.state(), self.presence(), self.facts.part.is_host()),
+            next_in: record.and_then(|record| self.next_in(record)),
             starts_late: record.is_some_and(|record| self.starts_late(record, &scores, &phase)),
             wins: record.map(|record| stages::wins(record, &scores)).unwrap_or_default(),
             door_closed: record.is_some_and(|record| record.door_closed),
@@ -53,6 +68,18 @@ impl Session {
             phase,
             outcomes: scores.outcomes,
         }
+    }
+
+    const fn state(&self) -> &GameState {
+        self.facts.state
+    }
+
+    const fn me(&self) -> PlayerId {
+        self.identity.me.player
+    }
+
+    const fn presence(&self) -> &Presence {
+        self.membership.presence()
     }
 
     /// The players who have contradicted themselves in the round that is shown, or in the match if it is over.
@@ -77,7 +104,7 @@ impl Session {
         if !record.has_result(record.round) {
             return late;
         }
-        late.max(self.sealing.late_presses(self.state(), record.round, self.me.player))
+        late.max(self.rounds.late_presses(self.state(), record.round, self.me()))
     }
 
     /// The tallies of the round that is shown. While it runs, they include what is not proved yet, and this player's
@@ -86,8 +113,9 @@ impl Session {
         if record.stage.is_pause() {
             return self.state().tallies(record.round);
         }
-        let own = self.writer(record.round).map(|writer| (self.me, writer.presses()));
-        self.unproved_counts.tallies(self.state(), record.round, own)
+        let own =
+            self.rounds.writer(record.round).map(|writer| (self.identity.me, writer.presses()));
+        self.replication.tallies(record.round, own)
     }
 
     /// This player's presses in all rounds of the match, if it is over.
@@ -96,7 +124,7 @@ impl Session {
         if matches!(phase, Phase::Podium { .. }) {
             for (round, _) in &scores.outcomes {
                 let tallies = self.state().tallies(*round);
-                let tally = tallies.get(&self.me.player).copied().unwrap_or_default();
+                let tally = tallies.get(&self.me()).copied().unwrap_or_default();
                 pressed.positive += tally.positive;
                 pressed.negative += tally.negative;
             }
@@ -105,16 +133,21 @@ impl Session {
     }
 
     fn connection(&self) -> Connection {
-        let member = self.state().is_member(self.me.player);
-        match &self.role {
-            Role::Ended(ending) => Connection::Ended(*ending),
-            Role::Host(_) => Connection::Connected { server: self.signalling.is_open() },
-            Role::Guest { .. } if member && self.presence.contains(self.me.player) => {
-                Connection::Connected { server: self.signalling.is_open() }
+        let member = self.state().is_member(self.me());
+        if let Some(ending) = self.election.ending() {
+            return Connection::Ended(ending);
+        }
+        let server = self.has_server;
+        match self.facts.part {
+            Part::Host => Connection::Connected { server },
+            Part::Guest(_) if member && self.presence().contains(self.me()) => {
+                Connection::Connected { server }
             }
             _ if member => Connection::Reconnecting,
-            _ if !self.signalling.is_open() => Connection::ReachingServer,
-            Role::Discovering(discovery) if discovery.found_nobody() => Connection::HostAbsent,
+            _ if !server => Connection::ReachingServer,
+            _ if self.election.search().is_some_and(Discovery::found_nobody) => {
+                Connection::HostAbsent
+            }
             _ => Connection::FindingHost,
         }
     }
@@ -122,12 +155,13 @@ impl Session {
     /// The time until a pause ends by itself, rounded up to whole seconds, so that a page is drawn once
     /// a second. `None` while there is nobody to play the next round with, and if the host has missed the
     /// deadline.
-    fn next_in(&self, now: Instant, record: &StageRecord) -> Option<Duration> {
+    fn next_in(&self, record: &StageRecord) -> Option<Duration> {
         let at = record.next_at?;
         let is_last =
             record.stage == Stage::Result && record.round.round_no >= record.settings.rounds();
-        let is_lonely = !is_last && stages::present_players(self.state(), &self.presence).len() < 2;
-        let game = self.clock.game(now);
+        let is_lonely =
+            !is_last && stages::present_players(self.state(), self.presence()).len() < 2;
+        let game = self.facts.clock.game(self.facts.now);
         let is_late = game > at + Duration::from_secs(1);
         let left = at.saturating_since(game);
         let begun = u64::from(left.subsec_nanos() > 0);
@@ -141,14 +175,14 @@ impl Session {
             _ => return false,
         };
         since_start < party::late_start(record.settings, record.round.round_no)
-            && stages::leads_alone(record, scores, self.me.player)
+            && stages::leads_alone(record, scores, self.me())
     }
 
     /// The teams of the match. Until they are dealt, as they would be now.
     fn teams(&self, record: &StageRecord) -> Vec<(PlayerId, Team)> {
         match record.stage {
             Stage::Lobby => {
-                let players = stages::present_players(self.state(), &self.presence);
+                let players = stages::present_players(self.state(), self.presence());
                 stages::teams(self.state(), record, &players)
             }
             _ => {
@@ -188,18 +222,18 @@ impl Session {
         })
     }
 
-    fn phase(&self, now: Instant, record: &StageRecord, scores: &Scores) -> Phase {
+    fn phase(&self, record: &StageRecord, scores: &Scores) -> Phase {
         match record.stage {
             Stage::Lobby => Phase::Lobby,
             Stage::Round { starts_at, .. } => {
-                let now = self.clock.game(now);
+                let now = self.facts.clock.game(self.facts.now);
                 let ends_at = starts_at + record.settings.round_length();
                 if now < starts_at {
                     Phase::Countdown { left: starts_at.saturating_since(now) }
                 } else if now < ends_at {
                     Phase::Playing { left: ends_at.saturating_since(now) }
                 } else {
-                    Phase::Tally { waiting_for: stages::unsealed(self.state(), &self.presence) }
+                    Phase::Tally { waiting_for: stages::unsealed(self.state(), self.presence()) }
                 }
             }
             Stage::Result => {
@@ -235,13 +269,12 @@ impl Session {
         let record = self.state().stage();
         let proved = record.map(|record| self.state().tallies(record.round)).unwrap_or_default();
         let shown = |player: &PlayerId| {
-            (self.presence.contains(*player)
-                || *player == self.me.player
+            (self.presence().contains(*player)
+                || *player == self.me()
                 || tallies.contains_key(player)
                 || standings.contains_key(player))
                 && !self.state().is_display(*player)
         };
-        let next = record.and_then(StageRecord::pause_id);
         let snapshot = |id: PlayerId| {
             let profile = self.state().profile(id)?;
             let standing = standings.get(&id).copied().unwrap_or_default();
@@ -253,18 +286,18 @@ impl Session {
                 name: profile.name.clone(),
                 colour: profile.colour,
                 host: self.state().host_term().is_some_and(|term| term.host.player == id),
-                connected: self.presence.contains(id),
-                round_trip: self.round_trip(id),
+                connected: self.presence().contains(id),
+                round_trip: self.membership.round_trip(id, &self.facts),
                 participation: profile.participation,
                 plays: plays.contains(&id),
                 team: teams.iter().find(|&&(player, _)| player == id).map(|&(_, team)| team),
                 chosen_team: profile.team,
-                ready: self.votes.is_ready(next, id),
-                warm_up: self.gestures.warm_up(id),
+                ready: self.rounds.is_ready(id, self.state()),
+                warm_up: self.rounds.warm_ups(id),
                 positive: tally.positive,
                 negative: tally.negative,
                 balanced: tally.balanced(),
-                is_proved: id == self.me.player || proved.get(&id) == tallies.get(&id),
+                is_proved: id == self.me() || proved.get(&id) == tallies.get(&id),
                 is_mechanical: profile.mechanical_in.is_some()
                     && profile.mechanical_in == record.map(|record| record.round),
                 value: positive - negative,
@@ -290,7 +323,7 @@ impl Session {
         let round = self.state().stage().map(|record| record.round);
         let sealed = |round| self.state().sealed(round);
         match phase {
-            Phase::Lobby | Phase::Unknown => stages::present_players(self.state(), &self.presence),
+            Phase::Lobby | Phase::Unknown => stages::present_players(self.state(), self.presence()),
             Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
                 self.state().roster().to_vec()
             }
@@ -301,17 +334,6 @@ impl Session {
                 standings.keys().copied().chain(self.state().rounds().flat_map(sealed)).collect()
             }
         }
-    }
-
-    /// The last round trip between a player and the host: of this player's own link, or as the host
-    /// has reported it.
-    pub(super) fn round_trip(&self, id: PlayerId) -> Option<Duration> {
-        let link = match self.role.host_link() {
-            Some(host_link) if id == self.me.player => host_link,
-            Some(_) => return self.presence.reported_round_trip(id),
-            None => self.links.with_player(id).filter(|_| self.is_host())?,
-        };
-        self.links.peer(link)?.liveness.round_trip()
     }
 }
 

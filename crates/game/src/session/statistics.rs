@@ -6,11 +6,8 @@ use core::time::Duration;
 
 use protocol::id::{PlayerId, Replica};
 use protocol::stage::Term;
-use protocol::time::{Instant, Offset};
+use protocol::time::Offset;
 
-use super::Session;
-use super::links::{Link, Peer};
-use super::role::Role;
 use crate::input::LinkId;
 
 /// The links and the clock of a session at one instant. They are only to be shown; what a player
@@ -44,7 +41,7 @@ pub struct LinkStatistics {
     pub congested: bool,
 }
 
-/// A session's knowledge of who hosts, apart from the term in its [state](Session::state).
+/// A session's knowledge of who hosts, apart from the term in its [state](crate::Session::state).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Leadership<'a> {
     /// The player's part in the game.
@@ -73,52 +70,4 @@ pub enum LeadershipRole<'a> {
     Unloaded,
     /// The session is over.
     Ended,
-}
-
-impl Session {
-    /// This session's knowledge of who hosts.
-    #[must_use]
-    pub fn leadership(&self) -> Leadership<'_> {
-        let role = match &self.role {
-            Role::Host(_) => LeadershipRole::Host,
-            Role::Guest(guest) => {
-                let peer = self.links.peer(guest.host_link());
-                LeadershipRole::Guest { host: peer.map(Peer::replica) }
-            }
-            Role::Discovering(discovery) => LeadershipRole::Discovering { line: discovery.line() },
-            Role::Unloaded => LeadershipRole::Unloaded,
-            Role::Ended(_) => LeadershipRole::Ended,
-        };
-        Leadership { role, presence: self.presence.players() }
-    }
-
-    /// Whether there is an established link with a replica.
-    #[must_use]
-    pub fn is_linked_with(&self, replica: Replica) -> bool {
-        self.links.with_replica(replica).is_some()
-    }
-
-    /// The replica at the other end of an established link.
-    #[must_use]
-    pub fn linked_replica(&self, link: LinkId) -> Option<Replica> {
-        self.links.peer(link).map(Peer::replica)
-    }
-
-    /// The statistics at `now`.
-    #[must_use]
-    pub fn statistics(&self, now: Instant) -> SessionStatistics {
-        let link = |(link, state): (LinkId, &Link)| LinkStatistics {
-            link,
-            peer: state.peer().map(Peer::replica),
-            round_trip: state.peer().and_then(|peer| peer.liveness.round_trip()),
-            congested: state.peer().is_some_and(|peer| peer.deltas.is_congested()),
-        };
-        SessionStatistics {
-            me: self.me,
-            term: self.state().host_term(),
-            offset: Offset::between(now, self.clock.game(now)),
-            clock_samples: self.clock.samples(),
-            links: self.links.iter().filter(|(_, link)| !link.is_down()).map(link).collect(),
-        }
-    }
 }

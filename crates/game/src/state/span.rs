@@ -1,7 +1,7 @@
 //! The round that is counted down, played or tallied, by the stage that the match is in.
 
 use protocol::id::PlayerId;
-use protocol::stage::{RoundId, Stage};
+use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::GameTime;
 
 use super::GameState;
@@ -39,5 +39,16 @@ impl GameState {
             Some(Stage::Round { roster, .. }) => roster,
             _ => &[],
         }
+    }
+}
+
+/// The round that follows on a pause, unless the host ends the match before.
+pub(crate) fn following_round(record: &StageRecord) -> RoundId {
+    let RoundId { match_no, round_no } = record.round;
+    let is_podium = matches!(record.stage, Stage::Podium { .. });
+    if is_podium || round_no >= record.settings.rounds() {
+        RoundId { match_no: match_no.saturating_add(1), round_no: 1 }
+    } else {
+        RoundId { match_no, round_no: round_no.saturating_add(1) }
     }
 }

@@ -17,19 +17,6 @@ const fn host_address(index: u8) -> Address {
 }
 
 #[test]
-fn the_oldest_attempt_of_a_stranger_makes_room_for_a_dial() {
-    let mut script = Script::host(2);
-    script.attempt(Side::Offerer, host_address(1));
-    script.attempt(Side::Answerer, address(1));
-    let strangers: Vec<_> =
-        (3..limits::LINKS).map(|_| script.attempt(Side::Answerer, address(9))).collect();
-    assert!(script.session.dial(script.now, address(1)).is_some());
-    script.input(Input::Tick);
-    assert_eq!(count!(script.commands, Command::Close { .. }), 1);
-    assert!(!script.is_open(strangers[0]));
-}
-
-#[test]
 fn a_host_dials_each_host_address_that_is_taken() {
     let mut script = Script::host(1);
     script.signal(SocketId(2), Kind::IdTaken);
@@ -42,7 +29,7 @@ fn a_guest_gives_up_its_other_dials_when_it_has_found_the_host() {
     let mut script = Script::new(config(1, Opening::Join), true);
     assert_eq!(script.dialled, [host_address(0)]);
     let host = script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
-    assert_eq!(Vec::from_iter(script.session.links.iter().map(|(id, _)| id)), [host]);
+    assert_eq!(Vec::from_iter(script.session.transport.iter().map(|(id, _)| id)), [host]);
 }
 
 #[test]
@@ -124,22 +111,6 @@ fn a_player_that_leaves_closes_every_link() {
     script.attempt(Side::Offerer, host_address(1));
     script.control(Control::Leave);
     assert_eq!(count!(script.commands, Command::Close { .. }), 3);
-}
-
-#[test]
-fn the_account_of_an_absent_player_is_forgotten_only_at_the_bound() {
-    let Script { mut session, now, .. } = Script::host(2);
-    let (connected, absent) = (player(1), player(2));
-    let mut may_offer = |player| session.links.account(now, player).admit_offer(now);
-    for player in [connected, absent] {
-        let offers = (0..100).filter(|_| may_offer(player)).count();
-        assert_eq!(u32::try_from(offers), Ok(limits::OFFERS.burst));
-    }
-    let mut others = (0..).map(protocol::id::PlayerId::from_random);
-    assert!(others.by_ref().take(2 * limits::MEMBERS - 2).all(&mut may_offer));
-    assert!(!may_offer(absent));
-    assert!(others.take(1).all(&mut may_offer));
-    assert!(may_offer(absent) && !may_offer(connected));
 }
 
 #[test]

@@ -12,7 +12,6 @@ use protocol::peer::{Hello, Message, Refusal};
 
 use super::script::count;
 use super::{Script, address, hello, player, term};
-use crate::session::presence::Presence;
 use crate::{Control, Ending, Event, Input, LinkId, RefusalReason, limits};
 
 fn hear(script: &mut Script, link: LinkId) {
@@ -59,7 +58,10 @@ fn a_guest_follows_its_host_on_the_link_that_stays() {
         let mut script = Script::guest(me, me + 1);
         let ours = script.link(0);
         let theirs = script.connect(Side::Answerer, &hello(0, Some(term(1, 0))));
-        assert_eq!(script.session.role.host_link(), Some(if is_above { ours } else { theirs }));
+        assert_eq!(
+            script.session.election.part().host_link(),
+            Some(if is_above { ours } else { theirs })
+        );
     }
 }
 
@@ -77,7 +79,7 @@ fn a_signature_goes_to_the_handshake_that_asked_for_it() {
 fn a_peer_that_knows_a_later_link_as_well_is_admitted_unless_it_hosts() {
     for (term, is_admitted) in [(None, true), (Some(term(0, 1)), false)] {
         let mut script = Script::host(1);
-        let mut codes = script.session.invite_codes;
+        let mut codes = *script.session.membership.codes();
         codes.replace(&Secret([1; 32]));
         script.connect_with(Side::Answerer, &hello(1, term), codes);
         assert_eq!(script.session.state().is_member(player(1)), is_admitted);
@@ -102,8 +104,10 @@ fn a_peer_is_told_why_it_is_refused() {
     let link = script.connect(Side::Answerer, &newer);
     let refusal = Refusal::Version { ours: PROTOCOL_VERSION };
     assert!(script.sent(link).contains(&Message::Refused(refusal)));
-    script.session.presence =
-        Presence::new((0..).map(PlayerId::from_random).take(PLAYERS).collect());
+    script.session.membership.restore(
+        script.session.replication.state(),
+        (0..).map(PlayerId::from_random).take(PLAYERS).collect(),
+    );
     let link = script.connect(Side::Answerer, &hello(1, None));
     assert!(script.sent(link).contains(&Message::Refused(Refusal::Full)));
 }

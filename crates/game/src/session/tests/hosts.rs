@@ -9,7 +9,8 @@ use super::{
     MICRO, SECOND, Script, claim, config, hello, member, player, profile, removal, replica,
     stamped, term,
 };
-use crate::session::role::{FormerHost, Hosting, Role};
+use crate::session::election;
+use crate::session::rounds::Rounds;
 use crate::{Command, Config, Control, Ending, Input, LeadershipRole, Opening, limits};
 
 #[test]
@@ -18,13 +19,13 @@ fn a_new_host_takes_over_its_guests_and_closes_the_links_that_are_silent() {
     let links = [script.link(0), script.connect_guest(2), script.connect_guest(3)];
     let long_ago = script.now - limits::SILENCE_AT_CLAIM;
     for (link, at) in links.into_iter().zip([long_ago, long_ago, long_ago + MICRO]) {
-        script.session.links.peer_mut(link).unwrap().liveness.record_ping(0, at);
+        script.session.peers.record_ping(link, at);
     }
-    script.session.claim(script.now);
+    script.session.elect(election::Input::Asked);
     assert_eq!(links.map(|link| script.is_open(link)), [true, false, true]);
     script.input(Input::Tick);
     assert!(script.sent(links[2]).contains(&Message::Claim(claim(term(2, 1)))));
-    assert!(script.session.is_catching_up(links[2]));
+    assert!(script.session.replication.is_catching_up(links[2]));
 }
 
 /// The others may have lost this player, and still have their host.
@@ -55,35 +56,13 @@ fn a_member_that_wakes_up_keeps_the_line_of_succession() {
 fn a_lost_host_that_is_back_is_asked_once_a_second_unless_it_has_just_failed_before() {
     for (relieved_by, questions) in [(2, 3), (0, 0)] {
         let mut script = Script::guest(1, 3);
-        script.session.relieved_by = Some((replica(relieved_by), script.now));
+        script.session.election.set_relieved_by(replica(relieved_by), script.now);
         script.lose(0);
         let link = script.connect(Side::Answerer, &hello(0, Some(term(1, 0))));
         script.input(Input::Tick);
         script.pass(2 * limits::HAND_BACK_INTERVAL);
         assert_eq!(count!(script.sent(link), Message::HandOver), questions);
     }
-}
-
-#[test]
-fn a_lost_host_has_more_time_to_come_back_if_its_page_is_loaded_again() {
-    let now = Script::host(1).now;
-    let former = FormerHost::new(replica(0), false, now);
-    let reloaded = protocol::id::Replica { incarnation: 1, ..replica(0) };
-    for (it, time) in [(replica(0), limits::SHORT_ABSENCE), (reloaded, limits::HAND_BACK_TIME)] {
-        assert!(former.is_back(it, now + time - MICRO) && !former.is_back(it, now + time));
-    }
-}
-
-#[test]
-fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
-    let (now, mut hosting) = (Script::host(1).now, Hosting::default());
-    for index in 0..200 {
-        hosting.record_loss(player(index));
-        hosting.record_loss(player(index));
-    }
-    hosting.wait_for_lost(now);
-    let (awaited, _) = hosting.awaited(now).unwrap();
-    assert!(awaited.iter().copied().eq((0..).map(player).take(protocol::limits::PLAYERS)));
 }
 
 #[test]
@@ -94,10 +73,10 @@ fn a_host_that_woke_up_calls_no_stage_until_a_guest_answers() {
     script.input(Input::Resumed);
     // This message has waited while the page slept.
     script.receive(guest, Message::Ping { nonce: 0, round_trip_ms: None });
-    assert!(!script.session.may_call_by_itself(script.now));
+    assert!(!script.session.with_rounds(Rounds::may_call_by_itself));
     script.silent.clear();
     script.pass(limits::PING_RETRY);
-    assert!(script.session.may_call_by_itself(script.now));
+    assert!(script.session.with_rounds(Rounds::may_call_by_itself));
 }
 
 #[test]
@@ -116,7 +95,7 @@ fn a_guest_takes_over_when_its_host_asks_it_to_or_denies_that_it_hosts() {
 fn a_guest_leaves_a_host_that_was_removed() {
     let mut script = Script::guest(2, 3);
     script.merge(&removal(0));
-    assert!(matches!(script.session.role, Role::Discovering(_)));
+    assert!(script.session.election.search().is_some());
 }
 
 #[test]

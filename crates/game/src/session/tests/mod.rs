@@ -1,10 +1,11 @@
 //! Tests of single rules of the session. One real session talks with peers that the test plays, so each rule is
-//! seen by itself. Among real sessions, as in `practice` and the simulation, another rule often makes up for a
+//! seen by itself. Among real sessions, as in `session-tests` and the simulation, another rule often makes up for a
 //! broken one.
 
 mod connections;
 mod handshakes;
 mod hosts;
+mod owners;
 mod party;
 mod rounds;
 mod script;
@@ -28,26 +29,27 @@ use protocol::settings::Settings;
 use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 
 use crate::{Config, Opening, Writer};
+pub(super) use owners::Owners;
 use script::Script;
 
-const GAME: GameId = GameId::from_random(77);
-const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
-const SECOND: Duration = Duration::from_secs(1);
-const MICRO: Duration = Duration::from_micros(1);
+pub(super) const GAME: GameId = GameId::from_random(77);
+pub(super) const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
+pub(super) const SECOND: Duration = Duration::from_secs(1);
+pub(super) const MICRO: Duration = Duration::from_micros(1);
 
-fn player(index: u64) -> PlayerId {
+pub(super) fn player(index: u64) -> PlayerId {
     PlayerId::of(GAME, ideal::key(index))
 }
 
-fn replica(index: u64) -> Replica {
+pub(super) fn replica(index: u64) -> Replica {
     Replica { player: player(index), incarnation: 0 }
 }
 
-fn address(index: u64) -> Address {
+pub(super) fn address(index: u64) -> Address {
     Address::Player { game: GAME, player: player(index) }
 }
 
-fn config(index: u64, opening: Opening) -> Config {
+pub(super) fn config(index: u64, opening: Opening) -> Config {
     Config {
         invitation: Invitation::public(GAME),
         key: ideal::key(index),
@@ -62,59 +64,59 @@ fn config(index: u64, opening: Opening) -> Config {
     }
 }
 
-fn profile(name: &str) -> Profile {
+pub(super) fn profile(name: &str) -> Profile {
     crate::profile(name, 0).expect("letters are a name")
 }
 
-fn sign(signer: PlayerId, statement: Statement) -> SignedBy {
+pub(super) fn sign(signer: PlayerId, statement: Statement) -> SignedBy {
     let index = (0..1_000).find(|&index| player(index) == signer).expect("a player of the tests");
     let key = ideal::key(index);
     SignedBy { key, signature: ideal::sign(key, statement) }
 }
 
-fn stamped(index: u64, stamp: u32, profile: Profile) -> StampedProfile {
+pub(super) fn stamped(index: u64, stamp: u32, profile: Profile) -> StampedProfile {
     let unsigned = StampedProfile { stamp, profile, signed_by: None };
     let signed_by = Some(sign(player(index), unsigned.statement(player(index))));
     StampedProfile { signed_by, ..unsigned }
 }
 
 /// A delta in which a player changes its name.
-fn renaming(index: u64) -> Delta {
+pub(super) fn renaming(index: u64) -> Delta {
     let profiles = Vec::from([(player(index), stamped(index, 9, profile("Bo")))]);
     Delta { profiles, ..Delta::default() }
 }
 
-fn term(number: u32, host: u64) -> Term {
+pub(super) fn term(number: u32, host: u64) -> Term {
     Term { number, host: replica(host) }
 }
 
-fn claim(term: Term) -> Claim {
+pub(super) fn claim(term: Term) -> Claim {
     Claim { term, signed_by: Some(sign(term.host.player, term.statement())) }
 }
 
-fn member(index: u64) -> Member {
+pub(super) fn member(index: u64) -> Member {
     let request = Some(sign(player(index), Member::statement(player(index))));
     Member { player: player(index), seat: index.try_into().expect("a small number"), request }
 }
 
 /// A delta in which the first host removes a player.
-fn removal(index: u64) -> Delta {
+pub(super) fn removal(index: u64) -> Delta {
     let (player, term) = (player(index), term(1, 0));
     let signed_by = sign(term.host.player, Removal::statement(player, term));
     Delta { removals: Vec::from([Removal { player, term, signed_by }]), ..Delta::default() }
 }
 
 /// A stage that the first host has called.
-fn record(round_no: u8, stage: Stage) -> StageRecord {
+pub(super) fn record(round_no: u8, stage: Stage) -> StageRecord {
     StageRecord::new(RoundId { round_no, ..ROUND }, term(1, 0), 1, Settings::default(), stage)
 }
 
-fn calling(record: StageRecord) -> Delta {
+pub(super) fn calling(record: StageRecord) -> Delta {
     Delta { stage: Some(record), ..Delta::default() }
 }
 
 /// The hello of a player that knows this term. If it holds the term, it has guests.
-fn hello(index: u64, term: Option<Term>) -> Hello {
+pub(super) fn hello(index: u64, term: Option<Term>) -> Hello {
     Hello {
         version: PROTOCOL_VERSION,
         game: GAME,
@@ -129,7 +131,7 @@ fn hello(index: u64, term: Option<Term>) -> Hello {
 }
 
 /// The signed chains of a replica in the first round. Another secret gives another commitment.
-fn writer(replica: Replica, secret: u8) -> Writer {
+pub(super) fn writer(replica: Replica, secret: u8) -> Writer {
     let mut writer = Writer::new(ROUND, replica, &Secret([secret; 32]), SECOND);
     writer.sign(sign(replica.player, writer.commitment().statement(ROUND)));
     writer

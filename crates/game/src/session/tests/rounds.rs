@@ -16,7 +16,7 @@ use super::{
     MICRO, ROUND, SECOND, Script, calling, hello, player, profile, record, replica, stamped, writer,
 };
 use crate::rules::{self, Tally};
-use crate::session::{scores, stages};
+use crate::session::rounds::{scores, stages};
 use crate::{Connection, Control, Direction, Input, limits};
 
 const WARM_UP: Message = Message::Gesture(Gesture::WarmUp { positive: 1, negative: 0 });
@@ -62,7 +62,7 @@ fn a_repeated_vote_is_not_reported_again() {
 fn a_lobby_with_only_the_host_has_no_deadline_and_is_not_held() {
     let Script { session, .. } = Script::host(1);
     assert_eq!(session.state().stage().unwrap().next_at, None);
-    assert!(!session.holds_pause());
+    assert!(!session.rounds.holds_pause(session.state()));
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn a_guest_that_its_host_does_not_report_is_not_connected_yet() {
 fn a_guest_allows_a_player_that_it_meets_for_the_first_time_no_presses_from_elsewhere() {
     let Script { session, .. } = Script::guest(1, 3).in_round();
     let span = session.state().round_span().unwrap();
-    assert_eq!(session.absences.away(player(2), span), Duration::ZERO);
+    assert_eq!(session.membership.away(player(2), span), Duration::ZERO);
 }
 
 #[test]
@@ -105,7 +105,7 @@ fn a_player_whose_other_page_has_sealed_neither_presses_nor_seals() {
     other.reveal();
     script.merge(&other.entries());
     script.input(Input::Press { direction: Direction::Left, at: script.now });
-    script.session.close_count(ROUND);
+    script.pass(15 * SECOND + limits::SEAL_GRACE);
     let own = script.session.writer(ROUND).unwrap();
     assert_eq!((own.presses(), own.is_closed()), ((0, 0), false));
 }

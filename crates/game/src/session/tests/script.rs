@@ -1,6 +1,5 @@
 //! A session, and the shell, the signalling server and the peers around it.
 
-use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::time::Duration;
 
@@ -15,7 +14,7 @@ use protocol::stage::Stage;
 use protocol::time::Instant;
 
 use super::{GAME, SECOND, calling, config, hello, member, player, record, term};
-use crate::session::links::{Greeting, Link};
+use crate::session::transport::Link;
 use crate::{
     Command, Config, Connection, Control, Ending, Event, Input, LinkId, Opening, Output,
     RefusalReason, Session, Snapshot, SocketId,
@@ -96,7 +95,7 @@ impl Script {
             self.pass(crate::limits::COUNTDOWN_LEAD + crate::limits::COUNTDOWN);
         } else {
             let starts_at = self.session.game_time(self.now);
-            let roster = self.session.presence.players().to_vec();
+            let roster = self.session.membership.presence().players().to_vec();
             let round = calling(record(1, Stage::Round { starts_at, roster }));
             self.receive(self.link(0), Message::Delta(round));
         }
@@ -130,7 +129,7 @@ impl Script {
         match *command {
             Command::Sign { statement } => Some(Input::Signed {
                 statement,
-                signature: ideal::sign(self.session.key, statement),
+                signature: ideal::sign(self.session.identity.key, statement),
             }),
             Command::Verify { link, .. } if self.verifies => {
                 Some(Input::Verified { link, are_valid: true })
@@ -138,11 +137,13 @@ impl Script {
             Command::OpenSocket { socket, .. } if !self.has_server => {
                 Some(Input::SocketClosed { socket })
             }
-            Command::Signal { socket, .. } if self.session.signalling.own() == Some(socket) => {
+            Command::Signal { socket, .. }
+                if self.session.transport.own_socket() == Some(socket) =>
+            {
                 Some(Input::Signalled { socket, envelope: Envelope::bare(Kind::Open) })
             }
             Command::MakeOffer { link } => {
-                self.dialled.extend(self.session.links.get(link).map(Link::address));
+                self.dialled.extend(self.session.transport.get(link).map(Link::address));
                 None
             }
             Command::Send { link, ref bytes, .. } if !self.silent.contains(&link) => {
@@ -203,15 +204,12 @@ impl Script {
 impl Script {
     /// A link whose channels are not open yet. `side` is that of the session.
     pub(super) fn attempt(&mut self, side: Side, address: Address) -> LinkId {
-        let id = self.session.links.allocate_id().expect("there is room for a link");
-        let link = Link::new(side, address, SocketId(1), id.0.to_string(), self.now);
-        self.session.links.insert(id, link);
-        id
+        self.session.transport.attempt(side, address, self.now)
     }
 
     /// A link on which a peer with the game's link has finished its handshake.
     pub(super) fn connect(&mut self, side: Side, hello: &Hello) -> LinkId {
-        self.connect_with(side, hello, self.session.invite_codes)
+        self.connect_with(side, hello, *self.session.membership.codes())
     }
 
     /// As [`Self::connect`], for a peer that knows these codes.
@@ -220,8 +218,7 @@ impl Script {
             self.attempt(side, Address::Player { game: GAME, player: hello.replica().player });
         self.input(Input::LinkUp { link });
         self.receive(link, Message::Hello(hello.clone()));
-        let greeting = self.session.links.get(link).and_then(Link::greeting);
-        if let Some((_, statement)) = greeting.and_then(Greeting::awaited_proof) {
+        if let Some(statement) = self.session.peers.awaited_proof(link) {
             let (signature, invitation) =
                 (ideal::sign(hello.key, statement), codes.prove(statement));
             self.receive(link, Message::Proof { signature, invitation });
@@ -236,11 +233,11 @@ impl Script {
 
     /// The first established link to a player.
     pub(super) fn link(&self, index: u64) -> LinkId {
-        self.session.links.with_player(player(index)).expect("the player is linked")
+        self.session.peers.with_player(player(index)).expect("the player is linked")
     }
 
     pub(super) fn is_open(&self, link: LinkId) -> bool {
-        self.session.links.get(link).is_some()
+        self.session.transport.get(link).is_some()
     }
 }
 

@@ -4,12 +4,13 @@ use protocol::peer::Message;
 
 use super::script::count;
 use super::{MICRO, SECOND, Script, address, claim, player, term};
-use crate::session::role::Role;
+use crate::session::peers::PingPace;
 use crate::{Input, LinkId, RefusalReason, limits};
 
 /// The dial at the successor, which a new guest has begun.
 fn first_dial(script: &Script) -> LinkId {
-    script.session.links.find(&|link| link.address() == address(1)).expect("it was dialled")
+    let mut links = script.session.transport.iter();
+    links.find(|(_, link)| link.address() == address(1)).expect("it was dialled").0
 }
 
 #[test]
@@ -48,7 +49,7 @@ fn a_host_that_has_lied_can_not_name_another_successor_in_a_round() {
             script.connect_guest(1);
         }
         if has_lied {
-            script.session.refuse(script.now, script.link(0), RefusalReason::FalseProof);
+            script.session.refuse(script.link(0), RefusalReason::FalseProof);
         }
         script.report_presence(&[0, 2, 1, 3]);
         assert_eq!(script.dialled.contains(&address(2)), case != [true; 3], "{case:?}");
@@ -97,19 +98,21 @@ fn the_successor_asks_the_other_guests_at_a_pace_whether_they_hear_the_host() {
 
 #[test]
 fn a_guest_keeps_a_question_about_its_present_host_until_it_hears_that_host() {
-    let is_asked =
-        |script: &Script| matches!(script.session.role, Role::Guest(it) if it.is_asked());
+    let is_asked = |script: &mut Script| {
+        let host = script.link(0);
+        script.session.with_election(|it, facts, _| it.pace(host, facts)) == PingPace::Confirm
+    };
     let mut script = Script::guest(2, 3).in_round();
     let (host, successor) = (script.link(0), script.connect_guest(1));
     script.silent.push(host);
     for (link, about) in [(successor, term(0, 0)), (host, term(1, 0))] {
         script.receive(link, Message::Suspect(about));
-        assert!(!is_asked(&script));
+        assert!(!is_asked(&mut script));
     }
     script.receive(successor, Message::Suspect(term(1, 0)));
-    assert!(is_asked(&script));
+    assert!(is_asked(&mut script));
     script.receive(host, Message::Ping { nonce: 0, round_trip_ms: None });
-    assert!(!is_asked(&script));
+    assert!(!is_asked(&mut script));
 }
 
 /// A guest in a round whose clock is good, and whose host answers no more. Also returns the links with the host and

@@ -14,8 +14,8 @@ use super::{
     MICRO, SECOND, Script, calling, claim, member, player, profile, record, removal, renaming,
     replica, term, writer,
 };
-use crate::session::replicated::Replicated;
-use crate::session::synchronisation::live_interval;
+use crate::session::election::{self, Via};
+use crate::session::replication::{Facts, Replication, live_interval};
 use crate::{Command, Control, Direction, Input, LinkId, RefusalReason, limits};
 
 fn press(script: &mut Script) {
@@ -64,7 +64,12 @@ fn only_live_messages_wait_for_the_next_broadcast() {
     press(&mut script);
     press(&mut script);
     let due = script.now + limits::LIVE_INTERVAL;
-    assert_eq!([due - MICRO, due].map(|at| script.session.awaits_broadcast(at)), [true, false]);
+    let awaits = |now| {
+        script.session.with_replication(|it, facts, out| {
+            it.awaits_broadcast(&Facts { now, ..*facts }, out.next_wake())
+        })
+    };
+    assert_eq!([due - MICRO, due].map(awaits), [true, false]);
     // The profile is known to be genuine, so no answer of the shell makes the session advance.
     script.session.merge(&renaming(1), None);
     script.receive(script.link(1), Message::Delta(renaming(1)));
@@ -90,7 +95,7 @@ fn a_guest_shows_unproved_counts_only_from_its_host_and_of_members() {
 /// Whether the session asks a peer for the counts of the round, when only these differ.
 fn pulls_counts(script: &mut Script, link: LinkId) -> bool {
     script.clear();
-    let checksum = Checksum { counts: 7, ..script.session.replicated.checksum() };
+    let checksum = Checksum { counts: 7, ..script.session.replication.checksum() };
     script.receive(link, Message::Checksum(checksum));
     let pulls = count!(script.sent(link), Message::Pull { .. }) > 0;
     if pulls {
@@ -120,9 +125,7 @@ fn only_a_guest_of_a_large_game_pulls_the_running_counts_seldom() {
 /// Player 1 may say what the host does not know, and has been asked to.
 fn catching_up(script: &mut Script) -> LinkId {
     let link = script.link(1);
-    let anti_entropy = &mut script.session.links.peer_mut(link).unwrap().anti_entropy;
-    anti_entropy.set_catching_up(true);
-    anti_entropy.start_pull();
+    script.session.replication.ask_for_news(link);
     link
 }
 
@@ -140,7 +143,11 @@ fn a_guest_that_is_catching_up_is_not_blamed_for_what_it_sent_as_a_host() {
 fn a_guest_that_brings_the_present_stage_does_not_make_the_host_call_it_again() {
     let mut script = Script::incumbent(3).in_round();
     let stage = script.session.state().stage().cloned();
-    script.session.keep_place(script.now, term(2, 1));
+    script.session.elect(election::Input::Claim(
+        script.link(1),
+        Some(claim(term(2, 1))),
+        Via::Admission,
+    ));
     let link = catching_up(&mut script);
     for stage in [None, stage.clone()] {
         let delta = Delta { stage, ..Delta::default() };
@@ -152,7 +159,7 @@ fn a_guest_that_brings_the_present_stage_does_not_make_the_host_call_it_again() 
 #[test]
 fn a_lobby_that_a_lone_host_has_called_is_left_out() {
     let mut script = Script::host(2);
-    script.session.lone_terms.push(term(0, 1));
+    script.session.replication.record_lone_term(term(0, 1));
     let (link, round) = (catching_up(&mut script), RoundId { match_no: 2, round_no: 0 });
     let delta = calling(StageRecord { round, term: term(0, 1), ..record(0, Stage::Lobby) });
     script.receive(link, Message::Push { delta, last: true });
@@ -175,11 +182,11 @@ fn a_player_that_leaves_sends_its_count_on_the_control_channel() {
 #[test]
 fn a_guest_takes_the_invite_codes_of_a_new_stage() {
     let mut script = Script::guest(1, 2);
-    let mut invite_codes = script.session.invite_codes;
+    let mut invite_codes = *script.session.membership.codes();
     invite_codes.replace(&Secret([1; 32]));
     let stage = StageRecord { invite_codes, step: 2, ..record(0, Stage::Lobby) };
     script.receive(script.link(0), Message::Delta(calling(stage)));
-    assert_eq!(script.session.invite_codes, invite_codes);
+    assert_eq!(*script.session.membership.codes(), invite_codes);
 }
 
 #[test]
@@ -195,11 +202,14 @@ fn a_profile_is_signed_and_stamped_anew_only_if_it_differs() {
         for (name, changes) in [("Ana", 0_u8), ("Bo", 1)] {
             let mut script = Script::guest(1, 2);
             if has_lost_state {
-                script.session.replicated = Replicated::default();
+                script.session.replication = Replication::new(player(1), None, script.now);
             }
             script.control(Control::Profile(profile(name)));
             assert_eq!(count!(script.commands, Command::Sign { .. }), changes.into());
-            assert_eq!(script.session.profile.stamp, changes.into());
+            assert_eq!(
+                script.session.membership.profile_delta().profiles[0].1.stamp,
+                changes.into()
+            );
         }
     }
 }
@@ -225,8 +235,7 @@ fn a_signature_is_verified_unless_the_state_holds_the_same_one() {
 fn a_signature_costs_a_guest_twice_if_the_host_passes_it_on() {
     for (players, is_flood) in [(2, false), (3, true)] {
         let mut script = Script::host(players);
-        let account = script.session.links.account(script.now, player(1));
-        while account.admit_signatures(script.now, 1) {}
+        script.session.peers.use_up_signatures(script.now, player(1));
         script.pass(SECOND / limits::SIGNATURES.per_second + MICRO);
         script.receive(script.link(1), Message::Delta(renaming(1)));
         assert_eq!(script.refusals().contains(&RefusalReason::Flood), is_flood);

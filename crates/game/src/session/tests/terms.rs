@@ -2,35 +2,11 @@
 
 use protocol::delta::{Delta, Digest};
 use protocol::handshake::Side;
-use protocol::id::Replica;
 use protocol::peer::{Hello, Message};
-use protocol::stage::Term;
 
 use super::script::count;
-use super::{Script, address, claim, hello, player, removal, replica, term};
-
-#[test]
-fn a_player_with_a_host_takes_a_term_only_from_a_member_and_of_a_member() {
-    let Script { session, .. } = Script::guest(1, 3);
-    assert_eq!(session.known_number(), Some(1));
-    let cases = [(true, 2), (false, 2), (true, 9)];
-    let entitled = cases.map(|(was_member, host)| session.is_entitled(was_member, term(2, host)));
-    assert_eq!(entitled, [true, false, false]);
-}
-
-#[test]
-fn a_term_is_over_once_its_holder_is_removed_or_has_loaded_its_page_again() {
-    let mut script = Script::host(4);
-    script.merge(&removal(1));
-    script.connect(Side::Answerer, &Hello { incarnation: 1, ..hello(2, None) });
-    script.session.me.incarnation = 1;
-    assert_eq!(
-        [0, 1, 2, 3].map(|host| script.session.is_over(term(2, host))),
-        [true, true, true, false]
-    );
-    let later = Replica { incarnation: 1, ..replica(3) };
-    assert!(!script.session.is_over(Term { number: 2, host: later }));
-}
+use super::{Script, address, claim, hello, player, removal, term};
+use crate::session::election::{Input, Via};
 
 #[test]
 fn a_peer_that_names_a_lower_term_is_told_the_present_one() {
@@ -78,7 +54,7 @@ fn a_term_counts_as_lone_only_if_its_holder_had_no_guests() {
         let mut script = Script::host(3);
         script.lose(2);
         script.connect(Side::Answerer, &Hello { has_guests, ..hello(2, Some(term(0, 2))) });
-        assert_eq!(script.session.lone_terms.contains(&term(0, 2)), !has_guests);
+        assert_eq!(script.session.replication.is_lone(term(0, 2)), !has_guests);
     }
 }
 
@@ -102,7 +78,11 @@ fn a_guest_takes_over_only_if_its_own_host_names_a_term_that_is_over() {
         let mut script = Script::guest(2, 4);
         script.connect_guest(1);
         script.merge(&removal(3));
-        script.session.learn_claim(script.now, script.link(sender), claim(term(2, 3)));
+        script.session.elect(Input::Claim(
+            script.link(sender),
+            Some(claim(term(2, 3))),
+            Via::Deferred,
+        ));
         assert_eq!(script.session.is_host(), sender == 0);
     }
 }
@@ -113,7 +93,7 @@ fn a_guest_follows_the_term_in_a_delta_of_its_host() {
     let mut script = Script::guest(2, 3);
     let standby = script.connect_guest(1);
     script.receive(script.link(0), Message::Delta(delta(1)));
-    assert_eq!(script.session.role.host_link(), Some(standby));
+    assert_eq!(script.session.election.part().host_link(), Some(standby));
 
     let mut script = Script::guest(2, 3);
     script.receive(script.link(0), Message::Delta(delta(2)));

@@ -1,0 +1,499 @@
+//! The owner of who hosts, as a state machine. `docs/ELECTION.md` has its rules in words.
+//!
+//! ```text
+//! Searching --host found--> Guest --host lost and first in line, or asked--> Host
+//! Guest --host lost, later in line--> Searching --own turn, or nobody found--> Host
+//! Host --a claim is followed--> Guest, or Searching while there is no link to the winner
+//! any --> Unloaded | Ended
+//! ```
+//!
+//! Only `become_host`, `become_guest` and `become_searching` change between the first three, and only [`judge`] decides
+//! about a claim. The files of the folder say when something is due in one state, and never leave it.
+
+mod case;
+mod discovery;
+mod facts;
+mod hand_back;
+mod io;
+mod refusals;
+mod standby;
+mod suspicion;
+#[cfg(test)]
+mod tests;
+
+use alloc::vec::Vec;
+use core::cmp::Ordering;
+
+use protocol::id::{PlayerId, Replica};
+use protocol::peer::Refusal;
+use protocol::stage::{Claim, Term};
+use protocol::time::Instant;
+
+use super::outbox::Outbox;
+use super::part::Part;
+use super::peers::{Peer, PingPace};
+use super::transport::Link;
+use crate::input::LinkId;
+use crate::limits;
+use crate::mutants::{self, Mutant};
+use crate::snapshot::Ending;
+use crate::token_bucket::TokenBucket;
+pub use case::{Case, Position, Verdict, Via};
+use discovery::{Conclusion, DiscoveryStep};
+pub(super) use discovery::{DialEnd, Discovery};
+pub(super) use facts::Facts;
+use hand_back::{FormerHost, Hosting};
+pub(super) use io::{Event, Input, Lost};
+use standby::Standby;
+use suspicion::{Finding, Suspicion};
+
+/// The states.
+#[derive(Clone, Debug)]
+enum Role {
+    /// No host is known, or the host is not reached.
+    Searching(Discovery),
+    /// The host is at the other end of this link.
+    Guest(LinkId, Suspicion, Standby),
+    Host(Hosting),
+    /// The page is hidden and may come back.
+    Unloaded,
+    Ended(Ending),
+}
+
+/// Why a player takes the host's place.
+#[derive(Clone, Copy, Debug)]
+enum Cause {
+    /// It makes the game, or returns to one in which it was alone.
+    Alone,
+    /// This host is lost, and everybody before this player in the line has had its time.
+    FirstInLine(Option<Replica>),
+    /// Every dial has failed.
+    FoundNobody,
+    /// The host has asked it to.
+    Asked,
+    /// The holder of the highest term was removed, or has loaded its page again.
+    TermOver,
+    /// The host has signed a term that it does not hold. Others may follow that term too.
+    HostDenied,
+}
+
+/// Judges a claim. The first rule that matches decides.
+#[must_use]
+pub fn judge(case: Case) -> Verdict {
+    use Position::{GuestOfAnother, GuestOfSender, GuestOnOtherLink, Host, Incumbent, Searching};
+    let Case { via, position, is_over, .. } = case;
+    let is_message = matches!(via, Via::Claim | Via::Digest);
+    // A stranger would otherwise become the host by its greeting. While a player was away, a new one may have.
+    let is_entitled = case.are_members || position == Searching;
+    let is_own_word = case.is_from_holder && is_entitled;
+    let has_say = match via {
+        Via::Hello => is_entitled,
+        Via::Claim | Via::Digest => is_own_word || position == GuestOfSender,
+        Via::Admission | Via::Deferred => true,
+    };
+    match (case.order, position) {
+        // 1. The term is not higher.
+        (Ordering::Less, _) if via == Via::Claim || (via == Via::Digest && !is_over) => {
+            Verdict::Answer
+        }
+        (Ordering::Less | Ordering::Equal, _) => Verdict::Ignore,
+        // 2. The sender has no say, or the number is impossible. A host outbids a hello only if it lets its sender in.
+        _ if via == Via::Admission => Verdict::Outbid,
+        _ if !(has_say && case.is_possible) => match position {
+            _ if !is_message => Verdict::Ignore,
+            _ if is_own_word => Verdict::Refuse,
+            Incumbent | Host | Searching => Verdict::MeetHolder,
+            GuestOfSender | GuestOnOtherLink | GuestOfAnother => Verdict::Ignore,
+        },
+        // 3. A group that works keeps its host. A rival that hosts alone has most likely only lost its network.
+        (_, Incumbent) if is_message => Verdict::Outbid,
+        (_, Incumbent) => Verdict::Ignore,
+        (_, Host) if via == Via::Hello && case.is_lone => Verdict::Ignore,
+        // 4. A guest that hears its host follows no other, as in Raft (D. Ongaro, *Consensus: Bridging Theory and
+        // Practice*, 2014, section 4.2.3).
+        (_, GuestOfAnother) if via != Via::Deferred => Verdict::Defer,
+        // 5. The term is over, so nobody hosts, unless this guest's host does.
+        (_, Host | GuestOfSender) if is_over => Verdict::Succeed,
+        (_, Searching) if is_over => Verdict::Note,
+        _ if is_over => Verdict::Ignore,
+        // 6.
+        _ => Verdict::Follow,
+    }
+}
+
+/// This player's part in the choice of the host.
+#[derive(Clone, Debug)]
+pub(super) struct Election {
+    role: Role,
+    /// The host that last took this player's place, and when.
+    relieved_by: Option<(Replica, Instant)>,
+    /// How far this player may still raise its own term, to stay above rivals.
+    own_terms: TokenBucket,
+    /// The events of the present step.
+    events: Vec<Event>,
+}
+
+impl Election {
+    pub(super) fn new(now: Instant) -> Self {
+        let (role, own_terms) =
+            (Role::Searching(Discovery::new(now)), TokenBucket::new(limits::TERMS, now));
+        Self { role, relieved_by: None, own_terms, events: Vec::new() }
+    }
+
+    /// Takes one input in. The facts are those before it, also while its events are collected.
+    pub(super) fn step(&mut self, input: Input, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
+        let known = facts.state.host_term();
+        match (input, &mut self.role) {
+            (Input::Alone, _) => self.become_host(Cause::Alone, known, facts),
+            (Input::Claim(link, claim, via), _) => self.receive_claim(link, claim, via, facts),
+            (Input::TermRose(former), _) => {
+                if let Some(term) = known {
+                    self.follow(term, former, facts);
+                }
+            }
+            (Input::Met { link, stays, is_known }, _) => self.meet(link, stays, is_known, facts),
+            (Input::Refused(link, refusal), _) => self.receive_refusal(link, refusal, facts),
+            (Input::Lost(lost), Role::Guest(link, ..)) if lost.link == *link => {
+                self.lose_host(lost.link, lost.peer, facts);
+            }
+            (Input::Lost(lost), _) => self.end_dial(lost.link, DialEnd::Gone(lost.failure)),
+            (Input::Suspect(asker, term), Role::Guest(link, suspicion, _)) => {
+                let link = *link;
+                match suspicion.receive(asker, term, link, facts) {
+                    Some(Finding::HostLost) => self.close(link, facts),
+                    Some(Finding::Doubt) => self.events.push(Event::Probe(link)),
+                    None => {}
+                }
+            }
+            (Input::HandOver(player), Role::Host(hosting)) => hosting.ask(player, facts, out),
+            (Input::Asked, _) => self.take_over(facts),
+            // Dials that failed in the meantime do not show that there is no path to the host.
+            (Input::Woke, Role::Searching(_)) if !facts.is_member() => {
+                self.become_searching(Discovery::new(facts.now), facts);
+            }
+            (Input::Resumed, Role::Unloaded) if facts.is_member() && facts.is_alone() => {
+                self.become_host(Cause::Alone, known, facts);
+            }
+            (Input::Resumed, Role::Unloaded) => {
+                self.become_searching(Discovery::new(facts.now), facts);
+            }
+            (Input::Tick, _) => self.advance(facts, out),
+            (Input::Suspect(..) | Input::HandOver(_) | Input::Woke | Input::Resumed, _) => {}
+        }
+        core::mem::take(&mut self.events)
+    }
+
+    /// The page is hidden, or with an ending the session is over.
+    pub(super) fn stop(&mut self, ending: Option<Ending>) {
+        self.role = ending.map_or(Role::Unloaded, Role::Ended);
+    }
+
+    /// The link of an [`Event::Search`].
+    pub(super) fn record_dial(&mut self, link: LinkId) {
+        if let Role::Searching(discovery) = &mut self.role {
+            discovery.record_dial(link);
+        }
+    }
+
+    /// A link is over, or leads to somebody. That concerns a search that has dialled it.
+    pub(super) fn end_dial(&mut self, link: LinkId, end: DialEnd) {
+        if let Role::Searching(discovery) = &mut self.role {
+            discovery.end_dial(link, end);
+        }
+    }
+}
+
+/// The transitions.
+impl Election {
+    /// Claims the term after the `known` one.
+    fn become_host(&mut self, cause: Cause, known: Option<Term>, facts: &Facts) {
+        // Most likely this player has lost its network, and those who do not answer still have their host.
+        let is_silent = |peer: &Peer| {
+            peer.liveness()
+                .silent_since()
+                .is_some_and(|at| at + limits::SILENCE_AT_CLAIM <= facts.now)
+        };
+        let (silent, host_link) = (facts.peers.find_all(&is_silent), self.part().host_link());
+        self.events
+            .extend(silent.into_iter().filter(|&it| Some(it) != host_link).map(Event::Close));
+        let former = match cause {
+            Cause::FirstInLine(lost) => {
+                lost.map(|it| FormerHost::new(it, self.relieved_by, facts.now))
+            }
+            Cause::Alone
+            | Cause::FoundNobody
+            | Cause::Asked
+            | Cause::TermOver
+            | Cause::HostDenied => None,
+        };
+        self.enter(Role::Host(Hosting::new(former)), facts);
+        let number = known.map_or(0, |term| term.number).saturating_add(1);
+        self.events.push(Event::BecameHost(Term { number, host: facts.me }));
+    }
+
+    fn become_guest(&mut self, link: LinkId, facts: &Facts) {
+        if self.part() != Part::Guest(link) {
+            self.enter(Role::Guest(link, Suspicion::default(), Standby::default()), facts);
+            self.events.push(Event::BecameGuest(link));
+        }
+    }
+
+    fn become_searching(&mut self, discovery: Discovery, facts: &Facts) {
+        self.enter(Role::Searching(discovery), facts);
+    }
+
+    /// A search that ends gives up the dials that have led to nobody yet.
+    fn enter(&mut self, role: Role, facts: &Facts) {
+        if let Role::Searching(mut discovery) = core::mem::replace(&mut self.role, role) {
+            let is_attempt =
+                |&link: &LinkId| facts.transport.get(link).is_some_and(Link::is_attempt);
+            self.events
+                .extend(discovery.take_dials().into_iter().filter(is_attempt).map(Event::Close));
+        }
+    }
+}
+
+/// What leads to a transition.
+impl Election {
+    fn receive_claim(&mut self, link: LinkId, claim: Option<Claim>, via: Via, facts: &Facts) {
+        let Some(sender) = facts.peers.get(link) else { return };
+        let known = facts.state.host_term();
+        let position = self.position(link, sender.player(), facts);
+        match (judge(facts.case(sender, claim, via, position)), claim) {
+            (Verdict::Answer, _) => self.events.push(Event::Tell(link)),
+            (Verdict::Ignore | Verdict::Defer, _) | (_, None) => {}
+            (Verdict::Refuse, _) => self.events.push(Event::Refuse(link)),
+            (Verdict::MeetHolder, Some(it)) => {
+                self.events.extend(facts.unmet(it.term.host.player).map(Event::Dial));
+            }
+            (Verdict::Outbid, Some(claim)) => {
+                self.outbid(claim.term, facts);
+                self.events.extend((via != Via::Admission).then_some(Event::WasRival(link)));
+            }
+            (Verdict::Note, Some(claim)) => self.events.push(Event::Learned(claim)),
+            (Verdict::Succeed, Some(claim)) => {
+                self.events.push(Event::Learned(claim));
+                self.become_host(Cause::TermOver, Some(claim.term), facts);
+            }
+            (Verdict::Follow, Some(claim)) => {
+                self.events.push(Event::Learned(claim));
+                // If the former host is still there, it must not count on this guest.
+                self.events
+                    .extend(self.part().host_link().filter(|&it| it != link).map(Event::Tell));
+                self.follow(claim.term, known, facts);
+            }
+        }
+    }
+
+    /// Goes on hosting, in the next term after a `rival` one. An honest player that follows the rival is from a
+    /// parted group, of which this host's group has not heard. Now it follows this host.
+    fn outbid(&mut self, rival: Term, facts: &Facts) {
+        let number = rival.number.saturating_add(1);
+        let rise = number.saturating_sub(facts.state.host_term().map_or(0, |term| term.number));
+        if self.own_terms.take(facts.now, rise.saturating_mul(limits::OWN_TERM_COST))
+            && facts.is_possible(number)
+        {
+            self.events.push(Event::Outbid(Term { number, host: facts.me }));
+            // The guests get the term with the next delta. Claims for all would let rivals flood them.
+            self.events.extend(
+                facts.peers.find_all(&|it| !it.follows(facts.me)).into_iter().map(Event::Tell),
+            );
+        }
+    }
+
+    /// Follows the holder of the highest term, unless that is this player.
+    fn follow(&mut self, term: Term, former: Option<Term>, facts: &Facts) {
+        if term.host == facts.me {
+            return;
+        }
+        if former.is_some_and(|former| former.host.player != term.host.player) {
+            self.events.push(Event::HostChanged(term.host.player));
+        }
+        if self.part().is_host() {
+            self.relieved_by = Some((term.host, facts.now));
+            self.events.push(Event::SteppedDown);
+            self.events.extend(facts.peers.links().into_iter().map(Event::Tell));
+        }
+        match facts.peers.with_replica(term.host).pop() {
+            Some(link) => self.become_guest(link, facts),
+            None => self.become_searching(facts.search_for_living_host(), facts),
+        }
+    }
+
+    fn meet(&mut self, link: LinkId, stays: bool, is_known: bool, facts: &Facts) {
+        let Some(peer) = facts.peers.get(link) else { return };
+        if facts.state.host_term().is_none_or(|term| term.host != peer.replica()) {
+            self.end_dial(link, DialEnd::MetGuest);
+            // A stranger took this player for the host; this side's hello has told it who hosts. A player that knows
+            // of a host and the invite code is in the game, even if one of the two has not heard of that yet.
+            self.events
+                .extend((peer.claim().is_none() || !is_known).then_some(Event::Dismiss(link)));
+        } else if stays {
+            self.become_guest(link, facts);
+        }
+    }
+
+    /// The link to the host is gone.
+    fn lose_host(&mut self, link: LinkId, peer: Option<(Replica, bool)>, facts: &Facts) {
+        let (host, has_left) = (peer.map(|it| it.0), peer.is_some_and(|it| it.1));
+        let links = host.map(|host| facts.peers.with_replica(host)).unwrap_or_default();
+        let mut line = facts.presence().players().to_vec();
+        let is_left_alone = has_left && line.len() <= 2;
+        line.retain(|&player| Some(player) != host.map(|it| it.player));
+        if let Some(other) = links.into_iter().rfind(|&it| it != link) {
+            self.become_guest(other, facts);
+        } else if !facts.is_member() || (facts.is_waking && !is_left_alone) {
+            // The others may have lost this player while it slept, and still have their host.
+            self.become_searching(facts.search_for_living_host(), facts);
+        } else if line.first().is_none_or(|&first| first == facts.me.player)
+            || mutants::is(Mutant::Successor)
+        {
+            self.become_host(Cause::FirstInLine(host), facts.state.host_term(), facts);
+            self.events.extend(host.filter(|_| !has_left).map(|it| Event::HostVanished(it.player)));
+        } else {
+            self.become_searching(Discovery::after_loss(line, facts.now), facts);
+        }
+    }
+
+    /// Closes a link, and draws the conclusions at once.
+    fn close(&mut self, link: LinkId, facts: &Facts) {
+        self.events.push(Event::Close(link));
+        if self.part() == Part::Guest(link) {
+            self.lose_host(link, facts.peers.get(link).map(|it| (it.replica(), false)), facts);
+        }
+    }
+
+    /// A refusal ends the session if its sender has the authority, and only the link otherwise.
+    fn receive_refusal(&mut self, link: LinkId, refusal: Refusal, facts: &Facts) {
+        if let Refusal::Version { ours: theirs } = refusal {
+            // Anybody can send this refusal without a proof, so a search goes on.
+            self.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
+        }
+        let is_incumbent =
+            facts.peers.get(link).is_some_and(|it| self.is_incumbent_against(it.player(), facts));
+        if let Some(ending) = refusals::ending(refusal, link, self.part(), is_incumbent, facts) {
+            return self.events.push(Event::End(ending));
+        }
+        let is_denial =
+            refusal == Refusal::NotHost && self.part() == Part::Guest(link) && facts.is_member();
+        self.close(link, facts);
+        if is_denial && !self.part().is_host() {
+            self.become_host(Cause::HostDenied, facts.state.host_term(), facts);
+        }
+    }
+
+    /// A player that has just come does not know the game's time well enough yet to host, and does nothing.
+    fn take_over(&mut self, facts: &Facts) {
+        if facts.knows_time() {
+            self.become_host(Cause::Asked, facts.state.host_term(), facts);
+        }
+    }
+
+    fn advance(&mut self, facts: &Facts, out: &mut Outbox) {
+        let (known, part) = (facts.state.host_term(), self.part());
+        let holder = known.map(|term| term.host);
+        match &mut self.role {
+            Role::Searching(_) | Role::Host(_) if facts.is_cut_off(part) => {
+                self.events.push(Event::End(Ending::ServerUnreachable));
+            }
+            Role::Searching(discovery) => {
+                let is_answered = |link| facts.transport.get(link).is_some_and(Link::is_answered);
+                if discovery.advance_line(facts.now, facts.me.player, &is_answered) {
+                    return self.become_host(Cause::FirstInLine(holder), known, facts);
+                }
+                let has_server = facts.transport.has_server();
+                match discovery.next_step(facts.now, has_server) {
+                    Some(DiscoveryStep::Conclude) => {
+                        match discovery.conclude(facts.now, facts.searcher(), has_server) {
+                            Conclusion::TryAgain => {}
+                            Conclusion::End(ending) => self.events.push(Event::End(ending)),
+                            Conclusion::Claim => {
+                                return self.become_host(Cause::FoundNobody, known, facts);
+                            }
+                        }
+                    }
+                    Some(step) => {
+                        discovery.begin_dials(step, facts.now);
+                        self.events.extend(facts.addresses(step).into_iter().map(Event::Search));
+                    }
+                    None => {}
+                }
+                discovery.next_wake(facts.now).into_iter().for_each(|at| out.wake_at(at));
+            }
+            &mut Role::Guest(link, ..)
+                if holder.is_some_and(|it| facts.state.is_removed(it.player)) =>
+            {
+                self.close(link, facts);
+            }
+            // A dishonest host can show an old claim to a guest that has started over, and others may follow it.
+            Role::Guest(..) if holder == Some(facts.me) => self.take_over(facts),
+            Role::Guest(link, suspicion, standby) => {
+                suspicion.advance(*link, facts, out);
+                let (unused, dial) = standby.advance(*link, facts, out);
+                self.events
+                    .extend(unused.into_iter().map(Event::Close).chain(dial.map(Event::Dial)));
+            }
+            Role::Host(hosting) => hosting.advance(facts, out),
+            Role::Unloaded | Role::Ended(_) => {}
+        }
+    }
+}
+
+/// Looking at the state.
+impl Election {
+    pub(super) const fn part(&self) -> Part {
+        match self.role {
+            Role::Host(_) => Part::Host,
+            Role::Guest(link, ..) => Part::Guest(link),
+            Role::Searching(_) | Role::Unloaded | Role::Ended(_) => Part::Neither,
+        }
+    }
+
+    pub(super) const fn ending(&self) -> Option<Ending> {
+        if let Role::Ended(ending) = self.role { Some(ending) } else { None }
+    }
+
+    pub(super) const fn is_unloaded(&self) -> bool {
+        matches!(self.role, Role::Unloaded)
+    }
+
+    /// The search for the host, while there is one.
+    pub(super) const fn search(&self) -> Option<&Discovery> {
+        if let Role::Searching(discovery) = &self.role { Some(discovery) } else { None }
+    }
+
+    /// Whether this player stays the host whatever `rival` says. If two hosts have guests, one of them must step down.
+    pub(super) fn is_incumbent_against(&self, rival: PlayerId, facts: &Facts) -> bool {
+        matches!(&self.role, Role::Host(hosting) if !hosting.yields_to(rival))
+            && facts.transport.has_first_host_address()
+            && facts.has_follower_besides(rival)
+    }
+
+    /// How often the peer of a link is pinged.
+    pub(super) fn pace(&self, link: LinkId, facts: &Facts) -> PingPace {
+        match &self.role {
+            Role::Host(_) => PingPace::WhenQuiet(limits::GUEST_QUIET),
+            Role::Guest(host_link, suspicion, _) => suspicion.pace(link, *host_link, facts),
+            _ => PingPace::WhenQuiet(limits::STANDBY_QUIET),
+        }
+    }
+
+    /// The deferred claims that are due to be judged again.
+    pub(super) fn due_claims(&self, facts: &Facts, out: &mut Outbox) -> Vec<Input> {
+        let due = suspicion::due_claims(self.part(), facts, out).into_iter();
+        due.map(|(link, claim)| Input::Claim(link, Some(claim), Via::Deferred)).collect()
+    }
+
+    fn position(&self, link: LinkId, sender: PlayerId, facts: &Facts) -> Position {
+        match self.part() {
+            Part::Host if self.is_incumbent_against(sender, facts) => Position::Incumbent,
+            Part::Host => Position::Host,
+            Part::Guest(host_link) if host_link == link => Position::GuestOfSender,
+            Part::Guest(it) if facts.peers.get(it).is_some_and(|it| it.player() != sender) => {
+                Position::GuestOfAnother
+            }
+            Part::Guest(_) => Position::GuestOnOtherLink,
+            Part::Neither => Position::Searching,
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! When a host asks another player to take its place.
+
+use core::time::Duration;
+
+use protocol::id::{PlayerId, Replica};
+use protocol::peer::Message;
+use protocol::time::Instant;
+
+use super::facts::Facts;
+use crate::limits;
+use crate::session::outbox::Outbox;
+
+/// The players to whom a host would give its place.
+#[derive(Clone, Debug)]
+pub(super) struct Hosting {
+    /// The former host, whose place this player took because it was lost.
+    former: Option<FormerHost>,
+    /// The player that this host has last asked to take its place.
+    asked: Option<PlayerId>,
+    /// When the player that should host is asked next.
+    ask_at: Option<Instant>,
+}
+
+impl Hosting {
+    pub(super) const fn new(former: Option<FormerHost>) -> Self {
+        Self { former, asked: None, ask_at: None }
+    }
+
+    /// Whether this player may take the host's place: the host has asked it to, or only stands in for it.
+    pub(super) fn yields_to(&self, player: PlayerId) -> bool {
+        [self.asked, self.former.map(|it| it.replica.player)].contains(&Some(player))
+    }
+
+    /// Asks a connected player to host.
+    pub(super) fn ask(&mut self, player: PlayerId, facts: &Facts, out: &mut Outbox) {
+        if let Some(link) =
+            facts.peers.with_player(player).filter(|_| !facts.state.is_display(player))
+        {
+            self.asked = Some(player);
+            out.send(link, Message::HandOver);
+        }
+    }
+
+    /// Between two rounds, asks the player that should host: the former host, if it was only away for a moment, or
+    /// anybody in place of a display, which has no buttons. One that has just come does nothing, and is asked again.
+    pub(super) fn advance(&mut self, facts: &Facts, out: &mut Outbox) {
+        let now = facts.now;
+        let returned = self
+            .former
+            .filter(|former| facts.peers.iter().any(|(_, it)| former.is_back(it.replica(), now)));
+        if facts.state.is_in_round() {
+            // It gets its place after the round, however long the round is.
+            let until = now + limits::HAND_BACK_TIME;
+            self.former = returned
+                .map(|it| FormerHost { until, same_page_until: until, ..it })
+                .or(self.former);
+            return;
+        }
+        let is_display = |player| facts.state.is_display(player);
+        let mut players = facts.presence().players().iter().copied();
+        let anybody = players.find(|&player| is_display(facts.me.player) && !is_display(player));
+        let returned = returned.map(|it| it.replica.player).filter(|&player| !is_display(player));
+        let Some(heir) = returned.or(anybody) else { return };
+        let ask_at = self.ask_at.filter(|&at| at > now);
+        out.wake_at(*self.ask_at.insert(ask_at.unwrap_or(now + limits::HAND_BACK_INTERVAL)));
+        if ask_at.is_none() {
+            self.ask(heir, facts, out);
+        }
+    }
+}
+
+/// A host that was lost, and may only be away for a moment.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct FormerHost {
+    replica: Replica,
+    /// When it has been away for too long, if its page is loaded again.
+    until: Instant,
+    /// The same if its page was not loaded again.
+    same_page_until: Instant,
+}
+
+impl FormerHost {
+    /// A host that was just lost. If it has only just taken this player's place, its network may fail in each round.
+    /// Then it gets its place back only if its page is loaded again.
+    pub(super) fn new(
+        replica: Replica,
+        relieved_by: Option<(Replica, Instant)>,
+        now: Instant,
+    ) -> Self {
+        let has_failed_before =
+            relieved_by.is_some_and(|(it, at)| it == replica && at + limits::HAND_BACK_PAUSE > now);
+        let absence = if has_failed_before { Duration::ZERO } else { limits::SHORT_ABSENCE };
+        Self { replica, until: now + limits::HAND_BACK_TIME, same_page_until: now + absence }
+    }
+
+    /// Whether this replica is the host, and is back in time.
+    pub(super) fn is_back(&self, it: Replica, now: Instant) -> bool {
+        let is_later =
+            it.player == self.replica.player && it.incarnation > self.replica.incarnation;
+        (is_later && now < self.until) || (it == self.replica && now < self.same_page_until)
+    }
+}

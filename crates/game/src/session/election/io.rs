@@ -1,0 +1,83 @@
+//! What the election takes in, and what it returns.
+
+use protocol::id::{Address, PlayerId, Replica};
+use protocol::peer::Refusal;
+use protocol::stage::{Claim, Term};
+
+use super::case::Via;
+use crate::input::LinkId;
+use crate::session::transport::Failure;
+use crate::snapshot::Ending;
+
+/// Something that has happened.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Input {
+    /// The session begins with nobody else in the game.
+    Alone,
+    /// Time has passed.
+    Tick,
+    /// A peer names the highest term that it knows, if it knows any.
+    Claim(LinkId, Option<Claim>, Via),
+    /// A delta of this guest's host has raised the term, from this one.
+    TermRose(Option<Term>),
+    /// A link was established while this player does not host. It may not be the one of several that stays, and its
+    /// peer may be neither a member nor invited.
+    Met {
+        link: LinkId,
+        stays: bool,
+        is_known: bool,
+    },
+    Lost(Lost),
+    /// A peer closes its link.
+    Refused(LinkId, Refusal),
+    /// A peer hears nothing of the host with this term.
+    Suspect(LinkId, Term),
+    /// This player wants another one to host.
+    HandOver(PlayerId),
+    /// The host wants this player to.
+    Asked,
+    /// The page slept, or its network was gone.
+    Woke,
+    /// The page is shown again.
+    Resumed,
+}
+
+/// A link that is gone.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Lost {
+    pub(crate) link: LinkId,
+    pub(crate) failure: Failure,
+    /// Its peer, and whether that has said goodbye.
+    pub(crate) peer: Option<(Replica, bool)>,
+}
+
+/// What the rest of the session must do, in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Event {
+    BecameHost(Term),
+    BecameGuest(LinkId),
+    SteppedDown,
+    /// Another's claim is the highest from now on.
+    Learned(Claim),
+    /// This host goes on in a higher term.
+    Outbid(Term),
+    /// Another player hosts from now on.
+    HostChanged(PlayerId),
+    /// The host was lost without a goodbye, and may come back.
+    HostVanished(PlayerId),
+    /// This guest has hosted as well. It may have let players in, or called a stage.
+    WasRival(LinkId),
+    /// Tell a peer the highest term that is known.
+    Tell(LinkId),
+    Dial(Address),
+    /// Dial, and report the link to [`Election::record_dial`](super::Election::record_dial).
+    Search(Address),
+    /// Ping at once.
+    Probe(LinkId),
+    Close(LinkId),
+    /// Tell a peer that this player does not host, and close its link.
+    Dismiss(LinkId),
+    /// Refuse a claim that its sender can't have.
+    Refuse(LinkId),
+    End(Ending),
+}

@@ -1,0 +1,54 @@
+//! Whose refusal may end this session.
+
+use protocol::peer::Refusal;
+
+use super::facts::Facts;
+use crate::input::LinkId;
+use crate::session::part::Part;
+use crate::snapshot::Ending;
+
+/// The ending that a refusal brings, if the peer of the link may end this session. These peers may:
+///
+/// - the host;
+/// - while this player looks for the host: the peer at an address where it has dialled the host, if
+///   the refusal answers this player's hello, and the peer has proved who it is;
+/// - if this player hosts: a peer that answers its hello with a refusal. A former host is believed if it says
+///   that this player was removed. A member that hosts as well is believed too, but not by the incumbent. If
+///   such a member says that the link was replaced, that counts only while nobody else is connected, because
+///   the member may not know yet that the others have replaced its own link.
+pub(super) fn ending(
+    refusal: Refusal,
+    id: LinkId,
+    part: Part,
+    is_incumbent: bool,
+    facts: &Facts,
+) -> Option<Ending> {
+    let (link, peer) = facts.transport.get(id).zip(facts.peers.get(id))?;
+    let has_authority = match part {
+        Part::Guest(host_link) => host_link == id,
+        _ if peer.has_answered() => false,
+        Part::Neither => {
+            let host = facts.state.host_term().map(|term| term.host.player);
+            link.is_offerer() && link.address().player().is_none_or(|it| Some(it) == host)
+        }
+        Part::Host => match refusal {
+            Refusal::Removed if facts.membership.has_followed(peer.player()) => true,
+            _ if !peer.said_it_hosts() => false,
+            Refusal::Removed => !is_incumbent,
+            Refusal::Uninvited => !facts.peers.has_any_besides(peer.player()),
+            _ => false,
+        },
+    };
+    match refusal {
+        _ if !has_authority => None,
+        Refusal::Version { ours: theirs } => Some(Ending::Version { theirs }),
+        Refusal::Removed => Some(Ending::Removed),
+        Refusal::Full => Some(Ending::Full),
+        Refusal::Closed => Some(Ending::Closed),
+        Refusal::Uninvited => Some(Ending::Uninvited),
+        Refusal::Misconduct | Refusal::Malformed | Refusal::OtherGame | Refusal::Flood => {
+            Some(Ending::Refused)
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,341 @@
+//! Routes what an owner returns to the other owners.
+
+use proof::key::{Signature, SignedBy, Statement};
+use protocol::delta::{Delta, Profile};
+use protocol::peer::{DecodeError, Message, Refusal};
+use protocol::stage::{Claim, RoundId, Term};
+
+use super::Session;
+use super::election::{self, DialEnd, Lost};
+use super::membership::Membership;
+use super::outbox::Outbox;
+use super::replication::{self, Replication};
+use super::rounds::{self, Rounds};
+use crate::clock::Clock;
+use crate::input::LinkId;
+use crate::limits;
+use crate::output::{Command, Event, RefusalReason};
+use crate::snapshot::Ending;
+
+/// The end of links.
+impl Session {
+    /// Refuses a message of a peer, which may end its link.
+    pub(super) fn refuse(&mut self, link: LinkId, reason: RefusalReason) {
+        if let RefusalReason::Undecodable(DecodeError::Version { theirs }) = reason {
+            self.election.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
+        }
+        if let Some(refusal) = self.peers.refuse(link, reason, &mut self.outbox) {
+            self.dismiss(link, refusal);
+        }
+    }
+
+    /// Tells the peer why the link ends, and closes it.
+    fn dismiss(&mut self, link: LinkId, refusal: Refusal) {
+        self.outbox.send(link, Message::Refused(refusal));
+        self.close(link);
+    }
+
+    /// Closes all links with the players whom a delta has removed.
+    pub(super) fn dismiss_removed(&mut self, delta: &Delta) {
+        for removal in &delta.removals {
+            while let Some(link) = self.peers.with_player(removal.player) {
+                self.dismiss(link, Refusal::Removed);
+            }
+        }
+    }
+
+    pub(super) fn hosts_party(&self) -> bool {
+        self.is_host() && self.state().stage().is_some_and(|record| record.settings.party())
+    }
+
+    /// As the host of a Party match: tells the guests that can't play it to update.
+    pub(super) fn refuse_outdated(&mut self) {
+        if self.hosts_party() {
+            for link in self.peers.find_all(&|peer| !peer.knows_party()) {
+                self.refuse(link, RefusalReason::Outdated);
+            }
+            self.settle();
+        }
+    }
+
+    pub(super) fn close(&mut self, link: LinkId) {
+        self.transport.close(link, &mut self.outbox);
+        self.settle();
+    }
+
+    /// Takes the links that are gone from the owners that keep something for each.
+    fn collect_lost(&mut self) {
+        while let Some((link, failure)) = self.transport.poll_closed() {
+            self.replication.remove(link);
+            self.lost.push_back(Lost { link, failure, peer: self.peers.remove(link) });
+        }
+    }
+
+    /// Draws the conclusions from the links that are gone.
+    pub(super) fn settle(&mut self) {
+        self.collect_lost();
+        while let Some(lost) = self.lost.pop_front() {
+            if !self.is_host() {
+                self.elect(election::Input::Lost(lost));
+                continue;
+            }
+            if let Some((guest, false)) = lost.peer {
+                self.membership.record_loss(guest.player);
+            }
+            self.update_presence();
+        }
+    }
+
+    /// Sends what waits and a goodbye on every link, and closes all links and sockets. Without an ending the page is
+    /// closed or hidden, and may come back.
+    pub(super) fn stop(&mut self, ending: Option<Ending>) {
+        while let Some(event) = self.with_rounds(|it, facts, _| it.reveal(None, facts)) {
+            self.route_rounds(event);
+        }
+        for link in self.peers.links() {
+            self.replication.flush_reliably(link, self.election.part(), &mut self.outbox);
+            self.replication.remove(link);
+            self.outbox.send(link, Message::Bye);
+        }
+        self.peers.remove_all();
+        self.transport.close_all(&mut self.outbox);
+        self.election.stop(ending);
+        if ending.is_none() && self.is_member() {
+            self.save();
+        }
+    }
+}
+
+/// The election.
+impl Session {
+    pub(super) fn elect(&mut self, input: election::Input) {
+        let was_host = self.is_host();
+        for event in self.with_election(|it, facts, out| it.step(input, facts, out)) {
+            match event {
+                // The link has ended before this player became the host, so it is not that of a guest.
+                election::Event::Close(link) if !was_host && self.is_host() => {
+                    self.transport.close(link, &mut self.outbox);
+                    self.collect_lost();
+                    self.lost.retain(|lost| lost.link != link);
+                }
+                event => self.route_election(event),
+            }
+        }
+    }
+
+    fn route_election(&mut self, event: election::Event) {
+        use election::Event as E;
+        let (now, state, out) = (self.now, self.replication.state(), &mut self.outbox);
+        match event {
+            E::BecameHost(term) => self.begin_hosting(term),
+            E::BecameGuest(link) => {
+                self.clock.resample();
+                self.peers.probe(link);
+                if let Some(host) = self.peers.get(link) {
+                    self.membership.record_host(host.player());
+                }
+                self.replication.follow(now, link, out);
+            }
+            E::SteppedDown => {
+                self.transport.set_hosting(now, false);
+                self.replication.end_hosting();
+            }
+            E::Learned(claim) => self.raise_term(claim),
+            E::Outbid(term) => {
+                self.raise_term(Claim { term, signed_by: None });
+                self.sign_own_claim();
+            }
+            E::HostChanged(host) => out.event(Event::HostChanged { host }),
+            E::HostVanished(host) => self.membership.record_loss(host),
+            E::WasRival(link) => self.replication.set_catching_up(link, true),
+            E::Tell(link) => self.send_claim(link),
+            E::Dial(address) => _ = self.transport.dial(now, address, state, out),
+            E::Search(address) => {
+                if let Some(link) = self.transport.dial(now, address, state, out) {
+                    self.election.record_dial(link);
+                }
+            }
+            E::Probe(link) => self.peers.probe(link),
+            E::Close(link) => self.close(link),
+            E::Dismiss(link) => self.dismiss(link, Refusal::NotHost),
+            E::Refuse(link) => self.refuse(link, RefusalReason::HostOnly),
+            E::End(ending) => self.stop(Some(ending)),
+        }
+    }
+
+    /// Tells every owner that this player hosts, and makes each peer its guest.
+    fn begin_hosting(&mut self, term: Term) {
+        if self.clock.game(self.now) > limits::LATEST_TIME {
+            self.clock = Clock::set(self.now, limits::FIRST_TIME);
+        }
+        let had_host = self.state().host_term().is_some();
+        self.transport.set_hosting(self.now, true);
+        self.replication.begin_hosting();
+        self.rounds.begin_hosting();
+        let first = self.membership.begin_hosting(self.now, term, self.replication.state());
+        self.merge(&first, None);
+        self.sign_own_claim();
+        if had_host {
+            self.outbox.event(Event::HostChanged { host: term.host.player });
+        }
+        for link in self.peers.links() {
+            if let Some(was_member) = self.enrol(link) {
+                self.send_claim(link);
+                self.send_presence(link);
+                self.replication.set_catching_up(link, was_member);
+                self.replication.send_digest(self.now, link, &mut self.outbox);
+            }
+        }
+        self.update_presence();
+    }
+
+    fn raise_term(&mut self, claim: Claim) {
+        self.replication.charge_term(self.now, claim.term);
+        self.merge(&Delta { claim: Some(claim), ..Delta::default() }, None);
+    }
+
+    /// Has the highest term signed, if it lacks its signature. Only a term of this player can lack it.
+    pub(super) fn sign_own_claim(&mut self) {
+        if let Some(Claim { term, signed_by: None }) = self.state().claim() {
+            self.outbox.command(Command::Sign { statement: term.statement() });
+        }
+    }
+
+    fn send_claim(&mut self, link: LinkId) {
+        if let Some(claim) = self.state().claim() {
+            self.outbox.send(link, Message::Claim(claim));
+        }
+    }
+}
+
+/// The membership.
+impl Session {
+    /// As the host: makes the peer of a link a member, or refuses it. Returns whether it was one before, if it is now.
+    pub(super) fn enrol(&mut self, link: LinkId) -> Option<bool> {
+        let entry = self.membership.enrol(self.peers.get(link)?, self.state());
+        let entry = entry.map_err(|reason| self.refuse(link, reason)).ok()?;
+        if let Some(delta) = &entry {
+            self.merge(delta, None);
+            self.replication.queue_game(link);
+        }
+        Some(entry.is_none())
+    }
+
+    /// As the host: reports to everybody who is connected, if that has changed.
+    pub(super) fn update_presence(&mut self) {
+        if self.is_host() && self.with_membership(Membership::count_presence) {
+            // The profiles of those who came must arrive before the report that names them.
+            self.with_replication(Replication::flush_at_once);
+            self.peers.links().into_iter().for_each(|link| self.send_presence(link));
+        }
+    }
+
+    pub(super) fn send_presence(&mut self, link: LinkId) {
+        let is_ready = |player| self.rounds.is_ready(player, self.state());
+        let report = self.membership.report(&is_ready, &self.membership_facts(self.now));
+        self.outbox.send(link, report);
+    }
+
+    pub(super) fn set_profile(&mut self, profile: Profile) {
+        if let Some(delta) =
+            self.membership.set_profile(profile, self.replication.state(), &mut self.outbox)
+        {
+            self.merge(&delta, None);
+        }
+    }
+}
+
+/// Writes to the replicated state.
+impl Session {
+    /// Merges a delta of this player, or one that arrived on a link. Returns whether it had a false proof.
+    pub(super) fn merge(&mut self, delta: &Delta, from: Option<LinkId>) -> bool {
+        self.membership.announce_removals(
+            &delta.removals,
+            self.replication.state(),
+            &mut self.outbox,
+        );
+        let codes = self.state().stage().map(|record| record.invite_codes);
+        let is_refuted = self.with_replication(|it, facts, out| it.merge(delta, from, facts, out));
+        self.membership.follow_codes(codes, self.replication.state());
+        if from.is_some() && delta.profiles.iter().any(|&(of, _)| of == self.identity.me.player) {
+            // An earlier page of this player may have chosen another profile, which this page never saw.
+            self.set_profile(self.membership.profile().clone());
+        }
+        is_refuted
+    }
+
+    /// Lets the rounds act, and routes their events.
+    pub(super) fn play<E: IntoIterator<Item = rounds::Event>>(
+        &mut self,
+        act: impl FnOnce(&mut Rounds, &rounds::Facts, &mut Outbox) -> E,
+    ) {
+        self.with_rounds(act).into_iter().for_each(|event| self.route_rounds(event));
+    }
+
+    pub(super) fn route_rounds(&mut self, event: rounds::Event) {
+        match event {
+            rounds::Event::Call(record) => {
+                _ = self.merge(&Delta { stage: Some(*record), ..Delta::default() }, None);
+            }
+            rounds::Event::Wrote(round) => self.merge_own(round),
+            rounds::Event::Revealed(round) => {
+                self.merge_own(round);
+                self.with_replication(|it, facts, out| it.repeat_own(round, facts, out));
+            }
+            rounds::Event::Mechanical(round) => {
+                self.set_profile(Profile {
+                    mechanical_in: Some(round),
+                    ..self.membership.profile().clone()
+                });
+            }
+            // In a large game a report for each vote is too much data. There it comes with the next checksum.
+            rounds::Event::Voted
+                if self.membership.presence().players().len() > limits::PROMPT_REPORTS =>
+            {
+                self.replication.compare_soon();
+            }
+            rounds::Event::Voted => {
+                self.peers.links().into_iter().for_each(|link| self.send_presence(link));
+            }
+        }
+    }
+
+    fn merge_own(&mut self, round: RoundId) {
+        let Self { clock, peers, membership, .. } = self;
+        let facts = replication::Facts {
+            now: self.now,
+            part: self.election.part(),
+            clock,
+            peers,
+            membership,
+        };
+        if let Some(writer) = self.rounds.writer(round) {
+            self.replication.merge_own(writer, &facts, &mut self.outbox);
+        }
+    }
+
+    /// Hands a signature of this player to whoever waits for it.
+    pub(super) fn handle_signed(&mut self, statement: Statement, signature: Signature) {
+        if let Some(link) =
+            self.peers.prove(statement, signature, self.membership.codes(), &mut self.outbox)
+        {
+            return self.conclude_handshake(link);
+        }
+        let signed_by = SignedBy { key: self.identity.key, signature };
+        self.outbox.sign(statement, signed_by);
+        if let Some(term) = self.state().host_term().filter(|term| term.statement() == statement) {
+            let claim = Some(Claim { term, signed_by: Some(signed_by) });
+            self.merge(&Delta { claim, ..Delta::default() }, None);
+        } else if let Some(delta) =
+            self.with_membership(|it, facts, _| it.sign(statement, signed_by, facts))
+        {
+            self.merge(&delta, None);
+            if !delta.removals.is_empty() {
+                self.dismiss_removed(&delta);
+                self.update_presence();
+            }
+        } else {
+            self.play(|it, _, _| it.sign(statement, signed_by));
+        }
+    }
+}

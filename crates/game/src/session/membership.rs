@@ -1,0 +1,234 @@
+//! The owner of who is in the game: this player's profile and invite codes, whom a host lets in or removes, who is
+//! connected, and since when others are away. It changes the replicated state only by returning deltas.
+
+mod absences;
+mod awaited;
+mod presence;
+mod profile;
+mod removals;
+#[cfg(test)]
+mod tests;
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use crdt::GSet;
+use proof::key::{Secret, SignedBy};
+use protocol::delta::{Delta, Profile, StampedProfile};
+use protocol::id::PlayerId;
+use protocol::invitation::{InviteCode, InviteCodes};
+use protocol::limits::PLAYERS;
+use protocol::membership::Member;
+use protocol::peer::Hello;
+use protocol::settings::Settings;
+use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
+use protocol::time::Instant;
+
+use super::outbox::Outbox;
+use super::part::Part;
+use super::peers::{Peer, Peers};
+use crate::clock::Clock;
+use crate::config::Opening;
+use crate::limits;
+use crate::output::RefusalReason;
+use crate::state::{GameState, Span};
+use absences::Absences;
+use awaited::Awaited;
+pub(super) use presence::Presence;
+
+/// What the membership reads of the rest of the session.
+pub(super) struct Facts<'a> {
+    pub(super) now: Instant,
+    pub(super) part: Part,
+    pub(super) clock: &'a Clock,
+    pub(super) state: &'a GameState,
+    pub(super) peers: &'a Peers,
+}
+
+/// The players of the game, as this one knows them.
+#[derive(Clone, Debug)]
+pub(super) struct Membership {
+    me: PlayerId,
+    /// This player's profile. The state may lose it if a host fills the state with others.
+    profile: StampedProfile,
+    /// This player's request to join, once the shell has signed it.
+    request: Option<SignedBy>,
+    /// The code that new players must know, and former ones: that of the link with which this page was
+    /// opened, or those of the latest stage that changed them.
+    codes: InviteCodes,
+    /// Whether this player was in the game with another version of the page, whose state this one can't read.
+    has_old_state: bool,
+    presence: Presence,
+    absences: Absences,
+    awaited: Awaited,
+    /// As the host: the removals that wait for their signatures, each with the term in which it was ordered.
+    removals: Vec<(PlayerId, Term)>,
+    /// The players who have been the host of this session or of the saved one, and so may have removed its player.
+    followed: GSet<PlayerId>,
+}
+
+impl Membership {
+    pub(super) fn new(
+        me: PlayerId,
+        profile: Profile,
+        code: InviteCode,
+        has_old_state: bool,
+    ) -> Self {
+        Self {
+            me,
+            profile: StampedProfile { stamp: 0, profile, signed_by: None },
+            request: None,
+            codes: InviteCodes::new(code),
+            has_old_state,
+            presence: Presence::default(),
+            absences: Absences::new(),
+            awaited: Awaited::default(),
+            removals: Vec::new(),
+            followed: GSet::new(),
+        }
+    }
+
+    /// Goes on with the state of an earlier page, and with the players who were connected then.
+    pub(super) fn restore(&mut self, state: &GameState, connected: Vec<PlayerId>) {
+        self.presence = Presence::new(connected);
+        if let Some(term) = state.host_term() {
+            self.record_host(term.host.player);
+        }
+        // The link with which the page was opened may be older than the state, or newer.
+        let link = self.codes.present();
+        self.codes = self.known_codes(state);
+        self.codes.learn(link);
+    }
+
+    /// Whether a new session hosts without looking for a host: its player makes the game, or returns to a
+    /// game in which it was alone.
+    pub(super) fn is_alone_at_start(&self, opening: Opening, state: &GameState) -> bool {
+        // A player that never got into the game does not return to it, nor does one that was loaded
+        // again before it knew who is in it.
+        let knows_host = state.host_term().is_some_and(|term| state.remembers(term.host.player));
+        let is_returning = state.is_member(self.me) && knows_host;
+        // The others may have gone on with the new version of the page.
+        let is_founder = opening == Opening::Create && !self.has_old_state;
+        // The player who replaced the link may be there.
+        let has_new_link = self.codes != self.known_codes(state);
+        (is_founder || is_returning) && self.presence.is_alone(self.me) && !has_new_link
+    }
+
+    pub(super) const fn has_old_state(&self) -> bool {
+        self.has_old_state
+    }
+
+    pub(super) const fn presence(&self) -> &Presence {
+        &self.presence
+    }
+
+    /// For how long a player was away before a round began here.
+    pub(super) fn away(&self, player: PlayerId, span: Span) -> Duration {
+        self.absences.away(player, span)
+    }
+}
+
+/// Invite codes.
+impl Membership {
+    pub(super) const fn codes(&self) -> &InviteCodes {
+        &self.codes
+    }
+
+    /// The codes according to the latest stage.
+    pub(super) fn known_codes(&self, state: &GameState) -> InviteCodes {
+        state.stage().map_or(self.codes, |record| record.invite_codes)
+    }
+
+    /// Takes the codes of the stage, if it has others than the stage `before` it.
+    pub(super) fn follow_codes(&mut self, before: Option<InviteCodes>, state: &GameState) {
+        if let Some(record) = state.stage().filter(|it| Some(it.invite_codes) != before) {
+            self.codes = record.invite_codes;
+        }
+    }
+
+    /// As the host: new players must know another code from now on.
+    pub(super) fn replace_link(&mut self, secret: &Secret, out: &mut Outbox) {
+        self.codes.replace(secret);
+        // A host that came back with the former code would refuse everybody.
+        out.saving.save_at_once();
+    }
+}
+
+/// The host's part.
+impl Membership {
+    /// This player claims a term. Returns its first delta: the term, its own membership if it has none yet, and the
+    /// lobby if the game has just been made.
+    pub(super) fn begin_hosting(&mut self, now: Instant, term: Term, state: &GameState) -> Delta {
+        let former = state.host_term().map(|term| term.host.player);
+        let connected = self.presence.players().iter().copied().filter(|&it| Some(it) != former);
+        self.awaited = Awaited::new(connected.collect(), now);
+        self.removals.clear();
+        // A host that returns by an old link does not make that link valid again.
+        self.codes = self.known_codes(state);
+        let mut delta = Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() };
+        if !state.is_member(self.me) {
+            delta.members.push(Member {
+                player: self.me,
+                seat: state.next_seat(),
+                request: self.request,
+            });
+        }
+        if state.stage().is_none() {
+            let round = RoundId { match_no: 1, round_no: 0 };
+            let record = StageRecord::new(round, term, 0, Settings::default(), Stage::Lobby);
+            delta.stage = Some(StageRecord { invite_codes: self.codes, ..record });
+        }
+        delta
+    }
+
+    /// Decides whether a peer may come in. Returns the delta that makes it a member, unless it is one.
+    pub(super) fn enrol(
+        &self,
+        peer: &Peer,
+        state: &GameState,
+    ) -> Result<Option<Delta>, RefusalReason> {
+        let player = peer.player();
+        if state.is_member(player) {
+            Ok(None)
+        } else if state.is_removed(player) {
+            Err(RefusalReason::Removed)
+        } else if !peer.is_invited(self.codes.present()) {
+            Err(RefusalReason::Uninvited)
+        } else if state.stage().is_some_and(|record| record.door_closed) {
+            Err(RefusalReason::Closed)
+        } else if self.presence.players().len() >= PLAYERS || state.is_full() {
+            Err(RefusalReason::Full)
+        } else {
+            let members =
+                Vec::from([Member { player, seat: state.next_seat(), request: peer.request() }]);
+            Ok(Some(Delta { members, ..Delta::default() }))
+        }
+    }
+
+    /// The sender of a hello was let in. Returns the delta with its profile, unless it still waits for its signature.
+    pub(super) fn welcome(&mut self, hello: &Hello, is_new: bool) -> Option<Delta> {
+        let player = hello.replica().player;
+        if is_new && hello.claim.is_none() {
+            // It has played nowhere else.
+            self.absences.record_newcomer(player);
+        }
+        let profiles = Vec::from([(player, hello.profile.clone())]);
+        hello.profile.signed_by.map(|_| Delta { profiles, ..Delta::default() })
+    }
+
+    /// A guest was lost without a goodbye.
+    pub(super) fn record_loss(&mut self, player: PlayerId) {
+        self.awaited.record_loss(player);
+    }
+
+    /// The players for whom this host waits before it calls a stage by itself, and until when.
+    pub(super) fn awaited(&self, now: Instant) -> Option<(&[PlayerId], Instant)> {
+        self.awaited.awaited(now)
+    }
+}
+
+/// Whether the host closes the door after a newcomer, to keep places for those whom it invites with a new link.
+pub(super) fn is_crowded(state: &GameState) -> bool {
+    let beyond = state.remembered().checked_sub(limits::CROWDED);
+    beyond.is_some_and(|beyond| beyond % PLAYERS == 0) && !state.is_full()
+}

@@ -1,0 +1,89 @@
+//! What this player says and signs of itself. The shell makes the signatures, and the session goes on meanwhile.
+
+use alloc::vec::Vec;
+
+use proof::hash::{Purpose, hash, truncated};
+use proof::key::{SignedBy, Statement};
+use protocol::delta::{Delta, Profile, StampedProfile};
+use protocol::limits::PROTOCOL_VERSION;
+use protocol::membership::Member;
+use protocol::peer::Hello;
+
+use super::{Facts, Membership};
+use crate::input::LinkId;
+use crate::output::Command;
+use crate::session::identity::Identity;
+use crate::session::outbox::Outbox;
+use crate::state::GameState;
+
+impl Membership {
+    /// The hello with which this player introduces itself on a link.
+    pub(crate) fn hello(&self, id: LinkId, identity: &Identity, facts: &Facts) -> Hello {
+        // No other link of this session has this id, and no other session has this secret.
+        let random = hash(Purpose::Nonce, &[&identity.secret.0, &id.0.to_be_bytes()]);
+        Hello {
+            version: PROTOCOL_VERSION,
+            game: identity.game,
+            key: identity.key,
+            nonce: Hello::marked_nonce(truncated(random)),
+            incarnation: identity.me.incarnation,
+            request: self.request,
+            profile: self.profile.clone(),
+            claim: facts.state.claim(),
+            has_guests: facts.part.is_host() && facts.peers.has_any_besides(self.me),
+        }
+    }
+
+    pub(crate) const fn profile(&self) -> &Profile {
+        &self.profile.profile
+    }
+
+    /// Has a profile of this player signed, and returns it as a delta, if it has changed.
+    pub(crate) fn set_profile(
+        &mut self,
+        profile: Profile,
+        state: &GameState,
+        out: &mut Outbox,
+    ) -> Option<Delta> {
+        let stamp = match state.stamped_profile(self.me) {
+            Some(held) if held.profile == profile => {
+                self.profile = held;
+                return None;
+            }
+            Some(held) => held.stamp.saturating_add(1),
+            // The state has lost the profile, but the other players still have it.
+            None if self.profile.profile == profile && self.profile.signed_by.is_some() => {
+                return None;
+            }
+            None => self.profile.stamp.saturating_add(u32::from(self.profile.profile != profile)),
+        };
+        self.profile = StampedProfile { stamp, profile, signed_by: None };
+        out.command(Command::Sign { statement: self.profile.statement(self.me) });
+        Some(self.profile_delta())
+    }
+
+    pub(crate) fn profile_delta(&self) -> Delta {
+        Delta { profiles: Vec::from([(self.me, self.profile.clone())]), ..Delta::default() }
+    }
+
+    /// Returns the delta that a signature completes, if it is that of this player's request, profile or removal.
+    pub(crate) fn sign(
+        &mut self,
+        statement: Statement,
+        signed_by: SignedBy,
+        facts: &Facts,
+    ) -> Option<Delta> {
+        if Member::statement(self.me) == statement {
+            self.request = Some(signed_by);
+            // A player that has made the game has entered itself without its request.
+            let own = facts.state.member(self.me).filter(|own| own.request.is_none())?;
+            let members = Vec::from([Member { request: self.request, ..own }]);
+            Some(Delta { members, ..Delta::default() })
+        } else if self.profile.statement(self.me) == statement {
+            self.profile.signed_by = Some(signed_by);
+            Some(self.profile_delta())
+        } else {
+            self.sign_removal(statement, signed_by).filter(|_| facts.part.is_host())
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! The membership by itself.
+
+use super::*;
+use crate::session::tests::{MICRO, Owners, calling, hello, player, record, removal};
+use crate::{Event, Output};
+
+#[test]
+fn a_newcomer_needs_the_invite_code_and_an_open_door_and_a_member_neither() {
+    let mut owners = Owners::new(0, 3);
+    owners.merge(&removal(2));
+    let links = [(1, false), (2, true), (3, false), (4, true)]
+        .map(|(it, is_invited)| owners.connect(it, &hello(it, None), is_invited));
+    let seats = |owners: &Owners| {
+        links.map(|link| {
+            let entry = owners
+                .membership
+                .enrol(owners.peers.get(link).unwrap(), owners.replication.state());
+            entry.map(|entry| entry.map(|delta| delta.members[0].seat))
+        })
+    };
+    assert_eq!(
+        seats(&owners),
+        [Ok(None), Err(RefusalReason::Removed), Err(RefusalReason::Uninvited), Ok(Some(3))]
+    );
+    owners.merge(&calling(StageRecord { door_closed: true, step: 2, ..record(0, Stage::Lobby) }));
+    assert_eq!([seats(&owners)[0], seats(&owners)[3]], [Ok(None), Err(RefusalReason::Closed)]);
+}
+
+#[test]
+fn a_departure_is_announced_only_if_the_player_is_not_back_soon() {
+    for comes_back in [false, true] {
+        let (mut owners, mut out) = (Owners::new(0, 2), Outbox::default());
+        owners.peers.remove(owners.link(1));
+        let (membership, facts) = owners.membership();
+        assert!(
+            membership.count_presence(&facts, &mut out)
+                && !membership.count_presence(&facts, &mut out)
+        );
+        if comes_back {
+            owners.connect(1, &hello(1, None), true);
+        }
+        let (membership, facts) = owners.membership();
+        assert_eq!(membership.count_presence(&facts, &mut out), comes_back);
+        membership.advance(facts.now + limits::RELOAD_TIME - MICRO, facts.state, &mut out);
+        assert_eq!(out.take_all(), []);
+        membership.advance(facts.now + limits::RELOAD_TIME, facts.state, &mut out);
+        assert_eq!(matches!(out.take_all()[..], [Output::Event(Event::Left { .. })]), !comes_back);
+    }
+}
+
+#[test]
+fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
+    let signed = removal(1);
+    let statement = protocol::membership::Removal::statement(player(1), signed.removals[0].term);
+    for part in [Part::Host, Part::Neither] {
+        let mut owners = Owners { part, ..Owners::new(0, 2) };
+        let (membership, facts) = owners.membership();
+        assert_eq!(membership.sign(statement, signed.removals[0].signed_by, &facts), None);
+        membership.order_removal(player(1), facts.state, &mut Outbox::default());
+        let written = membership.sign(statement, signed.removals[0].signed_by, &facts);
+        assert_eq!(written.as_ref(), part.is_host().then_some(&signed));
+    }
+}
+
+#[test]
+fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
+    let (now, mut awaited) = (Instant::default(), Awaited::default());
+    (0..400).for_each(|index| awaited.record_loss(player(index / 2)));
+    awaited.wait_for_lost(now);
+    let (players, until) = awaited.awaited(now).unwrap();
+    assert!(players.iter().copied().eq((0..).map(player).take(PLAYERS)));
+    assert_eq!((until, awaited.awaited(until)), (now + limits::NEW_HOST_PATIENCE, None));
+}

@@ -1,0 +1,43 @@
+//! The part that this player has in the game: all that the other owners know of the election.
+
+use crate::input::LinkId;
+
+/// This player's part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Part {
+    Host,
+    /// The host is at the other end of this link.
+    Guest(LinkId),
+    /// It looks for the host, or its page is hidden, or its session is over.
+    Neither,
+}
+
+/// The part of an established link's peer, as seen by this player.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Relation {
+    /// The host of this player.
+    Host,
+    /// A guest of this player.
+    Guest,
+    /// Another guest, on a standby link, or a former host.
+    Other,
+}
+
+impl Part {
+    pub(super) fn is_host(self) -> bool {
+        self == Self::Host
+    }
+
+    pub(super) const fn host_link(self) -> Option<LinkId> {
+        if let Self::Guest(link) = self { Some(link) } else { None }
+    }
+
+    /// The part of the peer at the other end of a link.
+    pub(super) fn relation_to(self, link: LinkId) -> Relation {
+        match self {
+            Self::Host => Relation::Guest,
+            Self::Guest(host_link) if host_link == link => Relation::Host,
+            _ => Relation::Other,
+        }
+    }
+}

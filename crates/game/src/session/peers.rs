@@ -1,0 +1,122 @@
+//! The owner of what is known of the other end of each link: who it has proved to be, whether it is still there, and
+//! how much more it may send. Bytes leave it as messages whose signatures hold.
+
+mod allowance;
+mod contact;
+mod greeting;
+mod handshake;
+mod keep_alive;
+mod liveness;
+mod peer;
+mod receiving;
+mod refusals;
+mod round_trip;
+#[cfg(test)]
+mod tests;
+mod unverified;
+mod verification;
+
+use alloc::vec::Vec;
+
+use litemap::LiteMap;
+use protocol::id::{PlayerId, Replica};
+use protocol::stage::Claim;
+use protocol::time::Instant;
+
+use crate::input::LinkId;
+use crate::limits;
+use allowance::Account;
+use contact::Contact;
+pub(super) use handshake::hosts;
+pub(super) use keep_alive::in_millis;
+pub(super) use liveness::PingPace;
+pub(super) use peer::Peer;
+pub(super) use receiving::Facts;
+
+/// The other ends of all links. A link is *established* once it has a [`Peer`].
+#[derive(Clone, Debug, Default)]
+pub(super) struct Peers {
+    contacts: LiteMap<LinkId, Contact>,
+    accounts: LiteMap<PlayerId, Account>,
+    /// The number of the last ping.
+    last_nonce: u32,
+}
+
+impl Peers {
+    /// The peer of an established link.
+    pub(super) fn get(&self, id: LinkId) -> Option<&Peer> {
+        self.contacts.get(&id)?.peer()
+    }
+
+    /// The established links with their peers, from the oldest.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (LinkId, &Peer)> {
+        self.contacts.iter().filter_map(|(&id, contact)| Some((id, contact.peer()?)))
+    }
+
+    /// The established links.
+    pub(super) fn links(&self) -> Vec<LinkId> {
+        self.find_all(&|_| true)
+    }
+
+    /// The established links for whose peers the condition holds.
+    pub(super) fn find_all(&self, is_wanted: &dyn Fn(&Peer) -> bool) -> Vec<LinkId> {
+        self.iter().filter(|(_, peer)| is_wanted(peer)).map(|(id, _)| id).collect()
+    }
+
+    /// The first established link to a player.
+    pub(super) fn with_player(&self, player: PlayerId) -> Option<LinkId> {
+        self.iter().find(|(_, peer)| peer.player() == player).map(|(id, _)| id)
+    }
+
+    /// The established links to a replica. It may have lost all but the last.
+    pub(super) fn with_replica(&self, replica: Replica) -> Vec<LinkId> {
+        self.find_all(&|peer| peer.replica() == replica)
+    }
+
+    /// Whether a peer other than `player` is certainly connected. After a sleep, only one that has answered a ping is.
+    pub(super) fn has_any_besides(&self, player: PlayerId) -> bool {
+        self.iter().any(|(_, it)| it.player() != player && it.liveness.has_answered_since_wake())
+    }
+
+    /// The link at this position. A loop by position allocates nothing; it must add and remove no link.
+    pub(super) fn id_at(&self, position: usize) -> Option<LinkId> {
+        self.contacts.get_indexed(position).map(|(&id, _)| id)
+    }
+
+    /// A peer names the highest term that it knows. Returns whether it did not follow that host before.
+    pub(super) fn record_claim(&mut self, id: LinkId, claim: Claim) -> bool {
+        let Some(peer) = self.get_mut(id) else { return false };
+        let before = peer.claim.replace(claim);
+        before.is_none_or(|before| before.term.host != claim.term.host)
+    }
+
+    /// A peer says that it leaves.
+    pub(super) fn record_goodbye(&mut self, id: LinkId) {
+        if let Some(peer) = self.get_mut(id) {
+            peer.said_goodbye = true;
+        }
+    }
+
+    /// A link is gone. Returns its peer, and whether that has said goodbye.
+    pub(super) fn remove(&mut self, id: LinkId) -> Option<(Replica, bool)> {
+        self.contacts.remove(&id)?.peer().map(|peer| (peer.replica(), peer.said_goodbye))
+    }
+
+    pub(super) fn remove_all(&mut self) {
+        self.contacts.clear();
+    }
+
+    fn get_mut(&mut self, id: LinkId) -> Option<&mut Peer> {
+        self.contacts.get_mut(&id)?.peer_mut()
+    }
+
+    /// The account of a player, which outlasts its links.
+    fn account(&mut self, now: Instant, player: PlayerId) -> &mut Account {
+        if self.accounts.len() >= 2 * limits::MEMBERS && !self.accounts.contains_key(&player) {
+            let peers = self.contacts.values().filter_map(Contact::peer);
+            let connected: Vec<PlayerId> = peers.map(Peer::player).collect();
+            self.accounts.retain(|player, _| connected.contains(player));
+        }
+        self.accounts.entry(player).or_insert_with(|| Account::new(now))
+    }
+}

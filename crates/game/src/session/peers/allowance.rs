@@ -1,0 +1,124 @@
+//! How many messages a peer may send, and how many bytes it is answered with. A flood costs
+//! its sender the link, and everybody else little.
+//!
+//! The bursts are what an honest peer sends at most after its page was busy: its link is closed after some
+//! seconds of silence ([`limits::PING_TIMEOUT`]), and everything that it wanted to send in that time then
+//! arrives at once.
+
+use protocol::gesture::Gesture;
+use protocol::peer::Message;
+use protocol::time::Instant;
+
+use crate::limits;
+use crate::token_bucket::TokenBucket;
+
+/// The allowances of one link, for messages that are cheap.
+#[derive(Clone, Debug)]
+pub(crate) struct Allowance {
+    /// Messages of all kinds.
+    messages: TokenBucket,
+    pings: TokenBucket,
+    digests: TokenBucket,
+    pulls: TokenBucket,
+    claims: TokenBucket,
+    suspicions: TokenBucket,
+    votes: TokenBucket,
+    gestures: TokenBucket,
+    reactions: TokenBucket,
+}
+
+impl Allowance {
+    pub(crate) const fn new(now: Instant) -> Self {
+        Self {
+            messages: TokenBucket::new(limits::MESSAGES, now),
+            pings: TokenBucket::new(limits::PINGS, now),
+            digests: TokenBucket::new(limits::DIGESTS, now),
+            pulls: TokenBucket::new(limits::PULLS, now),
+            claims: TokenBucket::new(limits::CLAIMS, now),
+            suspicions: TokenBucket::new(limits::SUSPICIONS, now),
+            votes: TokenBucket::new(limits::VOTES, now),
+            gestures: TokenBucket::new(limits::GESTURES, now),
+            reactions: TokenBucket::new(limits::REACTIONS, now),
+        }
+    }
+
+    /// A message arrived on the link. Returns whether the peer may send it.
+    pub(crate) fn admit_any(&mut self, now: Instant) -> bool {
+        self.messages.take(now, 1)
+    }
+
+    /// As [`admit_any`](Self::admit_any), for the kinds of messages that have a bound of their own:
+    /// those that are answered or passed on.
+    pub(crate) fn admit(&mut self, now: Instant, message: &Message) -> bool {
+        match message {
+            Message::Ping { .. } => self.pings.take(now, 1),
+            Message::Checksum(_) | Message::Digest(_) => self.digests.take(now, 1),
+            Message::Pull { .. } => self.pulls.take(now, 1),
+            Message::Claim(_) | Message::HandOver => self.claims.take(now, 1),
+            Message::Suspect(_) => self.suspicions.take(now, 1),
+            Message::Vote { .. } => self.votes.take(now, 1),
+            Message::Gesture(Gesture::React(_)) => self.reactions.take(now, 1),
+            Message::Gesture(_) | Message::Gestures(_) => self.gestures.take(now, 1),
+            _ => true,
+        }
+    }
+}
+
+/// The allowances of one player over all its links, for what costs much. Otherwise a player could have as much as it
+/// likes by connecting again and again.
+#[derive(Clone, Debug)]
+pub(crate) struct Account {
+    /// Signatures that are verified.
+    signatures: TokenBucket,
+    /// Messages with false proofs.
+    false_proofs: TokenBucket,
+    /// The bytes of answers to pulls.
+    answers: TokenBucket,
+}
+
+impl Account {
+    pub(crate) const fn new(now: Instant) -> Self {
+        Self {
+            signatures: TokenBucket::new(limits::SIGNATURES, now),
+            false_proofs: TokenBucket::new(limits::FALSE_PROOFS, now),
+            answers: TokenBucket::new(limits::ANSWER_BYTES, now),
+        }
+    }
+
+    /// A message has this many signatures that have to be verified. Returns whether the peer may send it.
+    pub(crate) fn admit_signatures(&mut self, now: Instant, number: usize) -> bool {
+        self.signatures.take(now, u32::try_from(number).unwrap_or(u32::MAX))
+    }
+
+    /// A message had false proofs. Returns whether the peer may send it.
+    pub(crate) fn admit_false_proofs(&mut self, now: Instant) -> bool {
+        self.false_proofs.take(now, 1)
+    }
+
+    /// An answer to a pull has this many bytes. Returns whether it may be sent.
+    pub(crate) fn admit_answer(&mut self, now: Instant, bytes: usize) -> bool {
+        self.answers.take(now, u32::try_from(bytes).unwrap_or(u32::MAX))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use super::*;
+
+    /// An honest peer pulls the whole state once, and then only what differs.
+    #[test]
+    fn answers_are_bounded_in_bytes() {
+        let now = Instant::from_micros(0);
+        let mut account = Account::new(now);
+        let [burst, per_second] = [limits::ANSWER_BYTES.burst, limits::ANSWER_BYTES.per_second]
+            .map(|bytes| usize::try_from(bytes).unwrap());
+        assert!(!account.admit_answer(now, burst + 1));
+        assert!(account.admit_answer(now, burst));
+        assert!(!account.admit_answer(now, 1));
+        let later = now + Duration::from_secs(1);
+        assert!(!account.admit_answer(later, per_second + 1));
+        assert!(account.admit_answer(later, per_second));
+    }
+}

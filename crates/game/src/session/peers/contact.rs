@@ -1,0 +1,115 @@
+//! The other end of one link, from its first message on.
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+
+use protocol::time::Instant;
+
+use super::allowance::Allowance;
+use super::greeting::Greeting;
+use super::peer::Peer;
+use super::unverified::Unverified;
+use crate::limits;
+
+/// The other end of a link, whether it has proved who it is or not.
+#[derive(Clone, Debug)]
+pub(super) struct Contact {
+    pub(super) progress: Progress,
+    /// A message whose signatures are being verified, and those after it.
+    pub(super) unverified: Option<Unverified>,
+    /// How many of its messages were refused, without those that count as late.
+    pub(super) refusals: u32,
+    /// How many messages with late or too fast counts were refused.
+    pub(super) late_counts: u32,
+    pub(super) allowance: Allowance,
+}
+
+/// How far a link is.
+#[derive(Clone, Debug)]
+pub(super) enum Progress {
+    /// The channels are not both open here yet. These control messages have arrived meanwhile, at most
+    /// [`limits::EARLY_MESSAGES`].
+    Negotiating(Vec<Vec<u8>>),
+    /// The channels are open, and the two sides tell each other who they are.
+    Greeting(Greeting),
+    /// The peer has proved who it is, and was accepted.
+    Established(Box<Peer>),
+}
+
+impl Contact {
+    pub(super) fn new(now: Instant) -> Self {
+        let (progress, allowance) = (Progress::Negotiating(Vec::new()), Allowance::new(now));
+        Self { progress, unverified: None, refusals: 0, late_counts: 0, allowance }
+    }
+
+    /// Keeps a control message for which it is too early: the channels are not both open here yet, or the
+    /// signatures of a message before it are being verified. Returns whether there was room for it, or `None`
+    /// if it is not too early.
+    pub(super) fn keep(&mut self, bytes: &[u8]) -> Option<bool> {
+        let Progress::Negotiating(early) = &mut self.progress else {
+            return Some(self.unverified.as_mut()?.keep(bytes));
+        };
+        let has_room = early.len() < limits::EARLY_MESSAGES;
+        if has_room {
+            early.push(bytes.to_vec());
+        }
+        Some(has_room)
+    }
+
+    /// The state of the handshake, while it lasts.
+    pub(super) fn greeting(&self) -> Option<&Greeting> {
+        match &self.progress {
+            Progress::Greeting(greeting) => Some(greeting),
+            _ => None,
+        }
+    }
+
+    /// The state of the handshake, to be changed.
+    pub(super) fn greeting_mut(&mut self) -> Option<&mut Greeting> {
+        match &mut self.progress {
+            Progress::Greeting(greeting) => Some(greeting),
+            _ => None,
+        }
+    }
+
+    /// The peer, once it has proved who it is.
+    pub(super) fn peer(&self) -> Option<&Peer> {
+        match &self.progress {
+            Progress::Established(peer) => Some(peer),
+            _ => None,
+        }
+    }
+
+    /// The peer, to be changed.
+    pub(super) fn peer_mut(&mut self) -> Option<&mut Peer> {
+        match &mut self.progress {
+            Progress::Established(peer) => Some(peer),
+            _ => None,
+        }
+    }
+
+    /// When the link is closed, unless something is heard before: the handshake took too long, or the peer fell silent.
+    pub(super) fn deadline(&self) -> Option<Instant> {
+        match &self.progress {
+            Progress::Negotiating(_) => None,
+            Progress::Greeting(greeting) => Some(greeting.since() + limits::HANDSHAKE_TIMEOUT),
+            Progress::Established(peer) => peer.liveness.deadline(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn early_messages_are_kept_in_order_and_bounded() {
+        let mut link = Contact::new(Instant::default());
+        let messages: Vec<Vec<u8>> =
+            (0_u8..).take(limits::EARLY_MESSAGES + 1).map(|n| alloc::vec![n]).collect();
+        let (last, first) = messages.split_last().unwrap();
+        assert!(first.iter().all(|bytes| link.keep(bytes) == Some(true)));
+        assert_eq!(link.keep(last), Some(false));
+        assert!(matches!(link.progress, Progress::Negotiating(kept) if kept == first));
+    }
+}

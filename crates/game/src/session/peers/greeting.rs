@@ -1,0 +1,112 @@
+//! The state of a handshake: the hellos and proofs that the two ends of a link have exchanged so far.
+
+use alloc::boxed::Box;
+
+use proof::key::Statement;
+use protocol::handshake::{PartHash, Side, Transcript, hash_hello};
+use protocol::id::PlayerId;
+use protocol::peer::Hello;
+use protocol::time::Instant;
+
+use crate::session::transport::Binding;
+
+/// The state of a handshake, until the link is established.
+#[derive(Clone, Debug)]
+pub(crate) struct Greeting {
+    since: Instant,
+    binding: Binding,
+    own_hello: PartHash,
+    peers_hello: Option<Box<Hello>>,
+    restart_key: Option<Statement>,
+    has_proved: bool,
+    has_peer_proved: bool,
+    is_peer_invited: bool,
+}
+
+impl Greeting {
+    /// A handshake in which this side sends its hello now.
+    pub(crate) fn new(binding: Binding, own_hello: &Hello, now: Instant) -> Self {
+        Self {
+            since: now,
+            binding,
+            own_hello: hash_hello(own_hello),
+            peers_hello: None,
+            restart_key: None,
+            has_proved: false,
+            has_peer_proved: false,
+            is_peer_invited: false,
+        }
+    }
+
+    /// Since when the channels have been open.
+    pub(crate) fn since(&self) -> Instant {
+        self.since
+    }
+
+    /// The player whose address the other end has, if any.
+    pub(crate) fn addressed(&self) -> Option<PlayerId> {
+        self.binding.player
+    }
+
+    /// The peer's hello arrived. Returns the statement that this side has to sign, or `None` if the
+    /// peer has sent a hello before.
+    pub(crate) fn receive_hello(&mut self, hello: &Hello) -> Option<Statement> {
+        if self.peers_hello.is_some() {
+            return None;
+        }
+        self.peers_hello = Some(Box::new(hello.clone()));
+        self.restart_key = self.statement(Side::Offerer);
+        self.statement(self.binding.side)
+    }
+
+    /// A statement that only the two ends know, once both hellos are known. It proves later descriptions.
+    pub(crate) fn restart_key(&self) -> Option<Statement> {
+        self.restart_key
+    }
+
+    /// Whether this side still has to prove itself with a signature of this statement. From now on that
+    /// counts as done.
+    pub(crate) fn record_own_proof(&mut self, statement: Statement) -> bool {
+        let is_awaited = !self.has_proved && self.statement(self.binding.side) == Some(statement);
+        self.has_proved |= is_awaited;
+        is_awaited
+    }
+
+    /// The peer's hello, and the statement of the proof that it has to send next. `None` if its hello
+    /// has not arrived, or its proof has.
+    pub(crate) fn awaited_proof(&self) -> Option<(&Hello, Statement)> {
+        let hello = self.peers_hello.as_ref().filter(|_| !self.has_peer_proved)?;
+        Some((hello, self.statement(self.binding.side.other())?))
+    }
+
+    /// The signature in the peer's proof was verified. The other part shows whether the peer `is_invited`:
+    /// whether it knows the game's invite code.
+    pub(crate) fn record_peers_proof(&mut self, is_invited: bool) {
+        self.is_peer_invited = is_invited;
+        self.has_peer_proved = true;
+    }
+
+    /// Takes out the peer's hello, once both sides have proved themselves, and whether the peer knows
+    /// the invite code.
+    pub(crate) fn take_outcome(&mut self) -> Option<(Box<Hello>, bool)> {
+        let is_over = self.has_proved && self.has_peer_proved;
+        let hello = if is_over { self.peers_hello.take() } else { None };
+        hello.map(|hello| (hello, self.is_peer_invited))
+    }
+
+    /// The statement of one side, once both hellos are known.
+    fn statement(&self, signer: Side) -> Option<Statement> {
+        let peers_hello = hash_hello(self.peers_hello.as_ref()?);
+        let Binding { own, peers, .. } = self.binding;
+        let (own, peers) = ((own, self.own_hello), (peers, peers_hello));
+        let (offerers, answerers) =
+            if self.binding.side == Side::Offerer { (own, peers) } else { (peers, own) };
+        let transcript = Transcript {
+            offer: offerers.0,
+            answer: answerers.0,
+            offerers_hello: offerers.1,
+            answerers_hello: answerers.1,
+        };
+        Some(transcript.statement(signer))
+    }
+}

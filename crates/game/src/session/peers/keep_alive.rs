@@ -1,0 +1,76 @@
+//! Keeps links alive: pings, and the end of links that fell silent.
+//!
+//! The browser itself reports a lost connection late (`disconnected` after 6 s, `failed` after
+//! 16 s), so the session judges a link by what is heard on it; see
+//! [`Liveness`](super::liveness::Liveness) for what counts as silence.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use protocol::peer::Message;
+use protocol::time::Instant;
+
+use super::{Peers, PingPace};
+use crate::input::LinkId;
+use crate::session::outbox::Outbox;
+use crate::session::transport::Transport;
+
+impl Peers {
+    /// The links that took too long, or fell silent.
+    pub(crate) fn overdue(&self, now: Instant, transport: &Transport) -> Vec<LinkId> {
+        let overdue = transport.iter().filter(|(id, link)| {
+            let deadline = link.deadline().or_else(|| self.contacts.get(id)?.deadline());
+            deadline.is_some_and(|at| at <= now)
+        });
+        overdue.map(|(id, _)| id).collect()
+    }
+
+    /// Pings the peer of a link if that is due at this pace.
+    pub(crate) fn advance(&mut self, now: Instant, id: LinkId, pace: PingPace, out: &mut Outbox) {
+        let Some(contact) = self.contacts.get_mut(&id) else { return };
+        if let Some(deadline) = contact.deadline() {
+            out.wake_at(deadline);
+        }
+        let Some(peer) = contact.peer_mut() else { return };
+        let due = peer.liveness.next_ping(now, pace);
+        if due > now {
+            return out.wake_at(due);
+        }
+        self.last_nonce = self.last_nonce.wrapping_add(1);
+        peer.liveness.record_ping(self.last_nonce, now);
+        let round_trip_ms = peer.liveness.round_trip().map(in_millis);
+        out.send_live(id, &Message::Ping { nonce: self.last_nonce, round_trip_ms });
+        out.wake_at(now + pace.shortest_interval());
+    }
+
+    /// A ping tells the round trip that its sender has measured.
+    pub(crate) fn receive_ping(&mut self, id: LinkId, round_trip_ms: Option<u16>) {
+        if let (Some(peer), Some(ms)) = (self.get_mut(id), round_trip_ms) {
+            peer.liveness.set_round_trip(Duration::from_millis(ms.into()));
+        }
+    }
+
+    /// The answer to a ping. Returns when that was sent.
+    pub(crate) fn receive_pong(&mut self, now: Instant, id: LinkId, nonce: u32) -> Option<Instant> {
+        self.get_mut(id)?.liveness.record_pong(nonce, now)
+    }
+
+    /// Makes the next ping on a link due at once.
+    pub(crate) fn probe(&mut self, id: LinkId) {
+        if let Some(peer) = self.get_mut(id) {
+            peer.liveness.forget_pings();
+        }
+    }
+
+    /// The machine slept, or the page was hidden: that nothing was heard meanwhile proves nothing.
+    pub(crate) fn forgive_silence(&mut self, now: Instant) {
+        for peer in self.contacts.iter_mut().filter_map(|(_, contact)| contact.peer_mut()) {
+            peer.liveness.restart(now);
+        }
+    }
+}
+
+/// A round trip as it is reported to others.
+pub(crate) fn in_millis(round_trip: Duration) -> u16 {
+    u16::try_from(round_trip.as_millis()).unwrap_or(u16::MAX)
+}

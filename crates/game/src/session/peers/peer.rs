@@ -1,0 +1,110 @@
+//! The peer of an established link.
+
+use proof::key::SignedBy;
+use protocol::id::{PlayerId, Replica};
+use protocol::invitation::InviteCode;
+use protocol::peer::Hello;
+use protocol::stage::Claim;
+use protocol::time::Instant;
+
+use super::liveness::Liveness;
+
+/// A peer that has proved who it is.
+#[derive(Clone, Debug)]
+pub(crate) struct Peer {
+    replica: Replica,
+    /// Its request to join, from its hello.
+    request: Option<SignedBy>,
+    said_it_hosts: bool,
+    hosted_alone: bool,
+    knows_party: bool,
+    /// The invite code of the game that the peer has proved to know.
+    proved_code: Option<InviteCode>,
+    /// Whether it has sent anything since its hello, and so has accepted this side's.
+    pub(super) has_answered: bool,
+    /// Whether it has done so since its last other link was established.
+    pub(super) is_confirmed: bool,
+    /// The term that it has last named as the highest that it knows.
+    pub(super) claim: Option<Claim>,
+    pub(super) said_goodbye: bool,
+    pub(super) liveness: Liveness,
+}
+
+impl Peer {
+    /// The sender of a hello, which has proved who it is just now.
+    pub(super) fn new(
+        hello: &Hello,
+        is_member: bool,
+        proved_code: Option<InviteCode>,
+        now: Instant,
+    ) -> Self {
+        let replica = hello.replica();
+        let hosts = hello.host_term().is_some_and(|term| term.host == replica);
+        Self {
+            replica,
+            request: hello.request,
+            said_it_hosts: is_member && hosts,
+            hosted_alone: hosts && !hello.has_guests,
+            knows_party: hello.knows_party(),
+            proved_code,
+            has_answered: false,
+            is_confirmed: false,
+            claim: hello.claim,
+            said_goodbye: false,
+            liveness: Liveness::new(now),
+        }
+    }
+
+    pub(crate) fn request(&self) -> Option<SignedBy> {
+        self.request
+    }
+
+    pub(crate) fn claim(&self) -> Option<Claim> {
+        self.claim
+    }
+
+    pub(crate) fn liveness(&self) -> &Liveness {
+        &self.liveness
+    }
+
+    /// Whether the peer's hello says that it hosts, and that nobody else is there.
+    pub(crate) fn hosted_alone(&self) -> bool {
+        self.hosted_alone
+    }
+
+    pub(crate) fn knows_party(&self) -> bool {
+        self.knows_party
+    }
+
+    pub(crate) fn replica(&self) -> Replica {
+        self.replica
+    }
+
+    pub(crate) fn player(&self) -> PlayerId {
+        self.replica.player
+    }
+
+    /// Whether the peer was a member when it said in its hello that it hosts.
+    pub(crate) fn said_it_hosts(&self) -> bool {
+        self.said_it_hosts
+    }
+
+    /// Whether the peer has last named this replica as the host.
+    pub(crate) fn follows(&self, host: Replica) -> bool {
+        self.claim.is_some_and(|claim| claim.term.host == host)
+    }
+
+    /// Whether the peer has last named itself as the host.
+    pub(crate) fn claims_to_host(&self) -> bool {
+        self.follows(self.replica)
+    }
+
+    /// Whether the peer has proved that it knows this invite code of the game.
+    pub(crate) fn is_invited(&self, code: InviteCode) -> bool {
+        self.proved_code == Some(code)
+    }
+
+    pub(crate) fn has_answered(&self) -> bool {
+        self.has_answered
+    }
+}

@@ -1,0 +1,119 @@
+//! From bytes to a message that can be believed. In this order:
+//!
+//! 1. It is charged to the link's allowance for messages of all kinds.
+//! 2. If it comes too early, a control message is kept for later ([`Contact::keep`]), and a live one is dropped.
+//! 3. It is decoded, and charged to the link's allowance for messages of its kind.
+//! 4. It is refused if it may not come at this point ([`is_in_place`]).
+//! 5. The shell verifies its signatures ([`verification`](super::verification)).
+
+use protocol::id::GameId;
+use protocol::peer::{self, Channel, Message};
+use protocol::time::Instant;
+
+use super::contact::Contact;
+use super::unverified::Unverified;
+use super::{Peers, verification};
+use crate::input::LinkId;
+use crate::limits;
+use crate::output::{Command, RefusalReason};
+use crate::session::outbox::Outbox;
+use crate::state::GameState;
+
+/// What a message is checked against.
+pub(crate) struct Facts<'a> {
+    pub(crate) now: Instant,
+    pub(crate) game: GameId,
+    pub(crate) state: &'a GameState,
+    /// Whether this player passes a guest's proofs on to others. Then it accepts half as many as they accept from it.
+    pub(crate) relays: bool,
+}
+
+impl Peers {
+    /// Bytes arrived on a link. Returns whether the peer may send them.
+    pub(crate) fn admit(&mut self, now: Instant, id: LinkId) -> bool {
+        self.contacts.entry(id).or_insert_with(|| Contact::new(now)).allowance.admit_any(now)
+    }
+
+    /// Reads bytes that have just arrived, or that had to wait. Returns the message, unless it has to wait.
+    pub(crate) fn read(
+        &mut self,
+        id: LinkId,
+        channel: Channel,
+        bytes: &[u8],
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Result<Option<Message>, RefusalReason> {
+        let Facts { now, state, .. } = *facts;
+        let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
+        let player = contact.peer_mut().map(|peer| {
+            peer.liveness.record_message(now);
+            peer.player()
+        });
+        match channel {
+            // There is no order between the channels: the message overtook the hello.
+            Channel::Live if player.is_none() => return Ok(None),
+            // The live channel has no order, so its messages never wait.
+            Channel::Live => {}
+            Channel::Control => match contact.keep(bytes) {
+                Some(true) => return Ok(None),
+                Some(false) => return Err(RefusalReason::OutOfPlace),
+                None => {}
+            },
+        }
+        let message = peer::decode(bytes)?;
+        if !contact.allowance.admit(now, &message) {
+            return Err(RefusalReason::Flood);
+        } else if !is_in_place(&message, channel, player.is_some()) {
+            return Err(RefusalReason::OutOfPlace);
+        }
+        let checks = verification::checks(facts.game, state, contact.greeting(), &message)?;
+        let cost =
+            checks.len() + verification::hashes(state, &message) / limits::HASHES_PER_SIGNATURE;
+        let cost = if facts.relays { 2 * cost } else { cost };
+        // Before a peer has proved who it is, it sends one message with signatures.
+        if player.is_some_and(|player| !self.account(now, player).admit_signatures(now, cost)) {
+            return Err(RefusalReason::Flood);
+        }
+        let contact = self.contacts.get_mut(&id).filter(|_| !checks.is_empty());
+        let Some(contact) = contact else { return Ok(Some(message)) };
+        contact.unverified = Some(Unverified::new(message));
+        out.command(Command::Verify { link: id, checks });
+        Ok(None)
+    }
+
+    /// The shell has verified signatures. Returns the messages that waited for it.
+    pub(crate) fn end_verification(&mut self, id: LinkId) -> Option<Unverified> {
+        self.contacts.get_mut(&id)?.unverified.take()
+    }
+
+    /// A link is down. Returns whether messages of it are still being verified. They are handled first: a player
+    /// that leaves sends its last presses with them.
+    pub(crate) fn defer_loss(&mut self, id: LinkId) -> bool {
+        let unverified = self.contacts.get_mut(&id).and_then(|it| it.unverified.as_mut());
+        unverified.map(Unverified::record_link_down).is_some()
+    }
+
+    /// Whether a link is down, and only a verification still goes on.
+    pub(crate) fn is_down(&self, id: LinkId) -> bool {
+        self.contacts
+            .get(&id)
+            .and_then(|it| it.unverified.as_ref())
+            .is_some_and(Unverified::is_link_down)
+    }
+}
+
+/// Whether a message may come on this channel, before or after the handshake.
+fn is_in_place(message: &Message, channel: Channel, is_established: bool) -> bool {
+    match message {
+        Message::Refused(_) => channel == Channel::Control,
+        Message::Hello(_) | Message::Proof { .. } => channel == Channel::Control && !is_established,
+        Message::Ping { .. }
+        | Message::Pong { .. }
+        | Message::Suspect(_)
+        | Message::Gesture(_)
+        | Message::Gestures(_)
+        | Message::Counts { .. }
+        | Message::Broadcast { .. } => channel == Channel::Live && is_established,
+        _ => channel == Channel::Control && is_established,
+    }
+}

@@ -1,0 +1,100 @@
+//! The peers by themselves.
+
+use proof::key::Statement;
+use protocol::peer::{self, Channel, Hello, Message, Refusal};
+
+use super::*;
+use crate::RefusalReason;
+use crate::session::outbox::Outbox;
+use crate::session::tests::{GAME, MICRO, Owners, hello, player, renaming};
+
+impl Peers {
+    /// The statement that the peer of a link has to sign.
+    pub(crate) fn awaited_proof(&self, id: LinkId) -> Option<Statement> {
+        Some(self.contacts.get(&id)?.greeting()?.awaited_proof()?.1)
+    }
+
+    pub(crate) fn record_ping(&mut self, id: LinkId, at: Instant) {
+        self.get_mut(id).expect("it is established").liveness.record_ping(0, at);
+    }
+
+    pub(crate) fn use_up_signatures(&mut self, now: Instant, player: PlayerId) {
+        while self.account(now, player).admit_signatures(now, 1) {}
+    }
+}
+
+const LINK: LinkId = LinkId(1);
+
+fn read(
+    owners: &mut Owners,
+    channel: Channel,
+    message: &Message,
+) -> Result<Option<Message>, RefusalReason> {
+    let facts =
+        Facts { now: owners.now, game: GAME, state: owners.replication.state(), relays: false };
+    let bytes = peer::encode(message).expect("it is small");
+    owners.peers.read(LINK, channel, &bytes, &facts, &mut Outbox::default())
+}
+
+#[test]
+fn a_signed_message_waits_for_the_shell_and_holds_up_only_its_channel() {
+    let mut owners = Owners::new(0, 2);
+    let (signed, ping) =
+        (Message::Delta(renaming(1)), Message::Ping { nonce: 1, round_trip_ms: None });
+    assert_eq!(read(&mut owners, Channel::Control, &ping), Err(RefusalReason::OutOfPlace));
+    assert_eq!(read(&mut owners, Channel::Control, &signed), Ok(None));
+    assert_eq!(read(&mut owners, Channel::Control, &Message::Bye), Ok(None));
+    assert_eq!(read(&mut owners, Channel::Live, &ping), Ok(Some(ping)));
+    let (first, behind) = owners.peers.end_verification(LINK).unwrap().into_messages();
+    assert_eq!((first, peer::decode(&behind[0])), (signed, Ok(Message::Bye)));
+}
+
+#[test]
+fn a_link_ends_after_a_few_refusals_or_many_late_counts() {
+    for (reason, most) in [
+        (RefusalReason::ForeignCount, limits::REFUSALS),
+        (RefusalReason::ClosedRound, limits::LATE_COUNTS),
+    ] {
+        let (mut peers, out) = (Owners::new(0, 2).peers, &mut Outbox::default());
+        assert!((0..most).all(|_| peers.refuse(LINK, reason, out).is_none()));
+        assert_eq!(peers.refuse(LINK, reason, out), Some(Refusal::Misconduct));
+        assert_eq!(peers.has_refusals(LINK), reason == RefusalReason::ForeignCount);
+    }
+}
+
+#[test]
+fn a_link_is_overdue_only_after_a_ping_without_an_answer() {
+    let Owners { mut peers, transport, now, .. } = Owners::new(0, 2);
+    let pinged_at = now + 10 * limits::PING_TIMEOUT;
+    assert_eq!(peers.overdue(pinged_at, &transport), []);
+    peers.advance(pinged_at, LINK, PingPace::Clock, &mut Outbox::default());
+    let deadline = pinged_at + limits::PING_TIMEOUT;
+    assert_eq!(peers.overdue(deadline - MICRO, &transport), []);
+    assert_eq!(peers.overdue(deadline, &transport), [LINK]);
+}
+
+#[test]
+fn the_link_to_an_earlier_page_is_spare_at_once() {
+    let mut owners = Owners::new(0, 3);
+    let later = owners.connect(1, &Hello { incarnation: 1, ..hello(1, None) }, true);
+    assert_eq!(
+        owners.peers.choose_link(later, player(0), &owners.transport),
+        (true, Vec::from([LINK]))
+    );
+}
+
+#[test]
+fn the_account_of_an_absent_player_is_forgotten_only_at_the_bound() {
+    let Owners { mut peers, now, .. } = Owners::new(0, 2);
+    let (connected, absent) = (player(1), player(2));
+    let mut may_err = |player| peers.account(now, player).admit_false_proofs(now);
+    for player in [connected, absent] {
+        let errors = (0..100).filter(|_| may_err(player)).count();
+        assert_eq!(u32::try_from(errors), Ok(limits::FALSE_PROOFS.burst));
+    }
+    let mut others = (0..).map(PlayerId::from_random);
+    assert!(others.by_ref().take(2 * limits::MEMBERS - 2).all(&mut may_err));
+    assert!(!may_err(absent));
+    assert!(others.take(1).all(&mut may_err));
+    assert!(may_err(absent) && !may_err(connected));
+}

@@ -1,0 +1,51 @@
+//! A message of a peer whose signatures are being verified, and what arrived after it.
+//! [`verification`](super::verification) has them verified.
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+
+use protocol::peer::Message;
+
+use crate::limits;
+
+/// The messages of a link's control channel that wait for a verification.
+#[derive(Clone, Debug)]
+pub(crate) struct Unverified {
+    message: Box<Message>,
+    /// The messages after it, in their order.
+    behind: Vec<Vec<u8>>,
+    /// How many bytes they take.
+    bytes: usize,
+    is_link_down: bool,
+}
+
+impl Unverified {
+    pub(crate) fn new(message: Message) -> Self {
+        Self { message: Box::new(message), behind: Vec::new(), bytes: 0, is_link_down: false }
+    }
+
+    /// Keeps a message that arrived meanwhile. Returns whether it was kept, which
+    /// [`limits::UNVERIFIED_BYTES`] bounds.
+    pub(crate) fn keep(&mut self, bytes: &[u8]) -> bool {
+        self.bytes += bytes.len() + size_of::<Vec<u8>>();
+        let has_room = self.bytes <= limits::UNVERIFIED_BYTES;
+        if has_room {
+            self.behind.push(bytes.to_vec());
+        }
+        has_room
+    }
+
+    /// The link is closed or lost. What arrived before still counts.
+    pub(crate) fn record_link_down(&mut self) {
+        self.is_link_down = true;
+    }
+
+    pub(crate) fn is_link_down(&self) -> bool {
+        self.is_link_down
+    }
+
+    /// The message that was verified, and those after it.
+    pub(crate) fn into_messages(self) -> (Message, Vec<Vec<u8>>) {
+        (*self.message, self.behind)
+    }
+}

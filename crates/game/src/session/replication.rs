@@ -1,0 +1,287 @@
+//! The owner of the replicated state. Every delta is merged here, and what it changed is queued for the peers.
+//! Digests, pulls and pushes bring whatever got lost on the way.
+
+mod admission;
+mod anti_entropy;
+mod broadcast;
+mod buffers;
+mod comparison;
+mod delta_queue;
+mod live_counts;
+mod replicated;
+#[cfg(test)]
+mod tests;
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use litemap::LiteMap;
+use protocol::delta::{Delta, Section};
+use protocol::id::PlayerId;
+use protocol::stage::{RoundId, Term};
+use protocol::time::Instant;
+
+use super::membership::{Membership, Presence};
+use super::outbox::Outbox;
+use super::part::{Part, Relation};
+use super::peers::{Peer, Peers};
+use crate::changes::{Changes, MergeOutcome};
+use crate::clock::Clock;
+use crate::input::LinkId;
+use crate::limits;
+use crate::numbers::Numbers;
+use crate::state::GameState;
+use crate::writer::Writer;
+use anti_entropy::AntiEntropy;
+use broadcast::Broadcast;
+use buffers::Buffers;
+pub(super) use comparison::StartedOver;
+use delta_queue::DeltaQueue;
+use live_counts::UnprovedCounts;
+use replicated::Replicated;
+
+/// What replication reads of the rest of the session.
+pub(super) struct Facts<'a> {
+    pub(super) now: Instant,
+    pub(super) part: Part,
+    pub(super) clock: &'a Clock,
+    pub(super) peers: &'a Peers,
+    pub(super) membership: &'a Membership,
+}
+
+impl Facts<'_> {
+    const fn presence(&self) -> &Presence {
+        self.membership.presence()
+    }
+}
+
+/// The replica of the game, and what each peer lacks of it.
+#[derive(Clone, Debug)]
+pub(super) struct Replication {
+    me: PlayerId,
+    replicated: Replicated,
+    remotes: LiteMap<LinkId, Remote>,
+    numbers: Numbers,
+    /// The last [`limits::LONE_TERMS`] terms in which somebody has hosted alone while this host had guests.
+    lone_terms: Vec<Term>,
+    broadcast: Broadcast,
+    unproved: UnprovedCounts,
+    buffers: Buffers,
+}
+
+/// The replica at the other end of an established link.
+#[derive(Clone, Debug)]
+struct Remote {
+    player: PlayerId,
+    knows_party: bool,
+    deltas: DeltaQueue,
+    anti_entropy: AntiEntropy,
+}
+
+impl Replication {
+    /// A replica that begins with a saved state.
+    pub(super) fn new(me: PlayerId, saved: Option<&Delta>, now: Instant) -> Self {
+        let mut replicated = Replicated::default();
+        if let Some(delta) = saved {
+            replicated.merge(Changes::default(), delta);
+        }
+        Self {
+            me,
+            replicated,
+            remotes: LiteMap::new(),
+            numbers: Numbers::new(now),
+            lone_terms: Vec::new(),
+            broadcast: Broadcast::default(),
+            unproved: UnprovedCounts::default(),
+            buffers: Buffers::default(),
+        }
+    }
+
+    pub(super) fn state(&self) -> &GameState {
+        self.replicated.state()
+    }
+
+    pub(super) const fn numbers(&self) -> &Numbers {
+        &self.numbers
+    }
+
+    /// Counts a term that is about to be merged against how fast terms may rise.
+    pub(super) fn charge_term(&mut self, now: Instant, term: Term) {
+        let known = self.state().host_term().map(|known| known.number);
+        self.numbers.take_term(now, known, term.number);
+    }
+
+    /// Merges a delta of this player, or one that arrived on a link. Returns whether it had a count or a seal that its
+    /// proof refutes.
+    pub(super) fn merge(
+        &mut self,
+        delta: &Delta,
+        from: Option<LinkId>,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> bool {
+        let MergeOutcome { changes, refuted } =
+            self.replicated.merge(self.buffers.take_changes(), delta);
+        let changes = self.queue(changes, from, facts, out);
+        self.buffers.give_back_changes(changes);
+        refuted > 0
+    }
+
+    /// Merges this replica's own entries of a round. The state may lack old ones too, if it has started over.
+    pub(super) fn merge_own(&mut self, writer: &Writer, facts: &Facts, out: &mut Outbox) {
+        if !writer.is_known_to(self.state()) {
+            let delta = self.buffers.take_delta(writer.round(), |entries| writer.write(entries));
+            self.merge(&delta, None, facts, out);
+            self.buffers.give_back_delta(delta);
+        }
+    }
+
+    /// Queues this player's counts of a round once more.
+    pub(super) fn repeat_own(&mut self, round: RoundId, facts: &Facts, out: &mut Outbox) {
+        self.queue(self.state().section(Section::Counts(round)).of(self.me), None, facts, out);
+    }
+
+    /// Queues changes: as the host for every guest, as a guest for the host. The peer that they
+    /// came from knows them already. Returns what is left of the changes, for their memory.
+    fn queue(
+        &mut self,
+        mut changes: Changes,
+        from: Option<LinkId>,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Changes {
+        if changes.is_empty() {
+            return changes;
+        }
+        out.saving.mark_unsaved();
+        self.compare_soon();
+        if let Part::Guest(link) = facts.part {
+            if let Some(host) = self.remotes.get_mut(&link).filter(|_| from != Some(link)) {
+                changes = changes.of(self.me);
+                host.deltas.extend(&changes);
+            }
+        } else if facts.part.is_host() {
+            if facts.presence().has_many() {
+                self.broadcast.take_counts(self.replicated.state(), &mut changes);
+            }
+            if changes.is_empty() {
+                return changes;
+            }
+            self.replicated.state().complete(&mut changes);
+            for (_, guest) in self.remotes.iter_mut().filter(|&(&id, _)| from != Some(id)) {
+                guest.deltas.extend(&changes);
+            }
+        }
+        changes
+    }
+
+    /// Sends what waits: at once what must not be lost, and counts at a pace.
+    pub(super) fn flush(&mut self, facts: &Facts, out: &mut Outbox) {
+        let players = if facts.part.is_host() { facts.presence().players().len() } else { 0 };
+        let (interval, state) = (live_interval(players), self.replicated.state());
+        for (&id, remote) in self.remotes.iter_mut() {
+            let due = remote.deltas.take_due(facts.now, interval);
+            if let Some(at) = due.rest_at {
+                out.wake_at(at);
+            }
+            if let Some(keys) = due.control {
+                out.send_delta(id, readable(state.delta(&keys), remote.knows_party));
+            }
+            if let Some(keys) = due.live {
+                live_counts::send(id, state, keys.as_slice(), out);
+            }
+        }
+        if facts.part.is_host() {
+            self.broadcast_counts(facts.now, interval, out);
+        }
+    }
+
+    /// As [`flush`](Self::flush), and what must not be lost does not wait for an interval.
+    pub(super) fn flush_at_once(&mut self, facts: &Facts, out: &mut Outbox) {
+        self.remotes.iter_mut().for_each(|(_, remote)| remote.deltas.hurry());
+        self.flush(facts, out);
+    }
+
+    /// Sends everything that waits on the control channel of a link, before the link is closed. The
+    /// counts of the round go along, since live messages of the last second may be lost. A guest sends
+    /// only its own.
+    pub(super) fn flush_reliably(&mut self, id: LinkId, part: Part, out: &mut Outbox) {
+        let state = self.replicated.state();
+        let remote = self.remotes.get_mut(&id).filter(|_| part.relation_to(id) != Relation::Other);
+        let Some(remote) = remote else { return };
+        let mut keys = remote.deltas.take_all();
+        if let Some(span) = state.round_span() {
+            let counts = state.section(Section::Counts(span.round));
+            keys.extend(&counts.written_by(&|player| part.is_host() || player == self.me));
+        }
+        out.send_delta(id, readable(state.delta(&keys), remote.knows_party));
+    }
+}
+
+/// Links.
+impl Replication {
+    pub(super) fn add(&mut self, now: Instant, id: LinkId, peer: &Peer) {
+        let (deltas, anti_entropy) = (DeltaQueue::new(now), AntiEntropy::default());
+        self.remotes.insert(
+            id,
+            Remote { player: peer.player(), knows_party: peer.knows_party(), deltas, anti_entropy },
+        );
+    }
+
+    pub(super) fn remove(&mut self, id: LinkId) {
+        self.remotes.remove(&id);
+    }
+
+    /// This player hosts from now on.
+    pub(super) fn begin_hosting(&mut self) {
+        self.broadcast = Broadcast::default();
+    }
+
+    /// This player has stepped down. Its last delta tells its guests the term for which it did.
+    pub(super) fn end_hosting(&mut self) {
+        let mut changes = Changes { stage: true, ..Changes::default() };
+        self.state().complete(&mut changes);
+        self.remotes.iter_mut().for_each(|(_, guest)| guest.deltas.extend(&changes));
+    }
+
+    /// This player follows the host on a link. A former host may no longer relay the entries of others.
+    pub(super) fn follow(&mut self, now: Instant, id: LinkId, out: &mut Outbox) {
+        if let Some(host) = self.remotes.get_mut(&id) {
+            host.deltas.retain_written_by(self.me);
+            host.anti_entropy.set_catching_up(false);
+        }
+        self.send_digest(now, id, out);
+    }
+
+    /// Sends a new member the game along with its membership. A member may have to host at any moment.
+    pub(super) fn queue_game(&mut self, id: LinkId) {
+        let Some(guest) = self.remotes.get_mut(&id) else { return };
+        for section in [Section::Stage, Section::Members, Section::Profiles] {
+            guest.deltas.extend(&self.replicated.state().section(section));
+        }
+    }
+
+    pub(super) fn set_congested(&mut self, id: LinkId, is_congested: bool) {
+        if let Some(remote) = self.remotes.get_mut(&id) {
+            remote.deltas.set_congested(is_congested);
+        }
+    }
+
+    pub(super) fn is_congested(&self, id: LinkId) -> bool {
+        self.remotes.get(&id).is_some_and(|remote| remote.deltas.is_congested())
+    }
+}
+
+/// The part of a delta that a peer can decode. One that does not know the Party rules would take such a stage for
+/// misconduct.
+fn readable(mut delta: Delta, knows_party: bool) -> Delta {
+    delta.stage.take_if(|record| record.settings.party() && !knows_party);
+    delta
+}
+
+/// The shortest time between two live messages on one link, for a host of `players` players.
+pub(super) fn live_interval(players: usize) -> Duration {
+    limits::LIVE_INTERVAL_PER_PLAYER
+        .saturating_mul(u32::try_from(players).unwrap_or(u32::MAX))
+        .max(limits::LIVE_INTERVAL)
+}

@@ -1,0 +1,123 @@
+//! The counts of a game with many players, which the host sends to many guests at once.
+//!
+//! A browser takes tens of milliseconds to send a hundred messages. The last guest would get old counts, and new
+//! presses would wait. So the guests of a large game are in groups, which get their messages one after the other.
+//!
+//! The proofs of everybody's counts would be most of what such a host sends. So each message proves only a tenth
+//! of the counts in it, in turns. Guests show the others, and merge none of them: they never decide a result.
+//! Proofs that are still missing come by anti-entropy and with the seals.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use protocol::peer::{Channel, Message, ProvedCounts};
+use protocol::time::Instant;
+
+use super::live_counts::{live_count, running_stage};
+use super::{Facts, Replication, live_interval};
+use crate::changes::{Changes, EntryKey};
+use crate::keys::Keys;
+use crate::output::Command;
+use crate::session::outbox::Outbox;
+use crate::state::GameState;
+
+/// Each message proves the counts of one in this many players.
+const TURNS: u8 = 10;
+
+/// A game has a group for every so many players, and one for the rest.
+const GROUP_SIZE: usize = 25;
+
+/// The counts that wait to be sent.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Broadcast {
+    groups: Vec<Group>,
+    /// The index of the group that got the last message.
+    last: usize,
+}
+
+/// The counts that the next message to a group of guests brings.
+#[derive(Clone, Debug, Default)]
+struct Group {
+    risen: Keys<EntryKey>,
+    sent_at: Option<Instant>,
+    /// The players in every tenth place from this one on have their counts proved.
+    turn: u8,
+}
+
+impl Broadcast {
+    /// Moves the counts of the round that runs out of `changes` into the next messages.
+    pub(super) fn take_counts(&mut self, state: &GameState, changes: &mut Changes) {
+        let Some(span) = state.round_span() else { return };
+        self.groups.resize_with(state.roster().len().div_ceil(GROUP_SIZE), Group::default);
+        changes.counts.retain(&mut |&key| {
+            let is_running = key.0 == span.round;
+            if is_running {
+                self.groups.iter_mut().for_each(|group| group.risen.insert(key));
+            }
+            !is_running
+        });
+    }
+
+    /// The index of the group that gets the next message, and when that is due. `None` if no counts wait.
+    fn next(&self, now: Instant, interval: Duration) -> Option<(usize, Instant)> {
+        let index = (self.last + 1).checked_rem(self.groups.len())?;
+        let after = |index: usize, wait| Some(self.groups.get(index)?.sent_at? + wait);
+        // The gaps add up to half of the interval, so that late timers do not lengthen it.
+        let gap = interval / u32::try_from(2 * self.groups.len()).ok()?;
+        let due = after(index, interval).max(after(self.last, gap)).unwrap_or(now);
+        (!self.groups[index].risen.is_empty()).then_some((index, due))
+    }
+}
+
+impl Group {
+    /// Takes the counts out, as a message. `None` if their round is over.
+    fn take_message(&mut self, now: Instant, state: &GameState) -> Option<Message> {
+        self.sent_at = Some(now);
+        self.turn = (self.turn + 1) % TURNS;
+        let (mut proved, mut unproved) = (ProvedCounts::new(), Vec::new());
+        for (count, elements) in self.risen.drain().filter_map(|key| live_count(state, key)) {
+            if count.replica.place() % TURNS == self.turn {
+                proved.push((count, elements));
+            } else {
+                unproved.push(count);
+            }
+        }
+        let stage = running_stage(state)?.tag();
+        let has_counts = !proved.is_empty() || !unproved.is_empty();
+        has_counts.then_some(Message::Broadcast { stage, proved, unproved })
+    }
+}
+
+impl Replication {
+    /// Whether this player hosts many, and will be woken in time for the next message to them. Whatever a live
+    /// message makes due can wait until then. Such a host gets a thousand of them a second, and looking at all
+    /// links after each one would be most of its work.
+    pub(crate) fn awaits_broadcast(&self, facts: &Facts, wake: Option<Instant>) -> bool {
+        let next = self.broadcast.next(facts.now, live_interval(facts.presence().players().len()));
+        facts.part.is_host()
+            && next.zip(wake).is_some_and(|((_, due), wake)| facts.now < wake && wake <= due)
+    }
+
+    /// As the host: sends the counts that rose to the next group of guests, if they are due.
+    pub(super) fn broadcast_counts(&mut self, now: Instant, interval: Duration, out: &mut Outbox) {
+        let broadcast = &mut self.broadcast;
+        while let Some((index, due)) = broadcast.next(now, interval) {
+            if due > now {
+                return out.wake_at(due);
+            }
+            broadcast.last = index;
+            let message = broadcast.groups[index].take_message(now, self.replicated.state());
+            let Some(bytes) = message.and_then(|message| out.encode(&message)) else {
+                continue;
+            };
+            for (&link, peer) in self.remotes.iter() {
+                let is_in_group = link.0 as usize % broadcast.groups.len() == index;
+                // Anti-entropy brings the counts to a peer whose link is congested.
+                if is_in_group && !peer.deltas.is_congested() {
+                    let (channel, bytes) = (Channel::Live, bytes.clone());
+                    out.command(Command::Send { link, channel, bytes });
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,257 @@
+//! Checksums, digests, pulls and pushes. [`AntiEntropy`](super::AntiEntropy) keeps how far they are with one peer.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use protocol::delta::{Checksum, Digest, Section};
+use protocol::id::PlayerId;
+use protocol::limits::SECTIONS_IN_PULL;
+use protocol::peer::Message;
+use protocol::time::Instant;
+
+use super::replicated::Replicated;
+use super::{Facts, Replication, readable};
+use crate::changes::Changes;
+use crate::chunks::chunks;
+use crate::guard::Delivery;
+use crate::input::LinkId;
+use crate::limits;
+use crate::output::Event;
+use crate::session::outbox::Outbox;
+use crate::session::part::Relation;
+use crate::state::GameState;
+
+/// A guest whose state stayed ahead of its host's has given it up, and has asked the host for all there is.
+///
+/// A host takes in nothing that can't be true, and little from a player that it has never met. A player with
+/// such entries would hold another state than everybody else for good. An honest player gets there if it is
+/// the only one left of a parted group, whose host is gone, or if it has believed a host that lied.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct StartedOver;
+
+impl Replication {
+    /// There is something new to compare with every peer.
+    pub(crate) fn compare_soon(&mut self) {
+        self.remotes.iter_mut().for_each(|(_, remote)| remote.anti_entropy.record_change());
+    }
+
+    /// Whether a checksum or a digest is due on a link.
+    pub(crate) fn is_comparison_due(
+        &mut self,
+        id: LinkId,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> bool {
+        let remote =
+            self.remotes.get_mut(&id).filter(|_| facts.part.relation_to(id) != Relation::Other);
+        let Some(remote) = remote else { return false };
+        let guest = if facts.part.is_host() { remote.player } else { self.me };
+        let offset =
+            if facts.presence().has_many() { digest_offset(guest) } else { Duration::ZERO };
+        let due = remote.anti_entropy.next_comparison(facts.now, offset);
+        out.wake_at(if due <= facts.now { facts.now + limits::DIGEST_INTERVAL } else { due });
+        due <= facts.now
+    }
+
+    /// Sends a checksum, or a digest if more than counts differed the last time.
+    pub(crate) fn compare(&mut self, now: Instant, id: LinkId, out: &mut Outbox) {
+        let remote = self.remotes.get_mut(&id).filter(|remote| remote.anti_entropy.is_near());
+        let Some(remote) = remote else { return self.send_digest(now, id, out) };
+        remote.anti_entropy.record_summary_sent(now);
+        out.send(id, Message::Checksum(self.replicated.checksum()));
+    }
+
+    pub(crate) fn send_digest(&mut self, now: Instant, id: LinkId, out: &mut Outbox) {
+        out.send(id, Message::Digest(self.replicated.digest().clone()));
+        if let Some(remote) = self.remotes.get_mut(&id) {
+            remote.anti_entropy.record_summary_sent(now);
+        }
+    }
+
+    /// The peer says whether it holds the same. If more differs than the counts of the round that runs, it gets
+    /// the digest, by which it finds out what to ask for. The next comparison is due as before.
+    pub(crate) fn receive_checksum(
+        &mut self,
+        id: LinkId,
+        theirs: Checksum,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Option<StartedOver> {
+        let ours = self.replicated.checksum();
+        if ours.rest != theirs.rest {
+            out.send(id, Message::Digest(self.replicated.digest().clone()));
+            self.remotes.get_mut(&id)?.anti_entropy.record_peers_change();
+            return None;
+        }
+        let round = self.state().round_span().filter(|_| ours.counts != theirs.counts);
+        let differing = round.map(|span| Section::Counts(span.round));
+        self.pull(id, [ours, theirs], differing.into_iter().collect(), facts, out)
+    }
+
+    /// The peer says what it holds in each section.
+    pub(crate) fn receive_digest(
+        &mut self,
+        id: LinkId,
+        digest: &Digest,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Option<StartedOver> {
+        let (ours, theirs) = (self.replicated.checksum(), self.replicated.checksum_of(digest));
+        let differing = self.replicated.differing_from(digest);
+        self.pull(id, [ours, theirs], differing, facts, out)
+    }
+
+    /// Records the comparison with a host or a guest, and asks it for the sections that differ, as far as it
+    /// may write them. A guest that has been ahead of its host for too long starts over instead.
+    fn pull(
+        &mut self,
+        id: LinkId,
+        [ours, theirs]: [Checksum; 2],
+        mut sections: Vec<Section>,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Option<StartedOver> {
+        let (relation, state, is_alone) =
+            (facts.part.relation_to(id), self.replicated.state(), self.remotes.len() == 1);
+        let peer =
+            &mut self.remotes.get_mut(&id).filter(|_| relation != Relation::Other)?.anti_entropy;
+        peer.record_summary_received(ours == theirs, ours.rest == theirs.rest);
+        if is_alone {
+            peer.catch_up_alone();
+        }
+        let is_host = relation == Relation::Host;
+        if is_host
+            && peer.record_lead(sections.iter().any(|&it| is_written_by_hosts_only(state, it)))
+        {
+            self.replicated = Replicated::default();
+            peer.start_pull();
+            out.event(Event::StartedOver);
+            let sections = Vec::from([Section::Stage, Section::Members, Section::Profiles]);
+            out.send(id, Message::Pull { sections, everything: true });
+            return Some(StartedOver);
+        }
+        let running = state.round_span().map(|span| Section::Counts(span.round));
+        if is_host
+            && facts.presence().has_many()
+            && running.is_some_and(|it| sections.contains(&it))
+            && !peer.take_counts(facts.now)
+        {
+            sections.retain(|&section| Some(section) != running);
+        }
+        let is_trusted = is_host || peer.is_catching_up();
+        let current = state.stage().map(|record| record.round);
+        // Once a guest has caught up, it may write only counts, of rounds that have begun, and
+        // profiles.
+        sections.retain(|&section| match section {
+            Section::Stage | Section::Members => is_trusted,
+            Section::Profiles => true,
+            Section::Commitments(round) | Section::Counts(round) => {
+                is_trusted || Some(round) <= current
+            }
+        });
+        sections.truncate(SECTIONS_IN_PULL);
+        if peer.record_comparison(!sections.is_empty()) {
+            // During a round, the connected players speak for themselves. Between rounds there is time to
+            // ask everybody for everything: another player may know more of a reloaded player's earlier
+            // incarnation.
+            out.send(
+                id,
+                Message::Pull { sections, everything: is_trusted || !state.is_in_round() },
+            );
+        }
+        None
+    }
+
+    /// The answer to a pull of the host or of a member. After a change of host, a member may ask before this player
+    /// follows it, and it does not ask again. Nobody else gets the state, which holds the invite code.
+    pub(crate) fn answer(
+        &self,
+        id: LinkId,
+        sections: &[Section],
+        everything: bool,
+        facts: &Facts,
+    ) -> Option<Vec<Message>> {
+        let state = self.state();
+        let remote = self
+            .remotes
+            .get(&id)
+            .filter(|it| state.is_member(it.player) || facts.part.host_link() == Some(id))?;
+        let mut keys = Changes::default();
+        for &section in sections.iter().take(SECTIONS_IN_PULL) {
+            keys.extend(&state.section(section));
+        }
+        if !everything {
+            keys =
+                keys.written_by(&|player| player == self.me || !facts.presence().contains(player));
+        }
+        let parts =
+            chunks(readable(state.delta(&keys), remote.knows_party), limits::ENTRIES_PER_MESSAGE);
+        let last = parts.len().saturating_sub(1);
+        Some(
+            parts
+                .into_iter()
+                .enumerate()
+                .map(|(at, delta)| Message::Push { delta, last: at == last })
+                .collect(),
+        )
+    }
+
+    /// A part of the answer to a pull arrived. Returns how it is to be read, or `None` if it was not asked for.
+    pub(crate) fn receive_push(
+        &mut self,
+        id: LinkId,
+        relation: Relation,
+        is_last: bool,
+    ) -> Option<Delivery> {
+        let most_parts = if relation == Relation::Host { u32::MAX } else { limits::ANSWER_PARTS };
+        self.remotes.get_mut(&id)?.anti_entropy.record_push(is_last, most_parts)
+    }
+
+    /// As the host: whether a guest may know what this host does not, and has not said it yet.
+    pub(crate) fn is_catching_up(&self, id: LinkId) -> bool {
+        self.remotes.get(&id).is_some_and(|remote| remote.anti_entropy.is_catching_up())
+    }
+
+    pub(crate) fn set_catching_up(&mut self, id: LinkId, is_catching_up: bool) {
+        if let Some(remote) = self.remotes.get_mut(&id) {
+            remote.anti_entropy.set_catching_up(is_catching_up);
+        }
+    }
+
+    /// As the host: a guest that has just come knows of a host.
+    pub(crate) fn expect_news(&mut self, id: LinkId, was_member: bool) {
+        if let Some(remote) = self.remotes.get_mut(&id) {
+            remote.anti_entropy.expect_news(was_member);
+        }
+    }
+}
+
+/// Whether only hosts write a section: the stage, the members, and the rounds that are over. A guest that
+/// has pulled such a section holds exactly what its host does.
+fn is_written_by_hosts_only(state: &GameState, section: Section) -> bool {
+    match section {
+        Section::Stage | Section::Members => true,
+        Section::Profiles => false,
+        Section::Commitments(round) | Section::Counts(round) => {
+            state.stage().is_none_or(|record| record.is_over(round))
+        }
+    }
+}
+
+/// An offset of up to one interval, fixed by the guest's id. It spreads the digests that follow on a change in
+/// a game of many, which would hold up everything else if they all came at once.
+fn digest_offset(guest: PlayerId) -> Duration {
+    let [part, ..] = guest.to_bits().to_le_bytes();
+    limits::DIGEST_INTERVAL * part.into() / 256
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_offsets_of_digests_spread_over_one_interval() {
+        let offsets = [0, 64, 128].map(|bits| digest_offset(PlayerId::from_random(bits)));
+        assert_eq!(offsets, [0, 1, 2].map(|quarters| limits::DIGEST_INTERVAL * quarters / 4));
+    }
+}

@@ -1,0 +1,139 @@
+//! Counts of the round that runs, on the live channel. They name players by their place in the round's
+//! roster, which takes one byte in place of nine.
+//! A host of many players proves only some of them ([`broadcast`](super::broadcast)).
+
+use litemap::LiteMap;
+use proof::chain::Element;
+use protocol::delta::{Count, Delta, LiveCount, PlacedReplica};
+use protocol::id::{PlayerId, Replica};
+use protocol::peer::{Message, ProvedCounts};
+use protocol::stage::{RoundId, StageRecord, StageTag};
+
+use super::{Facts, Replication};
+use crate::changes::{Changes, EntryKey};
+use crate::input::LinkId;
+use crate::rules::Tally;
+use crate::session::outbox::Outbox;
+use crate::state::GameState;
+use crate::{limits, pace};
+
+/// The counts of the running round that the host has reported, but not proved yet.
+#[derive(Clone, Debug, Default)]
+pub(super) struct UnprovedCounts {
+    round: Option<RoundId>,
+    counts: LiteMap<Replica, (u32, u32)>,
+}
+
+impl Replication {
+    /// The tallies of a round, including the counts that are not proved yet and this replica's `own` count.
+    pub(crate) fn tallies(
+        &self,
+        round: RoundId,
+        own: Option<(Replica, (u32, u32))>,
+    ) -> LiteMap<PlayerId, Tally> {
+        let (state, unproved) = (self.state(), &self.unproved);
+        let mut tallies = state.tallies(round);
+        let reported = unproved.counts.iter().filter(|_| unproved.round == Some(round));
+        for (replica, (positive, negative)) in reported.map(|(&of, &count)| (of, count)).chain(own)
+        {
+            let proved = state.count(round, replica);
+            if proved == (positive, negative) || !state.is_counted(round, replica) {
+                continue;
+            }
+            let tally = tallies.entry(replica.player).or_default();
+            tally.positive += u64::from(positive.saturating_sub(proved.0));
+            tally.negative += u64::from(negative.saturating_sub(proved.1));
+        }
+        tallies
+    }
+}
+
+/// Sends the counts that changed on the live channel, and those of earlier rounds on the control
+/// channel.
+pub(super) fn send(link: LinkId, state: &GameState, keys: &[EntryKey], out: &mut Outbox) {
+    let running = running_stage(state);
+    if let Some(stage) = running.map(StageRecord::tag) {
+        for keys in keys.chunks(limits::COUNTS_PER_PACKET) {
+            let mut counts = ProvedCounts::new();
+            for count in keys.iter().filter_map(|&key| live_count(state, key)) {
+                counts.push(count);
+            }
+            if !counts.is_empty() {
+                out.send_live(link, &Message::Counts { stage, counts });
+            }
+        }
+    }
+    let running = running.map(|record| record.round);
+    let counts = keys.iter().copied().filter(|key| Some(key.0) != running).collect();
+    out.send_delta(link, state.delta(&Changes { counts, ..Changes::default() }));
+}
+
+/// The stage, if a round runs in it.
+pub(super) fn running_stage(state: &GameState) -> Option<&StageRecord> {
+    state.stage().filter(|record| !record.stage.is_pause())
+}
+
+/// The short form of a count, and its proofs. `None` if it is not of the round that runs, or if its player is not
+/// in the roster and so has no count.
+pub(super) fn live_count(
+    state: &GameState,
+    (round, replica): EntryKey,
+) -> Option<(LiveCount, [Element; 2])> {
+    running_stage(state).filter(|record| record.round == round)?;
+    let Count { positive, negative, elements, .. } = state.proved_count(round, replica)?;
+    let replica = PlacedReplica::new(replica, state.roster())?;
+    Some((LiveCount { replica, positive, negative }, elements))
+}
+
+impl Replication {
+    /// Counts arrived on the live channel. Shows the unproved ones, and returns the others as a delta, which is to be
+    /// [given back](Self::give_back). `None` unless a round runs in this stage; another may have another roster.
+    pub(crate) fn receive_counts(
+        &mut self,
+        stage: StageTag,
+        proved: &[(LiveCount, [Element; 2])],
+        unproved: &[LiveCount],
+        facts: &Facts,
+    ) -> Option<Delta> {
+        let state = self.replicated.state();
+        let round = running_stage(state).filter(|record| record.tag() == stage)?.round;
+        let delta = self.buffers.take_delta(round, |entries| {
+            for &(LiveCount { replica, positive, negative }, elements) in proved {
+                if let Some(replica) = replica.resolve(state.roster()) {
+                    entries.counts.push(Count { replica, positive, negative, elements });
+                }
+            }
+        });
+        self.show_unproved(round, unproved, facts);
+        Some(delta)
+    }
+
+    /// Keeps the memory of a delta for the next counts.
+    pub(crate) fn give_back(&mut self, delta: Delta) {
+        self.buffers.give_back_delta(delta);
+    }
+
+    /// Shows counts that the host will prove later, unless hands can't have made them.
+    fn show_unproved(&mut self, round: RoundId, counts: &[LiveCount], facts: &Facts) {
+        let state = self.replicated.state();
+        let stage = state.stage();
+        let time =
+            stage.and_then(|stage| pace::playing_time(stage, round, facts.clock.game(facts.now)));
+        let most = pace::most_presses(time.unwrap_or_default());
+        if self.unproved.round != Some(round) {
+            self.unproved = UnprovedCounts { round: Some(round), ..UnprovedCounts::default() };
+        }
+        let held = &mut self.unproved.counts;
+        for &LiveCount { replica, positive, negative } in counts {
+            let Some(replica) = replica.resolve(state.roster()) else { continue };
+            let is_bounded = held.len() < limits::UNPROVED_COUNTS || held.contains_key(&replica);
+            if replica.player != self.me
+                && is_bounded
+                && u64::from(positive) + u64::from(negative) <= most
+            {
+                let known = held.entry(replica).or_default();
+                *known = (known.0.max(positive), known.1.max(negative));
+            }
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! Replication by itself.
+
+use protocol::delta::Checksum;
+use protocol::peer::Message;
+
+use super::*;
+use crate::RefusalReason;
+use crate::guard::Delivery;
+use crate::session::tests::{Owners, hello, removal, renaming};
+
+impl Replication {
+    pub(crate) fn checksum(&mut self) -> Checksum {
+        self.replicated.checksum()
+    }
+
+    /// A guest may say what this host does not know, and has been asked to.
+    pub(crate) fn ask_for_news(&mut self, id: LinkId) {
+        self.set_catching_up(id, true);
+        self.remotes.get_mut(&id).expect("it is linked").anti_entropy.start_pull();
+    }
+
+    pub(crate) fn is_lone(&self, term: Term) -> bool {
+        self.lone_terms.contains(&term)
+    }
+}
+
+#[test]
+fn a_host_passes_a_change_on_to_the_other_guests_and_a_guest_sends_only_its_own() {
+    for (me, writer, from, to) in
+        [(0, 1, Some(1), Some(2)), (1, 1, None, Some(0)), (1, 2, None, None)]
+    {
+        let (mut owners, mut out) = (Owners::new(me, 3), Outbox::default());
+        let [from, to] = [from, to].map(|index| index.map(|index| owners.link(index)));
+        let (replication, facts) = owners.replication();
+        replication.merge(&renaming(writer), from, &facts, &mut out);
+        replication.flush(&facts, &mut out);
+        assert_eq!(
+            out.take_messages(),
+            Vec::from_iter(to.map(|to| (to, Message::Delta(renaming(writer)))))
+        );
+    }
+}
+
+#[test]
+fn a_guest_is_blamed_for_what_it_may_not_write_unless_it_is_catching_up() {
+    let mut owners = Owners::new(0, 3);
+    let link = owners.link(1);
+    let (replication, facts) = owners.replication();
+    let admit = |it: &mut Replication, mut delta| {
+        it.admit_guests(link, &mut delta, Delivery::Control, &facts, &mut Outbox::default())
+    };
+    assert_eq!(admit(replication, renaming(1)), Ok(true));
+    assert_eq!(admit(replication, renaming(2)), Err(RefusalReason::ForeignProfile));
+    replication.set_catching_up(link, true);
+    assert_eq!(admit(replication, renaming(2)), Ok(false));
+}
+
+#[test]
+fn only_a_member_gets_the_state() {
+    let mut owners = Owners::new(0, 2);
+    let links = [owners.link(1), owners.connect(9, &hello(9, None), true)];
+    let (replication, facts) = owners.replication();
+    assert_eq!(
+        links.map(|it| replication.answer(it, &[Section::Stage], true, &facts).is_some()),
+        [true, false]
+    );
+}
+
+#[test]
+fn a_guest_that_stays_ahead_of_its_host_starts_over() {
+    let (mut owners, out) = (Owners::new(1, 3), &mut Outbox::default());
+    let (link, hosts) = (owners.link(0), owners.replication.state().digest());
+    owners.merge(&removal(2));
+    let (replication, facts) = owners.replication();
+    for _ in 1..limits::DIGESTS_AHEAD {
+        assert_eq!(replication.receive_digest(link, &hosts, &facts, out), None);
+        assert!(replication.receive_push(link, Relation::Host, true).is_some(), "it has pulled");
+    }
+    assert_eq!(replication.receive_digest(link, &hosts, &facts, out), Some(StartedOver));
+    assert_eq!(*replication.state(), GameState::default());
+}

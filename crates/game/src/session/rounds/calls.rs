@@ -1,0 +1,123 @@
+//! The stages that the host calls, by hand or by itself. [`stages`] says which one may follow. A player that does not
+//! host calls nothing.
+
+use alloc::boxed::Box;
+
+use protocol::id::PlayerId;
+use protocol::stage::{Stage, StageRecord};
+
+use super::scores::Scores;
+use super::{Event, Facts, Rounds, stages};
+use crate::input::Control;
+use crate::limits;
+use crate::session::outbox::Outbox;
+use crate::state::Span;
+
+impl Rounds {
+    /// This player hosts from now on.
+    pub(crate) const fn begin_hosting(&mut self) {
+        self.step = 0;
+    }
+
+    /// Calls the stage that a control asks for, if it is one for stages. A click that comes late changes nothing.
+    pub(crate) fn control(&mut self, control: &Control, facts: &Facts) -> Option<Event> {
+        let (state, presence, now) = (facts.state(), facts.presence(), facts.game_time());
+        let held = state.stage()?;
+        let record = match (control, &held.stage) {
+            (Control::Start, Stage::Lobby) | (Control::Next, Stage::Result) => {
+                stages::after_pause(state, presence, now)
+            }
+            // Without anybody to play against, the next match waits in its lobby.
+            (&Control::Rematch(settings), Stage::Podium { .. }) => {
+                stages::rematch(state, presence, settings, now)
+                    .or_else(|| Some(StageRecord { settings, ..stages::next_match(state)? }))
+            }
+            (Control::ToLobby, _) => stages::next_match(state),
+            (Control::EndMatch, _) => stages::end_of_match(state),
+            (&Control::Settings(settings), _) => stages::lobby_with(state, settings),
+            (&Control::CloseDoor(door_closed), _) if door_closed != held.door_closed => {
+                Some(StageRecord { door_closed, ..held.clone() })
+            }
+            _ => None,
+        };
+        self.call(record?, facts)
+    }
+
+    /// Calls the present stage once more.
+    pub(crate) fn call_again(&mut self, facts: &Facts) -> Option<Event> {
+        self.call(facts.state().stage()?.clone(), facts)
+    }
+
+    /// Lets latecomers into the round that is counted down.
+    pub(super) fn amend_round(&mut self, span: Span, facts: &Facts) -> Option<Event> {
+        let record = match facts.game_time() {
+            _ if !facts.part.is_host() => None,
+            // An earlier host called a start that is too far away, while this player could not read the clock yet.
+            now if span.starts_at > now + limits::START_AHEAD => {
+                stages::end_of_match(facts.state())
+            }
+            now => stages::with_latecomers(facts.state(), facts.presence(), now),
+        };
+        self.call(record?, facts)
+    }
+
+    /// Calls the result when every connected player has sealed, or the time for it is up.
+    pub(super) fn close_round(
+        &mut self,
+        span: Span,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Option<Event> {
+        let record = facts.state().stage().filter(|_| may_call_by_itself(facts, out))?;
+        let (now, deadline) = (facts.game_time(), span.ends_at + limits::TALLY);
+        if now < deadline && !stages::unsealed(facts.state(), facts.presence()).is_empty() {
+            out.wake_at(facts.clock.local(deadline));
+            return None;
+        }
+        let next_at = record.settings.pause().map(|pause| now + pause);
+        self.call(StageRecord { next_at, stage: Stage::Result, ..record.clone() }, facts)
+    }
+
+    /// Calls a stage, in the present term, as its next step and with the present invite code, if it would prevail.
+    pub(super) fn call(&mut self, mut record: StageRecord, facts: &Facts) -> Option<Event> {
+        let state = facts.state();
+        record.term = state.host_term().filter(|_| facts.part.is_host())?;
+        self.step = self.step.saturating_add(1);
+        record.step = self.step;
+        record.invite_codes = *facts.membership.codes();
+        // Only a round that has its result now adds presses. Those that came late in earlier ones stay late.
+        let presses = |record: &StageRecord| Scores::at(state, record).presses();
+        let held = state.stage().filter(|held| held.round.match_no == record.round.match_no);
+        record.presses = held.map_or(0, |held| {
+            let (now, late) = (presses(held), self.late_presses(state, record.round, facts.me()));
+            // Some of the presses may have been left out since.
+            held.presses.min(now) + presses(&record).saturating_sub(now).saturating_sub(late)
+        });
+        (Some(&record) > state.stage()).then(|| Event::Call(Box::new(record)))
+    }
+}
+
+/// Whether the host may call a stage by itself. It may not for a moment after it took over or was alone,
+/// because others may be about to find it. After a sleep it may not until a guest has answered a ping, nor
+/// while all guests are silent: its network may be gone.
+pub(super) fn may_call_by_itself(facts: &Facts, out: &mut Outbox) -> bool {
+    if !facts.part.is_host() {
+        return false;
+    }
+    // A player that has just come back may know of a stage that this host does not.
+    let is_here = |player| {
+        let link = facts.peers.with_player(player);
+        facts.presence().contains(player)
+            && !link.is_some_and(|it| facts.replication.is_catching_up(it))
+    };
+    let is_missing = |&player: &PlayerId| facts.state().is_member(player) && !is_here(player);
+    if let Some((players, until)) = facts.membership.awaited(facts.now)
+        && players.iter().any(is_missing)
+    {
+        out.wake_at(until);
+        return false;
+    }
+    facts.presence().is_alone(facts.me())
+        || (facts.peers.iter().any(|(_, peer)| peer.liveness().silent_since().is_none())
+            && (facts.peers.has_any_besides(facts.me()) || !facts.is_waking))
+}

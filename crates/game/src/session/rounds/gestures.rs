@@ -1,0 +1,188 @@
+//! Signals between players while no round runs: warm-up presses in the lobby, and reactions. The
+//! host passes them on. They are lost like any live message, and never part of the replicated state.
+
+use alloc::vec::Vec;
+
+use protocol::gesture::{Gesture, Reaction};
+use protocol::id::PlayerId;
+use protocol::limits::PLAYERS;
+use protocol::peer::Message;
+use protocol::stage::Stage;
+use protocol::time::Instant;
+
+use super::{Facts, Rounds};
+use crate::input::Direction;
+use crate::limits;
+use crate::output::Event;
+use crate::session::outbox::Outbox;
+use crate::token_bucket::TokenBucket;
+
+/// The warm-up counts of the lobby, and the gestures that wait to be sent.
+#[derive(Clone, Debug)]
+pub(super) struct Gestures {
+    /// The presses of → and ← of every player who has pressed a key in this lobby.
+    warm_ups: Vec<(PlayerId, (u32, u32))>,
+    waiting: Vec<(PlayerId, Gesture)>,
+    sent_at: Option<Instant>,
+    /// How many reactions this player may still show.
+    reactions: TokenBucket,
+}
+
+impl Gestures {
+    pub(super) const fn new(now: Instant) -> Self {
+        let reactions = TokenBucket::new(limits::OWN_REACTIONS, now);
+        Self { warm_ups: Vec::new(), waiting: Vec::new(), sent_at: None, reactions }
+    }
+
+    fn set_warm_up(&mut self, player: PlayerId, presses: (u32, u32)) {
+        match self.warm_ups.iter_mut().find(|(held, _)| *held == player) {
+            Some((_, held)) => *held = presses,
+            None => self.warm_ups.push((player, presses)),
+        }
+    }
+
+    /// Keeps a gesture until it is sent. Of a player's warm-up only the last count is kept, and at the
+    /// bound further gestures are dropped.
+    fn keep(&mut self, player: PlayerId, gesture: Gesture) {
+        if matches!(gesture, Gesture::WarmUp { .. }) {
+            self.waiting.retain(|&(other, held)| {
+                other != player || !matches!(held, Gesture::WarmUp { .. })
+            });
+        }
+        if self.waiting.len() < 2 * PLAYERS {
+            self.waiting.push((player, gesture));
+        }
+    }
+}
+
+impl Rounds {
+    /// A player's → and ← presses in this lobby.
+    pub(crate) fn warm_ups(&self, player: PlayerId) -> (u32, u32) {
+        let held = self.gestures.warm_ups.iter().find(|(held, _)| *held == player);
+        held.map_or((0, 0), |&(_, presses)| presses)
+    }
+
+    /// A key was pressed while no round runs.
+    pub(super) fn warm_up(&mut self, key: Direction, facts: &Facts, out: &mut Outbox) {
+        let (mut positive, mut negative) = self.warm_ups(facts.me());
+        match key {
+            Direction::Right => positive = positive.saturating_add(1),
+            Direction::Left => negative = negative.saturating_add(1),
+        }
+        self.show_gesture(facts.me(), Gesture::WarmUp { positive, negative }, facts, out);
+    }
+
+    /// The player shows a reaction.
+    pub(crate) fn react(&mut self, reaction: Reaction, facts: &Facts, out: &mut Outbox) {
+        if self.gestures.reactions.take(facts.now, 1) {
+            self.show_gesture(facts.me(), Gesture::React(reaction), facts, out);
+        }
+    }
+
+    /// A gesture of this player, or of a guest of this host: shows it here and keeps it for the
+    /// others.
+    pub(crate) fn show_gesture(
+        &mut self,
+        player: PlayerId,
+        gesture: Gesture,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) {
+        if self.take_gesture(player, gesture, facts, out) {
+            self.gestures.keep(player, gesture);
+        }
+    }
+
+    /// The host reports gestures of others.
+    pub(crate) fn receive_gestures(
+        &mut self,
+        gestures: &[(PlayerId, Gesture)],
+        facts: &Facts,
+        out: &mut Outbox,
+    ) {
+        for &(player, gesture) in gestures.iter().take(limits::GESTURES_PER_MESSAGE) {
+            if player != facts.me() {
+                self.take_gesture(player, gesture, facts, out);
+            }
+        }
+    }
+
+    /// Shows a gesture of a connected player, if the stage is one for it. Returns whether it is.
+    fn take_gesture(
+        &mut self,
+        player: PlayerId,
+        gesture: Gesture,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> bool {
+        let state = facts.state();
+        let is_shown = facts.presence().contains(player) && !state.is_display(player);
+        let Some(record) = state.stage().filter(|_| is_shown) else { return false };
+        match gesture {
+            Gesture::WarmUp { positive, negative } if record.stage == Stage::Lobby => {
+                self.gestures.set_warm_up(player, (positive, negative));
+            }
+            Gesture::React(reaction) if record.stage.is_pause() => {
+                out.event(Event::Reacted { player, reaction });
+            }
+            Gesture::WarmUp { .. } | Gesture::React(_) => return false,
+        }
+        true
+    }
+
+    /// Sends the gestures that wait: as a guest to the host, as the host to all guests.
+    pub(crate) fn advance_gestures(&mut self, facts: &Facts, out: &mut Outbox) {
+        let now = facts.now;
+        if facts.state().stage().is_none_or(|record| record.stage != Stage::Lobby) {
+            self.gestures.warm_ups.clear();
+        }
+        if self.gestures.waiting.is_empty() {
+            return;
+        }
+        let due = self.gestures.sent_at.map_or(now, |at| at + limits::GESTURE_INTERVAL);
+        if due > now {
+            return out.wake_at(due);
+        }
+        self.gestures.sent_at = Some(now);
+        let most = self.gestures.waiting.len().min(limits::GESTURES_PER_MESSAGE);
+        let gestures: Vec<_> = self.gestures.waiting.drain(..most).collect();
+        if !self.gestures.waiting.is_empty() {
+            out.wake_at(now + limits::GESTURE_INTERVAL);
+        }
+        if let Some(host_link) = facts.part.host_link() {
+            // A former host may still have gestures of others.
+            for (_, gesture) in gestures.into_iter().filter(|&(player, _)| player == facts.me()) {
+                out.send_live(host_link, &Message::Gesture(gesture));
+            }
+        } else if facts.part.is_host() {
+            let message = Message::Gestures(gestures);
+            for id in facts.peers.links() {
+                out.send_live(id, &message);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_last_warm_up_of_a_player_waits_to_be_sent() {
+        let warm_up = |positive| Gesture::WarmUp { positive, negative: 0 };
+        let react = Gesture::React(Reaction::try_from(0).expect("the first of six"));
+        let [ana, ben] = [1, 2].map(PlayerId::from_random);
+        let mut gestures = Gestures::new(Instant::from_micros(0));
+        for (player, gesture) in
+            [(ana, warm_up(1)), (ben, warm_up(1)), (ana, react), (ana, react), (ana, warm_up(2))]
+        {
+            gestures.keep(player, gesture);
+        }
+        let waiting = [(ben, warm_up(1)), (ana, react), (ana, react), (ana, warm_up(2))];
+        assert_eq!(gestures.waiting, waiting);
+        for _ in 0..3 * PLAYERS {
+            gestures.keep(ben, react);
+        }
+        assert_eq!(gestures.waiting.len(), 2 * PLAYERS);
+    }
+}

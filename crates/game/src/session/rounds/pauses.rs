@@ -1,0 +1,176 @@
+//! The pauses of a match: the lobby, the results and the podium. A pause ends when all players are
+//! ready, at its deadline, or when the host goes on by hand. Anybody can hold it.
+//!
+//! The players' votes are not replicated. The host counts them, and reports with the presence who is
+//! ready. The deadline is an instant of the game's clock in the stage's record, so that the next host
+//! goes on with it.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use protocol::id::PlayerId;
+use protocol::peer::{Message, Present, Vote};
+use protocol::stage::{RoundId, Stage, StageRecord};
+use protocol::time::Instant;
+
+use super::calls::may_call_by_itself;
+use super::{Event, Facts, Rounds, stages};
+use crate::limits;
+use crate::session::outbox::Outbox;
+use crate::session::part::Part;
+use crate::state::GameState;
+use crate::token_bucket::TokenBucket;
+
+/// The votes on the end of a pause.
+#[derive(Clone, Debug)]
+pub(super) struct Votes {
+    /// The pause that they are about ([`StageRecord::pause_id`]).
+    pause: Option<RoundId>,
+    /// The players who are ready to go on.
+    ready: Vec<PlayerId>,
+    /// The last pause that somebody has held.
+    held: Option<RoundId>,
+    /// How many votes this player may still send.
+    allowance: TokenBucket,
+}
+
+impl Votes {
+    pub(super) const fn new(now: Instant) -> Self {
+        let allowance = TokenBucket::new(limits::OWN_VOTES, now);
+        Self { pause: None, ready: Vec::new(), held: None, allowance }
+    }
+
+    /// Counts a vote. Returns whether it changes anything.
+    fn count(&mut self, pause: RoundId, player: PlayerId, vote: Vote) -> bool {
+        if self.pause != Some(pause) {
+            (self.pause, self.ready) = (Some(pause), Vec::new());
+        }
+        let before = self.ready.len();
+        match vote {
+            Vote::Ready if self.ready.contains(&player) => {}
+            Vote::Ready => self.ready.push(player),
+            Vote::NotReady => self.ready.retain(|&other| other != player),
+            Vote::Hold => self.ready.clear(),
+        }
+        self.ready.len() != before
+    }
+}
+
+/// The next step of a pause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Step {
+    /// The pause ends.
+    End,
+    /// The pause ends after [`limits::HOST_PATIENCE`], because only the host is not ready. Or an earlier host
+    /// set a deadline that is too far away, while this player could not read the game's clock yet.
+    SetDeadline,
+    /// The pause waits for the players again, because another one than the host is not ready any more.
+    ClearDeadline,
+    /// The deadline has passed while nobody was there to play with, or the host was lost. The players that are
+    /// there now get some more time.
+    Postpone,
+}
+
+impl Rounds {
+    /// The player wants the pause to end, or to go on.
+    pub(crate) fn vote(&mut self, vote: Vote, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
+        let pause = facts.state().stage().and_then(StageRecord::pause_id);
+        match (pause.filter(|_| self.votes.allowance.take(facts.now, 1)), facts.part) {
+            (Some(pause), Part::Host) => return self.count_vote(facts.me(), pause, vote, facts),
+            (Some(pause), Part::Guest(link)) => out.send(link, Message::Vote { pause, vote }),
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    /// As the host: counts a vote of a connected player, or of this one.
+    pub(crate) fn count_vote(
+        &mut self,
+        player: PlayerId,
+        pause: RoundId,
+        vote: Vote,
+        facts: &Facts,
+    ) -> Vec<Event> {
+        let record = facts.state().stage().filter(|held| held.pause_id() == Some(pause));
+        let Some(record) = record else { return Vec::new() };
+        let is_held = vote == Vote::Hold && record.next_at.is_some();
+        let call =
+            is_held.then(|| self.call(StageRecord { next_at: None, ..record.clone() }, facts));
+        call.flatten()
+            .into_iter()
+            .chain(self.votes.count(pause, player, vote).then_some(Event::Voted))
+            .collect()
+    }
+
+    /// As a guest: takes the votes from the host's report.
+    pub(crate) fn receive_votes(&mut self, pause: Option<RoundId>, report: &[Present]) {
+        self.votes.pause = pause;
+        self.votes.ready = report.iter().filter(|it| it.ready).map(|it| it.player).collect();
+    }
+
+    /// Whether a player is ready to end the pause that there is now.
+    pub(crate) fn is_ready(&self, player: PlayerId, state: &GameState) -> bool {
+        let pause = state.stage().and_then(StageRecord::pause_id);
+        pause.is_some() && self.votes.pause == pause && self.votes.ready.contains(&player)
+    }
+
+    /// Whether somebody holds the pause that there is now.
+    pub(crate) fn holds_pause(&self, state: &GameState) -> bool {
+        let pause = state.stage().and_then(StageRecord::pause_id);
+        pause.is_some() && self.votes.held == pause
+    }
+
+    /// Wakes the session at each second until the deadline, for the page, and as the host ends the pause
+    /// or changes its deadline when it is time.
+    pub(super) fn poll_pause(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
+        let (record, game) = (facts.state().stage()?, facts.game_time());
+        if is_timed(record) && record.next_at.is_none() {
+            self.votes.held = record.pause_id();
+        }
+        if let Some(at) = record.next_at.filter(|&at| at > game) {
+            let whole_secs = (at.as_micros() - game.as_micros() - 1) / 1_000_000;
+            out.wake_at(facts.clock.local(at - Duration::from_secs(whole_secs)));
+        }
+        let may_call = may_call_by_itself(facts, out);
+        let next_at = match facts.part.is_host().then(|| self.next_step(record, facts))?? {
+            // Another host may have gone on already.
+            Step::End | Step::Postpone if !may_call => return None,
+            Step::End => {
+                return self
+                    .call(stages::after_pause(facts.state(), facts.presence(), game)?, facts);
+            }
+            Step::SetDeadline => Some(game + limits::HOST_PATIENCE),
+            Step::ClearDeadline => None,
+            Step::Postpone => Some(game + limits::POSTPONED),
+        };
+        self.call(StageRecord { next_at, ..record.clone() }, facts)
+    }
+
+    /// As the host: the step that is due.
+    fn next_step(&self, record: &StageRecord, facts: &Facts) -> Option<Step> {
+        let players = stages::present_players(facts.state(), facts.presence());
+        let mut missing = players.clone();
+        missing.retain(|&player| !self.is_ready(player, facts.state()));
+        if missing.is_empty() && !players.is_empty() {
+            return Some(Step::End);
+        }
+        let is_only_host_missing = players.len() > 1 && missing == [facts.me()];
+        let keeps_deadline = is_timed(record) && !self.holds_pause(facts.state());
+        let game = facts.game_time();
+        match record.next_at {
+            None => is_only_host_missing.then_some(Step::SetDeadline),
+            Some(at) if at > game + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),
+            Some(_) if !is_only_host_missing && !keeps_deadline => Some(Step::ClearDeadline),
+            Some(at) if players.len() > 1 && at + limits::DEADLINE_MISSED_AFTER < game => {
+                Some(Step::Postpone)
+            }
+            Some(at) => (at <= game).then_some(Step::End),
+        }
+    }
+}
+
+/// Whether a pause has a deadline from its beginning, until somebody holds it. Only the pause after a
+/// round can have one.
+fn is_timed(record: &StageRecord) -> bool {
+    record.stage == Stage::Result && record.settings.pause().is_some()
+}

@@ -1,0 +1,102 @@
+//! The scores of the match so far. They are a pure function of the replicated state, so every browser
+//! computes the same.
+
+use alloc::vec::Vec;
+
+use litemap::LiteMap;
+use protocol::id::PlayerId;
+use protocol::stage::{RoundId, StageRecord};
+
+use crate::party::{self, RoundKind};
+use crate::rules::{self, Outcome, Standing, Tally, TeamScore};
+use crate::state::GameState;
+
+/// The scores of all rounds that have a result. A count that arrives late may still change them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Scores {
+    pub(crate) outcomes: Vec<(RoundId, Outcome)>,
+    pub(crate) standings: LiteMap<PlayerId, Standing>,
+    /// The teams' scores in these rounds.
+    teams: Vec<[TeamScore; 2]>,
+}
+
+impl Scores {
+    pub(crate) fn of(state: &GameState) -> Self {
+        state.stage().map(|record| Self::at(state, record)).unwrap_or_default()
+    }
+
+    /// The scores as they are once the match is at this stage.
+    pub(crate) fn at(state: &GameState, record: &StageRecord) -> Self {
+        let mut scores = Self::default();
+        for round in state.rounds().filter(|&round| record.has_result(round)) {
+            let tallies = state.tallies(round);
+            let kind = RoundKind::of(record.settings, round.round_no);
+            let largest = scores.largest_pot(round);
+            let outcome = if record.settings.party() {
+                party::score(&mut scores.standings, &tallies, kind, largest)
+            } else {
+                rules::score(&mut scores.standings, &tallies)
+            };
+            scores.outcomes.push((round, outcome));
+            let weigh = |it: TeamScore| TeamScore { balanced: it.balanced * kind.weight(), ..it };
+            scores.teams.push(team_scores(state, record, round, &tallies).map(weigh));
+        }
+        scores
+    }
+
+    /// The pot of the stage's round, if its global balanced count is this.
+    pub(crate) fn pot(&self, record: &StageRecord, balanced: u64) -> u64 {
+        let kind = RoundKind::of(record.settings, record.round.round_no);
+        party::pot(kind, balanced, self.largest_pot(record.round))
+    }
+
+    fn largest_pot(&self, before: RoundId) -> u64 {
+        let earlier = self.outcomes.iter().filter(|&&(round, _)| round < before);
+        earlier.map(|(_, outcome)| outcome.pot).max().unwrap_or(0)
+    }
+
+    /// The sums of the teams' scores per head, in millionths.
+    pub(crate) fn per_head(&self) -> [u64; 2] {
+        [0, 1].map(|team| rules::per_head(self.teams.iter().map(|scores| scores[team])))
+    }
+
+    /// The players who have won the match, or would if it ended now. Between teams, they are all players of the
+    /// winning one.
+    pub(crate) fn leaders(&self, record: &StageRecord) -> Vec<PlayerId> {
+        if !record.settings.teams() {
+            return rules::leaders(&self.standings);
+        }
+        let won = rules::teams_won(self.per_head());
+        let winners = record.teams.iter().filter(|&&(_, team)| won[team as usize]);
+        winners.map(|&(player, _)| player).collect()
+    }
+
+    /// The sum of a player's balanced counts.
+    pub(crate) fn strength(&self, player: PlayerId) -> u64 {
+        self.standings.get(&player).map_or(0, |standing| standing.balanced)
+    }
+
+    /// The presses of all players.
+    pub(crate) fn presses(&self) -> u64 {
+        self.standings.values().map(|standing| standing.presses).fold(0, u64::saturating_add)
+    }
+}
+
+/// The teams' scores of one round. Whoever is in the roster, has pressed a key or has sealed its count
+/// is one of its players, unless it was removed.
+pub(crate) fn team_scores(
+    state: &GameState,
+    record: &StageRecord,
+    round: RoundId,
+    tallies: &LiteMap<PlayerId, Tally>,
+) -> [TeamScore; 2] {
+    let plays = |player: PlayerId| {
+        state.is_member(player)
+            && ((round == record.round && state.roster().contains(&player))
+                || tallies.contains_key(&player)
+                || state.is_sealed(round, player))
+    };
+    let players = record.teams.iter().filter(|&&(player, _)| plays(player));
+    let tally = |player| tallies.get(player).copied().unwrap_or_default();
+    rules::team_scores(players.map(|(player, team)| (*team, tally(player))))
+}

@@ -1,0 +1,188 @@
+//! The end of a round: commit, then reveal (ADR 0025).
+//!
+//! A player keeps the presses of the round's last moment ([`limits::HIDDEN_FINISH`]) to itself. At the end it closes
+//! its count, and sends the host a hash of the count and its seal. When the host has everybody's hash, it sends its
+//! own, and everybody reveals. After [`limits::REVEAL_AFTER`] they do so in any case.
+//!
+//! A player that has sent no hash by then may have been cut off, so its presses still count. But it may also have
+//! chosen them after seeing the others', so the result shows them as late. The same holds for a count that does not
+//! match its hash. The host checks that for all players, and each guest for its host.
+
+use alloc::vec::Vec;
+
+use protocol::commitment::SealHash;
+use protocol::id::{PlayerId, Replica};
+use protocol::peer::Message;
+use protocol::stage::RoundId;
+use protocol::time::GameTime;
+
+use super::{Event, Facts, Rounds, stages};
+use crate::input::LinkId;
+use crate::limits;
+use crate::session::outbox::Outbox;
+use crate::session::part::Relation;
+use crate::session::peers::Peer;
+use crate::state::{GameState, Span};
+use crate::writer::Writer;
+
+/// The hashes that this page has received at the end of a round, and whether it has revealed its count.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Sealing {
+    round: Option<RoundId>,
+    /// The end of the round. Parted groups may play a round of one number at different times.
+    ends_at: Option<GameTime>,
+    /// The first hash of each player that arrived before this page revealed its count.
+    hashes: Vec<(PlayerId, Option<SealHash>)>,
+    /// As a guest: the link on which it has sent its hash.
+    sent_on: Option<LinkId>,
+    revealed: Option<Revealed>,
+}
+
+/// The counts and the host at the moment when this page revealed its count.
+#[derive(Clone, Debug)]
+struct Revealed {
+    counts: Vec<(Replica, (u32, u32))>,
+    /// The player who hosted, unless the page was looking for its host. A guest has the hash of nobody else.
+    host: Option<PlayerId>,
+}
+
+impl Sealing {
+    /// Begins anew, unless this is of the same round.
+    fn of(&mut self, span: Span) -> &mut Self {
+        let (round, ends_at) = (Some(span.round), Some(span.ends_at));
+        if (self.round, self.ends_at) != (round, ends_at) {
+            *self = Self { round, ends_at, ..Self::default() };
+        }
+        self
+    }
+
+    fn has_heard(&self, player: PlayerId) -> bool {
+        self.hashes.iter().any(|&(other, _)| other == player)
+    }
+
+    fn record(&mut self, player: PlayerId, hash: Option<SealHash>) {
+        if self.revealed.is_none() && !self.has_heard(player) && self.hashes.len() < limits::MEMBERS
+        {
+            self.hashes.push((player, hash));
+        }
+    }
+}
+
+impl Rounds {
+    /// How many presses of a round have arrived since this page revealed its count, and are not those of a hash.
+    pub(crate) fn late_presses(&self, state: &GameState, round: RoundId, me: PlayerId) -> u64 {
+        let Some(revealed) =
+            self.sealing.revealed.as_ref().filter(|_| self.sealing.round == Some(round))
+        else {
+            return 0;
+        };
+        let sum = |(positive, negative): (u32, u32)| u64::from(positive) + u64::from(negative);
+        let mut late = 0;
+        for (replica, count) in state.counts(round) {
+            let is_checked = [Some(me), Some(replica.player)].contains(&revealed.host);
+            let is_bound = || {
+                let hash = state.seal_hash(round, replica);
+                hash.is_some() && self.sealing.hashes.contains(&(replica.player, hash))
+            };
+            if is_checked && !is_bound() && state.is_counted(round, replica) {
+                let known = revealed.counts.iter().find(|(other, _)| *other == replica);
+                late += sum(count).saturating_sub(known.map_or(0, |&(_, known)| sum(known)));
+            }
+        }
+        late
+    }
+
+    /// The round is over: closes this player's count, and reveals it when it is time.
+    pub(super) fn poll_sealing(
+        &mut self,
+        span: Span,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Option<Event> {
+        let round = span.round;
+        if let Some(event) = self.close_count(round, facts) {
+            return Some(event);
+        }
+        if self.sealing.of(span).revealed.is_none() {
+            let hash = self.writer(round).and_then(Writer::seal_hash);
+            self.sealing.record(facts.me(), hash);
+            let host_link = facts.part.host_link().filter(|_| hash.is_some());
+            if let Some(id) = host_link.filter(|&id| self.sealing.sent_on != Some(id)) {
+                self.sealing.sent_on = host_link;
+                out.send(id, Message::SealHash { round, hash });
+            }
+            let deadline = facts.clock.local(span.ends_at + limits::REVEAL_AFTER);
+            if deadline > facts.now && !self.has_all_hashes(facts) {
+                out.wake_at(deadline);
+                return None;
+            }
+            self.record_reveal(round, facts);
+            for id in facts.peers.links().into_iter().filter(|_| facts.part.is_host()) {
+                out.send(id, Message::SealHash { round, hash });
+            }
+        }
+        self.reveal(None, facts)
+    }
+
+    /// A guest has closed its count, or the host has the hashes of all players.
+    pub(crate) fn receive_seal_hash(
+        &mut self,
+        id: LinkId,
+        round: RoundId,
+        hash: Option<SealHash>,
+        facts: &Facts,
+    ) {
+        let span = facts.state().round_span().filter(|span| span.round == round);
+        let sender = facts.peers.get(id).filter(|_| facts.part.relation_to(id) != Relation::Other);
+        if let (Some(span), Some(sender)) = (span, sender) {
+            self.sealing.of(span).record(sender.player(), hash);
+        }
+    }
+
+    /// Reveals what this replica has hidden of one round, except of this one.
+    pub(crate) fn reveal(&mut self, except: Option<RoundId>, facts: &Facts) -> Option<Event> {
+        // A state that has started over may lack the round, and its host may never play it.
+        let is_held = |round| !facts.state().commitments(round, facts.identity.me).is_empty();
+        let round = self.writers.reveal_one(|round| Some(round) != except && is_held(round))?;
+        if facts.state().stage().is_some_and(|record| record.round == round) {
+            self.record_reveal(round, facts);
+        }
+        Some(Event::Revealed(round))
+    }
+
+    /// Makes this player's count final.
+    pub(super) fn close_count(&mut self, round: RoundId, facts: &Facts) -> Option<Event> {
+        let (state, me) = (facts.state(), facts.me());
+        let is_open = state.roster().contains(&me) && !state.is_sealed(round, me);
+        self.writers.get_mut(round).filter(|writer| is_open && !writer.is_closed())?.close();
+        self.rhythm.is_mechanical().then_some(Event::Mechanical(round))
+    }
+
+    /// Whether the host has the hash or the seal of every connected player. A guest knows that from the host's hash.
+    fn has_all_hashes(&self, facts: &Facts) -> bool {
+        if !facts.part.is_host() {
+            return connected_host(facts).is_some_and(|host| self.sealing.has_heard(host));
+        }
+        stages::unsealed(facts.state(), facts.presence())
+            .into_iter()
+            .all(|it| self.sealing.has_heard(it))
+    }
+
+    /// Notes what is known before this page reveals anything of a round.
+    fn record_reveal(&mut self, round: RoundId, facts: &Facts) {
+        if self.sealing.round != Some(round) {
+            self.sealing = Sealing { round: Some(round), ..Sealing::default() };
+        }
+        let known = || Revealed {
+            counts: facts.state().counts(round).collect(),
+            host: connected_host(facts),
+        };
+        self.sealing.revealed.get_or_insert_with(known);
+    }
+}
+
+/// The player who hosts, if it is this one or is connected with it.
+fn connected_host(facts: &Facts) -> Option<PlayerId> {
+    let host = facts.part.host_link().and_then(|id| facts.peers.get(id));
+    host.map(Peer::player).or(facts.part.is_host().then_some(facts.me()))
+}

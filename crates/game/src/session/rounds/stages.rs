@@ -1,0 +1,244 @@
+//! The stages that may follow on the present one, as functions of the state and of who is connected. They
+//! return the record of a stage, which [`Rounds::call`](super::Rounds::call) stamps with the host's term.
+
+use alloc::vec::Vec;
+
+use protocol::delta::{Profile, Team};
+use protocol::id::PlayerId;
+use protocol::limits::PLAYERS;
+use protocol::settings::Settings;
+use protocol::stage::{RoundId, Stage, StageRecord};
+use protocol::time::GameTime;
+
+use super::scores::Scores;
+use crate::session::membership::Presence;
+use crate::snapshot::StartGate;
+use crate::state::{GameState, following_round};
+use crate::{limits, rules};
+
+/// The players for whose count the host still waits: those who are connected and have not sealed.
+pub(crate) fn unsealed(state: &GameState, presence: &Presence) -> Vec<PlayerId> {
+    let Some(span) = state.round_span() else { return Vec::new() };
+    let is_awaited =
+        |player: &&PlayerId| presence.contains(**player) && !state.is_sealed(span.round, **player);
+    state.roster().iter().filter(is_awaited).copied().collect()
+}
+
+/// The connected players who do not just watch: those who would play a round that began now. More players
+/// than a round can have are connected if newcomers have taken the places of members who then came back.
+pub(crate) fn present_players(state: &GameState, presence: &Presence) -> Vec<PlayerId> {
+    let plays = |player: &&PlayerId| state.profile(**player).is_some_and(Profile::plays);
+    presence.players().iter().filter(plays).take(PLAYERS).copied().collect()
+}
+
+/// Whether this player may start the match.
+pub(crate) fn start_gate(state: &GameState, presence: &Presence, is_host: bool) -> StartGate {
+    match state.stage().map(|record| &record.stage) {
+        _ if !is_host => StartGate::NotHost,
+        Some(Stage::Lobby) if present_players(state, presence).len() > 1 => StartGate::Ready,
+        Some(Stage::Lobby) => StartGate::Alone,
+        _ => StartGate::Running,
+    }
+}
+
+/// The stage that follows on a pause, if one can: the first round after the lobby, the next round or
+/// the podium after a result, and the first round of a new match after the podium.
+pub(super) fn after_pause(
+    state: &GameState,
+    presence: &Presence,
+    now: GameTime,
+) -> Option<StageRecord> {
+    let record = state.stage()?;
+    match record.stage {
+        Stage::Result if record.round.round_no >= record.settings.rounds() => {
+            Some(podium(record, record.round.round_no))
+        }
+        Stage::Lobby | Stage::Result => next_round(state, presence, record, now),
+        Stage::Podium { .. } => rematch(state, presence, record.settings, now),
+        Stage::Round { .. } => None,
+    }
+}
+
+/// The next round of the match, if there are two players for it. A player whom all have left waits for
+/// them, or ends the match.
+fn next_round(
+    state: &GameState,
+    presence: &Presence,
+    record: &StageRecord,
+    now: GameTime,
+) -> Option<StageRecord> {
+    let roster = present_players(state, presence);
+    if roster.len() < 2 {
+        return None;
+    }
+    let starts_at = now + limits::COUNTDOWN_LEAD + limits::COUNTDOWN;
+    let teams = teams(state, record, &roster);
+    let stage = Stage::Round { starts_at, roster };
+    let round = following_round(record);
+    Some(StageRecord { round, teams, next_at: None, stage, ..record.clone() })
+}
+
+/// The round that is counted down, with the players who have come since it was called. Shortly before its
+/// start it is too late.
+pub(super) fn with_latecomers(
+    state: &GameState,
+    presence: &Presence,
+    now: GameTime,
+) -> Option<StageRecord> {
+    let record = state.stage()?;
+    let Stage::Round { starts_at, roster } = &record.stage else { return None };
+    if now + limits::LAST_ENTRY > *starts_at {
+        return None;
+    }
+    let mut latecomers = present_players(state, presence);
+    latecomers.retain(|player| !roster.contains(player));
+    latecomers.truncate(PLAYERS.saturating_sub(roster.len()));
+    if latecomers.is_empty() {
+        return None;
+    }
+    let roster = [roster.as_slice(), &latecomers].concat();
+    let teams = teams(state, record, &roster);
+    let stage = Stage::Round { starts_at: *starts_at, roster };
+    Some(StageRecord { teams, stage, ..record.clone() })
+}
+
+/// The teams with these players in the next round. Those who have played in the match keep theirs. The
+/// others get the one that they chose, unless the other team would be empty, and everybody else is dealt one.
+/// A match with more players than can be connected at once forgets the teams of some who left.
+pub(crate) fn teams(
+    state: &GameState,
+    record: &StageRecord,
+    roster: &[PlayerId],
+) -> Vec<(PlayerId, Team)> {
+    if !record.settings.teams() {
+        return Vec::new();
+    }
+    let scores = Scores::of(state);
+    let held = |player| record.teams.iter().find(|&&(it, _)| it == player).map(|&(_, team)| team);
+    if record.stage == Stage::Lobby {
+        return first_teams(state, &scores, &record.teams, roster);
+    }
+    let wish = |&it: &PlayerId| (it, held(it).or(chosen_team(state, it)), scores.strength(it));
+    let mut teams = rules::deal(&roster.iter().map(wish).collect::<Vec<_>>());
+    teams.extend(record.teams.iter().filter(|(player, _)| !roster.contains(player)));
+    teams.truncate(PLAYERS);
+    teams
+}
+
+/// The teams of the first round. In a lobby the state has lost the last match's counts, and only has the
+/// [`proposed_teams`]. They stand unless players came, went or chose otherwise. Then their order tells the strengths.
+fn first_teams(
+    state: &GameState,
+    scores: &Scores,
+    proposed: &[(PlayerId, Team)],
+    roster: &[PlayerId],
+) -> Vec<(PlayerId, Team)> {
+    let stands = proposed.len() == roster.len()
+        && roster.iter().all(|&player| {
+            let chosen = chosen_team(state, player);
+            proposed.iter().any(|&(it, team)| it == player && chosen.is_none_or(|it| it == team))
+        });
+    let wish = |&player: &PlayerId| {
+        let place = proposed.iter().position(|&(it, _)| it == player);
+        let wanted = place.filter(|_| stands).map(|at| proposed[at].1);
+        let weaker = place.map_or(0, |at| (proposed.len() - at) as u64);
+        let strength = if scores.standings.is_empty() { weaker } else { scores.strength(player) };
+        (player, wanted.or(chosen_team(state, player)), strength)
+    };
+    let mut players: Vec<_> = roster.iter().map(wish).collect();
+    let want_all = |team| players.iter().all(|&(_, wanted, _)| wanted == Some(team));
+    if players.len() > 1 && Team::ALL.into_iter().any(want_all) {
+        // Each team needs a player.
+        players.iter_mut().for_each(|(_, wanted, _)| *wanted = None);
+    }
+    rules::deal(&players)
+}
+
+/// Even teams for the players of a match that is over, from the strongest player to the weakest.
+fn proposed_teams(state: &GameState, scores: &Scores) -> Vec<(PlayerId, Team)> {
+    let wish = |&it: &PlayerId| (it, chosen_team(state, it), scores.strength(it));
+    let mut teams: Vec<(PlayerId, Team)> = Vec::new();
+    for (player, team) in rules::deal(&scores.standings.keys().map(wish).collect::<Vec<_>>()) {
+        let at = teams.partition_point(|&(it, _)| scores.strength(it) >= scores.strength(player));
+        teams.insert(at, (player, team));
+    }
+    teams.truncate(PLAYERS);
+    teams
+}
+
+fn chosen_team(state: &GameState, player: PlayerId) -> Option<Team> {
+    state.profile(player)?.team
+}
+
+fn podium(record: &StageRecord, last: u8) -> StageRecord {
+    StageRecord { next_at: None, stage: Stage::Podium { last }, ..record.clone() }
+}
+
+/// The podium now, without the round that runs.
+pub(super) fn end_of_match(state: &GameState) -> Option<StageRecord> {
+    let record = state.stage()?;
+    match record.stage {
+        Stage::Round { .. } => Some(podium(record, record.round.round_no.saturating_sub(1))),
+        Stage::Result => Some(podium(record, record.round.round_no)),
+        Stage::Lobby | Stage::Podium { .. } => None,
+    }
+}
+
+/// The lobby of a new match with the same players.
+pub(super) fn next_match(state: &GameState) -> Option<StageRecord> {
+    let is_over = |record: &&StageRecord| record.stage.is_pause() && record.stage != Stage::Lobby;
+    let record = state.stage().filter(is_over)?;
+    let round = RoundId { match_no: record.round.match_no.checked_add(1)?, round_no: 0 };
+    let scores = Scores::of(state);
+    let (teams, wins) = (proposed_teams(state, &scores), wins(record, &scores));
+    Some(StageRecord { round, teams, wins, next_at: None, stage: Stage::Lobby, ..record.clone() })
+}
+
+/// The first round of a new match with the present players, who need not meet in its lobby again.
+pub(super) fn rematch(
+    state: &GameState,
+    presence: &Presence,
+    settings: Settings,
+    now: GameTime,
+) -> Option<StageRecord> {
+    next_round(state, presence, &StageRecord { settings, ..next_match(state)? }, now)
+}
+
+/// How many matches each player has won, the most first. On the podium the match that is over is one of them.
+pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)> {
+    let mut wins = record.wins.clone();
+    if !matches!(record.stage, Stage::Podium { .. }) {
+        return wins;
+    }
+    for winner in scores.leaders(record) {
+        match wins.iter_mut().find(|(player, _)| *player == winner) {
+            Some((_, number)) => *number = number.saturating_add(1),
+            None => wins.push((winner, 1)),
+        }
+    }
+    let mut ordered: Vec<(PlayerId, u8)> = Vec::new();
+    for entry in wins {
+        let at = ordered.partition_point(|before| before.1 >= entry.1);
+        ordered.insert(at, entry);
+    }
+    ordered.truncate(PLAYERS);
+    ordered
+}
+
+/// Whether a player, or its team, alone leads the match. `scores` are those of the rounds before.
+pub(crate) fn leads_alone(record: &StageRecord, scores: &Scores, player: PlayerId) -> bool {
+    let leaders = scores.leaders(record);
+    let is_tied = match record.settings.teams() {
+        true => rules::teams_won(scores.per_head()) == [true; 2],
+        false => leaders.len() > 1,
+    };
+    leaders.contains(&player) && !is_tied
+}
+
+/// The lobby with other settings.
+pub(super) fn lobby_with(state: &GameState, settings: Settings) -> Option<StageRecord> {
+    let is_new =
+        |record: &&StageRecord| record.stage == Stage::Lobby && record.settings != settings;
+    let record = state.stage().filter(is_new)?;
+    Some(StageRecord { settings, next_at: None, ..record.clone() })
+}

@@ -1,0 +1,101 @@
+//! The rounds by themselves.
+
+use alloc::vec::Vec;
+
+use protocol::peer::Vote;
+use protocol::stage::Stage;
+
+use super::*;
+use crate::Control;
+use crate::session::tests::{Owners, ROUND, SECOND, calling, player};
+
+impl Rounds {
+    pub(crate) fn may_call_by_itself(_: &mut Self, facts: &Facts, out: &mut Outbox) -> bool {
+        calls::may_call_by_itself(facts, out)
+    }
+}
+
+/// Carries out all events that are due, and returns them.
+fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
+    let mut events = Vec::new();
+    while let Some(event) = rounds.poll(&owners.rounds_facts(), &mut Outbox::default()) {
+        match &event {
+            Event::Call(record) => owners.merge(&calling(*record.clone())),
+            Event::Wrote(round) | Event::Revealed(round) => {
+                owners.merge(&rounds.writer(*round).unwrap().entries());
+            }
+            Event::Mechanical(_) | Event::Voted => {}
+        }
+        events.push(event);
+    }
+    events
+}
+
+/// The host of two players, who has just called the first round.
+fn counting_down() -> (Rounds, Owners) {
+    let mut owners = Owners::new(0, 2);
+    let mut rounds = Rounds::new(owners.now);
+    let Some(Event::Call(record)) = rounds.control(&Control::Start, &owners.rounds_facts()) else {
+        panic!("no call")
+    };
+    owners.merge(&calling(*record));
+    (rounds, owners)
+}
+
+#[test]
+fn only_a_host_calls_a_stage_and_only_one_that_may_follow() {
+    for (me, control, calls) in
+        [(0, Control::Start, true), (1, Control::Start, false), (0, Control::Next, false)]
+    {
+        let owners = Owners::new(me, 2);
+        assert_eq!(
+            Rounds::new(owners.now).control(&control, &owners.rounds_facts()).is_some(),
+            calls
+        );
+    }
+}
+
+#[test]
+fn a_round_goes_from_a_commitment_over_presses_and_a_seal_to_its_result() {
+    let (mut rounds, mut owners) = counting_down();
+    assert_eq!(settle(&mut rounds, &mut owners), [Event::Wrote(ROUND)]);
+    let mut press_after = |time| {
+        owners.now = owners.now + time;
+        rounds.press(Direction::Left, owners.now, &owners.rounds_facts(), &mut Outbox::default())
+    };
+    assert_eq!(
+        [3, 1, 15].map(|secs| press_after(secs * SECOND)),
+        [None, Some(Event::Wrote(ROUND)), None]
+    );
+    assert_eq!(
+        settle(&mut rounds, &mut owners),
+        [Event::Wrote(ROUND)],
+        "the guest's hash is missing"
+    );
+    owners.now = owners.now + limits::TALLY;
+    let events = settle(&mut rounds, &mut owners);
+    assert!(
+        matches!(&events[..], [Event::Revealed(ROUND), Event::Call(it)] if it.stage == Stage::Result)
+    );
+}
+
+#[test]
+fn entries_that_the_state_does_not_take_are_offered_once_in_each_turn() {
+    let (mut rounds, owners) = counting_down();
+    let polls =
+        [(); 4].map(|()| rounds.poll(&owners.rounds_facts(), &mut Outbox::default()).is_some());
+    assert_eq!(polls, [true, false, true, false]);
+}
+
+#[test]
+fn a_pause_ends_when_all_are_ready() {
+    let mut owners = Owners::new(0, 2);
+    let mut rounds = Rounds::new(owners.now);
+    assert_eq!(
+        rounds.vote(Vote::Ready, &owners.rounds_facts(), &mut Outbox::default()),
+        [Event::Voted]
+    );
+    assert_eq!(settle(&mut rounds, &mut owners), []);
+    rounds.count_vote(player(1), ROUND, Vote::Ready, &owners.rounds_facts());
+    assert!(matches!(&settle(&mut rounds, &mut owners)[0], Event::Call(it) if it.round == ROUND));
+}

@@ -1,0 +1,110 @@
+//! This replica's own entries of the rounds that it plays or has played.
+
+use alloc::vec::Vec;
+
+use proof::key::{SignedBy, Statement};
+use protocol::id::Replica;
+use protocol::stage::RoundId;
+use protocol::time::Instant;
+
+use crate::limits;
+use crate::state::GameState;
+use crate::writer::Writer;
+
+/// One writer for each round, and until when it is kept if the state has lost its entries.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Writers(Vec<(Writer, Instant)>);
+
+impl Writers {
+    pub(super) fn get(&self, round: RoundId) -> Option<&Writer> {
+        self.0.iter().map(|(writer, _)| writer).find(|writer| writer.round() == round)
+    }
+
+    pub(super) fn get_mut(&mut self, round: RoundId) -> Option<&mut Writer> {
+        self.iter_mut().find(|writer| writer.round() == round)
+    }
+
+    /// Gives a signature to the writer that waits for it, and returns the writer's round.
+    pub(super) fn sign(&mut self, statement: Statement, signed_by: SignedBy) -> Option<RoundId> {
+        let writer = self.iter_mut().find(|writer| writer.unsigned() == Some(statement))?;
+        writer.sign(signed_by);
+        Some(writer.round())
+    }
+
+    /// Reveals what one writer has hidden, if `may_reveal` holds for its round. Returns that round.
+    pub(super) fn reveal_one(&mut self, may_reveal: impl Fn(RoundId) -> bool) -> Option<RoundId> {
+        self.iter_mut().find_map(|writer| {
+            (may_reveal(writer.round()) && writer.reveal()).then(|| writer.round())
+        })
+    }
+
+    /// Forgets the writers whose entries the state has lacked for [`limits::OWN_ENTRIES`].
+    pub(super) fn expire(&mut self, now: Instant, state: &GameState, me: Replica) {
+        self.0.retain_mut(|(writer, kept_until)| {
+            if !state.commitments(writer.round(), me).is_empty() {
+                *kept_until = now + limits::OWN_ENTRIES;
+            }
+            *kept_until > now
+        });
+    }
+
+    /// Adds the writer that `make` returns, unless there are [`limits::OWN_ROUNDS`] already.
+    pub(super) fn insert_with(
+        &mut self,
+        now: Instant,
+        make: impl FnOnce() -> Writer,
+    ) -> Option<&Writer> {
+        if self.0.len() >= limits::OWN_ROUNDS {
+            return None;
+        }
+        self.0.push((make(), now + limits::OWN_ENTRIES));
+        self.0.last().map(|(writer, _)| writer)
+    }
+
+    fn iter_mut(&mut self) -> impl Iterator<Item = &mut Writer> {
+        self.0.iter_mut().map(|(writer, _)| writer)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use proof::key::Secret;
+    use protocol::id::PlayerId;
+
+    use super::*;
+
+    const START: Instant = Instant::from_micros(0);
+
+    fn me() -> Replica {
+        Replica { player: PlayerId::from_random(1), incarnation: 0 }
+    }
+
+    fn round(number: usize) -> RoundId {
+        RoundId { match_no: number.try_into().unwrap(), round_no: 1 }
+    }
+
+    fn insert(writers: &mut Writers, number: usize) -> bool {
+        let make = || Writer::new(round(number), me(), &Secret([7; 32]), Duration::ZERO);
+        writers.insert_with(START, make).is_some()
+    }
+
+    #[test]
+    fn a_host_that_calls_round_after_round_gets_a_bounded_number_of_writers() {
+        let mut writers = Writers::default();
+        assert!((0..limits::OWN_ROUNDS).all(|number| insert(&mut writers, number)));
+        assert!(!insert(&mut writers, limits::OWN_ROUNDS));
+        assert!(writers.get(round(0)).is_some(), "the first one stays");
+    }
+
+    #[test]
+    fn a_writer_outlasts_its_entries_in_the_state_for_a_time() {
+        let (mut writers, state) = (Writers::default(), GameState::default());
+        insert(&mut writers, 1);
+        writers.expire(START + limits::OWN_ENTRIES - Duration::from_micros(1), &state, me());
+        assert!(writers.get(round(1)).is_some());
+        writers.expire(START + limits::OWN_ENTRIES, &state, me());
+        assert!(writers.get(round(1)).is_none());
+    }
+}

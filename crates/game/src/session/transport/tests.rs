@@ -1,0 +1,93 @@
+//! The transport by itself.
+
+use alloc::string::ToString;
+
+use protocol::signalling::{Description, Envelope, Kind, Payload};
+
+use super::*;
+use crate::Output;
+use crate::session::tests::{GAME, Owners, address, player};
+
+impl Transport {
+    /// A link whose channels are not open yet. Its connection is named by its id.
+    pub(crate) fn attempt(&mut self, side: Side, address: Address, now: Instant) -> LinkId {
+        self.last_id += 1;
+        let id = LinkId(self.last_id);
+        self.links.insert(id, Link::new(side, address, SocketId(1), id.0.to_string(), now));
+        id
+    }
+
+    pub(crate) fn own_socket(&self) -> Option<SocketId> {
+        self.signalling.own()
+    }
+}
+
+/// A message about a player arrives on the own socket. Returns its event and its outputs.
+fn signal(owners: &mut Owners, kind: Kind, from: u64) -> (Option<Event>, Vec<Output>) {
+    let sdp = Some(Description { kind: "offer".into(), sdp: "a description".into() });
+    let payload = Some(Payload { connection_id: Some("dc".into()), sdp, ..Payload::default() });
+    let envelope =
+        Envelope { src: Some(address(from).to_peer_id()), payload, ..Envelope::bare(kind) };
+    let (state, mut out) = (owners.replication.state(), Outbox::default());
+    (
+        owners.transport.handle_signal(owners.now, SocketId(1), envelope, state, &mut out),
+        out.take_all(),
+    )
+}
+
+#[test]
+fn the_oldest_attempt_of_a_stranger_makes_room_for_a_dial() {
+    let Owners { mut transport, replication, now, .. } = Owners::new(0, 2);
+    transport.attempt(Side::Offerer, Address::Host { game: GAME, index: 1 }, now);
+    transport.attempt(Side::Answerer, address(1), now);
+    let strangers: Vec<_> =
+        (3..limits::LINKS).map(|_| transport.attempt(Side::Answerer, address(9), now)).collect();
+    assert!(transport.dial(now, address(1), replication.state(), &mut Outbox::default()).is_some());
+    assert_eq!(
+        transport.poll_closed(),
+        Some((strangers[0], Failure::NotOpened { answered: true }))
+    );
+    assert_eq!(transport.poll_closed(), None);
+}
+
+#[test]
+fn a_link_is_reported_once_with_how_far_it_had_come() {
+    let mut owners = Owners::new(0, 2);
+    let dial = owners.transport.attempt(Side::Offerer, address(5), owners.now);
+    signal(&mut owners, Kind::Expire, 5);
+    (0..2).for_each(|_| owners.transport.lose(LinkId(1)));
+    let closed: Vec<_> = core::iter::from_fn(|| owners.transport.poll_closed()).collect();
+    assert_eq!(
+        closed,
+        [(dial, Failure::NotOpened { answered: false }), (LinkId(1), Failure::BrokenOff)]
+    );
+}
+
+#[test]
+fn each_member_has_an_allowance_of_offers_and_strangers_share_one() {
+    let mut owners = Owners::new(0, 3);
+    let mut answered =
+        |from| (0..300).filter(|_| !signal(&mut owners, Kind::Offer, from).1.is_empty()).count();
+    let [member, strangers] = [limits::OFFERS, limits::STRANGERS].map(|it| it.burst as usize);
+    assert_eq!([1, 8, 9, 2].map(&mut answered), [member, strangers, 0, member]);
+}
+
+#[test]
+fn a_taken_address_replaces_only_a_player_without_links() {
+    for (players, event) in [(1, Some(Event::Replaced)), (2, None)] {
+        assert_eq!(signal(&mut Owners::new(0, players), Kind::IdTaken, 9).0, event);
+    }
+}
+
+#[test]
+fn ice_is_restarted_once_for_a_silence() {
+    let mut owners = Owners::new(0, 2);
+    signal(&mut owners, Kind::Open, 9);
+    let (since, mut out) = (owners.now, Outbox::default());
+    let due = since + limits::ICE_RESTART_AFTER;
+    for now in [since, due, due] {
+        owners.transport.advance_links(now, &|_| Some((player(1), since)), &mut out);
+    }
+    assert_eq!(out.next_wake(), Some(due));
+    assert_eq!(out.take_all(), [Output::Command(Command::MakeOffer { link: LinkId(1) })]);
+}
