@@ -18,7 +18,7 @@ impl Pasted {
         let (before, fragment) = match text.split_once('#') {
             Some(parts) => parts,
             // Some programs drop the `#`.
-            None if text.contains("://") => {
+            None if site(&text).is_some() => {
                 text.trim_end_matches('/').rsplit_once('/').unwrap_or_default()
             }
             None => ("", &*text),
@@ -43,9 +43,13 @@ impl Pasted {
 
 /// The last address in a text, which a redirecting one may precede.
 fn site(text: &str) -> Option<String> {
-    let lower = text.to_ascii_lowercase();
-    let start = lower.rfind("http://").max(lower.rfind("https://"))?;
-    text[start..].split(['?', ' ']).next().map(Into::into)
+    let has_scheme = |address: &&str| {
+        let scheme =
+            |it: &str| address.get(..it.len()).is_some_and(|own| own.eq_ignore_ascii_case(it));
+        scheme("http://") || scheme("https://")
+    };
+    let address = (0..text.len()).rev().filter_map(|at| text.get(at..)).find(has_scheme)?;
+    address.split(['?', ' ']).next().map(Into::into)
 }
 
 /// The text with ASCII in place of its percent-encoded and full-width forms. A link inside a link is encoded twice.

@@ -1,7 +1,7 @@
 //! A player's name, restricted to text that is safe to show on another player's screen.
 
 use alloc::string::String;
-use core::fmt;
+use core::fmt::{self, Write};
 
 use serde::{Deserialize, Serialize};
 
@@ -38,11 +38,8 @@ impl Name {
     ///
     /// [`NameError::Empty`] if nothing visible remains.
     pub fn clean(text: &str) -> Result<Self, NameError> {
-        let mut text: String = text.into();
-        for (whole, short) in FLAGS {
-            text = text.replace(whole, short);
-        }
-        text.retain(|c| !is_within_word(c));
+        let letters = with_flags(text, |(whole, short)| (whole, short));
+        let text: String = letters.filter(|&c| !is_within_word(c)).collect();
         let mut name = String::new();
         for word in text.split(|c: char| c.is_whitespace() || is_invisible(c)) {
             // A mark without a letter before it would be drawn over whatever is before the name.
@@ -95,21 +92,27 @@ impl From<Name> for String {
 
 impl fmt::Display for Name {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut rest = self.as_str();
-        while let Some(first) = rest.chars().next() {
-            let letter = &rest[..first.len_utf8()];
-            let flag = FLAGS.into_iter().find(|(_, short)| rest.starts_with(short));
-            let (shown, sent) = flag.unwrap_or((letter, letter));
-            f.write_str(shown)?;
-            rest = &rest[sent.len()..];
-        }
-        Ok(())
+        with_flags(&self.0, |(whole, short)| (short, whole)).try_for_each(|c| f.write_char(c))
     }
 }
 
+/// The characters of a text, with the second form of each flag in place of the first.
+fn with_flags(mut rest: &str, forms: fn(Flag) -> Flag) -> impl Iterator<Item = char> {
+    let parts = core::iter::from_fn(move || {
+        let letter = rest.get(..rest.chars().next()?.len_utf8())?;
+        let flag = FLAGS.into_iter().map(forms).find(|(found, _)| rest.starts_with(found));
+        let (found, written) = flag.unwrap_or((letter, letter));
+        rest = rest.get(found.len()..)?;
+        Some(written)
+    });
+    parts.flat_map(str::chars)
+}
+
+type Flag = (&'static str, &'static str);
+
 /// The flags of England, Scotland and Wales, and their forms in a name. They are spelled with tag characters, which
 /// can hide any text and which peers refuse. A variation selector stands for the tags.
-const FLAGS: [(&str, &str); 3] = [
+const FLAGS: [Flag; 3] = [
     ("🏴\u{e0067}\u{e0062}\u{e0065}\u{e006e}\u{e0067}\u{e007f}", "🏴\u{fe00}"),
     ("🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}", "🏴\u{fe01}"),
     ("🏴\u{e0067}\u{e0062}\u{e0077}\u{e006c}\u{e0073}\u{e007f}", "🏴\u{fe02}"),
