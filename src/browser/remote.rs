@@ -1,7 +1,7 @@
 //! Moves the focus with the arrow keys, which are all that the remote control of a TV has.
 
 use wasm_bindgen::JsCast;
-use web_sys::{DomRect, Element, HtmlElement, KeyboardEvent};
+use web_sys::{DomRect, Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 
 use crate::browser;
 
@@ -14,12 +14,18 @@ pub(super) fn steer(event: &KeyboardEvent) {
     let document = browser::document();
     let find = |selector| document.query_selector(selector).ok().flatten();
     let focused = find(":is(a, button, input):focus");
-    let is_typing = find("input[type=text]:focus:not(:placeholder-shown)").is_some();
+    // In a text field, ← and → move the caret until it is at an end.
+    let field = find("input[type=text]:focus").map(JsCast::unchecked_into::<HtmlInputElement>);
+    let (is_at_start, is_at_end) = field.map_or((true, true), |field| {
+        let length = field.value().encode_utf16().count();
+        let start = field.selection_start().ok().flatten().unwrap_or(0);
+        (field.selection_end() == Ok(Some(0)), start as usize == length)
+    });
     let direction = match event.key().as_str() {
         "ArrowUp" => (0.0, -1.0),
         "ArrowDown" => (0.0, 1.0),
-        "ArrowLeft" if !is_typing => (-1.0, 0.0),
-        "ArrowRight" if !is_typing => (1.0, 0.0),
+        "ArrowLeft" if is_at_start => (-1.0, 0.0),
+        "ArrowRight" if is_at_end => (1.0, 0.0),
         _ => return,
     };
     let is_shortcut = event.alt_key() || event.ctrl_key() || event.meta_key() || event.shift_key();

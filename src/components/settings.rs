@@ -59,9 +59,9 @@ pub(crate) fn other_rules_to_try(snapshot: &Snapshot, on_control: &Callback<Cont
 pub(crate) fn party_card(settings: Settings, on_change: &Callback<Settings>) -> Html {
     let onclick = on_change.reform(move |_: MouseEvent| settings.with_party(!settings.party()));
     html! {
-        <button class="switch card" aria-pressed={settings.party().to_string()} aria-label={words().party()}
+        <button class="switch card" aria-pressed={settings.party().to_string()}
             title={words().party_rule()} {onclick}>
-            <span>{ words().party() }<small>{ words().party_in_short() }</small></span>
+            <span>{ words().party() }{ " " }<small>{ words().party_in_short() }</small></span>
         </button>
     }
 }

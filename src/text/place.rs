@@ -277,6 +277,6 @@ mod tests {
         assert_eq!(of_team(&mut snapshot, Team::Right), "Your team wins the match");
         assert_eq!(of_team(&mut snapshot, Team::Left), "");
         load_and_use("de");
-        assert_eq!(team_scores(&snapshot), "Team Links: 4,5 · Team Rechts: 5,0");
+        assert_eq!(team_scores(&snapshot), "Team Fuchs: 4,5 · Team Eule: 5,0");
     }
 }
