@@ -51,6 +51,8 @@ enum Measurement {
     Drawing,
     /// The same time while 2 and 4 players press as fast as they can (2 minutes)
     Latency,
+    /// The time from a key to the other screen, with two pages and up to 14 bots (2 minutes)
+    Show,
     /// Games of up to a hundred players, with real connections (6 minutes)
     Players,
     /// The server's work for games of bots that are all relayed (2 minutes)
@@ -100,7 +102,7 @@ impl Measurement {
     fn take(self, workspace: &Workspace, name: &str, beside: Option<&Path>) -> Result<Vec<Table>> {
         let program = match self {
             Self::Loading | Self::Latency => e2e::program(workspace, name)?,
-            Self::Frames | Self::Players | Self::Relay | Self::Memory => {
+            Self::Show | Self::Frames | Self::Players | Self::Relay | Self::Memory => {
                 let mut program = e2e::program(workspace, name)?;
                 program.env("SEESAW_BOT", program::build(workspace, BOT, Build::Release)?);
                 program
