@@ -256,11 +256,12 @@ impl fmt::Display for Locator<'_> {
 }
 
 /// Whether the page is just drawing an element, so that it can be used a moment later: the page has
-/// replaced the element since it was found, or the element has no size yet.
+/// replaced the element since it was found, or the element has no size yet, or sleeps.
 fn is_being_drawn(error: &WebDriverError) -> bool {
     matches!(
         error.as_inner(),
         WebDriverErrorInner::StaleElementReference(_)
             | WebDriverErrorInner::ElementNotInteractable(_)
+            | WebDriverErrorInner::ElementClickIntercepted(_)
     )
 }

@@ -106,9 +106,9 @@ impl Player {
             window.redrawObserver?.disconnect();
             const part = node => {
                 const element = node instanceof Element ? node : node.parentElement;
-                const row = element.closest('.score');
+                const row = element.closest('.lane');
                 return row ? row.dataset.playerName
-                    : (element.closest('.timer') ? 'timer' : element.outerHTML.slice(0, 80));
+                    : (element.closest('.timer, .sand') ? 'timer' : element.outerHTML.slice(0, 80));
             };
             // Text for screen readers only is outside the screen, so it is not drawn.
             const isHidden = node =>

@@ -56,6 +56,15 @@ pub async fn until<T>(
     }
 }
 
+/// Waits until an expression of JavaScript is truthy in a player's page.
+pub async fn until_page(player: &crate::Player, condition: &str) -> Result<()> {
+    let script = format!("return Boolean({condition})");
+    until(condition, async || {
+        Ok(Poll::ready_if(player.browser().script(&script, Vec::new()).await?, "it is not so"))
+    })
+    .await
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

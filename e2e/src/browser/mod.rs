@@ -142,6 +142,26 @@ impl Browser {
         Ok(self.driver.switch_to_window(duplicate.clone()).await?)
     }
 
+    /// Goes on in the first frame of the page.
+    pub async fn enter_frame(&self) -> Result<()> {
+        Ok(self.driver.enter_frame(0).await?)
+    }
+
+    /// Doubles the size of the text, as the browser's own setting does.
+    pub async fn double_text_size(&self) -> Result<()> {
+        let sizes = json!({ "fontSizes": { "standard": 32, "fixed": 26 } });
+        self.cdp()?.send_raw("Page.setFontSizes", sizes).await?;
+        Ok(())
+    }
+
+    /// Lets the site of this page store nothing more.
+    pub async fn fill_storage(&self) -> Result<()> {
+        let origin: String = self.script("return origin", Vec::new()).await?;
+        let quota = json!({ "origin": origin, "quotaSize": 1 });
+        self.cdp()?.send_raw("Storage.overrideQuotaForOrigin", quota).await?;
+        Ok(())
+    }
+
     /// Closes all tabs but this one.
     pub async fn close_other_tabs(&self) -> Result<()> {
         let this = self.driver.window().await?;

@@ -1,6 +1,6 @@
 //! Key events, through WebDriver's actions.
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 use serde_json::{Value, json};
 use thirtyfour::{Key, common::command::Command};
 
@@ -10,6 +10,9 @@ use crate::browser::Browser;
 /// This makes 17 presses a second, which is fast for a person, and a third of the 50 above which
 /// the game doubts a count.
 pub(super) const KEY_TIME_MS: u64 = 30;
+
+/// How many arrows are pressed to reach a button. No page has half as many rows and columns.
+const MAX_ARROWS: usize = 30;
 
 /// One of the two keys that the game counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +41,32 @@ impl Browser {
     /// Presses F2, which opens and closes the statistics.
     pub async fn press_statistics_key(&self) -> Result<()> {
         self.send_keys([Key::F2.value()]).await
+    }
+
+    /// Goes to the button with this name by the arrow keys, and presses Enter, as a remote control does.
+    ///
+    /// # Errors
+    /// If the arrows do not lead there.
+    pub async fn steer_to(&self, name: &str) -> Result<()> {
+        let next_key = "const scope = document.querySelector('dialog[open]') ?? document;
+            const goal = [...scope.querySelectorAll('button')].find(it => it.textContent === arguments[0]);
+            if (document.activeElement === goal) return 'enter';
+            if (!document.activeElement.matches('a, button, input')) return 'down';
+            const [from, to] = [document.activeElement, goal].map(it => it.getBoundingClientRect());
+            if (to.top >= from.bottom) return 'down';
+            if (to.bottom <= from.top) return 'up';
+            return to.left < from.left ? 'left' : 'right'";
+        for _ in 0..MAX_ARROWS {
+            let key = match self.script::<String>(next_key, vec![name.into()]).await?.as_str() {
+                "enter" => return self.send_keys([Key::Enter.value()]).await,
+                "down" => Key::Down,
+                "up" => Key::Up,
+                "left" => Key::Left,
+                _ => Key::Right,
+            };
+            self.send_keys([key.value()]).await?;
+        }
+        bail!("the arrow keys do not lead to “{name}”")
     }
 
     /// Types characters wherever the focus is.

@@ -7,7 +7,7 @@ mod touch;
 use anyhow::{Result, bail, ensure};
 use serde::Deserialize;
 use serde_json::json;
-use thirtyfour::Key;
+use thirtyfour::{By, Key};
 
 pub use self::keyboard::Arrow;
 use crate::{
@@ -62,6 +62,11 @@ impl Browser {
             }
         })
         .await
+    }
+
+    /// Clicks the first element that a selector finds, with the mouse.
+    pub async fn click_at(&self, selector: &str) -> Result<()> {
+        Ok(self.driver().find(By::Css(selector)).await?.click().await?)
     }
 
     /// Waits for a form field, and types a text in place of its value.

@@ -8,7 +8,7 @@ use thirtyfour::common::command::Command;
 
 use super::keyboard::{Arrow, KEY_TIME_MS};
 use crate::{
-    browser::Browser,
+    browser::{Browser, Device},
     element::{Element, Role},
 };
 
@@ -46,6 +46,23 @@ impl Browser {
         let first = tapping_finger("first finger", vec![left.to_argument()?; times]);
         let second = tapping_finger("second finger", vec![right.to_argument()?; times]);
         self.perform_touch_actions(vec![first, second]).await
+    }
+
+    /// Taps or clicks a point of the viewport this many times, whatever is there.
+    pub async fn tap_at(&self, (x, y): (u32, u32), times: usize) -> Result<()> {
+        let mut actions = vec![json!({ "type": "pointerMove", "x": x, "y": y })];
+        for direction in ["pointerDown", "pointerUp"].repeat(times) {
+            actions.push(json!({ "type": direction, "button": 0 }));
+            actions.push(json!({ "type": "pause", "duration": KEY_TIME_MS }));
+        }
+        let mouse = json!({ "type": "pointer", "id": "mouse", "actions": actions });
+        let is_phone = self.device() == Device::Phone;
+        self.perform_touch_actions(vec![if is_phone {
+            touch_pointer("finger", &actions)
+        } else {
+            mouse
+        }])
+        .await
     }
 
     /// Swipes upwards from the middle of an element, by a third of the viewport's height or to the
@@ -90,6 +107,7 @@ impl Browser {
 
     /// Scrolls to an element, and taps its middle.
     pub(super) async fn tap(&self, element: &Element) -> Result<()> {
+        self.wait_until_awake().await?;
         self.swipe_to(element).await?;
         let finger = tapping_finger("finger", vec![element.to_argument()?]);
         self.perform_touch_actions(vec![finger]).await

@@ -37,7 +37,7 @@ impl Failure<'_> {
 
     /// Starts a practice instead.
     pub async fn practise(self) -> Result<()> {
-        self.0.click(Role::Link, "Practise now").await
+        self.0.click(Role::Link, "Practise").await
     }
 
     /// Whether there is such a button.

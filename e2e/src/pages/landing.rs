@@ -16,8 +16,15 @@ impl Landing<'_> {
         self.0.click(Role::Button, "Start a game").await
     }
 
+    /// Enters a name and a code or a link, and joins.
+    pub async fn enter_code(self, name: &str, code: &str) -> Result<()> {
+        self.0.fill(Role::Textbox, "Your name", name).await?;
+        self.0.fill(Role::Textbox, "Code or link", code).await?;
+        self.0.click(Role::Button, "Join").await
+    }
+
     /// Starts a practice against bots.
     pub async fn practise(self) -> Result<()> {
-        self.0.click(Role::Link, "Practise now").await
+        self.0.click(Role::Link, "Practise").await
     }
 }

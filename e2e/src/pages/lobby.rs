@@ -15,8 +15,21 @@ pub struct Lobby<'a>(pub(crate) &'a Browser);
 impl Lobby<'_> {
     /// The link of the game.
     pub async fn link(self) -> Result<String> {
-        let value = async |field: &Element| field.value().await;
-        self.0.find_and(Role::Textbox, "Link to this game", value).await
+        self.read("the link", "return document.getElementById('link')?.value").await
+    }
+
+    /// The code of the game, once the page knows it.
+    pub async fn code(self) -> Result<String> {
+        self.read("the code", "return document.querySelector('[data-code]')?.dataset.code").await
+    }
+
+    /// Waits until a script returns a text. A phone has the invitation folded away.
+    async fn read(self, what: &str, script: &str) -> Result<String> {
+        until(what, async || {
+            let text: Option<String> = self.0.script(script, Vec::new()).await?;
+            Ok(text.map_or_else(|| Poll::Pending("none".to_owned()), Poll::Ready))
+        })
+        .await
     }
 
     /// Copies the link, and waits for the confirmation.
@@ -52,17 +65,18 @@ impl Lobby<'_> {
     pub async fn items(self) -> Result<Vec<String>> {
         let script = "return [...arguments[0].children].map(item => item.innerText)";
         let texts = async |list: &Element| self.0.script(script, vec![list.to_argument()?]).await;
-        // A host has another lobby than a guest, so the list is replaced when the host changes.
         self.0.find_and(Role::List, "Players", texts).await
     }
 
     /// As the host: sets the number of rounds, and their length in seconds. Results stand until the
     /// host goes on, so that a story can look at them.
     pub async fn choose(self, rounds: u8, seconds: u8) -> Result<()> {
+        self.open_settings().await?;
         for (name, number) in [("Rounds", rounds), ("Seconds", seconds)] {
             self.0.fill(Role::Spinbutton, name, &number.to_string()).await?;
         }
-        self.choose_more("a click").await
+        self.choose_more("a click").await?;
+        self.0.close_sheets().await
     }
 
     /// As the host: chooses one of the further settings by its label, wherever it is.
@@ -70,15 +84,23 @@ impl Lobby<'_> {
         self.click_control(".settings label", label).await
     }
 
-    /// As the host: shows the further settings.
-    pub async fn unfold_settings(self) -> Result<()> {
-        self.0.script("document.querySelector('.settings details').open = true", Vec::new()).await
+    /// As the host: opens the settings.
+    pub async fn open_settings(self) -> Result<()> {
+        self.0.click(Role::Button, "Settings").await
     }
 
-    /// Chooses this player's team by its name.
+    /// Waits until this player is in the team of this name, which it changes to if it is in the other one.
     pub async fn choose_team(self, team: &str) -> Result<()> {
-        self.wait_for_team_choice().await?;
-        self.click_control(".here > .choices label", team).await
+        let own = "return [...document.querySelectorAll('.crowd [data-team] .tags')]
+            .find(tags => tags.firstChild.textContent === 'you')?.textContent";
+        if !self.read("a team", own).await?.contains(team) {
+            self.0.click(Role::Button, "Change team").await?;
+        }
+        until(team, async || {
+            let tags = self.read("a team", own).await?;
+            Ok(Poll::ready_if(tags.contains(team), tags))
+        })
+        .await
     }
 
     /// Clicks the control of a label, which may be invisible itself.
@@ -86,16 +108,6 @@ impl Lobby<'_> {
         let script = "const labels = [...document.querySelectorAll(arguments[0])];
             labels.find(label => label.textContent.trim() === arguments[1]).control.click()";
         self.0.script(script, vec![labels.into(), text.into()]).await
-    }
-
-    /// Waits until the host's choice of teams has arrived.
-    async fn wait_for_team_choice(self) -> Result<()> {
-        until("a choice of teams", async || {
-            let script = "return document.querySelector('.here > .choices') !== null";
-            let is_shown: bool = self.0.script(script, Vec::new()).await?;
-            Ok(Poll::ready_if(is_shown, "none"))
-        })
-        .await
     }
 
     /// Says that the player is ready, or takes it back.
@@ -126,33 +138,37 @@ impl Lobby<'_> {
 
     /// Leaves the game.
     pub async fn leave(self) -> Result<()> {
-        self.0.click(Role::Button, "Leave").await
+        self.0.click_in_menu(Role::Button, "Leave").await
     }
 
     /// As the host: opens the dialog with what a host can do with a player.
     pub async fn manage(self, name: &str) -> Result<()> {
+        self.0.open_menu().await?;
         self.0.click(Role::Button, &format!("Manage {name}")).await
     }
 
     /// As the host: makes another player the host.
     pub async fn hand_over_to(self, name: &str) -> Result<()> {
         self.manage(name).await?;
-        self.0.click(Role::Button, "Make host").await
+        self.0.click(Role::Button, "Make host").await?;
+        self.0.close_sheets().await
     }
 
     /// Opens the dialog for the player's own name and colour.
     pub async fn open_profile(self) -> Result<()> {
-        self.0.click(Role::Button, "Change name and colour").await
+        self.0.open_menu().await?;
+        self.0.click(Role::Button, "Change name and character").await
     }
 
     /// Changes the player's own name in the open dialog.
     pub async fn change_name(self, name: &str) -> Result<()> {
         self.0.fill(Role::Textbox, "Your name", name).await?;
-        self.0.click(Role::Button, "Save").await
+        self.0.click(Role::Button, "Save").await?;
+        self.0.close_sheets().await
     }
 
     /// Switches between playing and watching.
     pub async fn toggle_watching(self) -> Result<()> {
-        self.0.click(Role::Checkbox, "Watch instead of playing").await
+        self.0.click_in_menu(Role::Checkbox, "Watch instead of playing").await
     }
 }

@@ -8,6 +8,7 @@ mod lobby;
 mod podium;
 mod result;
 mod round;
+mod sheets;
 mod table;
 
 pub use failure::Failure;

@@ -29,11 +29,13 @@ impl Podium<'_> {
 
     /// As the host: starts another match with this twist.
     pub async fn try_twist(self, twist: &str) -> Result<()> {
+        self.0.click(Role::Button, "Other rules").await?;
         self.0.click(Role::Button, &format!("Try “{twist}”")).await
     }
 
     /// As the host: takes everyone back to the lobby.
     pub async fn change_settings(self) -> Result<()> {
+        self.0.click(Role::Button, "Other rules").await?;
         self.0.click(Role::Button, "Settings and link").await
     }
 }

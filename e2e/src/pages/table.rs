@@ -10,9 +10,9 @@ use crate::{
 };
 
 /// The rows of the table with this name, as maps from column headers to cells. One script finds and
-/// reads it, because the page may replace it at any moment.
+/// reads it, also in a closed sheet, because the page may replace it at any moment.
 pub(crate) async fn rows(browser: &Browser, name: &str) -> Result<Vec<BTreeMap<String, String>>> {
-    let script = "const text = cell => cell.innerText.trim();
+    let script = "const text = cell => (cell.querySelector('.name') ?? cell).textContent;
         const tables = [...document.querySelectorAll('table')];
         const table = tables.find(table => table.ariaLabel === arguments[0]);
         if (!table) return null;
@@ -27,10 +27,9 @@ pub(crate) async fn rows(browser: &Browser, name: &str) -> Result<Vec<BTreeMap<S
     .await
 }
 
-/// The player's name of a row. In the row of the player itself, a second line says “you”.
+/// The player's name of a row.
 pub(crate) fn player(row: &BTreeMap<String, String>) -> Result<String> {
-    let cell = cell(row, "Player")?;
-    Ok(cell.lines().next().unwrap_or_default().trim().to_owned())
+    cell(row, "Player").map(Into::into)
 }
 
 /// The text of a cell.

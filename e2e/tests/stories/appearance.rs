@@ -1,8 +1,13 @@
-//! The choice, the remaining time and the scores are visible in forced colours, and fields have
+//! The pressed paddle, the remaining time and the scores are visible in forced colours, and fields have
 //! clear edges.
+
+use std::path::Path;
 
 use anyhow::{Result, ensure};
 use e2e::{Arrow::Left, ColorScheme, Device, story};
+
+/// The picture of a round in forced colours.
+const FORCED: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/forced-colours.png");
 
 /// The contrast (WCAG 2.2) of the edges of these elements with what is around them.
 const CONTRASTS: &str = "
@@ -22,20 +27,22 @@ const CONTRASTS: &str = "
         return (Math.max(edge, around) + 0.05) / (Math.min(edge, around) + 0.05);
     })";
 
-/// A script that returns whether the colour with an outline is the chosen one.
-const CHOSEN: &str = "return [...document.querySelectorAll('.colours label')]
-    .filter(label => getComputedStyle(label).outlineStyle === 'solid')
-    .map(label => label.querySelector('input').checked)";
-
-/// A script that returns the invisible parts of a round: those with neither an edge nor a colour of
-/// their own.
+/// A script that returns the parts of a round that can't be seen on the system's background.
 const INVISIBLE: &str = "
-    const style = (selector) => getComputedStyle(document.querySelector(selector));
+    const style = (selector, part) => getComputedStyle(document.querySelector(selector), part);
+    const paper = style('html').backgroundColor;
+    const released = style('.paddle:last-child').backgroundColor;
+    document.documentElement.toggleAttribute('data-held-left');
     const visible = {
+        heading: style('h1').color !== paper,
+        score: style('.own').color !== paper && style('.own strong').color !== paper,
         paddle: parseFloat(style('.paddle').borderTopWidth) > 0,
+        pressed: style('.paddle').backgroundColor !== released
+            && style('.paddle .pen').stroke !== style('.paddle').backgroundColor,
         time: style('.sand div').backgroundColor !== style('.sand').backgroundColor,
-        score: style('.score[data-me] .bar').backgroundImage !== 'none',
-        me: style('.score[data-me]').borderTopColor !== style('.score:not([data-me])').borderTopColor,
+        plank: style('.play .plank').backgroundColor !== paper,
+        trail: style('[data-me] .racer', '::before').backgroundImage !== 'none',
+        me: style('[data-me] .name').textDecorationLine === 'underline',
     };
     return Object.keys(visible).filter(part => !visible[part])";
 
@@ -47,27 +54,24 @@ fn forced_colours_hide_nothing_and_fields_have_visible_edges() -> Result<()> {
         ana.open_landing_page().await?;
         for scheme in [ColorScheme::Light, ColorScheme::Dark] {
             browser.set_color_scheme(scheme).await?;
-            let selector = ".colours label, input[name=name]";
+            let selector = ".actions input";
             let contrasts: Vec<f64> = browser.script(CONTRASTS, vec![selector.into()]).await?;
-            let enough = contrasts.len() == 13 && contrasts.iter().all(|&contrast| contrast >= 3.0);
+            let enough = contrasts.len() == 3 && contrasts.iter().all(|&contrast| contrast >= 3.0);
             ensure!(enough, "{scheme:?}: {contrasts:?}");
         }
         browser.emulate_media("forced-colors", "active").await?;
-        let chosen: Vec<bool> = browser.script(CHOSEN, vec![]).await?;
-        ensure!(chosen == [true], "marked as chosen: {chosen:?}");
-
         ana.start_practice(3).await?;
         ana.round().await?;
         let invisible: Vec<String> = browser.script(INVISIBLE, vec![]).await?;
         ensure!(invisible.is_empty(), "invisible in forced colours: {invisible:?}");
-        Ok(())
+        browser.screenshot(Path::new(FORCED)).await
     })
 }
 
 #[test]
 fn a_raised_weight_is_drawn_whole() -> Result<()> {
     const CUT: &str = "
-        const [drawing, ...weights] = ['.seesaw', '.weight', '.weight + .weight']
+        const [drawing, ...weights] = ['.play', '.play .weight', '.play .toy + .weight']
             .map(selector => document.querySelector(selector).getBoundingClientRect().top);
         return Math.max(0, drawing - Math.min(...weights))";
     story(async |testbed| {

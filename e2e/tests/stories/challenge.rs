@@ -7,9 +7,7 @@ use e2e::{Player, Role, story};
 async fn challenge(player: &Player) -> Result<String> {
     player.result().await?;
     player.browser().click(Role::Button, "Pause").await?;
-    // The summary of a disclosure has no role by which it could be found.
-    let open = "document.querySelector('.challenge summary').click()";
-    player.browser().script::<()>(open, vec![]).await?;
+    player.browser().click(Role::Button, "Share").await?;
     player.browser().find(Role::Textbox, "Link to your challenge").await?.value().await
 }
 
@@ -23,9 +21,11 @@ fn a_challenge_is_sent_and_answered() -> Result<()> {
         ana.inspect("5-challenge").await?;
         ensure!(link.len() < 1_500, "the link has {} letters", link.len());
 
-        ben.remember_name().await?;
         ben.browser().open(&link).await?;
-        ben.wait_for_announcement("Ana has a score of 7. Beat that!").await?;
+        ben.wait_for_text("Ana has a score of 7. Beat that!").await?;
+        ben.inspect("5-challenged").await?;
+        ben.browser().fill(Role::Textbox, "Your name", "Ben").await?;
+        ben.browser().click(Role::Button, "Start").await?;
         ben.round().await?;
         ben.press_alternately(9).await?;
         let answer = challenge(ben).await?;
@@ -34,8 +34,18 @@ fn a_challenge_is_sent_and_answered() -> Result<()> {
         ensure!((ghost.left, ghost.right) == (7, 7), "{rows:?}");
         ensure!(rows[0].player == "Ben" && rows[0].balanced == 9, "{rows:?}");
 
+        ben.browser().close_sheets().await?;
+        ben.wait_for_text("2 ahead of Ana").await?;
+        let duel = "return document.querySelector('.duel').textContent";
+        let duel: String = ben.browser().script(duel, vec![]).await?;
+        ensure!(duel == "Ben9:Ana7", "the result is “{duel}”");
+        ben.inspect("5-duel").await?;
+        ben.result().await?.to_the_podium().await?;
+        ben.podium().await?;
+        ben.wait_for_text("2 ahead of Ana").await?;
+
         ana.browser().open(&answer).await?;
-        ana.wait_for_announcement("Ben has a score of 9. Beat that!").await?;
+        ana.wait_for_text("Ben has a score of 9. Beat that!").await?;
         ana.browser().open(&answer[..answer.len() - 9]).await?;
         ana.failure().await?.wait_for_heading("This challenge can’t be read").await
     })

@@ -18,7 +18,7 @@ fn a_link_to_a_game_without_a_host_is_explained() -> Result<()> {
         let failure = ben.failure().await?;
         failure.wait_for_heading("The host is not there").await?;
         ben.inspect("7-host-absent").await?;
-        failure.wait_for_text("Once the host is back, you join automatically").await?;
+        failure.wait_for_text("you join as soon as the host is back").await?;
         failure.click("Start a new game").await?;
         ben.landing().await?.start_game("Ben").await?;
         ben.lobby().await?.wait_for_players(&["Ben"]).await
@@ -100,9 +100,11 @@ fn an_app_that_can_not_be_loaded_is_explained() -> Result<()> {
 /// `index.html` has a copy of the landing page, which must not differ from the app's.
 #[test]
 fn the_landing_page_is_drawn_before_the_app_arrives() -> Result<()> {
+    /// Waits for the typeface.
+    const FONT: &str = "return document.fonts.load('1em Fredoka').then(() => null)";
     /// The text and the box of each part.
     const PARTS: &str =
-        "const parts = 'h1, .ground, .pivot, .tagline, label, legend, .button, .tv-link, h2, li';
+        "const parts = 'h1, .seesaw, .tagline, .who input, .actions > .code-form, .links > a';
         return [...document.querySelectorAll(parts)].map(part => {
             const { x, y, width, height } = part.getBoundingClientRect();
             return `${part.textContent.trim()}: ${[x, y, width, height].map(Math.round)}`;
@@ -112,10 +114,12 @@ fn the_landing_page_is_drawn_before_the_app_arrives() -> Result<()> {
             let player = testbed.player(name, device).await?;
             let browser = player.browser();
             player.open_landing_page().await?;
+            browser.script::<()>(FONT, vec![]).await?;
             let of_app: Vec<String> = browser.script(PARTS, vec![]).await?;
             browser.ignore_console("was preloaded using link preload but not used");
             lose_requests(&player, "_bg.wasm").await?;
             browser.reload().await?;
+            browser.script::<()>(FONT, vec![]).await?;
             let of_shell: Vec<String> = browser.script(PARTS, vec![]).await?;
             ensure!(of_shell == of_app, "the shell has {of_shell:#?}, and the app {of_app:#?}");
             player.wait_for_text("The game could not be loaded").await?;
@@ -146,7 +150,7 @@ fn late_texts_do_not_hold_up_the_page() -> Result<()> {
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Desktop).await?;
         ana.open_landing_page().await?;
-        ana.browser().click(Role::Button, "Español").await?;
+        ana.browser().click_in_menu(Role::Button, "Español").await?;
         ana.browser().find(Role::Button, "Crear una partida").await?;
         ana.browser().add_preload_script(DELAY).await?;
         ana.open_landing_page().await?;
@@ -191,7 +195,7 @@ fn a_browser_without_web_rtc_can_only_practise_where_there_is_no_relay() -> Resu
         failure.practise().await?;
         ana.round().await?;
         // After the practice a game with others is still impossible.
-        ana.browser().click(Role::Button, "Start a real game").await?;
+        ana.browser().click_in_menu(Role::Button, "Start a real game").await?;
         ana.failure().await?.wait_for_heading("This browser can’t play with others").await
     })
 }

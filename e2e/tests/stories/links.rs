@@ -28,6 +28,8 @@ fn a_changed_link_leads_to_the_game_and_a_wrong_one_is_explained() -> Result<()>
                 format!("#{INVITATION})."),
                 INVITATION.to_owned(),
                 format!("%23{INVITATION}?fbclid=x"),
+                format!("?x%23{INVITATION}"),
+                "#0123-4567-89AB 0123 4567 89ab".to_owned(),
             ] {
                 ana.browser().open(&format!("{home}{end}")).await?;
                 ana.join_page().await?;

@@ -26,12 +26,9 @@ fn a_player_alone_warms_up_and_invites_another_by_the_link() -> Result<()> {
         ben.join_game(&copied).await?;
         lobby.wait_for_players(&["Ana", "Ben"]).await?;
         ensure!(lobby.can_start().await?, "two players can't start");
-        ben.wait_for_text("Ana invites you to play").await?;
 
         ben.wait_for_text("3 rounds of 15 seconds").await?;
         lobby.choose(1, 99).await?;
-        // A number that is not allowed is corrected when the host goes on to something else.
-        lobby.copy_link().await?;
         ben.wait_for_text("1 round of 60 seconds").await
     })
 }

@@ -43,14 +43,13 @@ fn a_removed_player_cannot_rejoin() -> Result<()> {
         ana.lobby().await?.manage("Ben").await?;
         ana.inspect("7-lobby-remove").await?;
         ana.browser().click(Role::Button, "Remove").await?;
+        ana.browser().close_sheets().await?;
         ben.failure().await?.wait_for_heading("You were removed").await?;
         ben.inspect("7-removed").await?;
         cat.wait_for_announcement("Ana removed Ben").await?;
         for player in [&ana, &cat] {
             player.lobby().await?.wait_for_players(&["Ana", "Cat"]).await?;
         }
-        // The button that Ana used is gone, so the focus moves to a heading that can be read out.
-        ana.browser().wait_for_focus(Role::Heading, "Lobby").await?;
         ben.browser().reload().await?;
         ben.failure().await?.wait_for_heading("You were removed").await?;
         ana.lobby().await?.wait_for_players(&["Ana", "Cat"]).await
@@ -100,16 +99,17 @@ fn the_host_replaces_the_link_and_members_reload() -> Result<()> {
     story(async |testbed| {
         let [ana, ben] = testbed.game(["Ana", "Ben"]).await?;
         let old = ana.lobby().await?.link().await?;
-        ana.lobby().await?.unfold_settings().await?;
+        ana.lobby().await?.open_settings().await?;
         ana.browser().click(Role::Button, "Replace the link").await?;
         ana.browser().wait_for_announcement("The game has a new link").await?;
         let new = ben.lobby().await?.link().await?;
         ensure!(new != old, "the link stays {old}");
-        ana.inspect("lobby").await?;
+        ana.inspect("7-settings").await?;
+        ana.browser().close_sheets().await?;
 
         let cat = testbed.player("Cat", Device::Phone).await?;
         cat.request_to_join(&old).await?;
-        cat.wait_for_text("This link is out of date").await?;
+        cat.wait_for_text("This link may be mistyped").await?;
         cat.inspect("refused").await?;
         for reloading in [&ben, &ana] {
             reloading.browser().reload().await?;

@@ -22,7 +22,7 @@ fn the_pages_before_a_game_pass_inspection() -> Result<()> {
         for (language, heading, label) in
             [("Español", "Sala", "spanish"), ("Deutsch", "Lobby", "german")]
         {
-            ben.browser().click(Role::Button, language).await?;
+            ben.browser().click_in_menu(Role::Button, language).await?;
             ben.browser().find(Role::Heading, heading).await?;
             ben.inspect(&format!("8-lobby-{label}")).await?;
         }
@@ -31,7 +31,7 @@ fn the_pages_before_a_game_pass_inspection() -> Result<()> {
 }
 
 #[test]
-fn the_preferences_fit_narrow_viewports_in_every_language() -> Result<()> {
+fn the_buttons_fit_narrow_viewports_in_every_language() -> Result<()> {
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Desktop).await?;
         for (language, start_a_game) in [
@@ -42,7 +42,7 @@ fn the_preferences_fit_narrow_viewports_in_every_language() -> Result<()> {
             ana.open_landing_page().await?;
             // There is no button for the current language, which at first is English.
             if language != "English" {
-                ana.browser().click(Role::Button, language).await?;
+                ana.browser().click_in_menu(Role::Button, language).await?;
             }
             ana.browser().find(Role::Button, start_a_game).await?;
             check_narrow_viewports(&ana, &format!("landing in {language}")).await?;
@@ -54,21 +54,23 @@ fn the_preferences_fit_narrow_viewports_in_every_language() -> Result<()> {
     })
 }
 
-/// Checks the widths of small phones: the page can't be scrolled sideways, and each button of the
-/// preferences is inside the viewport and shows its whole text.
+/// Checks the widths of small phones: the page can't be scrolled sideways, and each button, also in the
+/// menu, is inside the viewport and shows its whole text.
 async fn check_narrow_viewports(player: &Player, name: &str) -> Result<()> {
+    player.browser().open_menu().await?;
     for (width, height) in [(320, 568), (360, 640)] {
         player.browser().set_viewport(Viewport { width, height, touch: true }).await?;
         let page = format!("{name} at {width} px");
         player.check_fits_viewport(&page).await?;
-        let script = "return [...document.querySelectorAll('.preferences > *')].filter(button => {
+        let script = "return [...document.querySelectorAll('a, button')].filter(button => {
             const box = button.getBoundingClientRect();
             const isOutside = box.left < 0 || box.right > innerWidth;
             return isOutside || button.scrollWidth > button.clientWidth;
         }).map(button => button.innerText)";
         let cut: Vec<String> = player.browser().script(script, vec![]).await?;
-        ensure!(cut.is_empty(), "{page}: the preferences {cut:?} don't fit");
+        ensure!(cut.is_empty(), "{page}: the buttons {cut:?} don't fit");
     }
+    player.browser().close_sheets().await?;
     // The size of a desktop, whose mouse and keyboard the player goes on to use.
     let desktop = Viewport { width: 1440, height: 900, touch: false };
     player.browser().set_viewport(desktop).await
@@ -87,7 +89,16 @@ fn a_practice_and_its_statistics_pass_inspection() -> Result<()> {
         // The inspection can take longer than the pause before the next round.
         ana.browser().click(Role::Button, "Pause").await?;
         ana.inspect("8-practice-result").await?;
-        ana.browser().click(Role::Button, "Statistics").await?;
+        ana.browser().open_menu().await?;
+        ana.inspect("8-practice-menu").await?;
+        let all: String = ana.browser().script("return document.body.textContent", vec![]).await?;
+        let offers = ["Leave", "Watch instead", "React", "Ready"].map(|it| all.matches(it).count());
+        ensure!(
+            offers == [1, 0, 0, 0],
+            "ways to leave, to watch, to react and to be ready: {offers:?}"
+        );
+        ana.browser().close_sheets().await?;
+        ana.browser().click_in_menu(Role::Button, "Statistics").await?;
         ana.browser().find(Role::Textbox, "Statistics").await?;
         ana.inspect("8-statistics").await
     })

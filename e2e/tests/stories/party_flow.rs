@@ -17,9 +17,7 @@ fn a_match_goes_on_without_its_host() -> Result<()> {
         ana.lobby().await?.choose(2, 5).await?;
         ana.lobby().await?.choose_more("5 s").await?;
         ana.record_countdown().await?;
-        for player in players {
-            player.lobby().await?.ready().await?;
-        }
+        ben.lobby().await?.ready().await?;
         wait_for_round(players).await?;
         let countdown = ana.countdown_texts().await?;
         // A busy browser may leave a number out.
@@ -48,7 +46,7 @@ fn a_guest_pauses_and_leaves_and_the_host_ends_the_match() -> Result<()> {
         ben.result().await?;
         ben.browser().click(Role::Button, "Pause").await?;
         ana.wait_for_text("0 of 2 ready").await?;
-        ben.browser().click(Role::Button, "Leave").await?;
+        ben.browser().click_in_menu(Role::Button, "Leave").await?;
         ben.landing().await?;
         ana.wait_for_text("Nobody else is playing").await?;
         ana.browser().click(Role::Button, "End the match").await?;
@@ -71,8 +69,8 @@ fn the_podium_is_shared_as_a_picture() -> Result<()> {
         pixel.drawImage(picture, -picture.width / 2, -picture.height * 0.75);
         return Array.from(pixel.getImageData(0, 0, 1, 1).data);
     })";
-    /// `--accent` of the style sheet in the light colour scheme.
-    const ACCENT: [u8; 4] = [0x2c, 0x2a, 0x6b, 0xff];
+    /// `--gold` of the style sheet.
+    const GOLD: [u8; 4] = [0xf5, 0xb8, 0x29, 0xff];
     story(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         start_match(players, 1, 5).await?;
@@ -82,10 +80,11 @@ fn the_podium_is_shared_as_a_picture() -> Result<()> {
         let browser = ben.browser();
         browser.set_color_scheme(ColorScheme::Light).await?;
         browser.script::<()>(SHEET, vec![]).await?;
+        browser.click(Role::Button, "Share").await?;
         browser.click(Role::Button, "Share a picture").await?;
         until("the picture", async || {
             let colour: Option<[u8; 4]> = browser.script(COLOUR, vec![]).await?;
-            Ok(Poll::ready_if(colour == Some(ACCENT), format!("{colour:?}")))
+            Ok(Poll::ready_if(colour == Some(GOLD), format!("{colour:?}")))
         })
         .await
     })
@@ -101,27 +100,20 @@ fn players_see_each_other_in_the_lobby() -> Result<()> {
         ben.join_game(&link).await?.wait_for_players(&["Ana", "Ben"]).await?;
         ben.press_all([Left, Right, Left]).await?;
         ana.lobby().await?.wait_for_warm_up("Ben").await?;
-        // Ben can scroll to the reactions also while the paddles are in the middle of the screen.
-        let centre = "const box = document.querySelector('.paddles').getBoundingClientRect();
-            scrollBy(0, box.y + box.height / 2 - innerHeight / 2)";
-        ben.browser().script::<()>(centre, vec![]).await?;
+        ben.browser().click(Role::Button, "React").await?;
         ben.browser().click(Role::Button, "Fire").await?;
         ana.lobby().await?.wait_for_players(&["Ana", "🔥"]).await?;
         ana.lobby().await?.hand_over_to("Ben").await?;
         ben.wait_for_announcement("You are the host now").await?;
-        ana.wait_for_text("Ben invites you to play").await
+        ana.browser().find(Role::Button, "Ready").await.map(drop)
     })
 }
 
-/// With fourteen players, everybody sees their own row in a round at whatever place it is, and their own place
+/// With fourteen players, everybody sees their own character in a round, and their own place
 /// after it: on a phone upright and in landscape, and on a laptop at 200 %.
 #[test]
-fn the_own_row_and_place_are_visible_among_many() -> Result<()> {
+fn the_own_character_and_place_are_visible_among_many() -> Result<()> {
     const PLAYERS: u8 = 14;
-    /// Moves the own row to another place, as the page does when the ranks change.
-    const MOVE: &str = "const own = document.querySelector('.score[data-me]');
-        own.style.setProperty('--place', arguments[0]);
-        own.closest('.scores').style.setProperty('--mine', arguments[0])";
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Phone).await?;
         ana.make_clock_stoppable().await?;
@@ -131,20 +123,18 @@ fn the_own_row_and_place_are_visible_among_many() -> Result<()> {
         ana.stop_clock().await?;
         for size in SIZES {
             resize(&ana, size).await?;
-            for place in 0..PLAYERS {
-                ana.browser().script::<()>(MOVE, vec![place.into()]).await?;
-                let own = ["[data-me] .balanced", ".hint", ".digits", ".paddle:first-child"];
-                let visible = wait_until_visible(&ana, &own).await;
-                visible.with_context(|| format!("at place {place}, {size:?}"))?;
-            }
+            let own = ["[data-me] .toy", ".round > .hint", ".digits", ".paddle:first-child"];
+            wait_until_visible(&ana, &own)
+                .await
+                .with_context(|| format!("in the round, {size:?}"))?;
         }
         ana.start_clock().await?;
         ana.result().await?;
         ana.browser().click(Role::Button, "Pause").await?;
-        ana.wait_for_text(" of 14, ").await?;
+        ana.wait_for_text(" of 14").await?;
         for size in SIZES {
             resize(&ana, size).await?;
-            let visible = wait_until_visible(&ana, &["h1", ".actions .place"]).await;
+            let visible = wait_until_visible(&ana, &["h1", ".place", ".primary"]).await;
             visible.with_context(|| format!("after the round, {size:?}"))?;
             ana.check_fits_viewport("the result of many").await?;
         }
@@ -159,7 +149,7 @@ async fn resize(player: &Player, (width, height): (u32, u32)) -> Result<()> {
     player.browser().set_viewport(Viewport { width, height, touch: true }).await
 }
 
-/// Waits until these parts of the page are visible: the rows move to their places.
+/// Waits until these parts of the page are visible: some move to their places.
 async fn wait_until_visible(player: &Player, parts: &[&str]) -> Result<()> {
     until(format!("{parts:?} to be visible"), async || {
         let hidden: Vec<String> = player.browser().script(HIDDEN, vec![parts.into()]).await?;

@@ -6,12 +6,12 @@ use e2e::{
     wait::{Poll, until},
 };
 
-/// Keeps the page's signalling sockets in `sockets`, and marks those on which the server has answered.
+/// Keeps the sockets of the page's session in `sockets`, and marks those on which the server has answered.
 const RECORD_SOCKETS: &str = "window.sockets = [];
     WebSocket = class extends WebSocket {
         constructor(url) {
             super(url);
-            sockets.push(this);
+            if (!url.includes('seesaw-call-')) sockets.push(this);
             this.addEventListener('message', () => { this.isAnswered = true; });
         }
     };";

@@ -38,16 +38,20 @@ fn a_round_redraws_the_clock_and_the_rows_that_change() -> Result<()> {
     })
 }
 
-/// An animation would take sixty frames a second, and each press would have to wait for the next of them.
+/// What moves is moved by the compositor.
 #[test]
-fn a_press_takes_one_layout_and_starts_no_animation() -> Result<()> {
-    const COUNT_ANIMATIONS: &str = "window.animations = 0;
-        addEventListener('animationstart', () => { animations += 1; })";
+fn a_press_takes_one_layout_and_animates_only_transforms_and_opacity() -> Result<()> {
+    const WATCH_ANIMATIONS: &str = "window.animated = new Set();
+        const note = () => document.getAnimations().flatMap(it => it.effect.getKeyframes())
+            .flatMap(Object.keys).forEach(property => animated.add(property));
+        for (const kind of ['animationstart', 'transitionrun']) addEventListener(kind, note);";
+    const OTHERS: &str = "return [...animated]
+        .filter(it => !['offset', 'computedOffset', 'easing', 'composite', 'opacity'].includes(it))";
     story_alone(async |testbed| {
         let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
         start_match(players, 1, round_length::LONGEST).await?;
         let round = ana.round().await?;
-        ana.browser().script::<()>(COUNT_ANIMATIONS, vec![]).await?;
+        ana.browser().script::<()>(WATCH_ANIMATIONS, vec![]).await?;
         let (left, before) = (round.time_left().await?, ana.layouts().await?);
         ana.press_alternately(20).await?;
         round.wait_for_score("Ana", Score::of(20, 20)).await?;
@@ -55,8 +59,8 @@ fn a_press_takes_one_layout_and_starts_no_animation() -> Result<()> {
         // The clock takes a layout each second, and a change of the connection's quality may take one too.
         let most = 40 + 2 * (left - round.time_left().await? + 1);
         ensure!(layouts <= most, "{layouts} layouts for 40 presses");
-        let animations: u64 = ana.browser().script("return animations", vec![]).await?;
-        ensure!(animations == 0, "{animations} animations");
+        let animated: Vec<String> = ana.browser().script(OTHERS, vec![]).await?;
+        ensure!(animated == ["transform"], "these are animated: {animated:?}");
         Ok(())
     })
 }

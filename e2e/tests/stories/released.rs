@@ -56,7 +56,7 @@ fn a_released_challenge_and_best_round_are_played_against() -> Result<()> {
     story(async |testbed| {
         let (ana, home, stored) = ana_in_a_new_tab(testbed).await?;
         ana.browser().open(&link(home, &stored, "challenge")?).await?;
-        ana.wait_for_announcement("Ana has a score of 9. Beat that!").await?;
+        ana.wait_for_text("Ana has a score of 9. Beat that!").await?;
         ana.open_landing_page().await?;
         ana.start_practice(1).await?;
         ana.round().await?;
@@ -65,7 +65,7 @@ fn a_released_challenge_and_best_round_are_played_against() -> Result<()> {
         let ghost = rows.iter().find(|row| row.player == "Your best round");
         ensure!(ghost.is_some_and(|ghost| ghost.balanced == 9), "{rows:?}");
         // A first score is no new best.
-        ana.wait_for_text("New personal best: 10").await
+        ana.wait_for_announcement("New personal best: 10").await
     })
 }
 
@@ -93,7 +93,7 @@ async fn restore(player: &Player, home: &str, how: Return) -> Result<Value> {
     player.browser().script::<()>(&(script + "return restore(...arguments)"), arguments).await?;
     player.open_landing_page().await?;
     player.browser().find(Role::Button, "Spiel starten").await?;
-    player.browser().click(Role::Button, "English").await?;
+    player.browser().click_in_menu(Role::Button, "English").await?;
     player.browser().find(Role::Button, "Start a game").await?;
     Ok(stored)
 }
@@ -105,9 +105,10 @@ fn link(home: &str, stored: &Value, kind: &str) -> Result<String> {
 /// Ana is the same player, so her key was found. She has switched the reactions off.
 async fn check_podium(ana: &Player) -> Result<()> {
     ana.podium().await?.wait_for_heading("Ana wins the match").await?;
-    ana.wait_for_text("You win the match, 11 ahead of Ben").await?;
+    ana.wait_for_text("You win the match").await?;
+    ana.wait_for_text("11 ahead of Ben").await?;
     let is_on = "return [...document.querySelectorAll('label')]
-        .find(label => label.innerText.includes('Show reactions')).control.checked";
+        .find(label => label.textContent.includes('Show reactions')).control.checked";
     ensure!(!ana.browser().script::<bool>(is_on, vec![]).await?, "the reactions are on");
     Ok(())
 }

@@ -66,6 +66,17 @@ fn a_player_who_reloads_without_a_network_reads_that_it_is_gone() -> Result<()> 
 }
 
 #[test]
+fn another_language_can_be_chosen_with_full_storage() -> Result<()> {
+    story(async |testbed| {
+        let ana = visitor(testbed).await?;
+        ana.browser().fill_storage().await?;
+        ana.browser().click_in_menu(Role::Button, "Deutsch").await?;
+        ana.browser().click(Role::Button, "Spiel starten").await?;
+        ana.lobby().await.map(drop)
+    })
+}
+
+#[test]
 fn an_open_page_offers_a_new_version() -> Result<()> {
     story(async |testbed| {
         let build = Build::copy(testbed)?;

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use anyhow::{Result, ensure};
 use e2e::{
-    FlakyProxy, PeerServer, Player, StaticSite, Testbed, gather_in_lobby, pages::ResultRow,
-    round_length, start_match, story, wait_for_result,
+    FlakyProxy, PeerServer, Player, Role, StaticSite, Testbed, pages::ResultRow, round_length,
+    start_match, story, wait_for_result,
 };
 use tokio::try_join;
 
@@ -31,7 +31,11 @@ fn static_files_and_a_peer_server_are_enough_for_a_match() -> Result<()> {
             // Only our server knows addresses in the local network.
             player.browser().ignore_console("invite.json");
         }
-        gather_in_lobby(players).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+        ben.open_landing_page().await?.enter_code("Ben", &code).await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        ensure!(ben.lobby().await?.code().await? == code, "Ben sees another code");
         reload_with_half_open_sockets(&proxy, players).await?;
         start_match(players, 1, round_length::FEW_PRESSES).await?;
         try_join!(ana.press_alternately(3), ben.press_alternately(5))?;
@@ -46,14 +50,14 @@ async fn reload_with_half_open_sockets(
     proxy: &FlakyProxy,
     players @ [ana, ben]: &[Rc<Player>; 2],
 ) -> Result<()> {
-    // Ana’s own address and the host address come before Ben’s own.
+    // Ana has her own address, the host’s and the code. Ben has knocked, has his own, and has asked for the code.
     let sockets = proxy.opened();
-    ensure!(sockets == 3, "there are {sockets} sockets");
-    proxy.cut(2..3)?;
+    ensure!(sockets == 6, "there are {sockets} sockets");
+    proxy.cut(4..5)?;
     ben.browser().reload().await?;
     ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
-    // The host too, with its two sockets. Meanwhile Ben hosts.
-    proxy.cut(0..2)?;
+    // The host too, with its three sockets. Meanwhile Ben hosts.
+    proxy.cut(0..3)?;
     ana.browser().reload().await?;
     for player in players {
         player.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;

@@ -14,30 +14,25 @@ fn the_better_average_wins_between_teams() -> Result<()> {
     story(async |testbed| {
         let players @ [ana, ben, cid] = &testbed.game(["Ana", "Ben", "Cid"]).await?;
         ana.lobby().await?.choose_more("Two teams").await?;
-        ben.lobby().await?.choose_team("Right team").await?;
+        ben.lobby().await?.choose_team("Team Owl").await?;
         start_match(players, 1, round_length::FEW_PRESSES).await?;
         ana.press_alternately(3).await?;
         ben.press_alternately(2).await?;
-        cid.result().await?.wait_for_heading("Right team wins round 1").await?;
-        cid.wait_for_text("Left team: 1.5 · Right team: 2.0").await?;
+        cid.result().await?.wait_for_heading("Team Owl wins round 1").await?;
+        cid.wait_for_text("Team Fox: 1.5 · Team Owl: 2.0").await?;
         ana.result().await?.to_the_podium().await?;
-        ben.podium().await?.wait_for_heading("Right team wins the match").await
+        ben.podium().await?.wait_for_heading("Team Owl wins the match").await
     })
 }
 
-/// In the first match the keys change their meaning at half-time. The next one has a blind finish. Both twists
-/// leave the players only a part of the round, so no other story runs beside this one until then.
+/// The second match has a blind finish. That leaves the players only a part of the round, so no other story runs
+/// beside this one until then.
 #[test]
-fn the_host_tries_one_twist_after_the_other() -> Result<()> {
+fn the_host_tries_a_twist_after_a_match() -> Result<()> {
     story_alone(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
-        ana.lobby().await?.choose_more("Swapped sides").await?;
-        start_match(players, 1, round_length::INSPECTED).await?;
-        ana.press(Right, 2).await?;
-        ben.round().await?.wait_for_score("Ana", Score::of(2, 0)).await?;
-        ana.wait_for_text("Sides swapped!").await?;
-        ana.press(Right, 1).await?;
-        ben.round().await?.wait_for_score("Ana", Score::of(2, 1)).await?;
+        start_match(players, 1, round_length::FEW_PRESSES).await?;
+        ana.press_alternately(1).await?;
         ana.result().await?.to_the_podium().await?;
 
         ana.podium().await?.try_twist("Blind finish").await?;
@@ -60,7 +55,7 @@ fn whoever_leads_starts_later() -> Result<()> {
         start_match(players, 2, round_length::FEW_PRESSES).await?;
         ben.press_alternately(1).await?;
         ana.result().await?.next_round().await?;
-        ben.wait_for_text("In the lead: you start 3 seconds later").await?;
+        ben.wait_for_text("In the lead: you start later").await?;
         ben.wait_for_text("Go!").await?;
         ben.press(Left, 1).await?;
         ana.round().await?.wait_for_score("Ben", Score::of(0, 1)).await

@@ -1,10 +1,16 @@
 //! A game on a big screen, which nobody touches.
 
 use anyhow::{Context, Result, ensure};
-use e2e::{Device, Role, Viewport, round_length, start_match, story};
+use e2e::{Device, Role, Viewport, round_length, start_match, story, wait::until_page};
 
 /// A television.
 const SCREEN: Viewport = Viewport { width: 1920, height: 1080, touch: false };
+
+/// Keeps what is called out about each player.
+const WATCH_CALLS: &str = "window.calls = new Set();
+    new MutationObserver(() => document.querySelectorAll('.call').forEach(call =>
+        calls.add(`${call.closest('.lane').dataset.playerName} ${call.textContent}`)
+    )).observe(document.body, { subtree: true, childList: true })";
 
 #[test]
 fn a_television_shows_a_whole_match_untouched() -> Result<()> {
@@ -16,20 +22,23 @@ fn a_television_shows_a_whole_match_untouched() -> Result<()> {
         tv.browser().open(&format!("{link}/tv")).await?;
         tv.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         tv.inspect("9-tv-lobby").await?;
-        // It has no place among the players, and no controls but the switch of its sounds.
+        // It has no place among the players, and no controls but the switch of its sounds, which are on.
         for player in players {
             player.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         }
         let buttons = tv.browser().find_all(Role::Button).await?;
         ensure!(buttons.len() == 1, "there are {} buttons", buttons.len());
-        tv.browser().click(Role::Button, "Sounds").await?;
-
+        until_page(&tv, "document.querySelector('.switch').ariaPressed === 'true'").await?;
         start_match(players, 1, round_length::INSPECTED).await?;
-        ana.press_alternately(3).await?;
-        ben.press_alternately(5).await?;
-        tv.round().await?.wait_for_presses("Ben", 10).await?;
+        tv.browser().script::<()>(WATCH_CALLS, vec![]).await?;
+        ana.press_alternately(5).await?;
+        tv.round().await?.wait_for_presses("Ana", 10).await?;
+        ben.press_alternately(7).await?;
+        until_page(&tv, "calls.has('Ben takes the lead')").await?;
+        until_page(&tv, "document.querySelector('.lane').dataset.playerName === 'Ana'").await?;
         tv.inspect("9-tv-round").await?;
         tv.result().await?.wait_for_heading("Ben wins round 1").await?;
+        tv.inspect("9-tv-result").await?;
         ana.result().await?.to_the_podium().await?;
         tv.podium().await?.wait_for_heading("Ben wins the match").await?;
         tv.inspect("9-tv-podium").await
@@ -43,15 +52,50 @@ fn a_television_starts_a_game_for_the_phones_in_the_room() -> Result<()> {
         let tv = testbed.player("TV", Device::Desktop).await?;
         tv.browser().set_viewport(SCREEN).await?;
         tv.open_landing_page().await?;
+        tv.browser().click(Role::Button, "TV").await?;
         tv.browser().click(Role::Button, "Start on a TV").await?;
         tv.lobby().await?;
         let address = tv.browser().address().await?;
         let link = address.strip_suffix("/tv").context("it is not the address of a display")?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         ana.join_game(link).await?.wait_for_players(&["Ana"]).await?;
-        ben.join_game(link).await?.wait_for_players(&["Ana", "Ben"]).await?;
+        // Nobody has to admit whoever types the code that a television shows.
+        ben.open_landing_page().await?.enter_code("Ben", &tv.lobby().await?.code().await?).await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         start_match(players, 1, 5).await?;
         ben.press_alternately(2).await?;
         tv.result().await?.wait_for_heading("Ben wins round 1").await
+    })
+}
+
+#[test]
+fn a_television_joins_a_running_game_by_its_code_with_a_remote_control() -> Result<()> {
+    const COVERS_NAME: &str = "const [reaction, name] = ['.floating span', '.name']
+            .map(part => document.querySelector(`[data-player-name=Ana] ${part}`));
+        return reaction.getBoundingClientRect().bottom > name.getBoundingClientRect().top";
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let tv = testbed.player("TV", Device::Keyboard).await?;
+        tv.browser().set_viewport(SCREEN).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+        tv.open_landing_page().await?;
+        tv.browser().steer_to("TV").await?;
+        tv.inspect("9-tv-code").await?;
+        for letter in code.chars() {
+            tv.browser().steer_to(&letter.to_string()).await?;
+        }
+        tv.browser().steer_to("Show it").await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        tv.lobby().await?.wait_for_players(&["Ana"]).await?;
+        ensure!(tv.lobby().await?.code().await? == code, "the television shows another code");
+
+        ana.browser().click(Role::Button, "Fire").await?;
+        tv.lobby().await?.wait_for_players(&["🔥"]).await?;
+        ensure!(
+            !tv.browser().script::<bool>(COVERS_NAME, vec![]).await?,
+            "the reaction covers the name"
+        );
+        Ok(())
     })
 }

@@ -10,10 +10,10 @@ use e2e::{Area, ColorScheme, Player, Viewport};
 
 /// Two phones, a tablet and a laptop, with the part of the file name for each.
 const VIEWPORTS: [(&str, Viewport); 4] = [
-    ("320x568", Viewport { width: 320, height: 568, touch: true }),
+    ("360x640", Viewport { width: 360, height: 640, touch: true }),
     ("390x844", Viewport { width: 390, height: 844, touch: true }),
     ("768x1024", Viewport { width: 768, height: 1024, touch: true }),
-    ("1440x900", Viewport { width: 1440, height: 900, touch: false }),
+    ("1366x768", Viewport { width: 1366, height: 768, touch: false }),
 ];
 
 /// A television.

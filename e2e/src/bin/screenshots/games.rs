@@ -68,10 +68,9 @@ pub(crate) async fn teams(testbed: &Testbed, gallery: &Gallery) -> Result<()> {
     let tv = player(testbed, "TV").await?;
     tv.browser().open(&format!("{}/tv", host.lobby().await?.link().await?)).await?;
     tv.lobby().await?.wait_for_players(&names).await?;
-    host.lobby().await?.unfold_settings().await?;
     host.lobby().await?.choose_more("Two teams").await?;
     host.lobby().await?.choose(1, round_length::MANY_PRESSES).await?;
-    guest.lobby().await?.choose_team("Right team").await?;
+    guest.lobby().await?.choose_team("Team Owl").await?;
     gallery.add(host, "33-lobby-of-teams-host").await?;
     gallery.add(guest, "34-lobby-of-teams-guest").await?;
     gallery.add_on_tv(&tv, "35-tv-lobby").await?;
@@ -120,7 +119,7 @@ pub(crate) async fn practice(testbed: &Testbed, gallery: &Gallery) -> Result<()>
     gallery.add(&alone, "21-practice-result").await?;
     alone.start_clock().await?;
     alone.browser().click(Role::Button, "Pause").await?;
-    alone.browser().click(Role::Button, "Statistics").await?;
+    alone.browser().click_in_menu(Role::Button, "Statistics").await?;
     // They show links after the first measurement.
     alone.wait_for_statistics("Connected").await?;
     gallery.add(&alone, "26-statistics").await?;

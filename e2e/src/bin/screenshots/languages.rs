@@ -34,9 +34,11 @@ const GERMAN: Language = Language {
 pub(crate) async fn in_spanish(testbed: &Testbed, gallery: &Gallery) -> Result<()> {
     let players @ [host, guest] = &players(testbed, ["Inés", "Benjamín"]).await?;
     landing_and_lobby(gallery, host, guest, &SPANISH, [28, 29]).await?;
+    host.browser().click(Role::Button, "Ajustes").await?;
     for (name, number) in [("Rondas", "1"), ("Segundos", "15")] {
         host.browser().fill(Role::Spinbutton, name, number).await?;
     }
+    host.browser().close_sheets().await?;
     host.browser().click(Role::Button, "Empezar ya").await?;
     host.round().await?;
     host.press_alternately(9).await?;
@@ -63,7 +65,7 @@ async fn landing_and_lobby(
     let &Language { name, label, your_name, start_a_game } = language;
     let [landing, lobby] = numbers;
     host.open_landing_page().await?;
-    host.browser().click(Role::Button, name).await?;
+    host.browser().click_in_menu(Role::Button, name).await?;
     host.browser().fill(Role::Textbox, your_name, host.name()).await?;
     gallery.add(host, &format!("{landing}-landing-{label}")).await?;
     host.browser().click(Role::Button, start_a_game).await?;

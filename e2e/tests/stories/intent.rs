@@ -1,0 +1,130 @@
+//! Input does nothing that the player did not mean, and each press counts once.
+
+use anyhow::{Result, ensure};
+use e2e::{
+    Arrow::{Left, Right},
+    Device, Player, Role, Viewport,
+    pages::Score,
+    round_length, start_match, story,
+    wait::until_page,
+};
+
+#[test]
+fn arrows_play_after_a_click_on_a_choice_and_move_it_for_a_keyboard_user() -> Result<()> {
+    const CHOSEN: &str =
+        "return document.querySelector('[name=twist]:checked').labels[0].textContent";
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        ana.start_game().await?;
+        let browser = ana.browser();
+        browser.click(Role::Button, "Settings").await?;
+        browser.click_at("[name=twist]:checked").await?;
+        ana.press_all([Right, Left, Right]).await?;
+        ana.wait_for_text("Your score is the smaller count: 1").await?;
+        let chosen: String = browser.script(CHOSEN, vec![]).await?;
+        ensure!(chosen == "None", "the twist has become “{chosen}”");
+
+        browser.fill(Role::Spinbutton, "Seconds", "15").await?;
+        browser.type_characters("\u{e004}").await?;
+        ana.press_all([Right]).await?;
+        ana.wait_for_text("In the last five seconds nobody sees the scores").await
+    })
+}
+
+#[test]
+fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
+    const BOXES: &str = "return [...document.querySelectorAll('.paddle, .main-action, .card')]
+        .map(part => JSON.stringify(part.getBoundingClientRect()))";
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let ben = testbed.player("Ben", Device::Desktop).await?;
+        ana.browser().set_viewport(Viewport { width: 390, height: 780, touch: true }).await?;
+        let link = ana.start_game().await?;
+        ana.press_all([Left, Right]).await?;
+        ana.browser().wait_for_animations().await?;
+        let alone: Vec<String> = ana.browser().script(BOXES, vec![]).await?;
+        ben.join_game(&link).await?;
+        ana.browser().find(Role::Button, "Start now").await?;
+        let together: Vec<String> = ana.browser().script(BOXES, vec![]).await?;
+        ensure!(alone.len() == 4 && alone == together, "{alone:#?} became {together:#?}");
+        Ok(())
+    })
+}
+
+/// The taps are where the buttons of the result appear, from before the end of the round until long after it.
+#[test]
+fn taps_and_clicks_that_go_on_after_a_round_press_no_button() -> Result<()> {
+    /// Makes “Pause” cover the whole window, and counts the pointers that go down on the result.
+    const COVER: &str = "document.head.insertAdjacentHTML('beforeend',
+            '<style>.main-action > :last-child { position: fixed; inset: 0; z-index: 9 }</style>');
+        [window.late, window.pressed] = [0, 0];
+        addEventListener('pointerdown', () => { late += document.documentElement.dataset.page === 'result'; });
+        addEventListener('click', ({ target }) => { pressed += target.matches('.main-action *'); }, true);";
+    story(async |testbed| {
+        for (name, device) in [("Ana", Device::Phone), ("Ben", Device::Desktop)] {
+            let player = testbed.player(name, device).await?;
+            let browser = player.browser();
+            player.practise().await?.wait_for_time_left(2).await?;
+            browser.script::<()>(COVER, vec![]).await?;
+            while browser.script::<u32>("return late", vec![]).await? < 25 {
+                browser.tap_at((100, 500), 20).await?;
+            }
+            let pressed: u32 = browser.script("return pressed", vec![]).await?;
+            ensure!(pressed == 0, "{name} has pressed a button {pressed} times");
+            browser.wait_until_awake().await?;
+            browser.tap_at((100, 500), 1).await?;
+            until_page(&player, "pressed === 1").await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn back_asks_before_it_leaves_a_round_and_the_menu_leaves_at_once() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        go_back(ben).await?;
+        ben.press(Left, 2).await?;
+        ana.round().await?.wait_for_score("Ben", Score::of(0, 2)).await?;
+        ben.inspect("4-leaving").await?;
+        ben.browser().click(Role::Button, "Stay").await?;
+        go_back(ben).await?;
+        ben.browser().click(Role::Button, "Leave").await?;
+        ben.landing().await?;
+
+        ana.browser().click_in_menu(Role::Button, "Leave").await?;
+        ana.landing().await.map(drop)
+    })
+}
+
+async fn go_back(player: &Player) -> Result<()> {
+    player.browser().script::<()>("history.back()", vec![]).await?;
+    player.wait_for_text("Leave the match?").await
+}
+
+/// An iPhone leaves out the start of a touch that begins as another one ends.
+#[test]
+fn a_tap_counts_once_whichever_of_its_events_are_lost() -> Result<()> {
+    const LOSE: &str = "window.losing?.abort();
+        window.losing = new AbortController();
+        for (const kind of arguments[0])
+            addEventListener(kind, event => event.stopPropagation(), { capture: true, signal: losing.signal });";
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let round = ana.practise().await?;
+        let losses: [&[&str]; 4] = [
+            &[],
+            &["touchstart"],
+            &["pointerdown", "touchstart"],
+            &["pointerdown", "pointerup", "touchstart"],
+        ];
+        for (before, lost) in (0..).zip(losses) {
+            ana.browser().script::<()>(LOSE, vec![lost.into()]).await?;
+            ana.press_alternately(1).await?;
+            ana.press_both(1).await?;
+            round.wait_for_score("Ana", Score::of(2 * before + 2, 2 * before + 2)).await?;
+        }
+        Ok(())
+    })
+}

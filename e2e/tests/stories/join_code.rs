@@ -1,0 +1,65 @@
+//! The code of six characters: who knocks, who is let in, and where a wrong code leads.
+
+use anyhow::{Result, ensure};
+use e2e::{Device, Role, story};
+
+#[test]
+fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        let cid = testbed.player("Cid", Device::Desktop).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+
+        let as_heard = format!(" {}-{} {}", &code[..2], &code[2..4], &code[4..]).to_lowercase();
+        ben.open_landing_page().await?.enter_code("Ben", &as_heard).await?;
+        ben.wait_for_text("Waiting for the host to let you in").await?;
+        ben.inspect("3-knocking").await?;
+        ana.wait_for_text("Ben wants to join").await?;
+        ana.inspect("3-knock").await?;
+        ana.lobby().await?.wait_for_players(&["Ana"]).await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
+        ensure!(
+            ben.browser().address().await? == ana.browser().address().await?,
+            "Ben has no link"
+        );
+
+        // The code outlasts a change of host.
+        ana.lobby().await?.hand_over_to("Ben").await?;
+        ben.wait_for_announcement("You are the host now").await?;
+        ensure!(ben.lobby().await?.code().await? == code, "the code has changed");
+        cid.open_landing_page().await?.enter_code("Cid", &code).await?;
+        ben.browser().click(Role::Button, "Not now").await?;
+        cid.failure().await?.wait_for_heading("The host has not let you in").await?;
+
+        ben.browser().click(Role::Button, "Invite").await?;
+        ben.browser().click(Role::Checkbox, "Let in everybody who has the code").await?;
+        cid.failure().await?.click("Try again").await?;
+        cid.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
+    })
+}
+
+#[test]
+fn a_code_ends_with_its_game_and_a_text_that_is_none_is_refused() -> Result<()> {
+    story(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+        ana.lobby().await?.leave().await?;
+        ana.landing().await?;
+
+        let landing = ben.open_landing_page().await?;
+        landing.enter_code("Ben", &code[1..]).await?;
+        let script =
+            "return document.querySelector('.actions > form > [name=code]').validationMessage";
+        let message: String = ben.browser().script(script, vec![]).await?;
+        ensure!(message.starts_with("Enter the six characters"), "the field says “{message}”");
+
+        landing.enter_code("Ben", &code).await?;
+        ben.failure().await?.wait_for_heading("No game has this code").await?;
+        ben.failure().await?.click("Enter another code").await?;
+        ben.landing().await.map(drop)
+    })
+}

@@ -1,0 +1,82 @@
+//! Phones: one thing at a time without scrolling, and paddles at any size of the text.
+
+use anyhow::{Result, ensure};
+use e2e::{Device, Player, Role, Viewport, round_length, start_match, story};
+
+const SMALL: Viewport = Viewport { width: 360, height: 640, touch: true };
+
+/// Checks that the page needs no scrolling, and has at most this many controls and one primary action.
+async fn check(player: &Player, most: usize) -> Result<()> {
+    let script = "const shown = selector => [...document.querySelectorAll(selector)]
+            .filter(part => part.getClientRects().length > 0).length;
+        const page = document.documentElement;
+        return [page.scrollHeight - page.clientHeight, shown('a, button, input'), shown('.primary')]";
+    player.browser().wait_for_animations().await?;
+    let [scroll, controls, primary]: [usize; 3] = player.browser().script(script, vec![]).await?;
+    let (name, page) = (player.name(), player.page().await?);
+    ensure!(
+        scroll == 0 && controls <= most && primary <= 1,
+        "{name}'s {page} scrolls by {scroll} px, and has {controls} controls, {primary} of them primary"
+    );
+    player.check_fits_viewport(&page).await
+}
+
+#[test]
+fn each_page_of_a_match_fits_a_small_phone() -> Result<()> {
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        let players @ [ana, ben] = &[ana, ben];
+        for player in players {
+            player.browser().set_viewport(SMALL).await?;
+        }
+        ana.open_landing_page().await?;
+        check(ana, 10).await?;
+        e2e::gather_in_lobby(players).await?;
+        ana.lobby().await?.choose_more("Two teams").await?;
+        ben.browser().find(Role::Button, "Change team").await?;
+        check(ana, 10).await?;
+        check(ben, 8).await?;
+
+        ana.lobby().await?.choose_more("Two teams").await?;
+        start_match(players, 1, round_length::FEW_PRESSES).await?;
+        ana.press_alternately(3).await?;
+        ben.press_alternately(1).await?;
+        check(ben, 3).await?;
+        ben.wait_for_text("2nd of 2\n2 behind Ana\n\nPerfectly balanced").await?;
+        check(ben, 4).await?;
+        ana.result().await?.to_the_podium().await?;
+        for player in players {
+            player.podium().await?;
+            check(player, 7).await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_round_has_its_paddles_and_its_clock_with_text_of_twice_the_size() -> Result<()> {
+    /// The parts that are not whole in the window, are tiny, or are covered.
+    const LOST: &str = "return ['h1', '.own', '.digits', '.play .toy', '.paddle:first-child', '.paddle:last-child']
+        .filter(selector => {
+            const part = document.querySelector(selector);
+            const { left, top, right, bottom, height } = part.getBoundingClientRect();
+            const onTop = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);
+            return left < 0 || top < 0 || right > innerWidth || bottom > innerHeight || !part.contains(onTop)
+                || height < (selector.startsWith('.paddle') ? 100 : 20);
+        })";
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        ana.make_clock_stoppable().await?;
+        ana.practise().await?;
+        ana.stop_clock().await?;
+        ana.browser().double_text_size().await?;
+        for (width, height) in [(740, 300), (360, 640)] {
+            ana.browser().set_viewport(Viewport { width, height, touch: true }).await?;
+            let lost: Vec<String> = ana.browser().script(LOST, vec![]).await?;
+            ensure!(lost.is_empty(), "at {width} × {height} these are lost: {lost:?}");
+            ana.inspect(&format!("4-large-text-{width}")).await?;
+        }
+        Ok(())
+    })
+}
