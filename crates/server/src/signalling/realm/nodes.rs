@@ -213,7 +213,7 @@ impl State {
         match output {
             ClusterOutput::Broadcast(message) => self.send_out(Outbound::Message(None, message)),
             ClusterOutput::Send { to, message } => {
-                self.send_out(Outbound::Message(Some(to), message))
+                self.send_out(Outbound::Message(Some(to), message));
             }
             ClusterOutput::Admit { socket } => self.admit(socket),
             ClusterOutput::Refuse { socket } => {
