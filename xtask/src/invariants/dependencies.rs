@@ -9,13 +9,14 @@ use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
-const ARROWS: [(&str, &[&str]); 24] = [
+const ARROWS: [(&str, &[&str]); 25] = [
     ("artwork", &[]),
     ("load", &[]),
     ("delta-crdt", &[]),
     ("proof", &[]),
     ("crdt-bench", &["delta-crdt"]),
     ("seesaw-ed25519", &[]),
+    ("seesaw-lab", &["delta-crdt"]),
     ("protocol", &["proof"]),
     ("game", &["delta-crdt", "proof", "protocol"]),
     ("broker", &["protocol"]),

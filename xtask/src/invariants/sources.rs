@@ -23,8 +23,8 @@ struct Rule {
 /// The crates that give access to the browser.
 const BROWSER_WORDS: &[&str] = &["gloo", "js_sys", "wasm_bindgen", "web_sys", "yew"];
 
-/// A WebAssembly module of its own, which the browser loads beside the app.
-const BROWSER_MODULE: &str = "crates/ed25519";
+/// The parts of other WebAssembly modules, which the browser loads beside the app, that know the browser.
+const BROWSER_MODULES: [&str; 2] = ["crates/ed25519", "crates/lab/src/page"];
 
 /// The lints that keep I/O out of the sans-IO crates.
 const LINT_WORDS: &[&str] = &["disallowed_methods", "disallowed_types"];
@@ -57,7 +57,7 @@ pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {
 fn rules() -> Vec<Rule> {
     let rule = |folder: &str, words, because| Rule { folder: folder.to_owned(), words, because };
     let mut rules = Vec::from(["crates", "testing", "bench"].map(|folder| {
-        rule(folder, BROWSER_WORDS, "only the app and its second module know the browser")
+        rule(folder, BROWSER_WORDS, "only the app and its other modules know the browser")
     }));
     rules.extend(SANS_IO.map(|package| {
         // `delta-crdt` is the name that `crates/crdt` has in a registry.
@@ -75,7 +75,8 @@ fn rules() -> Vec<Rule> {
 fn check_rule(root: &Path, rule: &Rule) -> Result<Vec<String>> {
     let files = files_below(&root.join(&rule.folder))?;
     let sources = files.iter().filter(|file| {
-        has_extension(file, &["rs"]) && !file.starts_with(root.join(BROWSER_MODULE))
+        has_extension(file, &["rs"])
+            && !BROWSER_MODULES.iter().any(|it| file.starts_with(root.join(it)))
     });
     let mut violations = Vec::new();
     for file in sources {

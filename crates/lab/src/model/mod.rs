@@ -1,0 +1,29 @@
+//! The model, which knows neither the browser nor Yew.
+//!
+//! A [`History`] is all that the reader has done. Replaying it gives a [`World`], from which every number on the page
+//! is read. The same actions can be replayed under another [`Rule`].
+
+mod action;
+mod history;
+mod link;
+mod replica;
+mod rule;
+mod scene;
+mod state;
+mod table;
+mod verdict;
+mod world;
+
+pub(crate) use action::{Action, Side};
+pub(crate) use history::{History, MAX_ACTIONS, REPLICAS, Setup};
+pub(crate) use link::{LinkError, Situation};
+pub(crate) use replica::Replica;
+pub(crate) use rule::{Payload, Rule};
+pub(crate) use scene::{Place, SCENES};
+pub(crate) use state::{CLOCK_ERROR_S, NODE};
+pub(crate) use table::{Column, Label, Table};
+pub(crate) use verdict::Verdict;
+pub(crate) use world::{Fate, Message, World};
+
+/// A replica, by its place in the row, from 0.
+pub(crate) type Id = usize;

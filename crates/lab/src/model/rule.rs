@@ -1,0 +1,65 @@
+//! The choices of how replicas merge and what they send.
+
+/// What a replica keeps, and what it does with a state that it receives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Rule {
+    /// The PN-Counter: the maximum for each entry.
+    Maximum,
+    /// What is received replaces what is there.
+    Overwrite,
+    /// The table with the later time wins as a whole.
+    LastWriter,
+    /// What is received is added to what is there.
+    Add,
+    /// The maximum of one signed number for each replica, without a second counter.
+    Signed,
+    /// One set, from which a removal deletes, and the union.
+    Union,
+    /// A set of additions and a set of removals.
+    PairOfSets,
+    /// A handoff counter, with one node and its clients.
+    Handoff,
+}
+
+impl Rule {
+    /// All rules, in the order of their declaration.
+    pub(crate) const ALL: [Self; 8] = [
+        Self::Maximum,
+        Self::Overwrite,
+        Self::LastWriter,
+        Self::Add,
+        Self::Signed,
+        Self::Union,
+        Self::PairOfSets,
+        Self::Handoff,
+    ];
+
+    /// The rules with which this one is compared, itself included. A history is possible under all of them or none.
+    pub(crate) const fn rivals(self) -> &'static [Self] {
+        match self {
+            Self::Maximum | Self::Overwrite | Self::LastWriter | Self::Add => {
+                &[Self::Maximum, Self::Overwrite, Self::LastWriter, Self::Add]
+            }
+            Self::Signed => &[Self::Signed, Self::Maximum],
+            Self::Union | Self::PairOfSets => &[Self::Union, Self::PairOfSets],
+            Self::Handoff => &[Self::Handoff],
+        }
+    }
+
+    /// Whether a press adds or removes an element.
+    pub(crate) const fn is_of_sets(self) -> bool {
+        matches!(self, Self::Union | Self::PairOfSets)
+    }
+}
+
+/// What a message carries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Payload {
+    Whole,
+    /// What the receiver lacks when the message is sent. A state without deltas is sent whole.
+    Delta,
+}
+
+impl Payload {
+    pub(crate) const ALL: [Self; 2] = [Self::Whole, Self::Delta];
+}

@@ -1,0 +1,87 @@
+//! The reader's part as the network: stepping and running, and what can be done to each message.
+
+use yew::prelude::*;
+
+use super::card::{column_name, row_name};
+use super::figures::colour;
+use super::{Msg, STEP_BUTTON, Tools};
+use crate::model::{Action, Column, History, Label, Message, World};
+use crate::text::{NAMES, Words, fill, signed};
+
+pub(super) fn network(tools: &Tools, history: &History, world: &World, is_running: bool) -> Html {
+    let words = tools.words;
+    let if_begun = |other| (!history.actions().is_empty()).then_some(Msg::Replace(other));
+    let rows = world.messages().iter().enumerate().map(|(place, it)| row(tools, world, place, it));
+    html! {
+        <section class="lab-network">
+            <h2>{ words.network }</h2>
+            <div class="lab-controls">
+                <button id={STEP_BUTTON} aria-disabled={world.step().is_empty().then_some("true")}
+                    onclick={tools.on_click(Msg::Step)}>{ words.step }</button>
+                { tools.button("", if is_running { words.pause } else { words.run }, Some(Msg::RunOrPause)) }
+                { tools.button("quiet", words.undo, if_begun(history.undone())) }
+                { tools.button("quiet", words.start_over, if_begun(History::new(history.setup()))) }
+            </div>
+            if world.messages().is_empty() {
+                <p class="hint">{ words.no_messages }</p>
+            } else {
+                <ol>{ for rows }</ol>
+            }
+        </section>
+    }
+}
+
+/// The entries that a message carries, without those that are zero.
+pub(super) fn contents(words: &Words, message: &Message) -> Html {
+    let table = message.content.table();
+    let number = |(column, number): (&Column, &i64)| {
+        let (class, name) = column_name(words, *column);
+        let text = match column {
+            Column::Decrements | Column::Increments => format!("{name}\u{2009}{number}"),
+            Column::Net => signed(*number),
+            Column::Member | Column::Added => "+".into(),
+            Column::Removed => "−".into(),
+        };
+        (*number != 0).then(|| html! { <b {class}>{ text }</b> })
+    };
+    let entry = |(label, cells): &(Label, Vec<i64>)| {
+        let is_sent = match label {
+            Label::Slot(client) => *client == message.to,
+            _ => cells.iter().any(|number| *number != 0),
+        };
+        let (mark, name) = row_name(words, *label);
+        let class = mark.is_some().then_some("said");
+        let numbers = table.columns.iter().zip(cells).filter_map(number);
+        is_sent.then(|| html! { <span>{ mark }<span {class}>{ name }</span>{ for numbers }</span> })
+    };
+    html! { <span class="lab-contents">{ for table.rows.iter().filter_map(entry) }</span> }
+}
+
+fn row(tools: &Tools, world: &World, place: usize, message: &Message) -> Html {
+    let words = tools.words;
+    let name = fill(words.message, &[("number", &message.number)]);
+    let button = |label: &'static str, action| {
+        let is_pressed = matches!(action, Action::Hold(_)).then(|| message.is_held.to_string());
+        html! {
+            <button aria-label={format!("{label}: {name}")} aria-pressed={is_pressed}
+                aria-disabled={(!world.allows(action)).then_some("true")}
+                onclick={tools.on_click(Msg::Act(vec![action]))}>{ label }</button>
+        }
+    };
+    html! {
+        <li key={message.number} data-colour={colour(message.from)}>
+            <p>
+                <b class="lab-number">{ "#" }{ message.number }</b>
+                <span>{ format!("{} → {}", NAMES[message.from], NAMES[message.to]) }</span>
+                { contents(words, message) }
+                <small>{ format!("{} B", message.bytes) }</small>
+            </p>
+            <div>
+                { button(words.deliver, Action::Deliver(place)) }
+                { button(words.hold, Action::Hold(place)) }
+                { button(words.double, Action::Double(place)) }
+                { button(words.drop, Action::Drop(place)) }
+            </div>
+        </li>
+    }
+}

@@ -1,0 +1,207 @@
+//! The page: one component that owns the situation, and functions that draw its parts.
+
+mod browser;
+mod cables;
+mod card;
+mod figures;
+mod guide;
+mod messages;
+mod settings;
+
+use gloo::events::EventListener;
+use gloo::timers::callback::{Interval, Timeout};
+use yew::prelude::*;
+
+pub use self::browser::show;
+use crate::model::{Action, History, LinkError, Place, Situation, Verdict};
+use crate::text::Words;
+
+/// How long a message is seen travelling before its receiver merges it. The style sheet has the same time.
+const TRAVEL_MS: u32 = 600;
+
+/// The time between two steps while the network runs: a message arrives, and its merge can be seen.
+const STEP_MS: u32 = 1_000;
+
+/// The id of the button that gets the focus when the control that had it is gone.
+const STEP_BUTTON: &str = "lab-step";
+
+/// The messages of a [`Lab`].
+#[derive(Clone)]
+enum Msg {
+    AddressChanged,
+    /// The language may have changed.
+    Redraw,
+    /// The reader goes to a step of a scene, or after the last one to free play.
+    Go(Option<Place>),
+    Act(Vec<Action>),
+    /// The reader goes on with another history: in another setup, shorter, or empty.
+    Replace(History),
+    Step,
+    RunOrPause,
+    /// The messages that were seen travelling have arrived.
+    Arrived,
+}
+
+/// What the parts of the page are drawn with.
+struct Tools {
+    words: &'static Words,
+    send: Callback<Msg>,
+}
+
+impl Tools {
+    fn on_click(&self, msg: Msg) -> Callback<MouseEvent> {
+        self.send.reform(move |_| msg.clone())
+    }
+
+    /// A button that sends a message. Without one it is disabled, but keeps the focus.
+    fn button(&self, class: &'static str, label: &'static str, msg: Option<Msg>) -> Html {
+        let is_disabled = msg.is_none().then_some("true");
+        let onclick = msg.map(|msg| self.on_click(msg));
+        html! { <button {class} aria-disabled={is_disabled} {onclick}>{ label }</button> }
+    }
+}
+
+struct Lab {
+    situation: Situation,
+    /// The history before the last change. What differs from it is lit.
+    before: History,
+    /// Why the address could not be read.
+    error: Option<LinkError>,
+    /// Runs while messages are seen on their last way. The replicas are then shown as they were before.
+    travel: Option<Timeout>,
+    running: Option<Interval>,
+    focus: browser::Focus,
+    _listeners: Vec<EventListener>,
+}
+
+impl Component for Lab {
+    type Message = Msg;
+    type Properties = ();
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let on_address = ctx.link().callback(|()| Msg::AddressChanged);
+        let mut lab = Self {
+            situation: Situation::Scene(Place::default()),
+            before: History::default(),
+            error: None,
+            travel: None,
+            running: None,
+            focus: browser::Focus::default(),
+            _listeners: browser::listen(move || on_address.emit(())),
+        };
+        lab.follow_address();
+        lab
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        self.focus.before_drawing();
+        match msg {
+            Msg::AddressChanged => self.follow_address(),
+            Msg::Redraw => {}
+            Msg::Go(place) => {
+                self.running = None;
+                self.enter(place.map_or(Situation::Free(History::default()), Situation::Scene));
+                browser::write_address(&self.situation.encode(), false);
+                self.begin_travel(ctx);
+            }
+            Msg::Act(actions) => return self.act(ctx, &actions),
+            Msg::Step => return self.act(ctx, &self.situation.history().replay().step()),
+            Msg::Replace(history) => self.play(history.clone(), history),
+            Msg::RunOrPause if self.running.is_some() => self.running = None,
+            Msg::RunOrPause => {
+                let link = ctx.link().clone();
+                link.send_message(Msg::Step);
+                self.running = Some(Interval::new(STEP_MS, move || link.send_message(Msg::Step)));
+            }
+            Msg::Arrived => self.travel = None,
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let words = Words::of(&browser::language());
+        let tools = Tools { words, send: ctx.link().callback(|msg| msg) };
+        let history = self.situation.history();
+        let (before, world) = (self.before.replay(), history.replay());
+        let (shown, ending) = match self.travel {
+            Some(_) => (&before, &world.ended()[before.ended().len()..]),
+            None => (&world, &[][..]),
+        };
+        let replicas = history.setup().replicas;
+        let cards = (0..replicas).map(|id| card::card(&tools, id, shown, &before));
+        html! {
+            <main class="lab" data-replicas={replicas.to_string()} style={format!("--replicas: {replicas}")}>
+                <style>{ include_str!("style.css") }</style>
+                { guide::header(words, &self.situation) }
+                { guide::guide(&tools, &self.situation, &world, self.error) }
+                <div class="lab-stage">
+                    { guide::verdict(words, Verdict::of(shown)) }
+                    <div class="lab-cards">{ for cards }</div>
+                    { cables::cables(&tools, &world, ending) }
+                </div>
+                { messages::network(&tools, &history, &world, self.running.is_some()) }
+                { settings::settings(&tools, &history) }
+            </main>
+        }
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, is_first: bool) {
+        self.focus.after_drawing(is_first, STEP_BUTTON);
+    }
+}
+
+impl Lab {
+    fn follow_address(&mut self) {
+        let read = Situation::decode(&browser::fragment());
+        if read != Err(LinkError::Elsewhere) {
+            let error = read.as_ref().err().copied();
+            self.enter(read.unwrap_or(Situation::Free(History::default())));
+            (self.error, self.running) = (error, None);
+        }
+    }
+
+    /// Shows a situation. In a scene, what its step has changed is lit.
+    fn enter(&mut self, situation: Situation) {
+        let history = situation.history();
+        let previous = match situation {
+            Situation::Scene(place) => place.previous().map(Place::history),
+            Situation::Free(_) => Some(history.clone()),
+        };
+        self.before = match previous {
+            // A step without actions compares two rules.
+            Some(previous) if previous.actions() == history.actions() => previous,
+            Some(previous) => previous.under(history.setup()),
+            None => History::new(history.setup()),
+        };
+        (self.situation, self.error, self.travel) = (situation, None, None);
+    }
+
+    /// Adds the actions that are possible to the history. Returns whether there were any.
+    fn act(&mut self, ctx: &Context<Self>, actions: &[Action]) -> bool {
+        let before = self.situation.history();
+        let history = before.followed_by(actions);
+        let is_news = history != before;
+        if is_news {
+            self.play(before, history);
+            self.begin_travel(ctx);
+        }
+        is_news
+    }
+
+    /// Goes on in free play. The browser's back button returns to a scene that is left.
+    fn play(&mut self, before: History, history: History) {
+        let leaves_scene = matches!(self.situation, Situation::Scene(_));
+        (self.situation, self.before) = (Situation::Free(history), before);
+        (self.error, self.travel) = (None, None);
+        browser::write_address(&self.situation.encode(), leaves_scene);
+    }
+
+    /// Shows the end of the messages that the last change has delivered or lost.
+    fn begin_travel(&mut self, ctx: &Context<Self>) {
+        let ended = |history: &History| history.replay().ended().len();
+        if ended(&self.situation.history()) > ended(&self.before) {
+            let link = ctx.link().clone();
+            self.travel = Some(Timeout::new(TRAVEL_MS, move || link.send_message(Msg::Arrived)));
+        }
+    }
+}
