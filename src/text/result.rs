@@ -143,7 +143,7 @@ mod tests {
         snapshot.late = 7;
         snapshot.contradicted = vec![snapshot.players[1].id];
         let why = why(&snapshot, &[]);
-        let sentences = " Presses that arrived after the others' final counts: 7. \
+        let sentences = " A player was cut off for a while, so 7 of the presses arrived late. \
             The presses of Ben don’t count: that player’s browser sent contradictory numbers.";
         assert!(why.ends_with(sentences), "{why}");
     }

@@ -9,19 +9,20 @@ use protocol::limits::PROTOCOL_VERSION;
 use protocol::peer::Channel;
 
 use super::{failure, fill, words};
-use crate::view_model::{Flow, Statistics};
+use crate::view_model::{Flow, Statistics, is_blind};
 
-/// One line each for the page, the connection, the host, the clock, the frames, the channels and the
-/// links. Rates are averages over the time between `before` and `now`.
+/// The round's counter, and one line each for the page, the connection, the host, the clock, the frames, the channels
+/// and the links. Rates are averages over the time between `before` and `now`.
 #[must_use]
 pub(crate) fn statistics(before: &Statistics, now: &Statistics, snapshot: &Snapshot) -> String {
     let words = words();
     let SessionStatistics { me, term, offset, clock_samples, links } = &now.session;
-    let mut lines = vec![
+    let mut lines = counter(snapshot);
+    lines.extend([
         line(words.page_line(), &[&env!("CARGO_PKG_VERSION"), &PROTOCOL_VERSION]),
         connection(snapshot.connection).into(),
         line(words.me_line(), &[&name(snapshot, me.player), &me.incarnation]),
-    ];
+    ]);
     if let Some(term) = term {
         lines.push(line(words.host_line(), &[&name(snapshot, term.host.player), &term.number]));
     }
@@ -40,6 +41,23 @@ pub(crate) fn statistics(before: &Statistics, now: &Statistics, snapshot: &Snaps
         lines.push(line(template, &[&peer, &millis]));
     }
     lines.join("\n")
+}
+
+/// The round's counter as this page has it: the sums, and P and N by player. Nothing in the lobby, and in a blind
+/// finish, which hides the counts.
+fn counter(snapshot: &Snapshot) -> Vec<String> {
+    if snapshot.round == 0 || is_blind(snapshot) {
+        return Vec::new();
+    }
+    let (mut lines, mut positive, mut negative) = (vec![String::new()], 0_u64, 0_u64);
+    for player in snapshot.players.iter().filter(|player| player.plays) {
+        positive = positive.saturating_add(player.positive);
+        negative = negative.saturating_add(player.negative);
+        let name = name(snapshot, player.id);
+        lines.push(line("  {0}: P {1}, N {2}", &[&name, &player.positive, &player.negative]));
+    }
+    lines[0] = line(words().counter_line(), &[&snapshot.round, &positive, &negative]);
+    lines
 }
 
 /// The line of one channel: messages and bytes a second in each direction.
@@ -82,12 +100,15 @@ fn tenths(time: Duration) -> String {
 
 #[cfg(test)]
 mod tests {
+    use game::Phase;
+    use protocol::settings::Twist;
+
     use super::*;
     use crate::view_model::tests::{snapshot, statistics_at};
 
     #[test]
     fn statistics_have_a_line_for_each_part() {
-        let snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        let snapshot = Snapshot { round: 0, ..snapshot(&[("Ana", 0), ("Ben", 0)]) };
         let (before, mut now) = (statistics_at(0), statistics_at(1_000));
         now.traffic.sends(Channel::Live, 20);
         now.frames = 60;
@@ -106,5 +127,19 @@ mod tests {
             "?: ? ms, relayed",
         ];
         assert_eq!(statistics(&before, &now, &snapshot), lines.join("\n"));
+    }
+
+    #[test]
+    fn in_a_round_statistics_begin_with_its_counter_unless_the_finish_is_blind() {
+        let mut snapshot = Snapshot { round: 2, ..snapshot(&[("Ana", 4), ("Ben", 4), ("Mei", 0)]) };
+        (snapshot.players[0].positive, snapshot.players[1].positive) = (2, 5);
+        snapshot.players[2].plays = false;
+        let text = |snapshot: &Snapshot| statistics(&statistics_at(0), &statistics_at(1), snapshot);
+        let counter = "Counter of round 2: P 7, N 8\n  Ana: P 2, N 4\n  Ben: P 5, N 4\nSeesaw";
+        assert!(text(&snapshot).starts_with(counter), "{}", text(&snapshot));
+
+        snapshot.settings = snapshot.settings.with_twist(Some(Twist::Blind));
+        snapshot.phase = Phase::Playing { left: Duration::from_secs(1) };
+        assert!(text(&snapshot).starts_with("Seesaw"), "{}", text(&snapshot));
     }
 }

@@ -197,7 +197,7 @@ catalogue! {
         /// Why the second did not win with as many balanced presses; 0 is its name.
         as_many: "{0} has the same score, but leans more to one side.",
         /// Said if somebody was cut off at the end of the round; 0 is a number.
-        late: "Presses that arrived after the others' final counts: {0}.",
+        late: "A player was cut off for a while, so {0} of the presses arrived late.",
         /// Said of a player whose page has said two different things; 0 is its name.
         contradicted: "The presses of {0} don’t count: that player’s browser sent contradictory numbers.",
         course_of_round: "Score, second by second",
@@ -304,6 +304,8 @@ catalogue! {
         connected: "Connected",
         /// A line of the statistics: 0 is the version, 1 the version of the protocol.
         page_line: "Seesaw {0}, protocol {1}",
+        /// 0 is the number of the round, 1 and 2 are the sums of all players' counts.
+        counter_line: "Counter of round {0}: P {1}, N {2}",
         /// 0 is a name, 1 the incarnation.
         me_line: "You: {0}, incarnation {1}",
         /// 0 is a name, 1 a number.
