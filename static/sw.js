@@ -6,6 +6,7 @@
 //   cached when a page first asks this worker for them, all other files as soon as the app was drawn.
 // - The manifest and its icons come from the network, and from the cache if the network fails.
 //   Browsers request them at each visit.
+// - So do the files of the lab, which have no hash. They are cached when a page asks for them.
 // - The worker does not handle any other request.
 
 // People notice a delay of about a second.
@@ -29,6 +30,8 @@ const TEXTS = /\.txt$/;
 // Browsers identify an installed app by these URLs, so they contain no hash.
 const MANIFEST_URL = `${PAGE_URL}manifest.webmanifest`;
 const MANIFEST_OR_ICON = /\/(manifest\.webmanifest|icons\/[^/]+)$/;
+
+const LAB_URLS = [`${PAGE_URL}lab.js`, `${PAGE_URL}lab_bg.wasm`];
 
 self.addEventListener('install', (event) => {
   // A new worker may take over open pages at once, because all state is in the cache.
@@ -55,6 +58,8 @@ self.addEventListener('fetch', (event) => {
     event.respondWith(cacheFirst(event.request));
   } else if (MANIFEST_OR_ICON.test(address)) {
     event.respondWith(networkFirst(event.request));
+  } else if (LAB_URLS.includes(address)) {
+    event.respondWith(networkFirst(event.request, (response) => keep(address, response)));
   }
 });
 
@@ -73,16 +78,18 @@ async function cacheFirst(request) {
   const cached = await fromCache(request);
   if (cached) return cached;
   const response = await fetch(request);
-  if (response.ok && TEXTS.test(request.url)) {
-    const copy = response.clone();
-    // Storage may be full, and the page needs its texts all the same.
-    await caches.open(CACHE_NAME).then((cache) => cache.put(request, copy)).catch(() => {});
-  }
+  return TEXTS.test(request.url) ? keep(request.url, response) : response;
+}
+
+// Caches a file that only some pages need. Storage may be full, and the page gets the file all the same.
+async function keep(url, response) {
+  const copy = response.ok && response.clone();
+  if (copy) await caches.open(CACHE_NAME).then((cache) => cache.put(url, copy)).catch(() => {});
   return response;
 }
 
-async function networkFirst(request) {
-  return fetchFresh(request).catch(() => fromCache(request));
+async function networkFirst(request, onResponse) {
+  return fetchFresh(request).then(onResponse).catch(() => fromCache(request));
 }
 
 // The cached response, if there is one. Reading fails where the browser grants no storage, or has damaged it.
@@ -119,7 +126,7 @@ async function cacheVersion(response) {
   await cache.addAll([...unhashed, ...wanted]);
   await cache.put(PAGE_URL, response);
   // The files of the previous version are kept, because another tab may be loading it.
-  const needed = new Set([PAGE_URL, ...unhashed, ...files, ...hashedFiles(previous)]);
+  const needed = new Set([PAGE_URL, ...LAB_URLS, ...unhashed, ...files, ...hashedFiles(previous)]);
   const unneeded = (await cache.keys()).filter(({ url }) => !needed.has(url));
   await Promise.all(unneeded.map((request) => cache.delete(request)));
 }

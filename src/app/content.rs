@@ -26,6 +26,10 @@ pub(super) enum Content {
         code: JoinCode,
         is_display: bool,
     },
+    /// The lab, which draws itself.
+    Lab,
+    /// The lab can't be loaded.
+    MissingLab,
     /// The address can't name a game.
     WrongLink,
 }
@@ -50,6 +54,7 @@ impl Content {
                 Self::Knock { code, is_display }
             }
             Route::Code { code, .. } => Self::Code(code),
+            Route::Lab(_) => Self::Lab,
             Route::Wrong => Self::WrongLink,
         }
     }

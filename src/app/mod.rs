@@ -25,6 +25,7 @@ use crate::browser;
 use crate::browser::address;
 use crate::browser::crash;
 use crate::browser::focus::PageFocus;
+use crate::browser::lab;
 use crate::browser::random;
 use crate::browser::service_worker::UpdateWatch;
 use crate::browser::shortcuts;
@@ -77,6 +78,8 @@ enum Msg {
     AddressChanged,
     /// The second part of the code is loaded, or can't be loaded now.
     SecondPart(SecondPart),
+    /// The lab's module can't be loaded.
+    LabMissing,
     /// The person starts a game with this profile.
     GameStarted(Profile),
     /// The person starts a game that this screen only shows.
@@ -128,6 +131,7 @@ struct App {
     /// Whether the person has given its name for the code in the address.
     is_named: bool,
     page_focus: PageFocus,
+    is_lab_shown: bool,
     /// Whether the statistics are open. They are shown in a game only.
     statistics: bool,
     update_ready: bool,
@@ -159,6 +163,7 @@ impl Component for App {
             suggestion,
             is_named: false,
             page_focus: PageFocus::default(),
+            is_lab_shown: false,
             statistics: false,
             update_ready: false,
             update_watch: None,
@@ -239,6 +244,11 @@ impl Component for App {
                 self.choose(ctx, preference);
                 true
             }
+            Msg::LabMissing if self.content != Content::Lab => false,
+            Msg::LabMissing => {
+                self.content = Content::MissingLab;
+                true
+            }
             Msg::LanguageSet => true,
             Msg::Shortcut(shortcut) => {
                 let open = shortcut == Shortcut::Statistics && !self.statistics;
@@ -276,7 +286,13 @@ impl Component for App {
             let on_update = ctx.link().callback(|()| Msg::UpdateReady);
             self.update_watch = UpdateWatch::start(move || on_update.emit(()));
         }
+        let is_lab = self.content == Content::Lab;
+        if core::mem::replace(&mut self.is_lab_shown, is_lab) || is_lab {
+            let link = ctx.link().clone();
+            lab::show(is_lab, move || link.send_message(Msg::LabMissing));
+        }
         let page = match (self.content, self.second_part) {
+            (Content::Lab, _) => Page::Lab,
             (Content::Landing, _) => Page::Landing,
             (Content::Join(_) | Content::Code(_), _) => Page::Join,
             (content, SecondPart::Coming) if content.is_game() => Page::Connecting,
@@ -401,8 +417,9 @@ impl App {
                 pages::join(entrance(on_enter), hint, on_continue)
             }
             (Content::WrongLink, _) => failure(text::wrong_link()),
+            (Content::Lab, _) => pages::before_lab(),
+            (Content::MissingLab, _) | (_, SecondPart::Missing) => failure(text::not_loaded()),
             (_, SecondPart::Coming) => pages::connecting(words().loading_game()),
-            (_, SecondPart::Missing) => failure(text::not_loaded()),
             (Content::Knock { code, is_display }, SecondPart::Loaded(GameCode { knock, .. })) => {
                 let name = Name::clean(words().tv()).ok().filter(|_| is_display);
                 let name = name.unwrap_or_else(|| self.suggestion.name.clone());

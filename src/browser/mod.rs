@@ -13,6 +13,7 @@ pub(crate) mod focus;
 pub(crate) mod gamepad;
 pub mod keyboard;
 pub(crate) mod keys;
+pub(crate) mod lab;
 pub(crate) mod language;
 pub(crate) mod motion;
 pub(crate) mod online;

@@ -137,7 +137,7 @@ impl GamePage {
         let reactions = || reaction_switch(preferences::wants_reactions(), on_preference);
         match shown.page() {
             // The player has left, and the landing page follows.
-            Page::Landing | Page::Join => Html::default(),
+            Page::Landing | Page::Lab | Page::Join => Html::default(),
             Page::Connecting if !self.is_online => pages::connecting(words().no_network()),
             Page::Connecting => pages::connecting(text::waiting_for(snapshot.connection)),
             Page::Failure if reach.lacks_web_rtc(snapshot) => {

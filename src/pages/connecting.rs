@@ -16,6 +16,14 @@ pub(crate) fn connecting(waiting_for: &'static str) -> Html {
     frame(Page::Connecting, content)
 }
 
+/// What is shown while the lab is loaded, which then hides it.
+pub(crate) fn before_lab() -> Html {
+    frame(
+        Page::Lab,
+        html! { <>{ seesaw(&Balance::default(), None) }{ heading(words().how_it_works()) }</> },
+    )
+}
+
 /// Shows that the person has knocked at a game. `is_heard` says whether its host knows that.
 pub(crate) fn knocking(
     code: JoinCode,

@@ -8,7 +8,7 @@ use crate::components::{
     sheet, status, world,
 };
 use crate::text::words;
-use crate::view_model::{Balance, Mood, PRACTICE_LINK, Page, Pasted};
+use crate::view_model::{Balance, LAB_LINK, Mood, PRACTICE_LINK, Page, Pasted};
 
 /// The form for a name, and what it leads to.
 pub(crate) struct Entrance {
@@ -51,6 +51,7 @@ pub(crate) fn landing(
                 <div class="links">
                     <a href={PRACTICE_LINK}>{ words().practise() }</a>
                     { sheet("", Opener::Text("quiet"), words().tv(), screen) }
+                    <a href={LAB_LINK}>{ words().how_it_works() }</a>
                 </div>
             </div>
         </>

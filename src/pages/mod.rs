@@ -16,7 +16,7 @@ mod undecided;
 
 pub use crate::components::SharedLink;
 pub use crate::view_model::{Best, Emphasis, Recording};
-pub(crate) use connecting::{connecting, knocking};
+pub(crate) use connecting::{before_lab, connecting, knocking};
 pub(crate) use failure::failure;
 pub use game_menu::game_menu;
 pub(crate) use game_menu::practice_menu;

@@ -55,6 +55,8 @@ catalogue! {
         loading_game: "Loading the game…",
         /// The link that starts a practice.
         practise: "Practise",
+        /// The link to the lab.
+        how_it_works: "How it works",
         /// The name of a big screen.
         tv: "TV",
         tv_sentence: "This screen shows the game, and everybody plays on a phone.",

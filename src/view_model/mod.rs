@@ -46,7 +46,7 @@ pub(crate) use round::{
     Balance, bar_scale, count, is_blind, is_running, is_swapped, look_alike, missing_side,
     next_change, permille, pot_permille, remaining_permille, seconds, takes_presses,
 };
-pub(crate) use route::{PRACTICE_LINK, Route, bots, challenge_fragment, display_link};
+pub(crate) use route::{LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link};
 pub(crate) use shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use sounds::Note;
 pub(crate) use statistics::{Flow, Statistics, Traffic};

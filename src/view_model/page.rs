@@ -15,6 +15,7 @@ pub(crate) enum Page {
     Result,
     Podium,
     Failure,
+    Lab,
 }
 
 impl Page {
@@ -52,6 +53,7 @@ impl Page {
             Self::Result => "result",
             Self::Podium => "podium",
             Self::Failure => "failure",
+            Self::Lab => "lab",
         }
     }
 

@@ -15,11 +15,17 @@ const PRACTICE: &str = "practice";
 /// The first word of the fragment of a challenge; the packed ghost follows.
 const CHALLENGE: &str = "challenge";
 
+/// The first word of the fragment of the lab, which reads the rest itself.
+const LAB: &str = "lab";
+
 /// The second word of the fragment of a game's display.
 const DISPLAY: &str = "tv";
 
 /// The address of a practice, for a link on this page.
 pub(crate) const PRACTICE_LINK: &str = "#practice";
+
+/// The address of the lab, for a link on this page.
+pub(crate) const LAB_LINK: &str = "#lab";
 
 /// The number of bots in a practice, unless the query names another.
 const BOTS: u8 = 3;
@@ -42,6 +48,8 @@ pub(crate) enum Route {
     Practice,
     /// A round against the ghost that is packed into this text.
     Challenge(String),
+    /// The lab, at this fragment without its `#`.
+    Lab(String),
     /// The fragment is not an invitation.
     Wrong,
 }
@@ -57,6 +65,10 @@ impl Route {
         let text = plain(fragment).to_ascii_lowercase();
         let words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
         let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+        // The words of a history could add up to an invitation.
+        if words.first() == Some(&LAB) {
+            return Self::Lab(fragment.strip_prefix('#').unwrap_or(fragment).into());
+        }
         if let Some((letters, rest)) = joined(&words, INVITATION_LENGTH)
             && let Ok(invitation) = letters.parse()
         {
@@ -106,6 +118,7 @@ impl Route {
             Self::Code { code, is_display: true } => display_link(&format!("#{code}")),
             Self::Practice => PRACTICE_LINK.into(),
             Self::Challenge(ghost) => challenge_fragment(ghost),
+            Self::Lab(fragment) => format!("#{fragment}"),
         }
     }
 
@@ -116,7 +129,7 @@ impl Route {
         match self {
             Self::Game(invitation) | Self::Display(invitation) => invitation.to_string(),
             Self::Challenge(_) | Self::Code { .. } => self.to_fragment(),
-            Self::Landing | Self::Practice | Self::Wrong => String::new(),
+            Self::Landing | Self::Practice | Self::Lab(_) | Self::Wrong => String::new(),
         }
     }
 }
@@ -208,6 +221,15 @@ mod tests {
             [code.on_display(), code, game.on_display(), game, Route::Practice, Route::Landing]
         {
             assert_eq!(Route::from_fragment(&route.to_fragment()), route);
+        }
+    }
+
+    #[test]
+    fn a_link_to_the_lab_keeps_its_history_also_if_that_is_as_long_as_an_invitation() {
+        for fragment in [LAB_LINK, "#lab/3mw/r0r0r0r0r0r0r0/1234"] {
+            let route = Route::from_fragment(fragment);
+            assert!(matches!(route, Route::Lab(_)), "{fragment}");
+            assert_eq!(route.to_fragment(), fragment);
         }
     }
 

@@ -16,7 +16,7 @@ use crate::{
     program::{self, Build, SERVER},
     progress::{self, Step},
     rust::{self, WASM_TARGET},
-    shrink::{self, ED25519},
+    shrink::{self, OTHER_MODULES},
     split,
     tools::{self, Tool, Toolbox},
     workspace::Workspace,
@@ -91,10 +91,9 @@ fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox, finish: Finis
     let flags = flags + &size_flags(&llvm_help(workspace)?);
     let features = if split::is_possible(tools) { split::FEATURE } else { "" };
     // Trunk repeats these commands, which then have nothing to do.
-    for (selection, features) in [
-        (format!("--bin {APP}"), features),
-        (format!("--package seesaw-ed25519 --bin {ED25519} --no-default-features"), ""),
-    ] {
+    let others = OTHER_MODULES
+        .map(|name| (format!("--package seesaw-{name} --bin {name} --no-default-features"), ""));
+    for (selection, features) in [(format!("--bin {APP}"), features)].into_iter().chain(others) {
         let line = format!("build --profile {PROFILE} --target {WASM_TARGET} {selection}");
         let mut compile = workspace.cargo(&line);
         compile.args(["--features", features]).env("RUSTFLAGS", &flags);
@@ -190,8 +189,8 @@ fn current(workspace: &Workspace, tools: &Toolbox, finish: Finish) -> Result<Str
     let versions: Vec<_> = tools.installed.iter().map(|tool| (tool.name, &tool.version)).collect();
     let wasm = compiled(workspace, APP);
     let sources = ["index.html", "Trunk.toml", "static"].map(|name| root.join(name));
-    let ed25519 = compiled(workspace, ED25519);
-    let mut paths = vec![wasm, ed25519, env::current_exe()?, workspace.dist()];
+    let mut paths = vec![wasm, env::current_exe()?, workspace.dist()];
+    paths.extend(OTHER_MODULES.map(|name| compiled(workspace, name)));
     paths.extend(sources);
     fingerprint((versions, finish), &paths)
 }

@@ -54,8 +54,9 @@ const SHORT_NAMES: &str = "--minify-imports-and-exports-and-modules";
 /// The new name of the module that the wasm imports from; wasm-opt always takes this one.
 const MODULE: &str = "a";
 
-/// The name of the module with Ed25519 for browsers that lack it, as `index.html` and `static/keys.js` have it.
-pub(crate) const ED25519: &str = "ed25519";
+/// The WebAssembly modules beside the app, as `index.html` names them: Ed25519 for browsers that lack it, and the lab.
+/// Each is the program of this name in the package `seesaw-NAME`.
+pub(crate) const OTHER_MODULES: [&str; 2] = ["ed25519", "lab"];
 
 /// The names that wasm-opt replaced.
 #[derive(Debug, Deserialize)]
@@ -86,7 +87,7 @@ impl App {
                 .file_name()?
                 .to_str()?
                 .strip_suffix("_bg.wasm")
-                .filter(|name| *name != ED25519)?;
+                .filter(|name| !OTHER_MODULES.contains(name))?;
             let script = wasm.with_file_name(format!("{name}.js"));
             Some(Self { name: name.to_owned(), wasm: wasm.clone(), script })
         });
@@ -138,10 +139,11 @@ pub(crate) fn shrink(step: &Step, tools: &Toolbox, dist: &Path) -> Result<()> {
         if app.second_part().exists() {
             optimise(tools, &app.second_part(), "")?;
         }
-        let ed25519 = dist.join(format!("{ED25519}_bg.wasm"));
-        let mut wasm_opt = tools.command("wasm-opt", "-Oz --strip-producers")?;
-        wasm_opt.args(WASM_FEATURES).arg(&ed25519).arg("--output").arg(&ed25519);
-        run_quietly(step, wasm_opt)?;
+        for module in OTHER_MODULES.map(|name| dist.join(format!("{name}_bg.wasm"))) {
+            let mut wasm_opt = tools.command("wasm-opt", "-Oz --strip-producers")?;
+            wasm_opt.args(WASM_FEATURES).arg(&module).arg("--output").arg(&module);
+            run_quietly(step, wasm_opt)?;
+        }
     }
     for file in files_below(dist)? {
         match file.extension().and_then(OsStr::to_str) {

@@ -29,7 +29,7 @@ const CODE: [&str; 6] = ["html", "css", "js", "wasm", "webmanifest", "woff2"];
 const ROBOTS: &str = "robots.txt";
 
 /// The beginnings of the names of code that only few players download.
-const OPTIONAL: [&str; 4] = ["ed25519", "picture-", "counter-", "404"];
+const OPTIONAL: [&str; 5] = ["ed25519", "lab", "picture-", "counter-", "404"];
 
 /// The beginnings of the names of the files that the first page does not wait for, and the lobby has.
 const LOBBY: [&str; 3] = ["game-", "keys-", "fredoka-"];
@@ -43,7 +43,7 @@ enum Stage {
     Lobby,
     /// Only if it is needed: the texts of a language by its readers, Ed25519 by browsers that do not offer
     /// it, the script that makes a picture of the podium, that of the world counter from servers that have
-    /// one, and the page for wrong addresses.
+    /// one, the lab, and the page for wrong addresses.
     Optional,
 }
 
@@ -165,6 +165,7 @@ mod tests {
             ("keys-0123456789abcdef.js", 6),
             ("es-0123456789abcdef.txt", 4),
             ("ed25519_bg.wasm", 7),
+            ("lab_bg.wasm", 8),
             ("robots.txt", 50),
             ("preview.png", 9_000),
         ];

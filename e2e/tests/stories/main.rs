@@ -13,6 +13,7 @@ mod host_migration;
 mod input;
 mod intent;
 mod join_code;
+mod lab;
 mod links;
 mod lobby;
 mod membership;
