@@ -15,6 +15,10 @@ const MOST_KEYS = 64;
 // Some browsers never answer a request to IndexedDB, such as Safari 14. The player then gets a new key.
 const STORE_TIMEOUT_MS = 5_000;
 
+// Safari gives a statement another signature each time. Two commitments that differ only in that are a contradiction,
+// which costs their player its count. So a page remembers this many signatures: more than it makes in some matches.
+const MOST_SIGNATURES = 1_024;
+
 const KEY_BYTES = 32;
 const STATEMENT_BYTES = 32;
 const SIGNATURE_BYTES = 64;
@@ -70,6 +74,7 @@ async function generate() {
   const pair = await webCrypto.generate().catch(() => {});
   try {
     // Some iPhones and Firefox before 136 refuse to copy the key, and would refuse to store it.
+    // eslint-disable-next-line compat/compat -- a browser without it has no Ed25519 either
     structuredClone(pair.privateKey);
     return pair;
   } catch {
@@ -117,6 +122,22 @@ async function choose(name, fresh) {
   return Promise.race([withStore(stored).catch(() => fresh), late]);
 }
 
+/**
+ * Makes a function that signs give the same signature whenever a statement is repeated.
+ * @param {(statement: Uint8Array) => Promise<Uint8Array>} sign
+ * @returns {typeof sign}
+ */
+function repeatable(sign) {
+  const signatures = new Map();
+  return async (statement) => {
+    const name = statement.join();
+    const signature = await sign(statement);
+    if (!signatures.has(name)) signatures.set(name, signature);
+    if (signatures.size > MOST_SIGNATURES) signatures.delete(signatures.keys().next().value);
+    return signatures.get(name);
+  };
+}
+
 // The pair that is stored under this name, or a new one: its public key, and the functions to sign and
 // to verify.
 async function load(name) {
@@ -139,7 +160,7 @@ async function load(name) {
     }
     return true;
   };
-  return [publicKey, sign, verify];
+  return [publicKey, repeatable(sign), verify];
 }
 
 // The pair that was opened last. A page opens it while its player types a name, and again when the player joins.

@@ -49,6 +49,19 @@ async fn the_signature_of_a_key_is_valid_for_its_statement() {
     assert_eq!(call(&verify, &check(8)).await, false);
 }
 
+/// A page that has forgotten a round and is shown it again signs the same commitment anew.
+#[wasm_bindgen_test]
+async fn a_statement_keeps_its_signature_in_a_browser_that_randomises_them() {
+    let [_, sign, _] = open("randomised").await;
+    let randomise = "crypto.subtle.sign = async () => crypto.getRandomValues(new Uint8Array(64))";
+    js_sys::eval(randomise).unwrap();
+    let signature = async |byte| Uint8Array::new(&call(&sign, &[byte; 32]).await).to_vec();
+    let [first, other, again] = [signature(7).await, signature(8).await, signature(7).await];
+    js_sys::eval("delete crypto.subtle.sign").unwrap();
+    assert_eq!(first, again);
+    assert_ne!(first, other);
+}
+
 /// Everybody can sign for such a key, at least some statements, and Chromium takes the signatures to be valid.
 #[wasm_bindgen_test]
 async fn a_key_of_small_order_has_no_valid_signature() {
