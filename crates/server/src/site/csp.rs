@@ -7,21 +7,50 @@ use sha2::{Digest, Sha256};
 use crate::site::frame_ancestor::{self, FrameAncestor};
 use crate::site::signalling_url::origin_in_page;
 
+/// How the user agents of Chromium 94 to 96 name their versions. Televisions differ in the word before it.
+const OLD_CHROMIUM: [&str; 3] = ["94.0.4606.", "95.0.4638.", "96.0.4664."];
+
+/// The narrowest permission with which a browser runs WebAssembly.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Eval {
+    /// For WebAssembly alone.
+    Wasm,
+    /// For JavaScript in strings too. Chromium before 97 knows no other.
+    Any,
+}
+
+impl Eval {
+    /// The permission for the browser with this `User-Agent`. Scripts of other sites can't choose that header of a
+    /// page, so they can't weaken the policy of a newer browser.
+    pub(crate) fn for_user_agent(user_agent: &str) -> Self {
+        let is_old = |word: &str| OLD_CHROMIUM.iter().any(|version| word.starts_with(version));
+        if user_agent.split([' ', '/']).any(is_old) { Self::Any } else { Self::Wasm }
+    }
+
+    const fn source(self) -> &'static str {
+        match self {
+            Self::Wasm => "'wasm-unsafe-eval'",
+            Self::Any => "'unsafe-eval'",
+        }
+    }
+}
+
 /// The value of the `Content-Security-Policy` header for a page with this HTML.
 ///
 /// It allows scripts from this server, WebAssembly, and the inline scripts of the page itself,
 /// which are listed by hash: trunk starts the app with one. Inline styles are allowed because Yew
 /// sets `style` attributes, and workers from blobs because the app's timer worker is one. The page
 /// may connect to its own origin, and to the signalling server that it names. Only `ancestors` may embed it.
-pub(crate) fn policy(html: &str, ancestors: &[FrameAncestor]) -> String {
+pub(crate) fn policy(html: &str, ancestors: &[FrameAncestor], eval: Eval) -> String {
     let hashes: String = inline_scripts(html)
         .map(|script| format!(" 'sha256-{}'", STANDARD.encode(Sha256::digest(script))))
         .collect();
     let signalling = origin_in_page(html).map(|origin| format!(" {origin}")).unwrap_or_default();
     let ancestors = frame_ancestor::sources(ancestors);
+    let eval = eval.source();
     format!(
         "default-src 'self'; \
-         script-src 'self' 'wasm-unsafe-eval'{hashes}; \
+         script-src 'self' {eval}{hashes}; \
          style-src 'self' 'unsafe-inline'; \
          img-src 'self' data: blob:; \
          connect-src 'self'{signalling}; \
@@ -55,16 +84,19 @@ mod tests {
         // printf 'alert(1)' | openssl dgst -sha256 -binary | base64
         let hash = "'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='";
         assert!(
-            policy(html, &[]).contains(&format!("script-src 'self' 'wasm-unsafe-eval' {hash};"))
+            policy(html, &[], Eval::Wasm)
+                .contains(&format!("script-src 'self' 'wasm-unsafe-eval' {hash};"))
         );
-        assert!(policy("<p>", &[]).contains("script-src 'self' 'wasm-unsafe-eval';"));
+        assert!(policy("<p>", &[], Eval::Wasm).contains("script-src 'self' 'wasm-unsafe-eval';"));
     }
 
     #[test]
     fn the_signalling_server_that_the_page_names_may_be_reached() {
         let page = |address| format!(r#"<meta name="seesaw-signalling" content="{address}">"#);
-        let elsewhere = policy(&page("https://peers.example/peerjs?key=peerjs"), &[]);
+        let elsewhere = policy(&page("https://peers.example/peerjs?key=peerjs"), &[], Eval::Wasm);
         assert!(elsewhere.contains("connect-src 'self' wss://peers.example;"), "{elsewhere}");
-        assert!(policy(&page("peerjs?key=peerjs"), &[]).contains("connect-src 'self';"));
+        assert!(
+            policy(&page("peerjs?key=peerjs"), &[], Eval::Wasm).contains("connect-src 'self';")
+        );
     }
 }

@@ -19,7 +19,7 @@ use crate::http::etag::is_known;
 use crate::http::public_url::PublicUrl;
 use crate::site::assets::{Asset, Assets};
 use crate::site::counter_script::with_counter;
-use crate::site::csp;
+use crate::site::csp::{self, Eval};
 use crate::site::encoding::{Encoding, by_preference};
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
@@ -67,9 +67,12 @@ impl Site {
         self.public_url.is_none() && self.signalling.is_none() && !self.has_counter
     }
 
-    /// The content security policy of a page.
-    fn policy(&self, html: &str) -> HeaderValue {
-        HeaderValue::try_from(csp::policy(html, &self.frame_ancestors)).expect("a policy is ASCII")
+    /// The content security policy of a page, for the browser that has sent these headers.
+    fn policy(&self, html: &str, request: &HeaderMap) -> HeaderValue {
+        let user_agent = request.get(header::USER_AGENT).and_then(|agent| agent.to_str().ok());
+        let eval = Eval::for_user_agent(user_agent.unwrap_or_default());
+        let policy = csp::policy(html, &self.frame_ancestors, eval);
+        HeaderValue::try_from(policy).expect("a policy is ASCII")
     }
 
     /// The text of a page; empty if there is none at this path.
@@ -123,14 +126,16 @@ pub(crate) async fn serve(State(site): State<Site>, uri: Uri, headers: HeaderMap
         full_response(path, encoding, &asset)
     };
     let cache = if is_hashed(path) { IMMUTABLE } else { REVALIDATE };
-    let headers = response.headers_mut();
+    let (request, headers) = (&headers, response.headers_mut());
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static(cache));
     headers
         .insert(header::ETAG, HeaderValue::try_from(etag).expect("hexadecimal digits in quotes"));
     headers.insert(header::VARY, HeaderValue::from_static("accept-encoding"));
     // These are in a 304 too: its headers replace those that the browser has stored.
     if content_type(path) == HTML {
-        headers.insert(header::CONTENT_SECURITY_POLICY, site.policy(&site.html(path).await));
+        headers
+            .insert(header::CONTENT_SECURITY_POLICY, site.policy(&site.html(path).await, request));
+        headers.insert(header::VARY, HeaderValue::from_static("accept-encoding, user-agent"));
     }
     if path == PREVIEW {
         let any = HeaderValue::from_static("cross-origin");
@@ -205,7 +210,8 @@ async fn not_found(site: &Site, path: &str, headers: &HeaderMap) -> Response {
     // A proxy may have removed a part of the path.
     let home = site.public_url.as_ref().map_or(site.path.as_str().into(), PublicUrl::to_string);
     let page = page.replace(RELATIVE_HOME, &format!(r#"href="{home}""#));
-    let headers = [(header::CONTENT_SECURITY_POLICY, site.policy(&page))];
+    // This page runs no WebAssembly, so all browsers get the same policy.
+    let headers = [(header::CONTENT_SECURITY_POLICY, site.policy(&page, &HeaderMap::new()))];
     (StatusCode::NOT_FOUND, headers, Html(page)).into_response()
 }
 

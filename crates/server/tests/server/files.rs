@@ -177,6 +177,26 @@ async fn the_policy_allows_only_the_apps_own_scripts() {
 }
 
 #[tokio::test]
+async fn only_a_chromium_without_a_permission_for_webassembly_may_evaluate_strings() {
+    let (server, _folder) = start();
+    for (browser, source) in [
+        ("Chrome/94.0.4606.126 Safari/537.36", "'unsafe-eval'"),
+        ("SamsungBrowser/17.0 Chrome/96.0.4664.104 Mobile Safari/537.36", "'unsafe-eval'"),
+        ("Chrome/97.0.4692.99 Safari/537.36", "'wasm-unsafe-eval'"),
+        ("Chrome/194.0.4606.1 Safari/537.36", "'wasm-unsafe-eval'"),
+        ("Gecko/20100101 Firefox/94.0", "'wasm-unsafe-eval'"),
+    ] {
+        let response = server.get("/", &[("User-Agent", browser)]).await;
+        let policy = response.header("content-security-policy").expect("a page has a policy");
+        assert!(
+            policy.contains(&format!("script-src 'self' {source} 'sha")),
+            "{browser}: {policy}"
+        );
+        assert!(response.header("vary").is_some_and(|vary| vary.contains("user-agent")));
+    }
+}
+
+#[tokio::test]
 async fn paths_outside_of_the_folder_are_not_found() {
     let (server, _folder) = start();
     let not_found =
