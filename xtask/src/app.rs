@@ -43,6 +43,11 @@ const LLVM_OPTIONS: [(&str, &str); 6] = [
     ("--enable-load-pre", "false"),
 ];
 
+/// The compiler's flags for WebAssembly without reference types, which Chromium before 96 lacks. The standard library
+/// is compiled with that feature, and wasm-bindgen uses it if the module lists it. So the linker is given the list.
+const WITHOUT_REFERENCE_TYPES: &str = "-Ctarget-feature=-reference-types -Clink-arg=--no-check-features \
+    -Clink-arg=--features=bulk-memory,multivalue,mutable-globals,nontrapping-fptoint,sign-ext";
+
 /// How much work goes into the size of the app.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Finish {
@@ -87,7 +92,9 @@ fn build_with(step: &Step, workspace: &Workspace, tools: &Toolbox, finish: Finis
     let _lock = lock(step, workspace)?;
     // wasm-opt orders functions by their names. In this order they compress best.
     let users = env::var("RUSTFLAGS").unwrap_or_default();
-    let flags = with_short_paths(format!("{users} -C symbol-mangling-version=v0"));
+    let flags = with_short_paths(format!(
+        "{users} -C symbol-mangling-version=v0 {WITHOUT_REFERENCE_TYPES}"
+    ));
     let flags = flags + &size_flags(&llvm_help(workspace)?);
     let features = if split::is_possible(tools) { split::FEATURE } else { "" };
     // Trunk repeats these commands, which then have nothing to do.

@@ -18,6 +18,7 @@ mod dist;
 mod e2e;
 mod files;
 mod first_styles;
+mod floor;
 mod fuzz;
 mod installations;
 mod invariants;

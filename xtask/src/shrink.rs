@@ -21,20 +21,20 @@ use serde::Deserialize;
 
 use crate::{
     files::{files_below, fingerprint},
+    floor,
     process::{capture, run_quietly},
     progress::Step,
     tools::{BINARYEN, ESBUILD, Toolbox},
     traps,
 };
 
-/// The features that Rust's compiler uses by default. wasm-opt can't read them from the file,
-/// because the section that lists them was stripped.
-const WASM_FEATURES: [&str; 6] = [
+/// The features with which the app is compiled, and which all supported browsers have. wasm-opt refuses a module
+/// that uses another one. It can't read them from the file, because the section that lists them was stripped.
+const WASM_FEATURES: [&str; 5] = [
     "--enable-bulk-memory",
     "--enable-multivalue",
     "--enable-mutable-globals",
     "--enable-nontrapping-float-to-int",
-    "--enable-reference-types",
     "--enable-sign-ext",
 ];
 
@@ -163,25 +163,28 @@ fn optimise(tools: &Toolbox, wasm: &Path, last: &str) -> Result<String> {
     capture(wasm_opt)
 }
 
-/// Minifies a script or a style sheet, if esbuild is there.
+/// Minifies a script or a style sheet for the oldest supported browsers, if esbuild is there.
 fn minify(step: &Step, tools: &Toolbox, file: &Path) -> Result<()> {
     if !tools.has(&ESBUILD) {
         return Ok(());
     }
     let mut esbuild = tools.command("esbuild", "--minify --allow-overwrite --format=esm")?;
-    esbuild.arg(file).arg(format!("--outfile={}", file.display()));
+    esbuild.arg(floor::esbuild_target()).arg(file).arg(format!("--outfile={}", file.display()));
     run_quietly(step, esbuild).map(drop)
 }
 
-/// The page without comments, indentation and empty lines. No quoted text in it looks like a
-/// comment.
+/// The page without comments, indentation and empty lines. Of its scripts' comments, those are removed that are
+/// a whole line. No quoted text in it looks like a comment.
 fn without_comments(html: &str) -> String {
     let mut parts = html.split("<!--");
     let mut kept = parts.next().unwrap_or_default().to_owned();
     for part in parts {
         kept.push_str(part.split_once("-->").map_or("", |(_, after)| after));
     }
-    let lines = kept.lines().map(str::trim).filter(|line| !line.is_empty());
+    let is_comment =
+        |line: &str| line.starts_with("//") || line.starts_with("/**") && line.ends_with("*/");
+    let kept = kept.replace("<script>//", "<script>\n//");
+    let lines = kept.lines().map(str::trim).filter(|line| !line.is_empty() && !is_comment(line));
     lines.fold(String::new(), |page, line| page + line + "\n")
 }
 
@@ -280,7 +283,8 @@ mod tests {
 
     #[test]
     fn a_page_keeps_all_but_comments_and_indentation() {
-        let html = "<!doctype html>\n<!-- a\n  b -->\n  <script>\n    c();\n  </script>\n";
+        let html =
+            "<!doctype html>\n<!-- a\n  b -->\n  <script>// d\n/** e */\n    c();\n  </script>\n";
         assert_eq!(without_comments(html), "<!doctype html>\n<script>\nc();\n</script>\n");
     }
 }

@@ -43,8 +43,8 @@ pub(crate) struct Tool {
 enum Source {
     /// The Rust package registry: the name of the crate, and flags for `cargo install`.
     Crates(&'static str, &'static str),
-    /// npm, under the tool's own name.
-    Npm,
+    /// npm, under the tool's own name, with the packages that it must find beside it: its plugins.
+    Npm(&'static [&'static str]),
 }
 
 /// Bundles the app. The features left out are its own downloads and its search for new versions.
@@ -64,11 +64,11 @@ pub(crate) const WASM_BINDGEN: Tool = Tool {
 
 /// Contains wasm-opt, which makes the app a quarter smaller.
 pub(crate) const BINARYEN: Tool =
-    Tool { name: "binaryen", source: Source::Npm, programs: &["wasm-opt"] };
+    Tool { name: "binaryen", source: Source::Npm(&[]), programs: &["wasm-opt"] };
 
 /// Minifies JavaScript and CSS.
 pub(crate) const ESBUILD: Tool =
-    Tool { name: "esbuild", source: Source::Npm, programs: &["esbuild"] };
+    Tool { name: "esbuild", source: Source::Npm(&[]), programs: &["esbuild"] };
 
 /// Cuts the app's WebAssembly in two.
 pub(crate) const WASM_SPLIT: Tool = Tool {
@@ -100,24 +100,38 @@ pub(crate) const CARGO_PUBLIC_API: Tool = Tool {
 
 /// Audits a page.
 pub(crate) const LIGHTHOUSE: Tool =
-    Tool { name: "lighthouse", source: Source::Npm, programs: &["lighthouse"] };
+    Tool { name: "lighthouse", source: Source::Npm(&[]), programs: &["lighthouse"] };
 
 /// Lints JavaScript.
 pub(crate) const BIOME: Tool =
-    Tool { name: "@biomejs/biome", source: Source::Npm, programs: &["biome"] };
+    Tool { name: "@biomejs/biome", source: Source::Npm(&[]), programs: &["biome"] };
 
 /// Checks the types that JavaScript states in its comments.
 pub(crate) const TYPESCRIPT: Tool =
-    Tool { name: "typescript", source: Source::Npm, programs: &["tsc"] };
+    Tool { name: "typescript", source: Source::Npm(&[]), programs: &["tsc"] };
+
+/// Checks styles against the supported browsers. The plugin needs `tslib`, and does not say so.
+pub(crate) const STYLELINT: Tool = Tool {
+    name: "stylelint",
+    source: Source::Npm(&["stylelint-browser-compat", "tslib"]),
+    programs: &["stylelint"],
+};
+
+/// Checks scripts against the supported browsers.
+pub(crate) const ESLINT: Tool = Tool {
+    name: "eslint",
+    source: Source::Npm(&["eslint-plugin-compat", "eslint-plugin-es-x", "eslint-plugin-html"]),
+    programs: &["eslint"],
+};
 
 /// A script that checks the accessibility of the page that it is loaded into.
-const AXE_CORE: Tool = Tool { name: "axe-core", source: Source::Npm, programs: &[] };
+const AXE_CORE: Tool = Tool { name: "axe-core", source: Source::Npm(&[]), programs: &[] };
 
 /// The official signalling server, which our app must work with.
-const PEER_SERVER: Tool = Tool { name: "peer", source: Source::Npm, programs: &["peerjs"] };
+const PEER_SERVER: Tool = Tool { name: "peer", source: Source::Npm(&[]), programs: &["peerjs"] };
 
 /// The official client, which must work with our server: a script to be loaded into a page.
-const PEERJS: Tool = Tool { name: "peerjs", source: Source::Npm, programs: &[] };
+const PEERJS: Tool = Tool { name: "peerjs", source: Source::Npm(&[]), programs: &[] };
 
 /// The tools without which there is no app.
 pub(crate) const ESSENTIAL: [&Tool; 2] = [&TRUNK, &WASM_BINDGEN];
@@ -174,6 +188,16 @@ impl Toolbox {
         self.installed.iter().any(|installed| installed.name == tool.name)
     }
 
+    /// The folder `node_modules` that has the plugins of `tool`.
+    ///
+    /// # Errors
+    /// The tool is not in the box.
+    pub(crate) fn packages(&self, tool: &Tool) -> Result<&Path> {
+        let installed = self.installed.iter().find(|installed| installed.name == tool.name);
+        let packages = installed.and_then(|installed| installed.folder.parent());
+        packages.with_context(|| format!("{} is missing", tool.name))
+    }
+
     /// The path of `program`.
     ///
     /// # Errors
@@ -210,10 +234,14 @@ impl Tool {
 
     fn obtain(&self, step: &Step, workspace: &Workspace) -> Result<Installed> {
         let (name, version) = (self.name, self.version(workspace)?);
-        if let Some(folder) = self.folder_on_path(&version) {
+        let plugins = self.plugins(workspace)?;
+        if plugins.is_empty()
+            && let Some(folder) = self.folder_on_path(&version)
+        {
             return Ok(Installed { name, version, folder });
         }
-        let home = cache()?.join(format!("{name}-{version}"));
+        let home = iter::once(format!("{name}-{version}")).chain(plugins.iter().cloned());
+        let home = cache()?.join(home.collect::<Vec<_>>().join("+"));
         if !self.is_in(&home) {
             step.begin(&format!("installing {name} {version}"));
             match self.source {
@@ -221,12 +249,19 @@ impl Tool {
                     install_prebuilt(step, workspace, package, &version, &home)
                         .or_else(|_| self.compile(step, package, &version, flags, &home))
                 }
-                Source::Npm => npm_install(step, name, &version, &home),
+                Source::Npm(_) => npm_install(step, name, &version, &plugins, &home),
             }
             .with_context(|| format!("can't install {name}: run `{}`", self.by_hand(&version)))?;
             step.outcome(&format!("{name} {version} installed"));
         }
         Ok(Installed { name, version, folder: self.programs_below(&home) })
+    }
+
+    /// Its plugins, each as `NAME@VERSION`.
+    fn plugins(&self, workspace: &Workspace) -> Result<Vec<String>> {
+        let Source::Npm(plugins) = self.source else { return Ok(Vec::new()) };
+        let pinned = |plugin: &&str| Ok(format!("{plugin}@{}", workspace.tool_version(plugin)?));
+        plugins.iter().map(pinned).collect()
     }
 
     /// The command by which a person puts the tool on `PATH`.
@@ -235,7 +270,7 @@ impl Tool {
             Source::Crates(package, flags) => {
                 format!("cargo install {package} --version {version} {flags}").trim().to_owned()
             }
-            Source::Npm => format!("npm install --global {}@{version}", self.name),
+            Source::Npm(_) => format!("npm install --global {}@{version}", self.name),
         }
     }
 
@@ -295,7 +330,7 @@ impl Tool {
     /// list of packages at the end.
     fn is_in(&self, home: &Path) -> bool {
         match self.source {
-            Source::Npm => home.join("node_modules/.package-lock.json").is_file(),
+            Source::Npm(_) => home.join("node_modules/.package-lock.json").is_file(),
             Source::Crates(..) => {
                 let folder = self.programs_below(home);
                 self.programs.iter().all(|program| which_in(program, Some(&folder), ".").is_ok())
@@ -306,7 +341,7 @@ impl Tool {
     fn programs_below(&self, home: &Path) -> PathBuf {
         home.join(match self.source {
             Source::Crates(..) => "bin",
-            Source::Npm => "node_modules/.bin",
+            Source::Npm(_) => "node_modules/.bin",
         })
     }
 }
@@ -406,14 +441,20 @@ fn obtain_binstall(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     Ok(program)
 }
 
-fn npm_install(step: &Step, package: &str, version: &str, home: &Path) -> Result<()> {
+fn npm_install(
+    step: &Step,
+    package: &str,
+    version: &str,
+    plugins: &[String],
+    home: &Path,
+) -> Result<()> {
     // On Windows it is a script, which is found only with its extension.
     let npm = which("npm")
         .context("npm, a part of Node.js, is missing; install your system's package")?;
     fs::create_dir_all(home)?;
     let options = "--no-audit --no-fund --ignore-scripts --fetch-retries=1";
     let mut npm = command(npm, &format!("install {package}@{version} {options} --prefix"));
-    npm.arg(home);
+    npm.arg(home).args(plugins);
     run_quietly(step, npm).map(drop)
 }
 
@@ -431,6 +472,8 @@ mod tests {
             &LIGHTHOUSE,
             &BIOME,
             &TYPESCRIPT,
+            &STYLELINT,
+            &ESLINT,
             &AXE_CORE,
             &PEER_SERVER,
             &PEERJS,
@@ -438,6 +481,7 @@ mod tests {
             let version = tool.version(&workspace).unwrap();
             let numbers = version.split('.').filter(|number| number.parse::<u32>().is_ok());
             assert_eq!(numbers.count(), 3, "{} {version}", tool.name);
+            tool.plugins(&workspace).unwrap();
         }
     }
 

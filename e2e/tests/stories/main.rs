@@ -19,6 +19,7 @@ mod lobby;
 mod membership;
 mod names;
 mod networks;
+mod old_browsers;
 mod page_checks;
 mod party_flow;
 mod party_rules;

@@ -3,6 +3,7 @@
 //! and cargo's arguments.
 
 mod background;
+mod compatibility;
 mod crdt_release;
 mod part;
 mod scripts;
@@ -99,6 +100,7 @@ fn check_text(suite: &mut Suite<'_>, workspace: &Workspace) {
 
 fn check_scripts(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.quiet("JavaScript", |step| scripts::check(step, workspace));
+    suite.quiet("oldest browsers", |step| compatibility::check(step, workspace));
 }
 
 /// Checks the dependencies' licences and sources, and their security advisories where the database

@@ -7,7 +7,7 @@ use clap::ValueEnum;
 pub(super) enum Part {
     /// Formatting, and the rules about dependencies and sources
     Text,
-    /// Lints and types of JavaScript
+    /// Lints and types of JavaScript, and what styles and scripts ask of browsers
     Scripts,
     /// Licences, sources and advisories of dependencies
     Dependencies,

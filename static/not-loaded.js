@@ -1,0 +1,61 @@
+// Says why the app does not appear, in place of "Loading…". Trunk puts this script into `index.html`. It is
+// ECMAScript 5, because it is for browsers that understand no other script of the page.
+// biome-ignore-all lint/complexity/useArrowFunction: ECMAScript 5 has none
+// biome-ignore-all lint/style/useTemplate: ECMAScript 5 has none
+
+(function () {
+  // An error may be that of a script which a messenger's browser has added. The app then still appears.
+  var PATIENCE_MS = 3000;
+
+  var BROWSERS = 'Chrome 94, Firefox 102, Safari 16, iOS 16';
+
+  /** @type {Record<string, {old: string, failed: string}>} */
+  var TEXTS = {
+    en: {
+      old: 'This browser can’t run the game. It needs WebAssembly, and one of these or a newer one: ',
+      failed: 'The game could not be loaded. Load the page again, or try another browser.',
+    },
+    es: {
+      old: 'Este navegador no puede ejecutar el juego. Hace falta WebAssembly y uno de estos o uno más nuevo: ',
+      failed: 'No se pudo cargar el juego. Vuelve a cargar la página o prueba con otro navegador.',
+    },
+    de: {
+      old: 'In diesem Browser läuft das Spiel nicht. Es braucht WebAssembly und einen von diesen oder einen neueren: ',
+      failed: 'Das Spiel konnte nicht geladen werden. Lade die Seite neu oder versuche einen anderen Browser.',
+    },
+  };
+
+  var preferred = (navigator.language || '').slice(0, 2);
+  var language = TEXTS[preferred] ? preferred : 'en';
+
+  // `Object.hasOwn` came shortly before the oldest supported versions. Browsers between the two do not know the
+  // policy's permission for WebAssembly, and refuse even an empty module.
+  function isSupported() {
+    try {
+      new WebAssembly.Instance(new WebAssembly.Module(new Uint8Array([0, 97, 115, 109, 1, 0, 0, 0])));
+      return 'hasOwn' in Object;
+    } catch (_refused) {
+      return false;
+    }
+  }
+
+  /** @param {string} text */
+  function say(text) {
+    var waiting = document.querySelector('[data-page=shell] .waiting');
+    if (!waiting) return;
+    waiting.setAttribute('lang', language);
+    waiting.textContent = text;
+    document.documentElement.setAttribute('data-shell', 'short');
+  }
+
+  if (!isSupported()) {
+    addEventListener('DOMContentLoaded', function () {
+      say(TEXTS[language].old + BROWSERS + '.');
+    });
+    return;
+  }
+  ['error', 'unhandledrejection'].forEach(function (kind) {
+    // The event for a missing file does not bubble, so it is captured.
+    addEventListener(kind, setTimeout.bind(window, say, PATIENCE_MS, TEXTS[language].failed), true);
+  });
+})();

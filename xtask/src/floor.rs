@@ -1,0 +1,31 @@
+//! The oldest browsers that the game supports, which `.browserslistrc` lists.
+
+const LIST: &str = include_str!("../../.browserslistrc");
+
+/// Each browser's name in the list, and its oldest version.
+fn browsers() -> impl Iterator<Item = (&'static str, &'static str)> {
+    let queries = LIST.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
+    queries.map(|query| query.split_once(" >= ").expect("each query is `NAME >= VERSION`"))
+}
+
+/// The option with which esbuild writes only syntax that these browsers know.
+pub(crate) fn esbuild_target() -> String {
+    let targets: Vec<_> = browsers().map(|(name, version)| format!("{name}{version}")).collect();
+    format!("--target={}", targets.join(","))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_readme_and_the_notice_for_older_browsers_name_the_listed_versions() {
+        let named = browsers().map(|(name, version)| {
+            format!("{name} {}", version.strip_suffix(".0").unwrap_or(version))
+        });
+        let named = named.collect::<Vec<_>>().join(", ");
+        for text in [include_str!("../../README.md"), include_str!("../../static/not-loaded.js")] {
+            assert!(text.to_lowercase().contains(&named), "a text lacks “{named}”");
+        }
+    }
+}
