@@ -59,7 +59,9 @@ jobs:
           echo "CHROMEDRIVER=$CHROMEWEBDRIVER/chromedriver" >> "$GITHUB_ENV"
 
       # As root, xtask installs what the tests need. The runner is another user.
-      - run: sudo apt-get update && sudo apt-get install --yes valgrind coturn nats-server nginx-light pebble
+      - run: >
+          sudo apt-get update &&
+          sudo apt-get install --yes valgrind coturn nats-server nginx-light pebble webkit2gtk-driver xvfb
 
       - run: .ci/run
 

@@ -40,9 +40,14 @@ pub(crate) struct ConsoleLog {
 }
 
 impl ConsoleLog {
-    /// Appends new messages. Both drivers report each message once.
+    /// Appends new messages. Each must be reported once.
     pub(crate) fn append(&self, new: Vec<ConsoleMessage>) {
         self.messages.borrow_mut().extend(new);
+    }
+
+    /// How many messages there are.
+    pub(crate) fn count(&self) -> usize {
+        self.messages.borrow().len()
     }
 
     /// Messages that contain `text`, earlier ones included, are no problems.

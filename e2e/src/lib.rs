@@ -6,7 +6,7 @@
 //! - [`Testbed`] is the real server and the players of one story;
 //! - [`story_on_internet`] runs one whose players are behind routers of their own ([`Internet`]);
 //! - [`Player`] is a person at a browser: what it does and sees, page by page ([`pages`]);
-//! - [`Browser`] is a Chromium or Firefox process with its own profile and driver. It finds
+//! - [`Browser`] is a Chromium, Firefox or WebKit process with its own profile and driver. It finds
 //!   elements by role and accessible name ([`Role`]), as a person or a screen reader does, and
 //!   operates them with the input devices that the player has ([`Device`]);
 //! - [`wait`] waits for a condition, never for a time, with one time limit for everything;
@@ -14,8 +14,8 @@
 //!
 //! `cargo xtask test` runs all stories with everything that they need, `cargo xtask e2e <words>`
 //! those whose names contain one of the words. To run them by hand: `cargo xtask play` builds the
-//! server once, then `cargo test --package e2e --test stories`; `CHROME`, `CHROMEDRIVER`, `FIREFOX` and
-//! `GECKODRIVER` name programs that are not on `PATH`, `AXE` names `axe.min.js`, `PEERJS`
+//! server once, then `cargo test --package e2e --test stories`; `CHROME`, `CHROMEDRIVER`, `FIREFOX`,
+//! `GECKODRIVER` and `WEBKIT_DRIVER` name programs that are not on `PATH`, `AXE` names `axe.min.js`, `PEERJS`
 //! `peerjs.min.js`, `PEER_SERVER` and `TURNSERVER` the programs `peerjs` and `turnserver`, and
 //! `SEESAW_ZIP` what `cargo xtask zip` makes. `CHROME_FLAGS` adds flags of Chromium.
 //!

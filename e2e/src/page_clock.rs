@@ -41,6 +41,11 @@ impl Player {
         self.browser().add_preload_script(STOPPABLE).await
     }
 
+    /// Makes the clock of the open page stoppable, which works in every engine.
+    pub async fn make_clock_of_page_stoppable(&self) -> Result<()> {
+        self.browser().script(STOPPABLE, Vec::new()).await
+    }
+
     /// Stops the clock, unless it stands still.
     pub async fn stop_clock(&self) -> Result<()> {
         self.browser().script("stopClock()", Vec::new()).await

@@ -6,7 +6,10 @@ use anyhow::{Context, Result};
 use base64::{Engine as _, prelude::BASE64_STANDARD};
 use serde_json::{Value, json};
 
-use crate::browser::Browser;
+use crate::{
+    browser::Browser,
+    wait::{Poll, until},
+};
 
 /// The part of the browser's window that shows the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +46,25 @@ impl Browser {
         let enabled = json!({ "enabled": touch });
         cdp.send_raw("Emulation.setTouchEmulationEnabled", enabled).await?;
         Ok(())
+    }
+
+    /// Resizes the window, so that the viewport has this width and height. Works in every engine.
+    pub async fn resize(&self, size @ (width, height): (u32, u32)) -> Result<()> {
+        until(format!("a viewport of {width} × {height}"), async || {
+            let inner: (u32, u32) = self.script("return [innerWidth, innerHeight]", vec![]).await?;
+            if inner != size {
+                // The page may not know of the last change yet. The next poll then corrects this one.
+                let outer = self.driver().get_window_rect().await?;
+                let with_frame = |wanted: u32, outer: i64, inner: u32| {
+                    wanted + u32::try_from(outer - i64::from(inner)).unwrap_or(0)
+                };
+                let width = with_frame(width, outer.width, inner.0);
+                let height = with_frame(height, outer.height, inner.1);
+                self.driver().set_window_rect(0, 0, width, height).await?;
+            }
+            Ok(Poll::ready_if(inner == size, format!("{inner:?}")))
+        })
+        .await
     }
 
     /// Whether the page is higher than the viewport.

@@ -238,7 +238,9 @@ impl Testbed {
     }
 
     async fn add_player(&self, name: &str, browser: Browser) -> Result<Rc<Player>> {
-        browser.add_preload_script(RECORD_ANNOUNCEMENTS).await?;
+        if browser.engine() != Engine::WebKit {
+            browser.add_preload_script(RECORD_ANNOUNCEMENTS).await?;
+        }
         let player = Rc::new(Player::new(name, browser, &self.home.borrow()));
         self.players.borrow_mut().push(Rc::clone(&player));
         Ok(player)

@@ -11,6 +11,7 @@ use std::{
 use anyhow::{Context, Result};
 use fs_err as fs;
 use serde_json::json;
+use which::which;
 
 use crate::{
     packages::{find, find_or_install, is_root},
@@ -42,6 +43,9 @@ const FIREFOX_NAMES: [&str; 3] =
 /// Debian's package of Firefox.
 const FIREFOX_PACKAGES: &str = "firefox-esr";
 
+/// Debian's packages of WebKit with its driver, of the X server that it needs, and of a font.
+const WEBKIT_PACKAGES: &str = "webkit2gtk-driver xvfb fonts-liberation";
+
 /// Flags for a browser without a window that makes no requests of its own and needs no graphics
 /// card.
 const FLAGS: [&str; 7] = [
@@ -64,6 +68,11 @@ pub(crate) struct Chromium {
 /// Firefox, and its driver.
 pub(crate) struct Firefox {
     pub(crate) program: PathBuf,
+    pub(crate) driver: PathBuf,
+}
+
+/// The driver of WebKit for Linux, which knows where its browser is.
+pub(crate) struct WebKit {
     pub(crate) driver: PathBuf,
 }
 
@@ -120,6 +129,25 @@ impl Firefox {
     /// Passes the paths of both programs to a program of `e2e`.
     pub(crate) fn pass_to(&self, command: &mut Command) {
         command.env("FIREFOX", &self.program).env("GECKODRIVER", &self.driver);
+    }
+}
+
+impl WebKit {
+    /// Finds the driver (`$WEBKIT_DRIVER` comes before `PATH`) and Xvfb, or installs them on Debian if we are root.
+    ///
+    /// # Errors
+    /// One is missing and can't be installed.
+    pub(crate) fn obtain(step: &Step) -> Result<Self> {
+        let find = || which("Xvfb").ok().and(find("WEBKIT_DRIVER", &["WebKitWebDriver"]));
+        let driver = find_or_install(step, find, WEBKIT_PACKAGES).context(
+            "WebKit is missing: on Linux, install the packages webkit2gtk-driver and xvfb",
+        )?;
+        Ok(Self { driver })
+    }
+
+    /// Passes the driver's path to a program of `e2e`.
+    pub(crate) fn pass_to(&self, command: &mut Command) {
+        command.env("WEBKIT_DRIVER", &self.driver);
     }
 }
 

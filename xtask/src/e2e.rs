@@ -10,7 +10,7 @@ use fs_err as fs;
 
 use crate::{
     app,
-    browser::{Chromium, Firefox},
+    browser::{Chromium, Firefox, WebKit},
     counterparts::Counterparts,
     process::{capture, command, run_openly, run_quietly},
     program::{self, Build, SERVER},
@@ -68,12 +68,16 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     if list.contains("firefox") {
         progress::step("Firefox", |step| Firefox::obtain(step, &workspace))?.pass_to(&mut stories);
     }
+    if list.contains("webkit") {
+        progress::step("WebKit", WebKit::obtain)?.pass_to(&mut stories);
+    }
     stories.args(words);
     run_openly(stories)
 }
 
 /// Builds the end-to-end tests, and returns the command that runs them. It does not go through cargo, so it
-/// waits for no other build. The tests in Firefox need [`Firefox::pass_to`].
+/// waits for no other build. The tests in Firefox need [`Firefox::pass_to`], and those in WebKit
+/// [`WebKit::pass_to`].
 ///
 /// # Errors
 /// The tests do not compile, a program that they need can't be installed, or there is no app.

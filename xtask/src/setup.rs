@@ -4,10 +4,13 @@ use anyhow::Result;
 
 use crate::{
     bench::callgrind,
-    browser::{Chromium, Firefox},
+    browser::{Chromium, Firefox, WebKit},
     counterparts::Counterparts,
     dist, progress, rust,
-    tools::{self, BIOME, BUILD, CARGO_DENY, CARGO_PUBLIC_API, LIGHTHOUSE, TYPESCRIPT, Toolbox},
+    tools::{
+        self, BIOME, BUILD, CARGO_DENY, CARGO_PUBLIC_API, ESLINT, LIGHTHOUSE, STYLELINT,
+        TYPESCRIPT, Toolbox,
+    },
     workspace::Workspace,
 };
 
@@ -22,11 +25,14 @@ pub(crate) fn run() -> Result<()> {
     let tools = BUILD
         .into_iter()
         .chain([&CARGO_DENY, &CARGO_PUBLIC_API, &LIGHTHOUSE, &BIOME, &TYPESCRIPT])
+        .chain([&STYLELINT, &ESLINT])
         .collect::<Vec<_>>();
     let tools = progress::step("tools", |step| Toolbox::obtain(step, &workspace, &tools))?;
     let axe_core = progress::step("axe-core", |step| tools::obtain_axe_core(step, &workspace))?;
     let chromium = progress::step("Chromium", Chromium::obtain)?;
     let firefox = progress::step("Firefox", |step| Firefox::obtain(step, &workspace))?;
+    // Without it, the test command says that its stories are skipped.
+    let webkit = progress::step("WebKit", |step| Ok(WebKit::obtain(step).ok()))?;
     let counterparts = Counterparts::obtain(&workspace)?;
     if dist::IS_NATIVE {
         dist::obtain_musl()?;
@@ -43,6 +49,9 @@ pub(crate) fn run() -> Result<()> {
         ("geckodriver", firefox.driver),
     ] {
         println!("{name}: {}", path.display());
+    }
+    if let Some(webkit) = webkit {
+        println!("WebKitWebDriver: {}", webkit.driver.display());
     }
     for (name, path) in counterparts.paths() {
         println!("{name}: {}", path.display());

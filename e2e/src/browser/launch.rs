@@ -1,6 +1,10 @@
 //! The launch of an engine, on a device, through its WebDriver server.
 
-use std::{ffi::OsString, path::Path};
+use std::{
+    ffi::OsString,
+    net::{Ipv4Addr, SocketAddr},
+    path::Path,
+};
 
 use anyhow::{Context, Result};
 use thirtyfour::Capabilities;
@@ -21,6 +25,8 @@ pub enum Engine {
     Chromium,
     /// Firefox.
     Firefox,
+    /// WebKit, the engine of Safari, as it is built for Linux.
+    WebKit,
 }
 
 /// The window and the input devices of a player.
@@ -32,6 +38,15 @@ pub enum Device {
     Keyboard,
     /// A touch screen of 360 × 640 CSS pixels without a keyboard: a small phone held upright.
     Phone,
+}
+
+/// A WebDriver server that listens, and how to request a browser from it.
+pub(super) struct Driver {
+    pub(super) process: Process,
+    pub(super) address: SocketAddr,
+    pub(super) capabilities: Capabilities,
+    /// How to obtain the programs, for errors.
+    pub(super) hint: &'static str,
 }
 
 /// How to launch a WebDriver server and request a browser from it.
@@ -47,10 +62,9 @@ pub(super) struct LaunchConfig {
 }
 
 impl LaunchConfig {
-    /// Starts the WebDriver server with its files in `folder`, and returns the port on which it
-    /// listens.
-    pub(super) async fn start_driver(&self, folder: &Path) -> Result<(Process, u16)> {
-        until("a port that is free for IPv4 and IPv6", async || {
+    /// Starts the WebDriver server with its files in `folder`.
+    pub(super) async fn start_driver(self, folder: &Path) -> Result<Driver> {
+        let (process, port) = until("a port that is free for IPv4 and IPv6", async || {
             let process = Process::start(&self.program, self.arguments, folder)?;
             match process.wait_for_line(self.parse_port).await {
                 Ok(port) => Ok(Poll::Ready((process, port))),
@@ -59,7 +73,9 @@ impl LaunchConfig {
             }
         })
         .await
-        .context(self.hint)
+        .context(self.hint)?;
+        let Self { capabilities, hint, .. } = self;
+        Ok(Driver { process, address: (Ipv4Addr::LOCALHOST, port).into(), capabilities, hint })
     }
 }
 
@@ -80,7 +96,7 @@ mod tests {
             capabilities: Capabilities::default(),
             hint: "",
         };
-        let (_process, port) = config.start_driver(folder.path()).await.unwrap();
-        assert_eq!(port, 4444);
+        let driver = config.start_driver(folder.path()).await.unwrap();
+        assert_eq!(driver.address.port(), 4444);
     }
 }

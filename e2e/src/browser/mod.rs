@@ -8,6 +8,7 @@ mod bidi;
 mod chromium;
 mod firefox;
 mod launch;
+mod webkit;
 
 use std::{cell::Cell, fs, path::Path, time::Duration};
 
@@ -26,8 +27,8 @@ use thirtyfour::{
 };
 use tokio::sync::Mutex;
 
-use self::bidi::Bidi;
 pub use self::launch::{Device, Engine};
+use self::{bidi::Bidi, launch::Driver};
 use crate::{
     console::{ConsoleLog, ConsoleMessage, Level},
     process::Process,
@@ -73,17 +74,19 @@ impl Browser {
         folder: &Path,
     ) -> Result<Self> {
         fs::create_dir(folder).with_context(|| format!("can't create {}", folder.display()))?;
-        let config = match engine {
-            Engine::Chromium => chromium::launch_config(device, launcher)?,
-            Engine::Firefox => firefox::launch_config(device)?,
+        let Driver { process, address, capabilities, hint } = match engine {
+            Engine::Chromium => {
+                chromium::launch_config(device, launcher)?.start_driver(folder).await?
+            }
+            Engine::Firefox => firefox::launch_config(device)?.start_driver(folder).await?,
+            Engine::WebKit => webkit::start_driver(device, folder).await?,
         };
-        let (process, port) = config.start_driver(folder).await?;
-        let driver = WebDriver::builder(format!("http://127.0.0.1:{port}"), config.capabilities)
+        let driver = WebDriver::builder(format!("http://{address}"), capabilities)
             .request_timeout(COMMAND_TIMEOUT)
             .await
-            .context(config.hint)?;
+            .context(hint)?;
         let bidi = match engine {
-            Engine::Chromium => None,
+            Engine::Chromium | Engine::WebKit => None,
             Engine::Firefox => Some(Mutex::new(Bidi::connect(&driver).await?)),
         };
         let (console, gone) = (ConsoleLog::default(), Cell::new(false));
@@ -97,12 +100,18 @@ impl Browser {
     /// The Chrome DevTools Protocol.
     ///
     /// # Errors
-    /// If this is Firefox.
+    /// If this is not Chromium.
     pub(crate) fn cdp(&self) -> Result<Cdp> {
         match self.engine {
             Engine::Chromium => Ok(self.driver.cdp()),
-            Engine::Firefox => bail!("only Chromium has the Chrome DevTools Protocol"),
+            Engine::Firefox | Engine::WebKit => {
+                bail!("only Chromium has the Chrome DevTools Protocol")
+            }
         }
+    }
+
+    pub(crate) fn engine(&self) -> Engine {
+        self.engine
     }
 
     /// The window and the input devices.
@@ -188,7 +197,7 @@ impl Browser {
         Ok(self.driver.execute(script, arguments).await?.convert()?)
     }
 
-    /// Runs a script before any other in each page opened from now on.
+    /// Runs a script before any other in each page opened from now on. WebKit can't.
     pub async fn add_preload_script(&self, script: &str) -> Result<()> {
         match &self.bidi {
             Some(bidi) => bidi.lock().await.add_preload_script(script).await,
@@ -283,6 +292,9 @@ impl Browser {
         }
         let new = match &self.bidi {
             Some(bidi) => bidi.lock().await.take_console_messages().await?,
+            None if self.engine == Engine::WebKit => {
+                webkit::console_messages(&self.process.log()?).skip(self.console.count()).collect()
+            }
             None => self.chromium_console().await?,
         };
         self.console.append(new);

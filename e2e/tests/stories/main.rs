@@ -36,5 +36,6 @@ mod television;
 mod trust;
 mod turn;
 mod unseen;
+mod webkit;
 mod whole_match;
 mod world_counter;

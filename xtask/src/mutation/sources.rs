@@ -36,8 +36,7 @@ impl Source {
         for (folder, switch) in FOLDERS {
             for file in files_below(&root.join(folder))? {
                 let path = file.strip_prefix(root)?.to_string_lossy().replace('\\', "/");
-                if has_extension(&file, &["rs"]) && !LEFT_OUT.iter().any(|it| path.contains(it))
-                {
+                if has_extension(&file, &["rs"]) && !LEFT_OUT.iter().any(|it| path.contains(it)) {
                     let text = fs::read_to_string(&file)?;
                     let found = operators::find(&text).with_context(|| path.clone())?;
                     let next = first + found.mutants.len();

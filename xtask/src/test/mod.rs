@@ -16,7 +16,7 @@ use clap::Args;
 use self::{background::Background, part::Part};
 use crate::{
     app, bench,
-    browser::{Chromium, Firefox},
+    browser::{Chromium, Firefox, WebKit},
     counterparts,
     e2e::{self, Setup},
     invariants, lighthouse, load, mutation,
@@ -218,7 +218,7 @@ fn audit(server: &Product<PathBuf>, suite: &mut Suite<'_>, workspace: &Workspace
     });
 }
 
-/// Runs the end-to-end tests, those in Firefox if it can be installed, and `beside` in the background.
+/// Runs the end-to-end tests, those in Firefox and WebKit if these can be installed, and `beside` in the background.
 fn test_end_to_end(
     server: &Product<PathBuf>,
     suite: &mut Suite<'_>,
@@ -227,6 +227,9 @@ fn test_end_to_end(
 ) {
     let firefox = suite.quiet("Firefox", |step| {
         Firefox::obtain(step, workspace).map_err(|error| Skip(format!("{error:#}")).into())
+    });
+    let webkit = suite.quiet("WebKit", |step| {
+        WebKit::obtain(step).map_err(|error| Skip(format!("{error:#}")).into())
     });
     // All of it is ready before the other process takes the locks of cargo and of the system's packages.
     let mut stories = None;
@@ -237,6 +240,12 @@ fn test_end_to_end(
             Ok(firefox) => firefox.pass_to(stories),
             Err(_) => {
                 stories.args(["--skip", "firefox"]);
+            }
+        }
+        match webkit.get() {
+            Ok(webkit) => webkit.pass_to(stories),
+            Err(_) => {
+                stories.args(["--skip", "webkit"]);
             }
         }
         Ok(())
