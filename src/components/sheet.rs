@@ -1,5 +1,8 @@
 //! A sheet: what a page has one tap away, in a dialog behind a button. The browser moves the focus into it and back,
 //! makes the rest of the page inert, and closes it on Escape. A form with `method="dialog"` closes it too.
+//!
+//! Yew pairs siblings from the last one on, and `None` is no sibling. A sibling that comes and goes after a sheet must
+//! therefore be `Html::default()` while it is away, or the sheet is made anew and closes.
 
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlDialogElement, HtmlFormElement};

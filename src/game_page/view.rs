@@ -36,12 +36,12 @@ impl GamePage {
         html! {
             <>
                 { offline_notice(!self.is_online && ctx.props().game.is_some()) }
-                { self.question(ctx) }
+                { self.question(ctx).unwrap_or_default() }
                 { content }
                 { self.menu(ctx) }
                 { focus_warning(presses_are_lost) }
                 { live_region(&self.announcement) }
-                { statistics }
+                { statistics.unwrap_or_default() }
                 { self.toasts.draw() }
                 { reactions }
             </>

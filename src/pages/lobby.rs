@@ -42,7 +42,7 @@ pub fn lobby(
                 { (!alone).then(|| waiting(snapshot)) }
                 <div class="rules-row">
                     { rules(snapshot, on_control) }
-                    { team(snapshot, on_control) }
+                    { team(snapshot, on_control).unwrap_or_default() }
                     { reaction_sheet(reactions, on_control) }
                 </div>
                 { main_action(snapshot, start, on_control) }

@@ -39,12 +39,12 @@ pub fn podium(
             </div>
             <div class="actions">
                 { main_action(snapshot, Some(again), on_control) }
-                { party_offer(snapshot, on_control) }
+                { party_offer(snapshot, on_control).unwrap_or_default() }
                 { link.map(|_| waiting(snapshot)) }
                 <div class="links">
                     { sheet("numbers", Opener::Text("quiet"), words().all_scores(), numbers(snapshot)) }
                     { sheet("", Opener::Text("quiet"), words().share_link(), sharing) }
-                    { snapshot.is_host().then(|| other_rules(snapshot, link.is_none(), on_control)) }
+                    { snapshot.is_host().then(|| other_rules(snapshot, link.is_none(), on_control)).unwrap_or_default() }
                     { link.map(|_| reaction_sheet(reactions, on_control)) }
                 </div>
             </div>

@@ -75,7 +75,7 @@ pub(crate) fn result_of(
             { duel.clone().unwrap_or_else(|| pouring(snapshot, winners)) }
             <div class="verdict">
                 { trouble(snapshot) }
-                { deserted(snapshot, on_control) }
+                { deserted(snapshot, on_control).unwrap_or_default() }
                 { own_place(snapshot) }
                 <p>{ text::team_scores(snapshot) }</p>
                 <p class="feat">{ feat.map(text::feat) }</p>
@@ -83,7 +83,7 @@ pub(crate) fn result_of(
             </div>
             <div class="actions">
                 { main_action(snapshot, can_go_on.then_some((next, Control::Next)), on_control) }
-                { (reactions.is_some() || snapshot.next_in.is_some()).then(|| waiting(snapshot)) }
+                { (reactions.is_some() || snapshot.next_in.is_some()).then(|| waiting(snapshot)).unwrap_or_default() }
                 <div class="links">
                     { sheet("numbers", Opener::Text("quiet"), words().all_scores(), numbers) }
                     { more }

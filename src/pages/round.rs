@@ -37,7 +37,7 @@ pub fn round(
             <div class="board">
                 <p class="own" style={format!("--glow: {}", emphasis.glow)}>{ own }</p>
                 { clock(snapshot) }
-                { stake(snapshot) }
+                { stake(snapshot).unwrap_or_default() }
             </div>
             { sand(snapshot) }
             { stage(snapshot, emphasis.race) }

@@ -34,7 +34,7 @@ pub(crate) fn undecided(snapshot: &Snapshot, on_control: &Callback<Control>) -> 
             { standings(words().results(), columns, snapshot) }
             { main_action(snapshot, next, on_control) }
             { waiting(snapshot) }
-            { give_up }
+            { give_up.unwrap_or_default() }
         </div>
     };
     frame(Page::of(snapshot), content)

@@ -4,6 +4,7 @@
 use anyhow::Result;
 use e2e::{
     Arrow::{Left, Right},
+    Role,
     pages::Score,
     round_length, start_match, story, story_alone, wait_for_round,
 };
@@ -13,8 +14,11 @@ use e2e::{
 fn the_better_average_wins_between_teams() -> Result<()> {
     story(async |testbed| {
         let players @ [ana, ben, cid] = &testbed.game(["Ana", "Ben", "Cid"]).await?;
+        ana.lobby().await?.open_settings().await?;
         ana.lobby().await?.choose_more("Two teams").await?;
         ben.lobby().await?.choose_team("Team Owl").await?;
+        // The settings stay open, although a button has come beside them.
+        ana.browser().click(Role::Button, "Close").await?;
         start_match(players, 1, round_length::FEW_PRESSES).await?;
         ana.press_alternately(3).await?;
         ben.press_alternately(2).await?;
