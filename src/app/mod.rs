@@ -179,15 +179,11 @@ impl Component for App {
         self.page_focus.before_drawing();
         match msg {
             Msg::AddressChanged | Msg::IdentityLost => self.follow_address(ctx),
-            Msg::GameStarted(profile) => {
-                address::go(&Route::Game(create_game(profile)));
-                self.follow_address(ctx)
-            }
+            Msg::GameStarted(profile) => self.go(ctx, &Route::Game(create_game(profile))),
             Msg::ScreenStarted => {
                 let participation = Participation::Display;
                 let profile = Profile { participation, ..person::suggestion() };
-                address::go(&Route::Display(create_game(profile)));
-                self.follow_address(ctx)
+                self.go(ctx, &Route::Display(create_game(profile)))
             }
             Msg::ProfileChosen(profile) => {
                 person::remember(&profile);
@@ -211,10 +207,7 @@ impl Component for App {
                 enter_game(game, &Identity { token, ..fresh });
                 self.follow_address(ctx)
             }
-            Msg::GameLeft => {
-                address::go(&Route::Landing);
-                self.follow_address(ctx)
-            }
+            Msg::GameLeft => self.go(ctx, &Route::Landing),
             Msg::Reload => {
                 address::reload();
                 false
@@ -232,12 +225,7 @@ impl Component for App {
                 is_news
             }
             Msg::ContinueHere(game) => {
-                self.probe = None;
-                let on_arrival = ctx.link().callback(|()| Msg::AddressChanged);
-                let on_silence = ctx.link().callback(|()| Msg::OtherTab(None));
-                let (done, on_silence) = (move || on_arrival.emit(()), move || on_silence.emit(()));
-                let ask = |token| Takeover::ask(game, token, done, on_silence);
-                self.takeover = self.other_player.as_deref().map(ask);
+                self.take_over(ctx, game);
                 false
             }
             Msg::PreferenceChosen(preference) => {
@@ -327,6 +315,22 @@ fn parked_player(content: Content) -> Option<String> {
 }
 
 impl App {
+    /// Goes to another address, and shows its content.
+    fn go(&mut self, ctx: &Context<Self>, route: &Route) -> bool {
+        address::go(route);
+        self.follow_address(ctx)
+    }
+
+    /// Asks for the player that another tab has in this game.
+    fn take_over(&mut self, ctx: &Context<Self>, game: GameId) {
+        self.probe = None;
+        let on_arrival = ctx.link().callback(|()| Msg::AddressChanged);
+        let on_silence = ctx.link().callback(|()| Msg::OtherTab(None));
+        let (done, on_silence) = (move || on_arrival.emit(()), move || on_silence.emit(()));
+        let ask = |token| Takeover::ask(game, token, done, on_silence);
+        self.takeover = self.other_player.as_deref().map(ask);
+    }
+
     /// Shows the content at the page's present address. Returns whether it is another one than before.
     fn follow_address(&mut self, ctx: &Context<Self>) -> bool {
         let content = Content::of_page(self.is_named);

@@ -62,7 +62,7 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
             match (entry, &on_link) {
                 (Ok(profile), _) => on_submit.emit(profile),
                 (Err(Some(link)), Some(on_link)) if link.route != Route::Wrong => {
-                    on_link.emit(link)
+                    on_link.emit(link);
                 }
                 (Err(Some(_)), _) => refuse(&field, words().link_is_no_name()),
                 (Err(None), _) => refuse(&field, words().name_needed()),

@@ -24,6 +24,7 @@ use crate::text::words;
 use crate::view_model::{Page, Route, Shown};
 
 /// How far the player has come into the game.
+#[allow(clippy::large_enum_variant, reason = "a page has one")]
 pub(super) enum State {
     /// Another tab may use the identity that this tab stored, and is asked.
     CheckingTab(

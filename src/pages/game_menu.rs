@@ -29,7 +29,7 @@ pub fn game_menu(snapshot: &Snapshot, reactions: Html, on_control: &Callback<Con
                 { reactions }
             }
             <div class="managed">{ for others.map(|player| manage(snapshot, player, on_control)) }</div>
-            { can_end.then(|| end_match(on_control)).unwrap_or_default() }
+            if can_end { { end_match(on_control) } }
             { control_button("alarm", words().leave(), Control::Leave, on_control) }
         </div>
     }

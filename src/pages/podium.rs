@@ -44,7 +44,7 @@ pub fn podium(
                 <div class="links">
                     { sheet("numbers", Opener::Text("quiet"), words().all_scores(), numbers(snapshot)) }
                     { sheet("", Opener::Text("quiet"), words().share_link(), sharing) }
-                    { snapshot.is_host().then(|| other_rules(snapshot, link.is_none(), on_control)).unwrap_or_default() }
+                    if snapshot.is_host() { { other_rules(snapshot, link.is_none(), on_control) } }
                     { link.map(|_| reaction_sheet(reactions, on_control)) }
                 </div>
             </div>

@@ -83,7 +83,7 @@ pub(crate) fn result_of(
             </div>
             <div class="actions">
                 { main_action(snapshot, can_go_on.then_some((next, Control::Next)), on_control) }
-                { (reactions.is_some() || snapshot.next_in.is_some()).then(|| waiting(snapshot)).unwrap_or_default() }
+                if reactions.is_some() || snapshot.next_in.is_some() { { waiting(snapshot) } }
                 <div class="links">
                     { sheet("numbers", Opener::Text("quiet"), words().all_scores(), numbers) }
                     { more }

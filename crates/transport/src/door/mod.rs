@@ -27,6 +27,7 @@ const ATTEMPTS: u8 = 3;
 
 /// Something that happened outside.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(clippy::large_enum_variant, reason = "it is moved once, to a side of the door")]
 pub enum Heard {
     /// A message on the socket that was opened last.
     Signal(Envelope<Payload>),
@@ -38,6 +39,7 @@ pub enum Heard {
 
 /// Something that the shell must do.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(clippy::large_enum_variant, reason = "it is moved once, to the shell")]
 pub enum Action {
     /// Open a signalling socket in place of the one before.
     Open {

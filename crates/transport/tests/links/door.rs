@@ -23,7 +23,7 @@ fn keeper() -> Keeper {
 }
 
 fn knocker(now: Instant, number: u8) -> Knocker {
-    let name = Name::clean(&format!("Guest {number}")).unwrap();
+    let name = Name::clean(&format!("Guest {number}")).expect("the name is visible");
     Knocker::new(now, JoinCode::of(link(), 0), name, Secret([number; 32]))
 }
 
