@@ -93,7 +93,12 @@ impl Driver {
     pub(crate) fn control(&self, control: Control) {
         // iPhones keep the screen on only if the person has just touched it.
         self.core.wake_lock.renew();
+        let is_a_choice = matches!(control, Control::Settings(_) | Control::Profile(_));
         self.core.feed(Input::Control(control));
+        // The next choice starts from what the page shows, and may come before a slow device's next frame.
+        if is_a_choice {
+            self.core.draw();
+        }
     }
 
     /// The statistics up to now.

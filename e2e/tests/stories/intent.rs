@@ -32,6 +32,22 @@ fn arrows_play_after_a_click_on_a_choice_and_move_it_for_a_keyboard_user() -> Re
 }
 
 #[test]
+fn no_choice_is_lost_on_a_device_whose_frames_are_late() -> Result<()> {
+    story(async |testbed| {
+        let [ana, ben] = testbed.game(["Ana", "Ben"]).await?;
+        let lobby = ana.lobby().await?;
+        lobby.open_settings().await?;
+        ana.browser().script::<()>("window.requestAnimationFrame = () => 0", vec![]).await?;
+        for (field, number) in [("Rounds", "4"), ("Seconds", "7")] {
+            ana.browser().fill(Role::Spinbutton, field, number).await?;
+        }
+        lobby.choose_more("Blind finish").await?;
+        ben.wait_for_text("nobody sees the scores").await?;
+        ben.wait_for_text("4 rounds of 7 seconds").await
+    })
+}
+
+#[test]
 fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
     const BOXES: &str = "return [...document.querySelectorAll('.paddle, .main-action, .card')]
         .map(part => JSON.stringify(part.getBoundingClientRect()))";
