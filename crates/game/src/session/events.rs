@@ -58,9 +58,10 @@ impl Session {
         }
     }
 
+    /// Closes a link. What follows from that waits for [`settle`](Self::settle).
     pub(super) fn close(&mut self, link: LinkId) {
         self.transport.close(link, &mut self.outbox);
-        self.settle();
+        self.collect_lost();
     }
 
     /// Takes the links that are gone from the owners that keep something for each.
@@ -71,7 +72,8 @@ impl Session {
         }
     }
 
-    /// Draws the conclusions from the links that are gone.
+    /// Draws the conclusions from the links that are gone, one after the other. A lost host can make this player the
+    /// next one, which closes further links: these queue up. So no route of an event calls this.
     pub(super) fn settle(&mut self) {
         self.collect_lost();
         while let Some(lost) = self.lost.pop_front() {
@@ -109,17 +111,8 @@ impl Session {
 /// The election.
 impl Session {
     pub(super) fn elect(&mut self, input: election::Input) {
-        let was_host = self.is_host();
         for event in self.with_election(|it, facts, out| it.step(input, facts, out)) {
-            match event {
-                // The link has ended before this player became the host, so it is not that of a guest.
-                election::Event::Close(link) if !was_host && self.is_host() => {
-                    self.transport.close(link, &mut self.outbox);
-                    self.collect_lost();
-                    self.lost.retain(|lost| lost.link != link);
-                }
-                event => self.route_election(event),
-            }
+            self.route_election(event);
         }
     }
 

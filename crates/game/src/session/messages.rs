@@ -215,6 +215,7 @@ impl Session {
             self.send_presence(link);
         }
         self.elect(Input::Claim(link, claim, via));
+        self.settle();
     }
 }
 
