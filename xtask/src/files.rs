@@ -7,7 +7,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use fs_err as fs;
 
 /// The fingerprint of `seed` and of the names and contents of all files at or below `paths`.
@@ -43,6 +43,18 @@ pub(crate) fn files_below(path: &Path) -> Result<BTreeSet<PathBuf>> {
         }
     }
     Ok(files)
+}
+
+/// Writes a file unless it has this content already: cargo builds again what has a new time.
+///
+/// # Errors
+/// It can't be written.
+pub(crate) fn update(path: &Path, content: &[u8]) -> Result<()> {
+    if fs::read(path).ok().as_deref() != Some(content) {
+        fs::create_dir_all(path.parent().context("a file is in a folder")?)?;
+        fs::write(path, content)?;
+    }
+    Ok(())
 }
 
 /// Whether the name of `file` ends in one of `extensions`, which are given without a dot.

@@ -1,7 +1,9 @@
 //! Builds and runs the program `sim` of the package of that name, which runs seeds of the
 //! simulation on all cores.
 
-use std::ffi::OsString;
+mod edits;
+
+use std::{ffi::OsString, path::Path, process::Command};
 
 use anyhow::Result;
 use clap::Args;
@@ -10,10 +12,6 @@ use crate::{process::run_openly, workspace::Workspace};
 
 /// The profile of the root's `Cargo.toml` for simulations. Fuzzing uses it too.
 pub(crate) const PROFILE: &str = "simulation";
-
-/// Builds the program with rules that can be broken on purpose. None is broken until an option asks for it, so
-/// the test command uses this one build for all its simulations.
-const MUTANTS: &str = "--features mutants";
 
 /// Everything after `sim` is for that program, `--help` too.
 #[derive(Args)]
@@ -31,18 +29,25 @@ pub(crate) struct Options {
 pub(crate) fn run(options: &Options) -> Result<()> {
     let changes_rules =
         options.options.iter().any(|option| option == "--mutants" || option == "--suspicion");
-    run_sim(&Workspace::load()?, if changes_rules { MUTANTS } else { "" }, &options.options)
+    let workspace = Workspace::load()?;
+    let cargo = if changes_rules {
+        in_edited_copy(&workspace, "run")?
+    } else {
+        workspace.cargo(&format!("run {}", sim_line()))
+    };
+    run_sim(cargo, &options.options)
 }
 
-/// Runs this many seeds from the first on, of matches and of worlds of counters.
+/// Runs this many seeds from the first on, of matches and of worlds of counters. No rule is broken until an option
+/// asks for it, so the test command uses the one build of the edited copy for all its simulations.
 ///
 /// # Errors
 /// Those of [`run`].
 pub(crate) fn play_first(seeds: u64) -> Result<()> {
     let workspace = Workspace::load()?;
     let seeds = ["--seeds".into(), seeds.to_string().into()];
-    run_sim(&workspace, MUTANTS, &seeds)?;
-    run_sim(&workspace, MUTANTS, &[&seeds[..], &["--counter".into()]].concat())
+    run_sim(in_edited_copy(&workspace, "run")?, &seeds)?;
+    run_sim(in_edited_copy(&workspace, "run")?, &[&seeds[..], &["--counter".into()]].concat())
 }
 
 /// Breaks rules of the game on purpose, one at a time, and finds a seed that notices each.
@@ -50,12 +55,34 @@ pub(crate) fn play_first(seeds: u64) -> Result<()> {
 /// # Errors
 /// Those of [`run`]; no seed notices a broken rule.
 pub(crate) fn find_mutants() -> Result<()> {
-    run_sim(&Workspace::load()?, MUTANTS, &["--mutants".into()])
+    run_sim(in_edited_copy(&Workspace::load()?, "run")?, &["--mutants".into()])
 }
 
-fn run_sim(workspace: &Workspace, features: &str, options: &[OsString]) -> Result<()> {
-    let line = format!("run --quiet --package sim --profile {PROFILE} {features} --");
-    let mut sim = workspace.cargo(&line);
-    sim.args(options);
-    run_openly(sim)
+/// The same for the counter. A seed must also name the promise that is broken.
+///
+/// # Errors
+/// Those of [`find_mutants`].
+pub(crate) fn find_counter_mutants() -> Result<()> {
+    let test = "test --package counter-simulation --test mutants";
+    run_openly(in_edited_copy(&Workspace::load()?, test)?)
+}
+
+fn sim_line() -> String {
+    format!("--quiet --package sim --profile {PROFILE}")
+}
+
+/// A command of cargo for `sim`, in the copy of the workspace that has the [`edits`].
+fn in_edited_copy(workspace: &Workspace, command: &str) -> Result<Command> {
+    let folder = workspace.scratch().join("broken-rules");
+    let (copy, packages) = (folder.join("workspace"), workspace.packages());
+    let members = packages.iter().filter_map(|it| it.manifest_path.as_std_path().parent());
+    edits::copy(workspace.root(), &members.collect::<Vec<&Path>>(), &copy)?;
+    let mut cargo = workspace.cargo(&format!("{command} {} --features sim/mutants", sim_line()));
+    cargo.current_dir(copy).env("CARGO_TARGET_DIR", folder.join("target"));
+    Ok(cargo)
+}
+
+fn run_sim(mut cargo: Command, options: &[OsString]) -> Result<()> {
+    cargo.arg("--").args(options);
+    run_openly(cargo)
 }

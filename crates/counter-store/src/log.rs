@@ -15,7 +15,6 @@
 use std::io;
 
 use counter::Row;
-use counter::mutants::{self, Mutant};
 use redb::StorageBackend;
 use redb::backends::InMemoryBackend;
 use sha2::{Digest, Sha256};
@@ -101,9 +100,7 @@ impl<F: StorageBackend> Log<F> {
         let hash = following(&self.last, &body);
         let record = [&body_length.to_le_bytes(), &hash[..], &body].concat();
         self.file.write(self.length as u64, &record)?;
-        if !mutants::is(Mutant::NoSync) {
-            self.file.sync_data()?;
-        }
+        self.file.sync_data()?;
         (self.length, self.last) = (length, hash);
         Ok(true)
     }
@@ -122,7 +119,7 @@ pub(crate) struct Logged {
 pub(crate) fn read(mut log: &[u8], start: Hash) -> Logged {
     let (mut rows, mut last) = (Vec::new(), start);
     while let Some((body, hash, rest)) = split_record(log)
-        && (hash == following(&last, body) || mutants::is(Mutant::TornRecord))
+        && hash == following(&last, body)
         && let Ok(written) = postcard::from_bytes::<Vec<Row>>(body)
     {
         rows.extend(written);

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::io;
 
 use counter::Row;
-use counter::mutants::{self, Mutant};
 use redb::{Builder, ConcurrencyMode, Database, StorageBackend};
 
 use crate::content::{self, Content};
@@ -127,9 +126,6 @@ impl<F: Files> Store<F> {
             Some(database) => database,
             None => self.reopen()?,
         };
-        if mutants::is(Mutant::LogDeleted) {
-            let _ = self.files.remove(Part::Log);
-        }
         let start = self.starts.next();
         // The database needs only a log that is durable already, or a crash would look like a loss.
         let seal = log.as_ref().filter(|_| then == Then::Log).map(Log::seal);

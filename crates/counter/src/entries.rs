@@ -7,7 +7,6 @@ use crdt::PnCounter;
 
 use crate::ids::Incarnation;
 use crate::limits::INCARNATIONS;
-use crate::mutants::{self, Mutant};
 use crate::value::Value;
 
 /// A node and all that it has ever counted.
@@ -60,8 +59,6 @@ impl Entries {
         if held == Value::default() && self.len() >= INCARNATIONS {
             return false;
         }
-        let is_sum = mutants::is(Mutant::Sum);
-        let value = if is_sum { value.checked_add(held).unwrap_or(value) } else { value };
         if self.raise((node, value)) {
             self.changed.insert(node);
         }

@@ -12,7 +12,6 @@ use crate::exchange::{ClientView, HandOffCounter, NodeView};
 use crate::hands::Hands;
 use crate::ids::Incarnation;
 use crate::limits::{LEAST_AGE, SLOT_AGE, SLOTS, TOKENS};
-use crate::mutants::{self, Mutant};
 use crate::staged::Staged;
 use crate::value::Value;
 
@@ -75,7 +74,7 @@ impl HandOffs {
         if view.amount != Value::default() && !has_slot {
             self.make_room(now);
         }
-        self.merge(view, brought)?;
+        self.merge(view)?;
         if brought != Value::default() {
             hands.occupy(view.client, busy_until);
         }
@@ -92,14 +91,9 @@ impl HandOffs {
         token.map_or_else(Value::default, |token| token.amount)
     }
 
-    fn merge(&mut self, view: &ClientView, brought: Value) -> Result<(), Refusal> {
+    fn merge(&mut self, view: &ClientView) -> Result<(), Refusal> {
         let theirs = view.for_node(Incarnation(*self.end.working().id()));
-        let merged = self.end.change(|end| {
-            if mutants::is(Mutant::TokenReused) && brought != Value::default() {
-                return end.add(&brought.amount()).map(|()| true);
-            }
-            end.merge(&theirs)
-        });
+        let merged = self.end.change(|end| end.merge(&theirs));
         merged.map_err(|error| match error {
             crdt::Error::SameId => Refusal::InvalidClient,
             _ => Refusal::Overflow,
@@ -122,9 +116,6 @@ impl HandOffs {
     }
 
     fn expire_before(&mut self, number: u64) {
-        if mutants::is(Mutant::SlotKept) {
-            return;
-        }
         let Ok(()) = self.end.change(|end| Ok::<_, Infallible>(end.expire_slots(number) > 0));
     }
 

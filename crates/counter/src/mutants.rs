@@ -1,6 +1,6 @@
-//! Faults that can be switched on, one at a time, to show that the checkers of the simulation find
-//! them. They exist only with the feature `mutants`, which the test command enables, and
-//! `cargo xtask sim --counter --mutants`. Without it `is` is a constant, and the compiler removes them.
+//! The names of the rules that `cargo xtask sim --counter --mutants` breaks, to show that the checkers of the
+//! simulation find them. Nothing in this crate asks for them: that command edits a copy of it, by
+//! `xtask/src/sim/edits.rs`.
 
 /// A rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ mod chosen {
     static CHOSEN: AtomicU8 = AtomicU8::new(NONE);
     const NONE: u8 = u8::MAX;
 
-    /// Breaks a rule from now on, in every node and store of this process.
+    /// Breaks a rule from now on, in every node and store of an edited copy.
     pub fn choose(mutant: Mutant) {
         CHOSEN.store(mutant as u8, Ordering::Relaxed);
     }

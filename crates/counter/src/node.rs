@@ -18,7 +18,6 @@ use crate::gossip::{Announcement, Gossip};
 use crate::hands::Hands;
 use crate::ids::{Incarnation, RequestId};
 use crate::io::{Answer, Input, Output};
-use crate::mutants::{self, Mutant};
 use crate::names::{CounterName, IdempotencyKey, NamePattern};
 use crate::numbers::Numbers;
 use crate::peers::NodeStatus;
@@ -279,9 +278,6 @@ impl Node {
 
     fn accept(&mut self, request: RequestId, accepted: Result<Reply, Refusal>) {
         match accepted {
-            Ok(reply) if mutants::is(Mutant::EarlyAnswer) => {
-                self.answer(Accepted { request, reply });
-            }
             Ok(reply) => self.commits.accept(request, reply),
             Err(refusal) => self.refuse(request, refusal),
         }

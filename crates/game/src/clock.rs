@@ -9,7 +9,6 @@ use core::time::Duration;
 use protocol::time::{GameTime, Instant, Offset};
 
 use crate::limits;
-use crate::mutants::{self, Mutant};
 
 /// How many samples are kept. At one a second, two clocks drift apart by less than a millisecond in
 /// this time (50 ppm of 16 s).
@@ -97,8 +96,7 @@ impl Clock {
             return Ok(());
         }
         let round_trip = received.saturating_since(sent);
-        let read = if mutants::is(Mutant::Clock) { sent } else { sent + round_trip / 2 };
-        let offset = Offset::between(read, game);
+        let offset = Offset::between(sent + round_trip / 2, game);
         let sample = Sample { sent, round_trip, offset };
         if self.samples.iter().any(|earlier| earlier.contradicts(&sample)) {
             let steps = self.samples.iter().map(|earlier| earlier.step_to(&sample));

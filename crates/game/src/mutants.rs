@@ -1,7 +1,5 @@
-//! Faults that can be switched on, one at a time, to show that the checkers of the simulation find
-//! them, and a limit that can be set, to compare its values. They exist only with the feature `mutants`,
-//! which only builds of the program `sim` enable. Without it both functions are constants,
-//! and the compiler removes them.
+//! The names of the rules that `cargo xtask sim --mutants` breaks, to show that the checkers of the simulation find
+//! them. Nothing in this crate asks for them: that command edits a copy of it, by `xtask/src/sim/edits.rs`.
 
 /// A rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,24 +26,26 @@ mod chosen {
     static CHOSEN: AtomicU8 = AtomicU8::new(NONE);
     const NONE: u8 = u8::MAX;
 
-    /// Breaks a rule from now on, in every session of this process.
+    /// Breaks a rule from now on, in every session of an edited copy.
     pub fn choose(mutant: Mutant) {
         CHOSEN.store(mutant as u8, Ordering::Relaxed);
     }
 
-    pub(crate) fn is(mutant: Mutant) -> bool {
+    /// Whether this rule is broken.
+    pub fn is(mutant: Mutant) -> bool {
         CHOSEN.load(Ordering::Relaxed) == mutant as u8
     }
 
     /// In milliseconds; 0 for [`limits::SUSPICION`].
     static SUSPICION: AtomicU32 = AtomicU32::new(0);
 
-    /// Replaces [`limits::SUSPICION`] from now on, in every session of this process.
+    /// Replaces [`limits::SUSPICION`] from now on, in every session of an edited copy.
     pub fn set_suspicion_ms(ms: u32) {
         SUSPICION.store(ms, Ordering::Relaxed);
     }
 
-    pub(crate) fn suspicion() -> Duration {
+    /// For how long a host may be silent.
+    pub fn suspicion() -> Duration {
         match SUSPICION.load(Ordering::Relaxed) {
             0 => limits::SUSPICION,
             ms => Duration::from_millis(ms.into()),
@@ -54,18 +54,4 @@ mod chosen {
 }
 
 #[cfg(feature = "mutants")]
-pub use chosen::{choose, set_suspicion_ms};
-#[cfg(feature = "mutants")]
-pub(crate) use chosen::{is, suspicion};
-
-/// Whether this rule is broken.
-#[cfg(not(feature = "mutants"))]
-pub(crate) const fn is(_mutant: Mutant) -> bool {
-    false
-}
-
-/// For how long a host may be silent: [`limits::SUSPICION`](crate::limits::SUSPICION).
-#[cfg(not(feature = "mutants"))]
-pub(crate) const fn suspicion() -> core::time::Duration {
-    crate::limits::SUSPICION
-}
+pub use chosen::{choose, is, set_suspicion_ms, suspicion};

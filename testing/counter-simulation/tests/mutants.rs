@@ -1,5 +1,6 @@
 //! The checkers can fail: with one rule of the nodes broken, a seed finds it, and names the promise
 //! that is broken. A test of its own, because the chosen mutant is in every node of the process.
+//! The test command runs it in the copy of the workspace that has the broken rules.
 
 use counter_simulation::mutants::{Mutant, choose};
 use counter_simulation::{Violation, run};

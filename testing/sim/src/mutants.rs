@@ -35,7 +35,9 @@ fn find_all<S: crate::subject::Subject, M: std::fmt::Debug + Copy>(
         }
     }
     if !survivors.is_empty() {
-        bail!("no seed found {survivors:?}");
+        bail!(
+            "no seed found {survivors:?}; only `cargo xtask sim --mutants` makes a build that has them"
+        );
     }
     Ok(())
 }

@@ -5,12 +5,14 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 use cargo_metadata::{Message, diagnostic::Diagnostic, diagnostic::DiagnosticLevel};
 use fs_err as fs;
 
 use super::{schema::Schema, sources::Source};
-use crate::{files, process::capture, process::command, progress::Step, workspace::Workspace};
+use crate::{
+    files, files::update, process::capture, process::command, progress::Step, workspace::Workspace,
+};
 
 /// The tests that look for mutants: all of these packages, apart from [`LEFT_OUT`].
 const CARGO: &str = "test --no-run --message-format json --tests --package delta-crdt --package game \
@@ -110,15 +112,6 @@ fn write_schemata<'a>(
         schemata.insert(Path::new(&source.path), schema);
     }
     Ok(schemata)
-}
-
-/// Writes a file unless it has this content already: cargo builds again what has a new time.
-fn update(path: &Path, content: &[u8]) -> Result<()> {
-    if fs::read(path).ok().as_deref() != Some(content) {
-        fs::create_dir_all(path.parent().context("a file is in a folder")?)?;
-        fs::write(path, content)?;
-    }
-    Ok(())
 }
 
 /// The test programs and the errors that cargo reports.

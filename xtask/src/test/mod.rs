@@ -166,11 +166,7 @@ fn check_documentation(suite: &mut Suite<'_>, workspace: &Workspace) {
 fn simulate(suite: &mut Suite<'_>) {
     suite.open("simulation", || sim::play_first(SIMULATED_SEEDS));
     suite.open("broken rules of the game", sim::find_mutants);
-    suite.cargo(
-        "broken rules of the counter",
-        &[],
-        "test --workspace --features counter-simulation/mutants --test mutants",
-    );
+    suite.open("broken rules of the counter", sim::find_counter_mutants);
 }
 
 fn count(suite: &mut Suite<'_>, workspace: &Workspace) {

@@ -35,7 +35,6 @@ use super::peers::{Peer, PingPace};
 use super::transport::Link;
 use crate::input::LinkId;
 use crate::limits;
-use crate::mutants::{self, Mutant};
 use crate::snapshot::Ending;
 use crate::token_bucket::TokenBucket;
 pub use case::{Case, Position, Verdict, Via};
@@ -345,9 +344,7 @@ impl Election {
         } else if !facts.is_member() || (facts.is_waking && !is_left_alone) {
             // The others may have lost this player while it slept, and still have their host.
             self.become_searching(facts.search_for_living_host(), facts);
-        } else if line.first().is_none_or(|&first| first == facts.me.player)
-            || mutants::is(Mutant::Successor)
-        {
+        } else if line.first().is_none_or(|&first| first == facts.me.player) {
             self.become_host(Cause::FirstInLine(host), facts.state.host_term(), facts);
             self.events.extend(host.filter(|_| !has_left).map(|it| Event::HostVanished(it.player)));
         } else {

@@ -27,7 +27,6 @@ use super::peers::Peers;
 use super::replication::Replication;
 use crate::clock::Clock;
 use crate::input::Direction;
-use crate::mutants::{self, Mutant};
 use crate::output::Command;
 use crate::party::{self, Fouls, Lights};
 use crate::state::{GameState, Span};
@@ -179,9 +178,6 @@ impl Rounds {
             .map(|at| facts.clock.local(at))
             .filter(|&at| at > facts.now)
             .for_each(|at| out.wake_at(at));
-        if mutants::is(Mutant::Seal) && facts.game_time() >= span.starts_at {
-            return self.close_count(span.round, facts).or_else(|| self.reveal(None, facts));
-        }
         // A guest that has not read its host's clock yet may be ahead, and would end its count too early.
         let knows_time = facts.part.host_link().is_none() || facts.clock.samples() > 0;
         if !knows_time || facts.game_time() < span.ends_at + limits::SEAL_GRACE {

@@ -18,7 +18,6 @@ use protocol::limits::INCARNATIONS;
 use protocol::stage::RoundId;
 
 use crate::limits;
-use crate::mutants::{self, Mutant};
 
 /// The entries of one round.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -167,9 +166,6 @@ impl Round {
     /// Raises a replica's count to this one, if it is proved. The check costs a hash for each press, and
     /// one for each press of the whole count if the proof is false.
     pub(super) fn raise(&mut self, count: &Count) -> Merged {
-        if mutants::is(Mutant::Merge) {
-            return self.add(count);
-        }
         let Count { replica, positive, negative, elements } = *count;
         let Some(held) = self.proofs.get_mut(&replica).filter(|held| !held.has_two_commitments())
         else {
@@ -197,18 +193,6 @@ impl Round {
         }
         held.elements = raised;
         self.counts.raise(replica, positive, negative);
-        Merged::Changed
-    }
-
-    /// The mistake of [`Mutant::Merge`].
-    fn add(&mut self, count: &Count) -> Merged {
-        let Count { replica, positive, negative, .. } = *count;
-        if self.proofs.get(&replica).is_none_or(Proofs::has_two_commitments) {
-            return Merged::Unchanged;
-        }
-        let (held_positive, held_negative) = self.count(replica);
-        let positive = positive.saturating_add(held_positive);
-        self.counts.raise(replica, positive, negative.saturating_add(held_negative));
         Merged::Changed
     }
 

@@ -9,7 +9,7 @@ use core::time::Duration;
 use protocol::time::Instant;
 
 use super::round_trip::RoundTrips;
-use crate::{limits, mutants};
+use crate::limits;
 
 /// The most pings that a pong may still answer; further ones push out the oldest. A session sends
 /// fewer within [`limits::PING_TIMEOUT`].
@@ -171,13 +171,13 @@ impl Liveness {
 
     /// From when on the answer to a ping is overdue; `None` if the peer was heard since the last ping.
     pub(crate) fn overdue_from(&self) -> Option<Instant> {
-        Some(self.silent_since? + self.measured.timeout().max(mutants::suspicion() / 2))
+        Some(self.silent_since? + self.measured.timeout().max(least_wait()))
     }
 
     /// From when on the peer's silence is suspicious: the answers to several pings are overdue, or the silence is
     /// confirmed. `None` if it was heard since the last ping.
     pub(crate) fn suspicious_from(&self) -> Option<Instant> {
-        let overdue = self.overdue_from()? + mutants::suspicion() / 2;
+        let overdue = self.overdue_from()? + least_wait();
         Some(self.confirmed_from().map_or(overdue, |confirmed| confirmed.min(overdue)))
     }
 
@@ -187,7 +187,7 @@ impl Liveness {
         let silent_since = self.silent_since?;
         let mut in_silence = self.pings.iter().filter(|&&(_, sent)| sent >= silent_since);
         let &(_, last) = in_silence.nth(limits::CONFIRMING_PINGS - 1)?;
-        Some(last + self.measured.average().max(mutants::suspicion() / 2))
+        Some(last + self.measured.average().max(least_wait()))
     }
 
     /// The round trip of the last answered ping, or what the peer has measured.
@@ -199,6 +199,11 @@ impl Liveness {
     pub(crate) fn set_round_trip(&mut self, round_trip: Duration) {
         self.round_trip = Some(round_trip);
     }
+}
+
+/// The least time for the answer to a ping, and the time for two more pings.
+fn least_wait() -> Duration {
+    limits::SUSPICION / 2
 }
 
 #[cfg(test)]
