@@ -1,7 +1,9 @@
 //! The walls between the folders of the app: a table of what each may import, and a check that
-//! compares it with the sources. Some crates are searched for [`circles`] of imports too.
+//! compares it with the sources. Some crates are searched for [`circles`] of imports too, and the
+//! session for breaches of the walls between its [`owners`].
 
 mod circles;
+mod owners;
 mod reader;
 
 use anyhow::{Context, Result};
@@ -183,7 +185,12 @@ pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {
             .with_context(|| format!("can't parse {}", file.display()))?;
         sources.push((name.display().to_string(), imports));
     }
-    Ok([compare(ROWS, &sources), circles::check(workspace.root())?].concat())
+    Ok([
+        compare(ROWS, &sources),
+        circles::check(workspace.root())?,
+        owners::check(workspace.root())?,
+    ]
+    .concat())
 }
 
 /// The crates that the app can name.

@@ -10,14 +10,15 @@ use std::{
 use anyhow::{Context, Result};
 use fs_err as fs;
 
-use super::reader::{imports, module_of};
+use super::reader::{imports, is_test_file, module_of};
 use crate::files::{files_below, has_extension};
 
 /// The sources that are checked.
-const FOLDERS: [&str; 5] = [
+const FOLDERS: [&str; 6] = [
     "crates/broker/src",
     "crates/counter/src",
     "crates/counter-store/src",
+    "crates/game/src",
     "crates/protocol/src",
     "crates/server/src",
 ];
@@ -48,7 +49,7 @@ pub(super) fn check(root: &Path) -> Result<Vec<String>> {
 fn check_crate(sources: &[(String, String)]) -> Result<Vec<String>> {
     let (mut arrows, mut violations) = (Arrows::new(), Vec::new());
     let modules: BTreeSet<_> = sources.iter().map(|(file, _)| module_of(Path::new(file))).collect();
-    for (file, text) in sources {
+    for (file, text) in sources.iter().filter(|(file, _)| !is_test_file(Path::new(file))) {
         let own = module_of(Path::new(file));
         let found = imports(Path::new(file), text, &[]);
         for import in found.with_context(|| format!("can't parse {file}"))? {

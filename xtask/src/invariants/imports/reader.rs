@@ -45,6 +45,11 @@ pub(super) fn module_of(file: &Path) -> Vec<String> {
     module
 }
 
+/// Whether a file in `src/` is, or belongs to, a module of tests.
+pub(super) fn is_test_file(file: &Path) -> bool {
+    module_of(file).iter().any(|name| name == "tests")
+}
+
 /// Collects imports from the syntax tree of a file.
 struct Visitor {
     /// The crates that the file can name.
