@@ -5,8 +5,8 @@
 //! The simulator samples orders of events. This model visits *every* state of a small game. A state
 //! consists of three players, numbered in the order of succession, with what each knows of terms
 //! and of who is connected; of the links between them, with the hellos, claims and presence lists
-//! on each in order; and of the host addresses at the signalling server. The rules are those of
-//! `crates/game/src/session/leadership.rs` and its neighbours, function by function ([`rules`]).
+//! on each in order; and of the host addresses at the signalling server. The game's own code judges
+//! every claim, and the transitions are modelled by hand ([`rules`]).
 //! The tabs act in any order ([`steps`]) while a number of faults happen: a tab crashes, a page is
 //! hidden, one player no longer receives from another, a player is cut off from all others, the
 //! server stops, a timeout fires too early. A player that is away may return at any time or never,
@@ -37,7 +37,7 @@
 //!
 //! # The comparison with the code
 //!
-//! [`rules`] is written by hand, so something must notice when it and the session differ. Both are
+//! Something must notice when the transitions of [`rules`] and the session differ. Both are
 //! projected to one abstraction, a [`View`](view::View) of a tab: its part in the game, whether it
 //! is linked with the holder of the term that it knows, who is first in the list of connected
 //! players and in the line of those who may claim, and whether it is alone. A transition is a view

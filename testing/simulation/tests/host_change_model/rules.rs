@@ -1,7 +1,10 @@
-//! The rules of a change of host: those of `leadership.rs`, `terms.rs`, `discovery.rs`, `host_search.rs`,
-//! `incumbency.rs`, `handshake.rs`, `connect.rs` and `presence.rs` in `crates/game/src/session`, function by
-//! function, reduced to what a change of host depends on. Each function has the name of the one
-//! that it models, so that the two can be read side by side.
+//! The rules of a change of host. Every claim is judged by the game's own [`judge`]. The transitions that follow
+//! model those of `crates/game/src/session/election.rs` by hand: the real ones read clocks and counters, which have
+//! too many states.
+
+use std::cmp::Ordering;
+
+use game::claims::{Case, Position, Verdict, Via, judge};
 
 use crate::model::{Game, NO_HOST_STEPS_DOWN_ON_HEARSAY, TERMS_RISE};
 use crate::steps::is_dead;
@@ -52,16 +55,11 @@ impl Game {
         };
         (term.number, host(term)) < (other.number, host(other))
     }
-
-    /// Whether a tab that knows `host_term` ignores `term`.
-    fn knows(&self, host_term: Term, term: Term) -> bool {
-        if self.has(Flaw::TermsFall) { host_term == term } else { !self.is_lower(host_term, term) }
-    }
 }
 
 /// Messages.
 impl Game {
-    /// `Session::dispatch` (messages.rs).
+    /// `Session::dispatch`.
     pub(crate) fn dispatch(
         &self,
         world: &mut World,
@@ -75,7 +73,7 @@ impl Game {
                 let gives_way = host_term.host == replica && !has_guests;
                 self.receive_hello(world, me, replica, host_term, gives_way);
             }
-            Message::Claim(term) => self.receive_claim(world, me, peer, term),
+            Message::Claim(term) => self.receive_claim(world, me, peer, term, Via::Claim, false),
             Message::Presence(presence) => {
                 if world.tabs[me].role == Role::Guest(peer) {
                     world.tabs[me].presence = presence;
@@ -84,8 +82,8 @@ impl Game {
         }
     }
 
-    /// `Session::receive_hello` (handshake.rs), and `Session::admit` that it ends with for a host.
-    /// `gives_way` is whether the peer hosts without guests, as in `Session::ignores_lone_host`. Every player is a
+    /// `Session::conclude_handshake`, and `Session::admit` that it ends with for a host.
+    /// `gives_way` is whether the peer hosts without guests. Every player is a
     /// member. A link to the peer's former incarnation is replaced at once, as in `Session::keep_one_link`.
     fn receive_hello(
         &self,
@@ -100,11 +98,15 @@ impl Game {
         if world.tabs[me].role == Role::Guest(peer) && is_former_incarnation {
             self.lose_host(world, me, peer);
         }
-        let stays = world.is_host(me) && self.has(Flaw::NobodyStepsDown);
-        if (gives_way && world.is_host(me)) || self.is_incumbent_against(world, me, peer) {
-            self.keep_place(world, me, host_term);
-        } else if !stays && !hears_host_besides(world, me, peer) {
-            self.learn_claim(world, me, host_term);
+        for via in [Via::Hello, Via::Admission] {
+            let is_judged = if world.is_host(me) {
+                !self.has(Flaw::NobodyStepsDown)
+            } else {
+                via == Via::Hello
+            };
+            if is_judged {
+                self.receive_claim(world, me, peer, host_term, via, gives_way);
+            }
         }
         let host = world.tabs[me].host_term.host;
         if world.is_host(me) {
@@ -115,34 +117,88 @@ impl Game {
         }
     }
 
-    /// `Session::receive_claim` and `Session::judge_claim` (terms.rs).
-    fn receive_claim(&self, world: &mut World, me: PlayerIndex, peer: PlayerIndex, term: Term) {
-        let host_term = world.tabs[me].host_term;
-        if self.knows(host_term, term) {
-            if self.is_lower(term, host_term) {
-                world.send(me, peer, Message::Claim(host_term));
+    /// `Election::receive_claim`.
+    fn receive_claim(
+        &self,
+        world: &mut World,
+        me: PlayerIndex,
+        peer: PlayerIndex,
+        term: Term,
+        via: Via,
+        is_lone: bool,
+    ) {
+        let (known, was_host) = (world.tabs[me].host_term, world.is_host(me));
+        let verdict = judge(self.case(world, me, peer, term, via, is_lone));
+        if matches!(verdict, Verdict::Note | Verdict::Succeed | Verdict::Follow) {
+            if self.is_lower(term, known) {
+                world.broken = Some(TERMS_RISE);
             }
-            return;
+            world.tabs[me].host_term = term;
         }
-        let was_host = world.is_host(me);
-        let from_holder = term.host.player == peer;
-        let from_host = world.tabs[me].role == Role::Guest(peer);
-        if hears_host_besides(world, me, peer) {
-            return;
+        match verdict {
+            Verdict::Ignore | Verdict::Defer | Verdict::Note => {}
+            Verdict::Answer => world.send(me, peer, Message::Claim(known)),
+            Verdict::MeetHolder => meet(world, me, term.host.player),
+            Verdict::Outbid => self.outbid(world, me, term),
+            Verdict::Succeed => self.claim(world, me),
+            Verdict::Follow => self.follow_host_term(world, me),
+            Verdict::Refuse => unreachable!("every number is possible in the model"),
         }
-        if from_holder && self.is_incumbent_against(world, me, peer) {
-            self.keep_place(world, me, term);
-        } else if from_holder || from_host || self.has(Flaw::HostsBelieveHearsay) {
-            self.learn_claim(world, me, term);
-        } else if !matches!(world.tabs[me].role, Role::Guest(_)) {
-            meet(world, me, term.host.player);
-        }
-        if was_host && !world.is_host(me) && !from_holder {
+        if was_host && !world.is_host(me) && via != Via::Hello && term.host.player != peer {
             world.broken = Some(NO_HOST_STEPS_DOWN_ON_HEARSAY);
         }
     }
 
-    /// `Session::receive_digest` (synchronisation.rs): `Session::compare_terms` (terms.rs) and
+    /// `Facts::case`. Every player is a member. A flaw tells the judge something false.
+    fn case(
+        &self,
+        world: &World,
+        me: PlayerIndex,
+        peer: PlayerIndex,
+        term: Term,
+        via: Via,
+        is_lone: bool,
+    ) -> Case {
+        let known = world.tabs[me].host_term;
+        let falls = self.has(Flaw::TermsFall) && via != Via::Digest && term != known;
+        let order = match (self.is_lower(known, term) || falls, self.is_lower(term, known)) {
+            (true, _) => Ordering::Greater,
+            (false, true) => Ordering::Less,
+            (false, false) => Ordering::Equal,
+        };
+        let is_from_holder = term.host.player == peer;
+        let believes = self.has(Flaw::HostsBelieveHearsay) && !is_from_holder;
+        let position = match world.tabs[me].role {
+            Role::Host if self.is_incumbent_against(world, me, peer) && !believes => {
+                Position::Incumbent
+            }
+            Role::Host => Position::Host,
+            Role::Guest(host) if host == peer => Position::GuestOfSender,
+            Role::Guest(_) => Position::GuestOfAnother,
+            Role::Discovering(_) => Position::Searching,
+        };
+        // The model has no time, so a claim that is deferred while the host is silent is due at once.
+        let is_due = position == Position::GuestOfAnother
+            && !hears_host_besides(world, me, peer)
+            && order == Ordering::Greater
+            && (is_from_holder || via == Via::Hello);
+        Case {
+            via: if is_due { Via::Deferred } else { via },
+            order,
+            position,
+            is_from_holder: is_from_holder || believes,
+            are_members: true,
+            is_possible: true,
+            is_lone,
+            is_over: Self::is_over(
+                world,
+                me,
+                if order == Ordering::Greater { term } else { known },
+            ),
+        }
+    }
+
+    /// The term in a digest, and
     /// the presence list that a host answers with.
     pub(crate) fn compare_terms(
         &self,
@@ -151,12 +207,8 @@ impl Game {
         peer: PlayerIndex,
         theirs: Term,
     ) {
-        let ours = world.tabs[me].host_term;
-        if self.has(Flaw::DigestsWithoutTerm) {
-        } else if self.is_lower(ours, theirs) {
-            self.receive_claim(world, me, peer, theirs);
-        } else if theirs != ours && !Self::is_over(world, me, ours) {
-            world.send(me, peer, Message::Claim(ours));
+        if !self.has(Flaw::DigestsWithoutTerm) {
+            self.receive_claim(world, me, peer, theirs, Via::Digest, false);
         }
         if world.is_host(me) && !self.has(Flaw::PresenceReportedOnce) {
             world.send(me, peer, Message::Presence(world.tabs[me].presence));
@@ -166,7 +218,7 @@ impl Game {
 
 /// Claiming and following.
 impl Game {
-    /// `Session::claim` (leadership.rs).
+    /// `Election::become_host`.
     pub(crate) fn claim(&self, world: &mut World, me: PlayerIndex) {
         cancel_dials(world, me);
         let presence = world.established(me).with(me);
@@ -180,13 +232,13 @@ impl Game {
         }
     }
 
-    /// `Session::succeed_lost_host` (leadership.rs).
+    /// The same for `Cause::FirstInLine`.
     fn succeed_lost_host(&self, world: &mut World, me: PlayerIndex, lost: PlayerIndex) {
         self.claim(world, me);
         world.tabs[me].former = Some(lost).filter(|&lost| lost != me);
     }
 
-    /// `Session::hand_back` (leadership.rs), and `Session::accept_hand_over` of the player that is asked.
+    /// `Hosting::advance`, and `Election::take_over` of the player that is asked.
     pub(crate) fn hand_back(&self, world: &mut World, me: PlayerIndex) {
         if let Some(heir) = heir(world, me) {
             self.claim(world, heir);
@@ -194,7 +246,7 @@ impl Game {
         }
     }
 
-    /// `Session::is_incumbent_against` (incumbency.rs). The host knows at once whom its peers follow.
+    /// `Election::is_incumbent_against`. The host knows at once whom its peers follow.
     fn is_incumbent_against(&self, world: &World, me: PlayerIndex, rival: PlayerIndex) -> bool {
         let is_incumbent = world.addresses[0] == HostAddress::Held(me)
             && world.tabs[me].former != Some(rival)
@@ -202,11 +254,8 @@ impl Game {
         world.is_host(me) && (is_incumbent || self.has(Flaw::EverybodyIsIncumbent))
     }
 
-    /// `Session::keep_place` (leadership.rs).
-    fn keep_place(&self, world: &mut World, me: PlayerIndex, term: Term) {
-        if !self.is_lower(world.tabs[me].host_term, term) {
-            return;
-        }
+    /// `Election::outbid`.
+    fn outbid(&self, world: &mut World, me: PlayerIndex, term: Term) {
         let term = Term { number: term.number + 1, host: world.replica(me) };
         world.tabs[me].host_term = term;
         for peer in world.established(me).iter() {
@@ -214,26 +263,7 @@ impl Game {
         }
     }
 
-    /// `Session::learn_claim` (terms.rs).
-    fn learn_claim(&self, world: &mut World, me: PlayerIndex, term: Term) {
-        let known = world.tabs[me].host_term;
-        let over = Self::is_over(world, me, term);
-        let is_guest = matches!(world.tabs[me].role, Role::Guest(_));
-        if self.knows(known, term) || (over && is_guest) {
-            return;
-        }
-        if self.is_lower(term, known) {
-            world.broken = Some(TERMS_RISE);
-        }
-        world.tabs[me].host_term = term;
-        if !over {
-            self.follow_host_term(world, me);
-        } else if world.is_host(me) {
-            self.claim(world, me);
-        }
-    }
-
-    /// `Session::is_over` (terms.rs). No player is ever removed.
+    /// `Facts::is_over`. No player is ever removed.
     fn is_over(world: &World, me: PlayerIndex, term: Term) -> bool {
         let known = match world.ends[me][term.host.player].progress {
             _ if term.host.player == me => world.tabs[me].incarnation,
@@ -243,8 +273,7 @@ impl Game {
         known > term.host.incarnation
     }
 
-    /// `Session::follow_host_term` (terms.rs), which may end with `Session::discover_host`
-    /// (host_search.rs).
+    /// `Election::follow`.
     fn follow_host_term(&self, world: &mut World, me: PlayerIndex) {
         let term = world.tabs[me].host_term;
         if term.host == world.replica(me) {
@@ -269,7 +298,7 @@ impl Game {
         }
     }
 
-    /// `Session::drop_link` (connect.rs).
+    /// `Session::settle`.
     pub(crate) fn drop_link(&self, world: &mut World, me: PlayerIndex, peer: PlayerIndex) {
         world.close(me, peer);
         match world.tabs[me].role {
@@ -281,7 +310,7 @@ impl Game {
         }
     }
 
-    /// `Session::lose_host` (leadership.rs) of a page that was awake. No second link leads to the host, since
+    /// `Election::lose_host` of a page that was awake. No second link leads to the host, since
     /// two players have one link.
     fn lose_host(&self, world: &mut World, me: PlayerIndex, lost: PlayerIndex) {
         let line = world.tabs[me].presence.without(lost);
@@ -292,7 +321,7 @@ impl Game {
         }
     }
 
-    /// `Session::resume_role` (leadership.rs), and what `Session::new` does for a player that
+    /// `Input::Resumed`, and what `Session::new` does for a player that
     /// opens its page again.
     pub(crate) fn resume_role(&self, world: &mut World, me: PlayerIndex) {
         world.tabs[me].life = Life::There;
@@ -301,8 +330,8 @@ impl Game {
         }
     }
 
-    /// `Discovery::advance_line` (discovery.rs) when the patience has run out; for an empty line,
-    /// `Session::conclude_discovery` (host_search.rs) when every dial has failed.
+    /// `Discovery::advance_line` when the patience has run out; for an empty line,
+    /// `Discovery::conclude` when every dial has failed.
     pub(crate) fn lose_patience(&self, world: &mut World, me: PlayerIndex) {
         let Role::Discovering(line) = world.tabs[me].role else { return };
         let passed = line.first().filter(|&first| first != me);
@@ -317,19 +346,19 @@ impl Game {
     }
 }
 
-/// `Session::has_host_besides` (incumbency.rs), unless that host is silent, as in
-/// `Session::advance_deferred_claims`. A claim that is put off comes again with its holder's next digest.
+/// Whether a player is the guest of another than `rival`, unless that host is silent, as in
+/// `Election::due_claims`. A claim that is put off comes again with its holder's next digest.
 pub(crate) fn hears_host_besides(world: &World, me: PlayerIndex, rival: PlayerIndex) -> bool {
     matches!(world.tabs[me].role, Role::Guest(host) if host != rival && !is_dead(world, me, host))
 }
 
-/// `Presence::successor` (presence.rs).
+/// `Presence::successor`.
 pub(crate) fn successor(world: &World, me: PlayerIndex) -> Option<PlayerIndex> {
     let tab = &world.tabs[me];
     tab.presence.without(tab.host_term.host.player).first()
 }
 
-/// `Session::heir` (leadership.rs): the player that a host asks to take its place, if it can ask it.
+/// The player that a host asks to take its place, if it can ask it.
 pub(crate) fn heir(world: &World, me: PlayerIndex) -> Option<PlayerIndex> {
     let is_guest = |&player: &PlayerIndex| {
         world.tabs[player].role == Role::Guest(me)
@@ -348,7 +377,7 @@ pub(crate) fn dials(world: &World, me: PlayerIndex) -> Players {
     Players::ALL.iter().filter(is_dial).collect()
 }
 
-/// `Session::meet` (terms.rs).
+/// `Facts::unmet`.
 fn meet(world: &mut World, me: PlayerIndex, player: PlayerIndex) {
     let is_linked = world.ends[me][player].progress != Progress::Closed;
     if player != me && !is_linked && world.can_reach(me, player) {
@@ -356,7 +385,7 @@ fn meet(world: &mut World, me: PlayerIndex, player: PlayerIndex) {
     }
 }
 
-/// `Session::follow` (terms.rs).
+/// `Election::become_guest`.
 fn follow(world: &mut World, me: PlayerIndex, host_link: PlayerIndex) {
     if world.tabs[me].role != Role::Guest(host_link) {
         cancel_dials(world, me);
@@ -364,7 +393,7 @@ fn follow(world: &mut World, me: PlayerIndex, host_link: PlayerIndex) {
     }
 }
 
-/// `Session::cancel_dials` (host_search.rs).
+/// `Election::enter`.
 fn cancel_dials(world: &mut World, me: PlayerIndex) {
     if matches!(world.tabs[me].role, Role::Discovering(_)) {
         for peer in dials(world, me).iter() {
@@ -373,7 +402,7 @@ fn cancel_dials(world: &mut World, me: PlayerIndex) {
     }
 }
 
-/// `Session::update_presence` (presence.rs).
+/// `Session::update_presence`.
 fn update_presence(world: &mut World, me: PlayerIndex) {
     let established = world.established(me);
     if established.with(me) != world.tabs[me].presence {

@@ -68,7 +68,7 @@ pub(crate) struct Term {
     pub(crate) host: Replica,
 }
 
-/// A player's part in the game, as in `crates/game/src/session/role.rs`.
+/// A player's part in the game, as in `crates/game/src/session/election.rs`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Role {
     Host,
