@@ -57,11 +57,11 @@ fn the_first_rule_that_matches_judges_a_claim() {
         (Case { is_over: true, ..own }, [O, S, S, I, D, N]),
         (Case { is_over: true, ..deferred }, [I, S, S, I, I, N]),
     ];
-    for (case, verdicts) in table {
+    for (row, (case, verdicts)) in table.into_iter().enumerate() {
         assert_eq!(
             positions.map(|position| judge(Case { position, ..case })),
             verdicts,
-            "{case:?}"
+            "row {row}"
         );
     }
 }
