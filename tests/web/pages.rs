@@ -159,6 +159,8 @@ impl Shown {
 
     async fn until(&self, what: &str, done: impl Fn(&Self) -> bool) {
         for _ in 0..TASKS {
+            // On a busy machine Yew pauses between a page and the components in it.
+            yew::scheduler::flush().await;
             if done(self) {
                 return;
             }
