@@ -1,6 +1,6 @@
 //! Listens for the keys of [`Shortcut`] and of a remote control, and for the gestures that let a page make sounds.
 
-use gloo::events::EventListener;
+use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use web_sys::{Event, KeyboardEvent};
 
@@ -25,7 +25,12 @@ pub(crate) fn listen(
         }
     };
     [
-        EventListener::new(&window, "keydown", keydown),
+        EventListener::new_with_options(
+            &window,
+            "keydown",
+            EventListenerOptions::enable_prevent_default(),
+            keydown,
+        ),
         EventListener::new(&window, "pointerup", move |_| on_gesture()),
     ]
 }
