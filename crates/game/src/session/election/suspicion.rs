@@ -85,8 +85,7 @@ impl Suspicion {
         } else {
             host.liveness().confirmed_from()
         };
-        let mut told = facts.peers.links();
-        match due {
+        let told = match due {
             None => return,
             Some(at) if at > facts.now => return out.wake_at(at),
             Some(_) if is_successor => {
@@ -94,12 +93,12 @@ impl Suspicion {
                     return out.wake_at(at);
                 }
                 out.wake_at(*self.next_question.insert(facts.now + limits::WATCH_RETRY));
+                facts.peers.links()
             }
             Some(_) => {
-                let asker = self.asked_by.take();
-                told.retain(|&link| Some(link) == asker);
+                Vec::from_iter(self.asked_by.take().filter(|&it| facts.peers.get(it).is_some()))
             }
-        }
+        };
         for link in told.into_iter().filter(|&link| link != host_link) {
             out.send_live(link, &Message::Suspect(term));
         }
