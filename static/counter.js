@@ -43,7 +43,9 @@ async function change(step) {
       transaction.onabort = () => reject(transaction.error);
     });
     const store = transaction.objectStore('client');
-    const state = (await result(store.get('state'))) ?? newClient();
+    const stored = await result(store.get('state'));
+    // A damaged state is as good as none.
+    const state = [stored?.tokens, stored?.matches].every(Array.isArray) ? stored : newClient();
     step(state);
     store.put(state, 'state');
     await saved;

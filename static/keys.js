@@ -138,11 +138,34 @@ function repeatable(sign) {
   };
 }
 
+/**
+ * The Ed25519 that takes this private key.
+ * @param {unknown} privateKey
+ */
+const waysOf = async (privateKey) => (ArrayBuffer.isView(privateKey) ? loadModule() : webCrypto);
+
+/**
+ * Whether a stored pair verifies its own signature. It fails if the module can't be loaded, which says nothing
+ * about the pair.
+ * @param {{ privateKey?: unknown, publicKey?: unknown }} pair
+ */
+async function isWhole({ privateKey, publicKey }) {
+  const [ways, statement] = [await waysOf(privateKey), new Uint8Array(STATEMENT_BYTES)];
+  try {
+    return await ways.verify(publicKey, statement, await ways.sign(privateKey, statement));
+  } catch {
+    return false;
+  }
+}
+
 // The pair that is stored under this name, or a new one: its public key, and the functions to sign and
 // to verify.
 async function load(name) {
-  let { privateKey, publicKey, isSpare } = await choose(name, { ...(await generate()), isSpare: true });
-  const ways = ArrayBuffer.isView(privateKey) ? await loadModule() : webCrypto;
+  const fresh = { ...(await generate()), isSpare: true };
+  const chosen = await choose(name, fresh);
+  // The new pair replaces a damaged one in the store when it first signs.
+  let { privateKey, publicKey, isSpare } = chosen === fresh || (await isWhole(chosen)) ? chosen : fresh;
+  const ways = await waysOf(privateKey);
   const sign = async (statement) => {
     // If this fails, the pair is still stored as a spare one.
     if (isSpare) withStore((store) => keep(store, name, { privateKey, publicKey })).catch(() => {});

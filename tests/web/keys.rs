@@ -115,3 +115,35 @@ async fn the_key_of_a_player_outlasts_those_of_pages_on_which_nobody_joined() {
     assert_eq!(public("played").await, Uint8Array::new(&played).to_vec());
     assert_ne!(public("spare").await, first_spare, "spare keys are bounded too");
 }
+
+#[wasm_bindgen_test]
+async fn a_damaged_key_is_replaced_by_one_that_signs_and_stays() {
+    let damages = [
+        "'junk'",
+        "{ ...row, privateKey: null }",
+        "{ ...row, publicKey: row.publicKey.reverse() }",
+    ];
+    for damage in damages {
+        open("damaged").await;
+        let spoil = format!(
+            "new Promise(done => indexedDB.open('seesaw').onsuccess = ({{ target: {{ result: base }} }}) => {{
+                const store = base.transaction('keys', 'readwrite').objectStore('keys');
+                store.get('damaged').onsuccess = ({{ target: {{ result: row }} }}) => store.put({damage}, 'damaged');
+                store.transaction.oncomplete = () => done(base.close());
+            }})"
+        );
+        JsFuture::from(js_sys::eval(&spoil).unwrap().unchecked_into::<Promise>()).await.unwrap();
+        let [public, sign, verify] = reopen("damaged").await;
+        let public = Uint8Array::new(&public).to_vec();
+        let signature = Uint8Array::new(&call(&sign, &[7; 32]).await).to_vec();
+        let check = [&public, &[7; 32][..], &signature].concat();
+        assert_eq!(call(&verify, &check).await, true, "{damage}");
+        assert_eq!(Uint8Array::new(&reopen("damaged").await[0]).to_vec(), public, "{damage}");
+    }
+}
+
+/// Opens a pair from the store. The script remembers the one that was opened last.
+async fn reopen(name: &str) -> [JsValue; 3] {
+    open("another").await;
+    open(name).await
+}

@@ -26,6 +26,9 @@ const BAD_NETWORK: &str = "const send = fetch;
         return response;
     };";
 
+const FULL_STORAGE: &str =
+    "IDBObjectStore.prototype.put = function () { this.transaction.abort(); };";
+
 const PRESS_BOTH: &str = "for (const counter of document.querySelectorAll('[button]'))
     counter.shadowRoot.querySelector('button').click();";
 
@@ -79,7 +82,11 @@ fn a_page_of_another_origin_counts_each_press_once_and_shows_it_live() -> Result
         ana.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
         ben.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
         wait_for_counts(ana, ["3", "5", "2"]).await?;
-        wait_for_counts(ben, ["3", "5", "2"]).await
+        wait_for_counts(ben, ["3", "5", "2"]).await?;
+
+        ben.browser().script::<()>(FULL_STORAGE, Vec::new()).await?;
+        ben.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
+        wait_for_counts(ana, ["3", "6", "2"]).await
     })
 }
 

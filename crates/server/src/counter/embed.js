@@ -94,15 +94,20 @@ class Client {
 
   /** @param {string} name */
   static of(name) {
-    const client = Client.all.get(name) ?? new Client(name);
+    const client = Client.all.get(name) ?? new Client(name, openDatabase());
     Client.all.set(name, client);
     return client;
   }
 
-  /** @param {string} name */
-  constructor(name) {
+  /**
+   * @param {string} name
+   * @param {Promise<IDBDatabase | undefined>} [database]
+   */
+  constructor(name, database) {
     this.address = atServer(`counters/${encodeURIComponent(name)}/handoff`).href;
-    this.database = openDatabase();
+    this.database = database;
+    /** @type {Client | undefined} Takes the presses that a full database refuses, under another id. */
+    this.spare = database && new Client(name);
     /** The state where there is no database. It ends with the page. */
     this.unsaved = newState();
     this.sending = Promise.resolve();
@@ -126,7 +131,8 @@ class Client {
       const reading = transaction.objectStore('clients').get(this.address);
       transaction.onabort = () => reject(transaction.error);
       reading.onsuccess = () => {
-        const state = reading.result ?? newState();
+        // A damaged state is as good as none.
+        const state = Array.isArray(reading.result?.tokens) ? reading.result : newState();
         step(state);
         transaction.objectStore('clients').put(state, this.address);
         transaction.oncomplete = () => resolve(state);
@@ -139,11 +145,17 @@ class Client {
    * @param {boolean} once Not if this browser has counted before.
    */
   async count(once) {
-    await this.change((state) => {
-      if (!(once && state.counted)) state.p += 1;
-      state.counted = true;
-    });
-    this.send();
+    let counts = true;
+    try {
+      await this.change((state) => {
+        counts = !(once && state.counted);
+        if (counts) state.p += 1;
+        state.counted = true;
+      });
+      this.send();
+    } catch {
+      if (counts) await this.spare?.count(once);
+    }
   }
 
   /** Hands over what there is, after what is under way, and again later if something is left. */
@@ -163,7 +175,8 @@ class Client {
     while (state.p + state.n + state.tokens.length > 0) {
       if (!hasMoved) return false;
       const body = JSON.stringify(viewOf(state));
-      const signal = AbortSignal.timeout(PAUSE.longest);
+      // Chromium before 103 has no such signal, and waits as long as it likes.
+      const signal = AbortSignal.timeout?.(PAUSE.longest);
       const response = await fetch(this.address, { method: 'POST', body, signal });
       if ([408, 429].includes(response.status) || response.status >= 500) return false;
       if (!response.ok) {
