@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use anyhow::{Result, ensure};
-use e2e::{Arrow::Left, ColorScheme, Device, story};
+use e2e::{Arrow::Left, ColorScheme, Device, Player, Role, story};
 
 /// The picture of a round in forced colours.
 const FORCED: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/forced-colours.png");
@@ -46,6 +46,18 @@ const INVISIBLE: &str = "
     };
     return Object.keys(visible).filter(part => !visible[part])";
 
+/// Checks that no text of the page, shown or not, has the colour of the plate that the system paints behind it.
+async fn check_plates(player: &Player) -> Result<()> {
+    let script = "const plate = getComputedStyle(document.documentElement).backgroundColor;
+        return [...document.querySelectorAll('body *')].filter(part => {
+            const { color, forcedColorAdjust } = getComputedStyle(part);
+            return part.textContent && forcedColorAdjust === 'auto' && color === plate;
+        }).map(part => part.textContent)";
+    let hidden: Vec<String> = player.browser().script(script, vec![]).await?;
+    ensure!(hidden.is_empty(), "invisible in forced colours: {hidden:?}");
+    Ok(())
+}
+
 #[test]
 fn forced_colours_hide_nothing_and_fields_have_visible_edges() -> Result<()> {
     story(async |testbed| {
@@ -60,6 +72,13 @@ fn forced_colours_hide_nothing_and_fields_have_visible_edges() -> Result<()> {
             ensure!(enough, "{scheme:?}: {contrasts:?}");
         }
         browser.emulate_media("forced-colors", "active").await?;
+        check_plates(&ana).await?;
+        browser.click(Role::Link, "How it works").await?;
+        browser.find(Role::Button, "Next").await?;
+        check_plates(&ana).await?;
+        ana.start_game().await?;
+        ana.lobby().await?.copy_link().await?;
+        check_plates(&ana).await?;
         ana.start_practice(3).await?;
         ana.round().await?;
         let invisible: Vec<String> = browser.script(INVISIBLE, vec![]).await?;

@@ -77,6 +77,13 @@ fn a_round_has_its_paddles_and_its_clock_with_text_of_twice_the_size() -> Result
             ensure!(lost.is_empty(), "at {width} × {height} these are lost: {lost:?}");
             ana.inspect(&format!("4-large-text-{width}")).await?;
         }
+        ana.stop_clock_at("result").await?;
+        ana.start_clock().await?;
+        ana.result().await?;
+        for (width, height) in [(740, 300), (568, 320), (360, 640)] {
+            ana.browser().set_viewport(Viewport { width, height, touch: true }).await?;
+            ana.check_fits_viewport("result").await?;
+        }
         Ok(())
     })
 }
