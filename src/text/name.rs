@@ -50,7 +50,8 @@ fn look(name: &Name) -> impl Iterator<Item = char> {
     let is_unseen =
         |c: &char| matches!(c, '\u{300}'..='\u{36f}' | '\u{200c}' | '\u{200d}' | '\u{fe0f}');
     name.as_str().chars().filter(move |c| !is_unseen(c)).map(|c| {
-        if c.is_ascii_alphabetic() && !c.eq_ignore_ascii_case(&'i') {
+        // Each name is compared with every other one, so the usual characters skip the table.
+        if c.is_ascii() && !matches!(c, 'I' | 'i' | '1' | '|' | '0') {
             return c.to_ascii_lowercase();
         }
         let mut pairs = LOOKALIKES[0].chars().zip(LOOKALIKES[1].chars());

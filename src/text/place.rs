@@ -84,15 +84,16 @@ pub(crate) fn own_standing(snapshot: &Snapshot) -> [String; 2] {
         true => words().you_win()[is_over].into(),
         false => fill_in(words().place_of(), &[&ordinal(rank)], &[of]),
     };
-    let distance = rival.and_then(|rival| {
+    let distance = rival.map(|rival| {
         let (template, by) = match rival.gap {
             // Equal scores whose order other counts decide.
-            Gap::Ahead(0) | Gap::Behind(0) => return None,
+            Gap::Ahead(0) => (words().just_ahead_of(), 0),
+            Gap::Behind(0) => (words().just_behind(), 0),
             Gap::Ahead(by) => (words().ahead_of(), by),
             Gap::Behind(by) => (words().behind(), by),
             Gap::Level => (words().level_with(), 0),
         };
-        Some(fill_in(template, &[&name(snapshot, rival.player)], &[by]))
+        fill_in(template, &[&name(snapshot, rival.player)], &[by])
     });
     [place, distance.unwrap_or_default()]
 }
@@ -207,7 +208,11 @@ mod tests {
         }
         assert_eq!(own_place(&snapshot), "2nd of 3, 4 behind Ana");
         snapshot.players[1].balanced = 5;
-        assert_eq!(own_place(&snapshot), "2nd of 3", "the lean decides");
+        assert_eq!(
+            own_place(&snapshot),
+            "2nd of 3, behind Ana on the tie-break",
+            "the lean decides"
+        );
         snapshot.players[0].rank = 0;
         assert_eq!(own_place(&snapshot), "");
         let winners = vec![snapshot.me];

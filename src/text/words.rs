@@ -518,6 +518,10 @@ catalogue! {
         ahead_of: "{1} ahead of {0}",
         /// 0 is a name.
         level_with: "level with {0}",
+        /// 0 is a name.
+        just_behind: "behind {0} on the tie-break",
+        /// 0 is a name.
+        just_ahead_of: "ahead of {0} on the tie-break",
         /// Stands before the names of the spectators.
         also_watching: "Watching",
         awards: "Awards",

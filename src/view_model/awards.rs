@@ -4,7 +4,9 @@
 use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
 
-/// The greatest lead, in balanced presses of the whole match, that is a photo finish.
+use super::place::match_score;
+
+/// The greatest lead, in the numbers on the podium, that is a photo finish.
 const PHOTO_FINISH: u64 = 2;
 
 /// The smallest number of presses without a counterpart that is crooked.
@@ -13,7 +15,7 @@ const CROOKED: u64 = 5;
 /// A deed that has an award, in the order of their names in the texts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Deed {
-    /// Balanced presses that the winner has more than the second, if they are so few.
+    /// The winner's lead over the second on the podium, if it is so small.
     PhotoFinish,
     /// The most points by which the winner of the match was behind.
     Comeback,
@@ -85,7 +87,8 @@ fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u
     let takes_pots = snapshot.teams.is_none() && !snapshot.settings.party();
     match deed {
         Deed::PhotoFinish => {
-            let lead = balanced.checked_sub(others.map(|other| other.total_balanced).max()?)?;
+            let second = others.map(|other| match_score(snapshot, other)).max()?;
+            let lead = match_score(snapshot, player).checked_sub(second)?;
             (rank == 1 && snapshot.teams.is_none() && lead <= PHOTO_FINISH).then_some(lead)
         }
         Deed::Comeback => (takes_pots && rank == 1).then(|| most_behind(id, snapshot)),
@@ -154,12 +157,21 @@ mod tests {
             player.rank = rank;
             player.total_presses += others;
         }
+        for (winner, pot) in rounds {
+            snapshot.players.iter_mut().find(|it| it.id == id(winner)).unwrap().points += pot;
+        }
         snapshot
     }
 
     #[test]
+    fn a_clear_lead_in_points_is_no_photo_finish_however_close_the_scores_are() {
+        let awards = awards(&podium([(50, 5), (49, 0), (9, 30)], [(1, 31), (0, 40), (0, 36)]));
+        assert!(awards.iter().all(|award| award.deed != Deed::PhotoFinish), "{awards:?}");
+    }
+
+    #[test]
     fn each_award_goes_to_the_best() {
-        let snapshot = podium([(50, 5), (48, 0), (9, 30)], [(1, 31), (0, 40), (0, 36)]);
+        let snapshot = podium([(50, 5), (48, 0), (9, 30)], [(1, 31), (0, 17), (0, 16)]);
         let expected = [
             award(0, Deed::PhotoFinish, 2),
             award(0, Deed::Comeback, 31),
@@ -191,7 +203,7 @@ mod tests {
     /// A page that was reloaded, or came late, has seen nothing of the match.
     #[test]
     fn every_page_gives_the_same_awards() {
-        let mut snapshot = podium([(50, 5), (48, 0), (9, 30)], [(1, 31), (0, 40), (0, 36)]);
+        let mut snapshot = podium([(50, 5), (48, 0), (9, 30)], [(1, 31), (0, 17), (0, 16)]);
         let anas = awards(&snapshot);
         snapshot.me = id(2);
         snapshot.players[0].round_trip = Some(core::time::Duration::from_millis(80));
