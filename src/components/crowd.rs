@@ -3,7 +3,7 @@
 use game::{PlayerSnapshot, Snapshot};
 use yew::prelude::*;
 
-use super::icon::{TICK, WEAK_SIGNAL, icon};
+use super::icon::{HOURGLASS, TICK, icon};
 use super::mark::character;
 use super::reactions::floating;
 use super::room::relay_tag;
@@ -52,7 +52,7 @@ fn member(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
             <p>
                 <span class="name">{ text::name(snapshot, player) }</span>
                 { ready.then(|| sign(TICK, words().is_ready())) }
-                { is_slow.then(|| sign(WEAK_SIGNAL, words().slow_connection())) }
+                { is_slow.then(|| sign(HOURGLASS, words().slow_connection())) }
             </p>
             <p class="tags">
                 { for tags.into_iter().flatten().map(|tag| html! { <span class="tag">{ tag }</span> }) }

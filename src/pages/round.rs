@@ -69,14 +69,15 @@ pub(super) fn stage(snapshot: &Snapshot, so_far: Race) -> Html {
     let is_countdown = matches!(snapshot.phase, Phase::Countdown { .. });
     // A page that has followed no race deals the lanes now.
     let so_far = if so_far == Race::default() { so_far.after(None, snapshot) } else { so_far };
+    let special = is_countdown.then(|| text::special(snapshot)).flatten();
     html! {
-        <div class="stage">
+        <div class="stage" data-announces={special.is_some().then_some("")}>
             if view_model::is_blind(snapshot) {
                 <p class="curtain" role="status">{ words().scores_are_hidden() }</p>
             } else {
                 { race(snapshot, so_far) }
             }
-            if let Some((name, rule)) = text::special(snapshot).filter(|_| is_countdown) {
+            if let Some((name, rule)) = special {
                 <div class="announcement">
                     <h2>{ name }</h2>
                     <p>{ rule }</p>
