@@ -12,8 +12,8 @@ use e2e::{
 use serde_json::{Value, json};
 use tokio::time::{interval, sleep};
 
-/// The numbers of players; `None` for the pages without a game.
-const PLAYERS: [Option<usize>; 4] = [None, Some(2), Some(8), Some(16)];
+/// The numbers of players; `None` for the pages without a game. Beyond 14, the guest may have no lane to show its count.
+const PLAYERS: [Option<usize>; 4] = [None, Some(2), Some(8), Some(14)];
 
 /// For how many seconds the lobby is idle, and then a guest presses.
 const SECONDS: u32 = 10;

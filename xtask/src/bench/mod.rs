@@ -51,7 +51,7 @@ enum Measurement {
     Drawing,
     /// The same time while 2 and 4 players press as fast as they can (2 minutes)
     Latency,
-    /// The time from a key to the other screen, with two pages and up to 14 bots (2 minutes)
+    /// The time from a key to the other screen, with two pages and up to 12 bots (2 minutes)
     Show,
     /// Games of up to a hundred players, with real connections (6 minutes)
     Players,
