@@ -25,7 +25,7 @@ pub(crate) fn warming_up(player: &PlayerSnapshot) -> Rider {
 pub(crate) fn crowd(snapshot: &Snapshot) -> Html {
     let size = SIZES.iter().filter(|&&from| snapshot.players.len() >= from).count();
     html! {
-        <ul class="crowd" aria-label={words().players()} data-size={size.to_string()} tabindex="0">
+        <ul class="crowd" role="list" aria-label={words().players()} data-size={size.to_string()} tabindex="0">
             { for snapshot.players.iter().map(|player| member(player, snapshot)) }
         </ul>
     }
@@ -85,5 +85,5 @@ pub(crate) fn ranking(
             </li>
         }
     };
-    html! { <section class="ranking"><h2>{ name }</h2><ol>{ for rows.iter().map(row) }</ol></section> }
+    html! { <section class="ranking"><h2>{ name }</h2><ol role="list">{ for rows.iter().map(row) }</ol></section> }
 }

@@ -63,7 +63,8 @@ fn lanes(snapshot: &Snapshot, race: Race, team: Option<Team>) -> Html {
     let on_side = |team| race.runners(snapshot).filter(|it| it.team == Some(team)).count();
     let count = Team::ALL.map(on_side).into_iter().fold(lanes.len(), usize::max);
     html! {
-        <ul class="scores" aria-label={text::team(team).unwrap_or(words().scores())} style={format!("--lanes: {count}")}>
+        <ul class="scores" role="list" aria-label={text::team(team).unwrap_or(words().scores())}
+            style={format!("--lanes: {count}")}>
             { for lanes }
         </ul>
     }

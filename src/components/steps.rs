@@ -23,7 +23,7 @@ pub(crate) fn steps(snapshot: &Snapshot) -> Html {
         }
     };
     let steps = text::steps(snapshot).into_iter().take(STEPS).map(step);
-    html! { <ol class="steps" aria-label={words().podium()}>{ for steps }</ol> }
+    html! { <ol class="steps" role="list" aria-label={words().podium()}>{ for steps }</ol> }
 }
 
 /// Two players face to face, with their scores of a round. Nothing unless exactly two have played it.

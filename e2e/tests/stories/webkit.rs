@@ -61,7 +61,7 @@ async fn check_sizes(player: &Player, page: &str) -> Result<()> {
 }
 
 #[test]
-fn webkit_lays_a_round_out_on_phones_and_a_laptop() -> Result<()> {
+fn webkit_lays_the_pages_out_on_phones_and_a_laptop() -> Result<()> {
     story_alone(async |testbed| {
         let ana = testbed.player_in(Engine::WebKit, "Ana", Device::Desktop).await?;
         let landing = ana.open_landing_page().await?;
@@ -77,7 +77,17 @@ fn webkit_lays_a_round_out_on_phones_and_a_laptop() -> Result<()> {
             check_sizes(&ana, "countdown").await?;
             ana.start_clock().await?;
         }
-        check_sizes(&ana, "playing").await
+        check_sizes(&ana, "playing").await?;
+
+        let home = testbed.server().address();
+        for (address, text, page) in
+            [("?1#lab", "The replicas agree", "lab"), ("?2#no", "link", "failure")]
+        {
+            ana.browser().open(&format!("{home}{address}")).await?;
+            ana.wait_for_text(text).await?;
+            check_sizes(&ana, page).await?;
+        }
+        Ok(())
     })
 }
 

@@ -25,7 +25,7 @@ pub(super) fn network(tools: &Tools, history: &History, world: &World, is_runnin
             if world.messages().is_empty() {
                 <p class="hint">{ words.no_messages }</p>
             } else {
-                <ol>{ for rows }</ol>
+                <ol role="list">{ for rows }</ol>
             }
         </section>
     }
