@@ -6,9 +6,10 @@ use std::fmt;
 use anyhow::{Result, bail};
 use http::Method;
 use thirtyfour::{
-    By, ElementId, RequestData, SessionId, WebElement,
+    ElementId, RequestData, SessionId, WebElement,
     common::command::FormatRequestData,
     error::{WebDriverError, WebDriverErrorInner},
+    session::scriptret::ScriptRet,
 };
 
 use crate::{
@@ -73,7 +74,7 @@ impl Role {
 /// read them out. Needed by [`Browser::wait_for_announcement`].
 pub(crate) const RECORD_ANNOUNCEMENTS: &str = "window.announcements = new Set();
     new MutationObserver(() => {
-        for (const part of document.querySelectorAll('[role=status], [role=status] > *'))
+        for (const part of document.querySelectorAll('[aria-live], [role=status], [role=status] > *'))
             announcements.add(part.textContent);
     }).observe(document, { subtree: true, childList: true, characterData: true });";
 
@@ -191,11 +192,11 @@ impl Browser {
     async fn locate(&self, role: Role, name: &str) -> Result<Poll<Element>> {
         let mut found = Vec::new();
         let mut others = Vec::new();
-        for (element, label) in self.find_all(role).await? {
-            if label == name {
-                found.push(element);
-            } else {
+        for (element, label) in self.candidates(role).await? {
+            if label != name {
                 others.push(label);
+            } else if self.is_shown_as(role, &element).await? {
+                found.push(element);
             }
         }
         match found.len() {
@@ -208,28 +209,32 @@ impl Browser {
     /// All visible elements of this role, with their accessible names.
     pub async fn find_all(&self, role: Role) -> Result<Vec<(Element, String)>> {
         let mut all = Vec::new();
-        for element in self.driver().find_all(By::Css(role.candidates())).await? {
-            match self.label_if(role, &element).await {
-                Ok(Some(label)) => all.push((Element(element), label)),
-                Ok(None) => {}
-                // The page has replaced the element; the next poll finds the new one.
-                Err(error) if is_being_drawn(&error) => {}
-                Err(error) => return Err(error.into()),
+        for (element, label) in self.candidates(role).await? {
+            if self.is_shown_as(role, &element).await? {
+                all.push((element, label));
             }
         }
         Ok(all)
     }
 
-    /// The accessible name, if the element is visible and of this role.
-    async fn label_if(
-        &self,
-        role: Role,
-        element: &WebElement,
-    ) -> Result<Option<String>, WebDriverError> {
-        if !element.is_displayed().await? || self.computed(element, "role").await? != role.name() {
-            return Ok(None);
+    /// The elements that are laid out and can have this role, with their accessible names. Each question to the
+    /// driver takes milliseconds, so one script leaves out the many controls of closed sheets.
+    async fn candidates(&self, role: Role) -> Result<Vec<(Element, String)>> {
+        let script = "return [...document.querySelectorAll(arguments[0])]
+            .filter(element => element.getClientRects().length > 0)";
+        let found = self.driver().execute(script, vec![role.candidates().into()]).await;
+        let mut all = Vec::new();
+        for element in unless_replaced(found.and_then(ScriptRet::elements))?.unwrap_or_default() {
+            let label = unless_replaced(self.computed(&element, "label").await)?;
+            all.extend(label.map(|label| (Element(element), label)));
         }
-        self.computed(element, "label").await.map(Some)
+        Ok(all)
+    }
+
+    async fn is_shown_as(&self, role: Role, Element(element): &Element) -> Result<bool> {
+        let computed = unless_replaced(self.computed(element, "role").await)?;
+        Ok(computed.as_deref() == Some(role.name())
+            && unless_replaced(element.is_displayed().await)? == Some(true))
     }
 
     async fn computed(
@@ -252,6 +257,14 @@ impl fmt::Display for Locator<'_> {
             "" => write!(out, "the {} without a name", role.name()),
             name => write!(out, "the {} “{name}”", role.name()),
         }
+    }
+}
+
+/// `None` if the page has replaced the element that was asked about. The next poll finds the new one.
+fn unless_replaced<T>(answer: Result<T, WebDriverError>) -> Result<Option<T>> {
+    match answer {
+        Err(error) if is_being_drawn(&error) => Ok(None),
+        answer => Ok(Some(answer?)),
     }
 }
 

@@ -3,7 +3,7 @@
 use anyhow::{Result, ensure};
 use e2e::{
     Arrow::{Left, Right},
-    Device, Player, Role, Viewport,
+    Device, Player, Role, Viewport, gather_in_lobby,
     pages::Score,
     round_length, start_match, story,
     wait::until_page,
@@ -127,8 +127,13 @@ fn a_tap_counts_once_whichever_of_its_events_are_lost() -> Result<()> {
         for (const kind of arguments[0])
             addEventListener(kind, event => event.stopPropagation(), { capture: true, signal: losing.signal });";
     story(async |testbed| {
-        let ana = testbed.player("Ana", Device::Phone).await?;
-        let round = ana.practise().await?;
+        let players @ [ana, _] = &[
+            testbed.player("Ana", Device::Phone).await?,
+            testbed.player("Ben", Device::Desktop).await?,
+        ];
+        gather_in_lobby(players).await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        let round = ana.round().await?;
         let losses: [&[&str]; 4] = [
             &[],
             &["touchstart"],

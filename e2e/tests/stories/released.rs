@@ -106,7 +106,9 @@ fn link(home: &str, stored: &Value, kind: &str) -> Result<String> {
 async fn check_podium(ana: &Player) -> Result<()> {
     ana.podium().await?.wait_for_heading("Ana wins the match").await?;
     ana.wait_for_text("You win the match").await?;
-    ana.wait_for_text("11 ahead of Ben").await?;
+    ana.wait_for_announcement("You have 11 points").await?;
+    // After a single round the podium compares the scores, 7 and 4.
+    ana.wait_for_text("3 ahead of Ben").await?;
     let is_on = "return [...document.querySelectorAll('label')]
         .find(label => label.textContent.includes('Show reactions')).control.checked";
     ensure!(!ana.browser().script::<bool>(is_on, vec![]).await?, "the reactions are on");
