@@ -93,17 +93,13 @@ impl Servers {
         Self { config, own_stun, public_host }
     }
 
-    /// The configuration for the page that has sent a request.
-    fn for_page(&self, headers: &HeaderMap) -> IceConfig {
+    /// This server's STUN for the page that has sent a request, unless the operator has named another.
+    fn own_stun_for(&self, headers: &HeaderMap) -> Option<StunUrl> {
         let asked =
             headers.get(header::HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
         let host = self.public_host.as_deref().or(asked.as_ref().map(Authority::host));
-        let own = self.own_stun.zip(host).and_then(|(bound, host)| stun::url(bound, host));
-        let mut config = self.config.clone();
-        if config.stun.is_empty() {
-            config.stun.extend(own.and_then(|url| url.parse::<StunUrl>().ok()));
-        }
-        config
+        let bound = self.own_stun.filter(|_| self.config.stun.is_empty())?;
+        stun::url(bound, host?)?.parse().ok()
     }
 }
 
@@ -113,11 +109,12 @@ pub(crate) async fn serve(
     RawQuery(query): RawQuery,
     headers: HeaderMap,
 ) -> Response {
-    let config = servers.for_page(&headers);
+    let (config, own) = (&servers.config, servers.own_stun_for(&headers));
     let asks_for_relay = form_urlencoded::parse(query.unwrap_or_default().as_bytes())
         .any(|(name, _)| name == RELAY_PARAMETER);
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    let configuration = configuration(&config, now, asks_for_relay, &Uuid::new_v4().to_string());
+    let configuration =
+        configuration(config, own, now, asks_for_relay, &Uuid::new_v4().to_string());
     let reuse = (config.turn_lifetime / 2).min(REUSE).as_secs();
     // Only the browser that asked may keep the credentials.
     let cache = format!("private, max-age={reuse}");
@@ -128,7 +125,13 @@ pub(crate) async fn serve(
 
 /// The configuration for one browser. `now` is the time since the Unix epoch; `user` tells the
 /// browsers apart in the TURN server's quotas and log.
-fn configuration(config: &IceConfig, now: Duration, asks_for_relay: bool, user: &str) -> Value {
+fn configuration(
+    config: &IceConfig,
+    own_stun: Option<StunUrl>,
+    now: Duration,
+    asks_for_relay: bool,
+    user: &str,
+) -> Value {
     let IceConfig { stun, turn, turn_secret, turn_lifetime, relay_only } = config;
     let mut servers = Vec::new();
     if !stun.is_empty() {
@@ -142,6 +145,8 @@ fn configuration(config: &IceConfig, now: Duration, asks_for_relay: bool, user: 
         let (username, credential) = credentials(secret, now + *turn_lifetime, user);
         servers.push(json!({ "urls": urls, "username": username, "credential": credential }));
     }
+    // Last, because programs may find the operator's servers by their positions.
+    servers.extend(own_stun.map(|url| json!({ "urls": [url.to_string()] })));
     let mut configuration = json!({ "iceServers": servers });
     if *relay_only || asks_for_relay {
         configuration["iceTransportPolicy"] = json!("relay");
@@ -175,7 +180,7 @@ mod tests {
     }
 
     fn json_of(config: &IceConfig, asks_for_relay: bool) -> Value {
-        configuration(config, Duration::from_secs(1_000), asks_for_relay, "bob")
+        configuration(config, None, Duration::from_secs(1_000), asks_for_relay, "bob")
     }
 
     #[test]

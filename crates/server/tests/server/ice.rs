@@ -39,6 +39,16 @@ async fn a_browser_gets_credentials_that_it_may_reuse_for_half_of_their_lifetime
 }
 
 #[tokio::test]
+async fn a_turn_server_stays_the_first_entry_beside_the_own_stun_server() {
+    let turn = vec!["turn:turn.example".parse().unwrap()];
+    let ice = IceConfig { turn, turn_secret: "north".parse().ok(), ..IceConfig::default() };
+    let server = TestServer::start(Config { ice, ..Config::default() });
+    let body: Value = serde_json::from_str(server.get("/ice", &[]).await.text()).unwrap();
+    assert_eq!(body["iceServers"][0]["urls"], json!(["turn:turn.example"]));
+    assert_eq!(body["iceServers"][1]["urls"], json!([format!("stun:{}", server.address)]));
+}
+
+#[tokio::test]
 async fn a_server_without_options_tells_no_third_party() {
     let server = TestServer::start(Config::default());
     let own = format!(r#"{{"iceServers":[{{"urls":["stun:{}"]}}]}}"#, server.address);
