@@ -15,6 +15,10 @@ use crate::limits;
 /// fewer within [`limits::PING_TIMEOUT`].
 const UNANSWERED_PINGS: usize = 64;
 
+/// From this many unanswered pings on, a burst slows down. A stalled socket holds them back and then delivers all at
+/// once, and the host takes more than [`limits::PINGS`] for a flood.
+const STALLED_PINGS: usize = 40;
+
 /// When a peer was heard and pinged.
 #[derive(Clone, Debug)]
 pub(crate) struct Liveness {
@@ -138,6 +142,7 @@ impl Liveness {
                 return last + limits::PING_RETRY;
             }
             PingPace::WhenQuiet(quiet) => return last + quiet,
+            PingPace::ClockBurst if self.pings.len() >= STALLED_PINGS => limits::CLOCK_RETRY,
             PingPace::ClockBurst => limits::CLOCK_BURST_INTERVAL,
             PingPace::Watch(_) if self.silent_since.is_some() => limits::WATCH_RETRY,
             PingPace::Watch(quiet) => {
@@ -317,6 +322,18 @@ mod tests {
         peer.record_ping(2, at(9_500));
         assert_eq!(peer.record_pong(2, at(9_600)), Some(at(9_500)));
         assert!(peer.has_answered_since_wake());
+    }
+
+    #[test]
+    fn the_pings_that_a_socket_holds_back_for_eight_seconds_are_no_flood() {
+        let (mut host, mut now, mut sent) = (Liveness::new(at(0)), at(0), 0);
+        while now < at(8_000) {
+            host.record_ping(sent, now);
+            host.record_message(now);
+            (now, sent) = (host.next_ping(now, PingPace::ClockBurst), sent + 1);
+        }
+        assert!(sent <= limits::PINGS.burst, "{sent} pings");
+        assert_eq!(host.record_pong(0, now), Some(at(0)));
     }
 
     #[test]
