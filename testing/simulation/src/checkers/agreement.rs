@@ -23,6 +23,8 @@ const BOUND: Duration = Duration::from_secs(45);
 /// Additional time for each round that may be left to play: the countdown, the tally, and a pause that
 /// an idle host ends at last.
 const BOUND_PER_ROUND: Duration = Duration::from_secs(25);
+/// Additional time between two matches, in which an idle host lets the podium and then the lobby stand.
+const BOUND_PER_REMATCH: Duration = Duration::from_secs(32);
 
 /// How long a fault that has ended may still show its effects: a host gives a guest up only after 3.2
 /// seconds of silence. An agreement before that does not count.
@@ -235,7 +237,10 @@ fn bound(scene: &Scene) -> Duration {
     let length = |settings: Settings| {
         (BOUND_PER_ROUND + settings.round_length()) * u32::from(settings.rounds())
     };
-    BOUND + settings.map(length).max().unwrap_or_default() * u32::from(scene.plan.matches)
+    let matches = u32::from(scene.plan.matches);
+    BOUND
+        + settings.map(length).max().unwrap_or_default() * matches
+        + BOUND_PER_REMATCH * matches.saturating_sub(1)
 }
 
 /// If one page went away and nothing else went wrong, at most one player has taken its place, or

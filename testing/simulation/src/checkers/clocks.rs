@@ -33,8 +33,8 @@ pub(super) struct ClockChecker {
     steady_since: Vec<Moment>,
     /// For each tab, when its unanswered pings were sent, by their nonce.
     pings: Vec<BTreeMap<u32, Moment>>,
-    /// For each tab, who answered each of its pings, and after what time.
-    round_trips: Vec<Vec<(TabId, Duration)>>,
+    /// For each tab, who answered each of its pings, when, and after what time.
+    round_trips: Vec<Vec<(TabId, Moment, Duration)>>,
 }
 
 impl ClockChecker {
@@ -95,7 +95,8 @@ impl ClockChecker {
             && let Some(sent_at) = self.pings[tab.index()].remove(&nonce)
             && let Some(peer) = scene.peer(tab, link)
         {
-            self.round_trips[tab.index()].push((peer, scene.env.now().since(sent_at)));
+            let now = scene.env.now();
+            self.round_trips[tab.index()].push((peer, now, now.since(sent_at)));
         }
     }
 
@@ -112,8 +113,12 @@ impl ClockChecker {
         let has_losses = scene.plan.quality.loss_ppm > 0 || !scene.plan.faults.is_empty();
         let now = page.local(scene.env.now());
         let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
-        let to_host = self.round_trips[page.id().index()].iter().filter(|(peer, _)| *peer == host);
-        let slowest = to_host.rev().take(samples).map(|&(_, round_trip)| round_trip).max();
+        let to_host = self.round_trips[page.id().index()].iter().filter(|(peer, ..)| *peer == host);
+        // A session that probes its host forgets its pings, so the last pongs need not be its samples.
+        let possible = (0..)
+            .zip(to_host.rev())
+            .take_while(|&(later, &(_, at, _))| later < samples || (samples > 0 && is_recent(at)));
+        let slowest = possible.map(|(_, &(.., round_trip))| round_trip).max();
         has_losses
             && page.relayed_at().is_some_and(is_recent)
             && slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2)
