@@ -74,9 +74,7 @@ impl Socket {
     pub(crate) fn send(&self, envelope: &Envelope<Payload>) {
         let text = json::encode(envelope);
         if self.shared.socket.ready_state() != WebSocket::CONNECTING {
-            // It throws only before the socket is open, and does nothing after it was closed.
-            let _ = self.shared.socket.send_with_str(&text);
-            return;
+            return self.shared.send_text(&text);
         }
         let mut waiting = self.shared.waiting.borrow_mut();
         if waiting.len() < QUEUED_SIGNALS {
@@ -108,8 +106,15 @@ impl Drop for Socket {
 impl Shared {
     fn on_open(&self) {
         for text in self.waiting.take() {
-            // The socket is open, or was closed again already.
-            let _ = self.socket.send_with_str(&text);
+            self.send_text(&text);
+        }
+    }
+
+    /// A socket that the server is closing would drop the text too, with an error in the console.
+    fn send_text(&self, text: &str) {
+        if self.socket.ready_state() == WebSocket::OPEN {
+            // It throws only before the socket is open.
+            let _ = self.socket.send_with_str(text);
         }
     }
 
