@@ -9,7 +9,7 @@ use thirtyfour::{ChromeCapabilities, ChromiumLikeCapabilities, LoggingPrefsLogLe
 use super::launch::{Device, LaunchConfig};
 
 /// Headless, without network traffic of its own, and independent of the graphics card.
-const FLAGS: [&str; 11] = [
+const FLAGS: [&str; 12] = [
     "--headless=new",
     "--no-first-run",
     "--disable-background-networking",
@@ -25,6 +25,8 @@ const FLAGS: [&str; 11] = [
     // A name that leads to this machine and is no loopback name: over plain HTTP it gives a page that
     // is no secure context, as an address in a local network does.
     "--host-resolver-rules=MAP seesaw.test 127.0.0.1",
+    // The driver can't tell the role or the name of an element in a frame that has a process of its own.
+    "--disable-site-isolation-trials",
     // Stories find elements by their English names.
     "--accept-lang=en",
 ];

@@ -68,7 +68,10 @@ fn a_match_by_keyboard_alone() -> Result<()> {
 /// Two rounds with the exact counts on both screens, the podium, and the next match.
 async fn play_match(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<()> {
     gather_in_lobby(players).await?;
-    start_match(players, 2, round_length::FEW_PRESSES).await?;
+    // The driver takes several times as long for a tap as for a key.
+    let taps = ana.browser().device() == Device::Phone;
+    let length = if taps { round_length::MANY_PRESSES } else { round_length::FEW_PRESSES };
+    start_match(players, 2, length).await?;
     play_worked_example(players).await?;
     ana.result().await?.next_round().await?;
     press_both_at_once(players).await?;
@@ -90,10 +93,8 @@ async fn play_match(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<()> {
 /// Ana presses → twice and ← four times, Ben presses → five times and ← four times. Ben wins, and
 /// takes the pot of seven.
 async fn play_worked_example(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<()> {
-    ana.press(Right, 2).await?;
-    ben.press(Right, 5).await?;
-    ana.press(Left, 4).await?;
-    ben.press(Left, 4).await?;
+    tokio::try_join!(ana.press(Right, 2), ben.press(Right, 5))?;
+    tokio::try_join!(ana.press(Left, 4), ben.press(Left, 4))?;
     for_each_player(players, async |player| {
         let round = player.round().await?;
         round.wait_for_score("Ana", Score::of(2, 4)).await?;
