@@ -1,5 +1,5 @@
 //! Response headers that make browsers restrict what a page may do, and what others may do to it.
-//! The content security policy, which depends on the page, is in [`crate::site::csp`].
+//! The content security policy, which depends on the page, is in [`crate::site`].
 
 use axum::Router;
 use axum::http::{HeaderName, HeaderValue, header};
