@@ -4,9 +4,9 @@
 //!
 //! A drawing waits for its turn among the messages and timers that are due ([`browser::soon`]).
 //! Therefore a device that can't draw sixty times a second draws less often, and each drawing shows all that
-//! has arrived. If some of its frames come late, the page pauses between drawings, so that the device has time
-//! for keys and messages, and it has no animations, because each of them takes sixty frames a second. It
-//! also pauses if it shows many players.
+//! has arrived. If some of its frames come late, the page stops its animations, because each of them takes sixty
+//! frames a second. If that is not enough, it pauses between drawings, so that the device has time for keys and
+//! messages. It also pauses if it shows many players.
 
 use core::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -47,7 +47,7 @@ impl DrawingPause {
     /// device has time, that takes up to seven.
     const LATE: u32 = 20;
     const STEP: f32 = 10.0;
-    const LONGEST: f32 = 120.0;
+    const LONGEST: f32 = Self::WAIVED + 120.0;
     /// The part of the pause that is left after a frame in time. With one late frame in 20, a device
     /// stays busy.
     const REST: f32 = 0.98;
@@ -58,6 +58,8 @@ impl DrawingPause {
     const BUSY: f32 = 25.0;
     /// Below this one it no longer is.
     const IDLE: f32 = 5.0;
+    /// This much of the pause is not taken: the end of the animations gets its chance first, and delays no press.
+    const WAIVED: f32 = 40.0;
 
     /// The pause after another frame. The page began it `delay` milliseconds after the display did, and
     /// `since_last` milliseconds after its last one.
@@ -73,10 +75,10 @@ impl DrawingPause {
         Self { millis, is_busy: millis > limit }
     }
 
-    /// The pause in milliseconds, if the device is busy; on another one the page does not pause.
+    /// The pause in milliseconds, if the device is busy even without animations.
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "0 to 120")]
     fn if_busy(self) -> Option<u32> {
-        self.is_busy.then_some(self.millis as u32)
+        (self.millis > Self::WAIVED).then_some((self.millis - Self::WAIVED) as u32)
     }
 }
 
@@ -209,8 +211,10 @@ mod tests {
     fn a_device_pauses_if_its_frames_are_late_again_and_again() {
         assert_eq!(after([8; 100]).if_busy(), None);
         let long_tasks = [&[5_000_u32][..], &[8; 60]].concat().repeat(20);
-        assert_eq!(after(long_tasks).if_busy(), None, "one a second");
-        assert_eq!(after([70; 3]).if_busy(), Some(30));
+        assert!(!after(long_tasks).is_busy, "one a second");
+        let calm = after([70; 3]);
+        assert_eq!((calm.is_busy, calm.if_busy()), (true, None), "the animations stop first");
+        assert_eq!(after([70; 7]).if_busy(), Some(30));
         assert_eq!(after([70; 100]).if_busy(), Some(120));
     }
 
@@ -218,7 +222,7 @@ mod tests {
     fn a_busy_device_is_idle_again_when_its_frames_come_in_time() {
         let busy = [70; 3].into_iter();
         assert!(after(busy.clone().chain([10; 50])).is_busy, "it would begin again at once");
-        assert_eq!(after(busy.chain([10; 100])).if_busy(), None);
+        assert!(!after(busy.chain([10; 100])).is_busy);
         let saturated = after([70; 100]);
         assert_eq!(
             saturated.after(10, 1_000).if_busy(),
