@@ -53,7 +53,6 @@ pub(crate) fn policy(html: &str, ancestors: &[FrameAncestor], eval: Eval) -> Str
          script-src 'self' {eval}{hashes}; \
          style-src 'self' 'unsafe-inline'; \
          img-src 'self' data: blob:; \
-         font-src 'self' data:; \
          connect-src 'self'{signalling}; \
          worker-src 'self' blob:; \
          object-src 'none'; \
