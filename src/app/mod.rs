@@ -16,6 +16,7 @@ use protocol::delta::{Participation, Profile};
 use protocol::id::GameId;
 use protocol::invitation::{Invitation, InviteCode};
 use protocol::name::Name;
+use yew::html::Scope;
 use yew::prelude::*;
 
 use self::content::Content;
@@ -41,6 +42,10 @@ use crate::view_model::{Page, Pasted, Route, Shortcut};
 
 /// How long the first page waits for the texts of its language, in milliseconds.
 const TEXTS_TIMEOUT_MS: u32 = 2_000;
+
+/// How long the landing page has the device to itself before the second part is loaded, in milliseconds: enough to
+/// be painted, and less than anybody needs to start a game.
+const PAINT_FIRST_MS: u32 = 100;
 
 /// Draws the app in place of the static shell, in English if the texts of the language are late. Draws it
 /// again when they arrive.
@@ -136,6 +141,7 @@ struct App {
     statistics: bool,
     update_ready: bool,
     update_watch: Option<UpdateWatch>,
+    _second_part_due: Option<Timeout>,
     _address: [EventListener; 2],
     _shortcuts: [EventListener; 2],
 }
@@ -147,8 +153,14 @@ impl Component for App {
     fn create(ctx: &Context<Self>) -> Self {
         let on_address = ctx.link().callback(|()| Msg::AddressChanged);
         let on_shortcut = ctx.link().callback(Msg::Shortcut);
-        load_second_part(ctx);
         let content = Content::of_page(false);
+        let link = ctx.link().clone();
+        let second_part_due = if content == Content::Landing {
+            Some(Timeout::new(PAINT_FIRST_MS, move || load_second_part(&link)))
+        } else {
+            load_second_part(&link);
+            None
+        };
         // A suggested name is kept, so that the person has the same one everywhere.
         let suggestion = person::suggestion();
         person::remember(&suggestion);
@@ -167,6 +179,7 @@ impl Component for App {
             statistics: false,
             update_ready: false,
             update_watch: None,
+            _second_part_due: second_part_due,
             _address: address::listen(move || on_address.emit(())),
             _shortcuts: shortcuts::listen(
                 move |shortcut| on_shortcut.emit(shortcut),
@@ -295,8 +308,8 @@ impl Component for App {
     }
 }
 
-fn load_second_part(ctx: &Context<App>) {
-    let on_end = ctx.link().callback(Msg::SecondPart);
+fn load_second_part(link: &Scope<App>) {
+    let on_end = link.callback(Msg::SecondPart);
     browser::spawn(async move { on_end.emit(second_part::load().await) });
 }
 
@@ -337,7 +350,7 @@ impl App {
         self.is_named &= matches!(content, Content::Knock { .. });
         if content.is_game() && matches!(self.second_part, SecondPart::Missing) {
             self.second_part = SecondPart::Coming;
-            load_second_part(ctx);
+            load_second_part(ctx.link());
         }
         let key = address::route().key();
         let is_new = (self.content, &self.key) != (content, &key);

@@ -36,9 +36,9 @@ const LEAST: u64 = 95;
 /// audit with a good score is enough.
 const MOST_AUDITS: usize = 5;
 
-/// The least benchmark index of a machine whose measurements of speed count. Below it, Lighthouse
-/// warns that the machine is too slow or too busy (`core/gather/driver/environment.js`).
-const LEAST_BENCHMARK: f64 = 1_000.0;
+/// The least benchmark index of a machine whose measurements of speed count. Lighthouse slows every machine
+/// down four times, which by its calculator for the slowdown makes an average phone of one with this index.
+const LEAST_BENCHMARK: f64 = 1_533.0;
 
 /// Builds the app and the server, audits the landing page, and prints the scores.
 ///
@@ -217,32 +217,32 @@ mod tests {
 
     #[test]
     fn a_score_below_the_least_is_an_error() {
-        let scores = verdict(&report(1.0, 0.95, 1_000)).unwrap();
+        let scores = verdict(&report(1.0, 0.95, 1_533)).unwrap();
         assert!(scores.ends_with("seo              95"), "{scores}");
-        let error = verdict(&report(1.0, 0.94, 1_000)).unwrap_err().to_string();
+        let error = verdict(&report(1.0, 0.94, 1_533)).unwrap_err().to_string();
         assert!(error.contains("robots.txt is valid no"), "{error}");
         assert!(!error.contains("has no weight"), "{error}");
     }
 
     #[test]
     fn only_the_score_of_speed_is_excused_on_a_slow_machine() {
-        assert!(verdict(&report(0.94, 1.0, 1_000)).is_err());
-        let scores = verdict(&report(0.94, 1.0, 999)).unwrap();
+        assert!(verdict(&report(0.94, 1.0, 1_533)).is_err());
+        let scores = verdict(&report(0.94, 1.0, 1_532)).unwrap();
         assert!(scores.contains("performance      94"), "{scores}");
         assert!(scores.ends_with("to measure the performance"), "{scores}");
-        assert!(verdict(&report(1.0, 0.94, 999)).is_err());
+        assert!(verdict(&report(1.0, 0.94, 1_532)).is_err());
     }
 
     #[test]
     fn only_a_low_score_of_speed_is_measured_again() {
-        assert!(is_slow(&report(0.94, 1.0, 1_000)));
-        assert!(!is_slow(&report(0.95, 0.5, 1_000)));
-        assert!(!is_slow(&report(0.94, 1.0, 999)), "this machine can't measure speed");
+        assert!(is_slow(&report(0.94, 1.0, 1_533)));
+        assert!(!is_slow(&report(0.95, 0.5, 1_533)));
+        assert!(!is_slow(&report(0.94, 1.0, 1_532)), "this machine can't measure speed");
     }
 
     #[test]
     fn a_page_without_a_score_is_an_error() {
-        let mut broken = report(1.0, 1.0, 1_000);
+        let mut broken = report(1.0, 1.0, 1_533);
         broken["categories"]["performance"]["score"] = Value::Null;
         broken["runtimeError"] = json!("no page");
         assert!(verdict(&broken).unwrap_err().to_string().contains("no page"));

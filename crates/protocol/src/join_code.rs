@@ -119,7 +119,7 @@ pub enum Reply {
         /// A [record](crate::transport::Record) with the invitation as text.
         record: Vec<u8>,
     },
-    /// The answer to [`Call::Which`], a [`proof`].
+    /// The answer to [`Call::Which`], a [`proof()`].
     Here([u8; 16]),
 }
 
