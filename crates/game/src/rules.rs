@@ -52,7 +52,7 @@ pub struct Outcome {
     /// nobody scored.
     pub winners: Vec<PlayerId>,
     /// The points that each winner gets, `min(ΣP, ΣN)`. By the Party rules, those that all players
-    /// [share](party::pot).
+    /// [share](crate::party::pot).
     pub pot: u64,
 }
 

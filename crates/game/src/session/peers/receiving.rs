@@ -4,7 +4,7 @@
 //! 2. If it comes too early, a control message is kept for later ([`Contact::keep`]), and a live one is dropped.
 //! 3. It is decoded, and charged to the link's allowance for messages of its kind.
 //! 4. It is refused if it may not come at this point ([`is_in_place`]).
-//! 5. The shell verifies its signatures ([`verification`](super::verification)).
+//! 5. The shell verifies its signatures ([`verification`]).
 
 use protocol::id::GameId;
 use protocol::peer::{self, Channel, Message};
