@@ -118,6 +118,7 @@ impl Session {
         };
         if let Some(saved) = saved {
             session.membership.restore(session.replication.state(), saved.presence);
+            saved.followed.into_iter().for_each(|host| session.membership.record_host(host));
             session.sign_own_claim();
         }
         session.outbox.command(Command::Sign { statement: Member::statement(player) });
@@ -318,6 +319,7 @@ impl Session {
             now: self.clock.game(self.now),
             state: self.state().whole(),
             presence: self.membership.presence().players().to_vec(),
+            followed: self.membership.followed().collect(),
         };
         self.outbox.command(Command::Save(saved.encode()));
         self.outbox.saving.record_save(self.now);

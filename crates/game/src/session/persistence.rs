@@ -12,7 +12,10 @@ use crate::limits;
 /// The number of the format in which a session is saved. It does not follow the protocol's number. It rises when the
 /// bytes of [`Saved`] change, also through a type of the protocol, and [`Saved::decode`] then goes on to read the
 /// earlier formats.
-pub(super) const FORMAT: u32 = 14;
+pub(super) const FORMAT: u32 = 15;
+
+/// The oldest format. It ends before [`Saved::followed`].
+const FIRST_FORMAT: u32 = 14;
 
 /// Whether there is anything to save, and when the session was last saved.
 #[derive(Clone, Debug, Default)]
@@ -55,6 +58,8 @@ pub(super) struct Saved {
     pub(super) state: Delta,
     /// The players who were connected.
     pub(super) presence: Vec<PlayerId>,
+    /// The players who have been this player's host.
+    pub(super) followed: Vec<PlayerId>,
 }
 
 impl Saved {
@@ -67,13 +72,15 @@ impl Saved {
     pub(super) fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
         match Self::format(bytes, game, player)? {
             FORMAT => postcard::from_bytes(bytes).ok(),
+            // A zero is an empty list.
+            FIRST_FORMAT => postcard::from_bytes(&[bytes, &[0]].concat()).ok(),
             _ => None,
         }
     }
 
     /// Whether these bytes were saved for this player of this game by a page whose format this one can't read.
     pub(super) fn is_of_unknown_format(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
-        Self::format(bytes, game, player).is_some_and(|format| format != FORMAT)
+        Self::format(bytes, game, player).is_some_and(|it| !(FIRST_FORMAT..=FORMAT).contains(&it))
     }
 
     /// The format of bytes that were saved for this player of this game. All formats begin with the same three
@@ -99,6 +106,7 @@ mod tests {
             now,
             state: Delta::default(),
             presence: Vec::from([player]),
+            followed: Vec::from([PlayerId::from_random(4)]),
         };
         let bytes = saved(FORMAT).encode();
         assert_eq!(Saved::decode(&bytes, game, player), Some(saved(FORMAT)));
@@ -129,6 +137,20 @@ mod tests {
         assert_eq!(counts, [("Ana", 7, 7), ("Ben", 4, 4)]);
         assert_eq!(saved.state.claim.map(|claim| claim.term.host.player), Some(ana));
         assert_eq!((saved.state.members.len(), saved.presence.len()), (2, 2));
+        assert!(saved.followed.is_empty() && !Saved::is_of_unknown_format(bytes, game, ana));
+    }
+
+    /// The session of the test above, in which Ben has hosted too.
+    #[test]
+    fn a_session_in_format_15_opens_whole() {
+        let bytes = include_bytes!("../../tests/released/session-15.bin");
+        let (_, game, ana) =
+            postcard::from_bytes::<(u32, GameId, PlayerId)>(bytes).expect("its head");
+        let older = include_bytes!("../../tests/released/session-14.bin");
+        let older = Saved::decode(older, game, ana).expect("every released format is read");
+        let followed = older.presence.iter().copied().filter(|&it| it != ana).collect();
+        let expected = Saved { format: 15, followed, ..older };
+        assert_eq!(Saved::decode(bytes, game, ana), Some(expected));
     }
 
     #[test]

@@ -71,6 +71,24 @@ fn an_incumbent_learns_from_a_former_host_that_it_was_removed() {
     clients.pass_until("it learns of it", HALF_A_MINUTE, |clients| is_removed(clients, 2));
 }
 
+/// Its saved state names only the later host.
+#[test]
+fn a_removed_player_that_reloads_under_another_host_and_then_hosts_learns_of_its_removal() {
+    let mut clients = Clients::connected(3);
+    clients.pass(SECOND);
+    clients.lose_network(0);
+    clients.drop_sockets(0);
+    clients.control(0, Control::Remove(player(2)));
+    clients.pass(HALF_A_MINUTE);
+    let removed = reload(&mut clients, 2);
+    clients.pass(HALF_A_MINUTE);
+    clients.control(1, Control::HandOver(player(2)));
+    clients.pass(HALF_A_MINUTE);
+    assert!(clients.snapshot(removed).is_host());
+    clients.restore_network(0);
+    clients.pass_until("it learns of it", HALF_A_MINUTE, |clients| is_removed(clients, removed));
+}
+
 /// Otherwise it would begin another game under the same link if the others vanished.
 #[test]
 fn a_newcomer_learns_of_the_game_at_the_moment_it_becomes_a_member() {

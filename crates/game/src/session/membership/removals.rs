@@ -79,6 +79,11 @@ impl Membership {
         }
     }
 
+    /// The players who have been this player's host.
+    pub(crate) fn followed(&self) -> impl Iterator<Item = PlayerId> {
+        self.followed.iter().copied()
+    }
+
     pub(crate) fn has_followed(&self, player: PlayerId) -> bool {
         self.followed.contains(&player)
     }
