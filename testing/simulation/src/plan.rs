@@ -97,6 +97,12 @@ impl Plan {
         plan
     }
 
+    /// Whether dozens of players may be relayed on a network that loses a tenth of its packets. A host's socket then
+    /// stalls for longer than its guests wait, every few seconds.
+    pub(crate) const fn is_crowd_on_lossy_relay(&self) -> bool {
+        self.has_relay && self.players.len() >= 24 && self.quality.loss_ppm >= 100_000
+    }
+
     /// Whether nothing can go wrong but that pages go away, and perhaps come back.
     pub(crate) fn has_only_departures(&self) -> bool {
         self.quality.loss_ppm == 0

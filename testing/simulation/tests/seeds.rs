@@ -44,9 +44,7 @@ fn no_fault_leads_to_a_violation() {
 /// - 28182: a player crashed, the host left, and the next host, which took the crashed player to be
 ///   connected, accepted its presses from nobody else.
 /// - 28900: a host crashed. The clock of the former host's guest was checked just after that host's line was congested.
-/// - 59067: a stalled socket delivered five seconds of pings at once, and the host took them for a flood.
 /// - 82975: a host met one who had just stepped down for a removed player, and followed it for good.
-/// - 87168: the checker judged a clock by pongs that the session had not taken as samples.
 /// - 95349, 237549: a player claimed a term and gave it up in one step, and the checker missed the claim.
 /// - 128223: presses of a round that another group had played to its end cost an honest player its
 ///   link, because the receiver did not know of that end yet.
@@ -61,7 +59,6 @@ fn no_fault_leads_to_a_violation() {
 ///   of the change yet left it for that, so the checker was too strict.
 /// - 171781: two hosts met. One of them had removed the other, and was not at the host address at
 ///   which the other looked for it.
-/// - 197330: the checker allowed no time for an idle host between two matches.
 /// - 201393: a removed player hosted. It did not believe the former host that had removed it, which was a guest now.
 /// - 213712: a host woke up after the server had given its address to another host. Each outbid the other's terms.
 /// - 220770: two answers to pings were lost after the host's clock had stood still.
@@ -108,18 +105,33 @@ fn no_fault_leads_to_a_violation() {
 /// - 2005931: a host crashed after its hello to a newcomer, whom no later host made a member.
 /// - 4002920: a byzantine host answered pings with the last time that there is, and left. The clocks of the
 ///   others then differed for good.
-const FOUND: [u64; 51] = [
-    11_888, 13_184, 26_646, 28_182, 28_900, 59_067, 67_508, 72_835, 82_975, 87_168, 95_349,
-    128_223, 139_838, 140_152, 150_299, 150_621, 166_403, 171_781, 197_330, 201_393, 213_712,
-    220_770, 237_549, 256_779, 259_554, 267_384, 302_967, 309_760, 310_426, 311_329, 320_730,
-    329_385, 336_087, 338_168, 344_325, 382_163, 415_531, 420_981, 421_720, 578_346, 613_134,
-    613_864, 631_701, 647_272, 722_843, 751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
+const FOUND: [u64; 48] = [
+    11_888, 13_184, 26_646, 28_182, 28_900, 67_508, 72_835, 82_975, 95_349, 128_223, 139_838,
+    140_152, 150_299, 150_621, 166_403, 171_781, 201_393, 213_712, 220_770, 237_549, 256_779,
+    259_554, 267_384, 302_967, 309_760, 310_426, 311_329, 320_730, 329_385, 336_087, 338_168,
+    344_325, 382_163, 415_531, 420_981, 421_720, 578_346, 613_134, 613_864, 631_701, 647_272,
+    722_843, 751_924, 795_708, 845_004, 854_976, 2_005_931, 4_002_920,
 ];
 
 #[test]
 fn former_violations_do_not_return() {
     for seed in FOUND {
         assert_no_violation(seed, simulation::run_without_relay(seed).failure);
+    }
+}
+
+/// The same, in matches that may use the relay:
+/// - 59067: a stalled socket delivered five seconds of pings at once, and the host took them for a flood.
+/// - 59215: a removed player hosted, and a reload had made it forget the host that had removed it.
+/// - 87168: the checker judged a clock by pongs that the session had not taken as samples.
+/// - 89158: the ledger took a count as received that a host had sent after it stepped down.
+/// - 197330: the checker allowed no time for an idle host between two matches.
+const FOUND_WITH_RELAY: [u64; 5] = [59_067, 59_215, 87_168, 89_158, 197_330];
+
+#[test]
+fn former_violations_with_the_relay_do_not_return() {
+    for seed in FOUND_WITH_RELAY {
+        assert_no_violation(seed, run(seed).failure);
     }
 }
 
