@@ -22,7 +22,7 @@ use url::Url;
 /// They are connected as browsers are, and play until the match is over or Ctrl-C is pressed. In a pause
 /// they are ready as soon as a person is.
 #[derive(Parser)]
-#[command(version)]
+#[command(name = "seesaw-bot", version)]
 struct Cli {
     /// The link to a game, as the lobby shows it; with --host, the address of a server
     #[arg(required_unless_present = "completions", default_value = "", hide_default_value = true)]
@@ -157,5 +157,15 @@ fn print(news: &News) {
         News::Started { round, rounds } => println!("round {round} of {rounds} begins"),
         News::Finished(report) => println!("{report}"),
         News::Ended { name, ending } => println!("{name}: {}", bot::describe(*ending)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_version_names_the_program_and_not_its_package() {
+        assert!(Cli::command().render_version().starts_with("seesaw-bot "));
     }
 }
