@@ -9,7 +9,7 @@ use thirtyfour::{ChromeCapabilities, ChromiumLikeCapabilities, LoggingPrefsLogLe
 use super::launch::{Device, LaunchConfig};
 
 /// Headless, without network traffic of its own, and independent of the graphics card.
-const FLAGS: [&str; 12] = [
+const FLAGS: [&str; 13] = [
     "--headless=new",
     "--no-first-run",
     "--disable-background-networking",
@@ -17,6 +17,8 @@ const FLAGS: [&str; 12] = [
     "--disable-sync",
     "--disable-quic",
     "--disable-gpu",
+    // A full Chromium loads the pop-ups of its address bar as pages, which is more than half of its start.
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup",
     // Chromium refuses to run as root inside its sandbox, and in containers everything is root. All
     // pages of the stories are ours.
     "--no-sandbox",
