@@ -328,8 +328,8 @@ fn a_saved_session_that_can_not_be_true_does_not_keep_the_page_busy() {
 /// The page of a player who was in the game in the previous version, which the present one replaces.
 fn upgraded(clients: &mut Clients, index: usize, opening: Opening) -> usize {
     let mut saved = clients.saved(index).expect("a member's session is saved").to_vec();
-    assert_eq!(u32::from(saved[0]), PROTOCOL_VERSION, "the version comes first");
-    saved[0] -= 1;
+    // The format comes first. This one was never released, so it is not read.
+    saved[0] = 13;
     clients.vanish(index);
     let config = Config { saved: Some(saved), incarnation: 1, ..config(index, opening) };
     clients.join(config, Duration::ZERO)
