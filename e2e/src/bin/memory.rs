@@ -52,6 +52,7 @@ fn main() -> Result<()> {
             })
             .await?;
             click(ana, "To the podium").await?;
+            click(ana, "Other rules").await?;
             click(ana, "Settings and link").await?;
             drop(bots);
             ana.lobby().await?.wait_for_number(players.len()).await?;
