@@ -35,6 +35,15 @@ fn keys_count_wherever_the_focus_is() -> Result<()> {
     })
 }
 
+/// The names of the buttons that lie under the statistics.
+const COVERED_BUTTONS: &str = "const panel = document.querySelector('.statistics');
+    const over = panel.getBoundingClientRect();
+    return [...document.querySelectorAll('button')].filter(button => {
+        const { left, right, top, bottom } = button.getBoundingClientRect();
+        return !panel.contains(button)
+            && left < over.right && over.left < right && top < over.bottom && over.top < bottom;
+    }).map(button => button.ariaLabel ?? button.textContent)";
+
 #[test]
 fn f2_toggles_the_statistics_and_characters_do_nothing() -> Result<()> {
     story(async |testbed| {
@@ -44,6 +53,8 @@ fn f2_toggles_the_statistics_and_characters_do_nothing() -> Result<()> {
         ana.browser().type_characters("i").await?;
         ana.browser().press_statistics_key().await?;
         ana.browser().find(Role::Textbox, "Statistics").await?;
+        let covered: Vec<String> = ana.browser().script(COVERED_BUTTONS, vec![]).await?;
+        ensure!(covered.is_empty(), "the statistics cover {covered:?}");
         ana.browser().type_characters("?").await?;
         ana.browser().press_statistics_key().await?;
         until("the statistics to close", async || {
