@@ -9,7 +9,7 @@ use crate::{
     element::Role,
     input::Arrow,
     pages::{Failure, Join, Landing, Lobby, Podium, Round, RoundResult},
-    wait::{Poll, until},
+    wait::{Poll, until, until_page},
 };
 
 /// Where the screenshots of inspected pages are kept.
@@ -47,6 +47,13 @@ impl Player {
     pub async fn open_landing_page(&self) -> Result<Landing<'_>> {
         self.browser.open(&self.home).await?;
         self.landing().await
+    }
+
+    /// Waits until the page has the second part of the app's code, which a game needs.
+    pub async fn wait_for_second_part(&self) -> Result<()> {
+        let has_arrived = "performance.getEntriesByType('resource')
+            .some(({ name, responseEnd }) => name.includes('/game-') && responseEnd > 0)";
+        until_page(self, has_arrived).await
     }
 
     /// Opens the landing page, enters the name, starts a game, and returns the game's link.

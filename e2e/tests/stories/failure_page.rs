@@ -1,10 +1,7 @@
 //! The page that explains a failure, for each cause: what it says, and where it leads.
 
 use anyhow::{Result, ensure};
-use e2e::{
-    Device, Player, Role, story,
-    wait::{Poll, until},
-};
+use e2e::{Device, Player, Role, story};
 
 #[test]
 fn a_link_to_a_game_without_a_host_is_explained() -> Result<()> {
@@ -30,7 +27,7 @@ fn an_unreachable_server_is_explained() -> Result<()> {
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Desktop).await?;
         let landing = ana.open_landing_page().await?;
-        wait_for_second_part(&ana).await?;
+        ana.wait_for_second_part().await?;
         ana.browser().ignore_console("net::ERR_CONNECTION_REFUSED");
         // The service worker's script may not have been loaded yet.
         ana.browser().ignore_console("when fetching the script");
@@ -57,17 +54,6 @@ fn a_missing_script_is_explained() -> Result<()> {
         landing.start_game("Ana").await?;
         ana.failure().await?.wait_for_heading("The server can’t be reached").await
     })
-}
-
-/// Waits until the code of the game has arrived, which the landing page loads after it was drawn.
-async fn wait_for_second_part(player: &Player) -> Result<()> {
-    let script = "return performance.getEntriesByType('resource')
-        .some(({ name, responseEnd }) => name.includes('/game-') && responseEnd > 0)";
-    until("the second part of the app's code", async || {
-        let has_arrived: bool = player.browser().script(script, vec![]).await?;
-        Ok(Poll::ready_if(has_arrived, "it has not arrived"))
-    })
-    .await
 }
 
 #[test]
