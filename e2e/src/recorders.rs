@@ -65,12 +65,12 @@ impl Player {
 
 impl Player {
     /// Records from now on what the timer shows during countdowns. Polling from outside could miss
-    /// one of its seconds.
+    /// one of its seconds. It goes by the timer's label, because a busy page changes `data-page` later.
     pub async fn record_countdown(&self) -> Result<()> {
         let script = "window.countdown = [];
             new MutationObserver(() => {
-                if (document.documentElement.dataset.page !== 'countdown') return;
-                const shown = document.querySelector('[role=timer]')?.textContent;
+                const timer = document.querySelector('[role=timer]');
+                const shown = timer?.ariaLabel === 'Countdown' && timer.textContent;
                 if (shown && shown !== countdown.at(-1)) countdown.push(shown);
             }).observe(document, {
                 subtree: true, attributes: true, childList: true, characterData: true,

@@ -5,7 +5,7 @@ use e2e::{
     Arrow::{Left, Right},
     Device, Player, Role, Viewport, gather_in_lobby,
     pages::Score,
-    round_length, start_match, story,
+    round_length, start_match, story, story_alone,
     wait::until_page,
 };
 
@@ -76,7 +76,8 @@ fn taps_and_clicks_that_go_on_after_a_round_press_no_button() -> Result<()> {
         [window.late, window.pressed] = [0, 0];
         addEventListener('pointerdown', () => { late += document.documentElement.dataset.page === 'result'; });
         addEventListener('click', ({ target }) => { pressed += target.matches('.main-action *'); }, true);";
-    story(async |testbed| {
+    // Beside other stories, a gap between two taps can be long enough to wake the buttons.
+    story_alone(async |testbed| {
         for (name, device) in [("Ana", Device::Phone), ("Ben", Device::Desktop)] {
             let player = testbed.player(name, device).await?;
             let browser = player.browser();
