@@ -56,14 +56,20 @@ fn a_removed_host_learns_of_its_removal_whichever_host_has_the_higher_term() {
     }
 }
 
-#[test]
-fn an_incumbent_learns_from_a_former_host_that_it_was_removed() {
+/// The host has lost its network and removed player 2, who goes on as the guest of player 1.
+fn unheard_removal() -> Clients {
     let mut clients = Clients::connected(3);
     clients.pass(SECOND);
     clients.lose_network(0);
     clients.drop_sockets(0);
     clients.control(0, Control::Remove(player(2)));
     clients.pass(HALF_A_MINUTE);
+    clients
+}
+
+#[test]
+fn an_incumbent_learns_from_a_former_host_that_it_was_removed() {
+    let mut clients = unheard_removal();
     clients.control(1, Control::HandOver(player(2)));
     clients.pass(HALF_A_MINUTE);
     assert!(clients.snapshot(2).is_host());
@@ -74,12 +80,7 @@ fn an_incumbent_learns_from_a_former_host_that_it_was_removed() {
 /// Its saved state names only the later host.
 #[test]
 fn a_removed_player_that_reloads_under_another_host_and_then_hosts_learns_of_its_removal() {
-    let mut clients = Clients::connected(3);
-    clients.pass(SECOND);
-    clients.lose_network(0);
-    clients.drop_sockets(0);
-    clients.control(0, Control::Remove(player(2)));
-    clients.pass(HALF_A_MINUTE);
+    let mut clients = unheard_removal();
     let removed = reload(&mut clients, 2);
     clients.pass(HALF_A_MINUTE);
     clients.control(1, Control::HandOver(player(2)));

@@ -318,7 +318,8 @@ fn a_saved_session_that_can_not_be_true_does_not_keep_the_page_busy() {
     };
     let connected: Vec<PlayerId> = Vec::new();
     let now = GameTime::from_micros(0);
-    let saved = peer::plain_bytes(&(PROTOCOL_VERSION, GAME, me.player, now, state, connected));
+    let format = 14_u32;
+    let saved = peer::plain_bytes(&(format, GAME, me.player, now, state, connected));
     let mut clients = Clients::new();
     let config = Config { saved: Some(saved), incarnation: 1, ..config(0, Opening::Join) };
     let client = clients.join(config, Duration::ZERO);
