@@ -52,20 +52,31 @@ pub fn round(
     frame(Page::of(snapshot), content)
 }
 
+/// The same round on a big screen, which has no player of its own.
+pub(super) fn round_on_tv(snapshot: &Snapshot, race: Race) -> Html {
+    html! {
+        <>
+            <div class="board">{ title(snapshot, None) }{ clock(snapshot) }{ stake(snapshot) }{ light(snapshot) }</div>
+            { sand(snapshot) }
+            { stage(snapshot, race) }
+        </>
+    }
+}
+
 /// The heading with the number of the round, and this player's team.
-pub(super) fn title(snapshot: &Snapshot, team: Option<&str>) -> Html {
+fn title(snapshot: &Snapshot, team: Option<&str>) -> Html {
     let mut round = text::round_of(snapshot.round, snapshot.settings.rounds());
     round.extend(team.into_iter().flat_map(|team| [" · ", team]));
     html! { <div class="title">{ heading(round) }{ dots(snapshot) }</div> }
 }
 
 /// The pot, unless it is hidden or, between teams, decides nothing.
-pub(super) fn stake(snapshot: &Snapshot) -> Option<Html> {
+fn stake(snapshot: &Snapshot) -> Option<Html> {
     (!view_model::is_blind(snapshot) && snapshot.teams.is_none()).then(|| pot(snapshot))
 }
 
 /// The race, or the curtain of a blind finish. In the countdown, the rule of a special round lies over it.
-pub(super) fn stage(snapshot: &Snapshot, so_far: Race) -> Html {
+fn stage(snapshot: &Snapshot, so_far: Race) -> Html {
     let is_countdown = matches!(snapshot.phase, Phase::Countdown { .. });
     // A page that has followed no race deals the lanes now.
     let so_far = if so_far == Race::default() { so_far.after(None, snapshot) } else { so_far };

@@ -5,10 +5,10 @@ use game::{Phase, Snapshot};
 use protocol::id::PlayerId;
 use yew::prelude::*;
 
-use super::round::{stage, stake, title};
+use super::round::round_on_tv;
 use crate::components::{
-    SharedLink, awards, clock, confetti, crowd, dots, heading, join_code, keycaps, light, of_room,
-    pouring, qr_code, ranking, sand, steps,
+    SharedLink, awards, confetti, crowd, dots, heading, join_code, keycaps, of_room, pouring,
+    qr_code, ranking, steps,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Page, Race};
@@ -21,7 +21,7 @@ pub(crate) fn tv(snapshot: &Snapshot, race: Race, link: &SharedLink) -> Html {
     let content = match &snapshot.phase {
         Phase::Unknown | Phase::Lobby => lobby(snapshot, link),
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
-            round(snapshot, race)
+            round_on_tv(snapshot, race)
         }
         Phase::Result { winners, .. } => result(snapshot, winners),
         Phase::Podium { winners } => podium(snapshot, winners),
@@ -79,16 +79,6 @@ fn lobby(snapshot: &Snapshot, link: &SharedLink) -> Html {
             { crowd(snapshot) }
             <p class="rule">{ keycaps(words().tagline()) }{ " " }{ text::settings(snapshot.settings) }</p>
             <p class="hint">{ text::matches_won(snapshot) }</p>
-        </>
-    }
-}
-
-fn round(snapshot: &Snapshot, race: Race) -> Html {
-    html! {
-        <>
-            <div class="board">{ title(snapshot, None) }{ clock(snapshot) }{ stake(snapshot) }{ light(snapshot) }</div>
-            { sand(snapshot) }
-            { stage(snapshot, race) }
         </>
     }
 }
