@@ -44,7 +44,7 @@ fn Paddles(Props { on_press, names: [left, right] }: &Props) -> Html {
         let is_press = event.is_trusted()
             && event.detail() == 0
             && fingers.borrow().is_press(event.time_stamp());
-        if let Some(side) = side_of(event.target()).filter(|_| is_press) {
+        if is_press && let Some(side) = side_of(event.target()) {
             on_press.emit((side, event.time_stamp()));
         }
     };
@@ -71,7 +71,10 @@ fn of_pointer(event: &PointerEvent, moment: Moment) -> Option<Sighting> {
     event.prevent_default();
     // A finger stays with the paddle that it has touched. A mouse passes over it, and can be released on it.
     let is_shown = moment == Moment::Start || event.pointer_type() == "touch";
-    let side = side_of(event.target()).filter(|_| is_shown && event.is_trusted())?;
+    if !is_shown || !event.is_trusted() {
+        return None;
+    }
+    let side = side_of(event.target())?;
     Some(Sighting {
         stream: Stream::Pointer,
         id: event.pointer_id(),
@@ -81,14 +84,21 @@ fn of_pointer(event: &PointerEvent, moment: Moment) -> Option<Sighting> {
     })
 }
 
-/// The fingers that an event is about, and then all that are on the screen.
+/// The fingers that an event is about, and then all that rest on the same pair of paddles.
 fn of_touches(event: &TouchEvent, moment: Moment) -> Vec<Sighting> {
+    if !event.is_trusted() {
+        return Vec::new();
+    }
+    let pair = &closest(event.target(), ".paddles");
     let read = |list: TouchList, moment| {
-        (0..list.length()).filter_map(move |at| {
-            let touch = list.item(at).filter(|_| event.is_trusted())?;
-            // Two fingers that land at once on both paddles make two events, each of which names both.
-            let is_own = moment == Moment::Rest || touch.target() == event.target();
-            let (id, side) = (touch.identifier(), side_of(touch.target()).filter(|_| is_own)?);
+        let touches = (0..list.length()).filter_map(move |at| list.item(at));
+        // Two fingers that land at once on both paddles make two events, each of which names both.
+        let own = touches.filter(move |touch| match moment {
+            Moment::Rest => closest(touch.target(), ".paddles") == *pair,
+            _ => touch.target() == event.target(),
+        });
+        own.filter_map(move |touch| {
+            let (id, side) = (touch.identifier(), side_of(touch.target())?);
             Some(Sighting { stream: Stream::Touch, id, moment, side, at_ms: event.time_stamp() })
         })
     };
@@ -104,6 +114,11 @@ fn of_touches(event: &TouchEvent, moment: Moment) -> Vec<Sighting> {
 
 /// The side of a paddle; `None` for the gap between them, and for all else.
 fn side_of(target: Option<EventTarget>) -> Option<Direction> {
-    let paddle = target?.dyn_into::<Element>().ok()?.closest(".paddle").ok()??;
+    let paddle = closest(target, ".paddle")?;
     Some(if paddle.next_element_sibling().is_some() { Direction::Left } else { Direction::Right })
+}
+
+/// The target of an event or its nearest ancestor that matches a selector.
+fn closest(target: Option<EventTarget>, selector: &str) -> Option<Element> {
+    target?.dyn_into::<Element>().ok()?.closest(selector).ok()?
 }
