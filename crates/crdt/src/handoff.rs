@@ -420,8 +420,10 @@ impl<I: Ord + Clone, M: Monoid> HandoffCounter<I, M> {
         let Some(clocks) = slot.filter(|clocks| clocks.source == self.source_clock) else {
             return false;
         };
-        let has_room = self.tokens.len() < self.limits.tokens;
-        let Some(next) = self.source_clock.checked_add(1).filter(|_| has_room) else {
+        if self.tokens.len() >= self.limits.tokens {
+            return false;
+        }
+        let Some(next) = self.source_clock.checked_add(1) else {
             return false;
         };
         let amount = core::mem::take(&mut self.own);

@@ -1,0 +1,14 @@
+//! The tests of the crate, in one program. A new file of tests needs a line here.
+
+mod collections;
+mod concurrent;
+mod counter_laws;
+mod deltas;
+mod encoding;
+mod handoff;
+mod laws;
+mod model;
+mod released_api;
+mod released_example;
+mod walks;
+mod worked_examples;
