@@ -1,4 +1,4 @@
-# The whole test command, as anybody runs it: `cargo xtask test` by way of `.ci/run`.
+# The test command with its slow checks: `cargo xtask test --all`.
 name: CI
 
 on:
@@ -22,7 +22,7 @@ env:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
 
@@ -61,9 +61,9 @@ jobs:
       # As root, xtask installs what the tests need. The runner is another user.
       - run: >
           sudo apt-get update &&
-          sudo apt-get install --yes valgrind coturn nats-server nginx-light pebble webkit2gtk-driver xvfb
+          sudo apt-get install --yes valgrind musl-tools nftables coturn nats-server nginx-light pebble webkit2gtk-driver xvfb
 
-      - run: .ci/run
+      - run: .ci/run --all
 
       # What the browsers showed when an end-to-end test failed.
       - if: failure()

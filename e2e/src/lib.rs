@@ -12,12 +12,10 @@
 //! - [`wait`] waits for a condition, never for a time, with one time limit for everything;
 //! - [`round_length`] holds the lengths of the rounds that stories play, with the reasons.
 //!
-//! `cargo xtask test` runs all stories with everything that they need, `cargo xtask e2e <words>`
-//! those whose names contain one of the words. To run them by hand: `cargo xtask play` builds the
-//! server once, then `cargo test --package e2e --test stories`; `CHROME`, `CHROMEDRIVER`, `FIREFOX`,
-//! `GECKODRIVER` and `WEBKIT_DRIVER` name programs that are not on `PATH`, `AXE` names `axe.min.js`, `PEERJS`
-//! `peerjs.min.js`, `PEER_SERVER` and `TURNSERVER` the programs `peerjs` and `turnserver`, and
-//! `SEESAW_ZIP` what `cargo xtask zip` makes. `CHROME_FLAGS` adds flags of Chromium.
+//! `cargo xtask e2e <words>` runs the stories whose names contain one of the words, with everything that they need.
+//! `cargo xtask test` runs the main ones, which `xtask/src/stories.rs` lists, and `--all` runs every one. `CHROME`,
+//! `CHROMEDRIVER`, `FIREFOX`, `GECKODRIVER`, `WEBKIT_DRIVER` and `TURNSERVER` name programs that are not on `PATH`.
+//! `CHROME_FLAGS` adds flags of Chromium.
 //!
 //! # Errors
 //!

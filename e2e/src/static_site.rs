@@ -48,7 +48,11 @@ impl StaticSite {
         let html = fs::read_to_string(&page)?;
         ensure!(html.contains(SIGNALLING), "the page has no place for the signalling server");
         fs::write(&page, html.replace(SIGNALLING, &format!(r#"content="{signalling}""#)))?;
+        Self::serve(folder).await
+    }
 
+    /// Serves the files of a folder.
+    pub async fn serve(folder: &Path) -> Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
         let address = format!("http://{}{PATH}/", listener.local_addr()?);
         // As hosts of static files do.

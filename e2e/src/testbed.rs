@@ -2,7 +2,7 @@
 
 use std::{
     any::Any,
-    cell::RefCell,
+    cell::{Cell, RefCell},
     fs,
     panic::{AssertUnwindSafe, resume_unwind},
     path::{Path, PathBuf},
@@ -16,7 +16,7 @@ use tempfile::TempDir;
 use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 
 use crate::{
-    browser::{Browser, Device, Engine},
+    browser::{Browser, Device, Engine, Motion},
     element::RECORD_ANNOUNCEMENTS,
     internet::{self, Internet, Site},
     measurement::print_measurement,
@@ -96,7 +96,7 @@ pub fn story_on_internet(run: impl AsyncFnOnce(&Testbed, &Internet) -> Result<()
 }
 
 /// Like [`story`], with a name of its own, and with a value that it returns: for programs, which are no
-/// tests.
+/// tests. Its pages are [animated](Testbed::animate).
 ///
 /// # Errors
 /// Those of the story.
@@ -104,7 +104,10 @@ pub fn story_on_internet(run: impl AsyncFnOnce(&Testbed, &Internet) -> Result<()
 /// # Panics
 /// If the story panics.
 pub fn named_story<T>(name: &str, run: impl AsyncFnOnce(&Testbed) -> Result<T>) -> Result<T> {
-    run_story(name, 1, run)
+    run_story(name, 1, async |testbed| {
+        testbed.animate();
+        run(testbed).await
+    })
 }
 
 /// The name of the test function, after which the test harness names the thread: `module::function`.
@@ -154,6 +157,7 @@ pub struct Testbed {
     server: Server,
     /// The URL of the landing page of further players.
     home: RefCell<String>,
+    motion: Cell<Motion>,
     folder: TempDir,
     /// While the story has them, few others run or none.
     permits: RefCell<Option<SemaphorePermit<'static>>>,
@@ -167,7 +171,21 @@ impl Testbed {
         let home = RefCell::new(server.address().to_owned());
         let permits = RefCell::new(Some(permits));
         let (players, programs) = (RefCell::default(), RefCell::default());
-        Ok(Self { players, programs, server, home, folder, permits })
+        Ok(Self {
+            players,
+            programs,
+            server,
+            home,
+            motion: Cell::new(Motion::Reduced),
+            folder,
+            permits,
+        })
+    }
+
+    /// Lets the pages of further players in Chromium show their animations. Without this they prefer reduced motion,
+    /// which takes less processor time.
+    pub fn animate(&self) {
+        self.motion.set(Motion::Full);
     }
 
     /// Lets the next story begin. For a story that from now on only waits, such as for the end of a
@@ -221,7 +239,9 @@ impl Testbed {
         name: &str,
         device: Device,
     ) -> Result<Rc<Player>> {
-        self.add_player(name, Browser::start(engine, device, None, &self.path(name)).await?).await
+        let browser =
+            Browser::start(engine, device, self.motion.get(), None, &self.path(name)).await?;
+        self.add_player(name, browser).await
     }
 
     /// Starts a player in Chromium, on a machine of its own at a new site.
@@ -233,7 +253,13 @@ impl Testbed {
     ) -> Result<Rc<Player>> {
         let launcher = internet.add_machine(name, site, self.folder.path())?;
         let folder = self.path(name);
-        let browser = Browser::start(Engine::Chromium, Device::Desktop, Some(&launcher), &folder);
+        let browser = Browser::start(
+            Engine::Chromium,
+            Device::Desktop,
+            self.motion.get(),
+            Some(&launcher),
+            &folder,
+        );
         self.add_player(name, browser.await?).await
     }
 

@@ -1,4 +1,4 @@
-//! Tests that run in a browser, through wasm-bindgen's test runner.
+//! Tests that run in a browser, through `cargo xtask test browser`.
 #![cfg(target_arch = "wasm32")]
 #![allow(clippy::unwrap_used, reason = "a test fails where it can't go on")]
 

@@ -2,15 +2,9 @@
 //! Debian's packages. Selenium Manager, which does the same, downloads from hosts that not every
 //! network can reach.
 
-use std::{
-    env,
-    path::{Path, PathBuf},
-    process::Command,
-};
+use std::{env, path::PathBuf, process::Command};
 
-use anyhow::{Context, Result};
-use fs_err as fs;
-use serde_json::json;
+use anyhow::Result;
 use which::which;
 
 use crate::{
@@ -87,23 +81,14 @@ impl Chromium {
             let program = find("CHROME", &CHROME_NAMES)?;
             Some(Self { program, driver: find("CHROMEDRIVER", &["chromedriver"])? })
         };
-        find_or_install(step, find, CHROMIUM_PACKAGES).context(
+        find_or_install(
+            step,
+            find,
+            CHROMIUM_PACKAGES,
             "Chromium or ChromeDriver is missing: install the packages chromium and \
              chromium-driver, or on macOS `brew install --cask google-chrome chromedriver`, or set \
              CHROME and CHROMEDRIVER to the paths of two programs of one version",
         )
-    }
-
-    /// Writes the capabilities for wasm-bindgen's test runner into `folder`.
-    ///
-    /// # Errors
-    /// The file can't be written.
-    pub(crate) fn write_capabilities(&self, folder: &Path) -> Result<PathBuf> {
-        let options = json!({ "binary": self.program, "args": chromium_flags() });
-        let file = folder.join("webdriver.json");
-        fs::create_dir_all(folder)?;
-        fs::write(&file, format!("{:#}\n", json!({ "goog:chromeOptions": options })))?;
-        Ok(file)
     }
 }
 
@@ -115,7 +100,10 @@ impl Firefox {
     /// One is missing and can't be installed.
     pub(crate) fn obtain(step: &Step, workspace: &Workspace) -> Result<Self> {
         let find = || find("FIREFOX", &FIREFOX_NAMES);
-        let program = find_or_install(step, find, FIREFOX_PACKAGES).context(
+        let program = find_or_install(
+            step,
+            find,
+            FIREFOX_PACKAGES,
             "Firefox is missing: install the package firefox-esr or firefox, or on macOS `brew \
              install --cask firefox`, or set FIREFOX to the program's path",
         )?;
@@ -139,7 +127,10 @@ impl WebKit {
     /// One is missing and can't be installed.
     pub(crate) fn obtain(step: &Step) -> Result<Self> {
         let find = || which("Xvfb").ok().and(find("WEBKIT_DRIVER", &["WebKitWebDriver"]));
-        let driver = find_or_install(step, find, WEBKIT_PACKAGES).context(
+        let driver = find_or_install(
+            step,
+            find,
+            WEBKIT_PACKAGES,
             "WebKit is missing: on Linux, install the packages webkit2gtk-driver and xvfb",
         )?;
         Ok(Self { driver })
@@ -162,20 +153,4 @@ pub(crate) fn version() -> Option<String> {
 pub(crate) fn chromium_flags() -> Vec<&'static str> {
     // Chromium refuses to run as root inside its sandbox, and containers run everything as root.
     FLAGS.into_iter().chain(is_root().then_some("--no-sandbox")).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn capabilities_name_the_browser_and_hide_its_window() {
-        let folder = tempfile::tempdir().unwrap();
-        let browser = Chromium { program: "/opt/chrome".into(), driver: "/opt/driver".into() };
-        let file = browser.write_capabilities(folder.path()).unwrap();
-        let read: serde_json::Value = serde_json::from_slice(&fs::read(file).unwrap()).unwrap();
-        let options = &read["goog:chromeOptions"];
-        assert_eq!(options["binary"], "/opt/chrome");
-        assert!(options["args"].as_array().unwrap().contains(&json!("--headless=new")));
-    }
 }

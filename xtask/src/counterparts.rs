@@ -1,19 +1,14 @@
-//! Programs of other projects that tests and measurements run: the official `PeerServer`, its client
-//! `PeerJS`, the TURN server coturn, nats-server, nginx, pebble and Redis.
+//! Programs of other projects that tests and measurements run, from Debian's packages: the TURN server coturn,
+//! nats-server, nginx, pebble, Redis and the tools that build networks.
 
-use std::{
-    path::{Path, PathBuf},
-    process::Command,
-};
+use std::path::PathBuf;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use which::{which, which_in};
 
 use crate::{
     packages::{find, find_or_install},
-    progress::{self, Step},
-    tools::{obtain_peer_server, obtain_peerjs},
-    workspace::Workspace,
+    progress::Step,
 };
 
 /// Debian's package of coturn.
@@ -33,52 +28,22 @@ const NETWORK_PACKAGES: [(&str, &str); 3] =
 /// Where Debian has programs that only administrators usually run.
 const ADMINISTRATORS_PATH: &str = "/usr/sbin";
 
-/// The paths of the programs.
-pub(crate) struct Counterparts {
-    peer_server: PathBuf,
-    peerjs: PathBuf,
-    turn_server: PathBuf,
-}
-
-impl Counterparts {
-    /// Finds or installs the programs.
-    ///
-    /// # Errors
-    /// One is missing and can't be installed.
-    pub(crate) fn obtain(workspace: &Workspace) -> Result<Self> {
-        if cfg!(target_os = "linux") {
-            // Without them, the stories in namespaces say that they are skipped.
-            for package in NETWORK_PACKAGES {
-                progress::step(package.1, |step| Ok(obtain_package(step, package).ok()))?;
-            }
-        }
-        Ok(Self {
-            peer_server: progress::step("PeerServer", |step| obtain_peer_server(step, workspace))?,
-            peerjs: progress::step("PeerJS", |step| obtain_peerjs(step, workspace))?,
-            turn_server: progress::step("coturn", obtain_coturn)?,
-        })
-    }
-
-    /// Passes the paths to a program of `e2e`.
-    pub(crate) fn pass_to(&self, command: &mut Command) {
-        command
-            .env("PEER_SERVER", &self.peer_server)
-            .env("PEERJS", &self.peerjs)
-            .env("TURNSERVER", &self.turn_server);
-    }
-
-    /// The name and the path of each program.
-    pub(crate) fn paths(&self) -> [(&'static str, &Path); 3] {
-        [("PeerServer", &self.peer_server), ("PeerJS", &self.peerjs), ("coturn", &self.turn_server)]
-    }
-}
-
 /// Finds coturn (`$TURNSERVER` comes before `PATH`), or installs it on Debian if we are root.
-fn obtain_coturn(step: &Step) -> Result<PathBuf> {
-    find_or_install(step, || find("TURNSERVER", &["turnserver"]), COTURN_PACKAGE).context(
-        "coturn is missing: install the package coturn, or on macOS `brew install coturn`, or set \
-         TURNSERVER to the path of its program turnserver",
-    )
+///
+/// # Errors
+/// It is missing and can't be installed.
+pub(crate) fn obtain_coturn(step: &Step) -> Result<PathBuf> {
+    let advice = "coturn is missing: install the package coturn, or on macOS `brew install coturn`, or \
+                  set TURNSERVER to the path of its program turnserver";
+    find_or_install(step, || find("TURNSERVER", &["turnserver"]), COTURN_PACKAGE, advice)
+}
+
+/// Finds or installs the programs with which stories build networks.
+///
+/// # Errors
+/// One is missing and can't be installed.
+pub(crate) fn obtain_for_networks(step: &Step) -> Result<()> {
+    NETWORK_PACKAGES.into_iter().try_for_each(|package| obtain_package(step, package).map(drop))
 }
 
 /// Finds or installs nats-server, nginx and pebble for the tests of the server.
@@ -112,7 +77,6 @@ pub(crate) fn obtain_pebble(step: &Step) -> Result<PathBuf> {
 fn obtain_package(step: &Step, (program, package): (&str, &str)) -> Result<PathBuf> {
     let on_path = || which(program).ok();
     let find = || on_path().or_else(|| which_in(program, Some(ADMINISTRATORS_PATH), ".").ok());
-    find_or_install(step, find, package).with_context(|| {
-        format!("{program} is missing: install the package {package}, or put it on PATH")
-    })
+    let advice = format!("{program} is missing: install the package {package}, or put it on PATH");
+    find_or_install(step, find, package, &advice)
 }

@@ -45,6 +45,22 @@ pub(crate) fn files_below(path: &Path) -> Result<BTreeSet<PathBuf>> {
     Ok(files)
 }
 
+/// Copies a file, or a folder with all that is below it.
+///
+/// # Errors
+/// `from` does not exist, or a file can't be copied.
+pub(crate) fn copy_below(from: &Path, to: &Path) -> Result<()> {
+    if !from.is_dir() {
+        return Ok(fs::copy(from, to).map(drop)?);
+    }
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let name = entry?.file_name();
+        copy_below(&from.join(&name), &to.join(&name))?;
+    }
+    Ok(())
+}
+
 /// Writes a file unless it has this content already: cargo builds again what has a new time.
 ///
 /// # Errors

@@ -1,8 +1,7 @@
 //! Audits the landing page with Lighthouse, served by our own server and loaded as by a phone: with
 //! a slow processor and a slow network, both simulated.
 //!
-//! Lighthouse's own command for checks (`lhci`) can require scores too. It can't make the exception
-//! for machines that are too slow to measure speed, and it would be one more package to install.
+//! The score of speed depends on the machine, so only `cargo xtask lighthouse` requires it, and the test command does not.
 
 use std::{
     io::{BufRead, BufReader},
@@ -32,13 +31,17 @@ const CATEGORIES: [&str; 4] = [SPEED, "accessibility", "best-practices", "seo"];
 /// The least score of each category, out of 100.
 const LEAST: u64 = 95;
 
-/// The most audits of one page. Other work on the machine can only lower the score of speed, so that one
-/// audit with a good score is enough.
-const MOST_AUDITS: usize = 5;
-
 /// The least benchmark index of a machine whose measurements of speed count. Lighthouse slows every machine
 /// down four times, which by its calculator for the slowdown makes an average phone of one with this index.
 const LEAST_BENCHMARK: f64 = 1_533.0;
+
+/// Whether the score of speed must be high too.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Speed {
+    /// It must, on a machine that is fast enough to measure it.
+    Required,
+    Ignored,
+}
 
 /// Builds the app and the server, audits the landing page, and prints the scores.
 ///
@@ -48,7 +51,9 @@ pub(crate) fn run() -> Result<()> {
     let workspace = Workspace::load()?;
     let server = app::build_server(&workspace)?;
     let chromium = progress::step("Chromium", Chromium::obtain)?;
-    let scores = progress::step("lighthouse", |step| check(step, &workspace, &server, &chromium))?;
+    let scores = progress::step("lighthouse", |step| {
+        check(step, &workspace, &server, &chromium, Speed::Required)
+    })?;
     println!("{scores}");
     Ok(())
 }
@@ -62,18 +67,11 @@ pub(crate) fn check(
     workspace: &Workspace,
     server: &Path,
     chromium: &Chromium,
+    speed: Speed,
 ) -> Result<String> {
     let tools = Toolbox::obtain(step, workspace, &[&LIGHTHOUSE])?;
     let serving = Serving::start(server)?;
-    let mut report = audit(step, workspace, &tools, &serving.address, chromium)?;
-    for audits in 1..MOST_AUDITS {
-        if !is_slow(&report) {
-            break;
-        }
-        step.note(&format!("audit {}", audits + 1));
-        report = audit(step, workspace, &tools, &serving.address, chromium)?;
-    }
-    verdict(&report)
+    verdict(&audit(step, workspace, &tools, &serving.address, chromium)?, speed)
 }
 
 /// Loads the page at `address` as a phone would, and returns Lighthouse's report.
@@ -97,12 +95,6 @@ fn audit(
     serde_json::from_slice(&fs::read(report)?).context("Lighthouse's report is not JSON")
 }
 
-/// Whether the score of speed is too low, on a machine that can measure it.
-fn is_slow(report: &Value) -> bool {
-    let score = percent(&report["categories"][SPEED]["score"]);
-    measures_speed(report) && score.is_some_and(|score| score < LEAST)
-}
-
 fn measures_speed(report: &Value) -> bool {
     let benchmark = report["environment"]["benchmarkIndex"].as_f64();
     benchmark.is_some_and(|index| index >= LEAST_BENCHMARK)
@@ -112,7 +104,7 @@ fn measures_speed(report: &Value) -> bool {
 ///
 /// # Errors
 /// A score is too low. The score of speed is excused on a machine that is too slow to measure it.
-fn verdict(report: &Value) -> Result<String> {
+fn verdict(report: &Value, speed: Speed) -> Result<String> {
     let measures_speed = measures_speed(report);
     let mut lines = Vec::new();
     let mut low = false;
@@ -124,7 +116,7 @@ fn verdict(report: &Value) -> Result<String> {
         lines.push(format!("{name:15} {score:>3}"));
         if score < LEAST {
             lines.extend(imperfect_audits(report, category));
-            low |= name != SPEED || measures_speed;
+            low |= name != SPEED || speed == Speed::Required && measures_speed;
         }
     }
     if !measures_speed {
@@ -217,27 +209,21 @@ mod tests {
 
     #[test]
     fn a_score_below_the_least_is_an_error() {
-        let scores = verdict(&report(1.0, 0.95, 1_533)).unwrap();
+        let scores = verdict(&report(1.0, 0.95, 1_533), Speed::Required).unwrap();
         assert!(scores.ends_with("seo              95"), "{scores}");
-        let error = verdict(&report(1.0, 0.94, 1_533)).unwrap_err().to_string();
+        let error = verdict(&report(1.0, 0.94, 1_533), Speed::Required).unwrap_err().to_string();
         assert!(error.contains("robots.txt is valid no"), "{error}");
         assert!(!error.contains("has no weight"), "{error}");
     }
 
     #[test]
     fn only_the_score_of_speed_is_excused_on_a_slow_machine() {
-        assert!(verdict(&report(0.94, 1.0, 1_533)).is_err());
-        let scores = verdict(&report(0.94, 1.0, 1_532)).unwrap();
+        assert!(verdict(&report(0.94, 1.0, 1_533), Speed::Required).is_err());
+        assert!(verdict(&report(0.94, 1.0, 1_533), Speed::Ignored).is_ok());
+        let scores = verdict(&report(0.94, 1.0, 1_532), Speed::Required).unwrap();
         assert!(scores.contains("performance      94"), "{scores}");
         assert!(scores.ends_with("to measure the performance"), "{scores}");
-        assert!(verdict(&report(1.0, 0.94, 1_532)).is_err());
-    }
-
-    #[test]
-    fn only_a_low_score_of_speed_is_measured_again() {
-        assert!(is_slow(&report(0.94, 1.0, 1_533)));
-        assert!(!is_slow(&report(0.95, 0.5, 1_533)));
-        assert!(!is_slow(&report(0.94, 1.0, 1_532)), "this machine can't measure speed");
+        assert!(verdict(&report(1.0, 0.94, 1_532), Speed::Required).is_err());
     }
 
     #[test]
@@ -245,6 +231,6 @@ mod tests {
         let mut broken = report(1.0, 1.0, 1_533);
         broken["categories"]["performance"]["score"] = Value::Null;
         broken["runtimeError"] = json!("no page");
-        assert!(verdict(&broken).unwrap_err().to_string().contains("no page"));
+        assert!(verdict(&broken, Speed::Required).unwrap_err().to_string().contains("no page"));
     }
 }

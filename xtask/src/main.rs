@@ -3,21 +3,19 @@
 //!
 //! | Modules | Purpose |
 //! | --- | --- |
-//! | `play`, `test`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup`, `trunk_hook` | the commands |
-//! | `app`, `split`, `shrink`, `traps`, `compress` | the build of the app and of the server that carries it |
+//! | `play`, `test`, `stories`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup`, `trunk_hook` | the commands |
+//! | `app`, `program` | the builds of the app and of the native programs |
 //! | `tools`, `packages`, `browser`, `counterparts`, `rust` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
-//! | `workspace`, `process`, `program`, `serve`, `progress`, `files`, `suite`, `table`, `report` | shared helpers |
+//! | `workspace`, `process`, `serve`, `progress`, `files`, `suite`, `table`, `report` | shared helpers |
 
 mod app;
 mod bench;
 mod browser;
-mod compress;
 mod counterparts;
 mod dist;
 mod e2e;
 mod files;
-mod first_styles;
 mod floor;
 mod fuzz;
 mod installations;
@@ -35,15 +33,13 @@ mod report;
 mod rust;
 mod serve;
 mod setup;
-mod shrink;
 mod sim;
 mod size;
-mod split;
+mod stories;
 mod suite;
 mod table;
 mod test;
 mod tools;
-mod traps;
 mod trunk_hook;
 mod workspace;
 mod zip;
@@ -65,12 +61,12 @@ struct Cli {
 enum Command {
     /// Build the game, serve it and open it in the browser
     Play(play::Options),
-    /// Run every check and every test, including those in browsers, or some parts of them
+    /// Run the checks and tests that CI runs; with --all, the slow ones too
     Test(test::Options),
     /// Check the rules about dependencies, sources and links, in a second
     Invariants,
     /// Run the end-to-end tests in real browsers
-    E2e(e2e::Options),
+    E2e(stories::Options),
     /// Measure speed, memory and traffic; the numbers depend on the machine
     Bench(bench::Options),
     /// Take pictures of every page in every state
@@ -86,7 +82,11 @@ enum Command {
     /// Pack the app into a zip for static hosting, with any PeerServer
     Zip(zip::Options),
     /// Build the app into dist/, as it is released
-    App,
+    App {
+        /// Build it quickly and larger, as `play` does
+        #[arg(long)]
+        plain: bool,
+    },
     /// Make the archive and the Debian package, with their checksums, in target/packages
     Dist,
     /// Install the game in each way, and let two browsers play a round on it
@@ -107,7 +107,7 @@ fn main() -> Result<()> {
         Command::Play(options) => play::run(options),
         Command::Test(options) => test::run(options),
         Command::Invariants => invariants::check(&Workspace::load()?),
-        Command::E2e(options) => e2e::run(options),
+        Command::E2e(options) => stories::run(options),
         Command::Bench(options) => bench::run(options),
         Command::Screenshots(options) => e2e::take_screenshots(options),
         Command::Sim(options) => sim::run(options),
@@ -115,7 +115,8 @@ fn main() -> Result<()> {
         Command::Mutate(options) => mutation::run(options),
         Command::Size => size::run(),
         Command::Zip(options) => zip::run(options),
-        Command::App => app::build(&Workspace::load()?),
+        Command::App { plain: false } => app::build(&Workspace::load()?),
+        Command::App { plain: true } => app::build_plain(&Workspace::load()?),
         Command::Dist => dist::run(),
         Command::Installations(options) => installations::run(options),
         Command::TrunkHook(options) => trunk_hook::run(options),

@@ -1,6 +1,10 @@
 //! Programs of the system: found, or installed from Debian's packages.
 
-use std::{env, path::PathBuf};
+use std::{
+    env,
+    path::PathBuf,
+    sync::atomic::{AtomicBool, Ordering},
+};
 
 use anyhow::{Context, Result};
 use fs_err as fs;
@@ -8,8 +12,11 @@ use which::which;
 
 use crate::{
     process::{command, run_quietly},
-    progress::Step,
+    progress::{Skip, Step},
 };
+
+/// Whether this process has fetched the lists of packages.
+static IS_UPDATED: AtomicBool = AtomicBool::new(false);
 
 /// The program that an environment variable names, or else the first of these that is on `PATH`.
 pub(crate) fn find(variable: &str, names: &[&str]) -> Option<PathBuf> {
@@ -20,24 +27,27 @@ pub(crate) fn find(variable: &str, names: &[&str]) -> Option<PathBuf> {
 /// Calls `find`, and if that finds nothing, installs Debian's `packages` and calls it again.
 ///
 /// # Errors
-/// Nothing is found in the end.
+/// A [`Skip`] with the `advice`, if this user or system can't install the packages; the installation fails.
 pub(crate) fn find_or_install<T>(
     step: &Step,
     find: impl Fn() -> Option<T>,
     packages: &str,
+    advice: &str,
 ) -> Result<T> {
     if let Some(found) = find() {
         return Ok(found);
     }
-    if is_root() && fs::read_to_string("/etc/os-release").is_ok_and(|text| is_debian(&text)) {
-        let install = format!("install --yes --no-install-recommends {packages}");
-        for line in ["update", &install] {
-            let mut apt_get = command("apt-get", line);
-            apt_get.env("DEBIAN_FRONTEND", "noninteractive");
-            run_quietly(step, apt_get)?;
-        }
+    if !is_root() || !fs::read_to_string("/etc/os-release").is_ok_and(|text| is_debian(&text)) {
+        return Err(Skip(advice.to_owned()).into());
     }
-    find().context("the program is not on PATH")
+    let install = format!("install --yes --no-install-recommends {packages}");
+    let update = (!IS_UPDATED.swap(true, Ordering::Relaxed)).then_some("update");
+    for line in update.into_iter().chain([install.as_str()]) {
+        let mut apt_get = command("apt-get", line);
+        apt_get.env("DEBIAN_FRONTEND", "noninteractive");
+        run_quietly(step, apt_get).with_context(|| advice.to_owned())?;
+    }
+    find().with_context(|| advice.to_owned())
 }
 
 /// Whether `release`, the text of `/etc/os-release`, is Debian's own. Ubuntu's packages of both

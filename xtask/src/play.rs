@@ -62,7 +62,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     options.pass_to(&mut command);
     let mut may_open = !options.no_open;
     Foreground::start(command)?.wait(|line| {
-        if let Some(address) = address_in(line).filter(|_| may_open) {
+        if may_open && let Some(address) = address_in(line) {
             open_page(address.to_owned());
             may_open = false;
         }

@@ -6,7 +6,7 @@
 
 use std::{
     ffi::OsStr,
-    io::{self, BufRead, BufReader},
+    io::{self, BufReader, Read},
     path::Path,
     process::{Command, Stdio},
 };
@@ -15,6 +15,13 @@ use anyhow::{Context, Result, bail};
 
 use crate::progress::Step;
 
+/// Makes cargo draw its progress bar into a pipe too, without colours.
+const CARGO_PROGRESS: [(&str, &str); 3] = [
+    ("CARGO_TERM_PROGRESS_WHEN", "always"),
+    ("CARGO_TERM_PROGRESS_WIDTH", "120"),
+    ("CARGO_TERM_COLOR", "never"),
+];
+
 /// Runs `command` and returns all that it wrote to standard output and error, in the order written.
 ///
 /// # Errors
@@ -22,23 +29,49 @@ use crate::progress::Step;
 pub(crate) fn run_quietly(step: &Step, mut command: Command) -> Result<String> {
     let name = describe(&command);
     let (reader, writer) = io::pipe().context("can't create a pipe for a program's output")?;
-    command.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer);
+    command.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer).envs(CARGO_PROGRESS);
     let mut child = command.spawn().with_context(|| format!("can't start `{name}`"))?;
     // The reader sees the end of the output only after the command's writers are closed.
     drop(command);
-    let mut output = String::new();
-    for line in BufReader::new(reader).split(b'\n') {
-        let line = line.context("can't read a program's output")?;
-        let line = String::from_utf8_lossy(&line);
-        step.note(&line);
-        output.push_str(&line);
-        output.push('\n');
+    let (mut output, mut line) = (String::new(), Vec::new());
+    for byte in BufReader::new(reader).bytes().chain([Ok(b'\n')]) {
+        match byte.context("can't read a program's output")? {
+            b'\r' | b'\n' if line.is_empty() => {}
+            b'\r' | b'\n' => {
+                take_line(step, &String::from_utf8_lossy(&line), &mut output);
+                line.clear();
+            }
+            byte => line.push(byte),
+        }
     }
     let status = child.wait().with_context(|| format!("can't wait for `{name}`"))?;
     if !status.success() {
         bail!("`{name}` failed ({status})\n{}", output.trim_end());
     }
     Ok(output)
+}
+
+/// Shows a line beside the step, and adds it to `output` unless it is cargo's progress bar.
+fn take_line(step: &Step, line: &str, output: &mut String) {
+    // Cargo erases its bar with this sequence.
+    let line = line.trim_start_matches("\x1b[K");
+    if let Some(progress) = cargo_progress(line) {
+        return step.note(&progress);
+    }
+    // The bar names the same crates, and says how many are left.
+    if !["Compiling ", "Checking "].iter().any(|verb| line.trim_start().starts_with(verb)) {
+        step.note(line);
+    }
+    output.push_str(line);
+    output.push('\n');
+}
+
+/// What a line of cargo's progress bar says, in words. Cargo counts a crate's build script as a crate too.
+fn cargo_progress(line: &str) -> Option<String> {
+    let (_bar, rest) = line.trim().strip_prefix("Building [")?.split_once("] ")?;
+    let (done, rest) = rest.trim_start().split_once('/')?;
+    let (all, names) = rest.split_once(':').unwrap_or((rest, ""));
+    Some(format!("{done} of {all} crates are compiled; now{names}"))
 }
 
 /// Runs `command`, which writes to our own standard output and error.
@@ -111,6 +144,15 @@ mod tests {
         let output = step("succeed", |step| run_quietly(step, shell(script))).unwrap();
         assert_eq!(output, "one\ntwo\n");
         assert_eq!(capture(shell(script)).unwrap(), "one\n");
+    }
+
+    #[test]
+    fn the_progress_of_cargo_is_shown_in_words_and_is_no_part_of_its_output() {
+        let bar = "    Building [==>    ] 12/250: syn, libc(build)   ";
+        let words = "12 of 250 crates are compiled; now syn, libc(build)";
+        assert_eq!(cargo_progress(bar).unwrap(), words);
+        let script = format!("printf '{bar}\\r\\033[Kerror: no\\n'");
+        assert_eq!(step("build", |step| run_quietly(step, shell(&script))).unwrap(), "error: no\n");
     }
 
     #[test]

@@ -48,7 +48,7 @@ pub(crate) fn keep(
     tables: &[Table],
     record: bool,
 ) -> Result<()> {
-    let conditions = conditions(workspace);
+    let conditions = conditions();
     let folder = workspace.target().join("bench");
     fs::create_dir_all(&folder)?;
     let file = folder.join("report.json");
@@ -85,24 +85,21 @@ fn replace(file: &str, section: &str, text: &str) -> Option<String> {
 }
 
 /// The machine, and the versions of what was measured.
-fn conditions(workspace: &Workspace) -> String {
+fn conditions() -> String {
     let said = |program: Command| {
         capture(program).map_or_else(|_| "unknown".to_owned(), |said| said.trim().to_owned())
     };
     let processor = fs::read_to_string("/proc/cpuinfo").unwrap_or_default();
     let model =
         processor.lines().find_map(|line| line.strip_prefix("model name")?.split_once(": "));
-    let mut commit = command("git", "rev-parse --short HEAD");
-    commit.current_dir(workspace.root());
     format!(
-        "Measured on {} with {} processor(s), {}, Rust {}, {} and Node.js {}, at commit {}.",
+        "Measured on {} with {} processor(s), {}, Rust {}, {} and Node.js {}.",
         model.map_or("an unknown processor", |(_, name)| name),
         thread::available_parallelism().map_or(1, usize::from),
         said(command("uname", "-sr")),
         rust::version().unwrap_or_else(|_| "unknown".to_owned()),
         browser::version().unwrap_or_else(|| "no Chromium".to_owned()),
         said(command("node", "--version")),
-        said(commit),
     )
 }
 

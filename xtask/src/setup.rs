@@ -1,20 +1,15 @@
-//! Installs the build tools, the browsers, and most of what the tests need. `test` obtains nats-server, nginx and pebble.
+//! Installs what `cargo xtask test` needs, which that command also does by itself, and trunk for `trunk serve`.
 
 use anyhow::Result;
 
 use crate::{
-    bench::callgrind,
-    browser::{Chromium, Firefox, WebKit},
-    counterparts::Counterparts,
-    dist, progress, rust,
-    tools::{
-        self, BIOME, BUILD, CARGO_DENY, CARGO_PUBLIC_API, ESLINT, LIGHTHOUSE, STYLELINT,
-        TYPESCRIPT, Toolbox,
-    },
+    browser::{Chromium, Firefox},
+    counterparts, progress, rust,
+    tools::{self, BIOME, ESLINT, STYLELINT, TYPESCRIPT, Toolbox, WITH_TRUNK},
     workspace::Workspace,
 };
 
-/// Installs it and prints where it is.
+/// Installs the programs and prints where they are.
 ///
 /// # Errors
 /// Something can't be installed.
@@ -22,25 +17,14 @@ pub(crate) fn run() -> Result<()> {
     let workspace = Workspace::load()?;
     progress::step("Rust's browser target", rust::ensure_wasm_target)?;
     progress::step("clippy and rustfmt", rust::ensure_lint_tools)?;
-    let tools = BUILD
-        .into_iter()
-        .chain([&CARGO_DENY, &CARGO_PUBLIC_API, &LIGHTHOUSE, &BIOME, &TYPESCRIPT])
-        .chain([&STYLELINT, &ESLINT])
-        .collect::<Vec<_>>();
+    let tools = [&WITH_TRUNK[..], &[&BIOME, &TYPESCRIPT, &STYLELINT, &ESLINT]].concat();
     let tools = progress::step("tools", |step| Toolbox::obtain(step, &workspace, &tools))?;
-    let axe_core = progress::step("axe-core", |step| tools::obtain_axe_core(step, &workspace))?;
-    let chromium = progress::step("Chromium", Chromium::obtain)?;
-    let firefox = progress::step("Firefox", |step| Firefox::obtain(step, &workspace))?;
-    // Without it, the test command says that its stories are skipped.
-    let webkit = progress::step("WebKit", |step| Ok(WebKit::obtain(step).ok()))?;
-    let counterparts = Counterparts::obtain(&workspace)?;
-    if dist::IS_NATIVE {
-        dist::obtain_musl()?;
-        progress::step("valgrind", callgrind::obtain)?;
-    }
     for tool in &tools.installed {
         println!("{} {}: {}", tool.name, tool.version, tool.folder.display());
     }
+    let axe_core = progress::step("axe-core", |step| tools::obtain_axe_core(step, &workspace))?;
+    let chromium = progress::step("Chromium", Chromium::obtain)?;
+    let firefox = progress::step("Firefox", |step| Firefox::obtain(step, &workspace))?;
     for (name, path) in [
         ("axe-core", axe_core),
         ("Chromium", chromium.program),
@@ -50,11 +34,5 @@ pub(crate) fn run() -> Result<()> {
     ] {
         println!("{name}: {}", path.display());
     }
-    if let Some(webkit) = webkit {
-        println!("WebKitWebDriver: {}", webkit.driver.display());
-    }
-    for (name, path) in counterparts.paths() {
-        println!("{name}: {}", path.display());
-    }
-    Ok(())
+    progress::step("programs beside the server", counterparts::obtain_for_server)
 }

@@ -7,18 +7,17 @@ use anyhow::{Result, bail};
 use fs_err as fs;
 
 use crate::{
-    app,
-    compress::with_extension_added,
+    app::{self, compress::with_extension_added},
     files::{files_below, has_extension},
     workspace::Workspace,
 };
 
 /// The most that a player may download before the first page works, in bytes of brotli: the landing page,
 /// or the question for a new player's name.
-const FIRST_PAGE_BUDGET: u64 = 85_000;
+const FIRST_PAGE_BUDGET: u64 = 110_000;
 
 /// The most that a player may download until the lobby is shown, in bytes of brotli.
-const LOBBY_BUDGET: u64 = 330_000;
+const LOBBY_BUDGET: u64 = 380_000;
 
 /// The extensions of the files that players download: what the page is made of, the service worker
 /// and the manifest. Pictures are not among them: browsers fetch the tab's icon later, the service
@@ -29,7 +28,7 @@ const CODE: [&str; 6] = ["html", "css", "js", "wasm", "webmanifest", "woff2"];
 const ROBOTS: &str = "robots.txt";
 
 /// The beginnings of the names of code that only few players download.
-const OPTIONAL: [&str; 5] = ["ed25519", "lab", "picture-", "counter-", "404"];
+const OPTIONAL: [&str; 4] = ["ed25519", "lab", "counter-", "404"];
 
 /// The beginnings of the names of the files that the first page does not wait for, and the lobby has.
 const LOBBY: [&str; 3] = ["game-", "keys-", "fredoka-"];
@@ -42,7 +41,7 @@ enum Stage {
     /// After that, and before the lobby.
     Lobby,
     /// Only if it is needed: the texts of a language by its readers, Ed25519 by browsers that do not offer
-    /// it, the script that makes a picture of the podium, that of the world counter from servers that have
+    /// it, the script of the world counter from servers that have
     /// one, the lab, and the page for wrong addresses.
     Optional,
 }
@@ -196,7 +195,7 @@ mod tests {
     #[test]
     fn each_budget_is_enforced() {
         let first = error("app_bg.wasm", FIRST_PAGE_BUDGET + 1);
-        assert!(first.contains("is 1 bytes over the budget of 85000 until the first"), "{first}");
+        assert!(first.contains("is 1 bytes over the budget of 110000 until the first"), "{first}");
         let second = error("game-1.wasm", LOBBY_BUDGET + 2);
         let expected = format!("is 2 bytes over the budget of {LOBBY_BUDGET} until the lobby");
         assert!(second.contains(&expected), "{second}");

@@ -2,12 +2,10 @@
 //!
 //! Each is looked for on `PATH`, then in the project's cache (`$SEESAW_CACHE`, or `seesaw` in the
 //! user's cache folder), where every version has a folder of its own. A missing tool is installed
-//! there by `cargo install` or `npm install`, so that nothing of the user's is replaced. Where
-//! GitHub can be reached, cargo-binstall takes a crate's prebuilt release instead of compiling it.
+//! there, so that nothing of the user's is replaced. A crate is compiled only if it can't be had prebuilt: from
+//! conda-forge, where micromamba, mamba or conda is installed, or from GitHub through cargo-binstall.
 //!
-//! The list and the choice between these installers are ours, because no single tool covers both
-//! registries. Trunk can download wasm-bindgen and wasm-opt itself, but only from GitHub, and
-//! without the test runner that comes with wasm-bindgen.
+//! A command obtains only the tools that it runs. `cargo xtask play` runs none.
 
 use std::{
     env::{self, consts},
@@ -17,7 +15,7 @@ use std::{
     process::Command,
 };
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use etcetera::base_strategy::{BaseStrategy as _, choose_native_strategy};
 use fs_err as fs;
 use toml::Table;
@@ -47,19 +45,19 @@ enum Source {
     Npm(&'static [&'static str]),
 }
 
-/// Bundles the app. The features left out are its own downloads and its search for new versions.
+/// Bundles the app without xtask. The features left out are its own downloads and its search for new versions.
 const TRUNK: Tool = Tool {
     name: "trunk",
     source: Source::Crates("trunk", "--locked --no-default-features"),
     programs: &["trunk"],
 };
 
-/// Writes the JavaScript between the app and the browser, and runs tests in a browser. It is not
-/// compiled with its lock file, which names a withdrawn version of a dependency.
-pub(crate) const WASM_BINDGEN: Tool = Tool {
+/// The command of wasm-bindgen, which trunk runs. It is not compiled with its lock file, which names a withdrawn
+/// version of a dependency.
+const WASM_BINDGEN: Tool = Tool {
     name: "wasm-bindgen",
-    source: Source::Crates("wasm-bindgen-cli", ""),
-    programs: &["wasm-bindgen", WASM_RUNNER],
+    source: Source::Crates("wasm-bindgen-cli", "--bin wasm-bindgen"),
+    programs: &["wasm-bindgen"],
 };
 
 /// Contains wasm-opt, which makes the app a quarter smaller.
@@ -133,14 +131,14 @@ const PEER_SERVER: Tool = Tool { name: "peer", source: Source::Npm(&[]), program
 /// The official client, which must work with our server: a script to be loaded into a page.
 const PEERJS: Tool = Tool { name: "peerjs", source: Source::Npm(&[]), programs: &[] };
 
-/// The tools without which there is no app.
-pub(crate) const ESSENTIAL: [&Tool; 2] = [&TRUNK, &WASM_BINDGEN];
+/// The tools that make the released app small. It can be built without them.
+pub(crate) const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
 
-/// The tools that the released app is built with.
-pub(crate) const BUILD: [&Tool; 5] = [&TRUNK, &WASM_BINDGEN, &BINARYEN, &ESBUILD, &WASM_SPLIT];
+/// Trunk, and the tools that it runs.
+pub(crate) const WITH_TRUNK: [&Tool; 3] = [&TRUNK, &WASM_BINDGEN, &BINARYEN];
 
-/// wasm-bindgen's test runner, through which cargo runs tests in a browser.
-pub(crate) const WASM_RUNNER: &str = "wasm-bindgen-test-runner";
+/// The crates whose programs conda-forge has under the same name.
+const ON_CONDA_FORGE: [&Tool; 3] = [&TRUNK, &GECKODRIVER, &CARGO_DENY];
 
 /// The profile in which `cargo install` compiles a tool, apart from its [level of optimisation](Tool::opt_level).
 /// Link-time optimisation would take more time than it saves: the tools run for seconds in each build.
@@ -152,6 +150,7 @@ const CURL: &str = "--fail --silent --show-error --location --connect-timeout 5 
                     --speed-limit 10000 --output";
 
 /// Tools that were found or installed.
+#[derive(Default)]
 pub(crate) struct Toolbox {
     pub(crate) installed: Vec<Installed>,
 }
@@ -229,7 +228,7 @@ impl Toolbox {
 impl Tool {
     /// Whether the app can be built without it.
     fn is_optional(&self) -> bool {
-        [BINARYEN.name, ESBUILD.name, WASM_SPLIT.name].contains(&self.name)
+        SHRINKING.iter().any(|tool| tool.name == self.name)
     }
 
     fn obtain(&self, step: &Step, workspace: &Workspace) -> Result<Installed> {
@@ -245,10 +244,10 @@ impl Tool {
         if !self.is_in(&home) {
             step.begin(&format!("installing {name} {version}"));
             match self.source {
-                Source::Crates(package, flags) => {
-                    install_prebuilt(step, workspace, package, &version, &home)
-                        .or_else(|_| self.compile(step, package, &version, flags, &home))
-                }
+                Source::Crates(package, flags) => self
+                    .install_from_conda_forge(step, &version, &home)
+                    .or_else(|_| install_prebuilt(step, workspace, package, &version, &home))
+                    .or_else(|_| self.compile(step, package, &version, flags, &home)),
                 Source::Npm(_) => npm_install(step, name, &version, &plugins, &home),
             }
             .with_context(|| format!("can't install {name}: run `{}`", self.by_hand(&version)))?;
@@ -280,6 +279,18 @@ impl Tool {
         if [WASM_BINDGEN.name, WASM_SPLIT.name].contains(&self.name) { "1" } else { "0" }
     }
 
+    fn install_from_conda_forge(&self, step: &Step, version: &str, home: &Path) -> Result<()> {
+        let name = self.name;
+        ensure!(ON_CONDA_FORGE.iter().any(|tool| tool.name == name), "conda-forge lacks {name}");
+        let conda = ["micromamba", "mamba", "conda"].into_iter().find_map(|it| which(it).ok());
+        let line = format!("create --yes --override-channels -c conda-forge {name}=={version} -p");
+        let mut create = command(conda.context("conda is not installed")?, &line);
+        create.arg(home);
+        run_quietly(step, create)?;
+        ensure!(self.is_in(home), "the package of conda-forge has its programs elsewhere");
+        Ok(())
+    }
+
     fn compile(
         &self,
         step: &Step,
@@ -288,7 +299,7 @@ impl Tool {
         flags: &str,
         home: &Path,
     ) -> Result<()> {
-        step.begin(&format!("compiling {package} {version} (once, a minute or two)"));
+        step.begin(&format!("compiling {package} {version}, once"));
         let mut cargo = command("cargo", &format!("install {package} --version {version} {flags}"));
         cargo.arg("--root").arg(home).envs(COMPILE_PROFILE);
         cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", self.opt_level());
@@ -465,7 +476,7 @@ mod tests {
     #[test]
     fn every_tool_has_a_pinned_version() {
         let workspace = Workspace::load().unwrap();
-        for tool in BUILD.into_iter().chain([
+        for tool in SHRINKING.into_iter().chain(WITH_TRUNK).chain([
             &GECKODRIVER,
             &CARGO_DENY,
             &CARGO_PUBLIC_API,

@@ -9,7 +9,10 @@ use std::{
 use anyhow::{Context, Result};
 use cargo_metadata::{Metadata, MetadataCommand, Package};
 
-use crate::{app::APP_IS_BUILT, process::command};
+use crate::process::command;
+
+/// The variable that tells the server's `build.rs` and the hook in `Trunk.toml` that xtask builds the app.
+pub(crate) const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
 
 /// The repository as cargo describes it.
 pub(crate) struct Workspace {
@@ -32,7 +35,7 @@ impl Workspace {
         self.metadata.workspace_root.as_std_path()
     }
 
-    /// The folder of files that a player's browser downloads, written by trunk.
+    /// The folder of files that a player's browser downloads.
     pub(crate) fn dist(&self) -> PathBuf {
         self.root().join("dist")
     }

@@ -6,7 +6,7 @@ use anyhow::{Context, Result};
 use serde_json::json;
 use thirtyfour::{ChromeCapabilities, ChromiumLikeCapabilities, LoggingPrefsLogLevel};
 
-use super::launch::{Device, LaunchConfig};
+use super::launch::{Device, LaunchConfig, Motion};
 
 /// Headless, without network traffic of its own, and independent of the graphics card.
 const FLAGS: [&str; 13] = [
@@ -36,21 +36,32 @@ const FLAGS: [&str; 13] = [
 const HINT: &str = "the tests need Chromium and ChromeDriver of one version: on PATH, or named by \
                       CHROME and CHROMEDRIVER; `cargo xtask setup` obtains them";
 
-pub(super) fn launch_config(device: Device, launcher: Option<&Path>) -> Result<LaunchConfig> {
+pub(super) fn launch_config(
+    device: Device,
+    motion: Motion,
+    launcher: Option<&Path>,
+) -> Result<LaunchConfig> {
     Ok(LaunchConfig {
         program: env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into()),
         arguments: &["--port=0"],
         parse_port,
-        capabilities: capabilities(device, launcher)?.into(),
+        capabilities: capabilities(device, motion, launcher)?.into(),
         hint: HINT,
     })
 }
 
-fn capabilities(device: Device, launcher: Option<&Path>) -> Result<ChromeCapabilities> {
+fn capabilities(
+    device: Device,
+    motion: Motion,
+    launcher: Option<&Path>,
+) -> Result<ChromeCapabilities> {
     let mut capabilities = ChromeCapabilities::new();
     let more = env::var("CHROME_FLAGS").unwrap_or_default();
     for flag in FLAGS.into_iter().chain(more.split_whitespace()) {
         capabilities.add_arg(flag)?;
+    }
+    if motion == Motion::Reduced {
+        capabilities.add_arg("--force-prefers-reduced-motion")?;
     }
     match device {
         Device::Desktop | Device::Keyboard => capabilities.add_arg("--window-size=1440,900")?,

@@ -40,6 +40,13 @@ pub enum Device {
     Phone,
 }
 
+/// What the system says about `prefers-reduced-motion`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Motion {
+    Full,
+    Reduced,
+}
+
 /// A WebDriver server that listens, and how to request a browser from it.
 pub(super) struct Driver {
     pub(super) process: Process,

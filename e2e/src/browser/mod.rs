@@ -27,6 +27,7 @@ use thirtyfour::{
 };
 use tokio::sync::Mutex;
 
+pub(crate) use self::launch::Motion;
 pub use self::launch::{Device, Engine};
 use self::{bidi::Bidi, launch::Driver};
 use crate::{
@@ -70,13 +71,14 @@ impl Browser {
     pub(crate) async fn start(
         engine: Engine,
         device: Device,
+        motion: Motion,
         launcher: Option<&Path>,
         folder: &Path,
     ) -> Result<Self> {
         fs::create_dir(folder).with_context(|| format!("can't create {}", folder.display()))?;
         let Driver { process, address, capabilities, hint } = match engine {
             Engine::Chromium => {
-                chromium::launch_config(device, launcher)?.start_driver(folder).await?
+                chromium::launch_config(device, motion, launcher)?.start_driver(folder).await?
             }
             Engine::Firefox => firefox::launch_config(device)?.start_driver(folder).await?,
             Engine::WebKit => webkit::start_driver(device, folder).await?,

@@ -36,6 +36,7 @@ mod television;
 mod trust;
 mod turn;
 mod unseen;
+mod web_tests;
 mod webkit;
 mod whole_match;
 mod world_counter;

@@ -15,6 +15,7 @@ const WATCH_CALLS: &str = "window.calls = new Set();
 #[test]
 fn a_television_shows_a_whole_match_untouched() -> Result<()> {
     story(async |testbed| {
+        testbed.animate();
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         let link = ana.lobby().await?.link().await?;
         let tv = testbed.player("TV", Device::Desktop).await?;

@@ -14,6 +14,7 @@ use e2e::{
 #[test]
 fn three_players_play_a_match() -> Result<()> {
     story_alone(async |testbed| {
+        testbed.animate();
         let ana = testbed.player("Ana", Device::Desktop).await?;
         let ben = testbed.player("Ben", Device::Phone).await?;
         let cat = testbed.player("Cat", Device::Desktop).await?;

@@ -24,8 +24,12 @@ const OPTIONS: &str = "--tool=callgrind --callgrind-out-file=/dev/null --collect
 /// # Errors
 /// It is missing and can't be installed.
 pub(crate) fn obtain(step: &Step) -> Result<PathBuf> {
-    find_or_install(step, || which(VALGRIND).ok(), VALGRIND)
-        .context("valgrind is missing: install the package valgrind")
+    find_or_install(
+        step,
+        || which(VALGRIND).ok(),
+        VALGRIND,
+        "valgrind is missing: install the package valgrind",
+    )
 }
 
 /// The names of all that the program can do.
@@ -39,8 +43,8 @@ pub(super) fn count(program: &Path, arguments: &[&str]) -> Result<(u64, String)>
     let output = valgrind.arg(program).args(arguments).output().context("can't start valgrind")?;
     let said = String::from_utf8_lossy(&output.stderr);
     // A program that failed has not done all that is counted.
-    let collected = collected(&said).filter(|_| output.status.success());
-    let collected = collected.with_context(|| format!("{arguments:?}: {said}"))?;
+    anyhow::ensure!(output.status.success(), "{arguments:?}: {said}");
+    let collected = collected(&said).with_context(|| format!("{arguments:?}: {said}"))?;
     Ok((collected, String::from_utf8_lossy(&output.stdout).into_owned()))
 }
 

@@ -88,10 +88,10 @@ impl Binaries {
 ///
 /// # Errors
 /// It is missing and can't be installed.
-pub(crate) fn obtain_musl() -> Result<PathBuf> {
+fn obtain_musl() -> Result<PathBuf> {
     progress::step("musl", |step| {
-        find_or_install(step, || which(MUSL_GCC).ok(), MUSL_PACKAGE)
-            .with_context(|| format!("{MUSL_GCC} is missing: install the package {MUSL_PACKAGE}"))
+        let advice = format!("{MUSL_GCC} is missing: install the package {MUSL_PACKAGE}");
+        find_or_install(step, || which(MUSL_GCC).ok(), MUSL_PACKAGE, &advice)
     })
 }
 

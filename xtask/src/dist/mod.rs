@@ -14,7 +14,6 @@ use anyhow::{Context, Result};
 use fs_err as fs;
 use sha2::{Digest, Sha256};
 
-pub(crate) use self::binaries::obtain_musl;
 use self::{
     binaries::{Binaries, IS_STATIC},
     tree::{DOCUMENTS, EXECUTABLE, READABLE, Tree},

@@ -1,5 +1,5 @@
 //! Installs the game in each way that the README names, and lets two browsers play a round on it. The installed
-//! programs run in an empty folder outside the repository. It takes too long for the test command.
+//! programs run in an empty folder outside the repository.
 
 mod pebble;
 mod running;
@@ -18,8 +18,7 @@ use self::{
     running::{Running, is_open, wait_until_closed},
 };
 use crate::{
-    app::{self, APP_IS_BUILT},
-    counterparts, dist,
+    app, counterparts, dist,
     e2e::Setup,
     files::files_below,
     process::{capture, command, run_openly},
@@ -28,7 +27,7 @@ use crate::{
     suite::Suite,
     tools::{self, Toolbox},
     trunk_hook,
-    workspace::Workspace,
+    workspace::{APP_IS_BUILT, Workspace},
 };
 
 /// The name that leads to this machine in the browsers of the tests.
@@ -78,24 +77,36 @@ struct Trial<'a> {
 /// No round was played on one of them.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
-    let round = program::build(&workspace, ROUND, Build::Tested)?;
-    let setup = Setup::obtain(&workspace, program::build(&workspace, SERVER, Build::Tested)?)?;
     let mut suite = Suite::new(&workspace);
     let ways = if options.ways.is_empty() { Way::value_variants() } else { &options.ways };
-    for way in ways {
-        let folder = tempfile::tempdir()?;
-        let trial =
-            Trial { workspace: &workspace, setup: &setup, round: &round, folder: folder.path() };
-        match way {
-            Way::Archive => suite.open("the archive", || trial.archive()),
-            Way::Debian => suite.open("the Debian package", || trial.debian()),
-            Way::Domain => suite.open("--domain", || trial.domain()),
-            Way::Git => suite.open("cargo install --git", || trial.git()),
-            Way::TrunkServe => suite.open("trunk serve", || trial.trunk_serve()),
-            Way::TrunkBuild => suite.open("trunk build --release", || trial.trunk_build()),
-        };
-    }
+    try_ways(&mut suite, &workspace, ways);
     suite.finish()
+}
+
+/// Tries every way, each as a step of `suite`.
+pub(crate) fn try_all(suite: &mut Suite<'_>, workspace: &Workspace) {
+    try_ways(suite, workspace, Way::value_variants());
+}
+
+fn try_ways(suite: &mut Suite<'_>, workspace: &Workspace, ways: &[Way]) {
+    let programs = suite.open("programs that play a round", || {
+        let server = program::build(workspace, SERVER, Build::Tested)?;
+        Ok((Setup::obtain(workspace, server)?, program::build(workspace, ROUND, Build::Tested)?))
+    });
+    for way in ways {
+        let (name, install): (_, fn(&Trial<'_>) -> Result<()>) = match way {
+            Way::Archive => ("the archive", |trial| trial.archive()),
+            Way::Debian => ("the Debian package", |trial| trial.debian()),
+            Way::Domain => ("--domain", |trial| trial.domain()),
+            Way::Git => ("cargo install --git", |trial| trial.git()),
+            Way::TrunkServe => ("trunk serve", |trial| trial.trunk_serve()),
+            Way::TrunkBuild => ("trunk build --release", |trial| trial.trunk_build()),
+        };
+        suite.open(name, || {
+            let ((setup, round), folder) = (programs.get()?, tempfile::tempdir()?);
+            install(&Trial { workspace, setup, round, folder: folder.path() })
+        });
+    }
 }
 
 impl Trial<'_> {
@@ -171,9 +182,12 @@ impl Trial<'_> {
     }
 
     fn trunk(&self, line: &str) -> Result<Command> {
-        let obtain = |step: &_| Toolbox::obtain(step, self.workspace, &tools::BUILD);
-        let mut trunk = app::trunk(self.workspace, &progress::step("build tools", obtain)?, line)?;
-        trunk.env_remove(APP_IS_BUILT);
+        let obtain = |step: &_| Toolbox::obtain(step, self.workspace, &tools::WITH_TRUNK);
+        let tools = progress::step("trunk", obtain)?;
+        let mut trunk = tools.command("trunk", &format!("--skip-version-check {line}"))?;
+        self.workspace.prepare(&mut trunk);
+        // Some systems set `NO_COLOR` to 1, but trunk accepts only true or false.
+        trunk.env_remove(APP_IS_BUILT).env_remove("NO_COLOR");
         Ok(trunk)
     }
 

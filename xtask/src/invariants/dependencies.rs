@@ -23,7 +23,7 @@ const ARROWS: [(&str, &[&str]); 25] = [
     ("counter", &["delta-crdt", "protocol"]),
     ("counter-store", &["counter"]),
     ("practice", &["proof", "protocol", "game"]),
-    ("transport", &["proof", "protocol", "game", "practice"]),
+    ("transport", &["proof", "protocol", "game", "practice", "broker"]),
     ("session-tests", &["proof", "protocol", "game", "practice"]),
     ("session-bench", &["protocol", "game", "practice"]),
     ("simulation", &["proof", "protocol", "game", "transport", "broker", "practice"]),

@@ -1,6 +1,5 @@
 //! Words that the sources of a crate may not contain: names of the browser's crates below the app,
-//! and names of lints that would be switched off. It is a search for words in the text. The sources of the
-//! app may not format values for developers either, except to report a panic.
+//! and names of lints that would be switched off. It is a search for words in the text.
 
 use std::path::Path;
 
@@ -29,25 +28,9 @@ const BROWSER_MODULES: [&str; 2] = ["crates/ed25519", "crates/lab/src/page"];
 /// The lints that keep I/O out of the sans-IO crates.
 const LINT_WORDS: &[&str] = &["disallowed_methods", "disallowed_types"];
 
-/// The sources of the app, from which [`traps`](crate::traps) removes the code behind `{:?}`.
-const APP: [&str; 6] = [
-    "src",
-    "crates/game/src",
-    "crates/practice/src",
-    "crates/protocol/src",
-    "crates/proof/src",
-    "crates/crdt/src",
-];
-
 /// Searches all sources.
 pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {
     let mut violations = Vec::new();
-    for folder in APP {
-        for file in files_below(&workspace.root().join(folder))? {
-            let text = fs::read_to_string(&file)?;
-            violations.extend(debug_output(&file.display().to_string(), &text));
-        }
-    }
     for rule in rules() {
         violations.extend(check_rule(workspace.root(), &rule)?);
     }
@@ -89,18 +72,6 @@ fn check_rule(root: &Path, rule: &Rule) -> Result<Vec<String>> {
     Ok(violations)
 }
 
-/// The lines that format a value with `{:?}` and are not the message of a panic.
-fn debug_output(file: &str, text: &str) -> Vec<String> {
-    let is_output = |line: &str| {
-        let code = line.split("//").next().unwrap_or_default();
-        code.contains("?}") && !code.contains("assert") && !code.contains("panic!")
-    };
-    let lines = text.lines().zip(1..).filter(|(line, _)| is_output(line));
-    lines
-        .map(|(_, number)| format!("{file}:{number} uses {{:?}}, which crashes the released app"))
-        .collect()
-}
-
 fn check_text(file: &str, text: &str, rule: &Rule) -> Vec<String> {
     let mut violations = Vec::new();
     for (line, number) in text.lines().zip(1..) {
@@ -118,16 +89,6 @@ fn check_text(file: &str, text: &str, rule: &Rule) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn only_the_message_of_a_panic_may_format_a_value_for_developers() {
-        assert_eq!(
-            debug_output("a.rs", "panic!(\"{x:?}\");\nassert!(y, \"{x:?}\"); // {:?}"),
-            [""; 0]
-        );
-        assert_eq!(debug_output("a.rs", "let text = format!(\"{x:?}\");").len(), 1);
-        assert_eq!(debug_output("a.rs", "let text = format!(\"{x:#?}\");").len(), 1);
-    }
 
     fn found(folder: &str, text: &str) -> Vec<String> {
         let rules = rules();

@@ -30,11 +30,11 @@ impl Background {
         with_lowest_priority().is_some()
     }
 
-    /// Starts `parts`.
+    /// Starts `parts`, with `--all` if `all` is set.
     ///
     /// # Errors
     /// It is not [possible](Self::is_possible), or the process can't be started.
-    pub(super) fn start(workspace: &Workspace, parts: &[Part]) -> Result<Self> {
+    pub(super) fn start(workspace: &Workspace, parts: &[Part], all: bool) -> Result<Self> {
         // `cargo xtask` has started this program by its path, which stays valid if cargo builds it again.
         let program = env::args_os().next().context("this program has no path")?;
         fs::create_dir_all(workspace.scratch())?;
@@ -42,6 +42,7 @@ impl Background {
         let output = File::create(&log)?;
         let mut test = with_lowest_priority().context("no program lowers the priority")?;
         test.arg(program).arg("test").args(parts.iter().map(|part| part.name()));
+        test.args(all.then_some("--all"));
         test.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
         println!("{} run meanwhile and write to {}", Part::names(parts), log.display());
         Ok(Self { child: test.spawn().context("can't start the second process")?, log })

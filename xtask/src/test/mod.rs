@@ -1,6 +1,6 @@
-//! Runs every check and every test, or the [parts](Part) that are named. A new step is one line in one of the
-//! functions below, usually a call of [`Suite::cargo`]: its name, the products of earlier steps that it needs,
-//! and cargo's arguments.
+//! The test command: the usual checks and tests, all of them, or the [parts](Part) that are named. A new step is one
+//! line in one of the functions below, usually a call of [`Suite::cargo`]: its name, the products of earlier steps
+//! that it needs, and cargo's arguments.
 
 mod background;
 mod compatibility;
@@ -16,37 +16,38 @@ use clap::Args;
 use self::{background::Background, part::Part};
 use crate::{
     app, bench,
-    browser::{Chromium, Firefox, WebKit},
+    browser::Chromium,
     counterparts,
-    e2e::{self, Setup},
-    invariants, lighthouse, load, mutation,
+    e2e::Setup,
+    installations, invariants,
+    lighthouse::{self, Speed},
+    load, mutation,
     process::{run_openly, run_quietly},
     program::{self, Build, SERVER},
     progress::{self, Skip},
-    rust, sim, size,
-    suite::{Product, Suite},
-    tools::{CARGO_DENY, Toolbox, WASM_BINDGEN, WASM_RUNNER},
+    rust, sim, size, stories,
+    suite::Suite,
+    tools::{CARGO_DENY, Toolbox},
     workspace::Workspace,
 };
 
 /// Private items are documented too, and links to them are allowed.
 const RUSTDOC_FLAGS: &str = "-D warnings -A rustdoc::private_intra_doc_links";
 
-/// How long a page of tests may take. The runner's default of 20 s is too short for a busy machine.
-const WASM_TEST_TIMEOUT_S: &str = "120";
-
-/// The number of simulated matches, which take half a minute, and of simulated worlds of counters,
-/// which take seconds.
-const SIMULATED_SEEDS: u64 = 2_000;
+/// The number of simulated matches, and of simulated worlds of counters: in the usual run, and with `--all`.
+const SIMULATED_SEEDS: (u64, u64) = (200, 2_000);
 
 /// The parts to run.
 #[derive(Args)]
 pub(crate) struct Options {
-    /// Run only these parts [default: all]
+    /// Run only these parts
     #[arg(value_name = "PART", value_delimiter = ',', conflicts_with = "quick")]
     parts: Vec<Part>,
-    /// Leave out the browsers and the release builds
+    /// Add the slow checks: every story and browser, the released builds, installations, sizes and licences
     #[arg(long)]
+    all: bool,
+    /// Leave out the browsers
+    #[arg(long, conflicts_with = "all")]
     quick: bool,
     /// Run nothing beside the end-to-end tests
     #[arg(long)]
@@ -58,37 +59,42 @@ pub(crate) struct Options {
 /// # Errors
 /// A step failed; the error names all that did.
 pub(crate) fn run(options: &Options) -> Result<()> {
-    let workspace = Workspace::load()?;
-    let parts = Part::select(&options.parts, options.quick);
+    let (workspace, all) = (&Workspace::load()?, options.all);
+    let parts = match &*options.parts {
+        [] if options.quick => Part::QUICK.to_vec(),
+        [] => Part::defaults(all),
+        named => Part::in_order(named),
+    };
     let overlaps = parts.contains(&Part::Stories) && !options.serial && Background::is_possible();
     let (beside, parts): (Vec<_>, Vec<_>) =
         parts.into_iter().partition(|part| overlaps && part.has_no_time_limit());
-    let mut suite = Suite::new(&workspace);
-    // Built when the first part needs it.
-    let mut served = None;
-    let mut server = |suite: &mut Suite<'_>| {
-        served.get_or_insert_with(|| build_app_and_server(suite, &workspace)).clone()
-    };
+    let mut suite = Suite::new(workspace);
     for part in parts {
         let suite = &mut suite;
         match part {
-            Part::Text => check_text(suite, &workspace),
-            Part::Scripts => check_scripts(suite, &workspace),
-            Part::Dependencies => check_dependencies(suite, &workspace),
+            Part::Text => check_text(suite, workspace),
+            Part::Scripts => check_scripts(suite, workspace),
             Part::Clippy => lint(suite),
-            Part::Unit => test_natively(suite, &workspace),
-            Part::Docs => check_documentation(suite, &workspace),
-            Part::Simulation => simulate(suite),
-            Part::Crdt => crdt_release::check(suite, &workspace),
-            Part::Counts => count(suite, &workspace),
-            Part::Browser => test_in_chromium(suite, &workspace),
-            Part::Size => check_size(&server(suite), suite, &workspace),
-            Part::Load => attack(&server(suite), suite, &workspace),
-            Part::Lighthouse => audit(&server(suite), suite, &workspace),
-            Part::Stories => test_end_to_end(&server(suite), suite, &workspace, &beside),
+            Part::Unit => test_natively(suite, workspace),
+            Part::Docs => check_documentation(suite, workspace, all),
+            Part::Simulation => simulate(suite, workspace, all),
+            Part::Browser => tell_stories(suite, workspace, &["web_tests::"], &[]),
+            Part::Stories if all => tell_stories(suite, workspace, &[], &beside),
+            Part::Stories => tell_stories(suite, workspace, &stories::CORE, &beside),
+            Part::Dependencies => check_dependencies(suite, workspace),
+            Part::Crdt => crdt_release::check(suite, workspace),
+            Part::Counts => count(suite, workspace),
+            Part::Size => drop(suite.open("size", size::run)),
+            Part::Load => attack(suite, workspace),
+            Part::Lighthouse => audit(suite, workspace),
+            Part::Installations => installations::try_all(suite, workspace),
         }
     }
-    suite.finish()
+    suite.finish()?;
+    if options.parts.is_empty() && !all {
+        println!("`cargo xtask test --all` adds the slow checks; `--help` lists them.");
+    }
+    Ok(())
 }
 
 fn check_text(suite: &mut Suite<'_>, workspace: &Workspace) {
@@ -144,129 +150,82 @@ fn lint(suite: &mut Suite<'_>) {
 
 fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
     // Without them, the tests that need them say that they are skipped.
-    suite.quiet("programs beside the server", |step| {
-        counterparts::obtain_for_server(step).map_err(|error| Skip(format!("{error:#}")).into())
-    });
+    suite.quiet("tests with nats-server, nginx and pebble", counterparts::obtain_for_server);
     suite.open("unit and property tests", || {
         run_openly(workspace.cargo("test --workspace --lib --bins --tests --examples"))
     });
 }
 
-fn check_documentation(suite: &mut Suite<'_>, workspace: &Workspace) {
-    suite.quiet("documentation", |step| {
-        // With the examples, the dependencies have the features with which clippy has checked them.
-        let targets = "--workspace --lib --bins --examples";
-        let mut doc = workspace.cargo(&format!("doc {targets} --no-deps --document-private-items"));
-        doc.env("RUSTDOCFLAGS", RUSTDOC_FLAGS);
-        run_quietly(step, doc)
-    });
-    suite.open("doc tests", || run_openly(workspace.cargo("test --workspace --doc")));
+fn check_documentation(suite: &mut Suite<'_>, workspace: &Workspace, all: bool) {
+    suite.cargo("doc tests", &[], "test --workspace --doc");
+    if all {
+        suite.quiet("documentation", |step| {
+            // With the examples, the dependencies have the features with which clippy has checked them.
+            let targets = "--workspace --lib --bins --examples";
+            let mut doc =
+                workspace.cargo(&format!("doc {targets} --no-deps --document-private-items"));
+            doc.env("RUSTDOCFLAGS", RUSTDOC_FLAGS);
+            run_quietly(step, doc)
+        });
+    }
 }
 
-fn simulate(suite: &mut Suite<'_>) {
-    suite.open("simulation", || sim::play_first(SIMULATED_SEEDS));
-    suite.open("broken rules of the game", sim::find_mutants);
-    suite.open("broken rules of the counter", sim::find_counter_mutants);
+fn simulate(suite: &mut Suite<'_>, workspace: &Workspace, all: bool) {
+    if all {
+        suite.open("simulation", || sim::play_first(SIMULATED_SEEDS.1));
+        suite.open("broken rules of the game", sim::find_mutants);
+        suite.open("broken rules of the counter", sim::find_counter_mutants);
+    } else {
+        suite.open("simulation", || sim::play_few(workspace, SIMULATED_SEEDS.0));
+    }
 }
 
 fn count(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.open("instructions and allocations", || bench::counts::check(workspace, false));
 }
 
-fn test_in_chromium(suite: &mut Suite<'_>, workspace: &Workspace) {
-    suite.open("tests in Chromium", || {
-        let tools = progress::step("test runner", |step| {
-            rust::ensure_wasm_target(step)?;
-            Toolbox::obtain(step, workspace, &[&WASM_BINDGEN])
-        })?;
-        test_wasm(workspace, &tools, &progress::step("Chromium", Chromium::obtain)?)
-    });
+fn attack(suite: &mut Suite<'_>, workspace: &Workspace) {
+    suite.open("signalling under attack", || load::check(workspace, &server(workspace)?));
 }
 
-/// Builds the app as it is released, and returns the path of a server for it. That is the server of the
-/// unit tests, which costs no second compilation; `cargo xtask dist` checks the one that is released.
-fn build_app_and_server(suite: &mut Suite<'_>, workspace: &Workspace) -> Product<PathBuf> {
-    suite.open("app and server", || {
-        app::build(workspace)?;
-        program::build(workspace, SERVER, Build::Tested)
-    })
-}
-
-fn check_size(server: &Product<PathBuf>, suite: &mut Suite<'_>, workspace: &Workspace) {
-    suite.open("size", || {
-        server.get()?;
-        println!("{}", size::check(&workspace.dist())?);
-        Ok(())
-    });
-}
-
-fn attack(server: &Product<PathBuf>, suite: &mut Suite<'_>, workspace: &Workspace) {
-    suite.open("signalling under attack", || load::check(workspace, server.get()?));
-}
-
-fn audit(server: &Product<PathBuf>, suite: &mut Suite<'_>, workspace: &Workspace) {
+fn audit(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.open("lighthouse", || {
-        let (server, chromium) = (server.get()?, progress::step("Chromium", Chromium::obtain)?);
+        let chromium = progress::step("Chromium", Chromium::obtain)?;
+        app::build(workspace)?;
+        let server = server(workspace)?;
         let audit =
-            progress::step("audit", |step| lighthouse::check(step, workspace, server, &chromium))?;
-        println!("{audit}");
+            |step: &_| lighthouse::check(step, workspace, &server, &chromium, Speed::Ignored);
+        println!("{}", progress::step("audit", audit)?);
         Ok(())
     });
 }
 
-/// Runs the end-to-end tests, those in Firefox and WebKit if these can be installed, and `beside` in the background.
-fn test_end_to_end(
-    server: &Product<PathBuf>,
-    suite: &mut Suite<'_>,
-    workspace: &Workspace,
-    beside: &[Part],
-) {
-    let firefox = suite.quiet("Firefox", |step| {
-        Firefox::obtain(step, workspace).map_err(|error| Skip(format!("{error:#}")).into())
-    });
-    let webkit = suite.quiet("WebKit", |step| {
-        WebKit::obtain(step).map_err(|error| Skip(format!("{error:#}")).into())
-    });
+/// Runs the stories with one of these `words` in their names on the plain app, or without words all stories on the
+/// released app. The parts `beside` run in the background meanwhile.
+fn tell_stories(suite: &mut Suite<'_>, workspace: &Workspace, words: &[&str], beside: &[Part]) {
     // All of it is ready before the other process takes the locks of cargo and of the system's packages.
-    let mut stories = None;
-    let prepared = suite.open("programs of the end-to-end tests", || {
-        let setup = Setup::obtain(workspace, server.get()?.clone())?;
-        let stories = stories.insert(e2e::stories(workspace, &setup)?);
-        match firefox.get() {
-            Ok(firefox) => firefox.pass_to(stories),
-            Err(_) => {
-                stories.args(["--skip", "firefox"]);
-            }
-        }
-        match webkit.get() {
-            Ok(webkit) => webkit.pass_to(stories),
-            Err(_) => {
-                stories.args(["--skip", "webkit"]);
-            }
-        }
+    let mut prepared = None;
+    let is_prepared = suite.open("preparation of the stories", || {
+        let setup = Setup::obtain(workspace, server(workspace)?)?;
+        if words.is_empty() { app::build(workspace) } else { app::build_plain(workspace) }?;
+        prepared = Some(stories::prepare(workspace, &setup, words)?);
         Ok(())
     });
-    let background = (!beside.is_empty()).then(|| Background::start(workspace, beside));
-    suite.open("end to end", || {
-        prepared.get()?;
-        stories.map_or(Ok(()), run_openly)
+    for reason in prepared.iter().flat_map(|stories| &stories.left_out) {
+        suite.open("some stories", || Err::<(), _>(Skip(reason.clone()).into()));
+    }
+    let background =
+        (!beside.is_empty()).then(|| Background::start(workspace, beside, words.is_empty()));
+    suite.open("stories", || {
+        is_prepared.get()?;
+        prepared.map_or(Ok(()), |stories| run_openly(stories.command))
     });
     if let Some(background) = background {
-        suite.open("the parts beside it", || background?.finish());
+        suite.open("the parts beside them", || background?.finish());
     }
 }
 
-fn test_wasm(workspace: &Workspace, tools: &Toolbox, chromium: &Chromium) -> Result<()> {
-    let line = "test --package seesaw --target wasm32-unknown-unknown --lib --bins --tests";
-    let mut test = workspace.cargo(line);
-    test.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", tools.program(WASM_RUNNER)?)
-        .env("WASM_BINDGEN_USE_BROWSER", "1")
-        .env("WASM_BINDGEN_TEST_TIMEOUT", WASM_TEST_TIMEOUT_S)
-        .env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", chromium.write_capabilities(&workspace.scratch())?)
-        .env("CHROMEDRIVER", &chromium.driver);
-    // The runner would prefer another browser's driver.
-    for other in ["GECKODRIVER", "SAFARIDRIVER", "GECKODRIVER_REMOTE", "SAFARIDRIVER_REMOTE"] {
-        test.env_remove(other);
-    }
-    run_openly(test)
+/// The server of the unit tests, which costs no second compilation and serves what is in `dist/`.
+fn server(workspace: &Workspace) -> Result<PathBuf> {
+    program::build(workspace, SERVER, Build::Tested)
 }

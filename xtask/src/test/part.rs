@@ -9,40 +9,49 @@ pub(super) enum Part {
     Text,
     /// Lints and types of JavaScript, and what styles and scripts ask of browsers
     Scripts,
-    /// Licences, sources and advisories of dependencies
-    Dependencies,
     /// Lints of Rust
     Clippy,
     /// Unit, property and integration tests
     Unit,
-    /// The documentation and its examples
+    /// The examples in the documentation; with --all, its links too
     Docs,
-    /// Simulated matches and counters
+    /// Simulated matches and counters; with --all, more of them, and with broken rules
     Simulation,
-    /// What publishing `delta-crdt` needs
-    Crdt,
-    /// Instructions and allocations of a press and a merge
-    Counts,
-    /// The app's parts in Chromium
+    /// The app's own tests that need a browser
     Browser,
-    /// The budgets of what a player downloads
-    Size,
-    /// The signalling under attack
-    Load,
-    /// The scores of the landing page
-    Lighthouse,
-    /// The end-to-end tests
+    /// The main end-to-end tests; with --all, every one, on the app as it is released
     Stories,
+    /// Licences, sources and advisories of dependencies (--all)
+    Dependencies,
+    /// What publishing `delta-crdt` needs (--all)
+    Crdt,
+    /// Instructions and allocations of a press and a merge (--all)
+    Counts,
+    /// The budgets of what a player downloads (--all)
+    Size,
+    /// The signalling under attack (--all)
+    Load,
+    /// The scores of the landing page (--all)
+    Lighthouse,
+    /// A round on the game as each way installs it (--all)
+    Installations,
 }
 
 impl Part {
-    /// The `named` parts in their order, each once; all of them if none is named.
-    pub(super) fn select(named: &[Self], is_quick: bool) -> Vec<Self> {
-        let is_wanted = |part: &Self| match named {
-            [] => !is_quick || part.is_quick(),
-            named => named.contains(part),
-        };
+    /// The parts of `--quick`, which need no browser.
+    pub(super) const QUICK: [Self; 6] =
+        [Self::Text, Self::Scripts, Self::Clippy, Self::Unit, Self::Docs, Self::Simulation];
+
+    /// The parts that run if none is named. The stories include [`Self::Browser`].
+    pub(super) fn defaults(all: bool) -> Vec<Self> {
+        let is_usual = |part: &Self| Self::QUICK.contains(part) || *part == Self::Stories;
+        let is_wanted = |part: &Self| is_usual(part) || all && *part != Self::Browser;
         Self::value_variants().iter().copied().filter(is_wanted).collect()
+    }
+
+    /// The `named` parts in their order, each once.
+    pub(super) fn in_order(named: &[Self]) -> Vec<Self> {
+        Self::value_variants().iter().copied().filter(|part| named.contains(part)).collect()
     }
 
     /// Whether it passes however little processor time it gets.
@@ -59,12 +68,6 @@ impl Part {
     pub(super) fn names(parts: &[Self]) -> String {
         parts.iter().map(|part| part.name()).collect::<Vec<_>>().join(", ")
     }
-
-    /// Whether it needs neither a browser nor a release build.
-    const fn is_quick(self) -> bool {
-        use Part::{Browser, Counts, Lighthouse, Load, Size, Stories};
-        !matches!(self, Counts | Browser | Size | Load | Lighthouse | Stories)
-    }
 }
 
 #[cfg(test)]
@@ -72,10 +75,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn named_parts_run_once_and_in_their_order_and_otherwise_all_do() {
-        let named = Part::select(&[Part::Unit, Part::Text, Part::Unit], false);
+    fn named_parts_run_once_and_in_their_order() {
+        let named = Part::in_order(&[Part::Unit, Part::Text, Part::Unit]);
         assert_eq!(Part::names(&named), "text, unit");
-        assert_eq!(Part::select(&[], false), Part::value_variants());
-        assert_eq!(Part::select(&[], true).last(), Some(&Part::Crdt));
+    }
+
+    #[test]
+    fn the_usual_run_ends_with_the_stories_and_all_leaves_nothing_out() {
+        assert_eq!(Part::defaults(false), [&Part::QUICK[..], &[Part::Stories]].concat());
+        assert_eq!(Part::defaults(true).len(), Part::value_variants().len() - 1);
     }
 }

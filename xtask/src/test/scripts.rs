@@ -14,11 +14,10 @@ use crate::{
 };
 
 /// The scripts that are older than these checks. The list does not grow.
-const EXEMPT: [&str; 5] = [
+const EXEMPT: [&str; 4] = [
     "crates/broker/tests/golden/record.mjs",
     "static/counter.js",
     "static/keys.js",
-    "static/picture.js",
     "static/sw.js",
 ];
 

@@ -14,13 +14,14 @@ use super::reader::{imports, is_test_file, module_of};
 use crate::files::{files_below, has_extension};
 
 /// The sources that are checked.
-const FOLDERS: [&str; 6] = [
+const FOLDERS: [&str; 7] = [
     "crates/broker/src",
     "crates/counter/src",
     "crates/counter-store/src",
     "crates/game/src",
     "crates/protocol/src",
     "crates/server/src",
+    "xtask/src",
 ];
 
 /// For each module, the modules beside it that it imports, each with one place where it does.

@@ -49,7 +49,7 @@ fn check_file(file: &Path, text: &str) -> syn::Result<Vec<String>> {
     let is_in_session =
         |path: &[String]| path.starts_with(&["crate", "session"].map(str::to_owned));
     let (own, file_name) = (module_of(file), format!("{SOURCES}/{}", file.display()));
-    let layer = layer_of(&own).filter(|_| is_in_session(&own));
+    let layer = if is_in_session(&own) { layer_of(&own) } else { None };
     if is_in_session(&own) && layer.is_none() {
         return Ok(vec![format!("{file_name} is in no layer of the session")]);
     }

@@ -1,11 +1,16 @@
+<<<<<<< Updated upstream
 //! Makes the files that trunk writes smaller.
 //!
 //! Functions that report a panic become traps ([`traps`]), and wasm-opt optimises what is left.
 //! Trunk can run wasm-opt itself, but not after another program.
+=======
+//! Makes the files of the app smaller, with wasm-opt and esbuild. A step whose tool is missing is left out.
+>>>>>>> Stashed changes
 //!
 //! wasm-bindgen gives each function that the wasm and its JavaScript call in each other a name of
 //! some forty characters. The name is in both files and, being half hash, hardly compresses.
 //! wasm-opt replaces the names in the wasm by names of one or two characters and lists them; this
+<<<<<<< Updated upstream
 //! module replaces them in the JavaScript, which no published tool does. Then esbuild minifies the
 //! scripts and the style sheet, and comments and indentation are removed from the page. Together
 //! that is a twentieth of what a player downloads.
@@ -14,18 +19,29 @@ use std::{
     ffi::OsStr,
     path::{Path, PathBuf},
 };
+=======
+//! module replaces them in the JavaScript, which no published tool does.
+
+use std::{ffi::OsStr, path::Path};
+>>>>>>> Stashed changes
 
 use anyhow::{Context, Result, bail};
 use fs_err as fs;
 use serde::Deserialize;
 
 use crate::{
+<<<<<<< Updated upstream
     files::{files_below, fingerprint},
+=======
+>>>>>>> Stashed changes
     floor,
     process::{capture, run_quietly},
     progress::Step,
     tools::{BINARYEN, ESBUILD, Toolbox},
+<<<<<<< Updated upstream
     traps,
+=======
+>>>>>>> Stashed changes
 };
 
 /// The features with which the app is compiled, and which all supported browsers have. wasm-opt refuses a module
@@ -54,10 +70,13 @@ const SHORT_NAMES: &str = "--minify-imports-and-exports-and-modules";
 /// The new name of the module that the wasm imports from; wasm-opt always takes this one.
 const MODULE: &str = "a";
 
+<<<<<<< Updated upstream
 /// The WebAssembly modules beside the app, as `index.html` names them: Ed25519 for browsers that lack it, and the lab.
 /// Each is the program of this name in the package `seesaw-NAME`.
 pub(crate) const OTHER_MODULES: [&str; 2] = ["ed25519", "lab"];
 
+=======
+>>>>>>> Stashed changes
 /// The names that wasm-opt replaced.
 #[derive(Debug, Deserialize)]
 struct Names {
@@ -67,6 +86,7 @@ struct Names {
     exports: Vec<(String, String)>,
 }
 
+<<<<<<< Updated upstream
 /// The files of the app in `dist`, as trunk names them.
 pub(crate) struct App {
     /// The beginning of their names: the app's name and a hash.
@@ -188,6 +208,72 @@ fn without_comments(html: &str) -> String {
     lines.fold(String::new(), |page, line| page + line + "\n")
 }
 
+=======
+/// Optimises the app's module, and shortens the names that it shares with its `script`.
+///
+/// # Errors
+/// wasm-opt fails, or the script is not what wasm-bindgen writes.
+pub(super) fn app(tools: &Toolbox, wasm: &Path, script: &Path) -> Result<()> {
+    let Some(names) = optimise(tools, wasm, &format!("{PASSES} {SHORT_NAMES}"))? else {
+        return Ok(());
+    };
+    let names = serde_json::from_str(&names).context("can't read wasm-opt's list of names")?;
+    Ok(fs::write(script, renamed(&fs::read_to_string(script)?, &names)?)?)
+}
+
+/// Optimises the second part of the app.
+///
+/// # Errors
+/// wasm-opt fails.
+pub(super) fn second_part(tools: &Toolbox, wasm: &Path) -> Result<()> {
+    optimise(tools, wasm, PASSES).map(drop)
+}
+
+/// Optimises a module that few players load, with quicker passes.
+///
+/// # Errors
+/// wasm-opt fails.
+pub(super) fn module(tools: &Toolbox, wasm: &Path) -> Result<()> {
+    optimise(tools, wasm, "-Oz --strip-producers").map(drop)
+}
+
+/// Minifies a script, a style sheet or a page for the oldest supported browsers. Other files stay as they are.
+///
+/// # Errors
+/// esbuild fails.
+pub(super) fn minify(step: &Step, tools: &Toolbox, file: &Path) -> Result<()> {
+    match file.extension().and_then(OsStr::to_str) {
+        Some("js" | "css") if tools.has(&ESBUILD) => {
+            let mut esbuild =
+                tools.command("esbuild", "--minify --allow-overwrite --format=esm")?;
+            esbuild.arg(floor::esbuild_target()).arg(file);
+            esbuild.arg(format!("--outfile={}", file.display()));
+            run_quietly(step, esbuild).map(drop)
+        }
+        Some("html") => Ok(fs::write(file, compact(&fs::read_to_string(file)?))?),
+        _ => Ok(()),
+    }
+}
+
+/// A page without indentation, empty lines, and those comments of its scripts that are a whole line.
+pub(super) fn compact(html: &str) -> String {
+    let is_comment =
+        |line: &str| line.starts_with("//") || line.starts_with("/**") && line.ends_with("*/");
+    let lines = html.lines().map(str::trim).filter(|line| !line.is_empty() && !is_comment(line));
+    lines.fold(String::new(), |page, line| page + line + "\n")
+}
+
+/// Runs wasm-opt on a module and returns what it prints, or `None` if there is no wasm-opt.
+fn optimise(tools: &Toolbox, wasm: &Path, passes: &str) -> Result<Option<String>> {
+    if !tools.has(&BINARYEN) {
+        return Ok(None);
+    }
+    let mut wasm_opt = tools.command("wasm-opt", passes)?;
+    wasm_opt.args(WASM_FEATURES).arg(wasm).arg("--output").arg(wasm);
+    capture(wasm_opt).map(Some)
+}
+
+>>>>>>> Stashed changes
 /// The JavaScript with the new names of the wasm's imports, which are fields of one object, and of
 /// its exports, which are read as fields of `wasm`.
 fn renamed(script: &str, names: &Names) -> Result<String> {
@@ -250,6 +336,7 @@ mod tests {
     }
 
     #[test]
+<<<<<<< Updated upstream
     fn a_folder_must_contain_exactly_one_app() {
         let folder = tempfile::tempdir().unwrap();
         assert!(App::find(folder.path()).is_err());
@@ -286,5 +373,10 @@ mod tests {
         let html =
             "<!doctype html>\n<!-- a\n  b -->\n  <script>// d\n/** e */\n    c();\n  </script>\n";
         assert_eq!(without_comments(html), "<!doctype html>\n<script>\nc();\n</script>\n");
+=======
+    fn a_page_keeps_all_but_comments_and_indentation() {
+        let html = "<!doctype html>\n\n  <script>\n// d\n/** e */\n    c();\n  </script>\n";
+        assert_eq!(compact(html), "<!doctype html>\n<script>\nc();\n</script>\n");
+>>>>>>> Stashed changes
     }
 }

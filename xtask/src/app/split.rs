@@ -11,16 +11,13 @@ use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use wasmparser::{Parser, Payload};
 
+use super::compile::bindgen;
 use crate::{
     files::{files_below, has_extension},
     process::run_quietly,
     progress::Step,
-    shrink::App,
     tools::{BINARYEN, Toolbox, WASM_SPLIT},
 };
-
-/// The feature of the app that marks the function.
-pub(crate) const FEATURE: &str = "split";
 
 /// The module from which the second part imports the memory, the table and the globals.
 const SHARED: &str = "__wasm_split";
@@ -36,46 +33,40 @@ const IMPORTS: &str = "const import0 = {\n";
 
 /// Whether the tools for it are there. The module must be optimised afterwards, or the parts together
 /// would be much larger than the whole.
-pub(crate) fn is_possible(tools: &Toolbox) -> bool {
+pub(super) fn is_possible(tools: &Toolbox) -> bool {
     tools.has(&WASM_SPLIT) && tools.has(&BINARYEN)
 }
 
-/// Cuts `wasm`, which the compiler wrote, and puts both parts and their JavaScript in place of the app
-/// that trunk left in `dist`. Uses and empties the folder `scratch`.
+/// Cuts `wasm`, which the compiler wrote. The first part and its JavaScript go into `folder` under `name`, as
+/// wasm-bindgen writes them. Returns the path of the second part, which is beside them.
 ///
 /// # Errors
 /// A tool fails, or writes something else than expected.
-pub(crate) fn split(
+pub(super) fn split(
     step: &Step,
     tools: &Toolbox,
     wasm: &Path,
-    scratch: &Path,
-    dist: &Path,
-) -> Result<()> {
-    let app = App::find(dist)?;
-    if scratch.exists() {
-        fs::remove_dir_all(scratch)?;
-    }
-    fs::create_dir_all(scratch)?;
-    let mut cut = tools.command("wasm-split-cli", "--target web --out-name")?;
-    cut.arg(&app.name).arg(wasm).arg(scratch);
+    name: &str,
+    folder: &Path,
+) -> Result<PathBuf> {
+    let parts = tempfile::tempdir()?;
+    let mut cut = tools.command("wasm-split-cli", &format!("--target web --out-name {name}"))?;
+    cut.arg(wasm).arg(parts.path());
     run_quietly(step, cut)?;
+    let (first, second) = (parts.path().join(format!("{name}.wasm")), folder.join("game.wasm"));
+    bindgen(&first, name).keep_lld_exports(true).omit_default_module_path(true).generate(folder)?;
+    fs::copy(second_part(parts.path(), &first)?, &second)?;
+    Ok(second)
+}
 
-    let line =
-        "--target web --no-typescript --keep-lld-exports --omit-default-module-path --out-name";
-    let mut bindgen = tools.command("wasm-bindgen", line)?;
-    let first = scratch.join(format!("{}.wasm", app.name));
-    bindgen.arg(&app.name).arg("--out-dir").arg(dist).arg(&first);
-    run_quietly(step, bindgen)?;
-
-    let second = fs::read(second_part(scratch, &first)?)?;
-    let file = app.second_part();
-    let name = file.file_name().and_then(|name| name.to_str()).context("the name is not UTF-8")?;
-    let script = with_loader(&fs::read_to_string(&app.script)?, name, &shared(&second)?)?;
-    fs::write(&app.script, script)?;
-    fs::write(&file, second)?;
-    let page = dist.join("index.html");
-    Ok(fs::write(&page, with_reference(&fs::read_to_string(&page)?, name)?)?)
+/// Adds the function that loads the `second` part to the `script` of the first one.
+///
+/// # Errors
+/// The script is not what wasm-bindgen writes.
+pub(super) fn add_loader(script: &Path, second: &Path) -> Result<()> {
+    let name = second.file_name().unwrap_or_default().to_string_lossy();
+    let shared = shared(&fs::read(second)?)?;
+    Ok(fs::write(script, with_loader(&fs::read_to_string(script)?, &name, &shared)?)?)
 }
 
 /// The one module that wasm-split-cli wrote beside the `first`.
@@ -136,13 +127,6 @@ async function loadSecondPart(callback, data) {{
     ))
 }
 
-/// The page with a reference to the second part, by which the service worker knows the file. A browser
-/// does not load a script of this type.
-fn with_reference(page: &str, name: &str) -> Result<String> {
-    let (head, body) = page.split_once("</head>").context("the page has no head")?;
-    Ok(format!("{head}<script type=\"text/plain\" src=\"./{name}\"></script>\n</head>{body}"))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -180,11 +164,5 @@ mod tests {
         assert_eq!(second_part(folder.path(), &first).unwrap(), second);
         fs::write(&third, "").unwrap();
         assert!(second_part(folder.path(), &first).is_err());
-    }
-
-    #[test]
-    fn the_page_names_the_second_part_in_its_head() {
-        let page = with_reference("<head></head><body>", "game-1.wasm").unwrap();
-        assert!(page.contains(" src=\"./game-1.wasm\"></script>\n</head><body>"), "{page}");
     }
 }

@@ -1,5 +1,5 @@
 //! Compresses what a browser downloads, once and at the highest quality, so that the server only
-//! has to send it. Trunk does not compress.
+//! has to send it.
 
 use std::{
     ffi::OsString,

@@ -1,0 +1,172 @@
+//! Runs the stories: the end-to-end tests of the package `e2e`. Only the programs that the selected stories need are
+//! obtained.
+
+use std::{
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+use anyhow::{Context, Result, ensure};
+use cargo_metadata::Message;
+use clap::Args;
+use fs_err as fs;
+
+use crate::{
+    app::{
+        self,
+        compile::{Profile, bindgen},
+    },
+    browser::{Firefox, WebKit},
+    counterparts,
+    e2e::Setup,
+    process::{capture, command, run_openly, run_quietly},
+    program::{self, Build, SERVER},
+    progress::{self, Step},
+    tools,
+    workspace::Workspace,
+    zip,
+};
+
+/// The stories of `cargo xtask test`, by a part of their names. They guard what only a browser shows, and must pass
+/// on the plain build of the app. `--all` runs the others too.
+pub(crate) const CORE: [&str; 9] = [
+    "web_tests::",
+    "three_players_play_a_match",
+    "a_match_between_firefox_and_chromium",
+    "browsers_without_web_rtc_join_and_host_through_the_relay",
+    "the_host_is_killed",
+    "the_host_admits_one_who_has_the_code",
+    "a_television_shows_a_whole_match_untouched",
+    "the_pages_before_a_game_pass_inspection",
+    "released::",
+];
+
+/// The arguments with which cargo builds the stories. With the whole workspace selected, their dependencies have
+/// the features of the other tests' builds and are not compiled again.
+const BUILD: &str = "test --workspace --test stories";
+
+/// More threads than stories. The testbed then knows all stories, and decides which of them run at a time.
+const THREADS: &str = "--test-threads 512";
+
+/// Obtains something that stories need, and tells their program where it is.
+type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
+
+/// What some stories need besides Chromium: its name, parts of those stories' names, and how it is provided.
+const NEEDS: [(&str, &[&str], Provide); 7] = [
+    ("Firefox", &["firefox"], |step, workspace, stories| {
+        Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(stories))
+    }),
+    ("WebKit", &["webkit"], |step, _, stories| {
+        WebKit::obtain(step).map(|webkit| webkit.pass_to(stories))
+    }),
+    ("coturn", &["turn::"], |step, _, stories| {
+        stories.env("TURNSERVER", counterparts::obtain_coturn(step)?);
+        Ok(())
+    }),
+    ("nftables", &["networks::"], |step, _, _| counterparts::obtain_for_networks(step)),
+    ("PeerJS", &["peerjs::", "static_hosting::"], |step, workspace, stories| {
+        stories.env("PEER_SERVER", tools::obtain_peer_server(step, workspace)?);
+        stories.env("PEERJS", tools::obtain_peerjs(step, workspace)?);
+        Ok(())
+    }),
+    ("zip", &["static_hosting::", "links::"], |_, workspace, stories| {
+        stories.env("SEESAW_ZIP", zip::pack(workspace, &zip::Options::default())?);
+        Ok(())
+    }),
+    ("the app's tests", &["web_tests::"], |step, workspace, stories| {
+        stories.env("SEESAW_WEB_TESTS", build_web_tests(step, workspace)?);
+        Ok(())
+    }),
+];
+
+/// The selection of stories.
+#[derive(Args)]
+pub(crate) struct Options {
+    /// Use the app as it is released, which a run of all stories does too. The stories about loading its second
+    /// part need that
+    #[arg(long)]
+    release: bool,
+    /// Run only stories whose names contain one of these words
+    words: Vec<String>,
+}
+
+/// Stories that are ready to run.
+pub(crate) struct Stories {
+    /// It does not go through cargo, so it waits for no other build.
+    pub(crate) command: Command,
+    /// For each program that is missing, a sentence that names it and says how to get it. Its stories are left out.
+    pub(crate) left_out: Vec<String>,
+}
+
+/// Builds the app and the server, and runs the selected stories.
+///
+/// # Errors
+/// Something can't be installed or built, or a story fails.
+pub(crate) fn run(options: &Options) -> Result<()> {
+    let workspace = Workspace::load()?;
+    if options.release || options.words.is_empty() {
+        app::build(&workspace)?;
+    } else {
+        app::build_plain(&workspace)?;
+    }
+    let setup = Setup::obtain(&workspace, program::build(&workspace, SERVER, Build::Tested)?)?;
+    let words: Vec<_> = options.words.iter().map(String::as_str).collect();
+    let Stories { command, left_out } = prepare(&workspace, &setup, &words)?;
+    run_openly(command)?;
+    ensure!(left_out.is_empty(), "stories were left out:\n{}", left_out.join("\n"));
+    Ok(())
+}
+
+/// Builds the stories whose names contain one of the `words`, or all of them, and obtains what they need.
+///
+/// # Errors
+/// They do not compile, or a word selects none.
+pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> Result<Stories> {
+    let built = progress::step("stories", |step| test_programs(step, workspace.cargo(BUILD)))?;
+    let program = built.first().context("cargo has not named the program of the stories")?;
+    let mut list = command(program, "--list --format terse");
+    list.args(words);
+    let list = capture(list)?;
+    for word in words {
+        ensure!(list.contains(word), "no story has “{word}” in its name");
+    }
+    let (mut command, mut left_out) = (command(program, THREADS), Vec::new());
+    command.current_dir(workspace.root().join("e2e")).args(words);
+    setup.pass_to(&mut command);
+    for (name, users, provide) in NEEDS {
+        if !users.iter().any(|user| list.contains(user)) {
+            continue;
+        }
+        if let Err(error) = progress::step(name, |step| provide(step, workspace, &mut command)) {
+            left_out.push(error.downcast::<progress::Skip>()?.0);
+            command.args(users.iter().flat_map(|user| ["--skip", user]));
+        }
+    }
+    Ok(Stories { command, left_out })
+}
+
+/// Compiles the app's tests that run in a browser, and returns the folder with their modules and JavaScript.
+fn build_web_tests(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+    let cargo = Profile::Plain.cargo(workspace, "test --package seesaw --lib --test web")?;
+    let folder = workspace.scratch().join("web-tests");
+    if folder.exists() {
+        fs::remove_dir_all(&folder)?;
+    }
+    for wasm in test_programs(step, cargo)? {
+        let name = wasm.file_stem().map(Path::new).unwrap_or(&wasm).display().to_string();
+        step.note(&format!("bundling {name}"));
+        bindgen(&wasm, &name).export_wasm(true).emit_start(false).generate(&folder)?;
+    }
+    Ok(folder)
+}
+
+/// Lets `cargo test` build its programs without running them, and returns their paths.
+fn test_programs(step: &Step, mut cargo: Command) -> Result<Vec<PathBuf>> {
+    cargo.args(["--no-run", "--message-format", "json-render-diagnostics"]);
+    let output = run_quietly(step, cargo)?;
+    let programs = Message::parse_stream(output.as_bytes()).filter_map(|message| match message {
+        Ok(Message::CompilerArtifact(built)) if built.profile.test => built.executable,
+        _ => None,
+    });
+    Ok(programs.map(Into::into).collect())
+}
