@@ -54,14 +54,29 @@ impl KeyDown {
     }
 }
 
-/// The direction of a key, by whichever of its fields the event has. `letters` is asked whether the keys A and D are
-/// arrows too. They are those at the places of A and D on an English keyboard, whatever letters they have on another.
+/// A `keydown` event as a key, unless it belongs to something else: autofill sends such events without a key, and an
+/// input method needs the arrows to choose among its candidates.
+pub(super) fn key_for_the_page(event: &Event) -> Option<&KeyboardEvent> {
+    // The key that begins a composition, and in Safari the one that ends it, have only this code to show for it.
+    const OF_INPUT_METHOD: u32 = 229;
+    let key = event.dyn_ref::<KeyboardEvent>()?;
+    (!key.is_composing() && key.key_code() != OF_INPUT_METHOD).then_some(key)
+}
+
 fn direction_of(event: &KeyboardEvent, letters: fn() -> bool) -> Option<Direction> {
-    match (event.key().as_str(), code_of(event).as_str(), event.key_code()) {
+    direction(&event.key(), &code_of(event), event.key_code(), letters)
+}
+
+/// The direction of a key, by whichever of its fields the event has. `letters` is asked whether A and D are arrows
+/// too. Those are the keys that are marked so, and also the keys at their places on an English keyboard, because
+/// other layouts put A and D far apart or have no Latin letters.
+fn direction(key: &str, code: &str, key_code: u32, letters: fn() -> bool) -> Option<Direction> {
+    match (key, code, key_code) {
         ("ArrowLeft" | "Left", ..) | (_, "ArrowLeft", _) | (.., 37) => Some(Direction::Left),
         ("ArrowRight" | "Right", ..) | (_, "ArrowRight", _) | (.., 39) => Some(Direction::Right),
-        (_, "KeyA", _) | ("a" | "A", "", _) if letters() => Some(Direction::Left),
-        (_, "KeyD", _) | ("d" | "D", "", _) if letters() => Some(Direction::Right),
+        ("a" | "A", ..) if letters() => Some(Direction::Left),
+        ("d" | "D", ..) | (_, "KeyD", _) if letters() => Some(Direction::Right),
+        (_, "KeyA", _) if letters() => Some(Direction::Left),
         _ => None,
     }
 }
@@ -180,8 +195,7 @@ impl Keyboard {
         let down = {
             let (held, by_pointer) = (Rc::clone(&held), Rc::clone(&by_pointer));
             move |event: &Event| {
-                // Autofill sends `keydown` events that are not keyboard events.
-                let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return };
+                let Some(key) = key_for_the_page(event) else { return };
                 if !is_genuine(event) {
                     return;
                 }
@@ -240,6 +254,22 @@ mod tests {
             repeat: false,
             shortcut: false,
             focus: Focus::Free,
+        }
+    }
+
+    #[test]
+    fn the_keys_marked_a_and_d_count_on_every_layout() {
+        use Direction::{Left, Right};
+        for (layout, key, code, expected) in [
+            ("French", "a", "KeyQ", Some(Left)),
+            ("French, at the English place", "q", "KeyA", Some(Left)),
+            ("Dvorak", "D", "KeyH", Some(Right)),
+            ("Neo, whose A is at the English D", "a", "KeyD", Some(Left)),
+            ("Russian", "в", "KeyD", Some(Right)),
+            ("English", "q", "KeyQ", None),
+        ] {
+            assert_eq!(direction(key, code, 0, || true), expected, "{layout}");
+            assert_eq!(direction(key, code, 0, || false), None, "{layout}");
         }
     }
 

@@ -26,6 +26,7 @@ pub mod reactions;
 mod remote;
 pub(crate) mod service_worker;
 pub(crate) mod share_sheet;
+pub(crate) mod sheets;
 pub(crate) mod shortcuts;
 pub(crate) mod sleep;
 pub(crate) mod sound;

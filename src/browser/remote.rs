@@ -6,10 +6,10 @@ use web_sys::{DomRect, Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 use crate::browser;
 
 /// The elements that can be reached.
-const CONTROLS: &str = "a[href], button, input";
+const CONTROLS: &str = "a[href], button:not(.paddle), input";
 
 /// Moves the focus to the nearest control in the direction of an arrow key. On the pages on which a player presses,
-/// ← and → play, and nothing is done.
+/// ← and → play, and nothing is done. On the landing page they play until a control has the focus.
 pub(super) fn steer(event: &KeyboardEvent) {
     let document = browser::document();
     let find = |selector| document.query_selector(selector).ok().flatten();
@@ -21,11 +21,13 @@ pub(super) fn steer(event: &KeyboardEvent) {
         let start = field.selection_start().ok().flatten().unwrap_or(0);
         (field.selection_end() == Ok(Some(0)), start as usize == length)
     });
+    let plays =
+        find("[data-layout=landing]").is_some() && find(":is(.actions, dialog) :focus").is_none();
     let direction = match event.key().as_str() {
         "ArrowUp" => (0.0, -1.0),
         "ArrowDown" => (0.0, 1.0),
-        "ArrowLeft" if is_at_start => (-1.0, 0.0),
-        "ArrowRight" if is_at_end => (1.0, 0.0),
+        "ArrowLeft" if is_at_start && !plays => (-1.0, 0.0),
+        "ArrowRight" if is_at_end && !plays => (1.0, 0.0),
         _ => return,
     };
     let is_shortcut = event.alt_key() || event.ctrl_key() || event.meta_key() || event.shift_key();

@@ -1,10 +1,9 @@
 //! Listens for the keys of [`Shortcut`] and of a remote control, and for the gestures that let a page make sounds.
 
 use gloo::events::{EventListener, EventListenerOptions};
-use wasm_bindgen::JsCast;
-use web_sys::{Event, KeyboardEvent};
+use web_sys::Event;
 
-use crate::browser::{self, remote};
+use crate::browser::{self, keyboard, remote};
 use crate::view_model::Shortcut;
 
 /// Calls `on_shortcut` for each key that is a shortcut, and `on_gesture` for each key and each
@@ -17,8 +16,7 @@ pub(crate) fn listen(
     let window = browser::window();
     let keydown = move |event: &Event| {
         on_gesture();
-        // Autofill sends `keydown` events that are not keyboard events.
-        let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
+        let Some(event) = keyboard::key_for_the_page(event) else { return };
         remote::steer(event);
         if let Some(shortcut) = Shortcut::of_key(&event.key(), event.repeat()) {
             on_shortcut(shortcut);

@@ -3,6 +3,7 @@
 use yew::prelude::*;
 
 use super::button::button;
+use super::sheet::AboveSheets;
 use crate::text::{self, words};
 
 /// The question whether somebody who has knocked is let in. `more` others wait behind it.
@@ -28,10 +29,12 @@ fn question(asked: String, answers: [(&'static str, bool); 2], on_answer: &Callb
     let [first, second] = answers;
     let answer = |class, (label, answer)| button(class, label, on_answer.reform(move |_| answer));
     html! {
-        <aside class="question" aria-label={asked.clone()}>
-            <p role="alert">{ asked }</p>
-            { answer("yes", first) }
-            { answer("", second) }
-        </aside>
+        <AboveSheets>
+            <aside class="question" aria-label={asked.clone()}>
+                <p role="alert">{ asked }</p>
+                { answer("yes", first) }
+                { answer("", second) }
+            </aside>
+        </AboveSheets>
     }
 }

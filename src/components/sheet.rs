@@ -6,9 +6,11 @@
 
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlDialogElement, HtmlFormElement};
+use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 use super::icon::{CLOSE, icon};
+use crate::browser::sheets::{self, open_sheet};
 use crate::text::words;
 
 /// The button of a sheet.
@@ -48,6 +50,25 @@ pub(crate) fn sheet(
                 { body }
             </dialog>
         </div>
+    }
+}
+
+/// Shows its children above any open sheet. An open sheet makes all that is outside of it inert, for fingers and for
+/// screen readers, so the children move into that sheet for as long as it is open.
+#[component]
+pub(crate) fn AboveSheets(ChildrenProps { children }: &ChildrenProps) -> Html {
+    let sheet = use_state_eq(open_sheet);
+    let setter = sheet.setter();
+    use_effect_with(setter.clone(), |setter| {
+        let setter = setter.clone();
+        let listeners = sheets::listen(move || setter.set(open_sheet()));
+        || drop(listeners)
+    });
+    // A sheet that goes away with its page sends no event.
+    use_effect(move || setter.set(open_sheet()));
+    match &*sheet {
+        Some(sheet) => create_portal(children.clone(), sheet.clone()),
+        None => children.clone(),
     }
 }
 

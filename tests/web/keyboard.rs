@@ -48,6 +48,21 @@ fn a_held_key_counts_once_and_does_not_scroll() {
 }
 
 #[wasm_bindgen_test]
+fn the_keys_of_an_input_method_are_left_alone() {
+    let (_keyboard, presses) = listen(true, |_| true);
+    for (is_composing, key_code) in [(true, 39), (false, 229)] {
+        let init = KeyboardEventInit::new();
+        init.set_cancelable(true);
+        init.set_code("ArrowRight");
+        init.set_is_composing(is_composing);
+        init.set_key_code(key_code);
+        let event = KeyboardEvent::new_with_keyboard_event_init_dict("keydown", &init).unwrap();
+        assert!(body().dispatch_event(&event).unwrap(), "the input method does not get the key");
+    }
+    assert_eq!(*presses.borrow(), []);
+}
+
+#[wasm_bindgen_test]
 async fn letters_count_and_the_paddles_move_while_keys_are_held() {
     let root = web_sys::window().unwrap().document().unwrap().document_element().unwrap();
     let held_now = || ["data-held-left", "data-held-right"].map(|name| root.has_attribute(name));

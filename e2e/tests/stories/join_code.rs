@@ -13,13 +13,15 @@ fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
         let code = ana.lobby().await?.code().await?;
 
         let as_heard = format!(" {}-{} {}", &code[..2], &code[2..4], &code[4..]).to_lowercase();
+        // The question is answered with one tap, although the host holds up a sheet.
+        ana.browser().click(Role::Button, "Invite").await?;
         ben.open_landing_page().await?.enter_code("Ben", &as_heard).await?;
         ben.wait_for_text("Waiting for the host to let you in").await?;
         ben.inspect("3-knocking").await?;
         ana.wait_for_text("Ben wants to join").await?;
         ana.inspect("3-knock").await?;
-        ana.lobby().await?.wait_for_players(&["Ana"]).await?;
         ana.browser().click(Role::Button, "Let in").await?;
+        ana.browser().click(Role::Button, "Close").await?;
         ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         ensure!(
             ben.browser().address().await? == ana.browser().address().await?,

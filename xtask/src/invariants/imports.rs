@@ -86,6 +86,7 @@ const ROWS: &[Row] = &[
     (
         "components",
         &[
+            "crate::browser::sheets",
             "crate::text",
             "crate::view_model",
             "game",
@@ -99,6 +100,7 @@ const ROWS: &[Row] = &[
             "web_sys::HtmlFormElement",
             "web_sys::HtmlInputElement",
             "web_sys::TouchList",
+            "yew::html::ChildrenProps",
             "yew::prelude",
             "yew::virtual_dom",
         ],

@@ -1,0 +1,21 @@
+//! Finds the sheet that is open: a modal dialog, which makes the rest of the page inert.
+
+use gloo::events::{EventListener, EventListenerOptions};
+use web_sys::Element;
+
+use crate::browser;
+
+/// The sheet that is open, if one is.
+pub(crate) fn open_sheet() -> Option<Element> {
+    browser::document().query_selector("dialog[open]").ok().flatten()
+}
+
+/// Calls `on_change` when a sheet may have opened or closed, until the listeners are dropped.
+pub(crate) fn listen(on_change: impl Fn() + Clone + 'static) -> [EventListener; 2] {
+    // A sheet takes the focus when it opens. Its event `close` does not bubble.
+    ["focusin", "close"].map(|kind| {
+        let (on_change, options) =
+            (on_change.clone(), EventListenerOptions::run_in_capture_phase());
+        EventListener::new_with_options(&browser::window(), kind, options, move |_| on_change())
+    })
+}
