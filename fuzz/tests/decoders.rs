@@ -41,9 +41,10 @@ fn ids_and_names() {
         }
         let _ = (text.parse::<GameId>(), text.parse::<PlayerId>());
         if let Ok(name) = Name::clean(&text) {
-            let (sent, shown) = (name.as_str().to_owned(), name.to_string());
-            assert_eq!(Name::try_from(sent).as_ref(), Ok(&name), "a cleaned name is clean");
-            assert_eq!(Name::clean(&shown), Ok(name), "a name can be typed as it is shown");
+            for form in [name.as_str().to_owned(), name.to_string()] {
+                assert_eq!(Name::clean(&form).as_ref(), Ok(&name), "cleaning changes no name");
+                assert_eq!(Name::try_from(form).as_ref(), Ok(&name), "a cleaned name is clean");
+            }
         }
     });
 }

@@ -75,7 +75,9 @@ impl Name {
 impl TryFrom<String> for Name {
     type Error = NameError;
 
+    /// Takes a text that is a name already, as it is sent or as it is shown.
     fn try_from(text: String) -> Result<Self, NameError> {
+        let text = if text.is_ascii() { text } else { with_flags(&text, |flag| flag).collect() };
         if text.chars().count() > NAME_CHARS {
             return Err(NameError::TooLong);
         }
@@ -224,7 +226,9 @@ mod tests {
             let name = Name::clean(&typed).unwrap();
             assert_eq!(name.to_string(), typed);
             assert!(!name.as_str().chars().any(is_invisible), "peers refuse tags");
+            assert_eq!(Name::try_from(name.to_string()).as_ref(), Ok(&name));
             assert_eq!(Name::try_from(String::from(name.clone())), Ok(name));
+            assert_eq!(Name::try_from(format!("{flag}\u{e0067}")), Err(NameError::Invisible));
         }
     }
 
