@@ -1,7 +1,7 @@
-//! A game's code of six characters, and what is said to the page that holds it.
+//! A game's join code of six characters, and the messages to and from the page that holds it.
 //!
-//! The host holds the signalling id of the code. A [`Call`] travels to it as the description of an `OFFER`, and a
-//! [`Reply`] comes back in an `ANSWER`, so any `PeerServer` passes them on.
+//! The code is derived from the game's link, and the host registers it as a signalling id. A [`Call`] travels to the
+//! host as the description of an `OFFER`, and a [`Reply`] comes back in an `ANSWER`, so any `PeerServer` passes them on.
 
 use alloc::format;
 use alloc::string::String;
@@ -10,16 +10,28 @@ use core::fmt::{self, Write};
 use core::str::FromStr;
 
 use proof::hash::{Purpose, hash, truncated};
+use proof::key::Secret;
 
-use crate::invitation::Invitation;
+use crate::id::GameId;
+use crate::invitation::{Invitation, InviteCode, InviteCodes};
 use crate::name::Name;
 use crate::signalling::CODE_PREFIX;
 
 /// The characters of a code. None looks like another, and without vowels they spell no word.
 pub const ALPHABET: &str = "CFHJKLMQRTWXY2346789";
 
-/// The number of characters in a code. There are 64 million codes.
+/// The number of characters in a code. There are 64 million codes, of which 61 million are drawn.
 pub const LENGTH: usize = 6;
+
+/// The number of codes that a game can try. Among a thousand games, one in 10¹⁴ finds all of them taken.
+const ATTEMPTS: u8 = 3;
+
+/// Characters outside the alphabet that people read in place of one in it, each with the one that is meant.
+const LOOK_ALIKES: [[u8; 2]; 8] = [*b"OQ", *b"0Q", *b"IL", *b"1L", *b"Z2", *b"B8", *b"G6", *b"VY"];
+
+/// Obscenities, slurs and symbols of hate that the alphabet can spell, in English and other widely spoken languages.
+const RUDE_GROUPS: &str = "69 88 HH 666 KKK XXX WTF FCK FKC FCQ FKK FXK F4K F4C FML JFC CCK CLT TWT TW4T \
+                           J3W HTLR K4CK CTM XYJ KRW";
 
 /// A code by which somebody knocks at a game.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +54,11 @@ impl JoinCode {
         }))
     }
 
+    /// The codes that a game can have, in the order in which its first host tries them.
+    pub fn candidates(invitation: Invitation) -> impl Iterator<Item = Self> {
+        (0..ATTEMPTS).map(move |attempt| Self::of(invitation, attempt))
+    }
+
     /// The signalling id that the host holds.
     #[must_use]
     pub fn to_peer_id(self) -> String {
@@ -55,6 +72,11 @@ impl JoinCode {
         text.insert(LENGTH / 2, ' ');
         text
     }
+
+    fn is_rude(self) -> bool {
+        let contains = |group: &[u8]| self.0.windows(group.len()).any(|part| part == group);
+        RUDE_GROUPS.as_bytes().split(|&byte| byte == b' ').any(contains)
+    }
 }
 
 impl fmt::Display for JoinCode {
@@ -66,13 +88,46 @@ impl fmt::Display for JoinCode {
 impl FromStr for JoinCode {
     type Err = ParseJoinCodeError;
 
-    /// Reads the six characters in either letter case.
+    /// Reads the six characters in either letter case. A look-alike, such as O for Q, counts as the character meant.
     fn from_str(text: &str) -> Result<Self, ParseJoinCodeError> {
         let letters: [u8; LENGTH] = text.as_bytes().try_into().map_err(|_| ParseJoinCodeError)?;
-        let letters = letters.map(|letter| letter.to_ascii_uppercase());
+        let letters = letters.map(|typed| {
+            let typed = typed.to_ascii_uppercase();
+            LOOK_ALIKES.iter().find(|pair| pair[0] == typed).map_or(typed, |pair| pair[1])
+        });
         let is_valid = letters.iter().all(|letter| ALPHABET.as_bytes().contains(letter));
         if is_valid { Ok(Self(letters)) } else { Err(ParseJoinCodeError) }
     }
+}
+
+/// Draws the link of a new game from a source of random bits. None of the game's codes contains a rude group.
+///
+/// The link is drawn again, rather than the code, because pages of all versions must derive the same code from a link.
+pub fn draw_invitation(mut random: impl FnMut() -> u64) -> Invitation {
+    let game = GameId::from_random(random());
+    let mut bits = random();
+    loop {
+        let invitation = Invitation { game, code: InviteCode::from_random(bits) };
+        if !has_rude_code(invitation) {
+            return invitation;
+        }
+        bits = bits.wrapping_add(1);
+    }
+}
+
+/// [Replaces](InviteCodes::replace) the link of a game by one whose codes contain no rude group.
+pub fn replace_link(codes: &mut InviteCodes, game: GameId, secret: &Secret) {
+    let mut drawn = *codes;
+    loop {
+        drawn.replace(secret);
+        if !has_rude_code(Invitation { game, code: drawn.present() }) {
+            return codes.learn(drawn.present());
+        }
+    }
+}
+
+fn has_rude_code(invitation: Invitation) -> bool {
+    JoinCode::candidates(invitation).any(JoinCode::is_rude)
 }
 
 /// The signalling token with which any host of a game holds its code.
@@ -203,8 +258,6 @@ mod tests {
     use alloc::vec;
 
     use super::*;
-    use crate::id::GameId;
-    use crate::invitation::InviteCode;
 
     fn invitation(secret: u64) -> Invitation {
         Invitation { game: GameId::from_random(7), code: InviteCode::from_random(secret) }
@@ -215,9 +268,43 @@ mod tests {
         let code: JoinCode = "ktW482".parse().unwrap();
         assert_eq!(code.grouped(), "KTW 482");
         assert_eq!(code.to_peer_id(), "seesaw-code-KTW482");
-        for wrong in ["KTW48", "KTW4822", "KTW480", "KTWä8", ""] {
+        for wrong in ["KTW48", "KTW4822", "KTW48S", "KTWä8", ""] {
             assert_eq!(wrong.parse::<JoinCode>(), Err(ParseJoinCodeError), "{wrong}");
         }
+    }
+
+    #[test]
+    fn a_look_alike_is_read_as_the_character_that_is_meant() {
+        for (typed, meant) in [("Oo0Qq4", "QQQQQ4"), ("Ii1lL7", "LLLLL7"), ("zBgVv9", "286YY9")] {
+            assert_eq!(format!("{}", typed.parse::<JoinCode>().unwrap()), meant);
+        }
+    }
+
+    #[test]
+    fn no_new_or_replaced_link_has_a_rude_code() {
+        let is_rude = |link| {
+            let mut codes = JoinCode::candidates(link).map(|code| format!("{code}"));
+            codes.any(|code| ["KKK", "WTF", "FCK", "666", "88"].iter().any(|it| code.contains(it)))
+        };
+        assert!((0..2_000).map(invitation).any(is_rude), "the seeds include rude links");
+        for seed in 0..2_000 {
+            let mut bits = [7, seed].into_iter();
+            let first = draw_invitation(|| bits.next().unwrap());
+            let mut codes = InviteCodes::new(first.code);
+            replace_link(&mut codes, first.game, &Secret([1; 32]));
+            let second = Invitation { code: codes.present(), ..first };
+            assert!(!is_rude(first) && !is_rude(second) && first != second, "seed {seed}");
+            let mut expected = InviteCodes::new(first.code);
+            expected.learn(second.code);
+            assert_eq!(codes, expected, "a discarded link displaces no former one");
+        }
+    }
+
+    #[test]
+    fn few_codes_are_rude_and_a_running_game_keeps_such_a_code() {
+        let rude = (0..20_000).filter(|&seed| JoinCode::of(invitation(seed), 0).is_rude()).count();
+        assert!((1..1_000).contains(&rude), "{rude} of 20,000");
+        assert_eq!("KKK9RX".parse().map(JoinCode::grouped), Ok("KKK 9RX".into()));
     }
 
     #[test]
