@@ -20,6 +20,7 @@ use crate::io::{
 use crate::limits;
 use crate::message_queues::{MessageQueues, QueueFull, Route};
 use crate::registry::{Client, Registry};
+use crate::vacancies::Vacancies;
 
 /// How many bytes a source may owe and still connect a client. The request that opened the socket was
 /// charged a moment ago, and perhaps those of other clients too.
@@ -35,6 +36,7 @@ pub struct Broker<P> {
     registry: Registry,
     accounts: Accounts,
     guesses: Guesses,
+    vacancies: Vacancies,
     queues: MessageQueues<P>,
     /// The ids that other nodes hold.
     remote: BTreeSet<PeerId>,
@@ -51,6 +53,7 @@ impl<P> Broker<P> {
             registry: Registry::default(),
             accounts: Accounts::default(),
             guesses: Guesses::default(),
+            vacancies: Vacancies::default(),
             queues: MessageQueues::new(),
             remote: BTreeSet::new(),
             outputs: VecDeque::new(),
@@ -78,9 +81,20 @@ impl<P> Broker<P> {
                 self.deliver(now, message, source, bytes);
             }
             Input::Appeared { id } => self.appear(id),
-            Input::Vanished { id } => drop(self.remote.remove(&id)),
+            Input::Vanished { id } => {
+                self.remote.remove(&id);
+                self.vacate(now, &id);
+            }
             Input::Evicted { id, same_client } => self.evict(now, &id, same_client),
             Input::Tick => {}
+        }
+    }
+
+    /// Renews the lease of a client for a frame that is charged elsewhere, such as one of the [relay](crate::relay).
+    /// `until` is the present time, or the end of the pause that the frame has led to.
+    pub fn note_activity(&mut self, socket: SocketId, until: Instant) {
+        if let Some(client) = self.registry.client_mut(socket) {
+            client.last_seen = client.last_seen.max(until);
         }
     }
 
@@ -229,7 +243,7 @@ impl<P> Broker<P> {
         let Some(client) = self.registry.client_mut(socket) else {
             return;
         };
-        client.last_seen = now;
+        client.last_seen = client.last_seen.max(now);
         let paid_at = client.limiter.charge(now, bytes, self.config.client_rate);
         let source_paid_at = self.accounts.charge(now, client.source, bytes, &self.config);
         self.pause(now, socket, paid_at.max(source_paid_at));
@@ -310,7 +324,7 @@ impl<P> Broker<P> {
         self.queue(now, Route { src, dst }, source, message, bytes);
     }
 
-    /// Queues a message to an absent peer. One to a join code expires at once: a person waits for the answer.
+    /// Queues a message to an absent peer. One to a wrong join code expires at once: a person waits for the answer.
     fn queue(
         &mut self,
         now: Instant,
@@ -319,7 +333,7 @@ impl<P> Broker<P> {
         message: Envelope<P>,
         bytes: usize,
     ) {
-        if is_code(route.dst.as_str()) {
+        if !self.is_expected(now, route.dst.as_str()) {
             return self.notify(Kind::Expire, route.dst.as_str(), route.src.as_str());
         }
         let message = (message, bytes);
@@ -391,6 +405,7 @@ impl<P> Broker<P> {
 
     fn unregister(&mut self, now: Instant, socket: SocketId) {
         if let Some(id) = self.remove(now, socket) {
+            self.vacate(now, &id);
             self.event(Event::Unregistered { socket, id });
         }
     }

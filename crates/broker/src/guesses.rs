@@ -2,6 +2,9 @@
 //!
 //! A source pays once for each different guess, from a token bucket as in [`crate::rate_limiter`]. What it has paid
 //! for is remembered until its bucket is full again.
+//!
+//! Registering a code tells whether it is held, so registrations must be limited too. They have a bucket of their own:
+//! starting games never uses up the guesses with which people at the same address join one.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -19,7 +22,13 @@ pub struct Guess {
     source: Source,
     /// Of a cryptographic hash, because a source that could make two guesses look equal would try one for free.
     digest: u64,
+    /// Older nodes do not send this field.
+    #[serde(default)]
+    is_registration: bool,
 }
+
+/// The source, and whether the account is that of its registrations.
+type AccountKey = (Source, bool);
 
 impl Guess {
     /// A guess at the id `code`. A registration has a `token`, and a message an empty one.
@@ -27,7 +36,12 @@ impl Guess {
         let length = (code.len() as u64).to_be_bytes();
         let hash =
             Sha256::new().chain_update(length).chain_update(code).chain_update(token).finalize();
-        Self { source, digest: u64::from_be_bytes(*hash.first_chunk().expect("it has 32 bytes")) }
+        let digest = u64::from_be_bytes(*hash.first_chunk().expect("it has 32 bytes"));
+        Self { source, digest, is_registration: !token.is_empty() }
+    }
+
+    const fn account(self) -> AccountKey {
+        (self.source, self.is_registration)
     }
 }
 
@@ -36,8 +50,8 @@ impl Guess {
 /// Invariant: `order` holds each account once, with its `full_at`.
 #[derive(Debug, Default)]
 pub(crate) struct Guesses {
-    accounts: BTreeMap<Source, Account>,
-    order: BTreeSet<(Instant, Source)>,
+    accounts: BTreeMap<AccountKey, Account>,
+    order: BTreeSet<(Instant, AccountKey)>,
 }
 
 #[derive(Debug)]
@@ -49,16 +63,19 @@ struct Account {
 }
 
 impl Guesses {
-    /// Whether a source can pay for another guess.
-    pub(crate) fn can_pay(&self, now: Instant, source: Source) -> bool {
-        let owed = self.accounts.get(&source).map(|account| account.full_at.saturating_since(now));
+    /// Whether the source can pay for another guess of this kind.
+    pub(crate) fn can_pay(&self, now: Instant, guess: Guess) -> bool {
+        let owed = self
+            .accounts
+            .get(&guess.account())
+            .map(|account| account.full_at.saturating_since(now));
         owed.unwrap_or_default().as_micros().div_ceil(CODE_GUESS_INTERVAL.as_micros())
             < CODE_GUESSES as u128
     }
 
     /// Whether the source has paid for this guess already.
     pub(crate) fn is_paid(&self, now: Instant, guess: Guess) -> bool {
-        let account = self.accounts.get(&guess.source).filter(|account| account.full_at > now);
+        let account = self.accounts.get(&guess.account()).filter(|account| account.full_at > now);
         account.is_some_and(|account| account.paid.contains(&guess.digest))
     }
 
@@ -68,25 +85,25 @@ impl Guesses {
         if self.is_paid(now, guess) {
             return false;
         }
-        let Guess { source, digest } = guess;
-        self.forget(now, source);
+        let key = guess.account();
+        self.forget(now, key);
         let new = || Account { full_at: now, paid: VecDeque::new() };
-        let account = self.accounts.entry(source).or_insert_with(new);
-        self.order.remove(&(account.full_at, source));
+        let account = self.accounts.entry(key).or_insert_with(new);
+        self.order.remove(&(account.full_at, key));
         account.full_at = account.full_at + CODE_GUESS_INTERVAL;
-        self.order.insert((account.full_at, source));
+        self.order.insert((account.full_at, key));
         if account.paid.len() == CODE_GUESSES {
             account.paid.pop_front();
         }
-        account.paid.push_back(digest);
+        account.paid.push_back(guess.digest);
         true
     }
 
-    /// Forgets the accounts whose buckets are full, and makes room for that of `source`.
-    fn forget(&mut self, now: Instant, source: Source) {
+    /// Forgets the accounts whose buckets are full, and makes room for that of `key`.
+    fn forget(&mut self, now: Instant, key: AccountKey) {
         while let Some(&(full_at, first)) = self.order.first() {
             let is_crowded =
-                self.accounts.len() >= GUESSING_SOURCES && !self.accounts.contains_key(&source);
+                self.accounts.len() >= GUESSING_SOURCES && !self.accounts.contains_key(&key);
             if full_at > now && !is_crowded {
                 break;
             }
@@ -106,7 +123,7 @@ mod tests {
 
     fn guess(source: usize, digest: u64) -> Guess {
         let address = Ipv4Addr::from_bits(source.try_into().unwrap());
-        Guess { source: IpAddr::from(address).into(), digest }
+        Guess { source: IpAddr::from(address).into(), digest, is_registration: false }
     }
 
     #[test]
@@ -116,8 +133,8 @@ mod tests {
         (1..GUESSING_SOURCES + 9)
             .for_each(|source| assert!(guesses.charge(START, guess(source, 0))));
         assert_eq!([guesses.accounts.len(), guesses.order.len()], [GUESSING_SOURCES; 2]);
-        assert_eq!(guesses.accounts[&guess(0, 0).source].paid.len(), CODE_GUESSES);
-        assert!(!guesses.can_pay(START, guess(0, 0).source));
+        assert_eq!(guesses.accounts[&guess(0, 0).account()].paid.len(), CODE_GUESSES);
+        assert!(!guesses.can_pay(START, guess(0, 0)));
 
         guesses.charge(START + CODE_GUESS_INTERVAL, guess(0, 0));
         assert_eq!([guesses.accounts.len(), guesses.order.len()], [1; 2]);

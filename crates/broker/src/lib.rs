@@ -77,6 +77,7 @@ mod rate_limiter;
 mod registry;
 pub mod relay;
 mod shares;
+mod vacancies;
 
 pub use broker::Broker;
 pub use budgets::Budgets;

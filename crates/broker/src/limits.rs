@@ -81,17 +81,27 @@ pub const SIGNAL_IDLE_BUCKETS: usize = 65_536;
 /// source may take a third of it. Further messages are dropped, and their senders are notified.
 pub const SIGNAL_OUTBOX_BYTES: usize = 2 * QUEUED_SIGNAL_BYTES_PER_PEER;
 
-/// How many different join codes one source may get wrong, or register, at once: the slips of a school class.
-/// All its further codes are refused.
-pub const CODE_GUESSES: usize = 20;
+/// How many different wrong join codes one source may try at once: two for each pupil of a large class. All its further
+/// messages to codes are refused. The source may register as many codes, which are counted apart.
+pub const CODE_GUESSES: usize = 80;
 
-/// After how long a source may try one join code more. With a thousand games among a billion codes, it then finds
-/// one in half a year.
-pub const CODE_GUESS_INTERVAL: Duration = Duration::from_secs(15);
+/// After how long a source may try one more wrong code, and register one more. Both tell whether a code is held, so the
+/// source can test 5,400 codes a day. With a thousand games among 61 million codes, it finds one in eleven days.
+pub const CODE_GUESS_INTERVAL: Duration = Duration::from_secs(32);
 
-/// How many sources' guesses at join codes are remembered, which takes some 25 MB. With one more, the source
+/// How many accounts of guesses or registrations are remembered, each in about 1 kB at most. With one more, the account
 /// that owes least is forgotten.
 pub const GUESSING_SOURCES: usize = 65_536;
+
+/// For how long messages wait for a join code that has lost its holder. The host may be reloading its page, or another
+/// player may be taking over.
+pub const CODE_VACANCY: Duration = Duration::from_secs(60);
+
+/// For how long such a code does not count as a wrong guess. People, and their pages, ask for games that have ended.
+pub const CODE_MEMORY: Duration = Duration::from_hours(6);
+
+/// How many such codes are remembered. With one more, the oldest is forgotten.
+pub const VACANT_CODES: usize = 65_536;
 
 /// The charge for a frame of the relay beyond its own bytes, for the work that even an empty one takes.
 pub const RELAY_OVERHEAD_BYTES: usize = 128;

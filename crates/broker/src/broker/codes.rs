@@ -1,15 +1,16 @@
 //! The broker's rules for join codes: ids that begin with [`CODE_PREFIX`], and are short enough to be guessed.
 //!
 //! Whatever tells a client if a code is held needs a guess to be left for its source. Without one, right and wrong
-//! codes are refused alike.
+//! codes are refused alike. A code that was held lately is no wrong guess.
 
 use protocol::signalling::CODE_PREFIX;
 use protocol::time::Instant;
 
 use super::Broker;
 use crate::guesses::Guess;
-use crate::ids::Source;
+use crate::ids::{PeerId, Source};
 use crate::io::{ConnectParams, ConnectRefusal, Event};
+use crate::limits::{CODE_MEMORY, CODE_VACANCY};
 
 /// Whether an id is that of a join code.
 pub(super) fn is_code(id: &str) -> bool {
@@ -34,7 +35,7 @@ impl<P> Broker<P> {
         }
         // With the token, so that a host's code is not free for others at its address.
         let guess = Guess::new(source, id, token);
-        if !self.guesses.is_paid(now, guess) && !self.guesses.can_pay(now, source) {
+        if !self.guesses.is_paid(now, guess) && !self.guesses.can_pay(now, guess) {
             return Err(ConnectRefusal::TooManyCodes);
         }
         self.charge_guess(now, guess);
@@ -46,13 +47,33 @@ impl<P> Broker<P> {
         self.guesses.charge(now, guess);
     }
 
-    /// Whether a source may send a message to the join code `code`. Only one that nobody holds is charged.
+    /// Whether a source may send a message to the join code `code`. Only a wrong code is charged.
     pub(super) fn may_try(&mut self, now: Instant, source: Source, code: &str) -> bool {
-        let can_pay = self.guesses.can_pay(now, source);
-        if can_pay && self.registry.socket_of(code).is_none() && !self.remote.contains(code) {
-            self.charge_guess(now, Guess::new(source, code, ""));
+        let guess = Guess::new(source, code, "");
+        let can_pay = self.guesses.can_pay(now, guess);
+        if can_pay && self.is_wrong_code(now, code) {
+            self.charge_guess(now, guess);
         }
         can_pay
+    }
+
+    /// Whether no client of any node holds a code, or has held it lately.
+    fn is_wrong_code(&self, now: Instant, code: &str) -> bool {
+        self.registry.socket_of(code).is_none()
+            && !self.remote.contains(code)
+            && !self.vacancies.began_within(now, code, CODE_MEMORY)
+    }
+
+    /// Whether a message may wait for an absent id. It waits for a code only while the next holder is expected.
+    pub(super) fn is_expected(&self, now: Instant, id: &str) -> bool {
+        !is_code(id) || self.vacancies.began_within(now, id, CODE_VACANCY)
+    }
+
+    /// An id has lost its holder, at this node or at another.
+    pub(super) fn vacate(&mut self, now: Instant, id: &PeerId) {
+        if is_code(id.as_str()) {
+            self.vacancies.insert(now, id);
+        }
     }
 
     fn charge_guess(&mut self, now: Instant, guess: Guess) {

@@ -15,8 +15,8 @@ impl<P> Broker<P> {
     #[must_use]
     pub fn id_to_claim(&self, params: &ConnectParams) -> Option<PeerId> {
         let is_well_formed = params.key == self.config.key && !params.token.is_empty();
-        let id = PeerId::new(&params.id).filter(|_| is_well_formed)?;
-        self.registry.socket_of(id.as_str()).is_none().then_some(id)
+        let id = PeerId::new(&params.id)?;
+        (is_well_formed && self.registry.socket_of(id.as_str()).is_none()).then_some(id)
     }
 
     /// The ids that other nodes hold, in ascending order.

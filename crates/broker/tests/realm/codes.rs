@@ -1,6 +1,8 @@
 //! Join codes: what a source may try, and that a refusal tells nothing.
 
-use broker::limits::{CODE_GUESS_INTERVAL, CODE_GUESSES};
+use core::time::Duration;
+
+use broker::limits::{CODE_GUESS_INTERVAL, CODE_GUESSES, CODE_MEMORY, CODE_VACANCY};
 use broker::{Config, ConnectParams, ConnectRefusal, Event, Input, PeerId};
 use protocol::signalling::{CODE_PREFIX, Kind};
 
@@ -58,6 +60,11 @@ fn use_up(realm: &mut Realm, from: u8, first: usize) -> usize {
     (first..RIGHT).take_while(|&number| knock(realm, from, number) == expired(number)).count()
 }
 
+/// Registers codes until one is refused, and returns how many were not.
+fn use_up_registrations(realm: &mut Realm, from: u8, first: usize) -> usize {
+    (first..RIGHT).take_while(|&number| register(realm, from, number, "mine") != REFUSED).count()
+}
+
 #[test]
 fn a_class_that_types_the_right_code_or_the_same_wrong_one_is_not_locked_out() {
     let mut realm = realm();
@@ -69,6 +76,35 @@ fn a_class_that_types_the_right_code_or_the_same_wrong_one_is_not_locked_out() {
 }
 
 #[test]
+fn a_class_in_which_everybody_starts_a_game_and_types_two_wrong_codes_gets_in() {
+    let mut realm = realm();
+    for pupil in 0..35 {
+        assert_eq!(register(&mut realm, 0, 100 + pupil, "mine"), [Sent(NEWCOMER, open())]);
+        for wrong in [200 + pupil, 300 + pupil] {
+            assert_eq!(knock(&mut realm, 0, wrong), expired(wrong));
+        }
+    }
+    (0..35).for_each(|_| assert_eq!(knock(&mut realm, 0, RIGHT), arrived()));
+}
+
+#[test]
+fn a_knock_between_two_holders_waits_for_the_second_and_costs_no_guess() {
+    let mut realm = realm();
+    realm.close(HOST);
+    assert_eq!(knock(&mut realm, 1, RIGHT), []);
+    assert!(realm.connect(HOST, &code(RIGHT), "token").ends_with(&arrived()));
+    assert_eq!(use_up(&mut realm, 1, 0), CODE_GUESSES);
+
+    realm.close(HOST);
+    realm.advance(CODE_VACANCY);
+    assert_eq!(knock(&mut realm, 2, RIGHT), expired(RIGHT), "the game is over");
+    assert_eq!(use_up(&mut realm, 2, 0), CODE_GUESSES);
+    realm.advance(CODE_MEMORY);
+    assert_eq!(knock(&mut realm, 3, RIGHT), expired(RIGHT));
+    assert_eq!(use_up(&mut realm, 3, 0), CODE_GUESSES - 1);
+}
+
+#[test]
 fn without_a_guess_left_right_and_wrong_codes_are_refused_alike() {
     let mut realm = realm();
     assert_eq!(use_up(&mut realm, 1, 0), CODE_GUESSES);
@@ -76,7 +112,6 @@ fn without_a_guess_left_right_and_wrong_codes_are_refused_alike() {
         for kind in [Kind::Offer, Kind::Answer, Kind::Candidate, Kind::Leave, Kind::Expire] {
             assert_eq!(write(&mut realm, 1, kind, number), REFUSED);
         }
-        assert_eq!(register(&mut realm, 1, number, "another"), REFUSED);
     }
     assert_eq!(knock(&mut realm, 2, RIGHT), arrived(), "another source has its own guesses");
 }
@@ -86,26 +121,41 @@ fn guesses_come_back_with_time_and_refusals_cost_none() {
     let mut realm = realm();
     use_up(&mut realm, 1, 0);
     (100..200).for_each(|number| assert_eq!(knock(&mut realm, 1, number), REFUSED));
-    realm.advance(3 * CODE_GUESS_INTERVAL);
+    realm.advance(2 * CODE_GUESS_INTERVAL);
     assert_eq!(knock(&mut realm, 1, RIGHT), arrived());
-    assert_eq!(use_up(&mut realm, 1, 200), 3);
+    assert_eq!(use_up(&mut realm, 1, 200), 2);
 }
 
 #[test]
-fn registrations_draw_on_the_same_guesses_whether_the_code_is_free_or_taken() {
+fn registrations_are_limited_like_guesses_whether_the_code_is_free_or_taken() {
     let mut realm = realm();
     for _ in 0..3 {
         assert_eq!(register(&mut realm, 1, 500, "mine"), [Sent(NEWCOMER, open())]);
         let taken = [Refused(NEWCOMER, ConnectRefusal::IdTaken)];
         assert_eq!(register(&mut realm, 1, RIGHT, "mine"), taken);
     }
-    assert_eq!(use_up(&mut realm, 1, 0), CODE_GUESSES - 2);
+    assert_eq!(use_up_registrations(&mut realm, 1, 600), CODE_GUESSES - 2);
+    assert_eq!(register(&mut realm, 1, RIGHT, "another"), REFUSED);
+    assert_eq!(use_up(&mut realm, 1, 0), CODE_GUESSES, "they cost no guess");
+}
+
+#[test]
+fn a_source_can_test_at_most_four_codes_a_minute_in_both_ways_together() {
+    let mut realm = realm();
+    let mut tested = Vec::new();
+    for first in [0, 200] {
+        tested
+            .push(use_up(&mut realm, 1, first) + use_up_registrations(&mut realm, 1, 500 + first));
+        realm.advance(Duration::from_mins(30));
+    }
+    assert!(tested[1] <= 4 * 30, "{tested:?}");
 }
 
 #[test]
 fn a_host_keeps_its_code_when_a_neighbour_has_used_up_the_guesses_and_can_not_find_it() {
     let mut realm = realm();
-    assert_eq!(use_up(&mut realm, 0, 0), CODE_GUESSES - 1);
+    assert_eq!(use_up(&mut realm, 0, 0), CODE_GUESSES);
+    assert_eq!(use_up_registrations(&mut realm, 0, 500), CODE_GUESSES - 1);
     assert_eq!(knock(&mut realm, 0, RIGHT), REFUSED);
     assert_eq!(register(&mut realm, 0, RIGHT, "another"), REFUSED);
 

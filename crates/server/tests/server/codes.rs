@@ -35,6 +35,13 @@ async fn use_up(client: &mut Client) {
     }
 }
 
+/// Registers all codes that the address may.
+async fn use_up_registrations(server: &TestServer) {
+    for number in 1..=CODE_GUESSES {
+        assert_eq!(register(server, 1_000 + number).await["type"], "OPEN");
+    }
+}
+
 async fn register(server: &TestServer, number: usize) -> Value {
     server.socket(&format!("key=peerjs&id={}&token=guess", code(number))).await.json().await
 }
@@ -49,6 +56,7 @@ async fn an_address_that_guesses_is_refused_and_others_still_join() {
     knock(&mut guesser, 0).await;
     assert_eq!(guesser.json().await, refusal());
     assert_eq!(guesser.close_code().await, None);
+    use_up_registrations(&server).await;
     assert_eq!(register(&server, 0).await, refusal());
 
     let mut friend = server.client_from(FRIEND, "friend").await;
@@ -66,6 +74,7 @@ async fn a_code_works_at_all_nodes_and_guesses_at_one_count_at_the_others() {
     let mut friend = second.client_from(FRIEND, "friend").await;
     introduce(&mut friend, &mut host, &code(0)).await;
 
+    use_up_registrations(&first).await;
     use_up(&mut first.client("guesser").await).await;
     // The same attempt is charged once, so only what the first node tells can use up the guesses here.
     let mut guesser = second.client("another").await;
