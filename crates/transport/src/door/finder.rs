@@ -2,6 +2,7 @@
 //! that it hosts this game: another game may have the first code, and a host of an older version holds none.
 
 use alloc::string::String;
+use alloc::vec::Vec;
 use core::time::Duration;
 
 use proof::key::Secret;
@@ -11,13 +12,13 @@ use protocol::signalling::Kind;
 use protocol::time::Instant;
 
 use super::line::{Line, text_of};
-use super::{ATTEMPTS, Action, Heard, Side};
+use super::{Action, Heard, Side};
 
 /// The time for which a question waits for its answer.
 const WAIT: Duration = Duration::from_secs(3);
 
-/// The number of questions: each code is asked for three times.
-const QUESTIONS: u8 = 3 * ATTEMPTS;
+/// The number of questions. Each of a game's three candidates is asked for about three times.
+const QUESTIONS: usize = 9;
 
 /// Asks for each code that the game may have, and closes its socket when it knows.
 #[derive(Debug)]
@@ -27,7 +28,9 @@ pub struct Finder {
     line: Line,
     /// Its own signalling id.
     id: String,
-    asked: u8,
+    /// The codes that the game can have, the likeliest first.
+    candidates: Vec<JoinCode>,
+    asked: usize,
     /// When the next question is due; `None` at the end.
     next: Option<Instant>,
     code: Option<JoinCode>,
@@ -37,8 +40,30 @@ impl Finder {
     /// Asks for the game's first code. `secret` is new for each finder.
     #[must_use]
     pub fn new(now: Instant, invitation: Invitation, secret: Secret) -> Self {
+        Self::with_code(now, invitation, None, secret)
+    }
+
+    /// Asks only for the game's first code, to see whether the game still runs. The other codes would count as wrong
+    /// guesses if it has ended.
+    #[must_use]
+    pub fn glance(now: Instant, invitation: Invitation, secret: Secret) -> Self {
+        let mut finder = Self::new(now, invitation, secret);
+        finder.candidates.truncate(1);
+        finder
+    }
+
+    /// Asks for the code that the game has had, if that is known.
+    pub(super) fn with_code(
+        now: Instant,
+        invitation: Invitation,
+        known: Option<JoinCode>,
+        secret: Secret,
+    ) -> Self {
+        let others = JoinCode::candidates(invitation).filter(|&code| Some(code) != known);
+        let candidates = known.into_iter().chain(others).collect();
         let (line, id) = (Line::default(), String::new());
-        let mut finder = Self { invitation, secret, line, id, asked: 0, next: None, code: None };
+        let mut finder =
+            Self { invitation, secret, line, id, candidates, asked: 0, next: None, code: None };
         finder.ask(now);
         finder
     }
@@ -57,8 +82,7 @@ impl Finder {
             self.id = self.line.open_as_caller(now, &self.secret);
         }
         // The first code is nearly always the one, and its host may just have been late.
-        let attempt = self.asked.saturating_sub(1) % ATTEMPTS;
-        let code = JoinCode::of(self.invitation, attempt);
+        let code = self.candidates[self.asked.saturating_sub(1) % self.candidates.len()];
         self.line.send(Kind::Offer, code.to_peer_id(), Call::Which.encode());
         (self.asked, self.next) = (self.asked + 1, Some(now + WAIT));
     }
@@ -72,14 +96,18 @@ impl Finder {
 impl Side for Finder {
     fn handle_input(&mut self, now: Instant, heard: Heard) {
         match heard {
-            Heard::Signal(envelope) => {
-                let proof = Reply::Here(join_code::proof(self.invitation, &self.id));
-                if Reply::decode(text_of(&envelope)) == Some(proof) {
-                    let mut codes = (0..ATTEMPTS).map(|at| JoinCode::of(self.invitation, at));
+            Heard::Signal(envelope) => match Reply::decode(text_of(&envelope)) {
+                Some(Reply::Here(proof))
+                    if proof == join_code::proof(self.invitation, &self.id) =>
+                {
+                    let mut codes = self.candidates.iter().copied();
                     self.code = codes.find(|code| envelope.src == Some(code.to_peer_id()));
                     self.end();
                 }
-            }
+                // Another game has this code.
+                Some(Reply::Here(_)) if self.next.is_some() => self.ask(now),
+                _ => {}
+            },
             Heard::Closed => self.line.close(),
             Heard::Tick if self.next.is_some_and(|due| due <= now) => self.ask(now),
             Heard::Tick => {}

@@ -1,4 +1,8 @@
 //! The host's side of the door.
+//!
+//! A game tries its next code only if another game has the first one before this game has ever held it. From then on the
+//! code is settled, and the keeper registers the same code again however it has lost it. In particular, a player who
+//! wrongly takes itself for the host takes the code over for a moment, which the server reports like a taken id.
 
 use alloc::format;
 use alloc::string::String;
@@ -15,7 +19,7 @@ use protocol::signalling::{Envelope, Kind, Payload};
 use protocol::time::Instant;
 
 use super::line::{Line, text_of};
-use super::{ATTEMPTS, Action, Heard, Side};
+use super::{Action, Heard, Side};
 use crate::cipher::KeyPair;
 
 /// The most knocks that are remembered: those of a school class. A further one is told to wait, and repeats itself.
@@ -28,7 +32,13 @@ const KNOCK_LIFE: Duration = Duration::from_secs(8);
 const CALLS_PER_SECOND: u32 = 40;
 
 /// The pauses before the socket is opened again: the first, and the longest of those that double.
-const RETRY: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(60)];
+const RETRY: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(5)];
+
+/// The pause between two probes, which the keeper sends to its own id. A socket can be dead and still seem open.
+const PROBE_INTERVAL: Duration = Duration::from_secs(5);
+
+/// How long a probe may take to come back, including the time to open the socket.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// What becomes of a knock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,16 +62,27 @@ struct Knock {
     reply: Reply,
 }
 
+/// What the keeper does next with its socket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Step {
+    Open,
+    Probe,
+    /// The probe has not come back.
+    GiveUp,
+}
+
 /// Holds the code of a game, and answers those who call it.
 #[derive(Debug)]
 pub struct Keeper {
     invitation: Invitation,
     secret: Secret,
     line: Line,
-    attempt: u8,
-    is_held: bool,
-    /// When the socket is opened again, and the pause after the next failure.
-    retry: (Option<Instant>, Duration),
+    /// The code that is held or asked for.
+    code: JoinCode,
+    is_settled: bool,
+    next: (Instant, Step),
+    /// The pause after the next loss of the socket.
+    pause: Duration,
     policy: Policy,
     knocks: Vec<Knock>,
     last_number: u32,
@@ -73,13 +94,24 @@ impl Keeper {
     /// Asks the server for the game's code. `secret` is new for each keeper.
     #[must_use]
     pub fn new(now: Instant, invitation: Invitation, secret: Secret) -> Self {
+        Self::with_code(now, invitation, None, secret)
+    }
+
+    /// Asks the server for the code that the game has had, if that is known.
+    pub(super) fn with_code(
+        now: Instant,
+        invitation: Invitation,
+        known: Option<JoinCode>,
+        secret: Secret,
+    ) -> Self {
         let mut keeper = Self {
             invitation,
             secret,
             line: Line::default(),
-            attempt: 0,
-            is_held: false,
-            retry: (None, RETRY[0]),
+            code: known.unwrap_or_else(|| JoinCode::of(invitation, 0)),
+            is_settled: known.is_some(),
+            next: (now, Step::Open),
+            pause: RETRY[0],
             policy: Policy::Ask,
             knocks: Vec::new(),
             last_number: 0,
@@ -89,10 +121,10 @@ impl Keeper {
         keeper
     }
 
-    /// The code, while the server holds it for this game.
+    /// The code, once the server has granted it to this game. It does not change after that.
     #[must_use]
     pub fn code(&self) -> Option<JoinCode> {
-        self.is_held.then(|| JoinCode::of(self.invitation, self.attempt))
+        self.is_settled.then_some(self.code)
     }
 
     /// Those who wait for the host's decision, the earliest first, each with a number for [`Self::decide`].
@@ -103,8 +135,7 @@ impl Keeper {
 
     /// Applies a policy to those who wait, and to all who come.
     pub fn set_policy(&mut self, policy: Policy) {
-        self.policy = policy;
-        if policy != Policy::Ask {
+        if core::mem::replace(&mut self.policy, policy) != policy && policy != Policy::Ask {
             for number in self.waiting().map(|(number, _)| number).collect::<Vec<_>>() {
                 self.decide(number, policy == Policy::Open);
             }
@@ -122,39 +153,46 @@ impl Keeper {
             Some(Reply::Link { key: pair.public(), record })
         };
         knock.reply = admits.then(link).flatten().unwrap_or(Reply::No);
+        if self.policy == Policy::Closed {
+            // A former player knows the game's id, even if its link has been replaced. The session lets it back in.
+            let proof = join_code::proof(Invitation::public(self.invitation.game), &knock.caller);
+            self.line.send(Kind::Answer, knock.caller.clone(), Reply::Here(proof).encode());
+        }
         self.line.send(Kind::Answer, knock.caller.clone(), knock.reply.encode());
     }
 
-    fn id(&self) -> String {
-        JoinCode::of(self.invitation, self.attempt).to_peer_id()
+    fn open(&mut self, now: Instant) {
+        self.line.open(now, self.code.to_peer_id(), join_code::token(self.invitation));
+        // PeerServer sends no `OPEN` to a client that takes an id over, as a new host does. It passes the probe on.
+        self.probe(now);
     }
 
-    fn open(&mut self, now: Instant) {
-        self.retry.0 = None;
-        self.line.open(now, self.id(), join_code::token(self.invitation));
-        // PeerServer sends no `OPEN` to a client that takes an id over, as a new host does. It passes this on.
-        self.line.send(Kind::Answer, self.id(), Reply::Wait.encode());
+    fn probe(&mut self, now: Instant) {
+        self.line.send(Kind::Answer, self.code.to_peer_id(), Reply::Wait.encode());
+        self.next = (now + PROBE_TIMEOUT, Step::GiveUp);
     }
 
     fn lose_socket(&mut self, now: Instant) {
-        self.is_held = false;
         self.line.close();
-        let pause = self.retry.1;
-        self.retry = (Some(now + pause), (pause * 2).min(RETRY[1]));
+        self.next = (now + self.pause, Step::Open);
+        self.pause = (self.pause * 2).min(RETRY[1]);
+    }
+
+    /// Another game has the code.
+    fn try_next_code(&mut self, now: Instant) {
+        let next = JoinCode::candidates(self.invitation).skip_while(|&it| it != self.code).nth(1);
+        self.code = next.unwrap_or_else(|| JoinCode::of(self.invitation, 0));
+        if next.is_some() { self.open(now) } else { self.lose_socket(now) }
     }
 
     fn handle_signal(&mut self, now: Instant, envelope: &Envelope<Payload>) {
         match (envelope.kind, &envelope.src) {
-            (Kind::IdTaken, _) if self.attempt + 1 < ATTEMPTS => {
-                (self.attempt, self.is_held) = (self.attempt + 1, false);
-                self.open(now);
-            }
-            (Kind::IdTaken, _) => {
-                self.attempt = 0;
-                self.lose_socket(now);
-            }
-            (Kind::Answer, Some(sender)) if *sender == self.id() => {
-                (self.is_held, self.retry.1) = (true, RETRY[0]);
+            (Kind::Open, _) => self.is_settled = true,
+            (Kind::IdTaken, _) if self.is_settled => self.lose_socket(now),
+            (Kind::IdTaken, _) => self.try_next_code(now),
+            (Kind::Answer, Some(sender)) if *sender == self.code.to_peer_id() => {
+                (self.is_settled, self.pause) = (true, RETRY[0]);
+                self.next = (now + PROBE_INTERVAL, Step::Probe);
             }
             (Kind::Offer, Some(caller)) if self.has_time_for_call(now) => {
                 match Call::decode(text_of(envelope)) {
@@ -201,12 +239,16 @@ impl Side for Keeper {
     fn handle_input(&mut self, now: Instant, heard: Heard) {
         self.knocks.retain(|knock| now < knock.heard_at + KNOCK_LIFE);
         match heard {
+            _ if !self.line.is_open() => {}
             Heard::Signal(envelope) => self.handle_signal(now, &envelope),
-            Heard::Closed if self.line.is_open() => self.lose_socket(now),
-            Heard::Closed | Heard::Tick => {}
+            Heard::Closed => self.lose_socket(now),
+            Heard::Tick => {}
         }
-        if self.retry.0.is_some_and(|due| due <= now) {
-            self.open(now);
+        match self.next {
+            (due, _) if now < due => {}
+            (_, Step::Open) => self.open(now),
+            (_, Step::Probe) => self.probe(now),
+            (_, Step::GiveUp) => self.lose_socket(now),
         }
         self.line.advance(now);
     }
@@ -217,6 +259,6 @@ impl Side for Keeper {
 
     fn next_wake(&self) -> Option<Instant> {
         let expiries = self.knocks.iter().map(|knock| knock.heard_at + KNOCK_LIFE);
-        self.line.next_wake(expiries.chain(self.retry.0).min())
+        self.line.next_wake(expiries.chain([self.next.0]).min())
     }
 }

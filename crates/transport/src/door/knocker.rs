@@ -1,12 +1,13 @@
 //! A newcomer's side of the door.
 
+use alloc::string::String;
 use core::time::Duration;
 
 use game::LinkId;
 use proof::key::Secret;
 use protocol::handshake;
 use protocol::invitation::Invitation;
-use protocol::join_code::{Call, JoinCode, Reply};
+use protocol::join_code::{self, Call, JoinCode, Reply};
 use protocol::name::Name;
 use protocol::signalling::{Envelope, Kind, Payload, TOO_MANY_CODES};
 use protocol::time::Instant;
@@ -29,7 +30,7 @@ pub enum Answer {
     NotYet,
     /// The host has heard it, and has not decided.
     Heard,
-    /// The host has given the link.
+    /// The host has given the link, or the code is that of a game whose link this browser has already.
     Admitted(Invitation),
     /// The host says no.
     Refused,
@@ -48,7 +49,11 @@ pub struct Knocker {
     name: Name,
     secret: Secret,
     pair: KeyPair,
+    /// The link of the game that this browser has last played in.
+    former: Option<Invitation>,
     line: Line,
+    /// Its own signalling id.
+    id: String,
     answer: Answer,
     next_knock: Instant,
     gives_up_at: Instant,
@@ -58,12 +63,27 @@ impl Knocker {
     /// Knocks under a name. `secret` is new for each knocker.
     #[must_use]
     pub fn new(now: Instant, code: JoinCode, name: Name, secret: Secret) -> Self {
+        Self::returning(now, code, name, None, secret)
+    }
+
+    /// Knocks for somebody who has played in the game with the link `former`. If the code is that game's, the answer is
+    /// that link, even at a closed door. The host is not asked: its session knows its players by their keys.
+    #[must_use]
+    pub fn returning(
+        now: Instant,
+        code: JoinCode,
+        name: Name,
+        former: Option<Invitation>,
+        secret: Secret,
+    ) -> Self {
         let mut knocker = Self {
             code,
             name,
             pair: KeyPair::new(&secret, LinkId(0)),
             secret,
+            former,
             line: Line::default(),
+            id: String::new(),
             answer: Answer::NotYet,
             next_knock: now,
             gives_up_at: now + PATIENCE,
@@ -84,15 +104,20 @@ impl Knocker {
 
     fn knock(&mut self, now: Instant) {
         if !self.line.is_open() {
-            self.line.open_as_caller(now, &self.secret);
+            self.id = self.line.open_as_caller(now, &self.secret);
         }
-        let call = Call::Knock { key: self.pair.public(), name: self.name.clone() };
+        let has_link = |link| JoinCode::candidates(link).any(|code| code == self.code);
+        let call = if self.former.is_some_and(has_link) {
+            Call::Which
+        } else {
+            Call::Knock { key: self.pair.public(), name: self.name.clone() }
+        };
         self.line.send(Kind::Offer, self.code.to_peer_id(), call.encode());
         self.next_knock = now + REPEAT;
     }
 
     /// The answer that a message gives, if it gives one.
-    fn read(&self, envelope: &Envelope<Payload>) -> Option<Answer> {
+    fn read(&mut self, envelope: &Envelope<Payload>) -> Option<Answer> {
         if envelope.kind == Kind::Error {
             let reason = envelope.payload.as_ref()?.msg.as_deref()?;
             return (reason == TOO_MANY_CODES).then_some(Answer::TooManyGuesses);
@@ -103,6 +128,13 @@ impl Knocker {
             (Kind::Expire, _) if self.answer == Answer::NotYet => Some(Answer::Unknown),
             (Kind::Answer, Some(Reply::Wait)) => Some(Answer::Heard),
             (Kind::Answer, Some(Reply::No)) => Some(Answer::Refused),
+            // If the proof is that of another game, the next knock is a stranger's.
+            (Kind::Answer, Some(Reply::Here(proof))) => {
+                let former = self.former.take()?;
+                let proves = |link| join_code::proof(link, &self.id) == proof;
+                let is_same_game = proves(former) || proves(Invitation::public(former.game));
+                is_same_game.then_some(Answer::Admitted(former))
+            }
             (Kind::Answer, Some(Reply::Link { key, record })) => {
                 let mut cipher = self.pair.agree(handshake::Side::Offerer, key)?;
                 let link = cipher.open(&Record::decode(&record)?)?;

@@ -1,17 +1,19 @@
-//! The way into a game by its [code](protocol::join_code), sans-IO.
+//! Joining a game by its [code](protocol::join_code), sans-IO.
 //!
 //! | who | type | what it does |
 //! | --- | --- | --- |
 //! | the host | [`Keeper`] | holds the code, and gives the link to those whom the host admits |
-//! | a newcomer | [`Knocker`] | asks for the link |
 //! | another player, or a display | [`Finder`] | learns which code the host holds, in order to show it |
+//! | any page in the game | [`Member`] | is a keeper or a finder, and keeps the code when it changes between them |
+//! | a newcomer | [`Knocker`] | asks for the link |
 //!
-//! Each has a signalling socket of its own, which the session knows nothing of.
+//! Each of them uses its own signalling socket, which is separate from the session's.
 
 mod finder;
 mod keeper;
 mod knocker;
 mod line;
+mod member;
 
 use alloc::string::String;
 
@@ -21,9 +23,7 @@ use protocol::time::Instant;
 pub use finder::Finder;
 pub use keeper::{Keeper, Policy};
 pub use knocker::{Answer, Knocker};
-
-/// The number of codes that a game tries. Among a thousand games, one in 10¹⁴ finds all of them taken.
-const ATTEMPTS: u8 = 3;
+pub use member::{Member, Situation};
 
 /// Something that happened outside.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -117,6 +117,27 @@ fn a_policy_decides_for_those_who_wait_and_those_who_come() {
 }
 
 #[test]
+fn a_former_player_passes_a_closed_door_with_the_link_that_it_has() {
+    let replaced = Invitation { code: InviteCode::from_random(1), ..link() };
+    let of_another_game = Invitation { game: GameId::from_random(8), ..link() };
+    for (policy, former, expected) in [
+        (Policy::Closed, link(), Answer::Admitted(link())),
+        (Policy::Closed, replaced, Answer::Admitted(replaced)),
+        (Policy::Closed, of_another_game, Answer::Refused),
+        (Policy::Ask, link(), Answer::Admitted(link())),
+        (Policy::Ask, replaced, Answer::Heard),
+    ] {
+        let (mut server, mut host) = (Server::default(), keeper());
+        host.set_policy(policy);
+        let (code, name) = (JoinCode::of(link(), 0), Name::clean("Ben").unwrap());
+        let mut player = Knocker::returning(START, code, name, Some(former), Secret([2; 32]));
+        server.run(1, &mut [&mut host, &mut player]);
+        assert_eq!(player.answer(), expected, "{policy:?}");
+        assert_eq!(host.waiting().count(), usize::from(expected == Answer::Heard));
+    }
+}
+
+#[test]
 fn a_code_without_a_game_is_unknown() {
     let mut lost = knocker(START, 2);
     Server::default().run(1, &mut [&mut lost]);
@@ -138,6 +159,16 @@ fn no_code_is_shown_if_the_host_holds_none() {
     let mut guest = Finder::new(START, link(), Secret([2; 32]));
     Server::default().run(60, &mut [&mut guest]);
     assert_eq!((guest.code(), guest.next_wake()), (None, None));
+}
+
+#[test]
+fn a_glance_at_a_game_that_has_ended_tries_one_code() {
+    let (mut server, mut visitor) =
+        (Server::default(), Finder::glance(START, link(), Secret([2; 32])));
+    server.run(60, &mut [&mut visitor]);
+    let tried =
+        JoinCode::candidates(link()).filter(|code| server.seen.contains(&code.to_peer_id()));
+    assert_eq!((tried.count(), visitor.code()), (1, None));
 }
 
 #[test]

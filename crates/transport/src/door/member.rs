@@ -1,0 +1,142 @@
+//! The side of a page that is in the game: a [`Keeper`] while the page hosts, and a [`Finder`] otherwise. It passes the
+//! code from one to the next, so that the code stays the same through every change of host.
+
+use alloc::boxed::Box;
+use core::time::Duration;
+
+use proof::key::Secret;
+use protocol::id::PlayerId;
+use protocol::invitation::Invitation;
+use protocol::join_code::JoinCode;
+use protocol::time::Instant;
+
+use super::{Action, Finder, Heard, Keeper, Side};
+
+/// How long after the start of an unsuccessful search for the code the next one starts.
+const SEARCH_INTERVAL: Duration = Duration::from_secs(60);
+
+/// What a page's session says about its place in the game.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Situation {
+    /// The host, as far as this page knows.
+    pub host: Option<PlayerId>,
+    /// Whether this page is the host.
+    pub is_host: bool,
+    /// Whether the page reaches both the host and the server.
+    pub is_connected: bool,
+    /// Whether a round is being played. A round has better uses for the network than a search for the code.
+    pub is_in_round: bool,
+}
+
+/// Holds or finds the code of one link, as the page's situation requires.
+#[derive(Debug)]
+pub struct Member {
+    invitation: Invitation,
+    /// The code that earlier parts have learned.
+    known: Option<JoinCode>,
+    part: Part,
+    /// Whether the socket of the former part is still to be closed.
+    must_close: bool,
+}
+
+#[derive(Debug)]
+enum Part {
+    Idle,
+    Keeps(Box<Keeper>),
+    Finds { finder: Box<Finder>, host: Option<PlayerId>, since: Instant },
+}
+
+impl Member {
+    /// A page that does nothing until [`Self::follow`] is called. `remembered` is the code that it showed before a
+    /// reload; the code of another link is ignored.
+    #[must_use]
+    pub fn new(invitation: Invitation, remembered: Option<JoinCode>) -> Self {
+        let known = JoinCode::candidates(invitation).find(|&code| Some(code) == remembered);
+        Self { invitation, known, part: Part::Idle, must_close: false }
+    }
+
+    /// The link whose code this is.
+    #[must_use]
+    pub const fn invitation(&self) -> Invitation {
+        self.invitation
+    }
+
+    /// The code to show. Once it is known, it stays known.
+    #[must_use]
+    pub fn code(&self) -> Option<JoinCode> {
+        match &self.part {
+            Part::Idle => self.known,
+            Part::Keeps(keeper) => keeper.code(),
+            Part::Finds { finder, .. } => finder.code().or(self.known),
+        }
+    }
+
+    /// Takes the part that the situation requires. `secret` gives a new secret at each call.
+    pub fn follow(&mut self, now: Instant, situation: Situation, secret: impl FnOnce() -> Secret) {
+        let Situation { host, is_host, is_connected, is_in_round } = situation;
+        let is_outdated = match &self.part {
+            Part::Idle => false,
+            Part::Keeps(_) => !is_host,
+            Part::Finds { finder, host: asked, since } => {
+                let may_succeed = is_connected && now < *since + SEARCH_INTERVAL;
+                is_host || *asked != host || !(finder.code().is_some() || may_succeed)
+            }
+        };
+        if is_outdated {
+            (self.known, self.part, self.must_close) = (self.code(), Part::Idle, true);
+        }
+        if !is_connected || !matches!(self.part, Part::Idle) {
+            return;
+        }
+        if is_host {
+            let keeper = Keeper::with_code(now, self.invitation, self.known, secret());
+            self.part = Part::Keeps(keeper.into());
+        } else if !is_in_round {
+            // A page that knows the code asks a new host too: one of an older version may hold another.
+            let finder = Finder::with_code(now, self.invitation, self.known, secret()).into();
+            self.part = Part::Finds { finder, host, since: now };
+        }
+    }
+
+    /// The keeper, while this page hosts.
+    #[must_use]
+    pub fn keeper(&self) -> Option<&Keeper> {
+        if let Part::Keeps(keeper) = &self.part { Some(keeper) } else { None }
+    }
+
+    /// The keeper, to pass the host's decisions to.
+    pub fn keeper_mut(&mut self) -> Option<&mut Keeper> {
+        if let Part::Keeps(keeper) = &mut self.part { Some(keeper) } else { None }
+    }
+
+    fn side(&mut self) -> Option<&mut dyn Side> {
+        match &mut self.part {
+            Part::Idle => None,
+            Part::Keeps(keeper) => Some(&mut **keeper),
+            Part::Finds { finder, .. } => Some(&mut **finder),
+        }
+    }
+}
+
+impl Side for Member {
+    fn handle_input(&mut self, now: Instant, heard: Heard) {
+        if let Some(side) = self.side() {
+            side.handle_input(now, heard);
+        }
+    }
+
+    fn poll_output(&mut self) -> Option<Action> {
+        if core::mem::take(&mut self.must_close) {
+            return Some(Action::Close);
+        }
+        self.side()?.poll_output()
+    }
+
+    fn next_wake(&self) -> Option<Instant> {
+        match &self.part {
+            Part::Idle => None,
+            Part::Keeps(keeper) => keeper.next_wake(),
+            Part::Finds { finder, .. } => finder.next_wake(),
+        }
+    }
+}
