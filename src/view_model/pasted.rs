@@ -111,7 +111,7 @@ mod tests {
         {
             assert_eq!(Pasted::read(text).route, route, "{text}");
         }
-        for text in ["", "KTW 48", "KTW 4822", "KTW 482 2", "KTW 480", "https://a.example/", "100%"]
+        for text in ["", "KTW 48", "KTW 4822", "KTW 482 2", "KTW 48S", "https://a.example/", "100%"]
         {
             assert_eq!(Pasted::read(text).route, Route::Wrong, "{text}");
         }
