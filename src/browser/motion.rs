@@ -1,9 +1,18 @@
-//! Stops all that moves by itself, as the system's setting for reduced motion does.
+//! The calm version of a game, in which nothing moves by itself. It is on if the person's system asks for reduced
+//! motion, or if the device is too slow.
+
+use web_sys::MediaQueryList;
 
 use crate::browser;
 
 /// The attribute of the root element that the style sheet obeys.
 const STILL: &str = "data-still";
+
+thread_local! {
+    /// Follows the system's setting.
+    static REDUCED: Option<MediaQueryList> =
+        browser::window().match_media("(prefers-reduced-motion: reduce)").ok().flatten();
+}
 
 /// A page without animations. It has them again when this is dropped.
 pub(crate) struct Still(());
@@ -23,6 +32,16 @@ impl Drop for Still {
 }
 
 /// Whether the page has no animations.
-pub(super) fn is_still() -> bool {
+pub(crate) fn is_still() -> bool {
     browser::root().has_attribute(STILL)
+}
+
+/// Whether the person's system asks for reduced motion.
+pub(crate) fn is_reduced() -> bool {
+    REDUCED.with(|query| query.as_ref().is_some_and(MediaQueryList::matches))
+}
+
+/// Whether the device is too slow for motion. The handler of a key must then request no frame: see [`browser::soon`].
+pub(crate) fn is_too_slow() -> bool {
+    is_still() && !is_reduced()
 }

@@ -183,6 +183,7 @@ impl Core {
 
     fn press(&self, (direction, time_stamp_ms): (Direction, f64)) {
         let at = clock::of_event(time_stamp_ms, clock::now());
+        self.screen.press_comes(self.task(Self::frame_begins));
         self.feed(Input::Press { direction, at });
     }
 
@@ -258,14 +259,15 @@ impl Core {
         if let Some(unseen) = self.unseen.borrow_mut().as_mut() {
             unseen.drawn(change.filter(|_| !page_lifecycle::is_visible()));
         }
-        let on_frame = weak_callback(&self.this, Self::frame_begins);
-        if let Some(snapshot) = self.screen.draw(snapshot, on_frame) {
+        if let Some(snapshot) = self.screen.draw(snapshot, self.task(Self::frame_begins)) {
             self.callbacks.on_snapshot.emit(snapshot);
         }
     }
 
-    fn frame_begins(&self, time_stamp_ms: f64) {
-        self.screen.frame_begins(time_stamp_ms, || self.draw(), self.task(Self::draw_in_turn));
+    fn frame_begins(&self) {
+        if self.screen.frame_begins() {
+            self.draw();
+        }
     }
 
     /// The page is unloaded, or kept for a return to it. The other players must be told at once, and

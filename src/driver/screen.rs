@@ -1,24 +1,22 @@
-//! Decides when the page is drawn: when it would look different, and at most once a frame. While
-//! nothing changes there are no frames. What moves by time alone, such as the bar below the clock, is
-//! moved by the style sheet.
+//! Decides when the page is drawn: when it would look different, and in time for the next frame. While nothing
+//! changes, the page requests no frames.
 //!
-//! A drawing waits for its turn among the messages and timers that are due ([`browser::soon`]).
-//! Therefore a device that can't draw sixty times a second draws less often, and each drawing shows all that
-//! has arrived. If some of its frames come late, the page stops its animations, because each of them takes sixty
-//! frames a second. If that is not enough, it pauses between drawings, so that the device has time for keys and
-//! messages. It also pauses if it shows many players.
+//! Most inputs, such as a ping, change nothing that is shown. A quiet page therefore compares snapshots in a task of
+//! its own. After a drawing, and after a press of this player, it draws at the beginning of the next frame instead, so
+//! that one drawing shows everything that has arrived. A slow device has fewer frames, and so draws less often.
 
 use core::cell::{Cell, RefCell};
+use core::time::Duration;
 use std::rc::Rc;
 
 use game::Snapshot;
-use gloo::render::AnimationFrame;
+use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use protocol::time::Instant;
 
-use crate::browser::motion::Still;
+use crate::browser::motion::{self, Still};
 use crate::browser::{self, clock};
-use crate::view_model;
+use crate::view_model::{self, Page};
 
 /// The event that the next drawing waits for.
 #[derive(Default)]
@@ -26,66 +24,46 @@ enum Wait {
     /// A change.
     #[default]
     Change,
-    /// Its turn, or on a busy device the end of a pause.
+    /// Its turn among the messages and timers that are due.
     Turn { _timer: Timeout },
-    /// The frame that shows the last drawing.
-    Frame { _request: AnimationFrame },
+    /// The next frame.
+    Frame { requested_at: Instant, _request: AnimationFrame },
 }
 
-/// How long the page pauses after a frame. The pause grows by a fixed step with each frame that is late, and
-/// shrinks by a fixed part with each other one. Pages that share a device find a common rate in this way, as
-/// connections do that share a line (D. Chiu, R. Jain, *Analysis of the Increase and Decrease Algorithms for
-/// Congestion Avoidance*, 1989).
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-struct DrawingPause {
-    millis: f32,
-    is_busy: bool,
+impl Wait {
+    fn for_frame(&mut self, on_frame: impl Fn() + 'static) {
+        if !matches!(self, Self::Frame { .. }) {
+            let _request = request_animation_frame(move |_| on_frame());
+            *self = Self::Frame { requested_at: clock::now(), _request };
+        }
+    }
 }
 
-impl DrawingPause {
-    /// A frame is late if the page begins it this many milliseconds after the display did. Where the
-    /// device has time, that takes up to seven.
-    const LATE: u32 = 20;
-    const STEP: f32 = 10.0;
-    const LONGEST: f32 = Self::WAIVED + 120.0;
-    /// The part of the pause that is left after a frame in time. With one late frame in 20, a device
-    /// stays busy.
-    const REST: f32 = 0.98;
-    /// If a frame in time comes this many milliseconds after the last one, little happens on the page,
-    /// and it no longer pauses.
-    const QUIET: u32 = 500;
-    /// From this pause on a device is busy.
-    const BUSY: f32 = 25.0;
-    /// Below this one it no longer is.
-    const IDLE: f32 = 5.0;
-    /// This much of the pause is not taken: the end of the animations gets its chance first, and delays no press.
-    const WAIVED: f32 = 40.0;
+/// By how many the late frames of a page outnumber the others, counted from the last time that they did not.
+#[derive(Clone, Copy, Debug, Default)]
+struct LateFrames(u8);
 
-    /// The pause after another frame. The page began it `delay` milliseconds after the display did, and
-    /// `since_last` milliseconds after its last one.
-    fn after(self, delay: u32, since_last: u32) -> Self {
-        let millis = if delay >= Self::LATE {
-            (self.millis + Self::STEP).min(Self::LONGEST)
-        } else if since_last >= Self::QUIET {
-            0.0
+impl LateFrames {
+    /// A frame is late if the page waits this long for it. Below 15 frames a second, motion looks broken anyway.
+    const LATE: Duration = Duration::from_millis(67);
+    /// The count at which a device is too slow for motion. It takes more than a second to get there.
+    const TOO_MANY: u8 = 20;
+
+    /// The count after a frame for which the page has waited this long. A device that is too slow stays so, because
+    /// its frames would be late again as soon as it had its motion back.
+    fn after(self, wait: Duration) -> Self {
+        if self.are_too_many() {
+            self
+        } else if wait >= Self::LATE {
+            Self(self.0 + 1)
         } else {
-            self.millis * Self::REST
-        };
-        let limit = if self.is_busy { Self::IDLE } else { Self::BUSY };
-        Self { millis, is_busy: millis > limit }
+            Self(self.0.saturating_sub(1))
+        }
     }
 
-    /// The pause in milliseconds, if the device is busy even without animations.
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "0 to 120")]
-    fn if_busy(self) -> Option<u32> {
-        (self.millis > Self::WAIVED).then_some((self.millis - Self::WAIVED) as u32)
+    const fn are_too_many(self) -> bool {
+        self.0 >= Self::TOO_MANY
     }
-}
-
-/// The pause in milliseconds after each frame that shows `players` players. A hundred players press a
-/// thousand times a second, and their rows would take half of a processor if each frame showed all of that.
-fn pause_for(players: usize) -> Option<u32> {
-    u32::try_from(players / 2).ok().filter(|_| players > 16)
 }
 
 /// The snapshot that the page shows, and the time at which it is given the next one.
@@ -93,12 +71,11 @@ fn pause_for(players: usize) -> Option<u32> {
 pub(super) struct Screen {
     shown: RefCell<Option<Rc<Snapshot>>>,
     wait: RefCell<Wait>,
-    /// Whether there was a change since the last drawing.
+    /// Whether the next frame has a change to draw.
     stale: Cell<bool>,
-    pause: Cell<DrawingPause>,
-    /// When the last frame began.
-    frame_at: Cell<Option<Instant>>,
-    /// Held while the device is busy.
+    /// Each page starts a new count.
+    late_frames: Cell<LateFrames>,
+    /// Held while the calm version is on.
     still: RefCell<Option<Still>>,
     /// Rings when the shown time changes.
     timer: RefCell<Option<(Instant, Timeout)>>,
@@ -122,48 +99,35 @@ impl Screen {
         }
     }
 
+    /// This player presses. Calls `on_frame` when the next frame begins. While something moves, a task would come too
+    /// late for that frame, because Chromium holds tasks back after a key until it has painted. On a device that is too
+    /// slow nothing moves, and so the task is in time.
+    pub(super) fn press_comes(&self, on_frame: impl Fn() + 'static) {
+        if !motion::is_too_slow() {
+            self.stale.set(true);
+            self.wait.borrow_mut().for_frame(on_frame);
+        }
+    }
+
     /// To be called when the turn comes, before the page is drawn.
     pub(super) fn turn_comes(&self) {
         self.wait.take();
     }
 
-    /// To be called when the frame begins that shows the last drawing. If there was a change meanwhile,
-    /// calls `draw`, and the frame shows that too. On a busy device it calls `on_turn` instead, after a pause.
-    /// `time_stamp_ms` is the time at which the display began it.
-    pub(super) fn frame_begins(
-        &self,
-        time_stamp_ms: f64,
-        draw: impl FnOnce(),
-        on_turn: impl Fn() + 'static,
-    ) {
-        let now = clock::now();
-        let delay = clock::millis_until(now, clock::of_event(time_stamp_ms, now));
-        let last = self.frame_at.replace(Some(now));
-        let since_last = last.map_or(0, |last| clock::millis_until(now, last));
-        let before = self.pause.get();
-        let pause = before.after(delay, since_last);
-        self.pause.set(pause);
-        if pause.is_busy != before.is_busy {
-            *self.still.borrow_mut() = pause.is_busy.then(Still::new);
+    /// To be called when a requested frame begins. Returns whether the page must be drawn for it.
+    pub(super) fn frame_begins(&self) -> bool {
+        if let Wait::Frame { requested_at, .. } = self.wait.take() {
+            let wait = clock::now().saturating_since(requested_at);
+            self.late_frames.set(self.late_frames.get().after(wait));
         }
-        let is_stale = self.stale.take();
-        let players = self.shown.borrow().as_ref().map_or(0, |shown| shown.players.len());
-        if let Some(millis) = pause.if_busy().max(pause_for(players)) {
-            *self.wait.borrow_mut() = Wait::Turn { _timer: Timeout::new(millis, on_turn) };
-        } else {
-            if is_stale {
-                draw();
-            }
-            self.wait.take();
-        }
+        self.stale.take()
     }
 
-    /// Returns the snapshot if the page looks different with it. Calls `on_frame` when the frame begins
-    /// that shows it, unless that has begun.
+    /// Returns the snapshot if the page looks different with it, and then calls `on_frame` when the next frame begins.
     pub(super) fn draw(
         &self,
         mut snapshot: Snapshot,
-        on_frame: impl Fn(f64) + 'static,
+        on_frame: impl Fn() + 'static,
     ) -> Option<Rc<Snapshot>> {
         let mut shown = self.shown.borrow_mut();
         if let Some(shown) = &*shown {
@@ -171,14 +135,18 @@ impl Screen {
             if view_model::look_alike(shown, &mut snapshot) {
                 return None;
             }
+            if Page::of(shown).heading_of() != Page::of(&snapshot).heading_of() {
+                self.late_frames.take();
+            }
+        }
+        let is_calm = self.late_frames.get().are_too_many() || motion::is_reduced();
+        if is_calm != self.still.borrow().is_some() {
+            self.still.replace(is_calm.then(Still::new));
         }
         let snapshot = Rc::new(snapshot);
         *shown = Some(Rc::clone(&snapshot));
         self.drawings.set(self.drawings.get() + 1);
-        let mut wait = self.wait.borrow_mut();
-        if matches!(*wait, Wait::Change) {
-            *wait = Wait::Frame { _request: gloo::render::request_animation_frame(on_frame) };
-        }
+        self.wait.borrow_mut().for_frame(on_frame);
         Some(snapshot)
     }
 
@@ -203,32 +171,21 @@ impl Screen {
 mod tests {
     use super::*;
 
-    fn after(delays: impl IntoIterator<Item = u32>) -> DrawingPause {
-        delays.into_iter().fold(DrawingPause::default(), |pause, delay| pause.after(delay, 17))
+    fn is_too_slow(waits_ms: &[u64]) -> bool {
+        let waits = waits_ms.iter().copied().map(Duration::from_millis);
+        waits.fold(LateFrames::default(), LateFrames::after).are_too_many()
     }
 
     #[test]
-    fn a_device_pauses_if_its_frames_are_late_again_and_again() {
-        assert_eq!(after([8; 100]).if_busy(), None);
-        let long_tasks = [&[5_000_u32][..], &[8; 60]].concat().repeat(20);
-        assert!(!after(long_tasks).is_busy, "one a second");
-        let calm = after([70; 3]);
-        assert_eq!((calm.is_busy, calm.if_busy()), (true, None), "the animations stop first");
-        assert_eq!(after([70; 7]).if_busy(), Some(30));
-        assert_eq!(after([70; 100]).if_busy(), Some(120));
+    fn a_device_keeps_its_motion_unless_most_frames_are_late() {
+        assert!(!is_too_slow(&[50; 1_000]), "20 frames a second");
+        assert!(!is_too_slow(&[5_000, 17].repeat(500)), "every other frame is late");
+        assert!(!is_too_slow(&[100; 19]), "a short stall");
+        assert!(is_too_slow(&[100, 100, 17].repeat(20)));
     }
 
     #[test]
-    fn a_busy_device_is_idle_again_when_its_frames_come_in_time() {
-        let busy = [70; 3].into_iter();
-        assert!(after(busy.clone().chain([10; 50])).is_busy, "it would begin again at once");
-        assert!(!after(busy.chain([10; 100])).is_busy);
-        let saturated = after([70; 100]);
-        assert_eq!(
-            saturated.after(10, 1_000).if_busy(),
-            None,
-            "the result of a round stands still"
-        );
-        assert!(saturated.after(70, 1_000).is_busy);
+    fn a_slow_device_stays_calm_when_that_makes_its_frames_punctual() {
+        assert!(is_too_slow(&[[100; 300], [17; 300]].concat()));
     }
 }

@@ -4,7 +4,6 @@ use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use game::Direction;
-use gloo::timers::future::TimeoutFuture;
 use seesaw::browser::keyboard::Keyboard;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Event, EventTarget, KeyboardEvent, KeyboardEventInit};
@@ -63,31 +62,26 @@ fn the_keys_of_an_input_method_are_left_alone() {
 }
 
 #[wasm_bindgen_test]
-async fn letters_count_and_the_paddles_move_while_keys_are_held() {
+fn letters_count_and_the_paddles_move_while_keys_are_held() {
     let root = web_sys::window().unwrap().document().unwrap().document_element().unwrap();
-    let held_now = || ["data-held-left", "data-held-right"].map(|name| root.has_attribute(name));
-    let held = async || {
-        TimeoutFuture::new(0).await;
-        held_now()
-    };
+    let held = || ["data-held-left", "data-held-right"].map(|name| root.has_attribute(name));
     let (_keyboard, presses) = listen(true, |_| true);
     send(&body(), "keydown", "KeyA", false);
     send(&body(), "keydown", "ArrowRight", false);
     assert_eq!(*presses.borrow(), [Direction::Left, Direction::Right]);
-    assert_eq!(held_now(), [false; 2], "the handler of a key must not change the page itself");
-    assert_eq!(held().await, [true; 2]);
+    assert_eq!(held(), [true; 2]);
     send(&body(), "keyup", "KeyA", false);
-    assert_eq!(held().await, [false, true]);
+    assert_eq!(held(), [false, true]);
     send(&body(), "keyup", "ArrowRight", false);
-    assert_eq!(held().await, [false; 2]);
+    assert_eq!(held(), [false; 2]);
 
     send(&body(), "keydown", "KeyA", false);
-    assert_eq!(held().await, [true, false]);
+    assert_eq!(held(), [true, false]);
     root.set_attribute("data-still", "").unwrap();
     send(&body(), "keydown", "ArrowRight", false);
-    assert_eq!(held().await, [true, false], "a busy device has no time for it");
+    assert_eq!(held(), [false; 2], "a slow device has no time for it");
     send(&body(), "keyup", "KeyA", false);
-    assert_eq!(held().await, [false; 2], "no paddle stays down");
+    assert_eq!(held(), [false; 2], "no paddle stays down");
     root.remove_attribute("data-still").unwrap();
 }
 
