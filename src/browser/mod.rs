@@ -5,6 +5,7 @@
 
 pub(crate) mod address;
 pub(crate) mod alarm;
+pub(crate) mod animator;
 pub(crate) mod back;
 pub(crate) mod clipboard;
 pub(crate) mod clock;
@@ -56,9 +57,9 @@ pub(crate) fn window() -> Window {
 
 /// Calls `act` in a task of its own, after all messages and timers that are due.
 ///
-/// A handler of an input event must change the page in this way. If it does so itself, Chromium holds back
-/// messages and timers until the change is painted (its feature `DeferRendererTasksAfterInput`). On a
-/// busy device, on which painting takes as long as the next key, hardly any message would ever arrive.
+/// On a slow device, a handler of an input event must change the page in this way. If it does so itself, Chromium
+/// holds back messages and timers until the change is painted (its feature `DeferRendererTasksAfterInput`). On a
+/// device on which painting takes as long as the next key, hardly any message would ever arrive.
 pub(crate) fn soon(act: impl FnOnce() + 'static) -> Timeout {
     Timeout::new(0, act)
 }

@@ -10,20 +10,23 @@ use crate::text::words;
 use crate::view_model::{Fingers, Moment, Sighting, Stream};
 
 #[derive(PartialEq, Properties)]
-struct Props {
-    on_press: Callback<(Direction, f64)>,
-    names: [&'static str; 2],
+pub(crate) struct PaddlesProps {
+    /// Takes each press, with the time stamp of its event in milliseconds.
+    pub(crate) on_press: Callback<(Direction, f64)>,
+    /// The accessible names of the left and the right paddle.
+    #[prop_or([words().left(), words().right()])]
+    pub(crate) names: [&'static str; 2],
+}
+
+/// The [`Paddles`] with their usual names.
+pub(crate) fn paddles(on_press: &Callback<(Direction, f64)>) -> Html {
+    html! { <Paddles {on_press} /> }
 }
 
 /// Two buttons that count when a finger touches them, not when it is lifted. Several fingers may
-/// press at the same time. `on_press` takes each press, with the time stamp of its event in
-/// milliseconds.
-pub(crate) fn paddles(on_press: &Callback<(Direction, f64)>) -> Html {
-    html! { <Paddles on_press={on_press.clone()} names={[words().left(), words().right()]} /> }
-}
-
+/// press at the same time.
 #[component]
-fn Paddles(Props { on_press, names: [left, right] }: &Props) -> Html {
+pub(crate) fn Paddles(PaddlesProps { on_press, names: [left, right] }: &PaddlesProps) -> Html {
     let fingers = use_mut_ref(Fingers::default);
     let see = {
         let (fingers, on_press) = (fingers.clone(), on_press.clone());

@@ -12,10 +12,22 @@ use crate::view_model::{self, Mood};
 const COINS: usize = 9;
 const WINNERS: usize = 3;
 
+#[derive(PartialEq, Properties)]
+pub(crate) struct PotProps {
+    pub(crate) count: u64,
+    /// How full it is, in thousandths.
+    pub(crate) filled: u32,
+}
+
 /// The pot of a running round.
-pub(crate) fn pot(snapshot: &Snapshot) -> Html {
-    let label = html! { <><span class="said">{ words().pot() }{ " " }</span><strong>{ snapshot.pot }</strong></> };
-    jar(view_model::pot_permille(snapshot), label)
+#[component]
+pub(crate) fn Pot(&PotProps { count, filled }: &PotProps) -> Html {
+    // A hundredth is about a pixel, so the level rises smoothly without an animation.
+    let level = filled / 10 * 10;
+    jar(
+        level,
+        html! { <><span class="said">{ words().pot() }{ " " }</span><strong>{ count }</strong></> },
+    )
 }
 
 fn jar(filled: u32, label: Html) -> Html {
@@ -28,7 +40,7 @@ pub(crate) fn pouring(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
     let players = snapshot.players.iter().zip(snapshot.shares());
     let won = players.filter(|(player, _)| view_model::has_won(snapshot, winners, player.id));
     let won: Vec<_> = won.take(WINNERS).collect();
-    let gain = won.first().map(|&(_, gain)| gain).filter(|_| snapshot.teams.is_none());
+    let gain = if snapshot.teams.is_none() { won.first().map(|&(_, gain)| gain) } else { None };
     html! {
         <div class="scene" aria-hidden="true" data-pot={snapshot.pot.to_string()} data-pours={gain.map(|_| "")}>
             if snapshot.teams.is_none() {

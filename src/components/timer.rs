@@ -1,21 +1,30 @@
 //! The clock of a round, its light, and the place of the round in its match.
 
+use game::Snapshot;
 use game::party::Light;
-use game::{Phase, Snapshot};
 use yew::prelude::*;
 
+use super::movement::use_movement;
 use crate::text::words;
-use crate::view_model;
+use crate::view_model::{Motion, Time};
 
 /// The number of seconds from which on the end is near.
 const LAST: u64 = 3;
 
+#[derive(PartialEq, Properties)]
+pub(crate) struct ClockProps {
+    pub(crate) time: Time,
+}
+
 /// The seconds of the countdown or the round in large digits, or that the round is being counted.
-pub(crate) fn clock(snapshot: &Snapshot) -> Html {
-    let (label, seconds, is_running) = match snapshot.phase {
-        Phase::Countdown { left } => (words().countdown(), view_model::count(left), false),
-        Phase::Playing { left } => (words().time_left(), view_model::seconds(left), true),
-        _ => return html! { <p class="timer waiting" role="status">{ words().counting() }</p> },
+#[component]
+pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
+    let (label, seconds, is_running) = match *time {
+        Time::UntilStart(seconds) => (words().countdown(), seconds, false),
+        Time::Left(seconds) => (words().time_left(), seconds, true),
+        Time::Up => {
+            return html! { <p class="timer waiting" role="status">{ words().counting() }</p> };
+        }
     };
     html! {
         <div class="timer" data-last={(seconds <= LAST).then_some("")} data-running={is_running.then_some("")}>
@@ -24,20 +33,32 @@ pub(crate) fn clock(snapshot: &Snapshot) -> Html {
     }
 }
 
-/// A bar of the time that is left. It glides towards its length at the end of the present second.
-pub(crate) fn sand(snapshot: &Snapshot) -> Html {
-    let filled = match snapshot.phase {
-        Phase::Countdown { .. } => 1_000,
-        Phase::Playing { left } => view_model::remaining_permille(left, snapshot.round_length()),
-        _ => 0,
-    };
-    html! { <div class="sand"><div style={format!("--filled: {filled}")} /></div> }
+#[derive(PartialEq, Properties)]
+pub(crate) struct SandProps {
+    /// The part of the round that is left at the end of the present second, in thousandths.
+    pub(crate) left: u32,
+}
+
+/// A bar of the time that is left.
+#[component]
+pub(crate) fn Sand(SandProps { left }: &SandProps) -> Html {
+    let bar = use_movement(Motion::Drain, left.cast_signed() - 1_000);
+    html! { <div class="sand"><div ref={bar} /></div> }
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct TrafficLightProps {
+    pub(crate) light: Light,
+    /// Whether this player's presses do not count yet, whatever the light shows.
+    #[prop_or_default]
+    pub(crate) must_wait: bool,
 }
 
 /// The light of a final: a band with a word, and a tint over the page. The live region says its changes.
-pub(crate) fn light(snapshot: &Snapshot) -> Html {
-    let Some(signal) = snapshot.light() else { return Html::default() };
-    let (colour, word) = match signal.light {
+#[component]
+pub(crate) fn TrafficLight(&TrafficLightProps { light, must_wait }: &TrafficLightProps) -> Html {
+    let (colour, word) = match light {
+        Light::Green if must_wait => ("green", words().wait()),
         Light::Green => ("green", words().go()),
         Light::Amber => ("amber", words().watch_out()),
         Light::Red => ("red", words().stop()),

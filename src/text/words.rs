@@ -459,6 +459,10 @@ catalogue! {
         /// Beside a player who starts late.
         waits: "waits",
         takes_the_lead: "takes the lead",
+        /// Beside a green light, for a player whose presses do not count yet.
+        wait: "Wait…",
+        /// Above the countdown on a big screen.
+        get_ready: "Get ready!",
         /// The name of the lane of all who have none; 0 is their number.
         more_players: "{0} more",
         /// The name of the other rules.

@@ -8,6 +8,7 @@ mod connection;
 mod effect;
 mod facts;
 mod fingers;
+mod movement;
 mod news;
 mod page;
 mod pasted;
@@ -31,6 +32,7 @@ pub(crate) use effect::{Effect, Score, Shown};
 pub use facts::Best;
 pub(crate) use facts::{even_permille, fastest, is_faster_than_hands, most_even, pace_tenths};
 pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
+pub(crate) use movement::{Motion, Movement};
 pub(crate) use news::News;
 pub(crate) use page::Page;
 pub(crate) use pasted::Pasted;
@@ -43,8 +45,8 @@ pub(crate) use reach::{Obstacle, Penalty, Reach, Rivals, is_cut_off};
 pub use recording::Recording;
 pub use rhythm::Emphasis;
 pub(crate) use round::{
-    Balance, bar_scale, count, is_blind, is_running, is_swapped, look_alike, missing_side,
-    next_change, permille, pot_permille, remaining_permille, seconds, takes_presses,
+    Balance, Time, count, is_blind, is_running, is_swapped, look_alike, missing_side, next_change,
+    pot_permille, seconds, takes_presses,
 };
 pub(crate) use route::{LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link};
 pub(crate) use shortcut::{STATISTICS_KEY, Shortcut};

@@ -8,8 +8,16 @@ use protocol::delta::Team;
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
 
+use super::round::{FAST_PACE, Time, permille};
+
 /// The number of lanes: as many names as a TV shows readably. Two teams have half of them each.
-const LANES: usize = 14;
+const LANES: usize = 16;
+
+/// The number of lanes if there are more players. The others share a further one, the field.
+const LANES_BESIDE_FIELD: usize = 14;
+
+/// The most characters that stand for the players in the field.
+const FIELD: usize = 20;
 
 /// The lead over a player in a lane by which somebody from the field takes that lane. Without it, two level players
 /// would take turns in it with every press.
@@ -57,6 +65,8 @@ pub(crate) struct Race {
     round: Option<RoundId>,
     lanes: [Option<Runner>; LANES],
     leader: Option<Runner>,
+    /// The score at the finish line, and the time at which it was estimated.
+    finish: Option<(u64, Time)>,
 }
 
 impl Race {
@@ -69,6 +79,7 @@ impl Race {
         let round = Some(after.round_id());
         let mut race = if self.round == round { self } else { Self { round, ..Self::default() } };
         race.deal_lanes(after);
+        race.place_finish(after);
         if let (Some(before), Phase::Playing { left }) = (before, &after.phase) {
             for runner in race.lanes.iter_mut().flatten() {
                 if has_overtaken(runner.id, before, after) {
@@ -90,6 +101,26 @@ impl Race {
         snapshot.players.iter().filter(move |it| it.plays && self.runner(it.id).is_none())
     }
 
+    /// Those of a team's field, or of the whole one, whose characters are shown. The choice goes by their ids, which are
+    /// random, so it is a fair sample that stays the same when ranks change.
+    pub(crate) fn field_sample(
+        self,
+        snapshot: &Snapshot,
+        team: Option<Team>,
+    ) -> Vec<&PlayerSnapshot> {
+        let mut sample: Vec<&PlayerSnapshot> = Vec::new();
+        for player in self.field(snapshot).filter(|player| player.team == team) {
+            sample.insert(sample.partition_point(|other| other.id < player.id), player);
+            sample.truncate(FIELD);
+        }
+        sample
+    }
+
+    /// How much of the way to the finish line a player has done, in thousandths.
+    pub(crate) fn progress(self, player: &PlayerSnapshot) -> u32 {
+        self.finish.map_or(0, |(score, _)| permille(player.balanced, score))
+    }
+
     /// A player's face.
     pub(crate) fn mood(self, player: &PlayerSnapshot, snapshot: &Snapshot) -> Mood {
         if snapshot.light().is_some_and(|signal| signal.light == Light::Red) {
@@ -108,10 +139,32 @@ impl Race {
         self.lanes.iter().flatten().find(|runner| runner.id == id)
     }
 
+    /// Puts the finish line at the score with which the leader will end at its pace so far, so that slow and fast players
+    /// both use the whole lane. The estimate changes once a second, and so most presses move one racer only.
+    fn place_finish(&mut self, snapshot: &Snapshot) {
+        let best = snapshot.players.iter().map(|player| player.balanced).max().unwrap_or(0);
+        let (time, length) = (Time::of(snapshot), snapshot.round_length().as_secs());
+        let left = match time {
+            Time::UntilStart(_) => length,
+            Time::Left(seconds) => seconds.min(length),
+            Time::Up => 0,
+        };
+        let score = match self.finish {
+            Some((score, estimated_at)) if estimated_at == time => score.max(best),
+            // One second of a fast player is added to the pace. Corrections then move most racers forwards.
+            _ => best.saturating_add(
+                best.saturating_add(FAST_PACE).saturating_mul(left) / (length - left + 1),
+            ),
+        };
+        self.finish = Some((score, time));
+    }
+
     fn deal_lanes(&mut self, snapshot: &Snapshot) {
+        let players = snapshot.players.iter().filter(|player| player.plays).count();
+        let lanes = if players <= LANES { LANES } else { LANES_BESIDE_FIELD };
         let chosen = match snapshot.teams {
-            None => self.best(snapshot, None, LANES),
-            Some(_) => Team::ALL.map(|team| self.best(snapshot, Some(team), LANES / 2)).concat(),
+            None => self.best(snapshot, None, lanes),
+            Some(_) => Team::ALL.map(|team| self.best(snapshot, Some(team), lanes / 2)).concat(),
         };
         for lane in &mut self.lanes {
             lane.take_if(|runner| !chosen.contains(&runner.id));
@@ -141,9 +194,7 @@ impl Race {
     }
 
     fn follow_lead(&mut self, snapshot: &Snapshot, left: Duration) {
-        let Some(first) = snapshot.players.first().filter(|_| snapshot.teams.is_none()) else {
-            return;
-        };
+        let (Some(first), None) = (snapshot.players.first(), snapshot.teams) else { return };
         let (lead, least) = CLEAR_LEAD;
         let leader = self.leader.and_then(|leader| snapshot.player(leader.id));
         if first.balanced >= leader.map_or(least, |leader| leader.balanced.saturating_add(lead)) {
@@ -207,6 +258,42 @@ mod tests {
         let rounds = [start, round(&scores, 9)];
         assert_eq!(lanes(&rounds)[..7], [0, 1, 2, 3, 4, 70, 6]);
         assert_eq!(race_of(&rounds).field(&rounds[1]).count(), 86);
+    }
+
+    #[test]
+    fn sixteen_players_all_have_a_lane() {
+        assert_eq!([16, 17].map(|players| lanes(&[round(&vec![0; players], 15)]).len()), [16, 14]);
+    }
+
+    #[test]
+    fn the_field_shows_the_same_twenty_players_when_ranks_change() {
+        let mut scores = [10; 100];
+        let start = round(&scores, 15);
+        (scores[20], scores[90]) = (0, 11);
+        let rounds = [start, round(&scores, 9)];
+        let sample = race_of(&rounds).field_sample(&rounds[1], None);
+        assert!(sample.iter().map(|player| player.id.to_bits()).eq(14..34));
+    }
+
+    #[test]
+    fn a_leader_of_any_pace_runs_forwards_and_reaches_the_line_at_the_end() {
+        for pace in [1, 3, 5, 9] {
+            let mut rounds: Vec<_> = (0..15).map(|at| round(&[at * pace, 0], 15 - at)).collect();
+            let phase = Phase::Tally { waiting_for: Vec::new() };
+            rounds.push(Snapshot { phase, ..round(&[15 * pace, 0], 0) });
+            let after = |at: usize| race_of(&rounds[..=at]).progress(&rounds[at].players[0]);
+            let way: Vec<u32> = (0..=15).map(after).collect();
+            assert!(way.is_sorted() && way[14] > 880 && way[15] == 1_000, "{pace}: {way:?}");
+        }
+    }
+
+    #[test]
+    fn within_a_second_a_press_moves_no_other_racer() {
+        let rounds = [round(&[20, 10], 9), round(&[21, 10], 9)];
+        let way =
+            |at: usize, rank: usize| race_of(&rounds[..=at]).progress(&rounds[at].players[rank]);
+        assert!(way(1, 0) > way(0, 0));
+        assert_eq!(way(1, 1), way(0, 1));
     }
 
     #[test]

@@ -15,9 +15,8 @@ const STEEPEST: i64 = 1_600;
 /// be seen, and twenty differ from ten.
 const HALF_TILT: i64 = 6;
 
-/// The balanced presses per second at the end of a lane at first. More of them take over ten
-/// presses per second, which few players reach.
-const FULL_BAR_PER_SECOND: u64 = 5;
+/// The score per second of a fast player: ten presses a second, which few players reach.
+pub(super) const FAST_PACE: u64 = 5;
 
 /// The first number of a countdown. The host calls the start a little earlier than that, so that
 /// all players know of it in time.
@@ -41,10 +40,31 @@ pub(crate) fn seconds(left: Duration) -> u64 {
     left.as_secs() + u64::from(left.subsec_nanos() > 0)
 }
 
-/// The part of a round that is left when the clock shows its next second, in thousandths.
-#[must_use]
-pub(crate) fn remaining_permille(left: Duration, length: Duration) -> u32 {
-    permille(seconds(left).saturating_sub(1), length.as_secs())
+/// What the clock of a round shows, in whole seconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Time {
+    UntilStart(u64),
+    Left(u64),
+    Up,
+}
+
+impl Time {
+    pub(crate) fn of(snapshot: &Snapshot) -> Self {
+        match snapshot.phase {
+            Phase::Countdown { left } => Self::UntilStart(count(left)),
+            Phase::Playing { left } => Self::Left(seconds(left)),
+            _ => Self::Up,
+        }
+    }
+
+    /// The part of a round of this length that is left when the clock shows its next second, in thousandths.
+    pub(crate) fn remaining_permille(self, length: Duration) -> u32 {
+        match self {
+            Self::UntilStart(_) => 1_000,
+            Self::Left(seconds) => permille(seconds.saturating_sub(1), length.as_secs()),
+            Self::Up => 0,
+        }
+    }
 }
 
 /// The time that the page's clock shows: of the countdown, the round or the pause. `None` if no clock
@@ -170,8 +190,9 @@ impl Balance {
         let players = own.map_or(snapshot.players.as_slice(), core::slice::from_ref);
         let (mut sides, mut lean) = Self::sum(players);
         let press = own.and(side_to_press(if is_swapped(snapshot) { -lean } else { lean }));
-        if let Some(teams) =
-            snapshot.teams.as_ref().filter(|_| own.is_none() && !is_blind(snapshot))
+        if let Some(teams) = &snapshot.teams
+            && own.is_none()
+            && !is_blind(snapshot)
         {
             (sides, lean) = Self::of_teams(teams);
         } else if is_swapped(snapshot) {
@@ -179,7 +200,7 @@ impl Balance {
             sides.reverse();
             lean = -lean;
         }
-        let counts = Some(sides).filter(|_| !is_blind(snapshot));
+        let counts = (!is_blind(snapshot)).then_some(sides);
         Self { tilt: tilt(lean), counts, press }
     }
 
@@ -237,24 +258,22 @@ fn tilt(lean: i64) -> i32 {
     i32::try_from(tilt).expect("the tilt is less than `STEEPEST`")
 }
 
-/// The balanced count at the end of a lane. It is the same for all lanes. It grows by an eighth when a player
-/// exceeds it, so that most presses move one racer only.
-#[must_use]
-pub(crate) fn bar_scale(snapshot: &Snapshot) -> u64 {
+/// Each player's share of a full pot: the score of a fast player. It grows by an eighth when a player exceeds it.
+fn full_share(snapshot: &Snapshot) -> u64 {
     let most = snapshot.players.iter().map(|player| player.balanced).max().unwrap_or(0);
-    let mut full = FULL_BAR_PER_SECOND * snapshot.round_length().as_secs();
+    let mut full = FAST_PACE * snapshot.round_length().as_secs();
     while full < most {
         full = full.saturating_add(full / 8);
     }
     full
 }
 
-/// How full the pot is, in thousandths. It is full when every player is at the end of its lane.
+/// How full the pot is, in thousandths.
 #[must_use]
 pub(crate) fn pot_permille(snapshot: &Snapshot) -> u32 {
     let players = snapshot.players.iter().filter(|player| player.plays).count() as u64;
     let whole = players * snapshot.round_kind().weight();
-    permille(snapshot.pot, whole.saturating_mul(bar_scale(snapshot)))
+    permille(snapshot.pot, whole.saturating_mul(full_share(snapshot)))
 }
 
 /// A span in milliseconds, in 64 bits: WebAssembly has no division of `u128`, and the function for it takes a
@@ -393,7 +412,7 @@ mod tests {
 
     #[test]
     fn the_scale_stays_until_a_player_exceeds_it() {
-        let full = |balanced| bar_scale(&snapshot(&[("Ana", 0), ("Ben", balanced)]));
+        let full = |balanced| full_share(&snapshot(&[("Ana", 0), ("Ben", balanced)]));
         assert_eq!(full(0), 75);
         assert_eq!(full(75), 75);
         assert_eq!(full(76), 84);
@@ -410,7 +429,7 @@ mod tests {
     #[test]
     fn the_bar_of_the_clock_heads_for_the_next_second() {
         let remaining =
-            |millis| remaining_permille(Duration::from_millis(millis), Duration::from_secs(10));
+            |millis| Time::of(&playing(millis)).remaining_permille(Duration::from_secs(10));
         assert_eq!([remaining(10_000), remaining(9_001), remaining(9_000)], [900, 900, 800]);
         assert_eq!([remaining(1), remaining(0)], [0, 0]);
     }

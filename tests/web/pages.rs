@@ -380,7 +380,10 @@ async fn a_round_shows_the_time_and_all_counts() {
     assert_eq!(round.text("[data-player-name='Ben'] .balanced"), "4");
     assert_eq!(round.text(".pot strong"), "7");
     // Ana leans to the left.
-    assert_eq!(round.attribute(".play .plank", "style").as_deref(), Some("--tilt: -400"));
+    assert_eq!(
+        round.attribute(".play .plank", "style").as_deref(),
+        Some("transform: rotate(-4deg);")
+    );
 }
 
 #[wasm_bindgen_test]

@@ -1,0 +1,147 @@
+//! Moves the elements of a round's stage, all from one frame callback.
+//!
+//! This is the only part of a page that is changed outside of Yew. Components say where an element is to go, and this
+//! module writes its `transform` until it is there. CSS transitions would say the same more briefly, but a browser
+//! needs much longer to start one with every press (`docs/adr/0035-a-stage-of-layers.md`).
+
+use core::cell::{Cell, RefCell};
+use std::rc::{Rc, Weak};
+
+use gloo::render::{AnimationFrame, request_animation_frame};
+use wasm_bindgen::JsCast;
+use wasm_bindgen::closure::Closure;
+use web_sys::{CssStyleDeclaration, HtmlElement, ResizeObserver};
+
+use crate::browser::{self, clock, motion};
+use crate::view_model::{Motion, Movement};
+
+/// The time of one frame at 60 Hz. A movement starts this long ago, so that the first frame already shows it.
+const FRAME_MS: f64 = 16.0;
+
+/// The least time between two steps on a device with up to two cores: every other frame at 60 Hz. A frame costs such a
+/// device more than everything in it. Counts are still drawn in every frame.
+const WEAK_STEP_MS: f64 = 25.0;
+
+thread_local! {
+    static ANIMATOR: RefCell<Animator> = RefCell::new(Animator::new());
+}
+
+/// The elements that are under way. It requests frames only while there are some.
+struct Animator {
+    moving: Vec<Weak<Part>>,
+    request: Option<AnimationFrame>,
+    step_ms: f64,
+    last_step_ms: f64,
+}
+
+impl Animator {
+    fn new() -> Self {
+        let is_weak = browser::window().navigator().hardware_concurrency() <= 2.0;
+        let step_ms = if is_weak { WEAK_STEP_MS } else { 0.0 };
+        Self { moving: Vec::new(), request: None, step_ms, last_step_ms: 0.0 }
+    }
+
+    fn add(&mut self, part: Weak<Part>) {
+        // A hidden page has no frames, in which the parts of past rounds would be removed.
+        self.moving.retain(|other| other.strong_count() > 0 && !other.ptr_eq(&part));
+        self.moving.push(part);
+        self.request.get_or_insert_with(Self::request_frame);
+    }
+
+    fn request_frame() -> AnimationFrame {
+        request_animation_frame(|now_ms| ANIMATOR.with_borrow_mut(|it| it.frame_begins(now_ms)))
+    }
+
+    fn frame_begins(&mut self, now_ms: f64) {
+        if now_ms - self.last_step_ms >= self.step_ms {
+            self.last_step_ms = now_ms;
+            self.moving.retain(|part| {
+                let Some(part) = part.upgrade() else { return false };
+                part.place(now_ms);
+                !part.movement.get().is_over(now_ms)
+            });
+        }
+        self.request = (!self.moving.is_empty()).then(Self::request_frame);
+    }
+}
+
+/// An element and its movement.
+struct Part {
+    style: CssStyleDeclaration,
+    movement: Cell<Movement>,
+    /// The element's width in CSS pixels, and the screen's pixels for each of them.
+    size: Cell<(f64, f64)>,
+    /// The transform that the element has.
+    written: RefCell<String>,
+}
+
+impl Part {
+    fn place(&self, now_ms: f64) {
+        let (width, pixel_ratio) = self.size.get();
+        let transform = self.movement.get().transform(now_ms, width, pixel_ratio);
+        if transform != *self.written.borrow() {
+            // It throws only for a computed style.
+            let _ = self.style.set_property("transform", &transform);
+            self.written.replace(transform);
+        }
+    }
+}
+
+/// Moves an element until it is dropped.
+pub(crate) struct Mover {
+    motion: Motion,
+    part: Rc<Part>,
+    _width: Option<WidthWatch>,
+}
+
+impl Mover {
+    /// Puts an element at its first target.
+    pub(crate) fn new(element: &HtmlElement, motion: Motion, target: f64) -> Self {
+        let part = Rc::new(Part {
+            style: element.style(),
+            movement: Cell::new(Movement::at_rest(motion, target)),
+            size: Cell::new((0.0, 1.0)),
+            written: RefCell::default(),
+        });
+        part.place(0.0);
+        let width = motion.is_sideways().then(|| WidthWatch::start(element, Rc::clone(&part)));
+        Self { motion, part, _width: width.flatten() }
+    }
+
+    /// Sends the element to a new target. In the calm version it is there at once.
+    pub(crate) fn head_for(&self, target: f64) {
+        let (now_ms, movement) = (clock::time_stamp(), &self.part.movement);
+        if motion::is_still() {
+            movement.set(Movement::at_rest(self.motion, target));
+        } else {
+            movement.set(movement.get().towards(target, now_ms - FRAME_MS));
+            ANIMATOR.with_borrow_mut(|animator| animator.add(Rc::downgrade(&self.part)));
+        }
+        self.part.place(now_ms);
+    }
+}
+
+/// Tells a part its width after each layout that changes it. Asking for the width in a frame would force a layout.
+struct WidthWatch {
+    observer: ResizeObserver,
+    _on_resize: Closure<dyn Fn()>,
+}
+
+impl WidthWatch {
+    fn start(element: &HtmlElement, part: Rc<Part>) -> Option<Self> {
+        let measured = element.clone();
+        let on_resize = Closure::<dyn Fn()>::new(move || {
+            part.size.set((measured.offset_width().into(), browser::window().device_pixel_ratio()));
+            part.place(clock::time_stamp());
+        });
+        let observer = ResizeObserver::new(on_resize.as_ref().unchecked_ref()).ok()?;
+        observer.observe(element);
+        Some(Self { observer, _on_resize: on_resize })
+    }
+}
+
+impl Drop for WidthWatch {
+    fn drop(&mut self) {
+        self.observer.disconnect();
+    }
+}
