@@ -175,11 +175,15 @@ mod tests {
 
     wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 
-    /// The token with which another tab answers.
+    /// The token with which another tab answers, however busy the machine is.
     async fn holder(name: &str) -> Option<String> {
+        holder_within(name, LATE_ANSWER_MS).await
+    }
+
+    async fn holder_within(name: &str, limit_ms: u32) -> Option<String> {
         let mut probe = None;
         let answered = Promise::new(&mut |resolve: Function, _| {
-            probe = Some(Probe::ask(name, ANSWER_MS, move |token| {
+            probe = Some(Probe::ask(name, limit_ms, move |token| {
                 resolve.call1(&JsValue::NULL, &token.into()).unwrap();
             }));
         });
@@ -192,9 +196,9 @@ mod tests {
         let responder = TabResponder::of(game, "here".to_owned(), || ());
         assert_eq!(holder("here").await.as_deref(), Some("here"));
         assert_eq!(holder(&game.to_string()).await.as_deref(), Some("here"));
-        assert_eq!(holder("elsewhere").await, None);
+        assert_eq!(holder_within("elsewhere", ANSWER_MS).await, None);
         drop(responder);
-        assert_eq!(holder("here").await, None);
+        assert_eq!(holder_within("here", ANSWER_MS).await, None);
     }
 
     #[wasm_bindgen_test]
@@ -222,7 +226,7 @@ mod tests {
             TabResponder::of(game, "slow".to_owned(), move || count.set(count.get() + 1));
         let channel = TabChannel::open(CHANNEL, Box::new(|_, _| {})).unwrap();
         let now = clock::wall_millis();
-        for asked_at in [now - u64::from(HANDOVER_MS) - 1, now] {
+        for asked_at in [now - u64::from(HANDOVER_MS) - 1, now + u64::from(LATE_ANSWER_MS)] {
             channel.send(&(about(REQUEST, "slow") + &asked_at.to_string()));
         }
         assert_eq!(holder("slow").await.as_deref(), Some("slow"));

@@ -13,8 +13,8 @@ fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
         let code = ana.lobby().await?.code().await?;
 
         let as_heard = format!(" {}-{} {}", &code[..2], &code[2..4], &code[4..]).to_lowercase();
-        // The question is answered with one tap, although the host holds up a sheet.
-        ana.browser().click(Role::Button, "Invite").await?;
+        // The question is answered with one tap, although the host has a sheet open.
+        ana.browser().click(Role::Button, "Menu").await?;
         ben.open_landing_page().await?.enter_code("Ben", &as_heard).await?;
         ben.wait_for_text("Waiting for the host to let you in").await?;
         ben.inspect("3-knocking").await?;
