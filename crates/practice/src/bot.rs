@@ -6,6 +6,7 @@ use game::{Config, Input, Opening, Output, Session};
 use proof::hash::{Purpose, hash};
 use proof::ideal;
 use proof::key::{PublicKey, Secret};
+use protocol::delta::Profile;
 use protocol::id::GameId;
 use protocol::invitation::Invitation;
 use protocol::stage::{RoundId, Stage, StageRecord};
@@ -13,6 +14,7 @@ use protocol::time::Instant;
 
 use crate::attention::Attention;
 use crate::opponent::{Hands, Opponent};
+use crate::pacer::Pacer;
 use crate::random::Rng;
 
 /// A session and the hands at its keys. It is driven as a [`Session`] is: [`Bot::handle_input`],
@@ -22,6 +24,8 @@ pub struct Bot {
     session: Session,
     key: PublicKey,
     hands: Hands,
+    /// Replaces the pauses of the hands, if the bot follows a player.
+    pacer: Option<Pacer>,
     attention: Attention,
     /// The latest round that the hands know of.
     round: Option<RoundId>,
@@ -32,9 +36,19 @@ impl Bot {
     /// A bot that joins the game as a new player, with an id made from the seed.
     #[must_use]
     pub fn new(game: GameId, opponent: Opponent, seed: u64, now: Instant) -> Self {
+        Self::with_hands(game, |seed| opponent.into_parts(seed), seed, now)
+    }
+
+    /// The same with the profile and the hands that `parts` makes of a seed.
+    pub(crate) fn with_hands(
+        game: GameId,
+        parts: impl FnOnce(u64) -> (Profile, Hands),
+        seed: u64,
+        now: Instant,
+    ) -> Self {
         let mut rng = Rng::new(seed);
         let (key, session_seed) = (ideal::key(rng.bits()), rng.bits());
-        let (profile, hands) = opponent.into_parts(rng.bits());
+        let (profile, hands) = parts(rng.bits());
         let config = Config {
             invitation: Invitation::public(game),
             key,
@@ -53,9 +67,17 @@ impl Bot {
             session: Session::new(config, now),
             key,
             hands,
+            pacer: None,
             attention,
             round: None,
             press_at: None,
+        }
+    }
+
+    /// Lets the pacer time the presses. A ghost keeps the times that were recorded.
+    pub(crate) fn follow(&mut self, pacer: Pacer) {
+        if matches!(self.hands, Hands::Simulated(_)) {
+            self.pacer = Some(pacer);
         }
     }
 
@@ -94,6 +116,9 @@ impl Bot {
         if self.round.replace(round) != Some(round) {
             let starts = now + starts_at.saturating_since(self.session.game_time(now));
             self.press_at = self.hands.start_round().map(|wait| starts + wait);
+            if let Some(pacer) = &mut self.pacer {
+                pacer.start_round();
+            }
         }
         // The presses are due at their own times: a shell that wakes the bot late does not slow it down.
         while let Some(at) = self.press_at.filter(|&at| at <= now) {
@@ -104,11 +129,22 @@ impl Bot {
                 self.press_at = Some(at + wait);
                 continue;
             }
-            let press = self.hands.press().filter(|_| self.session.game_time(at) < ends_at);
-            self.press_at = press.and_then(|(_, pause)| Some(at + pause?));
-            if let Some((direction, _)) = press {
-                self.session.handle_input(now, Input::Press { direction, at });
-            }
+            let is_in_time = self.session.game_time(at) < ends_at;
+            let Some((direction, pause)) = is_in_time.then(|| self.hands.press()).flatten() else {
+                self.press_at = None;
+                return;
+            };
+            self.session.handle_input(now, Input::Press { direction, at });
+            self.press_at = self.paced(round, since_start).or(pause).map(|pause| at + pause);
         }
+    }
+
+    /// The pause until the next press, if the bot follows a player.
+    fn paced(&mut self, round: RoundId, since_start: Duration) -> Option<Duration> {
+        let pacer = self.pacer.as_mut()?;
+        let tallies = self.session.state().tallies(round);
+        let [own, players] = [self.session.replica().player, pacer.player()]
+            .map(|player| tallies.get(&player).map_or(0, |tally| tally.balanced()));
+        Some(pacer.pause(since_start, own, players))
     }
 }

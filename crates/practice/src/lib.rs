@@ -66,7 +66,8 @@
 //! assert_eq!(snapshot.players[3].name.as_str(), "Ada", "who pressed no key is last");
 //! ```
 //!
-//! A [`Ghost`] is a round that a person has played, which a bot plays again.
+//! [`Practice::adaptive`] makes the bots follow the player's pace, and in a [`Practice::duel`] a second person at
+//! the same device takes their place. A [`Ghost`] is a round that a person has played, which a bot plays again.
 //!
 //! Read on in [`Practice`] (the bots around a session), [`Clients`] (any number of sessions, for
 //! tests) and [`Loopback`] (the network that both of them use).
@@ -78,6 +79,7 @@ pub mod entries;
 mod ghost;
 mod loopback;
 mod opponent;
+mod pacer;
 mod practice;
 pub mod random;
 mod signatures;

@@ -36,6 +36,8 @@ pub(crate) enum Hands {
         /// The index of the next press.
         next: usize,
     },
+    /// A person presses the keys, and the bot's owner passes the presses on as inputs.
+    Person,
 }
 
 impl Hands {
@@ -47,6 +49,7 @@ impl Hands {
                 *next = 0;
                 ghost.press(0).map(|(at, _)| at)
             }
+            Self::Person => None,
         }
     }
 
@@ -63,6 +66,7 @@ impl Hands {
                 *next += 1;
                 Some((direction, ghost.press(*next).map(|(at, _)| at - now)))
             }
+            Self::Person => None,
         }
     }
 }

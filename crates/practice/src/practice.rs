@@ -1,13 +1,15 @@
 //! The surroundings of a player's session in a practice: bots, and the network that joins them.
 
-use game::{Command, Input, Output};
+use game::{Command, Direction, Input, Output};
 use proof::key::PublicKey;
-use protocol::id::GameId;
+use protocol::delta::Profile;
+use protocol::id::{GameId, PlayerId};
 use protocol::time::Instant;
 
 use crate::bot::Bot;
 use crate::loopback::Loopback;
-use crate::opponent::Opponent;
+use crate::opponent::{Hands, Opponent};
+use crate::pacer::{AIMS, Pacer};
 use crate::random::Rng;
 use crate::signatures::IDEAL;
 
@@ -39,7 +41,43 @@ impl Practice {
     ) -> Self {
         let mut rng = Rng::new(seed);
         let bot = |opponent| Bot::new(game, opponent, rng.bits(), now);
-        let bots = opponents.into_iter().map(bot).collect();
+        Self::with_bots(key, opponents.into_iter().map(bot).collect())
+    }
+
+    /// Like [`Self::new`], but the first three opponents follow the player's pace, so that each round is close.
+    /// Ghosts and further opponents keep their own pace.
+    #[must_use]
+    pub fn adaptive(
+        game: GameId,
+        key: PublicKey,
+        opponents: impl IntoIterator<Item = Opponent>,
+        seed: u64,
+        now: Instant,
+    ) -> Self {
+        let mut rng = Rng::new(seed);
+        let mut practice = Self::new(game, key, opponents, rng.bits(), now);
+        for (bot, aim) in practice.bots.iter_mut().zip(AIMS) {
+            bot.follow(Pacer::new(PlayerId::of(game, key), aim, rng.bits()));
+        }
+        practice
+    }
+
+    /// A game against a second person at the same device. That person has a session of its own, as a bot has, and
+    /// [`Self::press_for_partner`] takes its presses.
+    #[must_use]
+    pub fn duel(game: GameId, key: PublicKey, partner: Profile, seed: u64, now: Instant) -> Self {
+        Self::with_bots(key, vec![Bot::with_hands(game, |_| (partner, Hands::Person), seed, now)])
+    }
+
+    /// Takes a press that the second person of a [duel](Self::duel) made at `at`. Its session handles the press in the
+    /// next [`Self::poll_input`].
+    pub fn press_for_partner(&mut self, direction: Direction, at: Instant) {
+        if !self.bots.is_empty() {
+            self.loopback.post(PLAYER + 1, Input::Press { direction, at });
+        }
+    }
+
+    fn with_bots(key: PublicKey, bots: Vec<Bot>) -> Self {
         let mut practice = Self { loopback: Loopback::default(), key, bots };
         for index in 0..practice.bots.len() {
             practice.carry_out_for(index);

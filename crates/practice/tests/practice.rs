@@ -17,13 +17,16 @@ struct Tab {
 
 impl Tab {
     fn new(bots: u8) -> Self {
-        let profile = |index| game::profile(&format!("Bot {index}"), index).expect("a name");
-        Self::against((0..bots).map(profile).map(Opponent::Simulated))
+        Self::against(simulated(bots))
     }
 
     fn against(opponents: impl IntoIterator<Item = Opponent>) -> Self {
+        Self::of(|now| Practice::new(GAME, key(0), opponents, 5, now))
+    }
+
+    fn of(practice: impl FnOnce(Instant) -> Practice) -> Self {
         let now = Instant::from_micros(1_000_000);
-        let practice = Practice::new(GAME, key(0), opponents, 5, now);
+        let practice = practice(now);
         let mut tab =
             Self { session: Session::new(config(0, Opening::Create), now), practice, now };
         tab.settle();
@@ -69,6 +72,60 @@ impl Tab {
     fn snapshot(&self) -> Snapshot {
         self.session.snapshot(self.now)
     }
+}
+
+fn simulated(bots: u8) -> impl Iterator<Item = Opponent> {
+    let profile = |index| game::profile(&format!("Bot {index}"), index).expect("a name");
+    (0..bots).map(profile).map(Opponent::Simulated)
+}
+
+#[test]
+fn adaptive_bots_make_a_close_round_for_a_child_and_for_a_fast_player() {
+    const ROUNDS: u64 = 12;
+    for presses_a_second in [2, 6, 16] {
+        let mut wins = 0;
+        for seed in 0..ROUNDS {
+            let mut tab = Tab::of(|now| Practice::adaptive(GAME, key(0), simulated(3), seed, now));
+            tab.control(Control::Start);
+            tab.pass(Duration::from_millis(3_600));
+            let keys = [Direction::Left, Direction::Right].into_iter().cycle();
+            for direction in keys.take(15 * presses_a_second) {
+                tab.input(Input::Press { direction, at: tab.now });
+                tab.pass(Duration::from_millis(1_000 / presses_a_second as u64));
+            }
+            tab.pass(Duration::from_secs(3));
+            let snapshot = tab.snapshot();
+            let me = snapshot.player(snapshot.me).unwrap();
+            let rival = snapshot.players.iter().find(|player| player.id != me.id).unwrap();
+            let gap = rival.balanced.abs_diff(me.balanced);
+            assert!(gap <= 1 + me.balanced / 8, "{} to {}", me.balanced, rival.balanced);
+            wins += u64::from(me.rank == 1);
+        }
+        assert!((3..=ROUNDS - 2).contains(&wins), "{wins} wins at {presses_a_second} a second");
+    }
+}
+
+#[test]
+fn the_partner_of_a_duel_counts_in_a_replica_of_its_own() {
+    let ben = game::profile("Ben", 1).expect("a name");
+    let mut tab = Tab::of(|now| Practice::duel(GAME, key(0), ben, 5, now));
+    tab.control(Control::Start);
+    tab.pass(Duration::from_secs(4));
+    // The worked example of the rules.
+    for (direction, own, partners) in [(Direction::Right, 2, 5), (Direction::Left, 4, 4)] {
+        for press in 0..partners {
+            tab.pass(Duration::from_millis(100));
+            tab.practice.press_for_partner(direction, tab.now);
+            tab.settle();
+            if press < own {
+                tab.input(Input::Press { direction, at: tab.now });
+            }
+        }
+    }
+    tab.pass(Duration::from_secs(16));
+    let players = tab.snapshot().players;
+    let rows: Vec<_> = players.iter().map(|it| (it.positive, it.negative, it.points)).collect();
+    assert_eq!((players[0].name.as_str(), &rows[..]), ("Ben", &[(5, 4, 7), (2, 4, 0)][..]));
 }
 
 #[test]
