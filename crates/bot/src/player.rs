@@ -8,6 +8,7 @@ use std::rc::Rc;
 use game::{
     Connection, Control, Ending, Input, Output, Phase, Session, Snapshot, StartGate, Writer,
 };
+use protocol::delta::{COLOURS, Colour, Profile};
 use protocol::time::Instant;
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep_until;
@@ -188,9 +189,12 @@ impl Player {
         let _ = self.news.send((self.number, news));
     }
 
-    /// A wish of the bot: as the host to start the match, and in a pause to go on as soon as a person wants
-    /// to.
+    /// A wish of the bot: to have a character of its own, as the host to start the match, and in a pause to go on as
+    /// soon as a person wants to.
     fn wish(&mut self, snapshot: &Snapshot) -> Option<Control> {
+        if let Some(profile) = with_free_character(snapshot) {
+            return Some(Control::Profile(profile));
+        }
         let players = snapshot.players.iter().filter(|player| player.connected && player.plays);
         if snapshot.phase == Phase::Lobby
             && snapshot.start == StartGate::Ready
@@ -206,4 +210,18 @@ impl Player {
         let was_ready = replace(&mut self.is_ready, is_ready);
         (is_ready && !was_ready).then_some(Control::Ready(true))
     }
+}
+
+/// The bot's profile with another character, if a player who came earlier has the same one and another is free. The
+/// lobby and the countdown list the players in order of arrival.
+fn with_free_character(snapshot: &Snapshot) -> Option<Profile> {
+    let is_listed_by_arrival = matches!(snapshot.phase, Phase::Lobby | Phase::Countdown { .. });
+    let is_connected = matches!(snapshot.connection, Connection::Connected { .. });
+    let me = snapshot.player(snapshot.me)?;
+    let holder = |colour| snapshot.players.iter().find(|player| player.colour == colour);
+    if !is_listed_by_arrival || !is_connected || holder(me.colour)?.id == me.id {
+        return None;
+    }
+    let mut colours = (1..COLOURS).map(|step| Colour::from(u8::from(me.colour) + step));
+    Some(Profile::new(me.name.clone(), colours.find(|&colour| holder(colour).is_none())?))
 }
