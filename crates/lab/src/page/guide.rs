@@ -25,6 +25,7 @@ pub(super) fn header(words: &Words, situation: &Situation) -> Html {
             <div class="lab-title">
                 <a href="#" class="button icon" aria-label="Seesaw" title="Seesaw">{ icon(BEFORE) }</a>
                 <h1 tabindex="-1">{ words.title }</h1>
+                <p>{ words.subject }</p>
             </div>
             <nav class="lab-scenes" aria-label={words.scenes_name}>
                 { link(None) }{ for (0..SCENES.len()).map(Some).map(link) }

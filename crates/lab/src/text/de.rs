@@ -4,6 +4,7 @@ use super::Words;
 
 pub(super) static WORDS: Words = Words {
     title: "So funktioniert’s",
+    subject: "Der PN-Counter, ein CRDT",
     scenes_name: "Szenen",
     free_play: "Freies Spiel",
     free_hint: "Du bist das Netz: Drücke, sende und stelle die Nachrichten in beliebiger Reihenfolge zu, oder gar nicht. Der Link der Seite enthält alles, was du tust.",
@@ -80,7 +81,7 @@ pub(super) static WORDS: Words = Words {
         (
             "Konvergenz",
             &[
-                "Jedes Replikat des Zählers führt eine Tabelle mit einer Zeile für jeden: P zählt →, und N zählt ←.",
+                "Ein PN-Counter ist ein konfliktfreier replizierter Datentyp (CRDT): Jedes Replikat hat eine Zeile pro Person, P zählt → und N zählt ←.",
                 "Ana drückt {right 0}-mal →, Ben {right 1}-mal und Mei {right 2}-mal, und alle erhöhen nur die eigene Zeile.",
                 "Alle senden ihre Tabelle an die anderen.",
                 "Anas Tabelle kommt an, und Ben und Mei machen einen Merge: Jeder Eintrag behält die größere Zahl.",

@@ -4,6 +4,7 @@ use super::Words;
 
 pub(super) static WORDS: Words = Words {
     title: "How it works",
+    subject: "The PN-Counter, a CRDT",
     scenes_name: "Scenes",
     free_play: "Free play",
     free_hint: "You are the network: press, send, and deliver the messages in any order, or not at all. The page’s link holds all that you do.",
@@ -74,7 +75,7 @@ pub(super) static WORDS: Words = Words {
         (
             "Converging",
             &[
-                "Each replica of the counter keeps a table, with a row for everybody: P counts →, and N counts ←.",
+                "A PN-Counter is a conflict-free replicated data type (CRDT): each replica keeps a row for everybody, where P counts → and N counts ←.",
                 "Ana presses → {right 0} times, Ben {right 1} times and Mei {right 2} times, and each raises only their own row.",
                 "Everybody sends their table to the others.",
                 "Ana’s table arrives, and Ben and Mei merge it: each entry keeps the greater number.",

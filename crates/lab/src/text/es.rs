@@ -4,6 +4,7 @@ use super::Words;
 
 pub(super) static WORDS: Words = Words {
     title: "Cómo funciona",
+    subject: "El PN-Counter, un CRDT",
     scenes_name: "Escenas",
     free_play: "Juego libre",
     free_hint: "Tú eres la red: pulsa, envía y entrega los mensajes en cualquier orden, o nunca. El enlace de la página guarda todo lo que haces.",
@@ -77,7 +78,7 @@ pub(super) static WORDS: Words = Words {
         (
             "Converger",
             &[
-                "Cada réplica del contador guarda una tabla con una fila para cada cual: P cuenta →, y N cuenta ←.",
+                "Un PN-Counter es un tipo de dato replicado sin conflictos (CRDT): cada réplica guarda una fila por persona, donde P cuenta → y N cuenta ←.",
                 "Ana pulsa → {right 0} veces, Ben {right 1} y Mei {right 2}, y cada cual sube solo su propia fila.",
                 "Cada cual envía su tabla a los demás.",
                 "Llega la tabla de Ana, y Ben y Mei la fusionan: cada entrada conserva el número mayor.",

@@ -13,6 +13,8 @@ pub(crate) const NAMES: [&str; 5] = ["Ana", "Ben", "Mei", "Kofi", "Noor"];
 #[derive(Debug)]
 pub(crate) struct Words {
     pub(crate) title: &'static str,
+    /// What the lab teaches, in the field's terms.
+    pub(crate) subject: &'static str,
     pub(crate) scenes_name: &'static str,
     pub(crate) free_play: &'static str,
     pub(crate) free_hint: &'static str,
