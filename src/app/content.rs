@@ -14,7 +14,7 @@ pub(super) enum Content {
     Landing,
     /// The question for the name of a new player, who joins this game.
     Join(GameId),
-    /// A game that this tab has an identity in, or that it shows as a display; `None` for a practice.
+    /// A game that this tab has an identity in, or that it shows as a display; `None` for a practice and a duel.
     Game {
         game: Option<GameId>,
         is_display: bool,
@@ -38,7 +38,9 @@ impl Content {
     /// The content at the page's present address. `is_named` says whether the person has just given its name.
     pub(super) fn of_page(is_named: bool) -> Self {
         match address::route() {
-            Route::Practice | Route::Challenge(_) => Self::Game { game: None, is_display: false },
+            Route::Practice | Route::Duel | Route::Challenge(_) => {
+                Self::Game { game: None, is_display: false }
+            }
             Route::Landing => Self::Landing,
             Route::Game(Invitation { game, .. }) if Identity::load(game).is_none() => {
                 Self::Join(game)

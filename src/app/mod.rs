@@ -4,6 +4,7 @@
 //! The code of a game is in a part of its own, which [`second_part`] loads.
 
 mod content;
+mod home;
 mod second_part;
 
 use core::cell::RefCell;
@@ -14,12 +15,14 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use protocol::delta::{Participation, Profile};
 use protocol::id::GameId;
-use protocol::invitation::{Invitation, InviteCode};
+use protocol::invitation::Invitation;
+use protocol::join_code;
 use protocol::name::Name;
 use yew::html::Scope;
 use yew::prelude::*;
 
 use self::content::Content;
+use self::home::Home;
 use self::second_part::{GameCode, SecondPart};
 
 use crate::browser;
@@ -30,13 +33,13 @@ use crate::browser::lab;
 use crate::browser::random;
 use crate::browser::service_worker::UpdateWatch;
 use crate::browser::shortcuts;
-use crate::components::{self, Preference, Switches};
+use crate::components::{self, NameForm, Preference, StartForm, Switches};
 use crate::game_page::{GamePageProps, KnockPageProps};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, Probe, Takeover};
 use crate::memory::person;
 use crate::memory::preferences;
-use crate::pages::{self, Entrance};
+use crate::pages::{self, Join};
 use crate::text::{self, Remedy, words};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
 
@@ -85,6 +88,8 @@ enum Msg {
     SecondPart(SecondPart),
     /// The lab's module can't be loaded.
     LabMissing,
+    /// The visitor has pressed both sides of the landing page's seesaw.
+    PracticeStarted,
     /// The person starts a game with this profile.
     GameStarted(Profile),
     /// The person starts a game that this screen only shows.
@@ -192,12 +197,9 @@ impl Component for App {
         self.page_focus.before_drawing();
         match msg {
             Msg::AddressChanged | Msg::IdentityLost => self.follow_address(ctx),
+            Msg::PracticeStarted => self.go(ctx, &Route::Practice),
             Msg::GameStarted(profile) => self.go(ctx, &Route::Game(create_game(profile))),
-            Msg::ScreenStarted => {
-                let participation = Participation::Display;
-                let profile = Profile { participation, ..person::suggestion() };
-                self.go(ctx, &Route::Display(create_game(profile)))
-            }
+            Msg::ScreenStarted => self.go(ctx, &Route::Display(create_game(display_profile()))),
             Msg::ProfileChosen(profile) => {
                 person::remember(&profile);
                 self.suggestion = profile;
@@ -212,14 +214,9 @@ impl Component for App {
             }
             Msg::Admitted(invitation) => {
                 address::replace(invitation, address::is_display());
-                self.arrive(ctx, true)
+                self.resume(ctx)
             }
-            Msg::GameJoined(game, profile) => {
-                let fresh = Identity::fresh(Opening::Join, profile);
-                let token = self.prepared.take().unwrap_or(fresh.token);
-                enter_game(game, &Identity { token, ..fresh });
-                self.follow_address(ctx)
-            }
+            Msg::GameJoined(game, profile) => self.join_as(ctx, game, profile),
             Msg::GameLeft => self.go(ctx, &Route::Landing),
             Msg::Reload => {
                 address::reload();
@@ -228,7 +225,7 @@ impl Component for App {
             Msg::SecondPart(part) => {
                 self.second_part = part;
                 self.prepare();
-                self.content.is_game()
+                self.content.is_game() || self.content == Content::Landing
             }
             // A parked player can be taken without an answer.
             Msg::OtherTab(None) if self.takeover.is_none() => false,
@@ -378,6 +375,23 @@ impl App {
         self.follow_address(ctx)
     }
 
+    /// Enters a game as a new player, on the connection that was prepared for it if there is one.
+    fn join_as(&mut self, ctx: &Context<Self>, game: GameId, profile: Profile) -> bool {
+        let fresh = Identity::fresh(Opening::Join, profile);
+        let token = self.prepared.take().unwrap_or(fresh.token);
+        enter_game(game, &Identity { token, ..fresh });
+        self.follow_address(ctx)
+    }
+
+    /// Enters the game in the address, as the player who was in it before if there is one.
+    fn resume(&mut self, ctx: &Context<Self>) -> bool {
+        self.arrive(ctx, true);
+        if let Content::Join(game) = self.content {
+            self.take_over(ctx, game);
+        }
+        true
+    }
+
     /// Prepares the connection of a new player, while it is asked for its name.
     fn prepare(&mut self) {
         self.prepared = None;
@@ -399,6 +413,47 @@ impl App {
         }
     }
 
+    fn landing(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let on_join = link.callback(|link| Msg::LinkEntered(link, true));
+        let form = html! {
+            <StartForm suggestion={self.suggestion.clone()} on_change={link.callback(Msg::ProfileChosen)}
+                on_start={link.callback(Msg::GameStarted)} on_join={&on_join}
+                on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
+        };
+        html! {
+            <Home colour={self.suggestion.colour} way_back={Html::default()} {form} on_display={on_join}
+                on_screen={link.callback(|_| Msg::ScreenStarted)} on_play={link.callback(|()| Msg::PracticeStarted)} />
+        }
+    }
+
+    /// The question for a name, before the game in the address or before a knock.
+    fn join(&self, ctx: &Context<Self>, game: Option<GameId>) -> Html {
+        let link = ctx.link();
+        let (hint, on_continue) = match (game, &self.other_player, &self.takeover) {
+            (_, Some(_), Some(_)) => return pages::connecting(words().loading_game()),
+            (Some(game), Some(_), None) => (
+                Some(words().in_another_tab()),
+                Some(link.callback(move |_| Msg::ContinueHere(game))),
+            ),
+            (_, None, Some(_)) => (Some(words().other_tab_closed()), None),
+            _ => (None, None),
+        };
+        let on_submit = link.callback(move |profile| match game {
+            Some(game) => Msg::GameJoined(game, profile),
+            None => Msg::Knocked(profile),
+        });
+        // A player who opens the link a second time mostly wants to go on.
+        let is_secondary = on_continue.is_some();
+        html! {
+            <Join title={words().join_the_game()} colour={self.suggestion.colour} {hint} {on_continue}>
+                <NameForm suggestion={self.suggestion.clone()} label={words().join()} {is_secondary} {on_submit}
+                    on_change={link.callback(Msg::ProfileChosen)}
+                    on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
+            </Join>
+        }
+    }
+
     fn page(&self, ctx: &Context<Self>) -> Html {
         let failure = |failure| {
             let on_remedy = |remedy| match remedy {
@@ -407,38 +462,16 @@ impl App {
             };
             pages::failure(failure, &ctx.link().callback(on_remedy))
         };
-        let entrance = |on_enter| Entrance {
-            suggestion: self.suggestion.clone(),
-            on_choice: ctx.link().callback(Msg::ProfileChosen),
-            on_enter,
-            on_link: Some(ctx.link().callback(|link| Msg::LinkEntered(link, false))),
-        };
         match (self.content, self.second_part) {
-            (Content::Landing, _) => {
-                let on_code = ctx.link().callback(|link| Msg::LinkEntered(link, true));
-                let on_screen = ctx.link().callback(|_| Msg::ScreenStarted);
-                pages::landing(entrance(ctx.link().callback(Msg::GameStarted)), &on_code, on_screen)
-            }
-            (Content::Code(_), _) => {
-                pages::join(entrance(ctx.link().callback(Msg::Knocked)), "", None)
-            }
-            (Content::Join(game), _) => {
-                let on_enter = ctx.link().callback(move |profile| Msg::GameJoined(game, profile));
-                let on_continue = ctx.link().callback(move |_| Msg::ContinueHere(game));
-                let on_continue = self.other_player.is_some().then_some(on_continue);
-                let hint = match (&on_continue, &self.takeover) {
-                    (Some(_), _) => words().in_another_tab(),
-                    (None, Some(_)) => words().other_tab_closed(),
-                    (None, None) => "",
-                };
-                pages::join(entrance(on_enter), hint, on_continue)
-            }
+            (Content::Landing, _) => self.landing(ctx),
+            (Content::Code(_), _) => self.join(ctx, None),
+            (Content::Join(game), _) => self.join(ctx, Some(game)),
             (Content::WrongLink, _) => failure(text::wrong_link()),
             (Content::Lab, _) => pages::before_lab(),
             (Content::MissingLab, _) | (_, SecondPart::Missing) => failure(text::not_loaded()),
             (_, SecondPart::Coming) => pages::connecting(words().loading_game()),
             (Content::Knock { code, is_display }, SecondPart::Loaded(GameCode { knock, .. })) => {
-                let name = Name::clean(words().tv()).ok().filter(|_| is_display);
+                let name = if is_display { Name::clean(words().tv()).ok() } else { None };
                 let name = name.unwrap_or_else(|| self.suggestion.name.clone());
                 let props = KnockPageProps {
                     code,
@@ -451,6 +484,7 @@ impl App {
             (Content::Game { game, is_display }, SecondPart::Loaded(GameCode { draw, .. })) => {
                 let props = GamePageProps {
                     game,
+                    lobby: None,
                     is_display,
                     language: text::current_language(),
                     statistics: self.statistics && !is_display,
@@ -466,12 +500,16 @@ impl App {
     }
 }
 
+/// The profile of a screen that only shows a game.
+fn display_profile() -> Profile {
+    Profile { participation: Participation::Display, ..person::suggestion() }
+}
+
 /// Makes a game with a link of its own, and enters it.
 fn create_game(profile: Profile) -> Invitation {
-    let [game, code] = [random::bits(), random::bits()];
-    let (game, code) = (GameId::from_random(game), InviteCode::from_random(code));
-    enter_game(game, &Identity::fresh(Opening::Create, profile));
-    Invitation { game, code }
+    let invitation = join_code::draw_invitation(random::bits);
+    enter_game(invitation.game, &Identity::fresh(Opening::Create, profile));
+    invitation
 }
 
 /// Stores for this tab who the player is in a game. The game page finds that, as it does after a

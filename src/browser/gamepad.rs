@@ -1,62 +1,99 @@
-//! Gamepads in the standard mapping (W3C Gamepad). The browser has no events for their buttons, so they
-//! are read in short intervals, as long as a gamepad is connected. The browser names a gamepad only
-//! after one of its buttons was pressed in the page, so nobody gets one without wanting it.
+//! Gamepads (W3C Gamepad), in the standard mapping and in the common layouts of pads without one. The browser has no
+//! events for their buttons, so they are read in short intervals, as long as a gamepad is connected. The browser names
+//! a gamepad only after one of its buttons was pressed in the page, so nobody gets one without wanting it.
 
-use core::cell::{Cell, RefCell};
+use core::cell::RefCell;
 use std::rc::Rc;
 
 use game::Direction;
 use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
 use js_sys::Array;
-use wasm_bindgen::JsValue;
+use wasm_bindgen::{JsCast, JsValue};
 
 use crate::browser::{self, clock, paddles};
+use crate::view_model::Press;
 
 /// The time between two readings. A press takes at least 50 ms.
 const INTERVAL_MS: u32 = 8;
 
 /// The buttons of the standard mapping for ←: on the directional pad, on the left shoulder, and the left
 /// one of the four on the right.
-const LEFT: [u32; 4] = [14, 4, 6, 2];
+const LEFT: [usize; 4] = [14, 4, 6, 2];
 
 /// The buttons for →: on the directional pad, on the right shoulder, and the right one of the four on
 /// the right.
-const RIGHT: [u32; 4] = [15, 5, 7, 1];
+const RIGHT: [usize; 4] = [15, 5, 7, 1];
 
-/// The directions that the buttons of a gamepad hold down, ← first. Several buttons for one direction are
-/// one key: it goes down with the first of them.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Held([bool; 2]);
+/// An axis is pushed beyond this value, and is at rest nearer to zero.
+const PUSHED: f64 = 0.5;
 
-impl Held {
-    /// Reads the buttons; `is_down` tells it of the button with this number.
-    fn read(is_down: impl Fn(u32) -> bool) -> Self {
-        Self([LEFT, RIGHT].map(|buttons| buttons.into_iter().any(&is_down)))
-    }
+/// The axis on which Chromium reports the directional pad of a gamepad without a mapping as a hat switch. Its eight
+/// directions are evenly spaced from -1 (up) clockwise to 1, and it rests at a greater value.
+const HAT: usize = 9;
 
-    /// The directions that went down or up since `before`, and whether they are down.
-    fn changes(self, before: Self) -> impl Iterator<Item = (Direction, bool)> {
-        let directions = [Direction::Left, Direction::Right].into_iter();
-        let states = self.0.into_iter().zip(before.0);
-        directions
-            .zip(states)
-            .filter(|(_, (now, before))| now != before)
-            .map(|(d, (now, _))| (d, now))
+/// The state of a gamepad at one reading.
+#[derive(Debug, Default)]
+struct Reading {
+    buttons: Vec<bool>,
+    axes: Vec<f64>,
+    is_standard: bool,
+}
+
+/// What is known of one gamepad from its earlier readings.
+#[derive(Clone, Copy, Debug, Default)]
+struct Pad {
+    /// The directions that are down, ← first. Several buttons and axes for one direction are one key: it goes down
+    /// with the first of them.
+    held: [bool; 2],
+    /// Whether the last horizontal axis was seen at rest. On some gamepads it is a trigger, which rests at -1.
+    has_second_axis: bool,
+}
+
+impl Pad {
+    /// Takes a reading. Returns the directions that went down or up, and whether they are down.
+    fn read(&mut self, reading: &Reading) -> impl Iterator<Item = (Direction, bool)> + use<> {
+        let Reading { buttons, axes, is_standard } = reading;
+        let mut now = [LEFT, RIGHT].map(|it| it.iter().any(|&at| buttons.get(at) == Some(&true)));
+        let mut add = |left, right| now = [now[0] || left, now[1] || right];
+        // The left stick, or the directional pad of a gamepad that has no stick.
+        let first = axes.first().copied().unwrap_or_default();
+        add(first < -PUSHED, first > PUSHED);
+        match axes[..] {
+            _ if *is_standard => {}
+            _ if axes.len() > HAT => {
+                add((0.35..1.05).contains(&axes[HAT]), (-0.8..-0.1).contains(&axes[HAT]));
+            }
+            // Otherwise the directional pad is the last pair of axes.
+            [_, _, .., across, _] => {
+                self.has_second_axis |= across.abs() < PUSHED;
+                add(
+                    self.has_second_axis && across < -PUSHED,
+                    self.has_second_axis && across > PUSHED,
+                );
+            }
+            _ => {}
+        }
+        let before = core::mem::replace(&mut self.held, now);
+        let sides = [Direction::Left, Direction::Right].into_iter().enumerate();
+        sides.filter(move |&(at, _)| now[at] != before[at]).map(move |(at, side)| (side, now[at]))
     }
 }
+
+/// Takes the number of a gamepad among those that are connected, from 0, and its press.
+type OnPress = Rc<dyn Fn((usize, Press))>;
 
 /// Listens to the gamepads while they are wanted. Chromium asks the system for gamepads hundreds of times
 /// a second while a page listens, which costs more than an idle page.
 pub(crate) struct Gamepads {
-    press: Rc<dyn Fn((Direction, f64))>,
+    press: OnPress,
     listeners: RefCell<Option<[EventListener; 2]>>,
 }
 
 impl Gamepads {
-    /// `press` will get the direction and the time in milliseconds, on the clock of events' time stamps.
+    /// `press` will get the number of the gamepad, from 0, and its press.
     #[must_use]
-    pub(crate) fn new(press: impl Fn((Direction, f64)) + 'static) -> Self {
+    pub(crate) fn new(press: impl Fn((usize, Press)) + 'static) -> Self {
         Self { press: Rc::new(press), listeners: RefCell::default() }
     }
 
@@ -90,14 +127,17 @@ impl Gamepads {
 }
 
 /// Reads the buttons until the interval is dropped.
-fn read(press: Rc<dyn Fn((Direction, f64))>) -> Interval {
-    let held = Cell::new(Held::default());
+fn read(press: OnPress) -> Interval {
+    let mut pads: Vec<Pad> = Vec::new();
     Interval::new(INTERVAL_MS, move || {
-        let now = Held::read(is_down);
-        for (direction, down) in now.changes(held.replace(now)) {
-            paddles::set_held(direction, down);
-            if down {
-                press((direction, clock::time_stamp()));
+        let readings: Vec<_> = connected().map(|gamepad| reading(&gamepad)).collect();
+        pads.resize(readings.len(), Pad::default());
+        for (number, (pad, reading)) in pads.iter_mut().zip(&readings).enumerate() {
+            for (direction, down) in pad.read(reading) {
+                paddles::set_held(direction, down);
+                if down {
+                    press((number, (direction, clock::time_stamp())));
+                }
             }
         }
     })
@@ -109,33 +149,53 @@ fn connected() -> impl Iterator<Item = JsValue> {
     gamepads.iter().filter(JsValue::is_object).collect::<Vec<_>>().into_iter()
 }
 
-/// Whether the button with this number is down on any gamepad. Some gamepads lack a few of them.
-fn is_down(button: u32) -> bool {
-    connected().any(|gamepad| {
-        let buttons: Array = browser::property(&gamepad, "buttons").into();
-        browser::has(&buttons.get(button), "pressed")
-    })
+fn reading(gamepad: &JsValue) -> Reading {
+    let list = |name| browser::property(gamepad, name).dyn_into::<Array>().unwrap_or_default();
+    Reading {
+        buttons: list("buttons").iter().map(|button| browser::has(&button, "pressed")).collect(),
+        axes: list("axes").iter().map(|axis| axis.as_f64().unwrap_or_default()).collect(),
+        is_standard: browser::property(gamepad, "mapping") == "standard",
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use Direction::{Left, Right};
 
-    fn held(buttons: &[u32]) -> Held {
-        Held::read(|button| buttons.contains(&button))
+    /// The presses of a gamepad with these readings.
+    fn presses(readings: impl IntoIterator<Item = Reading>) -> Vec<Direction> {
+        let mut pad = Pad::default();
+        let changes = readings.into_iter().flat_map(|reading| pad.read(&reading));
+        changes.filter_map(|(direction, down)| down.then_some(direction)).collect()
     }
 
     #[test]
     fn a_direction_goes_down_once_whatever_the_number_of_its_buttons() {
-        let changes = |now: &[u32], before: &[u32]| {
-            held(now).changes(held(before)).collect::<Vec<(Direction, bool)>>()
+        let of_buttons = |readings: &[&[usize]]| {
+            let buttons = |down: &[usize]| (0..17).map(|at| down.contains(&at)).collect();
+            presses(
+                readings.iter().map(|it| Reading { buttons: buttons(it), ..Reading::default() }),
+            )
         };
-        assert_eq!(changes(&[14], &[]), [(Direction::Left, true)]);
-        assert_eq!(changes(&[14, 4], &[14]), [], "the second button for ←");
-        assert_eq!(changes(&[4], &[14, 4]), []);
-        assert_eq!(changes(&[], &[4]), [(Direction::Left, false)]);
-        assert_eq!(changes(&[6, 7], &[]), [(Direction::Left, true), (Direction::Right, true)]);
-        assert_eq!(changes(&[0, 3, 8, 9], &[]), [], "buttons for other things");
+        assert_eq!(of_buttons(&[&[14], &[14, 4], &[4], &[], &[4]]), [Left, Left]);
+        assert_eq!(of_buttons(&[&[6, 7]]), [Left, Right]);
+        assert_eq!(of_buttons(&[&[0, 3, 8, 9]]), [], "buttons for other things");
+    }
+
+    #[test]
+    fn a_directional_pad_counts_on_each_common_axis() {
+        let of_axis = |count: usize, axis: usize, values: [f64; 4]| {
+            let axes = |value| (0..count).map(|at| if at == axis { value } else { 0.0 }).collect();
+            presses(values.map(|value| Reading { axes: axes(value), ..Reading::default() }))
+        };
+        for (count, axis) in [(2, 0), (5, 3), (6, 4), (8, 0), (8, 6)] {
+            assert_eq!(of_axis(count, axis, [0.0, -1.0, 0.004, 1.0]), [Left, Right], "{axis}");
+        }
+        assert_eq!(of_axis(10, HAT, [1.286, 0.714, 3.286, -0.429]), [Left, Right]);
+        assert_eq!(of_axis(10, HAT, [0.0, -1.0, 1.286, 0.143]), [], "up and down");
+        assert_eq!(of_axis(6, 4, [-1.0; 4]), [], "a trigger at rest");
+        assert_eq!(of_axis(2, 0, [0.1, -0.3, 0.3, 0.0]), [], "a stick that drifts");
     }
 }
 
@@ -159,7 +219,7 @@ mod browser_tests {
         .unwrap();
         let mut kept = None;
         let pressed = Promise::new(&mut |resolve: Function, _| {
-            let gamepads = Gamepads::new(move |(direction, _)| {
+            let gamepads = Gamepads::new(move |(_, (direction, _))| {
                 resolve.call1(&JsValue::NULL, &(direction == Direction::Left).into()).unwrap();
             });
             gamepads.set_wanted(true);

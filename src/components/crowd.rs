@@ -4,18 +4,16 @@ use game::{PlayerSnapshot, Snapshot};
 use yew::prelude::*;
 
 use super::icon::{HOURGLASS, TICK, icon};
-use super::mark::character;
 use super::reactions::floating;
-use super::room::relay_tag;
 use super::seesaw::{Rider, small_seesaw};
 use crate::text::{self, words};
-use crate::view_model::{Balance, ConnectionQuality, Mood, Row};
+use crate::view_model::{Balance, ConnectionQuality, Mood};
 
 /// The numbers of players from which on the characters are one size smaller.
 const SIZES: [usize; 4] = [4, 7, 15, 41];
 
 /// A player's character in the warm-up.
-pub(crate) fn warming_up(player: &PlayerSnapshot) -> Rider {
+fn warming_up(player: &PlayerSnapshot) -> Rider {
     let (positive, negative) = player.warm_up;
     let mood = Mood::of(i64::from(positive) - i64::from(negative), player.ready);
     Rider { colour: player.colour, mood, presses: u64::from(positive) + u64::from(negative) }
@@ -56,34 +54,7 @@ fn member(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
             </p>
             <p class="tags">
                 { for tags.into_iter().flatten().map(|tag| html! { <span class="tag">{ tag }</span> }) }
-                { relay_tag(id) }
             </p>
         </li>
     }
-}
-
-/// A short list of players under a name, each with what the round has brought it and with one number.
-pub(crate) fn ranking(
-    snapshot: &Snapshot,
-    name: &str,
-    rows: &[Row<'_>],
-    number: fn(&PlayerSnapshot) -> u64,
-) -> Html {
-    let row = |&Row { player, gain, is_near }: &Row<'_>| {
-        let mood = if player.rank == 1 && player.balanced > 0 { Mood::Glad } else { Mood::Calm };
-        html! {
-            <li key={player.id.to_bits()} data-colour={u8::from(player.colour).to_string()}
-                data-me={(player.id == snapshot.me).then_some("")} data-near={is_near.then_some("")}
-                data-player-name={player.name.to_string()}>
-                <div class="figure">{ character(player.colour, mood) }{ floating(player.id) }</div>
-                <span class="name">{ text::name(snapshot, player) }</span>
-                { text::team(player.team).map(|team| html! { <span class="tag">{ team }</span> }) }
-                if gain > 0 {
-                    <span class="gain">{ format!("+{gain}") }</span>
-                }
-                <strong>{ number(player) }</strong>
-            </li>
-        }
-    };
-    html! { <section class="ranking"><h2>{ name }</h2><ol role="list">{ for rows.iter().map(row) }</ol></section> }
 }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::mark::character;
 use crate::text::{self, words};
-use crate::view_model::{self, Award, Deed, Mood};
+use crate::view_model::{self, Award, Mood};
 
 /// The fastest and the most even player. Players whose presses might be a program's are between them.
 pub(crate) fn facts(snapshot: &Snapshot) -> Html {
@@ -29,12 +29,13 @@ pub(crate) fn facts(snapshot: &Snapshot) -> Html {
 pub(crate) fn awards(snapshot: &Snapshot, most: usize) -> Html {
     let (own, others): (Vec<_>, Vec<_>) =
         view_model::awards(snapshot).into_iter().partition(|award| award.player == snapshot.me);
-    let award = |Award { player, deed, number }| {
-        let unit = if deed == Deed::SteadiestHand { "\u{202f}%" } else { "" };
-        let name = words().award_names()[deed as usize];
-        Some(fact(snapshot, name, format!("{number}{unit}"), snapshot.player(player)?))
+    let item = |award: Award| {
+        let player = snapshot.player(award.player)?;
+        let sentence = text::award(award, &text::name(snapshot, player));
+        Some(html! { <li>{ character(player.colour, Mood::Glad) }<span>{ sentence }</span></li> })
     };
-    html! { <dl class="facts awards">{ for own.into_iter().chain(others).take(most).filter_map(award) }</dl> }
+    let items = own.into_iter().chain(others).take(most).filter_map(item);
+    html! { <ul class="awards" role="list" aria-label={words().awards()}>{ for items }</ul> }
 }
 
 /// A number with its meaning and its player.

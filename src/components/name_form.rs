@@ -5,7 +5,6 @@ use protocol::name::Name;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use super::button::button;
 use super::icon::{AFTER, BEFORE, icon_button};
 use super::mark::character;
 use crate::text::words;
@@ -19,13 +18,16 @@ pub(crate) struct NameFormProps {
     /// The colours that can't be chosen, as bits.
     #[prop_or_default]
     pub(crate) taken: u16,
-    /// The class and the label of the button.
-    pub(crate) button: (&'static str, &'static str),
+    /// The label of the button.
+    pub(crate) label: &'static str,
+    /// Whether the page has another button that most people want.
+    #[prop_or_default]
+    pub(crate) is_secondary: bool,
     /// Gets each valid choice.
     #[prop_or_default]
     pub(crate) on_change: Callback<Profile>,
     pub(crate) on_submit: Callback<Profile>,
-    /// Gets a link or a code that was entered in place of a name. Without it, that is refused.
+    /// Gets a link that was entered in place of a name. Without it, that is refused.
     #[prop_or_default]
     pub(crate) on_link: Option<Callback<Pasted>>,
 }
@@ -59,13 +61,9 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
             if entry.is_err() || !matches!(form.closest("dialog"), Ok(Some(_))) {
                 event.prevent_default();
             }
-            match (entry, &on_link) {
-                (Ok(profile), _) => on_submit.emit(profile),
-                (Err(Some(link)), Some(on_link)) if link.route != Route::Wrong => {
-                    on_link.emit(link);
-                }
-                (Err(Some(_)), _) => refuse(&field, words().link_is_no_name()),
-                (Err(None), _) => refuse(&field, words().name_needed()),
+            match entry {
+                Ok(profile) => on_submit.emit(profile),
+                Err(link) => handle_no_name(&field, link, on_link.as_ref()),
             }
         }
     };
@@ -77,12 +75,41 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
                 { icon_button(BEFORE, words().previous_character(), step(COLOURS - 1)) }
                 <span role="status"><span class="said">{ symbol }</span>{ character(profile.colour, Mood::Calm) }</span>
                 { icon_button(AFTER, words().next_character(), step(1)) }
-                <input ref={field} type="text" name="name" ~defaultValue={props.suggestion.name.to_string()}
-                    aria-label={words().your_name()} placeholder={words().your_name()} autocomplete="nickname"
-                    spellcheck="false" dir="auto" onfocus={select_suggestion} oninput={accept_again} />
+                <NameField {field} suggestion={props.suggestion.name.clone()} />
             </div>
-            { button(props.button.0, props.button.1, Callback::noop()) }
+            <button class={(!props.is_secondary).then_some("primary")}>{ props.label }</button>
         </form>
+    }
+}
+
+/// The properties of [`NameField`].
+#[derive(PartialEq, Properties)]
+pub(super) struct NameFieldProps {
+    pub(super) field: NodeRef,
+    /// The name that the field starts with.
+    pub(super) suggestion: Name,
+}
+
+/// The field for a name.
+#[component]
+pub(super) fn NameField(NameFieldProps { field, suggestion }: &NameFieldProps) -> Html {
+    html! {
+        <input ref={field} type="text" name="name" ~defaultValue={suggestion.to_string()}
+            aria-label={words().your_name()} placeholder={words().your_name()} autocomplete="nickname"
+            spellcheck="false" dir="auto" onfocus={select_suggestion} oninput={accept_again} />
+    }
+}
+
+/// Follows the link that the field for a name holds, if the form takes links, or says why there is no name.
+pub(super) fn handle_no_name(
+    field: &NodeRef,
+    link: Option<Pasted>,
+    on_link: Option<&Callback<Pasted>>,
+) {
+    match (link, on_link) {
+        (Some(link), Some(on_link)) if link.route != Route::Wrong => on_link.emit(link),
+        (Some(_), _) => refuse(field, words().link_is_no_name()),
+        (None, _) => refuse(field, words().name_needed()),
     }
 }
 
@@ -90,8 +117,8 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
 ///
 /// # Errors
 ///
-/// The field holds a link or a code, or nothing visible.
-fn entered(field: &NodeRef, profile: &Profile) -> Result<Profile, Option<Pasted>> {
+/// The field holds a link, or nothing visible.
+pub(super) fn entered(field: &NodeRef, profile: &Profile) -> Result<Profile, Option<Pasted>> {
     let text = field.cast::<HtmlInputElement>().ok_or(None)?.value();
     if let Some(link) = Pasted::in_place_of_name(&text) {
         return Err(Some(link));

@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use protocol::id::PlayerId;
 use protocol::join_code::JoinCode;
 use yew::prelude::*;
 
@@ -12,8 +11,6 @@ use crate::text::words;
 /// The surroundings of a page.
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Room {
-    /// The players whose messages pass the server's relay.
-    pub(crate) relayed: Vec<PlayerId>,
     /// The game's code, once it is known.
     pub(crate) code: Option<JoinCode>,
     /// For the host: whether everybody who has the code is let in, and the way to change that.
@@ -40,17 +37,6 @@ pub(crate) fn of_room(draw: impl Fn(&Room) -> Html + 'static) -> Html {
 #[component]
 fn OfRoom(Props { draw }: &Props) -> Html {
     draw.emit(use_context().unwrap_or_default())
-}
-
-/// The tag of a player who is relayed.
-pub(crate) fn relay_tag(player: PlayerId) -> Html {
-    of_room(move |room| {
-        html! {
-            if room.relayed.contains(&player) {
-                <span class="tag" data-relayed="" title={words().via_server_hint()}>{ words().via_server() }</span>
-            }
-        }
-    })
 }
 
 /// The game's code in large letters. Its element keeps its place while there is none.

@@ -15,10 +15,11 @@ use crate::text::{self, words};
 use crate::view_model;
 
 /// The pauses after a round that can be chosen, in seconds. `None`: the host goes on by hand.
-const PAUSES: [Option<u8>; 5] = [None, Some(5), Some(8), Some(15), Some(30)];
+const PAUSES: [Option<u8>; 2] = [None, Some(8)];
 
-/// The twists that are offered, after none. Swapped sides are not: they change nothing for somebody who alternates.
-const TWISTS: [Option<Twist>; 3] = [None, Some(Twist::Blind), Some(Twist::HeadStart)];
+/// The twists that are offered, after none. Swapped sides change nothing for somebody who alternates, and Party has a
+/// late start of its own. Both still work when another version of the page hosts.
+const TWISTS: [Option<Twist>; 2] = [None, Some(Twist::Blind)];
 
 /// From this number of players on teams are worth a try.
 const TEAMS: usize = 4;
@@ -31,8 +32,7 @@ fn twist_name(twist: Option<Twist>) -> &'static str {
 pub(crate) fn other_rules_to_try(snapshot: &Snapshot, on_control: &Callback<Control>) -> Vec<Html> {
     let now = snapshot.settings;
     let mut offers = vec![(now.with_party(true), words().party(), words().party_rule())];
-    // In a match of one round nobody leads, so a head start would mean nothing.
-    for &twist in &TWISTS[1..if now.rounds() == 1 { 2 } else { 3 }] {
+    for &twist in &TWISTS[1..] {
         let twisted = now.with_twist(twist);
         offers.push((twisted, twist_name(twist), text::twist_rule(twisted).unwrap_or_default()));
     }
@@ -78,12 +78,14 @@ pub(crate) fn settings_form(
     let on_twist = on_change.reform(move |at| settings.with_twist(TWISTS[at]));
     let twists = TWISTS.map(|twist| AttrValue::Static(twist_name(twist)));
     let on_teams = on_change.reform(move |_| settings.with_teams(!settings.teams()));
+    let on_party = on_change.reform(move |_| settings.with_party(!settings.party()));
     html! {
         <div class="settings">
             { number(words().rounds(), settings.rounds(), 1..=ROUNDS, on_rounds) }
             { number(words().seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
             { choices("twist", words().twist(), &twists, twist, &on_twist) }
             { status("hint", text::twist_rule(settings).unwrap_or_default()) }
+            { check(words().party(), settings.party(), on_party) }
             { check(words().two_teams(), settings.teams(), on_teams) }
             { pause(settings, on_change) }
             { more }

@@ -1,23 +1,21 @@
-//! The link to the game and the result of a match, with buttons that copy and share them.
+//! Links to pass on: the invitation to a game, and a challenge.
 
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::button::button;
-use super::element::{element, text_in};
 use super::qr_code::qr_code;
-use super::room::{door_switch, notice};
+use super::room::door_switch;
 use crate::text::words;
 use crate::view_model::display_link;
 
-/// The id of the text field that holds what is copied.
+/// The id of the text field with the link to the game.
 pub(crate) const LINK_FIELD: &str = "link";
 
 /// The id of the text field with the link of a challenge, which may be on a page with the other one.
 pub(crate) const CHALLENGE_FIELD: &str = "challenge";
 
 /// A link that the player can pass on, and what can be done with it.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct SharedLink {
     /// The link itself.
     pub url: String,
@@ -30,67 +28,80 @@ pub struct SharedLink {
     pub on_share: Option<Callback<String>>,
 }
 
-/// The ways to invite: the link as a QR code and as text, with buttons that copy and share it or show the game on a
-/// big screen, and the host's choice about the code.
-pub(crate) fn invitation(link: &SharedLink, is_closed: bool) -> Html {
-    let SharedLink { url, local, .. } = link;
+/// The properties of [`Invitation`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct InvitationProps {
+    pub(crate) link: SharedLink,
+    /// Whether the host lets nobody new in.
+    pub(crate) is_closed: bool,
+    /// What the last copy has brought about.
+    #[prop_or_default]
+    pub(crate) notice: Option<&'static str>,
+}
+
+/// The ways to invite: the link as a QR code, buttons that copy and share it or show the game on a big screen, and the
+/// host's choice about the code.
+#[component]
+pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &InvitationProps) -> Html {
     let sentence = match is_closed {
         true => words().door_is_closed(),
-        false if *local => words().local_hint(),
+        false if link.local => words().local_hint(),
         false => words().share_sentence(),
     };
+    // The big screen's window has no opener, so it gets no copy of this tab's identity. Its address has the page's own
+    // origin, not that of the link: at `localhost` the screen can be kept on, and the chosen language is known.
+    let big_screen = display_link(link.url.trim_start_matches(|letter| letter != '#'));
     html! {
-        <>
-            { (!local).then(|| qr_code(url)) }
+        <section class="invitation">
+            if !link.local {
+                { qr_code(&link.url) }
+            }
             <p class="hint">{ sentence }</p>
-            { field(LINK_FIELD, words().link_to_this_game(), url.clone()) }
-            { buttons(words().copy_link(), String::new(), link, big_screen(url)) }
+            <LinkButtons id={LINK_FIELD} label={words().link_to_this_game()} link={link.clone()} notice={*notice}>
+                <a class="button tv-link" href={big_screen} target="_blank" rel="noopener">{ words().show_on_tv() }</a>
+            </LinkButtons>
             { door_switch() }
-            { notice() }
-        </>
+        </section>
     }
 }
 
-/// The game on a big screen, in a window of its own. That window gets no copy of this tab's identity, because it
-/// has no opener. Its address has the page's own origin, not that of the link: at `localhost` the screen can be kept
-/// on, and the chosen language is known.
-fn big_screen(url: &str) -> Html {
-    let href = display_link(url.trim_start_matches(|letter| letter != '#'));
-    html! {
-        <a class="button tv-link" {href} target="_blank" rel="noopener">{ words().show_on_tv() }</a>
-    }
+/// The properties of [`LinkButtons`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct LinkButtonsProps {
+    /// The id of the field that holds the link.
+    pub(crate) id: &'static str,
+    /// The accessible name of that field.
+    pub(crate) label: &'static str,
+    pub(crate) link: SharedLink,
+    /// The text that is shared before the link.
+    #[prop_or_default]
+    pub(crate) message: Option<&'static str>,
+    /// What the last copy has brought about.
+    pub(crate) notice: Option<&'static str>,
+    /// Further buttons.
+    #[prop_or_default]
+    pub(crate) children: Html,
 }
 
-/// The result of a match as a text with the link after it, and the same buttons.
-pub(crate) fn share_result(result: String, link: &SharedLink) -> Html {
-    let field = field(LINK_FIELD, words().result_to_share(), format!("{result} {}", link.url));
-    let buttons = buttons(words().copy_result(), result, link, Html::default());
-    element("section", "entries", vec![field, buttons])
-}
-
-/// The link of a challenge, with the same buttons.
-pub(crate) fn share_challenge(link: &SharedLink) -> Html {
-    let content = vec![
-        text_in("h3", "", words().challenge()),
-        text_in("p", "hint", words().challenge_sentence()),
-        field(CHALLENGE_FIELD, words().challenge_link(), link.url.clone()),
-        buttons(words().copy_link(), words().challenge_text().into(), link, Html::default()),
-    ];
-    element("section", "entries", content)
-}
-
-fn field(id: &'static str, label: &'static str, text: String) -> Html {
+/// Buttons that copy a link and share it. The field with the link is shown only while it has the focus, as when the
+/// browser refuses to copy.
+#[component]
+pub(crate) fn LinkButtons(props: &LinkButtonsProps) -> Html {
+    let &LinkButtonsProps { id, label, ref link, message, notice, ref children } = props;
     let onfocus = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     html! {
-        <input {id} type="text" readonly=true value={text} {onfocus}
-            aria-label={label} />
+        <>
+            <div class="row">
+                <button onclick={&link.on_copy}>{ words().copy_link() }</button>
+                if let Some(on_share) = &link.on_share {
+                    <button onclick={on_share.reform(move |_| message.unwrap_or_default().into())}>
+                        { words().send() }
+                    </button>
+                }
+                { children.clone() }
+            </div>
+            <input {id} class="address" type="text" readonly=true value={link.url.clone()} {onfocus} aria-label={label} />
+            <p class="notice" role="status">{ notice }</p>
+        </>
     }
-}
-
-/// The buttons that copy a field, and that share the link after a text. `more` stands beside them.
-fn buttons(copy: &'static str, text: String, link: &SharedLink, more: Html) -> Html {
-    let SharedLink { on_copy, on_share, .. } = link;
-    let share =
-        on_share.as_ref().map(|it| button("", words().send(), it.reform(move |_| text.clone())));
-    element("div", "row", vec![button("", copy, on_copy.clone()), share.unwrap_or_default(), more])
 }

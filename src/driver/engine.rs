@@ -1,6 +1,6 @@
 //! The session and what it works with.
 
-use game::{Command, Connection, Event, Input, LeadershipRole, Output, Session, Snapshot};
+use game::{Command, Connection, Direction, Event, Input, Output, Session, Snapshot};
 use protocol::delta::Profile;
 use protocol::peer::{self, Message};
 use protocol::stage::Stage;
@@ -54,6 +54,13 @@ impl Engine {
         }
     }
 
+    /// Takes a press of the second person of a duel.
+    pub(super) fn press_for_partner(&mut self, direction: Direction, at: Instant) {
+        if let Backend::Practice(duel) = &mut self.backend {
+            duel.press_for_partner(direction, at);
+        }
+    }
+
     pub(super) fn set_alarm(&mut self) {
         let wakes = [self.session.next_wake(), self.backend.next_wake()];
         self.alarm.set(wakes.into_iter().flatten().min(), clock::now());
@@ -78,15 +85,6 @@ impl Engine {
         if let Connection::Connected { server } = &mut snapshot.connection {
             *server &= !transport.is_server_silent();
         }
-        let relayed = transport.links().filter(|&(link, _)| transport.is_relayed(now, link));
-        let peers = relayed.filter_map(|(link, _)| self.session.linked_replica(link));
-        let relayed = match self.session.leadership().role {
-            LeadershipRole::Host => peers.map(|peer| peer.player).collect(),
-            LeadershipRole::Guest { host } => {
-                peers.filter(|&peer| Some(peer) == host).map(|_| snapshot.me).collect()
-            }
-            _ => Vec::new(),
-        };
         let is_open =
             |round, player| state.is_member(player) && !state.sealed(round).any(|it| it == player);
         let is_undecided = self.rivals.may_play_on(&snapshot, is_open);
@@ -95,7 +93,7 @@ impl Engine {
         let has_display =
             linked.any(|peer| state.profile(peer.player).is_some_and(Profile::is_display));
         let obstacle = online.obstacle();
-        (snapshot, Reach { relayed, obstacle, is_undecided, has_display, penalty })
+        (snapshot, Reach { obstacle, is_undecided, has_display, penalty })
     }
 
     pub(super) fn statistics(&self, at: Instant, frames: u64) -> Statistics {

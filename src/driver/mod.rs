@@ -17,7 +17,7 @@ mod unseen;
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use game::{Config, Control, Direction, Event, Input, Opening, Phase, Session, Snapshot};
+use game::{Config, Control, Event, Input, Opening, Phase, Session, Snapshot};
 use gloo::events::EventListener;
 use practice::Practice;
 use transport::Incoming;
@@ -26,6 +26,7 @@ use yew::Callback;
 use crate::browser::alarm::Alarm;
 use crate::browser::clock;
 use crate::browser::gamepad::Gamepads;
+use crate::browser::key_sets;
 use crate::browser::keyboard::Keyboard;
 use crate::browser::keys::KeyPair;
 use crate::browser::page_lifecycle;
@@ -38,7 +39,7 @@ use crate::driver::screen::Screen;
 use crate::driver::unseen::Unseen;
 use crate::memory::preferences;
 use crate::net;
-use crate::view_model::{self, Page, Reach, Statistics};
+use crate::view_model::{self, Page, Press, Reach, Seat, Statistics};
 
 pub(crate) use backend::prepare;
 pub(crate) use door::DoorDriver;
@@ -54,19 +55,21 @@ pub(crate) struct Callbacks {
     pub(crate) on_event: Callback<Event>,
 }
 
-/// The backend that a session is to have: real peers, or bots.
+/// The backend that a session is to have: real peers, bots, or a second person.
 pub(crate) enum BackendChoice {
     /// The network of browsers, in which the player has this key pair.
     Browser(KeyPair),
     /// Bots in this tab.
     Practice(Practice),
+    /// A second person at this device, who has the [first seat](Seat::First).
+    Duel(Practice),
 }
 
 /// A running session. Dropping it tells the linked players that this one leaves, and closes
 /// everything.
 pub(crate) struct Driver {
     core: Rc<Core>,
-    _keyboard: Keyboard,
+    _keyboards: Vec<Keyboard>,
     _lifecycle: [EventListener; 4],
 }
 
@@ -75,18 +78,14 @@ impl Driver {
     #[must_use]
     pub(crate) fn start(config: Config, backend: BackendChoice, callbacks: Callbacks) -> Self {
         let core = Core::new(config, backend, callbacks);
-        let keyboard = Keyboard::listen(
-            Rc::clone(&core.in_round),
-            preferences::wants_extra_keys,
-            weak_callback(&core.this, Core::press),
-        );
+        let keyboards = core.listen_to_keys();
         core.work();
         let lifecycle = page_lifecycle::listen(
             core.task(Core::page_hides),
             core.task(Core::page_returns),
             core.task(Core::page_wakes),
         );
-        Self { core, _keyboard: keyboard, _lifecycle: lifecycle }
+        Self { core, _keyboards: keyboards, _lifecycle: lifecycle }
     }
 
     /// Hands a wish of the player to the session.
@@ -107,9 +106,14 @@ impl Driver {
         self.core.engine.borrow().statistics(clock::now(), self.core.screen.drawings())
     }
 
-    /// Counts a press: its direction, and the time stamp of its event in milliseconds.
-    pub(crate) fn press(&self, press: (Direction, f64)) {
+    /// Counts a press of this page's player.
+    pub(crate) fn press(&self, press: Press) {
         self.core.press(press);
+    }
+
+    /// Counts a press of one player of a duel.
+    pub(crate) fn press_in_seat(&self, seat: Seat, press: Press) {
+        self.core.press_in_seat((seat, press));
     }
 }
 
@@ -124,6 +128,7 @@ impl Drop for Driver {
 struct Core {
     this: Weak<Self>,
     callbacks: Callbacks,
+    is_duel: bool,
     queue: RefCell<InputQueue>,
     /// Whether [`Core::work`] runs. Inputs that come meanwhile wait in the queue.
     busy: Cell<bool>,
@@ -144,8 +149,11 @@ struct Core {
 impl Core {
     fn new(config: Config, backend: BackendChoice, callbacks: Callbacks) -> Rc<Self> {
         Rc::new_cyclic(|this: &Weak<Self>| {
+            let is_duel = matches!(backend, BackendChoice::Duel(_));
             let backend = match backend {
-                BackendChoice::Practice(practice) => Backend::Practice(practice),
+                BackendChoice::Practice(practice) | BackendChoice::Duel(practice) => {
+                    Backend::Practice(practice)
+                }
                 BackendChoice::Browser(keys) => {
                     if config.opening == Opening::Create {
                         net::warm_up();
@@ -158,6 +166,7 @@ impl Core {
             Self {
                 this: this.clone(),
                 callbacks,
+                is_duel,
                 queue: RefCell::default(),
                 busy: Cell::new(false),
                 engine: RefCell::new(Engine::new(
@@ -168,7 +177,7 @@ impl Core {
                 screen: Screen::default(),
                 unseen: RefCell::default(),
                 reach: RefCell::default(),
-                gamepads: Gamepads::new(weak_callback(this, Self::press)),
+                gamepads: Gamepads::new(weak_callback(this, Self::press_on_gamepad)),
                 wake_lock: WakeLock::default(),
                 in_round: Rc::default(),
                 lost: RefCell::default(),
@@ -181,10 +190,42 @@ impl Core {
         weak_task(&self.this, act)
     }
 
-    fn press(&self, (direction, time_stamp_ms): (Direction, f64)) {
+    fn listen_to_keys(&self) -> Vec<Keyboard> {
+        let in_round = || Rc::clone(&self.in_round);
+        if !self.is_duel {
+            let press = weak_callback(&self.this, Self::press);
+            return vec![Keyboard::listen(in_round(), preferences::wants_extra_keys, press)];
+        }
+        let of_seat = |seat| {
+            let press_in_seat = weak_callback(&self.this, Self::press_in_seat);
+            key_sets::of_seat(seat, in_round(), move |press| press_in_seat((seat, press)))
+        };
+        Seat::ALL.map(of_seat).into()
+    }
+
+    fn press(&self, (direction, time_stamp_ms): Press) {
         let at = clock::of_event(time_stamp_ms, clock::now());
         self.screen.press_comes(self.task(Self::frame_begins));
         self.feed(Input::Press { direction, at });
+    }
+
+    fn press_in_seat(&self, (seat, press): (Seat, Press)) {
+        if seat == Seat::Second {
+            return self.press(press);
+        }
+        let (direction, time_stamp_ms) = press;
+        let at = clock::of_event(time_stamp_ms, clock::now());
+        self.screen.press_comes(self.task(Self::frame_begins));
+        self.engine.borrow_mut().press_for_partner(direction, at);
+        self.work();
+    }
+
+    fn press_on_gamepad(&self, (gamepad, press): (usize, Press)) {
+        if self.is_duel {
+            self.press_in_seat((Seat::ALL[gamepad % Seat::ALL.len()], press));
+        } else {
+            self.press(press);
+        }
     }
 
     /// Takes an input. It is handled at once, or after the current one if [`Self::work`] runs.
@@ -237,7 +278,10 @@ impl Core {
 
     fn draw(&self) {
         let now = clock::now();
-        let (snapshot, reach) = self.engine.borrow().look(now);
+        let (mut snapshot, reach) = self.engine.borrow().look(now);
+        if self.is_duel {
+            view_model::share_screen(&mut snapshot);
+        }
         if *self.reach.borrow() != reach {
             self.reach.replace(reach.clone());
             self.callbacks.on_reach.emit(reach);
@@ -248,7 +292,7 @@ impl Core {
         // A phone that sleeps leaves the game.
         let may_sleep = matches!(Page::of(&snapshot), Page::Connecting | Page::Failure);
         self.wake_lock.set_wanted(!may_sleep);
-        self.gamepads.set_wanted(preferences::wants_extra_keys());
+        self.gamepads.set_wanted(self.is_duel || preferences::wants_extra_keys());
 
         let change = view_model::next_change(&snapshot).map(|wait| now + wait);
         let on_change = self.task(|core| {

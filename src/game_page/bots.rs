@@ -1,19 +1,21 @@
 //! The names and colours of the bots in a practice.
 
 use protocol::delta::{Colour, Profile};
+use protocol::name::Name;
 
-use crate::text;
+use crate::text::{self, words};
 
-/// The profiles of `count` bots. Each colour differs from the player's, and as far as there are
-/// enough names and colours, each bot's differ from another's.
+/// The profiles of `count` bots. Each name says that it is a bot's, and differs from the others. As far as there are
+/// enough colours, each bot's differs from the player's and from another bot's.
 pub(super) fn profiles(count: u8, seed: u64, players: Colour) -> impl Iterator<Item = Profile> {
     (0..count).map(move |index| {
-        // One step further in both lists of words for each bot. After a lap of sixteen the lists
-        // are shifted against each other by one.
-        let (step, lap) = (u64::from(index), u64::from(index / 16));
-        let adjective = (seed >> 32).wrapping_add(step);
-        let animal = (seed & 0xff).wrapping_add(step + lap);
-        let name = text::suggested_name((adjective & 0xff) | (animal << 32));
+        let (animals, at) = (words().animals(), usize::from(index));
+        let animal = animals[(usize::from(seed.to_le_bytes()[0]) + at) % animals.len()];
+        let name = match (text::fill(words().bot_name(), &[animal]), at / animals.len()) {
+            (name, 0) => name,
+            (name, lap) => format!("{name} {}", lap + 1),
+        };
+        let name = Name::clean(&name).expect("the name of a bot has visible characters");
         Profile::new(name, Colour::from(u8::from(players).wrapping_add(index + 1)))
     })
 }
@@ -23,12 +25,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn forty_bots_have_different_names_and_the_first_eleven_different_colours() {
+    fn forty_bots_are_marked_and_have_different_names_and_the_first_eleven_different_colours() {
         for seed in [0, 7, u64::MAX] {
             let mine = Colour::from(5);
             let bots: Vec<Profile> = profiles(40, seed, mine).collect();
             for (at, bot) in bots.iter().enumerate() {
                 assert!(!bots[..at].iter().any(|other| other.name == bot.name), "{bot:?}");
+                assert!(bot.name.as_str().starts_with("Bot "), "{bot:?}");
             }
             let first = &bots[..11];
             for (at, bot) in first.iter().enumerate() {

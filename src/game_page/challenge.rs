@@ -24,9 +24,14 @@ pub(super) fn in_address() -> Option<Result<Ghost, GhostError>> {
     Some(Ghost::decode(&packed))
 }
 
+/// A match of one round, whose result stands until the player goes on.
+fn one_round(secs: u8) -> Settings {
+    Settings::default().with_rounds(1).with_round_secs(secs).with_pause_secs(None)
+}
+
 /// The opponents of a practice: bots, and the ghost of the person's own best round.
 pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
-    let (count, settings) = (address::bots(), Settings::default());
+    let (count, settings) = (address::bots(), one_round(Settings::default().round_secs()));
     let mut opponents: Vec<_> =
         bots::profiles(count, seed, me.colour).map(Opponent::Simulated).collect();
     let own = person::best_round(settings.round_length().as_secs());
@@ -43,7 +48,7 @@ pub(super) fn challenge(ghost: Ghost, mine: Colour) -> Opposition {
     let name = ghost.profile().name.to_string();
     let colour = ghost.profile().colour;
     let colour = if colour == mine { Colour::from(u8::from(mine) + 1) } else { colour };
-    let settings = Settings::new(1, ghost.round_secs()).unwrap_or_default();
+    let settings = one_round(ghost.round_secs());
     Opposition { opponents: vec![Opponent::Recorded(ghost.renamed(&name, colour))], settings }
 }
 

@@ -1,4 +1,4 @@
-//! The ways into a game: with the identity that this tab stored, or into a practice with bots.
+//! The ways into a game: with the identity that this tab stored, into a practice with bots, or into a duel.
 
 use std::rc::Rc;
 
@@ -21,7 +21,7 @@ use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, Probe, TabResponder};
 use crate::memory::person;
 use crate::text::words;
-use crate::view_model::{Page, Route, Shown};
+use crate::view_model::{Company, Page, Route, Seat, Shown};
 
 /// How far the player has come into the game.
 #[allow(clippy::large_enum_variant, reason = "a page has one")]
@@ -143,7 +143,8 @@ fn be_a_stranger(game: GameId, callbacks: &Callbacks) -> State {
 pub(super) fn display(game: GameId, callbacks: &Callbacks) -> State {
     let stored = Identity::load(game).filter(|identity| identity.profile.is_display());
     // A duplicate of the tab is another display.
-    let stored = stored.filter(|_| !identity::is_held(game)).and_then(Identity::next_incarnation);
+    let stored =
+        if identity::is_held(game) { None } else { stored.and_then(Identity::next_incarnation) };
     let name = Name::clean(words().tv()).expect("the word is visible");
     let participation = Participation::Display;
     let profile = Profile { participation, ..Profile::new(name, Colour::default()) };
@@ -177,9 +178,10 @@ pub(super) fn key_opened(
     play(game, keys.public(), identity, BackendChoice::Browser(keys), callbacks)
 }
 
-/// Begins a practice, or introduces the challenge in the page's address.
-pub(super) fn play_alone(callbacks: &Callbacks) -> State {
+/// Begins the duel or the practice that the page's address asks for, or introduces the challenge in it.
+pub(super) fn play_at_this_device(callbacks: &Callbacks) -> State {
     match challenge::in_address() {
+        None if address::route() == Route::Duel => duel(callbacks),
         None => practise(None, callbacks),
         Some(Ok(ghost)) => State::Challenged(ghost),
         Some(Err(_)) => State::Unreadable,
@@ -197,12 +199,24 @@ pub(super) fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
     };
     let identity = Identity::fresh(Opening::Create, profile);
     let key = ideal::key(seed);
-    let practice = Practice::new(game, key, opponents, seed, clock::now());
+    let practice = Practice::adaptive(game, key, opponents, seed, clock::now());
     let state = play(game, key, identity, BackendChoice::Practice(practice), callbacks);
     if let State::Playing { driver, .. } = &state {
         driver.control(Control::Settings(settings));
     }
     state
+}
+
+/// Makes a game of two people at this device. Each is named after its character.
+fn duel(callbacks: &Callbacks) -> State {
+    let [partner, host] = Seat::ALL.map(|seat| {
+        let symbol = words().symbols()[usize::from(u8::from(seat.colour()))];
+        Profile::new(Name::clean(symbol).expect("the word is visible"), seat.colour())
+    });
+    let (game, seed) = (GameId::from_random(random::bits()), random::bits());
+    let key = ideal::key(seed);
+    let backend = BackendChoice::Duel(Practice::duel(game, key, partner, seed, clock::now()));
+    play(game, key, Identity::fresh(Opening::Create, host), backend, callbacks)
 }
 
 fn play(
@@ -212,13 +226,20 @@ fn play(
     backend: BackendChoice,
     callbacks: &Callbacks,
 ) -> State {
-    let is_alone = matches!(backend, BackendChoice::Practice(_));
-    let responder = (!is_alone && !identity.profile.is_display()).then(|| {
+    let company = match backend {
+        BackendChoice::Browser(_) => Company::Online,
+        BackendChoice::Practice(_) => Company::Bots,
+        BackendChoice::Duel(_) => Company::Partner,
+    };
+    let responder = (company == Company::Online && !identity.profile.is_display()).then(|| {
         let on_requested = callbacks.on_requested.clone();
         TabResponder::of(game, identity.token.clone(), move || on_requested.emit(()))
     });
-    // A practice has no link.
-    let invitation = address::invitation().unwrap_or(Invitation::public(game));
+    // A practice has no link. The address may hold that of a lobby which waits meanwhile.
+    let invitation = match address::invitation() {
+        Some(invitation) if company == Company::Online => invitation,
+        _ => Invitation::public(game),
+    };
     let config = Config {
         invitation: Invitation { game, ..invitation },
         key,
@@ -232,5 +253,5 @@ fn play(
         secret: random::secret(),
     };
     let driver = Box::new(Driver::start(config, backend, callbacks.driver.clone()));
-    State::Playing { identity, driver, shown: Shown::default(), responder }
+    State::Playing { identity, driver, shown: Shown::new(company), responder }
 }

@@ -1,4 +1,4 @@
-//! The controller of a game, of its display on a big screen, or of a practice: a component that draws the
+//! The controller of a game, of its display on a big screen, of a practice or of a duel: a component that draws the
 //! page that the session's snapshot asks for.
 //!
 //! It hands snapshots and events to the view model, which decides what they bring about, and
@@ -12,6 +12,7 @@ mod door;
 mod entry;
 mod guards;
 mod knock;
+mod records;
 mod sharing;
 mod statistics;
 mod toasts;
@@ -19,7 +20,7 @@ mod view;
 
 use std::rc::Rc;
 
-use game::{Control, Direction, Event, Snapshot};
+use game::{Control, Event, Snapshot};
 use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
 use protocol::delta::{Colour, Profile};
@@ -33,7 +34,6 @@ use crate::browser::focus::{self, PageFocus};
 use crate::browser::keys::KeyPair;
 use crate::browser::online;
 use crate::browser::page_lifecycle;
-use crate::browser::picture;
 use crate::browser::reachable_origin;
 use crate::browser::reactions;
 use crate::browser::sound;
@@ -44,7 +44,7 @@ use crate::driver;
 use crate::game_page::door::Door;
 use crate::game_page::entry::State;
 use crate::game_page::guards::Guards;
-use crate::game_page::sharing::Field;
+use crate::game_page::records::Records;
 use crate::game_page::statistics::OpenStatistics;
 use crate::game_page::toasts::Toasts;
 use crate::memory::identity::{self, Identity};
@@ -52,7 +52,7 @@ use crate::memory::other_tabs;
 use crate::memory::person;
 use crate::memory::preferences;
 use crate::text::{self, Language, Remedy, words};
-use crate::view_model::{self, Best, Effect, News, Page, PressLog, Reach, Recording, Score};
+use crate::view_model::{Effect, News, Page, Press, Reach, Seat};
 
 pub(crate) use knock::{KnockPage, KnockPageProps};
 
@@ -60,11 +60,22 @@ pub(crate) use knock::{KnockPage, KnockPageProps};
 /// or the server, in the meantime.
 const RETRY_MS: u32 = 10_000;
 
+/// The lobby of a host who plays against bots meanwhile.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WaitingLobby {
+    Empty,
+    /// A friend has arrived, so the practice ends with its round.
+    HasGuest,
+}
+
 /// The properties of [`GamePage`].
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct GamePageProps {
-    /// The game; `None` for a practice.
+    /// The game; `None` for a practice and for a duel.
     pub(crate) game: Option<GameId>,
+    /// For a practice that a host plays while it waits in its lobby: the state of that lobby.
+    #[prop_or_default]
+    pub(crate) lobby: Option<WaitingLobby>,
     /// Whether this is a big screen that shows the game to everybody in the room. It joins by itself, has no
     /// player, and nobody has to press anything on it.
     pub(crate) is_display: bool,
@@ -98,15 +109,15 @@ pub(crate) enum Msg {
     ToastExpired(u32),
     /// The player wants something of the game.
     Control(Control),
-    /// The player wants the text of a field in the clipboard.
-    Copy(Field),
-    Copied(Field, Copied),
-    /// The player wants the podium as a picture.
-    PictureWanted,
-    /// Whether there is a picture.
-    PictureMade(bool),
-    /// The player touched a paddle, at this time stamp of the event in milliseconds.
-    Pressed((Direction, f64)),
+    /// The player wants the statistics in the clipboard.
+    CopyStatistics,
+    Copied(Copied),
+    /// A paddle was touched; in a duel, one of this seat.
+    Pressed(Option<Seat>, Press),
+    /// The player wants another round against bots, or against the ghost of its challenge.
+    Again,
+    /// A host who is alone in its lobby begins to play against bots, or ends.
+    Meanwhile(bool),
     RemedyChosen(Remedy),
     /// The window has the keyboard focus, or has lost it.
     FocusChanged(bool),
@@ -133,16 +144,15 @@ pub(crate) struct GamePage {
     callbacks: entry::Callbacks,
     state: State,
     /// The origin at which other machines reach the page, if it is not that of the address.
-    origin: Option<String>,
-    recording: Recording,
-    presses: PressLog,
-    /// The person's best score, if the last round is one that this player played.
-    best: Option<Best>,
+    origin: Option<AttrValue>,
+    records: Records,
+    /// Whether a practice is drawn in place of the lobby, which stays open behind it.
+    plays_meanwhile: bool,
     door: Door,
     /// `None` on a display, which nobody touches.
     guards: Option<Guards>,
     /// These stay the same, so that the parts that get them are not drawn again.
-    on_press: Callback<(Direction, f64)>,
+    on_press: Callback<Press>,
     on_door: Callback<bool>,
     page_focus: PageFocus,
     window_has_focus: bool,
@@ -178,7 +188,7 @@ impl Component for GamePage {
         };
         let &GamePageProps { game, is_display, .. } = ctx.props();
         let state = match game {
-            None => entry::play_alone(&callbacks),
+            None => entry::play_at_this_device(&callbacks),
             Some(game) => {
                 let on_origin = ctx.link().callback(Msg::OriginFound);
                 reachable_origin::ask(move |origin| on_origin.emit(origin));
@@ -195,12 +205,11 @@ impl Component for GamePage {
             callbacks,
             state,
             origin: None,
-            recording: Recording::default(),
-            presses: PressLog::default(),
-            best: None,
+            records: Records::default(),
+            plays_meanwhile: false,
             door: Door::new(ctx.link().callback(|()| Msg::DoorNews)),
             guards: (!is_display).then(|| Guards::new(ctx.link().callback(|()| Msg::WentBack))),
-            on_press: ctx.link().callback(Msg::Pressed),
+            on_press: ctx.link().callback(|press| Msg::Pressed(None, press)),
             on_door: ctx.link().callback(Msg::DoorChosen),
             page_focus: PageFocus::default(),
             window_has_focus: focus::window_has_focus(),
@@ -211,7 +220,7 @@ impl Component for GamePage {
             _focus: focus::listen(move |focused| on_focus.emit(focused)),
             _online: online::listen(move |is_online| on_online.emit(is_online)),
             // A display must not take the place of the person's parked player.
-            _visibility: game.filter(|_| !is_display).map(park_while_hidden),
+            _visibility: if is_display { None } else { game.map(park_while_hidden) },
             _awake: is_display.then(AlwaysAwake::new),
             retry: None,
         }
@@ -227,11 +236,11 @@ impl Component for GamePage {
                 self.state = entry::key_opened(game, identity, keys, &self.callbacks);
             }
             Msg::PlayerRequested => self.hand_over(ctx),
-            Msg::OriginFound(origin) => self.origin = Some(origin),
+            Msg::OriginFound(origin) => self.origin = Some(origin.into()),
             Msg::Snapshot(new) => {
                 let State::Playing { shown, .. } = &self.state else { return false };
                 let mut draw = false;
-                for effect in shown.effects(&new, ctx.props().game.is_none()) {
+                for effect in shown.effects(&new) {
                     draw |= self.carry_out(ctx, effect, Some(&new));
                 }
                 return draw;
@@ -250,23 +259,17 @@ impl Component for GamePage {
             }
             Msg::ToastExpired(id) => self.toasts.remove(id),
             Msg::Control(control) => self.control(ctx, control),
-            Msg::Copy(field) => {
-                let copied = ctx.link().callback(move |copied| Msg::Copied(field, copied));
-                clipboard::copy_field(field.id(), move |outcome| copied.emit(outcome));
+            Msg::CopyStatistics => {
+                let copied = ctx.link().callback(Msg::Copied);
+                clipboard::copy_field(components::STATISTICS_FIELD, move |it| copied.emit(it));
                 return false;
             }
-            Msg::Copied(field, copied) => self.toast(ctx, field.message(copied).into()),
-            Msg::PictureWanted => {
-                let made = ctx.link().callback(Msg::PictureMade);
-                picture::share(move |is_made| made.emit(is_made));
-                return false;
-            }
-            Msg::PictureMade(true) => return false,
-            Msg::PictureMade(false) => self.toast(ctx, words().no_picture().into()),
-            Msg::Pressed(press) => {
-                if let State::Playing { driver, .. } = &self.state {
-                    driver.press(press);
-                }
+            Msg::Copied(Copied::Yes) => self.toast(ctx, words().copied().into()),
+            Msg::Copied(Copied::OnlySelected) => self.toast(ctx, words().selected().into()),
+            Msg::Again => self.play_again(),
+            Msg::Meanwhile(plays) => self.plays_meanwhile = plays,
+            Msg::Pressed(seat, press) => {
+                self.press(seat, press);
                 // The next snapshot shows it.
                 return false;
             }
@@ -304,6 +307,14 @@ impl Component for GamePage {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
+        if self.plays_meanwhile {
+            // The practice has the focus, the title and the guards.
+            self.page_focus = PageFocus::default();
+            return;
+        }
+        if ctx.props().lobby == Some(WaitingLobby::HasGuest) && self.state.page() == Page::Result {
+            return ctx.props().on_leave.emit(());
+        }
         let (page, knock) = (self.state.page(), self.knock());
         let snapshot = self.state.snapshot().map(Rc::as_ref);
         self.page_focus.after_drawing(page);
@@ -338,8 +349,8 @@ impl GamePage {
             Effect::StartMatch => self.control(ctx, Control::Start),
             Effect::Draw => {
                 if let (State::Playing { shown, .. }, Some(new)) = (&mut self.state, new) {
-                    self.recording.observe(new);
-                    self.presses.observe(new);
+                    self.records.observe(new);
+                    self.plays_meanwhile &= matches!(Page::of(new), Page::Lobby | Page::Connecting);
                     if shown.page() == Page::Lobby && Page::of(new) == Page::Countdown {
                         preferences::close_sound_offer();
                     }
@@ -349,9 +360,9 @@ impl GamePage {
                 return true;
             }
             Effect::RecordScore(score) => {
-                let record = |Score { secs, balanced }| person::record_score(secs, balanced);
-                self.best = score.and_then(record);
-                self.remember_best_round();
+                if let State::Playing { identity, .. } = &self.state {
+                    self.records.record(score, &identity.profile);
+                }
             }
             Effect::Announce(news) => self.announce(news),
             Effect::Play(notes) => {
@@ -418,15 +429,17 @@ impl GamePage {
         }
     }
 
-    /// Keeps the last round for practices, if it was the person's best.
-    fn remember_best_round(&self) {
-        let (Some(best), State::Playing { identity, .. }) = (self.best, &self.state) else {
-            return;
-        };
-        if let Some(round) = self.presses.last().filter(|round| round.balanced == best.balanced)
-            && let Some(packed) = challenge::packed(round, &identity.profile)
-        {
-            person::remember_best_round(round.secs, &packed);
+    /// Begins a new practice, in which the ghost is that of the person's best round so far.
+    fn play_again(&mut self) {
+        self.records = Records::default();
+        self.state = entry::practise(challenge::in_address().and_then(Result::ok), &self.callbacks);
+    }
+
+    fn press(&self, seat: Option<Seat>, press: Press) {
+        let State::Playing { driver, .. } = &self.state else { return };
+        match seat {
+            Some(seat) => driver.press_in_seat(seat, press),
+            None => driver.press(press),
         }
     }
 
@@ -443,18 +456,11 @@ impl GamePage {
     /// Hands a wish of the player to the session. A changed profile is kept for a reload, and for
     /// other games.
     fn control(&mut self, ctx: &Context<Self>, control: Control) {
-        let State::Playing { identity, driver, shown, .. } = &mut self.state else { return };
+        let State::Playing { identity, driver, .. } = &mut self.state else { return };
         if let (Control::Profile(profile), Some(game)) = (&control, ctx.props().game) {
             person::remember_change(&identity.profile, profile);
             identity.profile = profile.clone();
             identity.save(game);
-        }
-        if ctx.props().game.is_none()
-            && matches!(control, Control::Rematch(_))
-            && shown.snapshot().is_some_and(|shown| view_model::waited_for(shown).count() < 2)
-        {
-            // A practice has no lobby in which a spectator could choose to play against its one opponent.
-            driver.control(Control::Profile(identity.profile.clone()));
         }
         driver.control(control);
     }
@@ -475,7 +481,7 @@ impl GamePage {
         let Some(snapshot) = self.state.snapshot() else { return };
         let mut text = text::news(news, snapshot);
         if matches!(news, News::RoundOver { .. }) {
-            text.push_str(&text::new_best(self.best));
+            text.push_str(&text::new_best(self.records.best()));
         }
         self.announcement = text.into();
     }

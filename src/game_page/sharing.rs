@@ -1,46 +1,82 @@
-//! The fields of a game page that can be copied, and the links that a player can share.
+//! The links that a player can pass on, as components that copy and share them by themselves.
 
+use protocol::invitation;
 use yew::prelude::*;
 
-use crate::browser::clipboard::Copied;
-use crate::browser::share_sheet;
-use crate::components::{CHALLENGE_FIELD, LINK_FIELD, STATISTICS_FIELD, SharedLink};
-use crate::text::words;
+use crate::browser::clipboard::{self, Copied};
+use crate::browser::{address, share_sheet};
+use crate::components::{
+    CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons, Opener, SharedLink, sheet,
+};
+use crate::text::{Language, words};
 
-/// A field with a button that copies its text.
-#[derive(Clone, Copy)]
-pub(crate) enum Field {
-    Link,
-    Result,
-    Challenge,
-    Statistics,
+/// The properties of [`Invite`].
+#[derive(PartialEq, Properties)]
+pub(super) struct InviteProps {
+    pub(super) invitation: invitation::Invitation,
+    /// The origin at which other machines reach the page, if it is not that of the address.
+    pub(super) origin: Option<AttrValue>,
+    /// Whether the host lets nobody new in.
+    pub(super) is_closed: bool,
+    /// The component is drawn again when the language changes.
+    pub(super) language: &'static Language,
 }
 
-impl Field {
-    /// The id of the element. The link and the result are on different pages.
-    pub(super) fn id(self) -> &'static str {
-        match self {
-            Self::Link | Self::Result => LINK_FIELD,
-            Self::Challenge => CHALLENGE_FIELD,
-            Self::Statistics => STATISTICS_FIELD,
-        }
-    }
-
-    /// The message for the player.
-    pub(super) fn message(self, copied: Copied) -> &'static str {
-        match (self, copied) {
-            (_, Copied::OnlySelected) => words().selected(),
-            (Self::Link | Self::Challenge, Copied::Yes) => words().link_copied(),
-            (Self::Result | Self::Statistics, Copied::Yes) => words().copied(),
-        }
-    }
+/// The ways to invite somebody to the game.
+#[component]
+pub(super) fn Invite(props: &InviteProps) -> Html {
+    let (link, notice) =
+        use_sharing(LINK_FIELD, game_link(props.invitation, props.origin.as_deref()));
+    html! { <Invitation {link} is_closed={props.is_closed} {notice} /> }
 }
 
-/// A link that the player can copy, and share where the system has a sheet for it.
-pub(super) fn shared_link(url: String, on_copy: Callback<MouseEvent>) -> SharedLink {
+/// The properties of [`Challenge`].
+#[derive(PartialEq, Properties)]
+pub(super) struct ChallengeProps {
+    pub(super) url: AttrValue,
+}
+
+/// The sheet with the link of a challenge.
+#[component]
+pub(super) fn Challenge(ChallengeProps { url }: &ChallengeProps) -> Html {
+    let (link, notice) = use_sharing(CHALLENGE_FIELD, link_to(url.to_string(), false));
+    let body = html! {
+        <>
+            <p class="hint">{ words().challenge_sentence() }</p>
+            <LinkButtons id={CHALLENGE_FIELD} label={words().challenge_link()} {link}
+                message={words().challenge_text()} {notice} />
+        </>
+    };
+    sheet("", Opener::Text("quiet"), words().challenge(), body)
+}
+
+/// The link to a game, for a page that only shows it.
+pub(super) fn game_link(invitation: invitation::Invitation, origin: Option<&str>) -> SharedLink {
+    link_to(address::link_to(invitation, origin), origin.is_none() && address::is_local())
+}
+
+fn link_to(url: String, local: bool) -> SharedLink {
+    SharedLink { url, local, on_copy: Callback::noop(), on_share: None }
+}
+
+/// Gives a link its buttons: one copies the field with this id, and one opens the system's share sheet where there is
+/// one. Returns the link, and what there is to say about the last copy of it.
+#[hook]
+fn use_sharing(field: &'static str, link: SharedLink) -> (SharedLink, Option<&'static str>) {
+    let last_copy = use_state(|| None::<(String, Copied)>);
+    let notice =
+        last_copy.as_ref().filter(|(url, _)| *url == link.url).map(|(_, copied)| match copied {
+            Copied::Yes => words().link_copied(),
+            Copied::OnlySelected => words().selected(),
+        });
+    let url = link.url.clone();
+    let on_copy = Callback::from(move |_| {
+        let (last_copy, url) = (last_copy.clone(), url.clone());
+        clipboard::copy_field(field, move |copied| last_copy.set(Some((url, copied))));
+    });
+    let url = link.url.clone();
     let on_share = share_sheet::is_available().then(|| {
-        let url = url.clone();
         Callback::from(move |text: String| share_sheet::open(words().title(), &text, &url))
     });
-    SharedLink { url, local: false, on_copy, on_share }
+    (SharedLink { on_copy, on_share, ..link }, notice)
 }

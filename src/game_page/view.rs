@@ -1,34 +1,38 @@
 //! Draws a game or a practice in each state of its controller.
 
-use game::{Ending, Snapshot};
+use std::rc::Rc;
+
+use game::{Ending, Snapshot, StartGate};
 use yew::prelude::*;
 
 use super::entry::State;
-use super::sharing::{self, Field};
-use super::{GamePage, Msg, challenge};
+use super::sharing::{self, Challenge, Invite};
+use super::{GamePage, GamePageProps, Msg, WaitingLobby};
 use crate::browser::address;
 use crate::components::{
-    self, Opener, Preference, Room, SharedLink, Switches, button, focus_warning, in_room,
-    live_region, notice, offline_notice, reaction_switch, share_challenge, sheet, sound_offer,
-    sound_switch,
+    self, NameForm, Preference, Room, Switches, focus_warning, in_room, live_region,
+    offline_notice, reaction_switch, sound_offer, sound_switch,
 };
 use crate::memory::{person, preferences};
-use crate::pages::{self, Entrance, Occasion};
+use crate::pages::{self, Duel, GameMenu, Join, Lobby, Podium, RoundResult, SoloResult};
 use crate::text::{self, Failure, Remedy, words};
-use crate::view_model::{self, Page, Shown};
+use crate::view_model::{self, Company, Page, Seat, Shown};
 
 impl GamePage {
     /// The whole page: its content, and what lies above it. A display has only the switch of its sounds there.
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
+        if self.plays_meanwhile {
+            return self.practice_meanwhile(ctx);
+        }
         let on_preference = &ctx.props().on_preference;
-        let content = in_room(self.room(), self.content(ctx));
+        let content = self.content(ctx);
         let reactions = html! { <span id="reactions" class="floating" aria-hidden="true" /> };
         if ctx.props().is_display {
             let sounds = sound_switch(preferences::wants_sounds(), on_preference);
-            return html! { <>{ content }<nav class="menu on-tv">{ sounds }</nav>{ reactions }</> };
+            return html! { <>{ in_room(self.room(), content) }<nav class="menu on-tv">{ sounds }</nav>{ reactions }</> };
         }
         let statistics = self.statistics.as_ref().map(|statistics| {
-            let on_copy = ctx.link().callback(|_| Msg::Copy(Field::Statistics));
+            let on_copy = ctx.link().callback(|_| Msg::CopyStatistics);
             statistics.draw(on_copy, on_preference.reform(|_| Preference::Statistics(false)))
         });
         let presses_are_lost = !self.window_has_focus
@@ -37,8 +41,7 @@ impl GamePage {
             <>
                 { offline_notice(!self.is_online && ctx.props().game.is_some()) }
                 { self.question(ctx).unwrap_or_default() }
-                { content }
-                { self.menu(ctx) }
+                { in_room(self.room(), html! { <>{ content }{ self.menu(ctx) }</> }) }
                 { focus_warning(presses_are_lost) }
                 { live_region(&self.announcement) }
                 { statistics.unwrap_or_default() }
@@ -48,13 +51,22 @@ impl GamePage {
         }
     }
 
-    fn room(&self) -> Room {
-        let relayed = match &self.state {
-            State::Playing { shown, .. } => shown.reach().relayed.clone(),
-            _ => Vec::new(),
+    /// A practice in place of the lobby. Whoever knocks or joins is announced above it.
+    fn practice_meanwhile(&self, ctx: &Context<Self>) -> Html {
+        let has_guest = self.state.snapshot().is_some_and(|it| it.start != StartGate::Alone);
+        let props = GamePageProps {
+            game: None,
+            lobby: Some(if has_guest { WaitingLobby::HasGuest } else { WaitingLobby::Empty }),
+            on_leave: ctx.link().callback(|()| Msg::Meanwhile(false)),
+            on_start: ctx.link().callback(|_| Msg::Meanwhile(false)),
+            ..ctx.props().clone()
         };
+        html! { <>{ self.question(ctx).unwrap_or_default() }<GamePage ..props />{ self.toasts.draw() }</> }
+    }
+
+    fn room(&self) -> Room {
         let door = self.door.is_open().map(|is_open| (is_open, self.on_door.clone()));
-        Room { relayed, code: self.door.code(), door, notice: self.toasts.latest() }
+        Room { code: self.door.code(), door, notice: self.toasts.latest() }
     }
 
     /// The number and the name of the knock that the host is asked about, and how many wait behind it. A round is not
@@ -79,14 +91,18 @@ impl GamePage {
         let entries = match self.state.snapshot() {
             _ if matches!(page, Page::Connecting | Page::Failure) => Html::default(),
             Some(snapshot) if props.game.is_some() => {
-                let reactions =
-                    reaction_switch(preferences::wants_reactions(), &props.on_preference);
-                pages::game_menu(snapshot, reactions, &ctx.link().callback(Msg::Control))
+                let on_control = ctx.link().callback(Msg::Control);
+                let (invitation, reaction_switch) = (self.invite(ctx, snapshot), reactions(ctx));
+                html! { <GameMenu {snapshot} {invitation} {reaction_switch} {on_control} /> }
             }
-            _ => pages::practice_menu(
-                props.on_start.reform(|_| person::suggestion()),
-                props.on_leave.reform(|_| ()),
-            ),
+            _ => html! {
+                <div class="entries">
+                    <button onclick={props.on_start.reform(|_| person::suggestion())}>{ friends_label(props) }</button>
+                    if props.lobby.is_none() {
+                        <button class="alarm" onclick={props.on_leave.reform(|_| ())}>{ words().leave() }</button>
+                    }
+                </div>
+            },
         };
         let switches = Switches {
             sounds: preferences::wants_sounds(),
@@ -103,18 +119,14 @@ impl GamePage {
             }
             State::OpeningKey => return pages::connecting(words().reaching_server()),
             State::Challenged(ghost) => {
-                let entrance = Entrance {
-                    suggestion: person::suggestion(),
-                    on_choice: Callback::noop(),
-                    on_enter: ctx.link().callback(Msg::ChallengeAccepted),
-                    on_link: None,
-                };
                 let name = text::isolated(&ghost.profile().name);
-                let (title, dare) = (
-                    text::fill(words().challenges_you(), &[&name]),
-                    text::challenged(&name, ghost.balanced()),
-                );
-                return pages::challenge(entrance, title, ghost.profile().colour, dare);
+                return html! {
+                    <Join title={text::fill(words().challenges_you(), &[&name])} colour={ghost.profile().colour}
+                        dare={text::challenged(&name, ghost.balanced())}>
+                        <NameForm suggestion={person::suggestion()} label={words().start_challenge()}
+                            on_submit={ctx.link().callback(Msg::ChallengeAccepted)} />
+                    </Join>
+                };
             }
             State::Playing { shown, .. } => {
                 return match shown.snapshot() {
@@ -130,11 +142,9 @@ impl GamePage {
     }
 
     /// The page of a running session.
-    fn page(&self, ctx: &Context<Self>, snapshot: &Snapshot, shown: &Shown) -> Html {
+    fn page(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>, shown: &Shown) -> Html {
         let reach = shown.reach();
         let on_control = ctx.link().callback(Msg::Control);
-        let on_preference = &ctx.props().on_preference;
-        let reactions = || reaction_switch(preferences::wants_reactions(), on_preference);
         match shown.page() {
             // The player has left, and the landing page follows.
             Page::Landing | Page::Lab | Page::Join => Html::default(),
@@ -152,74 +162,74 @@ impl GamePage {
                 pages::undecided(snapshot, &on_control)
             }
             _ if ctx.props().is_display => {
-                pages::tv(snapshot, shown.emphasis().race, &self.game_link(ctx, snapshot))
+                let link = sharing::game_link(snapshot.invitation, self.origin.as_deref());
+                pages::tv(snapshot, shown.emphasis().race, &link)
             }
-            Page::Lobby => {
-                let link = self.game_link(ctx, snapshot);
-                let sounds = preferences::is_sound_offer_due().then(|| sound_offer(on_preference));
-                pages::lobby(
-                    snapshot,
-                    &link,
-                    sounds.unwrap_or_default(),
-                    reactions(),
-                    &on_control,
-                    &self.on_press,
-                )
+            Page::Lobby | Page::Countdown | Page::Playing | Page::Tally
+                if shown.company() == Company::Partner =>
+            {
+                let of_seat =
+                    |seat| ctx.link().callback(move |press| Msg::Pressed(Some(seat), press));
+                html! { <Duel {snapshot} on_press={Seat::ALL.map(of_seat)} /> }
             }
+            Page::Lobby => self.lobby(ctx, snapshot),
             Page::Countdown | Page::Playing | Page::Tally => {
                 pages::round(snapshot, shown.emphasis(), &self.on_press)
             }
-            Page::Result => {
-                // In a practice many players leave here.
-                let is_practice = ctx.props().game.is_none();
-                let more = self.challenge(ctx).filter(|_| is_practice).map(|challenge| {
-                    sheet(
-                        "",
-                        Opener::Text("quiet"),
-                        words().share_link(),
-                        html! { <>{ challenge }{ notice() }</> },
-                    )
-                });
-                let occasion = Occasion {
-                    best: self.best,
-                    fouls: reach.penalty.fouls,
-                    more: more.unwrap_or_default(),
-                    reactions: (!is_practice).then(reactions),
-                };
-                pages::result_of(snapshot, &self.recording, occasion, &on_control)
-            }
-            Page::Podium => {
-                let link = ctx.props().game.map(|_| {
-                    // To a game of the reader's own: when the link is read, this one may be over.
-                    let url = address::link_to_landing(self.origin.as_deref());
-                    sharing::shared_link(url, ctx.link().callback(|_| Msg::Copy(Field::Result)))
-                });
-                let picture =
-                    button("", words().picture(), ctx.link().callback(|_| Msg::PictureWanted));
-                let more = html! { <>{ picture }{ self.challenge(ctx) }</> };
-                pages::podium(snapshot, link.as_ref(), more, reactions(), &on_control)
-            }
+            Page::Result if shown.company() == Company::Bots => html! {
+                <SoloResult {snapshot} recording={self.records.recording().clone()} best={self.records.best()}
+                    challenge={self.challenge()} on_again={ctx.link().callback(|_| Msg::Again)}
+                    friends_label={friends_label(ctx.props())}
+                    on_friends={ctx.props().on_start.reform(|_| person::suggestion())} />
+            },
+            Page::Result => html! {
+                <RoundResult {snapshot} recording={self.records.recording().clone()} best={self.records.best()}
+                    fouls={reach.penalty.fouls} reaction_switch={ctx.props().game.map(|_| reactions(ctx))}
+                    {on_control} />
+            },
+            Page::Podium => html! {
+                <Podium {snapshot} reaction_switch={ctx.props().game.map(|_| reactions(ctx))}
+                    challenge={self.challenge()} {on_control} />
+            },
         }
     }
 
-    /// The link of a challenge, if a round of this player is known.
-    fn challenge(&self, ctx: &Context<Self>) -> Option<Html> {
-        let State::Playing { identity, .. } = &self.state else { return None };
-        let packed = challenge::packed(self.presses.best()?, &identity.profile)?;
-        let url = address::link_to_challenge(&packed, self.origin.as_deref());
-        Some(share_challenge(&sharing::shared_link(
-            url,
-            ctx.link().callback(|_| Msg::Copy(Field::Challenge)),
-        )))
+    fn lobby(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>) -> Html {
+        let on_preference = &ctx.props().on_preference;
+        let sound_offer = preferences::is_sound_offer_due().then(|| sound_offer(on_preference));
+        html! {
+            <Lobby {snapshot} invitation={self.invite(ctx, snapshot)} {sound_offer} reaction_switch={reactions(ctx)}
+                on_control={ctx.link().callback(Msg::Control)} on_press={&self.on_press}
+                on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
+        }
     }
 
-    fn game_link(&self, ctx: &Context<Self>, snapshot: &Snapshot) -> SharedLink {
-        let origin = self.origin.as_deref();
-        let local = origin.is_none() && address::is_local();
-        let on_copy = ctx.link().callback(|_| Msg::Copy(Field::Link));
-        let url = address::link_to(snapshot.invitation, origin);
-        SharedLink { local, ..sharing::shared_link(url, on_copy) }
+    fn invite(&self, ctx: &Context<Self>, snapshot: &Snapshot) -> Html {
+        html! {
+            <Invite invitation={snapshot.invitation} origin={self.origin.clone()} is_closed={snapshot.door_closed}
+                language={ctx.props().language} />
+        }
     }
+
+    /// The way to challenge a friend, if a round of this player is known.
+    fn challenge(&self) -> Html {
+        let State::Playing { identity, .. } = &self.state else { return Html::default() };
+        html! {
+            if let Some(packed) = self.records.challenge(&identity.profile) {
+                <Challenge url={address::link_to_challenge(&packed, self.origin.as_deref())} />
+            }
+        }
+    }
+}
+
+/// The switch for the reactions of others.
+fn reactions(ctx: &Context<GamePage>) -> Html {
+    reaction_switch(preferences::wants_reactions(), &ctx.props().on_preference)
+}
+
+/// The label of the way from a practice to a game with people.
+fn friends_label(props: &GamePageProps) -> &'static str {
+    if props.lobby.is_some() { words().back_to_lobby() } else { words().play_with_friends() }
 }
 
 fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {

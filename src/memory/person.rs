@@ -53,15 +53,20 @@ fn remember_colour(profile: &Profile) {
     Memory::Person.save(COLOUR_KEY, &u8::from(profile.colour).to_string());
 }
 
+/// This person's best score in rounds of `secs` seconds.
+#[must_use]
+pub(crate) fn best_score(secs: u64) -> Option<u64> {
+    Memory::Person.load(&format!("{BEST_KEY}.{secs}"))?.parse().ok()
+}
+
 /// Records the balanced count of a round of `secs` seconds. Returns this person's best count of such
 /// rounds.
 #[must_use]
 pub(crate) fn record_score(secs: u64, balanced: u64) -> Option<Best> {
-    let key = format!("{BEST_KEY}.{secs}");
-    let before = Memory::Person.load(&key).and_then(|text| text.parse().ok());
+    let before = best_score(secs);
     let best = Best::after(before, balanced);
     if balanced > before.unwrap_or(0) {
-        Memory::Person.save(&key, &balanced.to_string());
+        Memory::Person.save(&format!("{BEST_KEY}.{secs}"), &balanced.to_string());
     }
     best
 }

@@ -6,9 +6,9 @@ use game::{Direction, Phase, Snapshot};
 use protocol::delta::Participation;
 use yew::prelude::*;
 
-use crate::components::{element, keycaps, text_in};
+use crate::components::keycaps;
 use crate::text::{self, words};
-use crate::view_model::{self, Penalty};
+use crate::view_model::{self, Lesson, Penalty};
 
 /// The line for this player. `plays` says whether it plays this round.
 pub(super) fn commentary(snapshot: &Snapshot, plays: bool, penalty: Penalty) -> Html {
@@ -23,11 +23,11 @@ pub(super) fn commentary(snapshot: &Snapshot, plays: bool, penalty: Penalty) -> 
             words().you_watch_the_last().into()
         }
         _ if !plays => words().you_watch().into(),
-        _ if snapshot.starts_late => text_in("strong", "", words().you_start_late()),
-        _ if is_red => text_in("strong", "alarm", words().stop()),
-        _ if penalty.is_held => text_in("strong", "alarm", words().held_back()),
+        _ if snapshot.starts_late => html! { <strong>{ words().you_start_late() }</strong> },
+        _ if is_red => html! { <strong class="alarm">{ words().stop() }</strong> },
+        _ if penalty.is_held => html! { <strong class="alarm">{ words().held_back() }</strong> },
         Phase::Playing { .. } if me.is_some_and(|me| me.positive + me.negative == 0) => {
-            text_in("strong", "", words().go())
+            html! { <strong>{ words().go() }</strong> }
         }
         Phase::Playing { .. } => playing(snapshot, is_swapped),
         Phase::Countdown { .. } => keycaps(words().tagline()),
@@ -46,21 +46,19 @@ pub(super) fn commentary(snapshot: &Snapshot, plays: bool, penalty: Penalty) -> 
 
 fn playing(snapshot: &Snapshot, is_swapped: bool) -> Html {
     if let Some(side) = view_model::missing_side(snapshot) {
-        let (arrow, word) = match side {
-            Direction::Left => ("←", words().left()),
-            Direction::Right => ("→", words().right()),
-        };
-        return element("strong", "", vec![text_in("kbd", "", arrow), format!(" {word}").into()]);
+        if snapshot.player(snapshot.me).is_some_and(|me| me.balanced == 0) {
+            return keycaps(&text::lesson(Lesson::ScoreStaysZero(side)));
+        }
+        let word = if side == Direction::Left { words().left() } else { words().right() };
+        return html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ word }</strong> };
     }
-    let place = match snapshot.teams {
-        Some(_) => text::team_scores(snapshot),
-        None => text::own_place(snapshot),
-    };
-    if is_swapped {
-        text_in("strong", "", words().sides_swapped())
-    } else if place.is_empty() || view_model::is_blind(snapshot) {
-        keycaps(words().tagline())
-    } else {
-        place.into()
+    let place = text::team_scores(snapshot).or_else(|| {
+        let (place, distance) = text::own_place(snapshot)?;
+        Some(distance.map_or_else(|| place.clone(), |distance| format!("{place}, {distance}")))
+    });
+    match place {
+        _ if is_swapped => html! { <strong>{ words().sides_swapped() }</strong> },
+        Some(place) if !view_model::is_blind(snapshot) => place.into(),
+        _ => keycaps(words().tagline()),
     }
 }

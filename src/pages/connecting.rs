@@ -34,7 +34,7 @@ pub(crate) fn knocking(
     let content = html! {
         <>
             { seesaw(&Balance::default(), Some(Rider::at_rest(colour, Mood::Calm))) }
-            { heading(code.grouped()) }
+            <h1 class="code" tabindex="-1">{ code.grouped() }</h1>
             { status("waiting", if is_heard { words().host_decides() } else { words().finding_host() }) }
             { button("quiet", words().cancel(), on_cancel) }
         </>

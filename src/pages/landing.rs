@@ -1,105 +1,70 @@
-//! The pages for a person who is not in a game yet.
+//! The landing page, whose seesaw can be played at once.
 
-use protocol::delta::{Colour, Profile};
+use protocol::delta::Colour;
 use yew::prelude::*;
 
 use crate::components::{
-    NameForm, Opener, Rider, button, code_form, display_form, frame, heading, keycaps, seesaw,
-    sheet, status, world,
+    DisplayForm, Opener, Rider, frame, keycaps, paddles, seesaw, sheet, world,
 };
-use crate::text::words;
-use crate::view_model::{Balance, LAB_LINK, Mood, PRACTICE_LINK, Page, Pasted};
+use crate::text::{self, words};
+use crate::view_model::{DUEL_LINK, LAB_LINK, Lesson, Mood, Page, Pasted, Press, Trial};
 
-/// The form for a name, and what it leads to.
-pub(crate) struct Entrance {
-    pub(crate) suggestion: Profile,
-    /// Gets each profile that the person chooses, which also holds for a practice and for a code.
-    pub(crate) on_choice: Callback<Profile>,
-    pub(crate) on_enter: Callback<Profile>,
-    /// Gets a link or a code that was entered in place of a name.
-    pub(crate) on_link: Option<Callback<Pasted>>,
+/// The properties of [`Landing`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct LandingProps {
+    /// The presses so far.
+    pub(crate) trial: Trial,
+    /// The person's character.
+    pub(crate) colour: Colour,
+    /// The person's best score.
+    pub(crate) best: Option<u64>,
+    /// The way back into a game that goes on.
+    pub(crate) way_back: Html,
+    /// The form that starts or joins a game with others.
+    pub(crate) form: Html,
+    pub(crate) on_press: Callback<Press>,
+    /// The person starts a game that this screen only shows.
+    pub(crate) on_screen: Callback<MouseEvent>,
+    /// The person wants this screen to show a game that has begun.
+    pub(crate) on_display: Callback<Pasted>,
 }
 
-impl Entrance {
-    fn form(self, class: &'static str, label: &'static str) -> Html {
-        let Self { suggestion, on_choice, on_enter, on_link } = self;
-        html! { <NameForm {suggestion} button={(class, label)} on_change={on_choice} on_submit={on_enter} {on_link} /> }
-    }
-}
-
-/// The page at an address without a game: starts one, or joins one by `on_code`. `on_screen` starts a game that this
-/// screen only shows.
-pub(crate) fn landing(
-    entrance: Entrance,
-    on_code: &Callback<Pasted>,
-    on_screen: Callback<MouseEvent>,
-) -> Html {
+/// The page at an address without a game. `index.html` has a copy of it, which is shown until the app has arrived.
+#[component]
+pub(crate) fn Landing(props: &LandingProps) -> Html {
+    let &LandingProps { trial, colour, best, .. } = props;
+    let lesson = trial.lesson();
+    let mood = if matches!(lesson, Lesson::ScoreStaysZero(_)) { Mood::Worried } else { Mood::Glad };
     let screen = html! {
         <>
             <p class="hint">{ words().tv_sentence() }</p>
-            { button("primary", words().start_on_tv(), on_screen) }
+            <button class="primary" onclick={&props.on_screen}>{ words().start_on_tv() }</button>
             <h3>{ words().tv_has_game() }</h3>
-            { display_form(on_code) }
+            <DisplayForm on_link={&props.on_display} />
         </>
     };
     let content = html! {
         <>
-            { hero(words().title().into(), entrance.suggestion.colour, keycaps(words().tagline()), world()) }
+            <div class="hero" data-tried={(lesson != Lesson::Rule).then_some("")}>
+                <h1 tabindex="-1">{ words().title() }</h1>
+                { seesaw(&trial.balance(), Some(Rider { colour, mood, presses: trial.presses() })) }
+                <p class="tagline" role="status"><span>{ keycaps(&text::lesson(lesson)) }</span></p>
+                { paddles(&props.on_press) }
+            </div>
             <div class="actions">
-                { entrance.form("primary", words().start_a_game()) }
-                { code_form(on_code.clone()) }
+                <div class="corner">
+                    { props.way_back.clone() }
+                    <p class="best">{ best.map(|best| text::fill_in(words().your_best(), &[], &[best])) }</p>
+                </div>
+                { props.form.clone() }
                 <div class="links">
-                    <a href={PRACTICE_LINK}>{ words().practise() }</a>
+                    <a href={DUEL_LINK}>{ words().two_players() }</a>
                     { sheet("", Opener::Text("quiet"), words().tv(), screen) }
                     <a href={LAB_LINK}>{ words().how_it_works() }</a>
                 </div>
+                { world() }
             </div>
         </>
     };
     frame(Page::Landing, content)
-}
-
-/// The page at the address of a game that this tab is not in: joins it. `hint` says what is known of
-/// another tab of the browser that is in the game, or was. `on_continue` goes on as its player.
-pub(crate) fn join(
-    entrance: Entrance,
-    hint: &'static str,
-    on_continue: Option<Callback<MouseEvent>>,
-) -> Html {
-    // A player who opens the link a second time mostly wants to go on.
-    let class = if on_continue.is_some() { "" } else { "primary" };
-    let content = html! {
-        <>
-            { hero(words().join_the_game().into(), entrance.suggestion.colour, keycaps(words().tagline()), Html::default()) }
-            <div class="actions">
-                { status("hint", hint) }
-                { on_continue.map(|on_click| button("primary", words().continue_here(), on_click)) }
-                { entrance.form(class, words().join()) }
-            </div>
-        </>
-    };
-    frame(Page::Join, content)
-}
-
-/// The page of a challenge before its round: who challenges, with which score, and how to play.
-pub(crate) fn challenge(entrance: Entrance, title: String, rival: Colour, dare: String) -> Html {
-    let how = html! { <p class="hint">{ keycaps(words().tagline()) }{ " " }{ words().smaller_counts() }</p> };
-    let content = html! {
-        <>
-            { hero(title, rival, dare.into(), how) }
-            <div class="actions">{ entrance.form("primary", words().start_challenge()) }</div>
-        </>
-    };
-    frame(Page::Join, content)
-}
-
-fn hero(title: String, colour: Colour, tagline: Html, more: Html) -> Html {
-    html! {
-        <div class="hero">
-            { heading(title) }
-            { seesaw(&Balance::default(), Some(Rider::at_rest(colour, Mood::Glad))) }
-            <p class="tagline">{ tagline }</p>
-            { more }
-        </div>
-    }
 }

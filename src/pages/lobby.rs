@@ -1,94 +1,113 @@
 //! The page on which players gather before a match. Its buttons and paddles keep their places whoever comes or goes.
 
-use game::{Control, Direction, Snapshot, StartGate};
+use std::rc::Rc;
+
+use game::{Control, Snapshot, StartGate};
 use protocol::delta::{Profile, Team};
 use yew::prelude::*;
 
-use super::parts::{main_action, profile, trouble, waiting};
+use super::parts::{MainAction, Waiting, profile, trouble};
 use crate::components::{
-    Opener, SharedLink, control_button, control_check, crowd, frame, heading, icon, invitation,
-    join_code, keycaps, paddles, party_card, reaction_sheet, seesaw, settings_form, sheet,
-    warming_up,
+    Opener, control_button, control_check, crowd, frame, icon, join_code, keycaps, paddles,
+    party_card, reaction_sheet, settings_form, sheet,
 };
 use crate::text::{self, words};
-use crate::view_model::{Balance, Page};
+use crate::view_model::{self, Balance, Page, Press};
 
-/// The invitation, the players, the rules, the start of the match, and a seesaw to warm up. `sounds` and
-/// `reactions` are the switches for these. `on_press` takes the direction of the paddle that was touched, and the
-/// time stamp of the event in milliseconds.
-pub fn lobby(
-    snapshot: &Snapshot,
-    link: &SharedLink,
-    sounds: Html,
-    reactions: Html,
-    on_control: &Callback<Control>,
-    on_press: &Callback<(Direction, f64)>,
-) -> Html {
-    let alone = snapshot.start == StartGate::Alone;
-    let start = (!alone).then(|| (words().start(), Control::Start));
-    let invite = invitation(link, snapshot.door_closed);
+/// From this number of players on, the host is offered Party with one tap.
+const PARTY_FROM: usize = 3;
+
+/// The properties of [`Lobby`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct LobbyProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    /// The ways to invite others.
+    pub(crate) invitation: Html,
+    /// The offer to turn the sounds on.
+    pub(crate) sound_offer: Option<Html>,
+    /// The switch for the reactions of others.
+    pub(crate) reaction_switch: Html,
+    pub(crate) on_control: Callback<Control>,
+    pub(crate) on_press: Callback<Press>,
+    /// A host who is alone wants to play against bots meanwhile.
+    #[prop_or_default]
+    pub(crate) on_bots: Callback<MouseEvent>,
+}
+
+/// The invitation, the players, the rules, the start of the match, and paddles to warm up.
+#[component]
+pub(crate) fn Lobby(props: &LobbyProps) -> Html {
+    let LobbyProps { snapshot, on_control, .. } = props;
+    let is_alone = snapshot.start == StartGate::Alone;
+    let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
+    let next = (!is_alone).then(|| (words().start(), Control::Start));
+    let opener = Opener::Text(if is_alone { "yes" } else { "" });
     let content = html! {
         <>
-            <div class="said">{ heading(words().lobby()) }</div>
+            <div class="said"><h1 tabindex="-1">{ words().lobby() }</h1></div>
             <div class="bar">
                 { join_code() }
-                { sheet("unfolds invite", Opener::Text(if alone { "yes" } else { "" }), words().invite(), invite) }
-                { sounds }
+                { sheet("unfolds invite", opener, words().invite(), props.invitation.clone()) }
+                { props.sound_offer.clone().unwrap_or_default() }
             </div>
             { trouble(snapshot) }
             { crowd(snapshot) }
             <div class="actions">
                 <p class="hint">{ text::matches_won(snapshot) }</p>
-                { (!alone).then(|| waiting(snapshot)) }
+                <Waiting {snapshot} />
                 <div class="rules-row">
                     { rules(snapshot, on_control) }
                     { team(snapshot, on_control).unwrap_or_default() }
-                    { reaction_sheet(reactions, on_control) }
+                    if snapshot.players.len() > 1 {
+                        { reaction_sheet(props.reaction_switch.clone(), on_control) }
+                    }
                 </div>
-                { main_action(snapshot, start, on_control) }
+                if is_alone && is_player {
+                    <button class="primary" onclick={&props.on_bots}>{ words().bots_meanwhile() }</button>
+                } else {
+                    <MainAction {snapshot} {next} {on_control} />
+                }
             </div>
-            { warm_up(snapshot, on_press) }
+            { warm_up(snapshot, &props.on_press) }
         </>
     };
     frame(Page::Lobby, content)
 }
 
-/// This player's own seesaw, on which nothing counts.
-fn warm_up(snapshot: &Snapshot, on_press: &Callback<(Direction, f64)>) -> Html {
+/// The paddles, which move this player's character in the crowd. Nothing counts here.
+fn warm_up(snapshot: &Snapshot, on_press: &Callback<Press>) -> Html {
     let Some(me) = snapshot.player(snapshot.me) else { return Html::default() };
-    let balance = Balance::of_warm_up(me.warm_up);
-    let hint = match balance.counts {
-        None => keycaps(words().warm_up()),
+    let hint = match Balance::of_warm_up(me.warm_up).counts {
+        None => words().warm_up().into(),
         Some([left, right]) => {
-            text::fill_in(words().score_is_smaller(), &[], &[left.min(right)]).into()
+            text::fill_in(words().score_is_smaller(), &[], &[left, right, left.min(right)])
         }
     };
-    html! {
-        <section class="warm-up">
-            { seesaw(&balance, Some(warming_up(me))) }
-            <p class="hint">{ hint }</p>
-            { paddles(on_press) }
-        </section>
-    }
+    html! { <section class="warm-up"><p class="hint">{ keycaps(&hint) }</p>{ paddles(on_press) }</section> }
 }
 
-/// The host's choice of the rules, or a sentence about them.
+/// A sentence about the rules, and for the host the ways to change them.
 fn rules(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
+    let (settings, closed) = (snapshot.settings, snapshot.door_closed);
+    let sentence = html! { <p class="hint" role="status">{ text::settings(settings) }</p> };
     if !snapshot.is_host() {
-        return html! { <p class="hint" role="status">{ text::settings(snapshot.settings) }</p> };
+        return sentence;
     }
-    let closed = snapshot.door_closed;
     let door = html! {
         <>
             { control_check(words().close_door(), closed, Control::CloseDoor(!closed), on_control) }
-            { control_button("", words().replace_link(), Control::ReplaceLink, on_control) }
+            <button onclick={on_control.reform(|_| Control::ReplaceLink)}>{ words().replace_link() }</button>
         </>
     };
     let on_settings = on_control.reform(Control::Settings);
-    let form = settings_form(snapshot.settings, door, &on_settings);
+    let form = settings_form(settings, door, &on_settings);
     html! {
         <>
-            { party_card(snapshot.settings, &on_settings) }
+            if view_model::waited_for(snapshot).count() >= PARTY_FROM {
+                { party_card(settings, &on_settings) }
+            } else {
+                { sentence }
+            }
             { sheet("", Opener::Icon(icon::SLIDERS), words().settings(), form) }
         </>
     }

@@ -1,16 +1,18 @@
 //! Parts that several pages share.
 
+use std::rc::Rc;
+
 use game::{Connection, Control, Snapshot};
 use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
-use crate::components::{control_button, status};
+use crate::components::control_button;
 use crate::text::{self, words};
 use crate::view_model;
 
 /// A message about the connection, if something is wrong with it.
 pub(super) fn trouble(snapshot: &Snapshot) -> Html {
-    status("trouble", text::trouble(snapshot).unwrap_or_default())
+    html! { <p class="trouble" role="status">{ text::trouble(snapshot) }</p> }
 }
 
 /// This player's current profile; `None` before it is in the game.
@@ -20,49 +22,61 @@ pub(super) fn profile(snapshot: &Snapshot) -> Option<Profile> {
     Some(Profile { participation: me.participation, team: me.chosen_team, ..profile })
 }
 
+/// The properties of [`Waiting`].
+#[derive(PartialEq, Properties)]
+pub(super) struct WaitingProps {
+    pub(super) snapshot: Rc<Snapshot>,
+}
+
 /// What a pause waits for.
-pub(super) fn waiting(snapshot: &Snapshot) -> Html {
+#[component]
+pub(super) fn Waiting(WaitingProps { snapshot }: &WaitingProps) -> Html {
     // Screen readers would say each second of a countdown.
     let role = snapshot.next_in.is_none().then_some("status");
     html! { <p class="waiting" {role}>{ text::waiting_in_pause(snapshot) }</p> }
 }
 
-/// The one button that leads on from a pause. The host has `next`, if it can go on now. Another player says that it is
-/// ready, and a spectator that it wants to play. The place is kept while there is no such button.
-pub(super) fn main_action(
-    snapshot: &Snapshot,
-    next: Option<(&'static str, Control)>,
-    on_control: &Callback<Control>,
-) -> Html {
-    let next = next.filter(|_| snapshot.is_host());
-    let next = next.map(|(label, control)| control_button("primary", label, control, on_control));
+/// The properties of [`MainAction`].
+#[derive(PartialEq, Properties)]
+pub(super) struct MainActionProps {
+    pub(super) snapshot: Rc<Snapshot>,
+    /// The label and the wish of the host's button, if the game can go on now.
+    pub(super) next: Option<(&'static str, Control)>,
+    pub(super) on_control: Callback<Control>,
+}
+
+/// The one button that leads on from a pause. The host goes on, another player says that it is ready, and a spectator
+/// that it wants to play. The place is kept while there is no such button.
+#[component]
+pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainActionProps) -> Html {
     let voters = view_model::waited_for(snapshot).count();
     let me = view_model::waited_for(snapshot).find(|player| player.id == snapshot.me);
-    let ready = || me.filter(|_| voters > 1).map(|me| ready(me.ready, on_control));
-    let join = || {
-        let profile =
-            profile(snapshot).filter(|it| it.participation == Participation::Spectator)?;
-        let control = Control::Profile(Profile { participation: Participation::Player, ..profile });
-        Some(control_button("primary", words().join(), control, on_control))
+    let spectator = profile(snapshot).filter(|it| it.participation == Participation::Spectator);
+    let button = match (next, me, spectator) {
+        (Some((label, control)), ..) if snapshot.is_host() => {
+            control_button("primary", label, control.clone(), on_control)
+        }
+        (_, Some(me), _) if voters > 1 => ready(me.ready, on_control),
+        (.., Some(profile)) => {
+            let player = Profile { participation: Participation::Player, ..profile };
+            control_button("primary", words().join(), Control::Profile(player), on_control)
+        }
+        _ => html! { <p class="vacant">{ (voters < 2).then(|| words().waiting_for_player()) }</p> },
     };
-    let none =
-        || html! { <p class="vacant">{ (voters < 2).then(|| words().waiting_for_player()) }</p> };
-    let button = next.or_else(ready).or_else(join).unwrap_or_else(none);
-    let pause =
-        snapshot.next_in.map(|_| control_button("", words().pause(), Control::Hold, on_control));
-    html! { <div class="main-action">{ button }{ pause }</div> }
+    html! {
+        <div class="main-action">
+            { button }
+            if snapshot.next_in.is_some() {
+                <button onclick={on_control.reform(|_| Control::Hold)}>{ words().pause() }</button>
+            }
+        </div>
+    }
 }
 
 /// The button by which a player says that it is ready, or not any more.
 fn ready(is_ready: bool, on_control: &Callback<Control>) -> Html {
     let onclick = on_control.reform(move |_: MouseEvent| Control::Ready(!is_ready));
     html! { <button class="primary" aria-pressed={is_ready.to_string()} {onclick}>{ words().ready() }</button> }
-}
-
-/// This player's place in large letters, and the distance to its nearest rival.
-pub(super) fn own_place(snapshot: &Snapshot) -> Html {
-    let [place, distance] = text::own_standing(snapshot);
-    html! { <p class="place"><strong>{ place }</strong>{ " " }<span>{ distance }</span></p> }
 }
 
 /// A button that ends the match, for its host.

@@ -1,57 +1,74 @@
 //! The page at the end of a match.
 
+use std::rc::Rc;
+
 use game::{Control, Phase, Snapshot};
 use yew::prelude::*;
 
-use super::parts::{main_action, own_place, trouble, waiting};
+use super::parts::{MainAction, Waiting, trouble};
 use crate::components::{
-    Column, Opener, SharedLink, awards, chart, confetti, control_button, frame, heading, notice,
-    other_rules_to_try, reaction_sheet, share_result, sheet, standings, steps, world_and_you,
+    Column, Opener, awards, chart, confetti, control_button, count_for_world, frame,
+    other_rules_to_try, reaction_sheet, sheet, standings, steps,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Page};
 
-/// The awards that the page has room for, and those in the sheet of the scores.
-const AWARDS: [usize; 2] = [3, 12];
+/// The awards that the page has room for. The sheet of the scores has all.
+const AWARDS: usize = 3;
 
-/// The winners of the match and the next step; nothing outside of [`Phase::Podium`]. With a link the result can be
-/// shared; without one this is a practice. `more` is what else can be shared, and `reactions` the switch for these.
-pub fn podium(
-    snapshot: &Snapshot,
-    link: Option<&SharedLink>,
-    more: Html,
-    reactions: Html,
-    on_control: &Callback<Control>,
-) -> Html {
+/// The properties of [`Podium`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct PodiumProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    /// The switch for reactions; `None` in a duel, which has neither these nor a choice of rules.
+    pub(crate) reaction_switch: Option<Html>,
+    /// The way to challenge a friend with this player's best round.
+    pub(crate) challenge: Html,
+    pub(crate) on_control: Callback<Control>,
+}
+
+/// The winners of the match and the next step; nothing outside of [`Phase::Podium`].
+#[component]
+pub(crate) fn Podium(props: &PodiumProps) -> Html {
+    let PodiumProps { snapshot, reaction_switch, challenge, on_control } = props;
     let Phase::Podium { winners } = &snapshot.phase else { return Html::default() };
-    let sharing = html! {
-        <>{ link.map(|link| share_result(text::to_share(snapshot, winners), link)) }{ more }{ notice() }</>
-    };
+    let is_online = reaction_switch.is_some();
     let again = (words().play_again(), Control::Rematch(snapshot.settings));
     let content = html! {
         <>
-            <div class="title">{ heading(text::match_won(&text::winners(snapshot, winners))) }</div>
+            <div class="title"><h1 tabindex="-1">{ text::match_won(&text::winners(snapshot, winners)) }</h1></div>
             { steps(snapshot) }
             <div class="verdict">
                 { trouble(snapshot) }
-                { own_place(snapshot) }
-                <p class="hint">{ text::remarks(snapshot) }</p>
+                if let Some((place, distance)) = text::own_place(snapshot) {
+                    <p class="outlook">{ place }</p>
+                    <p class="summary">{ distance }</p>
+                }
+                <p class="hint">{ text::left_out(snapshot) }</p>
             </div>
             <div class="actions">
-                { main_action(snapshot, Some(again), on_control) }
-                { party_offer(snapshot, on_control).unwrap_or_default() }
-                { link.map(|_| waiting(snapshot)) }
+                <MainAction {snapshot} next={Some(again)} {on_control} />
+                if is_online {
+                    { party_offer(snapshot, on_control).unwrap_or_default() }
+                    <Waiting {snapshot} />
+                }
                 <div class="links">
                     { sheet("numbers", Opener::Text("quiet"), words().all_scores(), numbers(snapshot)) }
-                    { sheet("", Opener::Text("quiet"), words().share_link(), sharing) }
-                    if snapshot.is_host() { { other_rules(snapshot, link.is_none(), on_control) } }
-                    { link.map(|_| reaction_sheet(reactions, on_control)) }
+                    { challenge.clone() }
+                    if is_online && snapshot.is_host() {
+                        { other_rules(snapshot, on_control) }
+                    }
+                    if let Some(switch) = reaction_switch {
+                        { reaction_sheet(switch.clone(), on_control) }
+                    }
                 </div>
             </div>
             <div class="honours">
-                { awards(snapshot, AWARDS[0]) }
+                { awards(snapshot, AWARDS) }
                 <p class="hint">{ text::matches_won(snapshot) }</p>
-                { link.map(|_| world_and_you(snapshot)) }
+                if is_online {
+                    { count_for_world(snapshot) }
+                }
             </div>
             { confetti(snapshot, winners) }
         </>
@@ -68,8 +85,10 @@ fn numbers(snapshot: &Snapshot) -> Html {
     html! {
         <>
             { standings(words().final_standings(), columns, snapshot) }
-            <h3>{ words().awards() }</h3>
-            { awards(snapshot, AWARDS[1]) }
+            if snapshot.late > 0 {
+                <p class="why">{ text::fill_in(words().late(), &[], &[snapshot.late]) }</p>
+            }
+            { awards(snapshot, usize::MAX) }
             { view_model::chart::of_match(snapshot).map(|course| chart(words().course_of_match(), "{0}", &course)) }
         </>
     }
@@ -82,12 +101,12 @@ fn party_offer(snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Ht
     is_due.then(|| control_button("party", words().try_party(), party, on_control))
 }
 
-/// The host's ways to play again by other rules, at once or after choosing them in the lobby. A practice has no lobby.
-fn other_rules(snapshot: &Snapshot, is_practice: bool, on_control: &Callback<Control>) -> Html {
+/// The host's ways to play again by other rules, at once or after choosing them in the lobby.
+fn other_rules(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
     let choices = html! {
         <div class="entries">
             { for other_rules_to_try(snapshot, on_control) }
-            { (!is_practice).then(|| control_button("", words().change_settings(), Control::ToLobby, on_control)) }
+            <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words().change_settings() }</button>
         </div>
     };
     sheet("", Opener::Text("quiet"), words().other_rules(), choices)

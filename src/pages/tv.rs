@@ -1,14 +1,16 @@
 //! A game on a big screen, to be read from across the room. It has no controls. The way into the game is always
 //! there, so that whoever comes in can play.
 
+use std::rc::Rc;
+
 use game::{Phase, Snapshot};
 use protocol::id::PlayerId;
 use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    SharedLink, awards, confetti, crowd, dots, heading, join_code, keycaps, of_room, pouring,
-    qr_code, ranking, steps,
+    SharedLink, Standing, Verdict, awards, confetti, crowd, dots, heading, join_code, keycaps,
+    of_room, pouring, qr_code, steps,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Page, Race};
@@ -17,7 +19,7 @@ use crate::view_model::{self, Page, Race};
 const AWARDS: usize = 4;
 
 /// The page of a display, for each page that players see.
-pub(crate) fn tv(snapshot: &Snapshot, race: Race, link: &SharedLink) -> Html {
+pub(crate) fn tv(snapshot: &Rc<Snapshot>, race: Race, link: &SharedLink) -> Html {
     let content = match &snapshot.phase {
         Phase::Unknown | Phase::Lobby => lobby(snapshot, link),
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
@@ -83,20 +85,7 @@ fn lobby(snapshot: &Snapshot, link: &SharedLink) -> Html {
     }
 }
 
-fn result(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
-    let list = match view_model::by_points(snapshot) {
-        Some(rows) => {
-            let name = text::fill_in(words().points_after(), &[], &[snapshot.round.into()]);
-            ranking(snapshot, &name, &rows, |player| player.points)
-        }
-        None => ranking(snapshot, words().score(), &view_model::ranking(snapshot), |player| {
-            player.balanced
-        }),
-    };
-    let why = match snapshot.teams {
-        Some(_) => text::team_scores(snapshot) + &text::remarks(snapshot),
-        None => text::why(snapshot, winners),
-    };
+fn result(snapshot: &Rc<Snapshot>, winners: &[PlayerId]) -> Html {
     html! {
         <>
             <div class="title">
@@ -104,8 +93,8 @@ fn result(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
                 { dots(snapshot) }
             </div>
             { pouring(snapshot, winners) }
-            <div class="verdict"><p class="why">{ why }</p><p class="late">{ text::late_start(snapshot) }</p></div>
-            { list }
+            <Verdict {snapshot} />
+            <Standing {snapshot} />
             { confetti(snapshot, winners) }
         </>
     }

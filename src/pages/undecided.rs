@@ -1,15 +1,17 @@
 //! The page in place of a result or a podium while others may have played on without this page. It names no winner.
 
+use std::rc::Rc;
+
 use game::{Control, Phase, Snapshot};
 use yew::prelude::*;
 
-use super::parts::{end_match, main_action, trouble, waiting};
+use super::parts::{MainAction, Waiting, end_match, trouble};
 use crate::components::{Column, control_button, frame, heading, standings};
 use crate::text::words;
 use crate::view_model::{self, Page};
 
 /// The counts that this page knows, and the ways on.
-pub(crate) fn undecided(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
+pub(crate) fn undecided(snapshot: &Rc<Snapshot>, on_control: &Callback<Control>) -> Html {
     let problem = words().undecided();
     let has_rival = view_model::waited_for(snapshot).count() > 1;
     let (columns, next): (&[_], _) = match snapshot.phase {
@@ -32,8 +34,8 @@ pub(crate) fn undecided(snapshot: &Snapshot, on_control: &Callback<Control>) -> 
             <p class="why">{ problem.sentence }</p>
             { trouble(snapshot) }
             { standings(words().results(), columns, snapshot) }
-            { main_action(snapshot, next, on_control) }
-            { waiting(snapshot) }
+            <MainAction {snapshot} {next} {on_control} />
+            <Waiting {snapshot} />
             { give_up.unwrap_or_default() }
         </div>
     };

@@ -11,14 +11,15 @@ mod pause;
 mod place;
 mod result;
 mod show;
+mod standing;
 mod statistics;
 mod words;
 
 use game::party::Light;
-use game::{Connection, Event, Phase, PlayerSnapshot, RefusalReason, Snapshot};
+use game::{Connection, Direction, Event, Phase, PlayerSnapshot, RefusalReason, Snapshot};
 use protocol::name::Name;
 
-use crate::view_model::News;
+use crate::view_model::{Lesson, News};
 
 pub(crate) use failure::{
     Failure, Remedy, failure, failure_of, failure_of_knock, no_web_rtc, not_loaded,
@@ -29,11 +30,12 @@ pub(crate) use language::{
 };
 pub(crate) use name::{isolated, name};
 pub(crate) use pause::{settings, twist_rule, waiting_in_pause};
-pub(crate) use place::{
-    Step, matches_won, own_place, own_standing, so_far, steps, team, team_scores, winners,
+pub(crate) use place::{Step, matches_won, own_place, steps, team, team_scores, winners};
+pub(crate) use result::{
+    against_best, award, challenged, decimal, in_words, left_out, new_best, why, won_alone,
 };
-pub(crate) use result::{challenged, decimal, in_words, new_best, remarks, to_share, why};
 pub(crate) use show::{feat, late_start, special, title};
+pub(crate) use standing::{coming_up, outlook, round_summary, team_numbers};
 pub(crate) use statistics::statistics;
 
 /// Puts values into a text: the first for `{0}`, the second for `{1}`. Braces in the
@@ -86,6 +88,25 @@ pub(crate) fn suggested_name(random: u64) -> Name {
     let animal = pick(words.animals(), random >> 32);
     let name = fill(words.suggested_name(), &[adjective, animal]);
     Name::clean(&name).expect("every suggested name has visible characters")
+}
+
+/// The line that teaches the rule.
+#[must_use]
+pub(crate) fn lesson(lesson: Lesson) -> String {
+    match lesson {
+        Lesson::Rule | Lesson::Learned => words().tagline().into(),
+        Lesson::NowHit(side) => fill(words().now_hit(), &[arrow(side)]),
+        Lesson::ScoreStaysZero(side) => fill(words().score_stays_zero(), &[arrow(side)]),
+    }
+}
+
+/// The arrow on the key of a side.
+#[must_use]
+pub(crate) const fn arrow(side: Direction) -> &'static str {
+    match side {
+        Direction::Left => "←",
+        Direction::Right => "→",
+    }
 }
 
 /// The number of the round, and how many there are.

@@ -1,69 +1,32 @@
 //! Texts about places: those of players and teams, the winners, and the steps of the podium.
 
-use game::{Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
+use game::{Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::{Colour, Team};
 use protocol::id::PlayerId;
 
-use super::{decimal, fill, fill_in, listing, name, words};
-use crate::view_model::{self, Gap, Place};
+use super::standing::{points, team_numbers};
+use super::{fill, fill_in, listing, name, words};
+use crate::view_model::{self, Gap, Place, TieBreak};
 
 /// How many players of a team are shown on its step.
 const BEST: usize = 3;
 
-/// The winners of the matches so far, each with the number of matches won. Empty in the first match, and if
-/// nobody has won any.
+/// The winners of the matches so far, each with the number of matches won. `None` in the first match, and if nobody has
+/// won any.
 #[must_use]
-pub(crate) fn matches_won(snapshot: &Snapshot) -> String {
+pub(crate) fn matches_won(snapshot: &Snapshot) -> Option<String> {
     let winner = |&(player, wins): &(PlayerId, u8)| {
-        Some(with_number(snapshot, snapshot.player(player)?, wins.into()))
+        Some(fill_in("{0}\u{a0}{1}", &[&name(snapshot, snapshot.player(player)?)], &[wins.into()]))
     };
-    let winners = snapshot.wins.iter().filter(|_| snapshot.match_no > 1).filter_map(winner);
-    naming(words().matches_won(), &winners.collect::<Vec<_>>())
+    let winners: Vec<_> = snapshot.wins.iter().filter_map(winner).collect();
+    (snapshot.match_no > 1 && !winners.is_empty())
+        .then(|| fill(words().matches_won(), &[&listing(&winners)]))
 }
 
-/// Who leads the match after a round, or the sums of its teams. Empty after the first round, where that is the
-/// result, and after the last one, which the podium follows.
+/// This player's place, "3rd of 8", or that it has won, and its distance to the nearest rival. `None` if it has no
+/// place, and for the players of a team that has not won.
 #[must_use]
-pub(crate) fn so_far(snapshot: &Snapshot) -> String {
-    let is_between =
-        snapshot.outcomes.len() > 1 && matches!(snapshot.phase, Phase::Result { last: false, .. });
-    if !is_between {
-        return String::new();
-    }
-    if snapshot.teams.is_some() {
-        return fill(words().so_far(), &[&averages(snapshot, |team| team.match_per_head)]);
-    }
-    let most = snapshot.players.iter().map(|player| player.points).max().filter(|&most| most > 0);
-    let leaders = snapshot.players.iter().filter(|player| Some(player.points) == most);
-    let leaders = leaders.map(|player| with_number(snapshot, player, player.points));
-    naming(words().so_far(), &leaders.collect::<Vec<_>>())
-}
-
-fn with_number(snapshot: &Snapshot, player: &PlayerSnapshot, number: u64) -> String {
-    fill_in("{0}\u{a0}{1}", &[&name(snapshot, player)], &[number])
-}
-
-/// A sentence that names players. Empty without players.
-fn naming(template: &str, players: &[String]) -> String {
-    if players.is_empty() {
-        return String::new();
-    }
-    fill(template, &[&listing(players)])
-}
-
-/// This player's place, "3rd of 8, 4 behind Ana", or that it has won: "You win the match, 6 ahead of Ben".
-/// Empty if it has none, and for the players of a team that has not won.
-#[must_use]
-pub(crate) fn own_place(snapshot: &Snapshot) -> String {
-    match own_standing(snapshot) {
-        [place, rival] if rival.is_empty() => place,
-        [place, rival] => format!("{place}, {rival}"),
-    }
-}
-
-/// The two parts of [`own_place`]: the place, and the distance to the nearest rival.
-#[must_use]
-pub(crate) fn own_standing(snapshot: &Snapshot) -> [String; 2] {
+pub(crate) fn own_place(snapshot: &Snapshot) -> Option<(String, Option<String>)> {
     let has_won = match &snapshot.phase {
         Phase::Result { winners, .. } | Phase::Podium { winners } => {
             view_model::has_won(snapshot, winners, snapshot.me)
@@ -72,30 +35,36 @@ pub(crate) fn own_standing(snapshot: &Snapshot) -> [String; 2] {
     };
     let is_over = usize::from(matches!(snapshot.phase, Phase::Podium { .. }));
     if snapshot.teams.is_some() {
-        return [
-            if has_won { words().your_team_wins()[is_over] } else { "" }.into(),
-            String::new(),
-        ];
+        return has_won.then(|| (words().your_team_wins()[is_over].into(), None));
     }
-    let Some(Place { rank, of, rival }) = view_model::own_place(snapshot) else {
-        return Default::default();
-    };
-    let place = match has_won {
+    let me = snapshot.player(snapshot.me)?;
+    let place = view_model::place_of(snapshot, me)?;
+    let said = match has_won {
         true => words().you_win()[is_over].into(),
-        false => fill_in(words().place_of(), &[&ordinal(rank)], &[of]),
+        false => fill_in(words().place_of(), &[&ordinal(place.rank)], &[place.of]),
     };
-    let distance = rival.map(|rival| {
-        let (template, by) = match rival.gap {
-            // Equal scores whose order other counts decide.
-            Gap::Ahead(0) => (words().just_ahead_of(), 0),
-            Gap::Behind(0) => (words().just_behind(), 0),
-            Gap::Ahead(by) => (words().ahead_of(), by),
-            Gap::Behind(by) => (words().behind(), by),
-            Gap::Level => (words().level_with(), 0),
-        };
-        fill_in(template, &[&name(snapshot, rival.player)], &[by])
-    });
-    [place, distance.unwrap_or_default()]
+    Some((said, distance(snapshot, me, &place)))
+}
+
+/// A player's distance to its nearest rival, "4 behind Ana", or what has decided a tie between them.
+pub(super) fn distance(
+    snapshot: &Snapshot,
+    me: &PlayerSnapshot,
+    place: &Place<'_>,
+) -> Option<String> {
+    let rival = place.rival?;
+    let say =
+        |template, numbers: &[u64]| fill_in(template, &[&name(snapshot, rival.player)], numbers);
+    let tie = |texts: &[&'static str], by: TieBreak| {
+        say(texts[by as usize], &[me.total_balanced, rival.player.total_balanced])
+    };
+    Some(match rival.gap {
+        Gap::Ahead(by) => say(words().ahead_of(), &[by]),
+        Gap::Behind(by) => say(words().behind(), &[by]),
+        Gap::WinsTie(by) => tie(words().wins_tie(), by),
+        Gap::LosesTie(by) => tie(words().loses_tie(), by),
+        Gap::Level => say(words().level_with(), &[]),
+    })
 }
 
 /// A place as an ordinal number.
@@ -124,21 +93,11 @@ pub(super) fn names(snapshot: &Snapshot, players: &[PlayerId]) -> Vec<String> {
     players.iter().filter_map(|&id| Some(name(snapshot, snapshot.player(id)?))).collect()
 }
 
-/// The average score of each team, as a sentence; empty without teams.
+/// The name of each team with its score in the running round; `None` without teams.
 #[must_use]
-pub(crate) fn team_scores(snapshot: &Snapshot) -> String {
-    averages(snapshot, |team| team.per_head)
-}
-
-fn averages(snapshot: &Snapshot, per_head: fn(&TeamSnapshot) -> u64) -> String {
-    let mut text = String::new();
-    for (team, name) in snapshot.teams.iter().flatten().zip(words().teams()) {
-        let separator = if text.is_empty() { "" } else { " · " };
-        text.push_str(separator);
-        let average = decimal(per_head(team) / 100_000);
-        text.push_str(&fill(words().team_average(), &[name, &average]));
-    }
-    text
+pub(crate) fn team_scores(snapshot: &Snapshot) -> Option<String> {
+    let [left, right, _] = team_numbers(snapshot.teams?.map(|team| team.per_head));
+    Some(format!("{} {left} · {} {right}", words().teams()[0], words().teams()[1]))
 }
 
 /// A step of the podium, on which a player stands, or a team.
@@ -147,8 +106,10 @@ pub(crate) struct Step {
     /// The place from 1, which equal ones share.
     pub(crate) place: u32,
     pub(crate) name: String,
-    /// The player's [number](view_model::match_score), if it has one, or the team's average.
-    pub(crate) score: String,
+    /// The player's points. After a single round and for a team it is the score.
+    pub(crate) number: String,
+    /// The player's score in the match, if that decides between it and a player with as many points.
+    pub(crate) tie_break: Option<String>,
     /// The colour of the player, or those of the team's best players.
     pub(crate) colours: Vec<Colour>,
 }
@@ -160,6 +121,7 @@ pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step> {
     let Some(teams) = snapshot.teams.filter(|teams| teams.iter().any(|team| team.won)) else {
         return view_model::on_podium(snapshot).map(|player| step_of(snapshot, player)).collect();
     };
+    let scores = team_numbers(teams.map(|team| team.per_head));
     let step = |team: Team| {
         let per_head = teams[team as usize].per_head;
         let is_second = teams.iter().any(|other| other.per_head > per_head);
@@ -167,7 +129,8 @@ pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step> {
         Step {
             place: 1 + u32::from(is_second),
             name: words().teams()[team as usize].into(),
-            score: decimal(per_head / 100_000),
+            number: fill(words().score_of(), &[&scores[team as usize]]),
+            tie_break: None,
             colours: members.take(BEST).map(|player| player.colour).collect(),
         }
     };
@@ -175,11 +138,19 @@ pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step> {
 }
 
 fn step_of(snapshot: &Snapshot, player: &PlayerSnapshot) -> Step {
-    let score = view_model::match_score(snapshot, player);
+    let score = fill_in(words().score_of(), &[], &[player.total_balanced]);
+    let is_tied = |other: &PlayerSnapshot| {
+        other.points == player.points && other.rank > 0 && other.rank != player.rank
+    };
+    let (number, tie_break) = match snapshot.outcomes.len() {
+        1 => (score, None),
+        _ => (points(player.points), snapshot.players.iter().any(is_tied).then_some(score)),
+    };
     Step {
         place: player.rank,
         name: name(snapshot, player),
-        score: if score > 0 { score.to_string() } else { String::new() },
+        number,
+        tie_break,
         colours: Vec::from([player.colour]),
     }
 }
@@ -192,63 +163,61 @@ pub(crate) fn team(team: Option<Team>) -> Option<&'static str> {
 
 #[cfg(test)]
 mod tests {
-    use game::rules::Outcome;
-    use protocol::stage::RoundId;
+    use game::TeamSnapshot;
 
     use super::*;
     use crate::text::language::tests::load_and_use;
     use crate::view_model::tests::snapshot;
-    use game::TeamSnapshot;
+
+    fn own(snapshot: &Snapshot) -> String {
+        let (place, distance) = own_place(snapshot).unwrap_or_default();
+        [place].into_iter().chain(distance).collect::<Vec<_>>().join(", ")
+    }
+
+    fn ranked(players: &[(&str, u64)], ranks: &[u32]) -> Snapshot {
+        let mut snapshot = snapshot(players);
+        snapshot.players.iter_mut().zip(ranks).for_each(|(player, &rank)| player.rank = rank);
+        snapshot
+    }
 
     #[test]
     fn a_place_is_an_ordinal_with_the_gap_to_the_next() {
-        let mut snapshot = snapshot(&[("Me", 5), ("Ana", 9), ("Ben", 1)]);
-        for (player, rank) in snapshot.players.iter_mut().zip([2, 1, 3]) {
-            player.rank = rank;
-        }
-        assert_eq!(own_place(&snapshot), "2nd of 3, 4 behind Ana");
+        let mut snapshot = ranked(&[("Me", 5), ("Ana", 9), ("Ben", 1)], &[2, 1, 3]);
+        assert_eq!(own(&snapshot), "2nd of 3, 4 behind Ana");
         snapshot.players[1].balanced = 5;
-        assert_eq!(
-            own_place(&snapshot),
-            "2nd of 3, behind Ana on the tie-break",
-            "the lean decides"
-        );
+        assert_eq!(own(&snapshot), "2nd of 3, level with Ana, who was more even");
         snapshot.players[0].rank = 0;
-        assert_eq!(own_place(&snapshot), "");
+        assert_eq!(own_place(&snapshot), None);
         let winners = vec![snapshot.me];
         (snapshot.players[0].rank, snapshot.players[1].rank) = (1, 2);
         (snapshot.players[0].balanced, snapshot.phase) =
             (11, Phase::Result { winners, last: false });
-        assert_eq!(own_place(&snapshot), "You win the round, 6 ahead of Ana");
+        assert_eq!(own(&snapshot), "You win the round, 6 ahead of Ana");
         let places: Vec<String> = [1, 3, 11, 12, 13, 21, 22, 104].map(ordinal).into();
         assert_eq!(places, ["1st", "3rd", "11th", "12th", "13th", "21st", "22nd", "104th"]);
+    }
+
+    #[test]
+    fn a_podium_says_what_orders_players_without_points_and_each_step_has_a_number() {
+        let mut snapshot = ranked(&[("Me", 86), ("Ana", 107), ("Ben", 120)], &[3, 2, 1]);
+        (snapshot.players[2].points, snapshot.phase) = (313, Phase::Podium { winners: Vec::new() });
+        assert_eq!(own(&snapshot), "3rd of 3, level on points, but Ana scored 107 to your 86");
+        let steps = steps(&snapshot);
+        let numbers = steps.iter().map(|step| (step.number.as_str(), step.tie_break.as_deref()));
+        let expected =
+            [("0 points", Some("Score 86")), ("0 points", Some("Score 107")), ("313 points", None)];
+        assert_eq!(numbers.collect::<Vec<_>>(), expected);
+        snapshot.players[1].total_balanced = 86;
+        assert_eq!(own(&snapshot), "3rd of 3, level with Ana, who pressed more often");
     }
 
     #[test]
     fn from_the_second_match_on_the_winners_are_named() {
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
         snapshot.wins = vec![(snapshot.players[1].id, 2), (snapshot.players[0].id, 1)];
-        assert_eq!(matches_won(&snapshot), "");
+        assert_eq!(matches_won(&snapshot), None);
         snapshot.match_no = 4;
-        assert_eq!(matches_won(&snapshot), "Matches won: Ben\u{a0}2 and Ana\u{a0}1");
-    }
-
-    #[test]
-    fn between_the_rounds_of_a_match_it_is_said_who_leads() {
-        let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 5)]);
-        let round = |round_no| (RoundId { match_no: 1, round_no }, Outcome::default());
-        snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
-        snapshot.outcomes = vec![round(1), round(2)];
-        assert_eq!(so_far(&snapshot), "", "nobody has points");
-        snapshot.players[1].points = 60;
-        assert_eq!(so_far(&snapshot), "So far: Ben\u{a0}60");
-        snapshot.players[0].points = 60;
-        assert_eq!(so_far(&snapshot), "So far: Ana\u{a0}60 and Ben\u{a0}60");
-        let team = |match_per_head| TeamSnapshot { match_per_head, ..TeamSnapshot::default() };
-        snapshot.teams = Some([team(28_000_000), team(18_000_000)]);
-        assert_eq!(so_far(&snapshot), "So far: Team Fox: 28.0 · Team Owl: 18.0");
-        snapshot.outcomes.truncate(1);
-        assert_eq!(so_far(&snapshot), "", "the result says it");
+        assert_eq!(matches_won(&snapshot).unwrap(), "Matches won: Ben\u{a0}2 and Ana\u{a0}1");
     }
 
     #[test]
@@ -257,31 +226,20 @@ mod tests {
         let ids = [snapshot.players[0].id];
         assert_eq!(winners(&snapshot, &ids), ["Ana"]);
         let team = |per_head, won| TeamSnapshot { per_head, won, ..TeamSnapshot::default() };
-        snapshot.teams = Some([team(4_550_000, false), team(5_000_000, true)]);
+        snapshot.teams = Some([team(0, false), team(0, false)]);
+        assert!(steps(&snapshot).iter().all(|step| step.name != "Team Fox"), "nobody scored");
+        snapshot.teams = Some([team(4_500_000, false), team(5_000_000, true)]);
         assert_eq!(winners(&snapshot, &ids), ["Team Owl"]);
-        assert_eq!(team_scores(&snapshot), "Team Fox: 4.5 · Team Owl: 5.0");
         let steps = steps(&snapshot);
         let steps: Vec<_> =
-            steps.iter().map(|it| (it.place, it.name.as_str(), it.score.as_str())).collect();
-        assert_eq!(steps, [(1, "Team Owl", "5.0"), (2, "Team Fox", "4.5")]);
-        snapshot.teams = Some([team(0, false), team(0, false)]);
-        assert!(
-            super::steps(&snapshot).iter().all(|step| step.name != "Team Fox"),
-            "nobody scored"
-        );
-        snapshot.teams = Some([team(5_000_000, true), team(4_550_000, false)]);
-        let shared = crate::text::to_share(&snapshot, &ids);
-        assert!(shared.contains("🥇 Team Fox 5.0, 🥈 Team Owl 4.5"), "{shared}");
-        snapshot.teams = Some([team(4_550_000, false), team(5_000_000, true)]);
-        assert_eq!(crate::text::why(&snapshot, &ids), "", "the averages say it");
+            steps.iter().map(|it| (it.place, it.name.as_str(), it.number.as_str())).collect();
+        assert_eq!(steps, [(1, "Team Owl", "Score 5.0"), (2, "Team Fox", "Score 4.5")]);
         snapshot.phase = Phase::Podium { winners: Vec::new() };
-        let of_team = |snapshot: &mut Snapshot, team| {
-            snapshot.players[0].team = Some(team);
-            own_place(snapshot)
-        };
-        assert_eq!(of_team(&mut snapshot, Team::Right), "Your team wins the match");
-        assert_eq!(of_team(&mut snapshot, Team::Left), "");
+        snapshot.players[0].team = Some(Team::Right);
+        assert_eq!(own(&snapshot), "Your team wins the match");
+        snapshot.players[0].team = Some(Team::Left);
+        assert_eq!(own_place(&snapshot), None);
         load_and_use("de");
-        assert_eq!(team_scores(&snapshot), "Team Fuchs: 4,5 · Team Eule: 5,0");
+        assert_eq!(team_scores(&snapshot).unwrap(), "Team Fuchs 4,5 · Team Eule 5,0");
     }
 }

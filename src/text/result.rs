@@ -4,34 +4,55 @@ use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
 
 use super::place::names;
-use super::{Step, fill, fill_in, isolated, match_won, name, steps, words};
-use crate::view_model::Best;
+use super::{fill, fill_in, isolated, name, round_won, words};
 use crate::view_model::chart::Leader;
+use crate::view_model::{Award, Best};
 
-/// The medals of the first three places, in the text that is shared.
-const MEDALS: [&str; 3] = ["🥇 ", "🥈 ", "🥉 "];
-
-/// The sentences that say why the winners won a round, what they won, and which presses came late or are left
-/// out. Between teams only the average scores decide, which are shown above.
+/// The sentences for the details of a round: why its winners won, what they won, and how many presses came late.
 #[must_use]
 pub(crate) fn why(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
-    let why = if snapshot.teams.is_none() { reason(snapshot, winners) } else { String::new() };
-    why + &remarks(snapshot)
+    let mut why = match snapshot.teams {
+        Some(_) => words().team_rule().into(),
+        None => reason(snapshot, winners),
+    };
+    if snapshot.late > 0 {
+        why = why + " " + &fill_in(words().late(), &[], &[snapshot.late]);
+    }
+    why
 }
 
-/// The sentences that say which presses came late or are left out, each after a space. Mostly there are none.
+/// A sentence for each player whose presses are left out. `None` if there is none, as nearly always.
 #[must_use]
-pub(crate) fn remarks(snapshot: &Snapshot) -> String {
-    let mut remarks = String::new();
-    if snapshot.late > 0 {
-        remarks.push(' ');
-        remarks.push_str(&fill_in(words().late(), &[], &[snapshot.late]));
+pub(crate) fn left_out(snapshot: &Snapshot) -> Option<String> {
+    let names = names(snapshot, &snapshot.contradicted);
+    let sentences: Vec<_> = names.iter().map(|it| fill(words().contradicted(), &[it])).collect();
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+/// The heading after a round against bots, in which the player may not know its own name.
+#[must_use]
+pub(crate) fn won_alone(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
+    match &names(snapshot, winners)[..] {
+        _ if winners.contains(&snapshot.me) => words().you_win()[0].into(),
+        [winner] => fill(words().one_wins(), &[winner]),
+        names => round_won(names, snapshot.round),
     }
-    for name in names(snapshot, &snapshot.contradicted) {
-        remarks.push(' ');
-        remarks.push_str(&fill(words().contradicted(), &[&name]));
+}
+
+/// How a score compares with the person's best one.
+#[must_use]
+pub(crate) fn against_best(score: u64, best: Best) -> String {
+    match best.balanced.saturating_sub(score) {
+        _ if best.new => words().new_best().into(),
+        0 => fill_in(words().your_best(), &[], &[best.balanced]),
+        short => fill_in(words().to_beat_best(), &[], &[best.balanced, short + 1]),
     }
-    remarks
+}
+
+/// The sentence of an award for the player of this name.
+#[must_use]
+pub(crate) fn award(award: Award, name: &str) -> String {
+    fill_in(words().award_sentences()[award.deed as usize], &[name], &[award.number])
 }
 
 fn reason(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
@@ -91,29 +112,6 @@ pub(crate) fn in_words(title: &str, mark: &str, leaders: &[Leader<'_>]) -> Strin
     text
 }
 
-/// The result of a match as a text to share. A link follows it.
-#[must_use]
-pub(crate) fn to_share(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
-    let mut result = String::new();
-    let mut steps = steps(snapshot);
-    // The steps of two teams are in the order in which they are drawn.
-    if let [first, second] = &mut *steps
-        && first.place > second.place
-    {
-        core::mem::swap(first, second);
-    }
-    for Step { place, name, score, .. } in steps {
-        let medal = usize::try_from(place).ok().and_then(|place| MEDALS.get(place - 1));
-        let separator = if result.is_empty() { "" } else { ", " };
-        let texts = [separator, medal.copied().unwrap_or_default(), &name, &score];
-        result.push_str(fill("{0}{1}{2} {3}", &texts).trim_end());
-    }
-    if result.is_empty() {
-        result = match_won(&names(snapshot, winners));
-    }
-    fill(words().shared_result(), &[&result])
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -142,10 +140,8 @@ mod tests {
         let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 0)]);
         snapshot.late = 7;
         snapshot.contradicted = vec![snapshot.players[1].id];
-        let why = why(&snapshot, &[]);
-        let sentences = " A player was cut off for a while, so 7 of the presses arrived late. \
-            The presses of Ben don’t count: that player’s browser sent contradictory numbers.";
-        assert!(why.ends_with(sentences), "{why}");
+        assert!(why(&snapshot, &[]).ends_with(" so 7 of the presses arrived late."));
+        assert!(left_out(&snapshot).unwrap().starts_with("The presses of Ben don’t count"));
     }
 
     #[test]
@@ -181,18 +177,10 @@ mod tests {
     }
 
     #[test]
-    fn the_shared_text_names_the_first_three_places() {
-        let mut snapshot = snapshot(&[("Ana", 9), ("Ben", 8), ("Cid", 7), ("Dan", 6), ("Eve", 5)]);
-        for (player, (points, rank)) in
-            snapshot.players.iter_mut().zip([(97, 1), (54, 2), (54, 2), (9, 4), (0, 5)])
-        {
-            (player.points, player.rank) = (points, rank);
-        }
-        let text = to_share(&snapshot, &[snapshot.players[0].id]);
-        assert_eq!(text, "Seesaw: 🥇 Ana 97, 🥈 Ben 54, 🥈 Cid 54. Beat us:");
-        for player in &mut snapshot.players {
-            player.total_balanced = 0;
-        }
-        assert!(to_share(&snapshot, &[]).starts_with("Seesaw: Nobody wins the match."));
+    fn a_lone_player_is_told_what_beats_its_best() {
+        let best = Best { balanced: 47, new: false };
+        assert_eq!(against_best(41, best), "Your best is 47: 7 more beats it");
+        assert_eq!(against_best(47, best), "Your best: 47");
+        assert_eq!(against_best(47, Best { new: true, ..best }), "New personal best");
     }
 }

@@ -2,9 +2,9 @@
 //! the tab.
 
 use game::party::RoundKind;
-use game::{Direction, Phase, Snapshot};
+use game::{Phase, Snapshot};
 
-use super::{decimal, fill, fill_in, listing, name, round_of, twist_rule, words};
+use super::{arrow, decimal, fill, fill_in, listing, name, round_of, twist_rule, words};
 use crate::view_model::{self, Feat};
 
 /// The name and the rule of what makes the present round special, if anything does.
@@ -42,8 +42,7 @@ pub(crate) fn feat(feat: Feat) -> String {
     match feat {
         Feat::NewBest => words().new_best().into(),
         Feat::Fouls(presses) => fill_in(texts[0], &[], &[presses.into()]),
-        Feat::Wasted(Direction::Left, presses) => fill_in(texts[1], &["←"], &[presses]),
-        Feat::Wasted(Direction::Right, presses) => fill_in(texts[1], &["→"], &[presses]),
+        Feat::Wasted(side, presses) => fill_in(texts[1], &[arrow(side)], &[presses]),
         Feat::Improved(by) => fill_in(texts[2], &[], &[by]),
         Feat::Fastest => texts[3].into(),
         Feat::Even => texts[4].into(),
@@ -57,6 +56,9 @@ pub(crate) fn title(snapshot: Option<&Snapshot>, knocker: Option<&str>) -> Strin
     let news = match (snapshot.map(|snapshot| (snapshot, &snapshot.phase)), knocker) {
         (Some((_, Phase::Countdown { left })), _) => {
             fill_in(words().round_starts_in(), &[], &[view_model::count(*left)])
+        }
+        (Some((snapshot, Phase::Playing { .. })), _) if snapshot.starts_late => {
+            words().you_start_late().into()
         }
         (Some((snapshot, Phase::Playing { .. })), _) => {
             format!("{} {}", words().go(), round_of(snapshot.round, snapshot.settings.rounds()))
@@ -85,6 +87,8 @@ mod tests {
         assert_eq!(title(Some(&snapshot), Some("Ben")), "The round starts in 2 · Seesaw");
         snapshot.phase = Phase::Playing { left: Duration::from_secs(2) };
         assert_eq!(title(Some(&snapshot), None), "Go! Round 1 of 3 · Seesaw");
+        snapshot.starts_late = true;
+        assert!(!title(Some(&snapshot), None).contains("Go!"));
     }
 
     #[test]

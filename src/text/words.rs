@@ -17,6 +17,14 @@ catalogue! {
         title: "Seesaw",
         /// The game in one line.
         tagline: "Hit ← and → as fast as you can. In balance.",
+        /// On the landing page after a first press; 0 is the other arrow.
+        now_hit: "Now hit {0} to race the bots.",
+        /// After several presses on one side alone; 0 is the other arrow.
+        score_stays_zero: "Score 0: the smaller side counts. Hit {0}",
+        /// 0 is the best score that this person has made.
+        your_best: "Your best: {0}",
+        left: "Left",
+        right: "Right",
         /// `{0}`: a number.
         world: "The world has pressed {0} times",
         /// The alternative text of the picture.
@@ -33,6 +41,8 @@ catalogue! {
         ],
         start_a_game: "Start a game",
         code_or_link: "Code or link",
+        /// Shown in the empty field for a code.
+        code_to_join: "Code or link, to join friends",
         no_code: "Enter the six characters that the host sees, or paste the whole link.",
         other_code: "Enter another code",
         how_to_play: "How to play",
@@ -55,6 +65,8 @@ catalogue! {
         loading_game: "Loading the game…",
         /// The link that starts a practice.
         practise: "Practise",
+        /// The link to a duel at one device.
+        two_players: "Two players",
         /// The link to the lab.
         how_it_works: "How it works",
         /// The name of a big screen.
@@ -102,8 +114,6 @@ catalogue! {
     }
     // The second part has these. Only its functions may call their methods.
     in_a_game {
-        /// `{0}`: the world's presses, `{1}`: this player's in the match.
-        world_and_you: "You added {1} of the world’s {0} presses",
         reaching_server: "Reaching the server…",
         finding_host: "Looking for the host…",
         /// Said to somebody who has knocked.
@@ -122,7 +132,6 @@ catalogue! {
         copy_link: "Copy link",
         link_copied: "Link copied",
         selected: "Selected. Copy it with your browser’s Copy command",
-        share_link: "Share",
         /// The button that opens the system’s share sheet.
         send: "Send…",
         /// The button that shows the game on a big screen.
@@ -138,9 +147,6 @@ catalogue! {
         host: "host",
         watching: "watching",
         away: "away",
-        /// The tag of a player whose messages pass the relay, and its explanation.
-        via_server: "via server",
-        via_server_hint: "There is no direct path, so the server passes the game on. It is encrypted, and counts the same.",
         slow_connection: "slow connection",
         change_profile: "Change name and character",
         save: "Save",
@@ -149,7 +155,16 @@ catalogue! {
         rounds: "Rounds",
         seconds: "Seconds",
         start: "Start now",
-        start_a_real_game: "Start a real game",
+        play_with_friends: "Play with friends",
+        /// Offered to a host who waits alone.
+        bots_meanwhile: "Play against bots meanwhile",
+        back_to_lobby: "Back to the lobby",
+        /// The name of a bot; 0 is one of `animals`.
+        bot_name: "Bot {0}",
+        /// The heading of a duel before it starts.
+        duel_start: "Both hit left and right to start",
+        /// The keys of the two players of a duel.
+        duel_keys: ["Keys A and D", "Keys ← and →"],
         waiting_for_player: "Waiting for another player",
         leave: "Leave",
         /// Asked of a player who goes back in a match.
@@ -166,8 +181,6 @@ catalogue! {
         time_left: "Time left",
         scores: "Scores",
         pot: "Pot",
-        left: "Left",
-        right: "Right",
         counting: "Counting…",
         you_watch: "You are watching this round and play in the next one",
         you_watch_the_last: "You are watching the last round and play in the next match",
@@ -180,6 +193,30 @@ catalogue! {
         all_scores: "All scores",
         /// 0 is a round.
         points_after: "Points after round {0}",
+        /// 0 is a score.
+        score_of: "Score {0}",
+        /// 0 is a score.
+        your_score: "You scored {0}",
+        /// 0 and 1 are the teams’ scores in a round, the better one first.
+        average_scores: "Average score {0} to {1}",
+        /// Above the sums of two teams; 0 is a round.
+        match_after: "Match after round {0}",
+        /// One point, and any other number of them.
+        number_of_points: ["{0} point", "{0} points"],
+        /// 0 is a player or a team, 1 its lead in the match.
+        leads_by: "{0} leads by {1}",
+        /// For a player, and for a player of a team; 0 is the lead.
+        you_lead_by: ["You lead by {0}", "Your team leads by {0}"],
+        /// 0 is the leader, 1 a number of points.
+        you_need: "You need {1} points to pass {0}",
+        /// 0 is the lead of the other team.
+        your_team_trails: "Your team must make up {0}",
+        /// 0 are the names of those who share the lead.
+        are_level: "{0} are level",
+        /// One round, and any other number of them.
+        rounds_to_go: ["One round to go", "{0} rounds to go"],
+        /// 0 is `final_rule`.
+        final_is_next: "Next is the final. {0}",
         player: "Player",
         score: "Score",
         points: "Points",
@@ -190,6 +227,8 @@ catalogue! {
         one_wins_round: "{0} wins round {1}",
         /// 0 are names.
         several_win_round: "{0} win round {1}",
+        /// The heading after a round against bots; 0 is a name.
+        one_wins: "{0} wins",
         /// Why a player won; 0 is the balanced count, 1 the count of ←, 2 of →, 3 the pot.
         one_takes_pot: "A score of {0} (←\u{202f}{1},\u{a0}→\u{202f}{2}) takes the pot of {3} as points.",
         /// Why several players won; 0 is the balanced count, 1 the pot.
@@ -213,6 +252,8 @@ catalogue! {
         mechanical: "Presses a second, as regular as a machine’s",
         most_even: "Most even player",
         new_best: "New personal best",
+        /// 0 is the best score, 1 how much more it takes to beat it.
+        to_beat_best: "Your best is {0}: {1} more beats it",
         /// One thing about a player’s round. The placeholders are numbers; in the second text 0 is an arrow.
         feats: [
             "Presses on red: {0}",
@@ -233,15 +274,8 @@ catalogue! {
         several_win_match: "{0} win the match",
         /// 0 are names, each with a number.
         matches_won: "Matches won: {0}",
-        /// 0 are the players who lead the match, each with its points, or the teams with theirs.
-        so_far: "So far: {0}",
         final_standings: "Final standings",
         podium: "Podium",
-        /// The label of the field that holds the result.
-        result_to_share: "Result to share",
-        copy_result: "Copy result",
-        /// The result of a match to share; 0 are the best players with their points. A link follows.
-        shared_result: "Seesaw: {0}. Beat us:",
         /// The button that shows the link of a challenge.
         challenge: "Challenge a friend",
         challenge_sentence: "This link holds your best round. Whoever opens it can play against that round at any time.",
@@ -256,9 +290,6 @@ catalogue! {
         start_challenge: "Start",
         /// The name of an opponent that plays the person’s own best round again.
         your_ghost: "Your best round",
-        /// The button that shares the podium as a picture.
-        picture: "Share a picture",
-        no_picture: "This browser lets the page make no picture. Copy the result instead",
         play_again: "Play again",
         other_rules: "Other rules",
         /// Stands between the last two names of a list.
@@ -406,10 +437,10 @@ catalogue! {
             "You left",
             "The game goes on without you."
         },
-        /// Below the seesaw of the lobby, before the first press.
+        /// Above the paddles of the lobby, before the first press.
         warm_up: "Warm up: hit ← and →",
-        /// The same after it; 0 is a number.
-        score_is_smaller: "Your score is the smaller count: {0}",
+        /// The same after it; 0 and 1 are the two counts, and 2 is the smaller one.
+        score_is_smaller: "← {0} and → {1} make a score of {2}",
         smaller_counts: "Your score is the smaller of your two counts.",
         /// The button that says that the player is ready to go on.
         ready: "Ready",
@@ -476,7 +507,7 @@ catalogue! {
         chase: "Chase",
         chase_rule: "Whoever leads starts after the others.",
         final_round: "Final",
-        final_rule: "Double pot! Stop when the light turns red: a press on red holds you back.",
+        final_rule: "Double pot. Stop on red!",
         /// The light is amber.
         watch_out: "Watch out",
         /// The light is red.
@@ -495,8 +526,6 @@ catalogue! {
             "Team Fox",
             "Team Owl",
         ],
-        /// 0 is a team, 1 its average score.
-        team_average: "{0}: {1}",
         close_door: "Let nobody new in",
         door_is_closed: "The host lets nobody new in at the moment.",
         crowded: "So many have joined that nobody new is let in now.",
@@ -522,21 +551,27 @@ catalogue! {
         ahead_of: "{1} ahead of {0}",
         /// 0 is a name.
         level_with: "level with {0}",
-        /// 0 is a name.
-        just_behind: "behind {0} on the tie-break",
-        /// 0 is a name.
-        just_ahead_of: "ahead of {0} on the tie-break",
+        /// Why an equal player is ahead; 0 is its name, 1 and 2 are the own scores and its scores in the match.
+        loses_tie: [
+            "level with {0}, who was more even",
+            "level on points, but {0} scored {2} to your {1}",
+            "level with {0}, who pressed more often",
+        ],
+        /// The same for an equal player who is behind.
+        wins_tie: [
+            "level with {0}, but more even",
+            "level on points, but you scored {1} and {0} {2}",
+            "level with {0}, but more presses",
+        ],
         /// Stands before the names of the spectators.
         also_watching: "Watching",
         awards: "Awards",
-        /// The awards, each with what its number means.
-        award_names: [
-            "Photo finish: ahead by",
-            "Best comeback: behind by",
-            "Fastest start: first pot",
-            "Steadiest hand: in balance",
-            "Biggest lean: off by",
-            "Well played: score",
+        /// The sentence of each award; 0 is a name, 1 a number.
+        award_sentences: [
+            "{0} won by only {1}.",
+            "{0} came back from {1} behind.",
+            "{0} was the steadiest: {1}\u{202f}% of the presses counted.",
+            "{0} leaned the most: {1} presses did not count.",
         ],
         /// Shown in place of the scores in a blind finish.
         scores_are_hidden: "Blind finish! Nobody sees the scores now.",

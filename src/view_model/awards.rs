@@ -1,4 +1,4 @@
-//! Awards at the end of a match, so that everybody leaves with a story. They follow from the standings
+//! Awards at the end of a match. They follow from the standings
 //! and the outcomes of the match, which all pages share, so every page gives the same ones.
 
 use game::{PlayerSnapshot, Snapshot};
@@ -19,26 +19,16 @@ pub(crate) enum Deed {
     PhotoFinish,
     /// The most points by which the winner of the match was behind.
     Comeback,
-    /// The pot of the first round, for those who won it.
-    FastestStart,
     /// The presses that had a counterpart, in percent.
     SteadiestHand,
     /// The presses that had none: the sum of `|P − N|`.
     MostCrooked,
-    /// Balanced presses. Everybody who scored has them, and this award is given to those who have no
-    /// other.
-    Balanced,
 }
 
 impl Deed {
-    /// The deeds with one award each, the rarest first.
-    const CONTESTED: [Self; 5] = [
-        Self::PhotoFinish,
-        Self::Comeback,
-        Self::FastestStart,
-        Self::SteadiestHand,
-        Self::MostCrooked,
-    ];
+    /// The rarest first.
+    const ALL: [Self; 4] =
+        [Self::PhotoFinish, Self::Comeback, Self::SteadiestHand, Self::MostCrooked];
 }
 
 /// A player's deed. An award is given for the best one of its kind.
@@ -49,34 +39,18 @@ pub(crate) struct Award {
     pub(crate) number: u64,
 }
 
-/// The awards of a match that is over. Nobody has done better than the holder of one, or it is not given. Who has
-/// scored and holds none gets one for its score.
+/// The awards of a match that is over. An award goes to the one player who did best, or is not given.
 #[must_use]
 pub(crate) fn awards(snapshot: &Snapshot) -> Vec<Award> {
     let players = || snapshot.players.iter().filter(|player| player.total_presses > 0);
-    let mut given: Vec<Award> = Vec::new();
-    let has_none = |given: &[Award], id| given.iter().all(|award| award.player != id);
-    for deed in Deed::CONTESTED {
+    let award = |deed| {
         let number = |player| measure(deed, player, snapshot);
-        let Some(best) = players().filter_map(number).max().filter(|&best| best > 0) else {
-            continue;
-        };
-        let holders =
-            players().filter(|&it| number(it) == Some(best) && deserves(deed, it, snapshot));
-        // Among equals the better ranked of those who have none yet.
-        let holder = holders.rev().max_by_key(|player| has_none(&given, player.id));
-        given.extend(holder.map(|player| Award { player: player.id, deed, number: best }));
-    }
-    for player in players().filter(|player| player.total_balanced > 0) {
-        if has_none(&given, player.id) {
-            given.push(Award {
-                player: player.id,
-                deed: Deed::Balanced,
-                number: player.total_balanced,
-            });
-        }
-    }
-    given
+        let best = players().filter_map(number).max().filter(|&best| best > 0)?;
+        let holders: Vec<_> = players().filter(|&player| number(player) == Some(best)).collect();
+        let &[holder] = holders.as_slice() else { return None };
+        deserves(deed, holder, snapshot).then_some(Award { player: holder.id, deed, number: best })
+    };
+    Deed::ALL.into_iter().filter_map(award).collect()
 }
 
 /// A player's number of a deed, if it has done it.
@@ -92,10 +66,8 @@ fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u
             (rank == 1 && snapshot.teams.is_none() && lead <= PHOTO_FINISH).then_some(lead)
         }
         Deed::Comeback => (takes_pots && rank == 1).then(|| most_behind(id, snapshot)),
-        Deed::FastestStart => first_pot(id, snapshot).filter(|_| takes_pots),
         Deed::SteadiestHand => Some(200 * balanced / presses.max(1)),
         Deed::MostCrooked => Some(presses.saturating_sub(2 * balanced)).filter(|&it| it >= CROOKED),
-        Deed::Balanced => Some(balanced),
     }
 }
 
@@ -117,12 +89,6 @@ fn most_behind(player: PlayerId, snapshot: &Snapshot) -> u64 {
         most.unwrap_or(0) - points(player)
     };
     (1..snapshot.outcomes.len()).map(behind).max().unwrap_or(0)
-}
-
-/// The pot of the first round of several, if this player won it.
-fn first_pot(player: PlayerId, snapshot: &Snapshot) -> Option<u64> {
-    let [(_, first), _, ..] = &snapshot.outcomes[..] else { return None };
-    first.winners.contains(&player).then_some(first.pot)
 }
 
 #[cfg(test)]
@@ -175,7 +141,6 @@ mod tests {
         let expected = [
             award(0, Deed::PhotoFinish, 2),
             award(0, Deed::Comeback, 31),
-            award(1, Deed::FastestStart, 31),
             award(1, Deed::SteadiestHand, 100),
             award(2, Deed::MostCrooked, 30),
         ];
@@ -187,17 +152,16 @@ mod tests {
         let mut snapshot = podium([(50, 0), (50, 0), (9, 0)], [(1, 31), (0, 40), (0, 36)]);
         snapshot.teams = Some(Default::default());
         let awards = awards(&snapshot);
-        let takes_pots = |award: &Award| matches!(award.deed, Deed::Comeback | Deed::FastestStart);
+        let takes_pots = |award: &Award| award.deed == Deed::Comeback;
         assert!(!awards.iter().any(takes_pots), "{awards:?}");
         assert!(!awards.iter().any(|award| award.deed == Deed::PhotoFinish), "{awards:?}");
     }
 
     #[test]
-    fn a_match_of_one_round_has_no_start_and_no_comeback() {
+    fn a_match_of_one_round_has_no_comeback_and_equally_steady_players_get_no_award() {
         let mut snapshot = podium([(9, 0), (4, 0), (0, 0)], [(0, 13), (0, 1), (0, 1)]);
         snapshot.outcomes.truncate(1);
-        let expected = [award(0, Deed::SteadiestHand, 100), award(1, Deed::Balanced, 4)];
-        assert_eq!(awards(&snapshot), expected, "Cid has not scored");
+        assert_eq!(awards(&snapshot), []);
     }
 
     /// A page that was reloaded, or came late, has seen nothing of the match.
@@ -208,7 +172,7 @@ mod tests {
         snapshot.me = id(2);
         snapshot.players[0].round_trip = Some(core::time::Duration::from_millis(80));
         assert_eq!(awards(&snapshot), anas);
-        assert_eq!(anas.len(), 5);
+        assert_eq!(anas.len(), 4);
     }
 
     #[test]
@@ -218,6 +182,5 @@ mod tests {
             |award: &Award| matches!(award.deed, Deed::SteadiestHand | Deed::PhotoFinish);
         let awards = awards(&snapshot);
         assert!(!awards.iter().any(is_false), "{awards:?}");
-        assert!(awards.contains(&award(2, Deed::Balanced, 9)));
     }
 }

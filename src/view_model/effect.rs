@@ -11,6 +11,7 @@ use protocol::invitation::Invitation;
 use protocol::stage::RoundId;
 
 use super::connection::ConnectionHistory;
+use super::duel::has_tried_both_sides;
 use super::news::{News, news};
 use super::page::Page;
 use super::player::colour_to_take;
@@ -24,7 +25,7 @@ use super::sounds::{Note, beat, notes};
 pub(crate) enum Effect<'event> {
     /// Take this colour, because a player who came earlier has the same one.
     TakeColour(Colour),
-    /// Start the match of a practice.
+    /// Start the match of a practice or of a duel.
     StartMatch,
     /// Draw the new snapshot. Without this effect it is not shown.
     Draw,
@@ -59,9 +60,22 @@ pub(crate) struct Score {
     pub(crate) balanced: u64,
 }
 
+/// The opponents of a game.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Company {
+    /// People at other devices.
+    #[default]
+    Online,
+    /// Bots and ghosts in this tab.
+    Bots,
+    /// A second person at this device.
+    Partner,
+}
+
 /// The state that a new snapshot is compared with: what the game page has shown so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shown {
+    company: Company,
     /// The snapshot that is shown; `None` before the first.
     snapshot: Option<Rc<Snapshot>>,
     connection: ConnectionHistory,
@@ -73,6 +87,17 @@ pub(crate) struct Shown {
 }
 
 impl Shown {
+    /// The state before the first snapshot of a game.
+    #[must_use]
+    pub(crate) fn new(company: Company) -> Self {
+        Self { company, ..Self::default() }
+    }
+
+    #[must_use]
+    pub(crate) const fn company(&self) -> Company {
+        self.company
+    }
+
     /// The snapshot that is shown; `None` before the first.
     #[must_use]
     pub(crate) fn snapshot(&self) -> Option<&Rc<Snapshot>> {
@@ -98,8 +123,10 @@ impl Shown {
     /// Takes what is known of the paths. A result that has become final is news.
     pub(crate) fn set_reach(&mut self, reach: Reach) -> Option<Effect<'static>> {
         let was_undecided = core::mem::replace(&mut self.reach, reach).is_undecided;
-        let snapshot = self.snapshot().filter(|_| was_undecided && !self.reach.is_undecided)?;
-        news(None, snapshot).filter(|news| news.names_winners()).map(Effect::Announce)
+        if !was_undecided || self.reach.is_undecided {
+            return None;
+        }
+        news(None, self.snapshot()?).filter(|news| news.names_winners()).map(Effect::Announce)
     }
 
     /// What a round shows besides its snapshot.
@@ -108,9 +135,9 @@ impl Shown {
         Emphasis { race: self.race, penalty: self.reach.penalty, ..self.rhythm.emphasis() }
     }
 
-    /// The effects of a new snapshot. `practice` says whether the game is against bots.
+    /// The effects of a new snapshot.
     #[must_use]
-    pub(crate) fn effects(&self, new: &Snapshot, practice: bool) -> Vec<Effect<'static>> {
+    pub(crate) fn effects(&self, new: &Snapshot) -> Vec<Effect<'static>> {
         let old = self.snapshot.as_deref();
         if old == Some(new) {
             return Vec::new();
@@ -119,8 +146,12 @@ impl Shown {
         if let Some(colour) = colour_to_take(new) {
             effects.push(Effect::TakeColour(colour));
         }
-        if practice && new.start == StartGate::Ready {
-            // The lobby of a practice is not shown: the bots are there, and the player is the host.
+        let needs_no_lobby = match self.company {
+            Company::Online => false,
+            Company::Bots => true,
+            Company::Partner => new.players.iter().all(has_tried_both_sides),
+        };
+        if needs_no_lobby && new.start == StartGate::Ready {
             effects.push(Effect::StartMatch);
             return effects;
         }
@@ -209,18 +240,18 @@ mod tests {
     }
 
     /// The effects of the last of these snapshots, after the others were shown.
-    fn all_effects(snapshots: &[Snapshot], practice: bool) -> Vec<Effect<'static>> {
+    fn all_effects(snapshots: &[Snapshot], company: Company) -> Vec<Effect<'static>> {
         let (last, before) = snapshots.split_last().unwrap();
-        let mut shown = Shown::default();
+        let mut shown = Shown::new(company);
         for snapshot in before {
             shown.show(Rc::new(snapshot.clone()));
         }
-        shown.effects(last, practice)
+        shown.effects(last)
     }
 
     /// The effects in a game with people, apart from drawing.
     fn effects(snapshots: &[Snapshot]) -> Vec<Effect<'static>> {
-        let mut effects = all_effects(snapshots, false);
+        let mut effects = all_effects(snapshots, Company::Online);
         effects.retain(|effect| *effect != Effect::Draw);
         effects
     }
@@ -232,10 +263,10 @@ mod tests {
     #[test]
     fn a_changed_snapshot_is_drawn_and_an_equal_one_is_not() {
         let lobby = guest(Phase::Lobby);
-        assert_eq!(all_effects(slice::from_ref(&lobby), false), [Effect::Draw]);
-        assert_eq!(all_effects(&[lobby.clone(), lobby.clone()], false), []);
+        assert_eq!(all_effects(slice::from_ref(&lobby), Company::Online), [Effect::Draw]);
+        assert_eq!(all_effects(&[lobby.clone(), lobby.clone()], Company::Online), []);
         let changed = Snapshot { pot: 9, ..lobby.clone() };
-        assert_eq!(all_effects(&[lobby, changed], false), [Effect::Draw]);
+        assert_eq!(all_effects(&[lobby, changed], Company::Online), [Effect::Draw]);
     }
 
     #[test]
@@ -248,10 +279,19 @@ mod tests {
     #[test]
     fn a_practice_starts_without_showing_its_lobby() {
         let lobby = Snapshot { start: StartGate::Ready, ..guest(Phase::Lobby) };
-        assert_eq!(all_effects(slice::from_ref(&lobby), true), [Effect::StartMatch]);
+        assert_eq!(all_effects(slice::from_ref(&lobby), Company::Bots), [Effect::StartMatch]);
         assert_eq!(effects(slice::from_ref(&lobby)), [], "a host of people starts it by hand");
         let waiting = Snapshot { start: StartGate::Alone, ..lobby };
-        assert_eq!(all_effects(&[waiting], true), [Effect::Draw]);
+        assert_eq!(all_effects(&[waiting], Company::Bots), [Effect::Draw]);
+    }
+
+    #[test]
+    fn a_duel_starts_when_both_players_have_pressed_both_sides() {
+        let mut lobby = Snapshot { start: StartGate::Ready, ..guest(Phase::Lobby) };
+        (lobby.players[0].warm_up, lobby.players[1].warm_up) = ((1, 1), (7, 0));
+        assert_eq!(all_effects(slice::from_ref(&lobby), Company::Partner), [Effect::Draw]);
+        lobby.players[1].warm_up = (7, 1);
+        assert_eq!(all_effects(&[lobby], Company::Partner), [Effect::StartMatch]);
     }
 
     #[test]

@@ -5,6 +5,7 @@
 mod awards;
 pub(crate) mod chart;
 mod connection;
+mod duel;
 mod effect;
 mod facts;
 mod fingers;
@@ -25,10 +26,12 @@ mod route;
 mod shortcut;
 mod sounds;
 mod statistics;
+mod trial;
 
-pub(crate) use awards::{Award, Deed, awards};
+pub(crate) use awards::{Award, awards};
 pub(crate) use connection::ConnectionQuality;
-pub(crate) use effect::{Effect, Score, Shown};
+pub(crate) use duel::{Seat, has_tried_both_sides, share_screen};
+pub(crate) use effect::{Company, Effect, Score, Shown};
 pub use facts::Best;
 pub(crate) use facts::{even_permille, fastest, is_faster_than_hands, most_even, pace_tenths};
 pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
@@ -36,11 +39,11 @@ pub(crate) use movement::{Motion, Movement};
 pub(crate) use news::News;
 pub(crate) use page::Page;
 pub(crate) use pasted::Pasted;
-pub(crate) use place::{Gap, Place, match_score, own_place};
+pub(crate) use place::{Gap, Place, TieBreak, place_of};
 pub(crate) use player::{all_left, has_won, keep_rows, on_podium, taken_colours, waited_for};
 pub(crate) use press_log::{PlayedRound, PressLog};
 pub(crate) use race::{Mood, Race};
-pub(crate) use ranking::{Feat, Row, by_points, feat, ranking};
+pub(crate) use ranking::{Feat, Row, feat, ranking, standing};
 pub(crate) use reach::{Obstacle, Penalty, Reach, Rivals, is_cut_off};
 pub use recording::Recording;
 pub use rhythm::Emphasis;
@@ -48,10 +51,13 @@ pub(crate) use round::{
     Balance, Time, count, is_blind, is_running, is_swapped, look_alike, missing_side, next_change,
     pot_permille, seconds, takes_presses,
 };
-pub(crate) use route::{LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link};
+pub(crate) use route::{
+    DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,
+};
 pub(crate) use shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use sounds::Note;
 pub(crate) use statistics::{Flow, Statistics, Traffic};
+pub(crate) use trial::{Lesson, Press, Trial};
 
 /// Snapshots and statistics for the tests of other folders.
 #[cfg(test)]

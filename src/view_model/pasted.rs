@@ -27,17 +27,12 @@ impl Pasted {
         Self { site: site(before), route: route.unwrap_or(Route::Wrong) }
     }
 
-    /// Reads what was entered as a name. `None` if it is a name, and no link or code in the wrong field.
+    /// Reads what was entered as a name. `None` if it is a name, and no link in the wrong field. A name may look like
+    /// a code, as `R4ch3l` does, so a code is never taken from this field.
     pub(crate) fn in_place_of_name(text: &str) -> Option<Self> {
         let pasted = Self::read(text);
-        let is_meant = match pasted.route {
-            Route::Game(_) | Route::Display(_) => {
-                text.contains(|c: char| c.is_ascii_digit() || c == '#')
-            }
-            Route::Code { .. } => text.contains(|c: char| c.is_ascii_digit()),
-            _ => false,
-        };
-        (is_meant || pasted.site.is_some()).then_some(pasted)
+        let is_invitation = matches!(pasted.route, Route::Game(_) | Route::Display(_));
+        (pasted.site.is_some() || (is_invitation && text.contains('#'))).then_some(pasted)
     }
 }
 
@@ -100,7 +95,8 @@ mod tests {
         ] {
             let expected = Pasted { site: site.map(Into::into), route: route.clone() };
             assert_eq!(Pasted::read(&text), expected, "{text}");
-            assert_eq!(Pasted::in_place_of_name(&text), Some(expected), "{text}");
+            let is_link = text.contains('/');
+            assert_eq!(Pasted::in_place_of_name(&text), is_link.then_some(expected), "{text}");
         }
     }
 
@@ -119,9 +115,9 @@ mod tests {
 
     #[test]
     fn a_name_stays_a_name() {
-        for name in
-            ["Ana", "practice", "Mr Wyly", "#1 fan", "AC/DC", "Maria Magdalena Fernandez Kay"]
-        {
+        let like_codes = ["R4ch3l", "KTW 482", "#TRX777", "Max Mustermann 1998 from Kent"];
+        let others = ["Ana", "practice", "#1 fan", "AC/DC", "Maria Magdalena Fernandez Kay"];
+        for name in like_codes.into_iter().chain(others) {
             assert_eq!(Pasted::in_place_of_name(name), None, "{name}");
         }
     }

@@ -1,5 +1,7 @@
 //! This player's place among the others, and the distance to the next one: "3rd of 8, 4 behind Ana".
 
+use core::cmp::Ordering;
+
 use game::{Phase, PlayerSnapshot, Snapshot};
 
 /// The place of this player.
@@ -20,37 +22,61 @@ pub(crate) struct Rival<'snapshot> {
     pub(crate) gap: Gap,
 }
 
-/// The distance to a rival: in balanced presses in a round and at its result, in points on the
-/// podium. It can be zero between players of different ranks, because equal scores are ordered by
-/// other counts.
+/// The distance to a rival: in balanced presses in a round and at its result, in points on the podium.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Gap {
     Ahead(u64),
     Behind(u64),
+    /// Both have the same number, and this player has the better rank.
+    WinsTie(TieBreak),
+    /// Both have the same number, and the rival has the better rank.
+    LosesTie(TieBreak),
     /// Both have the same rank.
     Level,
 }
 
-/// The place of this player; `None` if it has no rank, or nobody has a score yet.
+/// What orders two players who have the same number, in the order of the texts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TieBreak {
+    /// The smaller difference between the two counts.
+    Balance,
+    /// The greater sum of the scores in the match.
+    Score,
+    /// More presses in the match.
+    Presses,
+}
+
+/// The place of a player; `None` if it has no rank, or nobody has a score yet.
 #[must_use]
-pub(crate) fn own_place(snapshot: &Snapshot) -> Option<Place<'_>> {
-    let me = snapshot.player(snapshot.me).filter(|me| me.rank > 0)?;
+pub(crate) fn place_of<'a>(snapshot: &'a Snapshot, me: &PlayerSnapshot) -> Option<Place<'a>> {
     let ranked = || snapshot.players.iter().filter(|player| player.rank > 0);
-    if ranked().all(|player| score(player, snapshot) == 0) {
+    if me.rank == 0 || ranked().all(|player| score(player, snapshot) == 0) {
         return None;
     }
     let others = || ranked().filter(|player| player.id != me.id);
     let ahead = others().filter(|player| player.rank < me.rank).max_by_key(|player| player.rank);
-    let rival = ahead.or_else(|| others().min_by_key(|player| player.rank)).map(|rival| {
-        let [own, theirs] = [me, rival].map(|player| score(player, snapshot));
-        let gap = match rival.rank.cmp(&me.rank) {
-            core::cmp::Ordering::Less => Gap::Behind(theirs.saturating_sub(own)),
-            core::cmp::Ordering::Equal => Gap::Level,
-            core::cmp::Ordering::Greater => Gap::Ahead(own.saturating_sub(theirs)),
-        };
-        Rival { player: rival, gap }
-    });
+    let rival = ahead.or_else(|| others().min_by_key(|player| player.rank));
+    let rival = rival.map(|player| Rival { player, gap: gap(snapshot, me, player) });
     Some(Place { rank: me.rank, of: ranked().count() as u64, rival })
+}
+
+fn gap(snapshot: &Snapshot, me: &PlayerSnapshot, rival: &PlayerSnapshot) -> Gap {
+    let is_over = matches!(snapshot.phase, Phase::Podium { .. });
+    // After a single round, equal scores give different points only if one player was more even.
+    let tie_break = if !is_over || me.points != rival.points {
+        TieBreak::Balance
+    } else if me.total_balanced != rival.total_balanced {
+        TieBreak::Score
+    } else {
+        TieBreak::Presses
+    };
+    match (me.rank.cmp(&rival.rank), score(me, snapshot).abs_diff(score(rival, snapshot))) {
+        (Ordering::Equal, _) => Gap::Level,
+        (Ordering::Less, 0) => Gap::WinsTie(tie_break),
+        (Ordering::Greater, 0) => Gap::LosesTie(tie_break),
+        (Ordering::Less, by) => Gap::Ahead(by),
+        (Ordering::Greater, by) => Gap::Behind(by),
+    }
 }
 
 /// The number by which the players of a snapshot are compared.
@@ -64,7 +90,7 @@ fn score(player: &PlayerSnapshot, snapshot: &Snapshot) -> u64 {
 
 /// A player's number on the podium: its points. After a single round that is its score, which says how close it was.
 #[must_use]
-pub(crate) fn match_score(snapshot: &Snapshot, player: &PlayerSnapshot) -> u64 {
+pub(super) fn match_score(snapshot: &Snapshot, player: &PlayerSnapshot) -> u64 {
     if snapshot.outcomes.len() == 1 { player.total_balanced } else { player.points }
 }
 
@@ -81,6 +107,10 @@ mod tests {
             (player.rank, player.points) = (rank, 10 * balanced);
         }
         snapshot
+    }
+
+    fn own_place(snapshot: &Snapshot) -> Option<Place<'_>> {
+        place_of(snapshot, &snapshot.players[0])
     }
 
     fn rival(snapshot: &Snapshot) -> Option<(&str, Gap)> {

@@ -1,5 +1,7 @@
 //! The short list of a result, and the one thing that a result says about its reader.
 
+use core::cmp::Reverse;
+
 use game::{Direction, Phase, PlayerSnapshot, Snapshot};
 
 use super::facts::{self, Best};
@@ -14,15 +16,51 @@ const WASTED: u64 = 5;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Row<'snapshot> {
     pub(crate) player: &'snapshot PlayerSnapshot,
-    /// The points that the round has brought. Zero between teams, where points decide nothing.
-    pub(crate) gain: u64,
+    /// The place from 1, which equal players share.
+    pub(crate) place: usize,
+    /// The number that orders the list: the player's score or its points.
+    pub(crate) number: u64,
+    /// The points that the round has brought, in a list of points.
+    pub(crate) gain: Option<u64>,
     /// Whether it is one of the three rows that a phone shows: the first, the own, and the nearest rival's.
     pub(crate) is_near: bool,
 }
 
-/// The best players of a round in their order, and this player in any case.
+/// The best players of a round by their scores, and this player in any case.
 pub(crate) fn ranking(snapshot: &Snapshot) -> Vec<Row<'_>> {
-    let mut rows = all_rows(snapshot);
+    let ranked = snapshot.players.iter().filter(|player| player.rank > 0);
+    let rows = ranked.map(|player| Row {
+        player,
+        place: player.rank as usize,
+        number: player.balanced,
+        gain: None,
+        is_near: false,
+    });
+    shortened(rows.collect(), snapshot)
+}
+
+/// The best players of the match by their points, and this player in any case. `None` between teams, where points
+/// decide nothing, and after the last round, where they would give away the podium.
+pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
+    if snapshot.teams.is_some() || !matches!(snapshot.phase, Phase::Result { last: false, .. }) {
+        return None;
+    }
+    let key = |player: &PlayerSnapshot| Reverse((player.points, player.total_balanced));
+    let mut players: Vec<_> = snapshot.players.iter().zip(snapshot.shares()).collect();
+    players.retain(|(player, _)| player.rank > 0 || player.points > 0);
+    players.sort_by_key(|(player, _)| key(player));
+    let rows = players.iter().map(|&(player, gain)| Row {
+        player,
+        place: 1 + players.partition_point(|(other, _)| key(other) < key(player)),
+        number: player.points,
+        gain: (gain > 0).then_some(gain),
+        is_near: false,
+    });
+    Some(shortened(rows.collect(), snapshot))
+}
+
+/// At most [`ROWS`] rows, among them this player's and the one above it.
+fn shortened<'a>(mut rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
     let mine = rows.iter().position(|row| row.player.id == snapshot.me).unwrap_or(0).max(2);
     for (at, row) in rows.iter_mut().enumerate() {
         row.is_near = at == 0 || at + 1 == mine || at == mine;
@@ -30,28 +68,6 @@ pub(crate) fn ranking(snapshot: &Snapshot) -> Vec<Row<'_>> {
     let others = if mine < ROWS { ROWS } else { ROWS - 2 };
     let shown = (0..).zip(rows).filter(|(at, row)| *at < others || row.is_near);
     shown.map(|(_, row)| row).collect()
-}
-
-/// The best players by their points in the match. `None` if points would tell too much or nothing: after the last
-/// of several rounds, which the podium follows, and between teams.
-pub(crate) fn by_points(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
-    if snapshot.teams.is_some() || matches!(snapshot.phase, Phase::Result { last: true, .. }) {
-        return None;
-    }
-    let mut rows: Vec<Row<'_>> = Vec::new();
-    for row in all_rows(snapshot) {
-        rows.insert(rows.partition_point(|it| it.player.points >= row.player.points), row);
-        rows.truncate(ROWS);
-    }
-    Some(rows)
-}
-
-fn all_rows(snapshot: &Snapshot) -> Vec<Row<'_>> {
-    let ranked = snapshot.players.iter().zip(snapshot.shares()).filter(|(it, _)| it.rank > 0);
-    let has_points = snapshot.teams.is_none();
-    let row =
-        |(player, gain)| Row { player, gain: if has_points { gain } else { 0 }, is_near: true };
-    ranked.map(row).collect()
 }
 
 /// Something true about a player's round.
@@ -115,6 +131,21 @@ mod tests {
             let shown = rows.iter().filter(|row| row.is_near).map(|row| row.player.id.to_bits());
             assert_eq!((shown.collect::<Vec<_>>(), rows.len()), (near.to_vec(), ROWS));
         }
+    }
+
+    #[test]
+    fn the_standing_is_ordered_by_points_and_then_by_scores_as_the_podium_is() {
+        let mut snapshot = snapshot(&[("Ana", 9), ("Ben", 5), ("Cid", 5), ("Dan", 0)]);
+        snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
+        (snapshot.pot, snapshot.players[0].points) = (19, 19);
+        // Dan has won the first round, and watches this one.
+        (snapshot.players[3].rank, snapshot.players[3].points) = (0, 30);
+        let rows = standing(&snapshot).unwrap();
+        let rows = rows.iter().map(|row| (row.place, row.player.name.as_str(), row.gain));
+        let expected = [(1, "Dan", None), (2, "Ana", Some(19)), (3, "Ben", None), (3, "Cid", None)];
+        assert_eq!(rows.collect::<Vec<_>>(), expected);
+        snapshot.phase = Phase::Result { winners: Vec::new(), last: true };
+        assert_eq!(standing(&snapshot), None);
     }
 
     #[test]

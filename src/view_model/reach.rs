@@ -9,8 +9,6 @@ use super::page::Page;
 /// The paths of a page, and what is wrong with them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Reach {
-    /// The guests whose link with the host leads through the server's relay. A guest knows only of itself.
-    pub(crate) relayed: Vec<PlayerId>,
     pub(crate) obstacle: Option<Obstacle>,
     /// Whether the result that is shown is not final, because others may have played on without this page.
     pub(crate) is_undecided: bool,

@@ -12,6 +12,9 @@ const INVITATION_LENGTH: usize = 24;
 /// The fragment of a practice. It is neither an invitation nor a code.
 const PRACTICE: &str = "practice";
 
+/// The fragment of a duel at one device.
+const DUEL: &str = "duel";
+
 /// The first word of the fragment of a challenge; the packed ghost follows.
 const CHALLENGE: &str = "challenge";
 
@@ -23,6 +26,9 @@ const DISPLAY: &str = "tv";
 
 /// The address of a practice, for a link on this page.
 pub(crate) const PRACTICE_LINK: &str = "#practice";
+
+/// The address of a duel, for a link on this page.
+pub(crate) const DUEL_LINK: &str = "#duel";
 
 /// The address of the lab, for a link on this page.
 pub(crate) const LAB_LINK: &str = "#lab";
@@ -46,6 +52,8 @@ pub(crate) enum Route {
     Code { code: JoinCode, is_display: bool },
     /// A game against bots.
     Practice,
+    /// Two people at this device.
+    Duel,
     /// A round against the ghost that is packed into this text.
     Challenge(String),
     /// The lab, at this fragment without its `#`.
@@ -83,6 +91,7 @@ impl Route {
         match words[..] {
             [] if !fragment.contains('%') => Self::Landing,
             [PRACTICE, ..] => Self::Practice,
+            [DUEL, ..] => Self::Duel,
             [CHALLENGE, ref rest @ ..] => {
                 Self::Challenge(rest.first().copied().unwrap_or_default().into())
             }
@@ -117,6 +126,7 @@ impl Route {
             Self::Code { code, is_display: false } => format!("#{code}"),
             Self::Code { code, is_display: true } => display_link(&format!("#{code}")),
             Self::Practice => PRACTICE_LINK.into(),
+            Self::Duel => DUEL_LINK.into(),
             Self::Challenge(ghost) => challenge_fragment(ghost),
             Self::Lab(fragment) => format!("#{fragment}"),
         }
@@ -128,7 +138,7 @@ impl Route {
     pub(crate) fn key(&self) -> String {
         match self {
             Self::Game(invitation) | Self::Display(invitation) => invitation.to_string(),
-            Self::Challenge(_) | Self::Code { .. } => self.to_fragment(),
+            Self::Challenge(_) | Self::Code { .. } | Self::Duel => self.to_fragment(),
             Self::Landing | Self::Practice | Self::Lab(_) | Self::Wrong => String::new(),
         }
     }
@@ -217,9 +227,15 @@ mod tests {
     fn every_route_is_read_from_its_own_fragment() {
         let code = Route::Code { code: "KTW482".parse().unwrap(), is_display: false };
         let game = Route::Game(INVITATION);
-        for route in
-            [code.on_display(), code, game.on_display(), game, Route::Practice, Route::Landing]
-        {
+        for route in [
+            code.on_display(),
+            code,
+            game.on_display(),
+            game,
+            Route::Practice,
+            Route::Duel,
+            Route::Landing,
+        ] {
             assert_eq!(Route::from_fragment(&route.to_fragment()), route);
         }
     }

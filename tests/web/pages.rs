@@ -427,6 +427,7 @@ async fn a_result_names_the_winner_and_what_was_won() {
         "A score of 4 (←\u{202f}4,\u{a0}→\u{202f}5) takes the pot of 7 as points."
     );
     assert_eq!(result.attribute("[data-pot]", "data-pot").as_deref(), Some("7"));
+    assert_eq!(result.text(".outlook"), "You need 8 points to pass Ben");
     assert_eq!(result.text(".feat"), "New personal best");
     assert_eq!(result.root.query_selector_all("tbody tr").unwrap().length(), 2);
     assert_eq!(
@@ -445,6 +446,5 @@ async fn a_podium_has_steps_for_players_who_scored() {
     assert_eq!(podium.text("h1"), "Ben wins the match");
     assert_eq!(podium.root.query_selector_all(".steps li").unwrap().length(), 1);
     assert_eq!(podium.text(".steps [data-place='1'] .name"), "Ben");
-    let shared = podium.input("[aria-label='Result to share']").value();
-    assert_eq!(shared, format!("Seesaw: 🥇 Ben 7. Beat us: {LINK}"));
+    assert_eq!(podium.text(".steps [data-place='1'] b"), "7 points");
 }

@@ -6,8 +6,7 @@ use e2e::{Player, Role, story};
 /// Opens the challenge of the result that is shown, and returns its link.
 async fn challenge(player: &Player) -> Result<String> {
     player.result().await?;
-    player.browser().click(Role::Button, "Pause").await?;
-    player.browser().click(Role::Button, "Share").await?;
+    player.browser().click(Role::Button, "Challenge a friend").await?;
     player.browser().find(Role::Textbox, "Link to your challenge").await?.value().await
 }
 
@@ -35,14 +34,8 @@ fn a_challenge_is_sent_and_answered() -> Result<()> {
         ensure!(rows[0].player == "Ben" && rows[0].balanced == 9, "{rows:?}");
 
         ben.browser().close_sheets().await?;
-        ben.wait_for_text("2 ahead of Ana").await?;
-        let duel = "return document.querySelector('.duel').textContent";
-        let duel: String = ben.browser().script(duel, vec![]).await?;
-        ensure!(duel == "Ben9:Ana7", "the result is “{duel}”");
-        ben.inspect("5-duel").await?;
-        ben.result().await?.to_the_podium().await?;
-        ben.podium().await?;
-        ben.wait_for_text("2 ahead of Ana").await?;
+        ben.result().await?.wait_for_heading("You win the round").await?;
+        ben.inspect("5-answered").await?;
 
         ana.browser().open(&answer).await?;
         ana.wait_for_text("Ben has a score of 9. Beat that!").await?;

@@ -20,7 +20,7 @@ fn arrows_play_after_a_click_on_a_choice_and_move_it_for_a_keyboard_user() -> Re
         browser.click(Role::Button, "Settings").await?;
         browser.click_at("[name=twist]:checked").await?;
         ana.press_all([Right, Left, Right]).await?;
-        ana.wait_for_text("Your score is the smaller count: 1").await?;
+        ana.wait_for_text("make a score of 1").await?;
         let chosen: String = browser.script(CHOSEN, vec![]).await?;
         ensure!(chosen == "None", "the twist has become “{chosen}”");
 
@@ -49,7 +49,7 @@ fn no_choice_is_lost_on_a_device_whose_frames_are_late() -> Result<()> {
 
 #[test]
 fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
-    const BOXES: &str = "return [...document.querySelectorAll('.paddle, .main-action, .card')]
+    const BOXES: &str = "return [...document.querySelectorAll('.paddle, .primary')]
         .map(part => JSON.stringify(part.getBoundingClientRect()))";
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Phone).await?;
@@ -62,7 +62,7 @@ fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
         ben.join_game(&link).await?;
         ana.browser().find(Role::Button, "Start now").await?;
         let together: Vec<String> = ana.browser().script(BOXES, vec![]).await?;
-        ensure!(alone.len() == 4 && alone == together, "{alone:#?} became {together:#?}");
+        ensure!(alone.len() == 3 && alone == together, "{alone:#?} became {together:#?}");
         Ok(())
     })
 }
@@ -70,12 +70,12 @@ fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
 /// The taps are where the buttons of the result appear, from before the end of the round until long after it.
 #[test]
 fn taps_and_clicks_that_go_on_after_a_round_press_no_button() -> Result<()> {
-    /// Makes “Pause” cover the whole window, and counts the pointers that go down on the result.
+    /// Makes “Play again” cover the whole window, and counts the pointers that go down on the result.
     const COVER: &str = "document.head.insertAdjacentHTML('beforeend',
-            '<style>.main-action > :last-child { position: fixed; inset: 0; z-index: 9 }</style>');
+            '<style>.primary { position: fixed; inset: 0; z-index: 9 }</style>');
         [window.late, window.pressed] = [0, 0];
         addEventListener('pointerdown', () => { late += document.documentElement.dataset.page === 'result'; });
-        addEventListener('click', ({ target }) => { pressed += target.matches('.main-action *'); }, true);";
+        addEventListener('click', ({ target }) => { pressed += target.matches('.primary'); }, true);";
     /// Puts the timer that wakes the buttons on a clock that only `pass(ms)` advances. Each tap takes 400 ms of it,
     /// however slow the machine is.
     const OWN_CLOCK: &str = "const [set, clear] = [setTimeout, clearTimeout], timers = new Map();

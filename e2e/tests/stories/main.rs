@@ -8,6 +8,7 @@ mod console;
 mod devices;
 mod failure_page;
 mod faults;
+mod first_minute;
 mod frames;
 mod host_migration;
 mod input;

@@ -44,7 +44,8 @@ fn a_link_in_place_of_a_name_leads_to_its_game_and_a_wrong_letter_is_pointed_out
         ben.join_page().await?;
         let name = ben.browser().find(Role::Textbox, "Your name").await?.value().await?;
         ensure!(!name.contains("http"), "Ben is called {name}");
-        ben.join_as("Ben").await?.wait_for_players(&["Ana", "Ben"]).await?;
+        // This name is also a valid code.
+        ben.join_as("R4ch3l").await?.wait_for_players(&["Ana", "R4ch3l"]).await?;
 
         let (right, last) = link.split_at(link.len() - 1);
         cid.request_to_join(&format!("{right}{}", if last == "0" { 1 } else { 0 })).await?;

@@ -46,7 +46,8 @@ fn a_guest_in_an_office_plays_through_the_relay() -> Result<()> {
         let ana = testbed.player_at(internet, Site::Home, "Ana").await?;
         let players = &[ana, testbed.player_at(internet, Site::Office, "Ben").await?];
         gather_in_lobby(players).await?;
-        players[0].wait_for_text("via server").await?;
+        players[0].browser().press_statistics_key().await?;
+        players[0].wait_for_statistics("ms, relayed").await?;
         play_round(players).await
     })
 }

@@ -86,8 +86,6 @@ fn a_practice_and_its_statistics_pass_inspection() -> Result<()> {
         ana.round().await?;
         ana.inspect("8-practice-round").await?;
         ana.result().await?;
-        // The inspection can take longer than the pause before the next round.
-        ana.browser().click(Role::Button, "Pause").await?;
         ana.inspect("8-practice-result").await?;
         ana.browser().open_menu().await?;
         ana.inspect("8-practice-menu").await?;

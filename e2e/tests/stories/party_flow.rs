@@ -4,7 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use e2e::{
     Arrow::{Left, Right},
-    ColorScheme, Device, Player, Role, Viewport, start_match, story,
+    Device, Player, Role, Viewport, start_match, story,
     wait::{Poll, until},
     wait_for_round,
 };
@@ -15,7 +15,7 @@ fn a_match_goes_on_without_its_host() -> Result<()> {
     story(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         ana.lobby().await?.choose(2, 5).await?;
-        ana.lobby().await?.choose_more("5 s").await?;
+        ana.lobby().await?.choose_more("8 s").await?;
         ana.record_countdown().await?;
         ben.lobby().await?.ready().await?;
         wait_for_round(players).await?;
@@ -39,7 +39,7 @@ fn a_guest_pauses_and_leaves_and_the_host_ends_the_match() -> Result<()> {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         let link = ana.lobby().await?.link().await?;
         ana.lobby().await?.choose(9, 5).await?;
-        ana.lobby().await?.choose_more("15 s").await?;
+        ana.lobby().await?.choose_more("8 s").await?;
         ana.lobby().await?.start().await?;
         wait_for_round(players).await?;
         ben.press_alternately(2).await?;
@@ -54,39 +54,6 @@ fn a_guest_pauses_and_leaves_and_the_host_ends_the_match() -> Result<()> {
         ben.browser().open(&link).await?;
         ben.browser().click(Role::Button, "Continue here").await?;
         ben.podium().await?.wait_for_heading("Ben wins the match").await
-    })
-}
-
-/// The picture shows the winner on the first step, in the middle.
-#[test]
-fn the_podium_is_shared_as_a_picture() -> Result<()> {
-    /// Takes the place of the system's share sheet.
-    const SHEET: &str = "navigator.canShare = () => true;
-        navigator.share = async ({ files }) => { window.shared = files[0]; }";
-    /// Returns the colour of the picture at the first step, once there is a picture.
-    const COLOUR: &str = "return window.shared && createImageBitmap(shared).then((picture) => {
-        const pixel = new OffscreenCanvas(1, 1).getContext('2d');
-        pixel.drawImage(picture, -picture.width / 2, -picture.height * 0.75);
-        return Array.from(pixel.getImageData(0, 0, 1, 1).data);
-    })";
-    /// `--gold` of the style sheet.
-    const GOLD: [u8; 4] = [0xf5, 0xb8, 0x29, 0xff];
-    story(async |testbed| {
-        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
-        start_match(players, 1, 5).await?;
-        ben.press_alternately(2).await?;
-        ana.result().await?.to_the_podium().await?;
-        ben.podium().await?;
-        let browser = ben.browser();
-        browser.set_color_scheme(ColorScheme::Light).await?;
-        browser.script::<()>(SHEET, vec![]).await?;
-        browser.click(Role::Button, "Share").await?;
-        browser.click(Role::Button, "Share a picture").await?;
-        until("the picture", async || {
-            let colour: Option<[u8; 4]> = browser.script(COLOUR, vec![]).await?;
-            Ok(Poll::ready_if(colour == Some(GOLD), format!("{colour:?}")))
-        })
-        .await
     })
 }
 
@@ -109,10 +76,10 @@ fn players_see_each_other_in_the_lobby() -> Result<()> {
     })
 }
 
-/// With fourteen players, everybody sees their own character in a round, and their own place
+/// With fourteen players, everybody sees their own character in a round, and their own score
 /// after it: on a phone upright and in landscape, and on a laptop at 200 %.
 #[test]
-fn the_own_character_and_place_are_visible_among_many() -> Result<()> {
+fn the_own_character_and_score_are_visible_among_many() -> Result<()> {
     const PLAYERS: u8 = 14;
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Phone).await?;
@@ -130,11 +97,9 @@ fn the_own_character_and_place_are_visible_among_many() -> Result<()> {
         }
         ana.start_clock().await?;
         ana.result().await?;
-        ana.browser().click(Role::Button, "Pause").await?;
-        ana.wait_for_text(" of 14").await?;
         for size in SIZES {
             resize(&ana, size).await?;
-            let visible = wait_until_visible(&ana, &["h1", ".place", ".primary"]).await;
+            let visible = wait_until_visible(&ana, &["h1", ".own-score strong", ".primary"]).await;
             visible.with_context(|| format!("after the round, {size:?}"))?;
             ana.check_fits_viewport("the result of many").await?;
         }

@@ -23,7 +23,7 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         e2e::gather_in_lobby(players).await?;
         let tv = testbed.player("TV", Device::Desktop).await?;
         tv.browser().open(&format!("{}/tv", ana.lobby().await?.link().await?)).await?;
-        ana.browser().click(Role::Button, "Party Every place scores").await?;
+        ana.lobby().await?.choose_more("Party").await?;
         ben.wait_for_text("Party: 3 rounds").await?;
 
         start_match(players, 2, round_length::FEW_PRESSES).await?;
@@ -31,11 +31,11 @@ fn every_place_scores_the_leader_waits_and_a_press_on_red_costs() -> Result<()> 
         ben.press_alternately(3).await?;
         let rows = [ResultRow::of("Ana", 6, 6, 6), ResultRow::of("Ben", 3, 3, 3)];
         wait_for_result(players, "Ana wins round 1", 9, &rows).await?;
-        tv.wait_for_text("Ana starts 2 s late").await?;
+        tv.wait_for_text("Next is the final. Double pot. Stop on red!").await?;
 
         ben.browser().script::<()>(STOP_AT_RED, vec![]).await?;
         ana.result().await?.next_round().await?;
-        tv.wait_for_text("Double pot!").await?;
+        tv.wait_for_text("Ana starts 2 s late").await?;
         ana.wait_for_text("In the lead: you start later").await?;
         until_page(ben, "document.querySelector('[data-light=red]')").await?;
         ben.press(Left, 1).await?;

@@ -65,13 +65,8 @@ fn relayed_guests_play_on_together_when_their_host_leaves() -> Result<()> {
     story(async |testbed| {
         testbed.start_server(&["--relay-only".into()]).await?;
         let players @ [ana, ben, _] = &testbed.game(["Ana", "Ben", "Cat"]).await?;
-        until("the tags of both guests", async || {
-            let items = ana.lobby().await?.items().await?;
-            let tagged: Vec<bool> = items.iter().map(|item| item.contains("via server")).collect();
-            Ok(Poll::ready_if(tagged == [false, true, true], format!("{items:?}")))
-        })
-        .await?;
-        ana.inspect("2-lobby-relayed").await?;
+        ana.browser().press_statistics_key().await?;
+        ana.wait_for_statistics("ms, relayed").await?;
         ana.browser().close_tab().await?;
         ben.wait_for_announcement("You are the host now").await?;
         ben.lobby().await?.wait_for_players(&["Ben", "Cat"]).await?;

@@ -31,7 +31,7 @@ fn each_page_of_a_match_fits_a_small_phone() -> Result<()> {
             player.browser().set_viewport(SMALL).await?;
         }
         ana.open_landing_page().await?;
-        check(ana, 10).await?;
+        check(ana, 9).await?;
         e2e::gather_in_lobby(players).await?;
         ana.lobby().await?.choose_more("Two teams").await?;
         ben.browser().find(Role::Button, "Change team").await?;
@@ -43,7 +43,7 @@ fn each_page_of_a_match_fits_a_small_phone() -> Result<()> {
         ana.press_alternately(3).await?;
         ben.press_alternately(1).await?;
         check(ben, 3).await?;
-        ben.wait_for_text("2nd of 2\n2 behind Ana\n\nPerfectly balanced").await?;
+        ben.wait_for_text("You scored 1, 2 behind Ana").await?;
         check(ben, 4).await?;
         ana.result().await?.to_the_podium().await?;
         for player in players {

@@ -23,7 +23,7 @@ fn the_better_average_wins_between_teams() -> Result<()> {
         ana.press_alternately(3).await?;
         ben.press_alternately(2).await?;
         cid.result().await?.wait_for_heading("Team Owl wins round 1").await?;
-        cid.wait_for_text("Team Fox: 1.5 · Team Owl: 2.0").await?;
+        cid.wait_for_text("Average score 2.0 to 1.5").await?;
         ana.result().await?.to_the_podium().await?;
         ben.podium().await?.wait_for_heading("Team Owl wins the match").await
     })
@@ -55,8 +55,8 @@ fn the_host_tries_a_twist_after_a_match() -> Result<()> {
 fn whoever_leads_starts_later() -> Result<()> {
     story(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
-        ana.lobby().await?.choose_more("Head start").await?;
-        start_match(players, 2, round_length::FEW_PRESSES).await?;
+        ana.lobby().await?.choose_more("Party").await?;
+        start_match(players, 3, round_length::FEW_PRESSES).await?;
         ben.press_alternately(1).await?;
         ana.result().await?.next_round().await?;
         ben.wait_for_text("In the lead: you start later").await?;

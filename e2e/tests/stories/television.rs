@@ -78,7 +78,7 @@ fn a_television_joins_a_running_game_by_its_code_with_a_remote_control() -> Resu
         let ana = testbed.player("Ana", Device::Desktop).await?;
         let tv = testbed.player("TV", Device::Keyboard).await?;
         tv.browser().set_viewport(SCREEN).await?;
-        ana.start_game().await?;
+        let link = ana.start_game().await?;
         let code = ana.lobby().await?.code().await?;
         tv.open_landing_page().await?;
         tv.browser().steer_to("TV").await?;
@@ -91,8 +91,9 @@ fn a_television_joins_a_running_game_by_its_code_with_a_remote_control() -> Resu
         tv.lobby().await?.wait_for_players(&["Ana"]).await?;
         ensure!(tv.lobby().await?.code().await? == code, "the television shows another code");
 
+        testbed.player("Ben", Device::Desktop).await?.join_game(&link).await?;
         ana.browser().click(Role::Button, "Fire").await?;
-        tv.lobby().await?.wait_for_players(&["🔥"]).await?;
+        tv.lobby().await?.wait_for_players(&["🔥", "Ben"]).await?;
         ensure!(
             !tv.browser().script::<bool>(COVERS_NAME, vec![]).await?,
             "the reaction covers the name"

@@ -1,4 +1,4 @@
-//! What happens while a page is not on the screen, and what a browser keeps from it.
+//! What happens while a page is not on the screen.
 
 use anyhow::{Result, ensure};
 use e2e::{Role, start_match, story, wait::until_page};
@@ -46,24 +46,5 @@ fn a_guest_in_another_tab_hears_the_countdown_and_reads_it_in_the_title() -> Res
             ensure!(titles.iter().any(|seen| seen == title), "“{title}” is not among {titles:?}");
         }
         Ok(())
-    })
-}
-
-/// Against fingerprinting, Firefox gives a page noise in place of what it has drawn.
-#[test]
-fn a_browser_that_spoils_the_picture_gets_none() -> Result<()> {
-    const SPOIL: &str = "CanvasRenderingContext2D.prototype.getImageData = (x, y, width, height) =>
-            new ImageData(new Uint8ClampedArray(4 * width * height).map((_, at) => at * 37), width);
-        navigator.canShare = () => true;
-        navigator.share = async () => { window.isShared = true; };";
-    story(async |testbed| {
-        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
-        start_match(players, 1, 5).await?;
-        ana.result().await?.to_the_podium().await?;
-        ana.browser().script::<()>(SPOIL, vec![]).await?;
-        ana.browser().click(Role::Button, "Share").await?;
-        ana.browser().click(Role::Button, "Share a picture").await?;
-        ana.wait_for_announcement("This browser lets the page make no picture").await?;
-        until_page(ana, "!window.isShared").await
     })
 }

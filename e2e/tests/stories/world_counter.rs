@@ -5,6 +5,7 @@ use axum::{Router, response::Html, routing::get};
 use e2e::{
     Player, round_length, start_match, story,
     wait::{Poll, until},
+    wait_for_round,
 };
 use tokio::net::TcpListener;
 
@@ -46,15 +47,16 @@ fn a_finished_match_is_added_to_the_world_once() -> Result<()> {
         ana.press_alternately(3).await?;
         ben.press_alternately(2).await?;
         ana.result().await?.to_the_podium().await?;
-        ana.wait_for_text("You added 6 of the world’s 10 presses").await?;
-        ben.wait_for_text("You added 4 of the world’s 10 presses").await?;
-
-        ana.browser().reload().await?;
-        ana.podium().await?;
-        ana.wait_for_text("You added 6 of the world’s 10 presses").await?;
         let [visitor] = testbed.players(["Cid"]).await?;
         visitor.open_landing_page().await?;
-        visitor.wait_for_text("The world has pressed 10 times").await
+        visitor.wait_for_text("The world has pressed 10 times").await?;
+
+        ana.browser().reload().await?;
+        ana.podium().await?.play_again().await?;
+        wait_for_round(players).await?;
+        ana.press_alternately(1).await?;
+        ana.result().await?.to_the_podium().await?;
+        visitor.wait_for_text("The world has pressed 12 times").await
     })
 }
 

@@ -18,7 +18,7 @@ pub(crate) async fn a_match(testbed: &Testbed, gallery: &Gallery) -> Result<()> 
     gallery.add(host, "07-lobby-alone").await?;
     guest.join_game(&link).await?;
     third.join_game(&link).await?.wait_for_players(&names[..3]).await?;
-    host.lobby().await?.choose(1, round_length::MANY_PRESSES).await?;
+    host.lobby().await?.choose(2, round_length::MANY_PRESSES).await?;
     gallery.add(host, "08-lobby-host").await?;
     gallery.add(guest, "09-lobby-guest").await?;
 
@@ -41,7 +41,7 @@ pub(crate) async fn a_match(testbed: &Testbed, gallery: &Gallery) -> Result<()> 
     host.result().await?;
     gallery.add(host, "15-result-host").await?;
     gallery.add(guest, "16-result-guest").await?;
-    host.result().await?.to_the_podium().await?;
+    host.browser().click_in_menu(Role::Button, "End the match").await?;
     for_each_player(&all[..3], async |player| player.podium().await.map(drop)).await?;
     gallery.add(host, "17-podium-host").await?;
     gallery.add(guest, "18-podium-guest").await
@@ -118,16 +118,30 @@ pub(crate) async fn practice(testbed: &Testbed, gallery: &Gallery) -> Result<()>
     alone.result().await?;
     gallery.add(&alone, "21-practice-result").await?;
     alone.start_clock().await?;
-    alone.browser().click(Role::Button, "Pause").await?;
     alone.browser().click_in_menu(Role::Button, "Statistics").await?;
     // They show links after the first measurement.
     alone.wait_for_statistics("Connected").await?;
     gallery.add(&alone, "26-statistics").await?;
-    alone.browser().click(Role::Button, "Next round").await?;
+    alone.browser().click(Role::Button, "Play again").await?;
     alone.round().await?;
     alone.press_alternately(5).await?;
     alone.stop_clock().await?;
     gallery.add(&alone, "44-statistics-in-a-round").await
+}
+
+pub(crate) async fn duel(testbed: &Testbed, gallery: &Gallery) -> Result<()> {
+    let both = player(testbed, "Both").await?;
+    both.open_landing_page().await?;
+    both.browser().click(Role::Link, "Two players").await?;
+    both.lobby().await?;
+    both.browser().type_characters("ad").await?;
+    gallery.add(&both, "45-duel-waiting").await?;
+    both.press_all([Left, Right]).await?;
+    both.round().await?;
+    both.browser().type_characters(&"ad".repeat(9)).await?;
+    both.press_alternately(7).await?;
+    both.stop_clock().await?;
+    gallery.add(&both, "46-duel-playing").await
 }
 
 pub(crate) async fn many_players(testbed: &Testbed, gallery: &Gallery) -> Result<()> {

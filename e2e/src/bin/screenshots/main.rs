@@ -28,6 +28,7 @@ fn main() -> Result<()> {
     stories.tell("teams", games::teams);
     stories.tell("dialogs", games::dialogs);
     stories.tell("a practice", games::practice);
+    stories.tell("a duel", games::duel);
     stories.tell("many players", games::many_players);
     stories.tell("without a server", before::without_a_server);
     stories.tell("without WebRTC", before::without_web_rtc);

@@ -1,0 +1,50 @@
+//! The controller of the landing page: counts the visitor's first presses, and starts a round once it has scored.
+
+use protocol::delta::Colour;
+use protocol::settings::Settings;
+use yew::prelude::*;
+
+use crate::browser::key_sets;
+use crate::memory::{person, preferences};
+use crate::pages::Landing;
+use crate::view_model::{Lesson, Pasted, Press, Trial};
+
+/// The properties of [`Home`]. Those that it passes on are described at [`Landing`].
+#[derive(PartialEq, Properties)]
+pub(super) struct HomeProps {
+    pub(super) colour: Colour,
+    pub(super) way_back: Html,
+    pub(super) form: Html,
+    pub(super) on_screen: Callback<MouseEvent>,
+    pub(super) on_display: Callback<Pasted>,
+    /// The visitor has pressed both sides.
+    pub(super) on_play: Callback<()>,
+}
+
+/// The landing page with its keys and its counts.
+#[component]
+pub(super) fn Home(props: &HomeProps) -> Html {
+    let (trial, redraw) = (use_mut_ref(Trial::default), use_force_update());
+    let on_press = use_callback((), {
+        let (trial, on_play) = (trial.clone(), props.on_play.clone());
+        move |(direction, _): Press, ()| {
+            let before = trial.replace_with(|trial| trial.after(direction));
+            if before.after(direction).lesson() != Lesson::Learned {
+                redraw.force_update();
+            } else if before.lesson() != Lesson::Learned {
+                on_play.emit(());
+            }
+        }
+    });
+    use_effect_with(on_press.clone(), |on_press| {
+        let on_press = on_press.clone();
+        let keys = key_sets::on_landing(preferences::wants_extra_keys, move |it| on_press.emit(it));
+        move || drop(keys)
+    });
+    let best = person::best_score(Settings::default().round_secs().into());
+    let trial = *trial.borrow();
+    html! {
+        <Landing {trial} colour={props.colour} {best} way_back={props.way_back.clone()} form={props.form.clone()}
+            {on_press} on_screen={&props.on_screen} on_display={&props.on_display} />
+    }
+}

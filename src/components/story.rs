@@ -1,0 +1,108 @@
+//! The story between two rounds, which phones and TVs tell alike: how the round went, what it means for the match, and
+//! the standing.
+
+use std::rc::Rc;
+
+use game::{Snapshot, TeamSnapshot};
+use protocol::delta::Team;
+use yew::prelude::*;
+
+use super::mark::character;
+use super::reactions::floating;
+use crate::text::{self, words};
+use crate::view_model::{self, Mood, Row};
+
+/// The most characters that stand for a team.
+const FACES: usize = 4;
+
+/// The properties of [`Verdict`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct VerdictProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    /// Something notable about the reader's round.
+    #[prop_or_default]
+    pub(crate) feat: Option<AttrValue>,
+    /// Warnings, which stand above the verdict.
+    #[prop_or_default]
+    pub(crate) children: Html,
+}
+
+/// The round in one line, and below it what the match needs now. After the last round it is the reader's place.
+#[component]
+pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) -> Html {
+    let outlook = text::outlook(snapshot).or_else(|| Some(text::own_place(snapshot)?.0));
+    html! {
+        <div class="verdict">
+            { children.clone() }
+            <p class="summary">{ text::round_summary(snapshot) }</p>
+            <p class="feat">{ feat.clone() }</p>
+            <p class="outlook">{ outlook }</p>
+            <p class="hint">{ text::coming_up(snapshot) }</p>
+            <p class="hint">{ text::left_out(snapshot) }</p>
+        </div>
+    }
+}
+
+/// The properties of [`Standing`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct StandingProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+}
+
+/// The one list of a result: the players or the teams in the match so far. After the last round, which the podium
+/// follows, it has the scores of that round.
+#[component]
+pub(crate) fn Standing(StandingProps { snapshot }: &StandingProps) -> Html {
+    let after_round = |template| text::fill_in(template, &[], &[snapshot.round.into()]);
+    let goes_on = snapshot.next_round_kind().is_some();
+    let players = |rows: &[Row<'_>]| rows.iter().map(|row| player(snapshot, row)).collect();
+    let (title, rows): (String, Html) = match (snapshot.teams, view_model::standing(snapshot)) {
+        (Some(both), _) if goes_on => {
+            (after_round(words().match_after()), teams(snapshot, both.map(|it| it.match_per_head)))
+        }
+        (Some(both), _) => {
+            (words().score().into(), teams(snapshot, both.map(|it: TeamSnapshot| it.per_head)))
+        }
+        (None, Some(rows)) => (after_round(words().points_after()), players(&rows)),
+        (None, None) => (words().score().into(), players(&view_model::ranking(snapshot))),
+    };
+    html! { <section class="ranking"><h2>{ title }</h2><ol role="list">{ rows }</ol></section> }
+}
+
+fn player(snapshot: &Snapshot, row: &Row<'_>) -> Html {
+    let &Row { player, place, number, gain, is_near } = row;
+    let mood = if place == 1 && number > 0 { Mood::Glad } else { Mood::Calm };
+    html! {
+        <li key={player.id.to_bits()} data-colour={u8::from(player.colour).to_string()}
+            data-me={(player.id == snapshot.me).then_some("")} data-near={is_near.then_some("")}
+            data-player-name={player.name.to_string()}>
+            <span class="rank">{ place }</span>
+            <div class="figure">{ character(player.colour, mood) }{ floating(player.id) }</div>
+            <span class="name">{ text::name(snapshot, player) }</span>
+            if let Some(gain) = gain {
+                <span class="gain">{ format!("+{gain}") }</span>
+            }
+            <strong>{ number }</strong>
+        </li>
+    }
+}
+
+/// The rows of both teams, the better one first.
+fn teams(snapshot: &Snapshot, per_head: [u64; 2]) -> Html {
+    let numbers = text::team_numbers(per_head);
+    let own = snapshot.player(snapshot.me).and_then(|me| me.team);
+    let row = |team: Team| {
+        let at = team as usize;
+        let mood = if per_head[at] > per_head[1 - at] { Mood::Glad } else { Mood::Calm };
+        let members = snapshot.players.iter().filter(|it| it.team == Some(team) && it.rank > 0);
+        html! {
+            <li key={at} data-team={at.to_string()} data-me={(own == Some(team)).then_some("")} data-near="">
+                <span class="name">{ words().teams()[at] }</span>
+                <div class="figure">{ for members.take(FACES).map(|it| character(it.colour, mood)) }</div>
+                <strong>{ &numbers[at] }</strong>
+            </li>
+        }
+    };
+    let order = if per_head[1] > per_head[0] { [Team::Right, Team::Left] } else { Team::ALL };
+    order.map(row).into_iter().collect()
+}

@@ -1,0 +1,78 @@
+//! The page of a duel, from the wait for both players to the tally: a half of the screen for each.
+
+use std::rc::Rc;
+
+use game::{Phase, Snapshot};
+use yew::prelude::*;
+
+use crate::components::{Paddles, Rider, Seesaw, keycaps};
+use crate::text::{self, words};
+use crate::view_model::{self, Balance, Mood, Press, Seat};
+
+/// The properties of [`Duel`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct DuelProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    /// Takes the touches of each seat's paddles, in the order of [`Seat::ALL`].
+    pub(crate) on_press: [Callback<Press>; 2],
+}
+
+/// The two halves, with the clock between them. The match starts when both players have pressed both sides.
+#[component]
+pub(crate) fn Duel(DuelProps { snapshot, on_press }: &DuelProps) -> Html {
+    let title = match snapshot.phase {
+        Phase::Lobby => words().duel_start().into(),
+        _ => text::round_of(snapshot.round, snapshot.settings.rounds()),
+    };
+    let clock = match snapshot.phase {
+        Phase::Countdown { left } => Some((words().countdown(), view_model::count(left))),
+        Phase::Playing { left } => Some((words().time_left(), view_model::seconds(left))),
+        _ => None,
+    };
+    // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
+    html! {
+        <div class="frame">
+            <main data-layout="duel">
+                <div class="duel" role="application">
+                    <div class="referee">
+                        <h1 tabindex="-1">{ title }</h1>
+                        if let Some((label, seconds)) = clock {
+                            <strong role="timer" aria-label={label}>{ seconds }</strong>
+                        }
+                    </div>
+                    { for Seat::ALL.map(|seat| half(snapshot, seat, &on_press[seat as usize])) }
+                </div>
+            </main>
+        </div>
+    }
+}
+
+fn half(snapshot: &Snapshot, seat: Seat, on_press: &Callback<Press>) -> Html {
+    let Some(player) = seat.player(snapshot) else { return Html::default() };
+    let is_waiting = snapshot.phase == Phase::Lobby;
+    let balance = match is_waiting {
+        true => Balance::of_warm_up(player.warm_up),
+        false => Balance::of_player(player, snapshot),
+    };
+    let [left, right] = balance.counts.unwrap_or_default();
+    let is_ready = is_waiting && view_model::has_tried_both_sides(player);
+    let leads = snapshot.players.iter().any(|other| other.balanced < player.balanced);
+    let mood = Mood::of(player.value, is_ready || leads);
+    html! {
+        <section class="half" data-colour={u8::from(player.colour).to_string()} aria-label={player.name.to_string()}
+            data-player-name={player.name.to_string()}>
+            <h2>
+                <span class="name">{ player.name.as_str() }</span>
+                if is_ready {
+                    <span class="ready">{ words().is_ready() }</span>
+                } else if !is_waiting {
+                    <strong class="balanced">{ player.balanced }</strong>
+                }
+            </h2>
+            <span class="counts said">{ format!("←\u{202f}{left} →\u{202f}{right}") }</span>
+            <Seesaw {balance} rider={Rider { colour: player.colour, mood, presses: left + right }} />
+            <p class="hint">{ keycaps(words().duel_keys()[seat as usize]) }</p>
+            <Paddles {on_press} />
+        </section>
+    }
+}

@@ -1,0 +1,63 @@
+//! The pages of a game as public functions of a snapshot, for programs and tests outside of this crate.
+
+use std::rc::Rc;
+
+use game::{Control, Direction, Snapshot};
+use yew::prelude::*;
+
+use super::{GameMenu, Lobby, Podium, RoundResult};
+use crate::components::{Invitation, SharedLink};
+use crate::view_model::{Best, Recording};
+
+/// The lobby. `sounds` and `reactions` are the switches for these. `on_press` takes the direction of the paddle that
+/// was touched, and the time stamp of the event in milliseconds.
+pub fn lobby(
+    snapshot: &Snapshot,
+    link: &SharedLink,
+    sounds: Html,
+    reactions: Html,
+    on_control: &Callback<Control>,
+    on_press: &Callback<(Direction, f64)>,
+) -> Html {
+    let invitation = html! { <Invitation link={link.clone()} is_closed={snapshot.door_closed} /> };
+    html! {
+        <Lobby snapshot={Rc::new(snapshot.clone())} {invitation} sound_offer={Some(sounds)} reaction_switch={reactions}
+            {on_control} {on_press} />
+    }
+}
+
+/// The result of a round. `best` is this person's best score, `more` are further links, and `reactions` is the switch
+/// for these.
+pub fn result(
+    snapshot: &Snapshot,
+    recording: &Recording,
+    best: Option<Best>,
+    more: Html,
+    reactions: Html,
+    on_control: &Callback<Control>,
+) -> Html {
+    html! {
+        <RoundResult snapshot={Rc::new(snapshot.clone())} recording={recording.clone()} {best}
+            reaction_switch={Some(reactions)} {on_control}>{ more }</RoundResult>
+    }
+}
+
+/// The podium. A game with a link has players at other devices. `more` are further links, and `reactions` is the switch
+/// for these.
+pub fn podium(
+    snapshot: &Snapshot,
+    link: Option<&SharedLink>,
+    more: Html,
+    reactions: Html,
+    on_control: &Callback<Control>,
+) -> Html {
+    html! {
+        <Podium snapshot={Rc::new(snapshot.clone())} reaction_switch={link.map(|_| reactions)} challenge={more}
+            {on_control} />
+    }
+}
+
+/// The entries of the menu in a game with people. `reactions` is the switch for these.
+pub fn game_menu(snapshot: &Snapshot, reactions: Html, on_control: &Callback<Control>) -> Html {
+    html! { <GameMenu snapshot={Rc::new(snapshot.clone())} reaction_switch={reactions} {on_control} /> }
+}

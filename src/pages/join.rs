@@ -1,0 +1,55 @@
+//! The page that asks for a name before a game with others, or before a challenge.
+
+use protocol::delta::Colour;
+use yew::prelude::*;
+
+use crate::components::{Rider, frame, keycaps, seesaw};
+use crate::text::words;
+use crate::view_model::{Balance, Mood, Page};
+
+/// The properties of [`Join`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct JoinProps {
+    pub(crate) title: AttrValue,
+    /// The character on the seesaw.
+    pub(crate) colour: Colour,
+    /// The score to beat in a challenge, as a sentence.
+    #[prop_or_default]
+    pub(crate) dare: Option<AttrValue>,
+    /// What is known of another tab of the browser that is in the game, or was.
+    #[prop_or_default]
+    pub(crate) hint: Option<&'static str>,
+    /// Goes on as the player of that tab.
+    #[prop_or_default]
+    pub(crate) on_continue: Option<Callback<MouseEvent>>,
+    /// The form for the name.
+    pub(crate) children: Html,
+}
+
+/// The rule of the game, and the form.
+#[component]
+pub(crate) fn Join(props: &JoinProps) -> Html {
+    let JoinProps { title, colour, dare, hint, on_continue, children } = props;
+    let content = html! {
+        <>
+            <div class="hero">
+                <h1 tabindex="-1">{ title }</h1>
+                { seesaw(&Balance::default(), Some(Rider::at_rest(*colour, Mood::Glad))) }
+                if let Some(dare) = dare {
+                    <p class="tagline">{ dare }</p>
+                    <p class="hint">{ keycaps(words().tagline()) }{ " " }{ words().smaller_counts() }</p>
+                } else {
+                    <p class="tagline">{ keycaps(words().tagline()) }</p>
+                }
+            </div>
+            <div class="actions">
+                <p class="hint" role="status">{ *hint }</p>
+                if let Some(onclick) = on_continue {
+                    <button class="primary" {onclick}>{ words().continue_here() }</button>
+                }
+                { children.clone() }
+            </div>
+        </>
+    };
+    frame(Page::Join, content)
+}

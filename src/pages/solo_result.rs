@@ -1,0 +1,62 @@
+//! The page after a round against bots or a ghost: the player's score beside its best one, and the way to play again.
+
+use std::rc::Rc;
+
+use game::{Phase, Snapshot};
+use yew::prelude::*;
+
+use super::result::RoundDetails;
+use crate::components::{Standing, character, confetti, frame};
+use crate::text::{self, words};
+use crate::view_model::{Best, Mood, Page, Recording};
+
+/// The properties of [`SoloResult`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct SoloResultProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    pub(crate) recording: Recording,
+    /// This person's best score; `None` while it has never scored.
+    pub(crate) best: Option<Best>,
+    /// The way to challenge a friend with this round.
+    pub(crate) challenge: Html,
+    pub(crate) on_again: Callback<MouseEvent>,
+    /// The label of the way to a game with people.
+    pub(crate) friends_label: &'static str,
+    pub(crate) on_friends: Callback<MouseEvent>,
+}
+
+/// The result; nothing outside of [`Phase::Result`].
+#[component]
+pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
+    let SoloResultProps { snapshot, recording, best, .. } = props;
+    let (Phase::Result { winners, .. }, Some(me)) = (&snapshot.phase, snapshot.player(snapshot.me))
+    else {
+        return Html::default();
+    };
+    let mood = if winners.contains(&me.id) { Mood::Glad } else { Mood::Calm };
+    let line = match best {
+        Some(best) if me.balanced > 0 => text::against_best(me.balanced, *best),
+        _ => words().smaller_counts().into(),
+    };
+    let content = html! {
+        <>
+            <div class="title"><h1 tabindex="-1">{ text::won_alone(snapshot, winners) }</h1></div>
+            <p class="own-score">
+                { character(me.colour, mood) }
+                <span>{ words().score() }{ " " }<strong>{ me.balanced }</strong></span>
+            </p>
+            <div class="verdict"><p class="feat">{ line }</p></div>
+            <div class="actions">
+                <button class="primary" onclick={&props.on_again}>{ words().play_again() }</button>
+                <button onclick={&props.on_friends}>{ props.friends_label }</button>
+                <div class="links">
+                    <RoundDetails {snapshot} recording={recording.clone()} />
+                    { props.challenge.clone() }
+                </div>
+            </div>
+            <Standing {snapshot} />
+            { confetti(snapshot, winners) }
+        </>
+    };
+    frame(Page::Result, content)
+}

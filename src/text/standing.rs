@@ -1,0 +1,158 @@
+//! The story between two rounds: how the round went, who leads the match, and what comes next. A player reads it about
+//! itself, and a shared screen tells it about the leader.
+
+use game::party::RoundKind;
+use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
+
+use super::place::distance;
+use super::{decimal, fill, fill_in, late_start, listing, name, words};
+use crate::view_model;
+
+/// A team's score per head is in millionths.
+const WHOLE: u64 = 1_000_000;
+
+/// The score of the reader in the round, or on a shared screen that of the winner, and its distance to the next player.
+/// Between teams it is their two scores. `None` if nobody has scored.
+#[must_use]
+pub(crate) fn round_summary(snapshot: &Snapshot) -> Option<String> {
+    if let Some(teams) = snapshot.teams {
+        let [left, right] = teams.map(|team| team.per_head);
+        let [better, worse, _] = team_numbers([left.max(right), left.min(right)]);
+        return (left + right > 0).then(|| fill(words().average_scores(), &[&better, &worse]));
+    }
+    let (template, player) = match reader(snapshot) {
+        Some(me) => (words().your_score(), me),
+        None => (words().score_of(), snapshot.players.first()?),
+    };
+    let score = fill_in(template, &[], &[player.balanced]);
+    let distance = distance(snapshot, player, &view_model::place_of(snapshot, player)?);
+    Some(distance.map_or_else(|| score.clone(), |distance| format!("{score}, {distance}")))
+}
+
+/// Who leads the match, or what the reader needs to take the lead. `None` after the last round.
+#[must_use]
+pub(crate) fn outlook(snapshot: &Snapshot) -> Option<String> {
+    snapshot.next_round_kind()?;
+    if let Some(teams) = snapshot.teams {
+        return Some(outlook_of_teams(snapshot, &teams));
+    }
+    let rows = view_model::standing(snapshot)?;
+    let [leader, second, ..] = rows[..] else { return None };
+    let leaders_name = name(snapshot, leader.player);
+    let lead = leader.number - second.number;
+    Some(match reader(snapshot) {
+        Some(me) if me.points < leader.number => {
+            fill_in(words().you_need(), &[&leaders_name], &[leader.number - me.points + 1])
+        }
+        _ if lead == 0 => {
+            let is_level = |it: &&PlayerSnapshot| it.plays && it.points == leader.number;
+            let level = snapshot.players.iter().filter(is_level).map(|it| name(snapshot, it));
+            fill(words().are_level(), &[&listing(&level.collect::<Vec<_>>())])
+        }
+        Some(_) => fill(words().you_lead_by()[0], &[&points(lead)]),
+        None => fill(words().leads_by(), &[&leaders_name, &points(lead)]),
+    })
+}
+
+fn outlook_of_teams(snapshot: &Snapshot, teams: &[TeamSnapshot; 2]) -> String {
+    let sums = teams.map(|team| team.match_per_head);
+    let (leader, [.., lead]) = (usize::from(sums[1] > sums[0]), team_numbers(sums));
+    match reader(snapshot).and_then(|me| me.team) {
+        _ if sums[0] == sums[1] => fill(words().are_level(), &[&listing(words().teams())]),
+        Some(own) if own as usize == leader => fill(words().you_lead_by()[1], &[&lead]),
+        Some(_) => fill(words().your_team_trails(), &[&lead]),
+        None => fill(words().leads_by(), &[words().teams()[leader], &lead]),
+    }
+}
+
+/// What follows this round: the rule of a final, who starts late, or how many rounds are left. `None` after the last
+/// round.
+#[must_use]
+pub(crate) fn coming_up(snapshot: &Snapshot) -> Option<String> {
+    let left = snapshot.settings.rounds().saturating_sub(snapshot.round);
+    Some(match snapshot.next_round_kind()? {
+        RoundKind::Final => fill(words().final_is_next(), &[words().final_rule()]),
+        _ if snapshot.late_start().is_some() => late_start(snapshot),
+        _ => fill_in(words().rounds_to_go()[usize::from(left != 1)], &[], &[left.into()]),
+    })
+}
+
+/// A number with the word "points".
+#[must_use]
+pub(super) fn points(number: u64) -> String {
+    fill_in(words().number_of_points()[usize::from(number != 1)], &[], &[number])
+}
+
+/// The scores per head of two teams, and their difference. They are whole numbers, unless that would hide who is ahead.
+#[must_use]
+pub(crate) fn team_numbers(per_head: [u64; 2]) -> [String; 3] {
+    let rounded = |unit: u64| {
+        let [one, other] = per_head.map(|score| (score + unit / 2) / unit);
+        [one, other, one.abs_diff(other)]
+    };
+    match rounded(WHOLE) {
+        [.., 0] if per_head[0] != per_head[1] => rounded(WHOLE / 10).map(decimal),
+        whole => whole.map(|number| number.to_string()),
+    }
+}
+
+/// The player who reads the page, if it has played the round.
+fn reader(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
+    snapshot.player(snapshot.me).filter(|me| me.rank > 0)
+}
+
+#[cfg(test)]
+mod tests {
+    use game::Phase;
+    use protocol::delta::Team;
+    use protocol::id::PlayerId;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    /// Ben has won the second of three rounds, and Ana still leads.
+    fn result(reader: u64) -> Snapshot {
+        let mut snapshot = snapshot(&[("Ben", 76), ("Ana", 73)]);
+        snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
+        (snapshot.me, snapshot.round) = (PlayerId::from_random(reader), 2);
+        (snapshot.players[0].points, snapshot.players[1].points) = (149, 170);
+        snapshot.players[1].rank = 2;
+        snapshot
+    }
+
+    fn story(snapshot: &Snapshot) -> String {
+        [round_summary, outlook, coming_up]
+            .map(|tell| tell(snapshot).unwrap_or_default())
+            .join(". ")
+    }
+
+    #[test]
+    fn each_screen_tells_the_round_the_match_and_what_is_next() {
+        let expected = [
+            "You scored 76, 3 ahead of Ana. You need 22 points to pass Ana. One round to go",
+            "You scored 73, 3 behind Ben. You lead by 21 points. One round to go",
+            "Score 76, 3 ahead of Ana. Ana leads by 21 points. One round to go",
+        ];
+        assert_eq!([0, 1, 2].map(|reader| story(&result(reader))), expected);
+        let mut level = result(0);
+        (level.players[0].points, level.settings) = (170, level.settings.with_party(true));
+        assert!(story(&level).ends_with("are level. Next is the final. Double pot. Stop on red!"));
+    }
+
+    #[test]
+    fn teams_get_the_same_story_in_whole_numbers() {
+        let mut snapshot = result(0);
+        let team = |per_head, match_per_head| TeamSnapshot {
+            per_head,
+            match_per_head,
+            ..Default::default()
+        };
+        snapshot.teams = Some([team(24_300_000, 60_000_000), team(28_000_000, 55_666_666)]);
+        snapshot.players[0].team = Some(Team::Right);
+        assert_eq!(
+            story(&snapshot),
+            "Average score 28 to 24. Your team must make up 4. One round to go"
+        );
+        assert_eq!(team_numbers([4_600_000, 5_000_000]), ["4.6", "5.0", "0.4"]);
+    }
+}

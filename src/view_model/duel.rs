@@ -1,0 +1,46 @@
+//! A duel: two people at one device, each with a session of its own.
+
+use game::{PlayerSnapshot, Snapshot};
+use protocol::delta::Colour;
+use protocol::id::PlayerId;
+
+/// The place of a player at the device.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Seat {
+    /// Has the keys A and D, the first gamepad, and the left or upper half of the screen.
+    First,
+    /// Has the arrow keys, the second gamepad, and the other half. This player's session hosts.
+    Second,
+}
+
+impl Seat {
+    pub(crate) const ALL: [Self; 2] = [Self::First, Self::Second];
+
+    /// The character of this seat. Neither is blue or orange, which stand for left and right.
+    #[must_use]
+    pub(crate) fn colour(self) -> Colour {
+        Colour::from(match self {
+            Self::First => 2,
+            Self::Second => 4,
+        })
+    }
+
+    /// The player in this seat.
+    #[must_use]
+    pub(crate) fn player(self, snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
+        snapshot.players.iter().find(|player| player.colour == self.colour())
+    }
+}
+
+/// Turns the host's snapshot into that of a screen which both players read. Like a display that hosts, it is no
+/// player, so no page calls either of them "you" or records a personal best.
+pub(crate) fn share_screen(snapshot: &mut Snapshot) {
+    snapshot.me = PlayerId::from_random(u64::MAX);
+    snapshot.host = Some(snapshot.me);
+}
+
+/// Whether a player has pressed both sides in the lobby, which is how it says that it is ready for a duel.
+#[must_use]
+pub(crate) fn has_tried_both_sides(player: &PlayerSnapshot) -> bool {
+    player.warm_up.0 > 0 && player.warm_up.1 > 0
+}
