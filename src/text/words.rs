@@ -515,7 +515,7 @@ catalogue! {
         /// Said while presses on red are paid for.
         held_back: "Pressed on red: wait!",
         /// 0 is the pot.
-        pot_is_shared: "The pot of {0} is shared: each place gets half as much as the one before.",
+        pot_is_shared: "The pot of {0} is shared: the better the place, the more points.",
         /// Leads from the podium to the lobby.
         change_settings: "Settings and link",
         two_teams: "Two teams",

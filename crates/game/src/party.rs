@@ -40,6 +40,9 @@ pub use lights::{Light, Lights, Signal, Stop};
 /// fifth of the round.
 const LATE_START: Duration = Duration::from_secs(2);
 
+/// From this many players on, halving would give the last places of an ordinary round the same [share](shares).
+pub const CROWD: usize = 8;
+
 /// The rules of one round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RoundKind {
@@ -95,11 +98,39 @@ pub fn pot(kind: RoundKind, balanced: u64, largest: u64) -> u64 {
     }
 }
 
-/// The share of the pot for each tally, in their order. Each place gets half as much as the one before it, and tied
-/// players split what their places get. Shares are rounded. Whoever has pressed a key gets at least one point, and
-/// nobody else has a place.
+/// The share of the pot for each tally, in their order.
+///
+/// Each place gets half as much as the one before it, and tied players split what their places get. Shares are
+/// rounded. Whoever has pressed a key gets at least one point, and nobody else has a place.
+///
+/// Halving soon reaches that one point. So if [`CROWD`] players or more have pressed, each gets at least one further
+/// point for every player behind it. The shares then add up to more than the pot.
 #[must_use]
 pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
+    let mut shares = halves(tallies, pot);
+    let ranks = rules::ranks(tallies);
+    let pressed = tallies.iter().zip(&ranks).filter(|&(&tally, _)| tally != Tally::default());
+    let pressed: Vec<u32> = pressed.map(|(_, &rank)| rank).collect();
+    if pressed.len() >= CROWD {
+        for (share, rank) in shares.iter_mut().zip(ranks).filter(|(share, _)| **share > 0) {
+            let behind = pressed.iter().filter(|&&other| other > rank).count();
+            *share = (*share).max(1 + behind as u64);
+        }
+    }
+    shares
+}
+
+/// A rule by which tallies share a pot.
+type Sharing = fn(&[Tally], u64) -> Vec<u64>;
+
+/// The rule of a match: [`shares`] if its settings are [graded](Settings::graded), and otherwise halving alone, which
+/// every peer with the Party rules computes.
+pub(crate) fn sharing(settings: Settings) -> Sharing {
+    if settings.graded() { shares } else { halves }
+}
+
+/// As [`shares`], without the further points in a crowd.
+fn halves(tallies: &[Tally], pot: u64) -> Vec<u64> {
     let pressed: Vec<Tally> =
         tallies.iter().copied().filter(|&it| it != Tally::default()).collect();
     let ranks = rules::ranks(&pressed);
@@ -118,6 +149,17 @@ pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
 
 /// As [`rules::score`], by the Party rules. `largest` is the largest pot of the rounds before.
 pub fn score(
+    standings: &mut LiteMap<PlayerId, Standing>,
+    tallies: &LiteMap<PlayerId, Tally>,
+    kind: RoundKind,
+    largest: u64,
+) -> Outcome {
+    score_with(shares, standings, tallies, kind, largest)
+}
+
+/// As [`score`], by the given rule for shares.
+pub(crate) fn score_with(
+    shares: Sharing,
     standings: &mut LiteMap<PlayerId, Standing>,
     tallies: &LiteMap<PlayerId, Tally>,
     kind: RoundKind,
@@ -178,6 +220,22 @@ mod tests {
         assert_eq!(shares_of(&[3, 9, 5, 7], 150), [10, 80, 20, 40]);
         assert_eq!(shares_of(&[2, 1], 100), [67, 33]);
         assert_eq!(shares_of(&[4], 4), [4]);
+    }
+
+    #[test]
+    fn every_place_of_a_crowd_gets_more_than_the_next() {
+        for (players, pot) in [(8, 0), (8, 400), (30, 90), (30, 1_500), (128, 20_000)] {
+            let shares = shares_of(&Vec::from_iter(1..=players), pot);
+            assert!(shares.is_sorted_by(|worse, better| worse < better), "{shares:?}");
+        }
+        let class = shares_of(&Vec::from_iter((1..=30).rev()), 1_500);
+        assert_eq!((&class[..8], class[29]), (&[750, 375, 188, 94, 47, 25, 24, 23][..], 1));
+    }
+
+    #[test]
+    fn a_crowd_is_those_who_pressed_and_a_tied_player_is_not_behind() {
+        assert_eq!(shares_of(&[7, 6, 5, 4, 3, 2, 2, 1, 0], 0), [8, 7, 6, 5, 4, 2, 2, 1, 0]);
+        assert_eq!(shares_of(&[7, 6, 5, 4, 3, 2, 1, 0], 0), [1, 1, 1, 1, 1, 1, 1, 0]);
     }
 
     #[test]

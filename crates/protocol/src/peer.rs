@@ -245,7 +245,39 @@ pub type Nonce = serde_bytes::ByteArray<16>;
 /// handshake cover the mark, and another peer's nonce has it once in 2³² times.
 const PARTY_MARK: [u8; 4] = *b"prty";
 
+/// The bytes before [`PARTY_MARK`] in the nonce of a peer of [`Revision::Crowds`]. Nine random bytes remain.
+const CROWDS_MARK: [u8; 3] = *b"crw";
+
+/// The additions to protocol 14 that a peer understands. Each revision includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Revision {
+    /// The classic rules only.
+    Classic,
+    /// The [Party rules](crate::settings::Settings::party).
+    Party,
+    /// [Graded shares](crate::settings::Settings::graded).
+    Crowds,
+}
+
 impl Hello {
+    /// The nonce of a peer of the latest [`Revision`]. It keeps the first nine of these bytes.
+    #[must_use]
+    pub fn latest_nonce(mut random: [u8; 16]) -> Nonce {
+        random[9..12].copy_from_slice(&CROWDS_MARK);
+        Self::marked_nonce(random)
+    }
+
+    /// The sender's revision, as its nonce shows it.
+    #[must_use]
+    pub fn revision(&self) -> Revision {
+        match self.nonce.strip_suffix(&PARTY_MARK) {
+            Some(rest) if rest.ends_with(&CROWDS_MARK) => Revision::Crowds,
+            Some(_) => Revision::Party,
+            None => Revision::Classic,
+        }
+    }
+
     /// The nonce of a peer that knows the Party rules. It keeps the first twelve of these bytes.
     #[must_use]
     pub fn marked_nonce(mut random: [u8; 16]) -> Nonce {
@@ -256,7 +288,7 @@ impl Hello {
     /// Whether the sender can read and play a match with the [Party rules](crate::settings::Settings::party).
     #[must_use]
     pub fn knows_party(&self) -> bool {
-        self.nonce.ends_with(&PARTY_MARK)
+        self.revision() >= Revision::Party
     }
 
     /// The sender's replica. The other side knows that it is the sender's once it has its proof.

@@ -1,5 +1,6 @@
 //! The settings that the host chooses for a match.
 
+use core::cmp::Reverse;
 use core::ops::RangeInclusive;
 use core::time::Duration;
 
@@ -29,6 +30,8 @@ pub struct Settings {
     teams: bool,
     twist: Option<Twist>,
     party: bool,
+    /// The order is reversed so that, of two stages that differ only in this, the one that all peers can read wins.
+    graded: Reverse<bool>,
 }
 
 /// The settings as they are encoded, not validated yet.
@@ -37,6 +40,9 @@ type Fields = (u8, u8, Option<u8>, bool, Option<Twist>);
 /// The bit of the number of rounds that stands for the Party rules. So classic settings have the bytes that every
 /// peer of protocol 14 reads, and a peer that does not know Party can't mistake it for a classic match.
 const PARTY: u8 = 0x80;
+
+/// The bit of the number of rounds that stands for [graded shares](Settings::graded).
+const GRADED: u8 = 0x40;
 
 /// The settings are outside the rules' bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -106,6 +112,13 @@ impl Settings {
     pub const fn party(self) -> bool {
         self.party
     }
+
+    /// Whether the last places of a large Party match get different shares, and not one point each. This is not a
+    /// choice of the players: the host sets it while all its guests [know that rule](crate::peer::Revision::Crowds).
+    #[must_use]
+    pub const fn graded(self) -> bool {
+        self.graded.0
+    }
 }
 
 /// The same settings with one of them changed. A number out of bounds becomes the nearest that is
@@ -145,7 +158,13 @@ impl Settings {
     /// can read such settings.
     #[must_use]
     pub const fn with_party(self, party: bool) -> Self {
-        Self { party, ..self }
+        Self { party, ..self }.with_graded(self.graded())
+    }
+
+    /// With or without [graded shares](Self::graded). A classic match never has them.
+    #[must_use]
+    pub const fn with_graded(self, graded: bool) -> Self {
+        Self { graded: Reverse(graded && self.party), ..self }
     }
 }
 
@@ -163,6 +182,7 @@ impl Default for Settings {
             teams: false,
             twist: None,
             party: false,
+            graded: Reverse(false),
         }
     }
 }
@@ -172,19 +192,21 @@ impl TryFrom<Fields> for Settings {
 
     fn try_from(fields: Fields) -> Result<Self, SettingsError> {
         let (rounds, round_secs, pause_secs, teams, twist) = fields;
-        let (rounds, party) = (rounds & !PARTY, rounds & PARTY != 0);
+        let (party, graded) = (rounds & PARTY != 0, Reverse(rounds & GRADED != 0));
+        let rounds = rounds & !(if party { PARTY | GRADED } else { 0 });
         let is_valid = (1..=ROUNDS).contains(&rounds)
             && Self::ROUND_SECS.contains(&round_secs)
             && pause_secs.is_none_or(|secs| Self::PAUSE_SECS.contains(&secs));
-        let settings = Self { rounds, round_secs, pause_secs, teams, twist, party };
+        let settings = Self { rounds, round_secs, pause_secs, teams, twist, party, graded };
         if is_valid { Ok(settings) } else { Err(SettingsError) }
     }
 }
 
 impl From<Settings> for Fields {
     fn from(settings: Settings) -> Self {
-        let Settings { rounds, round_secs, pause_secs, teams, twist, party } = settings;
-        (if party { rounds | PARTY } else { rounds }, round_secs, pause_secs, teams, twist)
+        let Settings { rounds, round_secs, pause_secs, teams, twist, party, graded } = settings;
+        let bits = if party { PARTY } else { 0 } | if graded.0 { GRADED } else { 0 };
+        (rounds | bits, round_secs, pause_secs, teams, twist)
     }
 }
 
@@ -195,7 +217,9 @@ mod tests {
     #[test]
     fn bounds_are_kept() {
         assert!(Settings::new(1, 5).is_ok() && Settings::new(9, 60).is_ok());
-        for (rounds, secs) in [(0, 15), (10, 15), (3, 4), (3, 61), (PARTY | 3, 15)] {
+        for (rounds, secs) in
+            [(0, 15), (10, 15), (3, 4), (3, 61), (PARTY | 3, 15), (GRADED | 3, 15)]
+        {
             assert_eq!(Settings::new(rounds, secs), Err(SettingsError), "{rounds} × {secs} s");
         }
         for pause in [0, 2, 61] {

@@ -241,6 +241,20 @@ fn party_is_one_bit_of_the_settings_and_a_mark_in_the_nonce() {
 }
 
 #[test]
+fn graded_shares_are_another_bit_and_another_mark() {
+    use protocol::peer::Revision::{Classic, Crowds, Party};
+    let graded = Settings::default().with_party(true).with_graded(true);
+    assert_eq!(protocol::peer::plain_bytes(&graded), hex("c30f010800 00"));
+    let stage = Some(StageRecord { settings: graded, ..stage() });
+    let message = Message::Delta(Delta { stage, ..Delta::default() });
+    assert_eq!(decode(&encode(&message).expect("it is small")), Ok(message));
+    assert!(graded < graded.with_graded(false) && graded.with_party(false) == Settings::default());
+    let nonces = [hello().nonce, Hello::marked_nonce([0xdd; 16]), Hello::latest_nonce([0xdd; 16])];
+    assert_eq!(nonces[2][..], hex(&("dd".repeat(9) + "637277 70727479")));
+    assert_eq!(nonces.map(|nonce| Hello { nonce, ..hello() }.revision()), [Classic, Party, Crowds]);
+}
+
+#[test]
 fn a_hello_of_another_version_is_reported_with_its_version() {
     let theirs = PROTOCOL_VERSION + 1;
     let [version, ..] = theirs.to_le_bytes();

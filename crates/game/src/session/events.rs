@@ -2,7 +2,7 @@
 
 use proof::key::{Signature, SignedBy, Statement};
 use protocol::delta::{Delta, Profile};
-use protocol::peer::{DecodeError, Message, Refusal};
+use protocol::peer::{DecodeError, Message, Refusal, Revision};
 use protocol::stage::{Claim, RoundId, Term};
 
 use super::Session;
@@ -51,7 +51,7 @@ impl Session {
     /// As the host of a Party match: tells the guests that can't play it to update.
     pub(super) fn refuse_outdated(&mut self) {
         if self.hosts_party() {
-            for link in self.peers.find_all(&|peer| !peer.knows_party()) {
+            for link in self.peers.find_all(&|peer| peer.revision() < Revision::Party) {
                 self.refuse(link, RefusalReason::Outdated);
             }
             self.settle();

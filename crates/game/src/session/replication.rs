@@ -18,6 +18,7 @@ use core::time::Duration;
 use litemap::LiteMap;
 use protocol::delta::{Delta, Section};
 use protocol::id::PlayerId;
+use protocol::peer::Revision;
 use protocol::stage::{RoundId, Term};
 use protocol::time::Instant;
 
@@ -73,7 +74,7 @@ pub(super) struct Replication {
 #[derive(Clone, Debug)]
 struct Remote {
     player: PlayerId,
-    knows_party: bool,
+    revision: Revision,
     deltas: DeltaQueue,
     anti_entropy: AntiEntropy,
 }
@@ -185,7 +186,7 @@ impl Replication {
                 out.wake_at(at);
             }
             if let Some(keys) = due.control {
-                out.send_delta(id, readable(state.delta(&keys), remote.knows_party));
+                out.send_delta(id, readable(state.delta(&keys), remote.revision));
             }
             if let Some(keys) = due.live {
                 live_counts::send(id, state, keys.as_slice(), out);
@@ -214,7 +215,7 @@ impl Replication {
             let counts = state.section(Section::Counts(span.round));
             keys.extend(&counts.written_by(&|player| part.is_host() || player == self.me));
         }
-        out.send_delta(id, readable(state.delta(&keys), remote.knows_party));
+        out.send_delta(id, readable(state.delta(&keys), remote.revision));
     }
 }
 
@@ -224,7 +225,7 @@ impl Replication {
         let (deltas, anti_entropy) = (DeltaQueue::new(now), AntiEntropy::default());
         self.remotes.insert(
             id,
-            Remote { player: peer.player(), knows_party: peer.knows_party(), deltas, anti_entropy },
+            Remote { player: peer.player(), revision: peer.revision(), deltas, anti_entropy },
         );
     }
 
@@ -273,9 +274,14 @@ impl Replication {
 }
 
 /// The part of a delta that a peer can decode. One that does not know the Party rules would take such a stage for
-/// misconduct.
-fn readable(mut delta: Delta, knows_party: bool) -> Delta {
-    delta.stage.take_if(|record| record.settings.party() && !knows_party);
+/// misconduct. One that does not know graded shares gets the stage without them, and that form then wins every merge.
+fn readable(mut delta: Delta, revision: Revision) -> Delta {
+    delta.stage.take_if(|record| record.settings.party() && revision < Revision::Party);
+    if let Some(record) = &mut delta.stage
+        && revision < Revision::Crowds
+    {
+        record.settings = record.settings.with_graded(false);
+    }
     delta
 }
 

@@ -158,7 +158,8 @@ impl Rounds {
     /// the times of a stage that is called are in the future.
     pub(super) fn poll(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
         let span = facts.state().round_span();
-        let event = self.reveal(span.map(|span| span.round), facts).or_else(|| match span {
+        let event = self.reveal(span.map(|span| span.round), facts);
+        let event = event.or_else(|| self.amend_rules(facts)).or_else(|| match span {
             Some(span) => self.poll_round(span, facts, out),
             None => self.poll_pause(facts, out),
         });

@@ -73,7 +73,8 @@ impl Snapshot {
     pub fn shares(&self) -> Vec<u64> {
         let tally = |it: &PlayerSnapshot| Tally { positive: it.positive, negative: it.negative };
         if self.settings.party() {
-            return party::shares(&self.players.iter().map(tally).collect::<Vec<_>>(), self.pot);
+            let tallies: Vec<Tally> = self.players.iter().map(tally).collect();
+            return party::sharing(self.settings)(&tallies, self.pot);
         }
         let winners = rules::outcome_of(self.players.iter().map(|it| (it.id, tally(it)))).winners;
         self.players.iter().map(|it| if winners.contains(&it.id) { self.pot } else { 0 }).collect()

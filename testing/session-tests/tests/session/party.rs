@@ -86,6 +86,19 @@ fn a_match_escalates_and_every_place_earns_a_share() {
 }
 
 #[test]
+fn thirty_players_get_different_points() {
+    let mut clients = playing(30, party(2));
+    score(&mut clients, &Vec::from_iter((1..=24).rev()));
+    for client in 24..30 {
+        clients.press(client, Direction::Left, client);
+    }
+    finish(&mut clients);
+    let points = points(&clients);
+    assert!(points.is_sorted_by(|better, worse| better > worse), "{points:?}");
+    assert_eq!(clients.snapshot(7).shares(), points);
+}
+
+#[test]
 fn a_press_on_red_costs_a_second_of_green() {
     let mut clients = playing(2, party(1));
     pass_until_light(&mut clients, Light::Amber);

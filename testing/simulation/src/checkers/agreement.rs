@@ -319,7 +319,7 @@ impl Scores {
             }
             let is_final = record.settings.party() && round.round_no == record.settings.rounds();
             if record.settings.party() {
-                scores.add_shares(&sums, is_final);
+                scores.add_shares(&sums, is_final, record.settings.graded());
             } else {
                 scores.add_points(&sums);
             }
@@ -341,7 +341,7 @@ impl Scores {
     }
 
     /// The Party rules. A run has so few players that the last place can have a weight of 1.
-    fn add_shares(&mut self, sums: &BTreeMap<PlayerId, (u64, u64)>, is_final: bool) {
+    fn add_shares(&mut self, sums: &BTreeMap<PlayerId, (u64, u64)>, is_final: bool, graded: bool) {
         self.largest_pot = self.largest_pot.max(pot(sums));
         let pot = if is_final { 2 * self.largest_pot } else { pot(sums) };
         let pressed = sums.iter().filter(|(_, sum)| **sum != (0, 0));
@@ -352,7 +352,10 @@ impl Scores {
             let places = (0..keys.len()).filter(|&place| keys[place] == key(sum));
             let weight: u64 = places.clone().map(|place| 1 << place).sum();
             let parts = ((1 << keys.len()) - 1) * places.count() as u64;
-            *self.points.entry(player).or_default() += ((pot * weight + parts / 2) / parts).max(1);
+            let behind = keys.partition_point(|&other| other < key(sum)) as u64;
+            let least = if graded && keys.len() >= 8 { 1 + behind } else { 1 };
+            let share = (pot * weight + parts / 2) / parts;
+            *self.points.entry(player).or_default() += share.max(least);
         }
     }
 

@@ -25,7 +25,7 @@ impl Membership {
             version: PROTOCOL_VERSION,
             game: identity.game,
             key: identity.key,
-            nonce: Hello::marked_nonce(truncated(random)),
+            nonce: Hello::latest_nonce(truncated(random)),
             incarnation: identity.me.incarnation,
             request: self.request,
             profile: self.profile.clone(),

@@ -3,7 +3,7 @@
 use proof::key::SignedBy;
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteCode;
-use protocol::peer::Hello;
+use protocol::peer::{Hello, Revision};
 use protocol::stage::Claim;
 use protocol::time::Instant;
 
@@ -17,7 +17,7 @@ pub(crate) struct Peer {
     request: Option<SignedBy>,
     said_it_hosts: bool,
     hosted_alone: bool,
-    knows_party: bool,
+    revision: Revision,
     /// The invite code of the game that the peer has proved to know.
     proved_code: Option<InviteCode>,
     /// Whether it has sent anything since its hello, and so has accepted this side's.
@@ -45,7 +45,7 @@ impl Peer {
             request: hello.request,
             said_it_hosts: is_member && hosts,
             hosted_alone: hosts && !hello.has_guests,
-            knows_party: hello.knows_party(),
+            revision: hello.revision(),
             proved_code,
             has_answered: false,
             is_confirmed: false,
@@ -72,8 +72,8 @@ impl Peer {
         self.hosted_alone
     }
 
-    pub(crate) fn knows_party(&self) -> bool {
-        self.knows_party
+    pub(crate) fn revision(&self) -> Revision {
+        self.revision
     }
 
     pub(crate) fn replica(&self) -> Replica {

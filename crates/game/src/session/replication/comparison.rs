@@ -185,7 +185,7 @@ impl Replication {
                 keys.written_by(&|player| player == self.me || !facts.presence().contains(player));
         }
         let parts =
-            chunks(readable(state.delta(&keys), remote.knows_party), limits::ENTRIES_PER_MESSAGE);
+            chunks(readable(state.delta(&keys), remote.revision), limits::ENTRIES_PER_MESSAGE);
         let last = parts.len().saturating_sub(1);
         Some(
             parts

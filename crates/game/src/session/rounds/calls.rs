@@ -4,14 +4,15 @@
 use alloc::boxed::Box;
 
 use protocol::id::PlayerId;
+use protocol::peer::Revision;
 use protocol::stage::{Stage, StageRecord};
 
 use super::scores::Scores;
 use super::{Event, Facts, Rounds, stages};
 use crate::input::Control;
-use crate::limits;
 use crate::session::outbox::Outbox;
 use crate::state::Span;
+use crate::{limits, party};
 
 impl Rounds {
     /// This player hosts from now on.
@@ -46,6 +47,16 @@ impl Rounds {
     /// Calls the present stage once more.
     pub(crate) fn call_again(&mut self, facts: &Facts) -> Option<Event> {
         self.call(facts.state().stage()?.clone(), facts)
+    }
+
+    /// Calls the present stage without graded shares, if a guest has come that does not know them. All pages then
+    /// score the whole match by the rule of that guest, and so show the same winner.
+    pub(super) fn amend_rules(&mut self, facts: &Facts) -> Option<Event> {
+        let record = facts.state().stage()?;
+        if record.settings.graded() && !is_graded(record, facts) {
+            return self.call_again(facts);
+        }
+        None
     }
 
     /// Lets latecomers into the round that is counted down.
@@ -85,6 +96,7 @@ impl Rounds {
         self.step = self.step.saturating_add(1);
         record.step = self.step;
         record.invite_codes = *facts.membership.codes();
+        record.settings = record.settings.with_graded(is_graded(&record, facts));
         // Only a round that has its result now adds presses. Those that came late in earlier ones stay late.
         let presses = |record: &StageRecord| Scores::at(state, record).presses();
         let held = state.stage().filter(|held| held.round.match_no == record.round.match_no);
@@ -95,6 +107,17 @@ impl Rounds {
         });
         (Some(&record) > state.stage()).then(|| Event::Call(Box::new(record)))
     }
+}
+
+/// Whether a stage of a Party match is to have graded shares. A match gets them only in its first round, so that a
+/// guest who leaves changes no points.
+fn is_graded(record: &StageRecord, facts: &Facts) -> bool {
+    let is_wanted = match &record.stage {
+        Stage::Lobby => false,
+        Stage::Round { roster, .. } if record.round.round_no == 1 => roster.len() >= party::CROWD,
+        Stage::Round { .. } | Stage::Result | Stage::Podium { .. } => record.settings.graded(),
+    };
+    is_wanted && facts.peers.iter().all(|(_, peer)| peer.revision() >= Revision::Crowds)
 }
 
 /// Whether the host may call a stage by itself. It may not for a moment after it took over or was alone,

@@ -33,7 +33,8 @@ impl Scores {
             let kind = RoundKind::of(record.settings, round.round_no);
             let largest = scores.largest_pot(round);
             let outcome = if record.settings.party() {
-                party::score(&mut scores.standings, &tallies, kind, largest)
+                let shares = party::sharing(record.settings);
+                party::score_with(shares, &mut scores.standings, &tallies, kind, largest)
             } else {
                 rules::score(&mut scores.standings, &tallies)
             };

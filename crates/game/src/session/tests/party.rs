@@ -1,4 +1,4 @@
-//! Peers that do not know the Party rules.
+//! Peers that do not know the Party rules, or their graded shares.
 
 use alloc::vec::Vec;
 
@@ -11,6 +11,7 @@ use protocol::stage::{Stage, StageRecord};
 
 use super::{Script, calling, hello, player, record};
 use crate::Control;
+use crate::party::CROWD;
 
 const UPDATE: Message = Message::Refused(Refusal::Version { ours: PARTY_VERSION });
 
@@ -18,10 +19,47 @@ fn party() -> Settings {
     Settings::default().with_party(true)
 }
 
+/// The settings of the stages in these messages.
+fn settings_in(messages: &[Message]) -> Vec<Settings> {
+    let settings = |message: &Message| match message {
+        Message::Delta(delta) | Message::Push { delta, .. } => Some(delta.stage.as_ref()?.settings),
+        _ => None,
+    };
+    messages.iter().filter_map(settings).collect()
+}
+
 fn has_stage(messages: &[Message]) -> bool {
-    messages.iter().any(|message| {
-        matches!(message, Message::Delta(delta) | Message::Push { delta, .. } if delta.stage.is_some())
-    })
+    !settings_in(messages).is_empty()
+}
+
+/// The host of so many players of the latest revision, in the first round of a Party match.
+fn party_of(players: usize) -> Script {
+    let mut script = Script::host(1);
+    for index in 1..players as u64 {
+        let nonce = Hello::latest_nonce([0; 16]);
+        script.connect(Side::Answerer, &Hello { nonce, ..hello(index, None) });
+    }
+    script.control(Control::Settings(party()));
+    script.in_round()
+}
+
+#[test]
+fn a_match_has_graded_shares_until_a_guest_comes_that_does_not_know_them() {
+    assert_eq!(party_of(CROWD - 1).snapshot().settings, party());
+    let mut script = party_of(CROWD);
+    script.control(Control::EndMatch);
+    assert!(script.snapshot().settings.graded());
+    script.clear();
+    let older = Hello { nonce: Hello::marked_nonce([0; 16]), ..hello(20, None) };
+    let link = script.connect(Side::Answerer, &older);
+    assert!(script.is_open(link));
+    assert_eq!(settings_in(&script.sent(link)).last(), Some(&party()));
+    assert_eq!(settings_in(&script.sent(script.link(1))), [party()]);
+    script.lose(20);
+    script.control(Control::CloseDoor(true));
+    assert_eq!(script.snapshot().settings, party(), "the points do not change once more");
+    script.control(Control::Rematch(party()));
+    assert!(script.snapshot().settings.graded());
 }
 
 #[test]
@@ -44,6 +82,17 @@ fn a_newcomer_that_can_not_play_the_match_becomes_no_member() {
     let link = script.connect(Side::Answerer, &hello(1, None));
     assert_eq!(script.sent(link).last(), Some(&UPDATE));
     assert!(!script.session.state().remembers(player(1)));
+}
+
+#[test]
+fn a_host_that_does_not_know_graded_shares_gets_the_stage_without_them() {
+    let mut script = Script::guest(1, 2);
+    let settings = party().with_graded(true);
+    script.merge(&calling(StageRecord { settings, ..record(1, Stage::Result) }));
+    let older = Hello { nonce: Hello::marked_nonce([0; 16]), ..hello(0, Some(super::term(1, 0))) };
+    let link = script.connect(Side::Offerer, &older);
+    script.receive(link, Message::Pull { sections: Vec::from([Section::Stage]), everything: true });
+    assert_eq!(settings_in(&script.sent(link)), [party()]);
 }
 
 #[test]
