@@ -111,6 +111,56 @@ impl Plan {
     }
 }
 
+/// The paths between the players.
+impl Plan {
+    /// The same plan, in three of four runs with a relay. Any two players have a path while no fault is active.
+    ///
+    /// The draws have a stream of their own, so a seed has the same players and faults with and without them.
+    pub(crate) fn with_paths(mut self, seed: u64) -> Self {
+        let rng = &mut Rng::new(!seed);
+        let reaches: &[Reach] = match rng.below(20) {
+            0..5 => return self,
+            5..9 => &[Reach::Open],
+            9..11 => &[Reach::Open, Reach::WithoutRelay],
+            11..14 => &[Reach::Firewalled],
+            _ => &MIXED,
+        };
+        self.has_relay = true;
+        for player in &mut self.players {
+            player.reach = rng.pick(reaches);
+        }
+        for _ in 0..rng.pick(&[0, 0, 1, 1, 2, 3]) {
+            let (when, victim) = (when(rng), victim(rng, self.players.len()));
+            self.faults.push(Fault { when, victim, kind: path_fault(rng) });
+        }
+        self
+    }
+
+    /// The same plan with a relay, which nobody needs.
+    pub(crate) fn with_relay(self) -> Self {
+        Self { has_relay: true, ..self }
+    }
+}
+
+const MIXED: [Reach; 8] = [
+    Reach::Open,
+    Reach::Open,
+    Reach::Open,
+    Reach::Open,
+    Reach::Firewalled,
+    Reach::Firewalled,
+    Reach::WithoutWebRtc,
+    Reach::SilentWebRtc,
+];
+
+fn path_fault(rng: &mut Rng) -> FaultKind {
+    match rng.below(5) {
+        0 | 1 => FaultKind::DirectPathsDie { span: rng.millis(300, 30_000) },
+        2 | 3 => FaultKind::Move { is_noticed: rng.percent(50) },
+        _ => FaultKind::ServerDown { span: rng.millis(50, 3_000) },
+    }
+}
+
 /// Short rounds, in most runs with teams, a twist or the Party rules.
 fn settings(rng: &mut Rng, rounds: u8) -> Settings {
     let classic = Settings::default();
@@ -210,7 +260,7 @@ fn successive_hosts(rng: &mut Rng) -> Vec<Fault> {
     (0..departures).map(|_| departure(rng)).collect()
 }
 
-pub(crate) fn when(rng: &mut Rng) -> When {
+fn when(rng: &mut Rng) -> When {
     if rng.percent(50) {
         return during(rng);
     }
@@ -223,7 +273,7 @@ fn during(rng: &mut Rng) -> When {
     When::During { phase, round, after: rng.millis(0, phase.length_ms()) }
 }
 
-pub(crate) fn victim(rng: &mut Rng, players: usize) -> Victim {
+fn victim(rng: &mut Rng, players: usize) -> Victim {
     match rng.below(10) {
         0..4 => Victim::Host,
         4 | 5 => Victim::Successor,
