@@ -115,6 +115,26 @@ pub const SLEEP_THRESHOLD: Duration = Duration::from_millis(1_500);
 /// in this time.
 pub const WAKING: Duration = Duration::from_secs(3);
 
+// Links through the server's relay. TCP holds back everything behind a lost packet, for 0.2, 0.6, 1.4, 3 or 6.2 s as
+// its retransmissions are lost too. A host sends a thousand messages a second on one socket. If a tenth of all packets
+// is lost, it is silent for 3 s several times a minute, and to all its guests at once.
+
+/// [`PING_TIMEOUT`] and [`HANDSHAKE_TIMEOUT`] of a relayed link: the longest stall on one side of the server, and a long
+/// one on the other.
+pub const RELAYED_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// For how long a relayed host may be silent after a ping before a guest confirms the successor's suspicion, and
+/// follows its claim. With [`CLOCK_INTERVAL`] it is less than [`BEACON_TIMEOUT`], so the guests are ready when asked.
+pub const RELAYED_SUSPICION: Duration = Duration::from_millis(600);
+
+/// How often a host sends a beacon to a relayed successor. It uses the socket of its host address, which carries
+/// little else and so seldom stalls.
+pub const BEACON_INTERVAL: Duration = Duration::from_millis(250);
+
+/// A relayed successor suspects a host of which it has had neither a message nor a beacon for this long: the interval
+/// of the beacons, and the time by which three losses in a row delay one.
+pub const BEACON_TIMEOUT: Duration = Duration::from_millis(1_700);
+
 // The game's clock.
 
 /// The game's time when a game is made: an hour, so that no guest's estimate is ever below zero.
@@ -374,7 +394,7 @@ pub const INCARNATION_JUMP: u16 = 4_096;
 
 // Allowances for what this player sends.
 
-/// How many votes a player may send at once, and each second after that: half of [`VOTES`]. A button on which
+/// How many votes a player may send at once, and each second after that: at most half of [`VOTES`]. A button on which
 /// somebody holds the Enter key is clicked thirty times a second.
 pub const OWN_VOTES: Rate = Rate { burst: 16, per_second: 4 };
 
@@ -429,16 +449,16 @@ pub const CLAIMS: Rate = Rate { burst: 32, per_second: 2 };
 pub const SUSPICIONS: Rate = Rate { burst: 80, per_second: 20 };
 
 /// How many votes of a peer are counted at once, and each second after that: one for each click of an
-/// impatient player.
-pub const VOTES: Rate = Rate { burst: 32, per_second: 8 };
+/// impatient player, also during a stall of [`RELAYED_TIMEOUT`].
+pub const VOTES: Rate = Rate { burst: 64, per_second: 8 };
 
 /// How many messages with gestures of a peer are passed on or shown at once, and each second after
-/// that. A guest sends one for each [`GESTURE_INTERVAL`] and each reaction.
-pub const GESTURES: Rate = Rate { burst: 60, per_second: 15 };
+/// that. A guest sends one for each [`GESTURE_INTERVAL`] and each reaction, also during a stall of [`RELAYED_TIMEOUT`].
+pub const GESTURES: Rate = Rate { burst: 140, per_second: 15 };
 
-/// How many reactions of a peer are passed on at once, and each second after that: twice those of
-/// [`OWN_REACTIONS`]. They can wait in a page that was busy, and a network may repeat them.
-pub const REACTIONS: Rate = Rate { burst: 8, per_second: 2 };
+/// How many reactions of a peer are passed on at once, and each second after that: those of [`OWN_REACTIONS`]
+/// during a stall of [`RELAYED_TIMEOUT`], and twice their rate, since a network may repeat them.
+pub const REACTIONS: Rate = Rate { burst: 18, per_second: 2 };
 
 /// How many signatures of a host are verified at once, and each second after that: those of the largest state
 /// that a newcomer gets, a match of nine long rounds with a hundred players. The hashes of seals count too, and

@@ -148,6 +148,7 @@ impl Session {
                     Some(transport::Event::Replaced) => self.stop(Some(Ending::Replaced)),
                     // If ICE was restarted, the peer may be about to give the link up.
                     Some(transport::Event::Answered(link)) => self.peers.probe(link),
+                    Some(transport::Event::Beacon) => self.elect(election::Input::Beacon),
                     None => {}
                 }
             }

@@ -48,6 +48,8 @@ pub(crate) struct Link {
     echoes: Echoes,
     /// Whether messages take the relay.
     is_relaying: bool,
+    /// Whether the session was last told that the peer is heard through the relay.
+    is_heard_relayed: bool,
     resends: Resends,
     congestion: Congestion,
     is_over: bool,
@@ -87,6 +89,7 @@ impl Link {
             hearing: Hearing::default(),
             echoes: Echoes::default(),
             is_relaying: true,
+            is_heard_relayed: false,
             resends: Resends::default(),
             congestion: Congestion::default(),
             is_over: false,
@@ -145,6 +148,7 @@ impl Link {
             }
             Input::Received { channel, bytes, .. } => {
                 self.hearing.hear_directly();
+                self.report_path(false, cx.shell);
                 if channel == Channel::Control {
                     self.receive(&bytes, cx);
                 } else if !self.echoes.is_echo(Path::Direct, &bytes) {
@@ -162,6 +166,9 @@ impl Link {
         let packet = self.cipher.open(record);
         let Some(header) = packet.and_then(|packet| self.receive(&packet, cx)) else { return };
         self.hearing.hear_relayed(cx.now, header.needs_relay);
+        if !self.direct.is_open() || self.hearing.doubts() {
+            self.report_path(true, cx.shell);
+        }
         self.resends.is_wanted |= header.wants_resend;
         // The relay keeps the order, so what was sent before this packet and is missing is lost.
         if header.sent > self.stream.received() && self.resends.ask_from <= cx.now {
@@ -175,6 +182,13 @@ impl Link {
         if self.is_relaying {
             self.resends.is_wanted = true;
             self.ask_for_resend(cx);
+        }
+    }
+
+    /// Tells the session on which path the peer is heard, if that has changed.
+    fn report_path(&mut self, is_relayed: bool, shell: &mut Shell) {
+        if core::mem::replace(&mut self.is_heard_relayed, is_relayed) != is_relayed {
+            shell.report(Input::path_changed(self.id, is_relayed));
         }
     }
 

@@ -5,6 +5,7 @@
 //! It is a package of its own because it has threads and a clock, which the package `simulation`
 //! must not depend on.
 
+mod crowd;
 mod mutants;
 mod seeds;
 mod subject;
@@ -52,6 +53,11 @@ struct Options {
     /// Run short matches in which only the links are bad, and fail if a player claims the host's place unasked
     #[arg(long, conflicts_with_all = ["mutants", "counter", "suspicion"])]
     false_alarms: bool,
+    /// Run matches of so many relayed players on lines that lose a tenth of their packets, and fail if a living host
+    /// is replaced
+    #[arg(long, value_name = "PLAYERS", value_parser = clap::value_parser!(u8).range(2..=128))]
+    #[arg(conflicts_with_all = ["mutants", "counter", "suspicion", "false_alarms", "traces"])]
+    crowd: Option<u8>,
     /// Deprecated: compare the star with a tree of relays, in a model without sessions
     #[arg(long, exclusive = true, hide = true)]
     relays: bool,
@@ -75,6 +81,10 @@ fn run(options: &Options) -> Result<()> {
             );
             topology::print_comparison();
             Ok(())
+        }
+        &Options { crowd: Some(players), replay, from, seeds, .. } => {
+            let (first, count) = replay.map_or((from, seeds), |seed| (seed, 1));
+            crowd::run(players.into(), first..first.saturating_add(count), replay.is_some())
         }
         Options { counter: true, .. } => run_subject::<Counters>(options),
         Options { false_alarms: true, .. } => run_subject::<FalseAlarms>(options),

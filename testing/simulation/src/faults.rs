@@ -73,11 +73,6 @@ impl Faults {
     /// The effect of a fault has ended.
     pub(crate) fn repaired(&mut self, now: Moment) {
         self.active -= 1;
-        self.record_end(now);
-    }
-
-    /// Something that kept the players apart has ended.
-    pub(crate) fn record_end(&mut self, now: Moment) {
         self.healed_at = now;
     }
 

@@ -8,7 +8,7 @@ use game::Connection;
 use protocol::stage::Stage;
 
 use crate::ids::TabId;
-use crate::observation::Observation;
+use crate::observation::{Change, Observation};
 use crate::plan::Plan;
 use crate::report::Report;
 use crate::scene::Scene;
@@ -62,6 +62,45 @@ pub fn run_with_silent_host(seed: u64) -> (Report, HostLosses) {
     let mut observer = |observation: &Observation<'_>| watch.look(observation.scene());
     let (report, _) = crate::play(seed, false, Some(&mut observer), Plan::with_silent_host);
     (report, watch.losses)
+}
+
+/// What followed the death of a host.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct Succession {
+    /// The time until another player hosted. `None` if no host died.
+    pub claimed_after: Option<Duration>,
+    /// The time until every other player was connected with a living host.
+    pub followed_after: Option<Duration>,
+}
+
+/// Runs a seed in which so many players are all relayed, and a tenth of all packets is lost. The host dies in the
+/// second of two rounds. [`Tally::replaced`](crate::Tally::replaced) counts the hosts that were replaced while they
+/// lived. With `verbose`, the log has a line for everything that happened.
+#[must_use]
+pub fn run_with_lossy_crowd(
+    seed: u64,
+    players: usize,
+    verbose: bool,
+) -> (Report, Succession, Vec<String>) {
+    let (mut died_at, mut succession) = (None, Succession::default());
+    let mut observer = |observation: &Observation<'_>| {
+        let (scene, now) = (observation.scene(), observation.now());
+        // No other page is closed in such a run.
+        if observation.changed().1 == Change::Closed {
+            died_at.get_or_insert(now);
+        }
+        if let Some(died_at) = died_at
+            && succession.followed_after.is_none()
+            && scene.tabs.host().is_some()
+        {
+            succession.claimed_after.get_or_insert(now.since(died_at));
+            succession.followed_after = have_a_host(scene).then(|| now.since(died_at));
+        }
+    };
+    let plan = |rng: &mut _| Plan::with_lossy_crowd(rng, players);
+    let (report, lines) = crate::play(seed, verbose, Some(&mut observer), plan);
+    (report, succession, lines)
 }
 
 #[derive(Default)]
@@ -121,14 +160,14 @@ fn is_in_round(scene: &Scene) -> bool {
 
 /// Whether each player that is left hosts, or is connected with a host whose page runs.
 fn have_a_host(scene: &Scene) -> bool {
-    let has_host = |tab: &Tab| {
-        let Some(session) = tab.session() else { return true };
-        let term = session.state().host_term();
-        let snapshot = || session.snapshot(tab.local(scene.env.now()));
-        term.is_some_and(|term| scene.can_reach_host(tab.id(), term.host))
-            && matches!(snapshot().connection, Connection::Connected { .. })
-    };
-    scene.tabs.iter().all(has_host)
+    let sessions = || scene.tabs.iter().filter_map(|tab| Some((tab, tab.session()?)));
+    // Snapshots are dear, so the terms of all pages are looked at first.
+    sessions().all(|(tab, session)| {
+        session.state().host_term().is_some_and(|term| scene.can_reach_host(tab.id(), term.host))
+    }) && sessions().all(|(tab, session)| {
+        let snapshot = session.snapshot(tab.local(scene.env.now()));
+        matches!(snapshot.connection, Connection::Connected { .. })
+    })
 }
 
 /// The longest round trip between a host and another player that is left.

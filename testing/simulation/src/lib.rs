@@ -66,7 +66,7 @@ mod world;
 
 #[cfg(feature = "mutants")]
 pub use game::mutants;
-pub use host_losses::{Death, HostLosses, run_with_silent_host};
+pub use host_losses::{Death, HostLosses, Succession, run_with_lossy_crowd, run_with_silent_host};
 pub use ids::TabId;
 pub use observation::{Change, Observation, TabView};
 pub use report::{Report, Tally};

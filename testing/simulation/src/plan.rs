@@ -97,10 +97,27 @@ impl Plan {
         plan
     }
 
-    /// Whether dozens of players may be relayed on a network that loses a tenth of its packets. A host's socket then
-    /// stalls for longer than its guests wait, every few seconds.
-    pub(crate) const fn is_crowd_on_lossy_relay(&self) -> bool {
-        self.has_relay && self.players.len() >= 24 && self.quality.loss_ppm >= 100_000
+    /// So many honest players, all on the relay, on lines that lose a tenth of their packets. They play two rounds.
+    /// Early in the second one the host's page crashes, in half of the runs together with its machine.
+    pub(crate) fn with_lossy_crowd(rng: &mut Rng, count: usize) -> Self {
+        let reach_us = rng.pick(&[2_000, 20_000, 60_000]);
+        let relayed = |index| Player {
+            reach: Reach::WithoutWebRtc,
+            opens_at: Moment::default() + Duration::from_millis(100 * index as u64),
+            ..player(rng, index, reach_us, false)
+        };
+        let players = (0..count).map(relayed).collect();
+        let when = When::During { phase: Phase::Playing, round: 2, after: rng.millis(0, 4_000) };
+        let kind = FaultKind::Crash { power: rng.percent(50), back_after: None };
+        Self {
+            players,
+            quality: Quality { loss_ppm: 100_000, ..quality(rng) },
+            settings: Settings::default().with_rounds(2).with_round_secs(10),
+            matches: 1,
+            broker: broker(rng),
+            has_relay: true,
+            faults: vec![Fault { when, victim: Victim::Host, kind }],
+        }
     }
 
     /// Whether nothing can go wrong but that pages go away, and perhaps come back.

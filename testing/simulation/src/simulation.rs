@@ -6,7 +6,6 @@ use core::time::Duration;
 use crate::event::Event;
 use crate::faults::Faults;
 use crate::ids::EndId;
-use crate::network::Quality;
 use crate::observation::Observer;
 use crate::phase::Phase;
 use crate::plan::Plan;
@@ -23,16 +22,11 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// Far more steps than any seed needs. A run that takes more would never end.
 const STEPS: u64 = 4_000_000;
 
-/// For how long after the last fault a crowd on a lossy relay goes on losing packets.
-const LOSSES_OF_A_CROWD: Duration = Duration::from_secs(60);
-
 /// A run of one seed.
 pub(crate) struct Simulation<'o> {
     seed: u64,
     world: World<'o>,
     faults: Faults,
-    /// Whether the network's steady losses have yet to end.
-    must_calm: bool,
     is_over: bool,
 }
 
@@ -46,13 +40,12 @@ impl<'o> Simulation<'o> {
     ) -> Self {
         let last_opening = plan.players.iter().map(|player| player.opens_at).max();
         let faults = Faults::new(plan.faults.clone(), last_opening.unwrap_or_default());
-        let must_calm = plan.is_crowd_on_lossy_relay();
         let mut world = World::new(plan, rng, verbose, observer);
         world.plan_openings();
         let queue = &mut world.scene_mut().env.queue;
         faults.schedule(queue);
         queue.after(CHECK_INTERVAL, Event::Check);
-        Self { seed, world, faults, must_calm, is_over: false }
+        Self { seed, world, faults, is_over: false }
     }
 
     /// Runs until all honest players agree at the podium, or a violation is found.
@@ -132,20 +125,8 @@ impl<'o> Simulation<'o> {
             self.world.check_forgeries();
         }
         let healed_at = self.faults.healed_at(now);
-        if self.must_calm && now.since(healed_at) >= LOSSES_OF_A_CROWD {
-            self.calm_network();
-        }
         self.is_over = self.world.check_agreement(healed_at);
         self.world.scene_mut().env.queue.after(CHECK_INTERVAL, Event::Check);
-    }
-
-    /// Ends the steady losses. No agreement is promised under them, so its time counts from here.
-    fn calm_network(&mut self) {
-        self.must_calm = false;
-        let Scene { env, plan, .. } = self.world.scene_mut();
-        env.note(|| "REPAIR the steady losses".to_owned());
-        env.network.set_quality(Quality { loss_ppm: 0, ..plan.quality });
-        self.faults.record_end(env.now());
     }
 
     /// Once the host reaches a phase, the faults that are planned for it get their time.

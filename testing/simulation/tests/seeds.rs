@@ -4,8 +4,8 @@
 use core::time::Duration;
 
 use simulation::{
-    Change, Death, Failure, HostLosses, Tally, replay, run, run_observed, run_with_only_bad_links,
-    run_with_silent_host, run_without_faults,
+    Change, Death, Failure, HostLosses, Tally, replay, run, run_observed, run_with_lossy_crowd,
+    run_with_only_bad_links, run_with_silent_host, run_without_faults,
 };
 
 /// Enough for every kind of fault to strike several times within some seconds.
@@ -167,6 +167,19 @@ fn bad_links_alone_replace_no_host() {
     for seed in (0..SEEDS / 5).chain([3_259, 461_766, 682_349]) {
         let (report, _) = run_with_only_bad_links(seed, false);
         assert_eq!((report.failure, report.tally.replaced), (None, 0), "seed {seed}");
+    }
+}
+
+#[test]
+fn a_relayed_crowd_on_lossy_lines_keeps_its_living_host_and_replaces_a_dead_one() {
+    for (seed, players) in [(0, 30), (1, 30), (2, 30), (0, 100)] {
+        let (report, succession, _) = run_with_lossy_crowd(seed, players, false);
+        assert_eq!((report.failure, report.tally.replaced), (None, 0), "seed {seed} of {players}");
+        let claimed_after = succession.claimed_after.expect("the host dies");
+        assert!(
+            claimed_after <= Duration::from_secs(2),
+            "seed {seed} of {players}: {succession:?}"
+        );
     }
 }
 

@@ -164,6 +164,7 @@ impl Election {
                     None => {}
                 }
             }
+            (Input::Beacon, Role::Guest(_, suspicion, _)) => suspicion.record_beacon(facts.now),
             (Input::HandOver(player), Role::Host(hosting)) => hosting.ask(player, facts, out),
             (Input::Asked, _) => self.take_over(facts),
             // Dials that failed in the meantime do not show that there is no path to the host.
@@ -177,7 +178,14 @@ impl Election {
                 self.become_searching(Discovery::new(facts.now), facts);
             }
             (Input::Tick, _) => self.advance(facts, out),
-            (Input::Suspect(..) | Input::HandOver(_) | Input::Woke | Input::Resumed, _) => {}
+            (
+                Input::Suspect(..)
+                | Input::Beacon
+                | Input::HandOver(_)
+                | Input::Woke
+                | Input::Resumed,
+                _,
+            ) => {}
         }
         core::mem::take(&mut self.events)
     }
@@ -208,9 +216,9 @@ impl Election {
     fn become_host(&mut self, cause: Cause, known: Option<Term>, facts: &Facts) {
         // Most likely this player has lost its network, and those who do not answer still have their host.
         let is_silent = |peer: &Peer| {
-            peer.liveness()
-                .silent_since()
-                .is_some_and(|at| at + limits::SILENCE_AT_CLAIM <= facts.now)
+            let since = peer.liveness().silent_since();
+            since.is_some_and(|at| at + limits::SILENCE_AT_CLAIM <= facts.now)
+                && !peer.liveness().is_relayed()
         };
         let (silent, host_link) = (facts.peers.find_all(&is_silent), self.part().host_link());
         self.events
@@ -430,7 +438,12 @@ impl Election {
                 self.events
                     .extend(unused.into_iter().map(Event::Close).chain(dial.map(Event::Dial)));
             }
-            Role::Host(hosting) => hosting.advance(facts, out),
+            Role::Host(hosting) => {
+                hosting.advance(facts, out);
+                if let Some(successor) = hosting.take_beacon(facts, out) {
+                    self.events.push(Event::Beacon(successor));
+                }
+            }
             Role::Unloaded | Role::Ended(_) => {}
         }
     }

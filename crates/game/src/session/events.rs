@@ -148,6 +148,7 @@ impl Session {
                     self.election.record_dial(link);
                 }
             }
+            E::Beacon(player) => self.transport.send_beacon(player),
             E::Probe(link) => self.peers.probe(link),
             E::Close(link) => self.close(link),
             E::Dismiss(link) => self.dismiss(link, Refusal::NotHost),

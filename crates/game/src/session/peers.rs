@@ -29,7 +29,7 @@ use allowance::Account;
 use contact::Contact;
 pub(super) use handshake::hosts;
 pub(super) use keep_alive::in_millis;
-pub(super) use liveness::PingPace;
+pub(super) use liveness::{Liveness, PingPace};
 pub(super) use peer::Peer;
 pub(super) use receiving::Facts;
 
@@ -76,6 +76,11 @@ impl Peers {
     /// Whether a peer other than `player` is certainly connected. After a sleep, only one that has answered a ping is.
     pub(super) fn has_any_besides(&self, player: PlayerId) -> bool {
         self.iter().any(|(_, it)| it.player() != player && it.liveness.has_answered_since_wake())
+    }
+
+    /// Whether the peer of an established link is heard through the server's relay.
+    pub(super) fn is_relayed(&self, id: LinkId) -> bool {
+        self.get(id).is_some_and(|peer| peer.liveness.is_relayed())
     }
 
     /// The link at this position. A loop by position allocates nothing; it must add and remove no link.

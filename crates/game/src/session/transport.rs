@@ -35,6 +35,8 @@ pub(super) enum Event {
     Replaced,
     /// The peer of a link has answered an offer.
     Answered(LinkId),
+    /// A page at one of the game's host addresses shows that it is alive.
+    Beacon,
 }
 
 /// The sockets and the links of a session.
@@ -195,6 +197,11 @@ impl Transport {
     /// Registers a host address, or gives it up.
     pub(super) fn set_hosting(&mut self, now: Instant, is_host: bool) {
         if is_host { self.signalling.start_hosting(now) } else { self.signalling.stop_hosting() }
+    }
+
+    /// As the host: shows a player, past the relay, that this page is alive.
+    pub(super) fn send_beacon(&mut self, player: PlayerId) {
+        self.signalling.send_beacon(player);
     }
 
     pub(super) fn handle_socket_closed(&mut self, now: Instant, socket: SocketId) {

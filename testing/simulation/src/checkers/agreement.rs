@@ -125,11 +125,6 @@ impl AgreementChecker {
                 self.agreed_at = None;
                 Ok(Verdict::NotYet)
             }
-            (Err(_), Some(_)) if may_stall(scene) => {
-                self.agreed_at = None;
-                self.quiet_until = self.quiet_until.max(now + AFTERMATH);
-                Ok(Verdict::NotYet)
-            }
             (Err(disagreement), Some(_)) => Err(Violation::Relapsed(disagreement)),
             (Err(disagreement), None) if healthy_for > bound(scene) && now >= self.quiet_until => {
                 Err(Violation::Disagree(disagreement))
@@ -178,14 +173,6 @@ impl AgreementChecker {
         self.contradicted = contradicted.count() as u64;
         Ok(())
     }
-}
-
-/// Whether a player is relayed on a network that loses packets. Its socket then stalls now and then, which the others
-/// can't tell from a fault.
-fn may_stall(scene: &Scene) -> bool {
-    let is_recent = |at: Moment| scene.env.now().since(at) <= AFTERMATH;
-    scene.plan.quality.loss_ppm > 0
-        && scene.tabs.stayers().any(|tab| tab.relayed_at().is_some_and(is_recent))
 }
 
 /// The session of a tab that `finished` has found to run.

@@ -1,4 +1,4 @@
-//! When a host asks another player to take its place.
+//! When a host asks another player to take its place, and when it shows its successor that there is no need to.
 
 use core::time::Duration;
 
@@ -19,11 +19,13 @@ pub(super) struct Hosting {
     asked: Option<PlayerId>,
     /// When the player that should host is asked next.
     ask_at: Option<Instant>,
+    /// When the next beacon is due.
+    beacon_at: Option<Instant>,
 }
 
 impl Hosting {
     pub(super) const fn new(former: Option<FormerHost>) -> Self {
-        Self { former, asked: None, ask_at: None }
+        Self { former, asked: None, ask_at: None, beacon_at: None }
     }
 
     /// Whether this player may take the host's place: the host has asked it to, or only stands in for it.
@@ -39,6 +41,19 @@ impl Hosting {
             self.asked = Some(player);
             out.send(link, Message::HandOver);
         }
+    }
+
+    /// The successor, if it is relayed and a beacon is due. An only guest needs none, because nobody could confirm its
+    /// [suspicion](super::suspicion).
+    pub(super) fn take_beacon(&mut self, facts: &Facts, out: &mut Outbox) -> Option<PlayerId> {
+        let successor = facts.presence().successor(facts.me.player)?;
+        let link = facts.peers.with_player(successor)?;
+        if !facts.peers.is_relayed(link) || facts.presence().players().len() <= 2 {
+            return None;
+        }
+        let pending = self.beacon_at.filter(|&at| at > facts.now);
+        out.wake_at(*self.beacon_at.insert(pending.unwrap_or(facts.now + limits::BEACON_INTERVAL)));
+        pending.is_none().then_some(successor)
     }
 
     /// Between two rounds, asks the player that should host: the former host, if it was only away for a moment, or

@@ -32,6 +32,8 @@ pub(crate) enum Input {
     Refused(LinkId, Refusal),
     /// A peer hears nothing of the host with this term.
     Suspect(LinkId, Term),
+    /// A beacon has come from a host address.
+    Beacon,
     /// This player wants another one to host.
     HandOver(PlayerId),
     /// The host wants this player to.
@@ -72,6 +74,8 @@ pub(crate) enum Event {
     Dial(Address),
     /// Dial, and report the link to [`Election::record_dial`](super::Election::record_dial).
     Search(Address),
+    /// Send the successor a beacon.
+    Beacon(PlayerId),
     /// Ping at once.
     Probe(LinkId),
     Close(LinkId),

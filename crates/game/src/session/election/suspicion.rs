@@ -10,6 +10,11 @@
 //!
 //! Questions and answers travel on the live channel and are repeated. On the control channel, a lost one would wait
 //! for its retransmission, which takes longer than the whole suspicion.
+//!
+//! Through the server's relay, witnesses prove little: when the host's socket stalls, all of them hear nothing. So the
+//! host sends a relayed successor *beacons* on a second, quiet socket, and the successor asks only when these stop
+//! too. A confirmation then shows that the successor's own socket is not the one that stalls. A relayed link has a long
+//! time-out, so its guest watches the host between rounds as well.
 
 use alloc::vec::Vec;
 
@@ -22,7 +27,7 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::session::outbox::Outbox;
 use crate::session::part::Part;
-use crate::session::peers::{Peer, PingPace};
+use crate::session::peers::{Liveness, Peer, PingPace};
 use crate::session::transport::Link;
 
 /// A guest's questions and answers about its host.
@@ -31,9 +36,12 @@ pub(super) struct Suspicion {
     /// The link to the successor that has asked whether the host is there.
     asked_by: Option<LinkId>,
     /// As the successor: when it may ask again.
-    next_question: Option<Instant>,
+    next_question: Instant,
     /// When a question last made this guest ping a host that it had heard.
     probed_at: Option<Instant>,
+    /// When the last beacon came. Anybody may send one from a free host address, so it never extends the link's
+    /// time-out.
+    beacon_at: Instant,
 }
 
 /// What follows from another guest's suspicion.
@@ -49,11 +57,12 @@ impl Suspicion {
         let host = facts.peers.get(host_link).map(Peer::liveness);
         let is_past = |at: Option<Instant>| at.is_some_and(|at| at <= facts.now);
         if link != host_link {
-            let is_silent = host.is_some_and(|host| is_past(host.suspicious_from()));
+            let is_silent = host.is_some_and(|host| is_past(host.suspicious_from()))
+                && !facts.peers.is_relayed(link);
             PingPace::WhenQuiet(if is_silent { limits::PING_RETRY } else { limits::STANDBY_QUIET })
         } else if !facts.knows_time() {
             PingPace::ClockBurst
-        } else if !facts.state.is_in_round() {
+        } else if !facts.state.is_in_round() && self.asked_by.is_none() {
             PingPace::Clock
         } else if is_successor(facts) {
             let is_only_guest = facts.presence().players().len() <= 2;
@@ -70,38 +79,65 @@ impl Suspicion {
         }
     }
 
-    /// In a round, tells the others that the host is silent. The successor asks all of them, and they answer it.
+    pub(super) const fn record_beacon(&mut self, now: Instant) {
+        self.beacon_at = now;
+    }
+
+    /// Tells the others that the host is silent. The successor asks all of them, and they answer it.
     pub(super) fn advance(&mut self, host_link: LinkId, facts: &Facts, out: &mut Outbox) {
         let Some((host, term)) = facts.peers.get(host_link).zip(facts.state.host_term()) else {
             return;
         };
-        if host.liveness().silent_since().is_none() || !facts.state.is_in_round() {
+        let host = host.liveness();
+        if host.silent_since().is_none() {
             self.asked_by = None;
-            return;
-        }
-        let is_successor = is_successor(facts);
-        let due = if is_successor {
-            host.liveness().overdue_from()
-        } else {
-            host.liveness().confirmed_from()
-        };
-        let told = match due {
-            None => return,
-            Some(at) if at > facts.now => return out.wake_at(at),
-            Some(_) if is_successor => {
-                if let Some(at) = self.next_question.filter(|&at| at > facts.now) {
-                    return out.wake_at(at);
-                }
-                out.wake_at(*self.next_question.insert(facts.now + limits::WATCH_RETRY));
-                facts.peers.links()
+        } else if is_successor(facts) {
+            for link in self.witnesses(host_link, host, facts, out) {
+                out.send_live(link, &Message::Suspect(term));
             }
-            Some(_) => {
-                Vec::from_iter(self.asked_by.take().filter(|&it| facts.peers.get(it).is_some()))
-            }
-        };
-        for link in told.into_iter().filter(|&link| link != host_link) {
+        } else if self.asked_by.is_some()
+            && is_due(host.confirmed_from(), facts.now, out)
+            && let Some(link) = self.asked_by.take().filter(|&it| facts.peers.get(it).is_some())
+        {
             out.send_live(link, &Message::Suspect(term));
         }
+    }
+
+    /// As the successor of a silent host: the guests that are to be asked now.
+    fn witnesses(
+        &mut self,
+        host_link: LinkId,
+        host: &Liveness,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Vec<LinkId> {
+        let (now, certain_from) = (facts.now, self.certain_from(host));
+        let (due, interval) = if host.is_relayed() {
+            (certain_from, limits::PING_RETRY)
+        } else {
+            (host.overdue_from(), limits::WATCH_RETRY)
+        };
+        let due = due.map(|at| at.max(self.next_question));
+        if !is_watched(host_link, facts) || !is_due(due, now, out) {
+            return Vec::new();
+        }
+        self.next_question = now + interval;
+        out.wake_at(self.next_question);
+        let is_certain = certain_from.is_some_and(|at| at <= now);
+        let mut links = facts.peers.find_all(&|it| is_certain || !it.liveness().is_relayed());
+        links.retain(|&link| link != host_link);
+        links
+    }
+
+    /// As the successor: from when on its own evidence is so strong that a relayed witness is enough.
+    fn certain_from(&self, host: &Liveness) -> Option<Instant> {
+        let confirmed = host.confirmed_from()?;
+        let last_sign = host.heard_at().max(self.beacon_at);
+        Some(if host.is_relayed() {
+            confirmed.max(last_sign + limits::BEACON_TIMEOUT)
+        } else {
+            confirmed
+        })
     }
 
     /// Another guest hears nothing of the host with this term, or the successor asks.
@@ -115,7 +151,10 @@ impl Suspicion {
         let is_current = facts.state.host_term() == Some(term) && host_link != link;
         let host = facts.peers.get(host_link).filter(|_| is_current)?.liveness();
         if is_successor(facts) {
-            return host.suspicious_from().filter(|&at| at <= facts.now).map(|_| Finding::HostLost);
+            let may_stall = host.is_relayed() || facts.peers.is_relayed(link);
+            let lost_from =
+                if may_stall { self.certain_from(host) } else { host.suspicious_from() };
+            return (lost_from? <= facts.now).then_some(Finding::HostLost);
         }
         self.asked_by = Some(link);
         // If each question led to a ping, another guest could make this one flood the host.
@@ -127,11 +166,11 @@ impl Suspicion {
     }
 }
 
-/// The claims that a player has put off because it had a host, and follows now: in a round that of the successor
-/// as soon as the host is silent or has lied, and that of any member once the host is lost.
+/// The claims that a player has put off because it had a host, and follows now: that of the successor
+/// as soon as a [watched](is_watched) host is silent or has lied, and that of any member once the host is lost.
 pub(super) fn due_claims(part: Part, facts: &Facts, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
     let (host, has_lied) = match part {
-        Part::Guest(link) if facts.state.is_in_round() => {
+        Part::Guest(link) if is_watched(link, facts) => {
             (facts.peers.get(link), facts.peers.has_refusals(link))
         }
         Part::Guest(_) | Part::Host => return Vec::new(),
@@ -155,6 +194,20 @@ pub(super) fn due_claims(part: Part, facts: &Facts, out: &mut Outbox) -> Vec<(Li
         }
     }
     claims
+}
+
+/// Whether the time-out of the link to the host is too long to wait for: in a round, and on the relay.
+fn is_watched(host_link: LinkId, facts: &Facts) -> bool {
+    facts.state.is_in_round() || facts.peers.is_relayed(host_link)
+}
+
+/// Whether a time has come. If it is still to come, the session is woken then.
+fn is_due(at: Option<Instant>, now: Instant, out: &mut Outbox) -> bool {
+    let Some(at) = at else { return false };
+    if at > now {
+        out.wake_at(at);
+    }
+    at <= now
 }
 
 /// Whether this guest takes over if the host is lost.

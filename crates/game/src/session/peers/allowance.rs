@@ -1,9 +1,8 @@
 //! How many messages a peer may send, and how many bytes it is answered with. A flood costs
 //! its sender the link, and everybody else little.
 //!
-//! The bursts are what an honest peer sends at most after its page was busy: its link is closed after some
-//! seconds of silence ([`limits::PING_TIMEOUT`]), and everything that it wanted to send in that time then
-//! arrives at once.
+//! The bursts are what an honest peer sends at most during a stall. Its link is closed after some seconds of
+//! silence ([`limits::RELAYED_TIMEOUT`] at most), and everything that it has sent in that time may arrive at once.
 
 use protocol::gesture::Gesture;
 use protocol::peer::Message;

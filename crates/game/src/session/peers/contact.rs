@@ -22,6 +22,8 @@ pub(super) struct Contact {
     /// How many messages with late or too fast counts were refused.
     pub(super) late_counts: u32,
     pub(super) allowance: Allowance,
+    /// Whether it is heard through the server's relay.
+    is_relayed: bool,
 }
 
 /// How far a link is.
@@ -39,7 +41,28 @@ pub(super) enum Progress {
 impl Contact {
     pub(super) fn new(now: Instant) -> Self {
         let (progress, allowance) = (Progress::Negotiating(Vec::new()), Allowance::new(now));
-        Self { progress, unverified: None, refusals: 0, late_counts: 0, allowance }
+        Self {
+            progress,
+            unverified: None,
+            refusals: 0,
+            late_counts: 0,
+            allowance,
+            is_relayed: false,
+        }
+    }
+
+    /// The other end is heard through the relay from now on, or directly.
+    pub(super) fn set_relayed(&mut self, is_relayed: bool) {
+        self.is_relayed = is_relayed;
+        if let Some(peer) = self.peer_mut() {
+            peer.liveness.set_relayed(is_relayed);
+        }
+    }
+
+    /// The other end has proved who it is.
+    pub(super) fn establish(&mut self, mut peer: Peer) {
+        peer.liveness.set_relayed(self.is_relayed);
+        self.progress = Progress::Established(Box::new(peer));
     }
 
     /// Keeps a control message for which it is too early: the channels are not both open here yet, or the
@@ -92,6 +115,9 @@ impl Contact {
     pub(super) fn deadline(&self) -> Option<Instant> {
         match &self.progress {
             Progress::Negotiating(_) => None,
+            Progress::Greeting(greeting) if self.is_relayed => {
+                Some(greeting.since() + limits::RELAYED_TIMEOUT)
+            }
             Progress::Greeting(greeting) => Some(greeting.since() + limits::HANDSHAKE_TIMEOUT),
             Progress::Established(peer) => peer.liveness.deadline(),
         }

@@ -124,8 +124,7 @@ impl Peers {
     ) -> Option<Statement> {
         let contact = self.contacts.get_mut(&id)?;
         let key = contact.greeting()?.restart_key();
-        contact.progress =
-            Progress::Established(Box::new(Peer::new(hello, is_member, proved_code, now)));
+        contact.establish(Peer::new(hello, is_member, proved_code, now));
         key
     }
 

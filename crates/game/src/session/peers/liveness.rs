@@ -2,6 +2,9 @@
 //!
 //! Only silence after a ping that was really sent counts against a peer: a page that slept has
 //! heard nothing because it has asked nothing.
+//!
+//! A direct path loses pings, so they are repeated, and a short silence means much. The server's relay holds them
+//! back instead. Repeating them would only add to its load, and even a long silence means little.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -34,6 +37,7 @@ pub(crate) struct Liveness {
     round_trip: Option<Duration>,
     /// The round trips of this side's own pings.
     measured: RoundTrips,
+    is_relayed: bool,
 }
 
 /// How often a peer is pinged.
@@ -76,7 +80,22 @@ impl Liveness {
             has_answered_since_wake: true,
             round_trip: None,
             measured: RoundTrips::default(),
+            is_relayed: false,
         }
+    }
+
+    pub(crate) const fn set_relayed(&mut self, is_relayed: bool) {
+        self.is_relayed = is_relayed;
+    }
+
+    /// Whether the peer was last heard through the server's relay.
+    pub(crate) const fn is_relayed(&self) -> bool {
+        self.is_relayed
+    }
+
+    /// When the last message of the peer arrived.
+    pub(crate) const fn heard_at(&self) -> Instant {
+        self.heard_at
     }
 
     /// A message of the peer arrived.
@@ -135,6 +154,7 @@ impl Liveness {
         let pinged_at = self.pinged_at.unwrap_or(self.heard_at);
         let last = self.heard_at.max(pinged_at);
         let interval = match pace {
+            _ if self.is_held_back(pace) => limits::CLOCK_INTERVAL,
             PingPace::WhenQuiet(_) if !self.has_answered_since_wake => {
                 return self.pinged_at.map_or(now, |at| at + limits::PING_RETRY);
             }
@@ -158,6 +178,12 @@ impl Liveness {
         self.pinged_at.map_or(now, |at| at + interval)
     }
 
+    /// Whether as many pings are on their way through the relay as this pace needs.
+    fn is_held_back(&self, pace: PingPace) -> bool {
+        let needed = if pace == PingPace::ClockBurst { limits::CLOCK_BURST } else { 1 };
+        self.is_relayed && self.awaits_pong() && self.pings.len() >= needed
+    }
+
     /// Whether the last ping has no answer yet.
     fn awaits_pong(&self) -> bool {
         self.pings.last().is_some_and(|&(_, sent)| Some(sent) == self.pinged_at)
@@ -171,7 +197,10 @@ impl Liveness {
     /// When the peer counts as gone, if nothing is heard of it until then. `None` if it was heard since
     /// the last ping.
     pub(crate) fn deadline(&self) -> Option<Instant> {
-        self.silent_since.map(|pinged_at| pinged_at + limits::PING_TIMEOUT)
+        // After a sleep the link is most likely dead, and no stall explains the silence.
+        let may_stall = self.is_relayed && self.has_answered_since_wake;
+        let timeout = if may_stall { limits::RELAYED_TIMEOUT } else { limits::PING_TIMEOUT };
+        Some(self.silent_since? + timeout)
     }
 
     /// From when on the answer to a ping is overdue; `None` if the peer was heard since the last ping.
@@ -182,14 +211,21 @@ impl Liveness {
     /// From when on the peer's silence is suspicious: the answers to several pings are overdue, or the silence is
     /// confirmed. `None` if it was heard since the last ping.
     pub(crate) fn suspicious_from(&self) -> Option<Instant> {
+        if self.is_relayed {
+            return self.confirmed_from();
+        }
         let overdue = self.overdue_from()? + least_wait();
         Some(self.confirmed_from().map_or(overdue, |confirmed| confirmed.min(overdue)))
     }
 
     /// From when on lost packets can hardly explain the peer's silence: the answers to
     /// [`limits::CONFIRMING_PINGS`] would normally have come. `None` if fewer were sent since the peer was last heard.
+    /// On the relay one ping is enough.
     pub(crate) fn confirmed_from(&self) -> Option<Instant> {
         let silent_since = self.silent_since?;
+        if self.is_relayed {
+            return Some(silent_since + limits::RELAYED_SUSPICION);
+        }
         let mut in_silence = self.pings.iter().filter(|&&(_, sent)| sent >= silent_since);
         let &(_, last) = in_silence.nth(limits::CONFIRMING_PINGS - 1)?;
         Some(last + self.measured.average().max(least_wait()))

@@ -13,7 +13,7 @@ use protocol::time::Instant;
 use super::contact::Contact;
 use super::unverified::Unverified;
 use super::{Peers, verification};
-use crate::input::LinkId;
+use crate::input::{LinkId, path_notice};
 use crate::limits;
 use crate::output::{Command, RefusalReason};
 use crate::session::outbox::Outbox;
@@ -45,6 +45,10 @@ impl Peers {
     ) -> Result<Option<Message>, RefusalReason> {
         let Facts { now, state, .. } = *facts;
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
+        if let Some(is_relayed) = path_notice(channel, bytes) {
+            contact.set_relayed(is_relayed);
+            return Ok(None);
+        }
         let player = contact.peer_mut().map(|peer| {
             peer.liveness.record_message(now);
             peer.player()

@@ -7,6 +7,7 @@ mod handshakes;
 mod hosts;
 mod owners;
 mod party;
+mod relay;
 mod rounds;
 mod script;
 mod standby;

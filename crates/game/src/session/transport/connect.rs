@@ -7,7 +7,7 @@ use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
 use protocol::time::Instant;
 
 use super::negotiation::RemoteCandidate;
-use super::signalling::Notice;
+use super::signalling::{Notice, SIGN_OF_LIFE};
 use super::{Event, Failure, Link, Transport};
 use crate::input::{LinkId, SocketId};
 use crate::limits;
@@ -96,6 +96,9 @@ impl Transport {
                     // Browsers go on to gather candidates on a link that is up.
                     RemoteCandidate::TooMany | RemoteCandidate::Held => {}
                 }
+            }
+            (Kind::Candidate, None) if from.player().is_none() && connection == SIGN_OF_LIFE => {
+                return Some(Event::Beacon);
             }
             // Nobody is registered at the address, so the offers to it have failed.
             (Kind::Expire | Kind::Leave, _) => {

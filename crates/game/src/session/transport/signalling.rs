@@ -16,6 +16,9 @@ use crate::input::SocketId;
 use crate::limits;
 use crate::output::Command;
 
+/// The name of the connection in a [`sign_of_life`]. No link has it, so a page that expects none ignores the message.
+pub(super) const SIGN_OF_LIFE: &str = "dc_self";
+
 /// The meaning of a server's message for the session.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "it lives for one match")]
@@ -160,6 +163,14 @@ impl Signalling {
         }
     }
 
+    /// Sends a player a beacon from the host address, if this host has one.
+    pub(crate) fn send_beacon(&mut self, player: PlayerId) {
+        if let Some(socket) = self.host.as_ref().and_then(|host| host.held.as_ref()) {
+            let envelope = sign_of_life(Address::Player { game: self.game, player });
+            self.commands.push(Command::Signal { socket: socket.id, envelope });
+        }
+    }
+
     /// Closes all sockets.
     pub(crate) fn close(&mut self) {
         self.stop_hosting();
@@ -277,7 +288,7 @@ impl Signalling {
             self.record_stable(socket);
             let envelope = Envelope::bare(Kind::Heartbeat);
             self.commands.push(Command::Signal { socket, envelope });
-            self.commands.push(Command::Signal { socket, envelope: to_oneself(address) });
+            self.commands.push(Command::Signal { socket, envelope: sign_of_life(address) });
         }
         for socket in silent {
             self.commands.push(Command::CloseSocket { socket });
@@ -386,7 +397,7 @@ impl Signalling {
         let token = self.token.clone();
         self.commands.push(Command::OpenSocket { socket: id, address, token });
         // `PeerServer` sends no OPEN to a client whose earlier socket it takes to be open still.
-        self.commands.push(Command::Signal { socket: id, envelope: to_oneself(address) });
+        self.commands.push(Command::Signal { socket: id, envelope: sign_of_life(address) });
         let heartbeat_at = now + SIGNAL_HEARTBEAT;
         Socket { id, address, is_open: false, heartbeat_at, is_heard: true }
     }
@@ -404,9 +415,9 @@ fn next_backoff(seed: &mut u64, failures: u32) -> Duration {
     doubled / 2 + doubled * jitter / 512
 }
 
-/// A message that comes back as soon as its sender has registered this address. It has all parts of PeerJS's
-/// candidates, because some servers close the socket of a message with another shape.
-fn to_oneself(address: Address) -> Envelope<Payload> {
+/// A message that only shows that its sender is at the server. Sent to oneself, it comes back as soon as the address is
+/// registered. It has all parts of PeerJS's candidates, because some servers close the socket of another message.
+fn sign_of_life(address: Address) -> Envelope<Payload> {
     let candidate = Candidate {
         candidate: "candidate:0 1 udp 1 0.0.0.0 9 typ host".into(),
         sdp_mid: Some("0".into()),
@@ -415,7 +426,7 @@ fn to_oneself(address: Address) -> Envelope<Payload> {
     };
     let payload = Payload {
         connection_type: Some("data".into()),
-        connection_id: Some("dc_self".into()),
+        connection_id: Some(SIGN_OF_LIFE.into()),
         candidate: Some(candidate),
         ..Payload::default()
     };

@@ -1,0 +1,45 @@
+//! Runs crowds of relayed players on lossy lines, and reports how often a living host was replaced, and how soon a
+//! dead one.
+
+use std::{ops::Range, time::Duration};
+
+use anyhow::{Result, ensure};
+use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
+use simulation::{Succession, run_with_lossy_crowd};
+
+/// Runs the seeds with so many players each. With `verbose`, it prints their logs too.
+pub(crate) fn run(players: usize, seeds: Range<u64>, verbose: bool) -> Result<()> {
+    let play = |seed| {
+        let (report, succession, lines) = run_with_lossy_crowd(seed, players, verbose);
+        for line in lines {
+            println!("{line}");
+        }
+        let is_sound = report.failure.is_none() && report.tally.replaced == 0;
+        if !is_sound {
+            println!("✗ {report}; {} living hosts were replaced", report.tally.replaced);
+        }
+        (is_sound, succession)
+    };
+    let (sound, successions): (Vec<bool>, Vec<Succession>) =
+        seeds.into_par_iter().map(play).unzip();
+    print_times("another player hosts", successions.iter().map(|it| it.claimed_after));
+    print_times("all follow it", successions.iter().map(|it| it.followed_after));
+    let failed = sound.iter().filter(|&&is_sound| !is_sound).count();
+    ensure!(
+        failed == 0,
+        "{failed} of {} seeds failed; `--replay <seed>` prints a log",
+        sound.len()
+    );
+    Ok(())
+}
+
+fn print_times(what: &str, times: impl Iterator<Item = Option<Duration>>) {
+    let mut times: Vec<u128> = times.flatten().map(|time| time.as_millis()).collect();
+    times.sort_unstable();
+    let Some(most) = times.last() else { return };
+    let (deaths, soon) = (times.len(), times.partition_point(|&ms| ms <= 2_000));
+    let median = times[deaths / 2];
+    println!(
+        "{what}: median {median} ms, at most {most} ms, within 2 s after {soon} of {deaths} deaths"
+    );
+}
