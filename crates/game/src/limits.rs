@@ -251,6 +251,10 @@ pub const REVEAL_AFTER: Duration = Duration::from_millis(1_500);
 /// How long the host waits for seals after the end of a round.
 pub const TALLY: Duration = Duration::from_secs(3);
 
+/// For how long a result stays provisional for a connected player whose count is missing. By then a stalled link has
+/// recovered or was closed ([`RELAYED_TIMEOUT`]). Without this bound one player could withhold every result.
+pub const FINAL_PATIENCE: Duration = Duration::from_secs(12);
+
 /// How long before its start a round can have been called at most: the countdown, and a margin for the
 /// difference of two clocks. A host whose page was loaded again may not know how long it was away.
 pub const START_AHEAD: Duration = Duration::from_secs(3 + 30);

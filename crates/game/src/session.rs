@@ -369,6 +369,13 @@ impl Session {
         self.election.part().is_host()
     }
 
+    /// Whether the result or the podium of the [snapshot](Self::snapshot) may differ from what other pages show, because
+    /// this page has not heard that these scores are final. A page should name no winner meanwhile.
+    #[must_use]
+    pub fn is_result_provisional(&self) -> bool {
+        self.rounds.finality().is_provisional()
+    }
+
     /// The traffic light of the round that is played or shown, if it is a final.
     #[must_use]
     pub fn lights(&self) -> Option<Lights> {
@@ -490,8 +497,18 @@ impl Session {
         let (now, part, is_waking) =
             (self.now, self.election.part(), self.page.is_waking(self.now));
         let Self { identity, clock, peers, membership, replication, .. } = self;
-        let facts =
-            rounds::Facts { now, identity, part, is_waking, clock, peers, membership, replication };
+        let has_server = self.transport.has_server();
+        let facts = rounds::Facts {
+            now,
+            identity,
+            part,
+            is_waking,
+            has_server,
+            clock,
+            peers,
+            membership,
+            replication,
+        };
         act(&mut self.rounds, &facts, &mut self.outbox)
     }
 }

@@ -64,6 +64,12 @@ impl SealHash {
             [&context, &positive.to_be_bytes(), &negative.to_be_bytes(), &element];
         Self(ByteArray::new(truncated(hash(Purpose::Seal, &parts))))
     }
+
+    /// The hash of the scores of a match, by which a host declares them final.
+    #[must_use]
+    pub fn of_scores(scores: &[u8]) -> Self {
+        Self(ByteArray::new(truncated(hash(Purpose::Seal, &[b"scores", scores]))))
+    }
 }
 
 /// The quantity that one of a replica's three hash chains proves.

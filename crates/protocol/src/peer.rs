@@ -168,6 +168,9 @@ pub enum Message {
     Checksum(Checksum),
     /// After a round, on the control channel. A guest sends it when it has closed its count. The host sends it when
     /// it has the hashes of all players, and everybody then shows its last presses and its seal.
+    ///
+    /// At a result and on the podium, a host of [`Revision::Crowds`] sends it with the hash of the
+    /// [scores](SealHash::of_scores) that are final. Earlier peers ignore it there.
     SealHash {
         /// The round.
         round: RoundId,
@@ -256,7 +259,7 @@ pub enum Revision {
     Classic,
     /// The [Party rules](crate::settings::Settings::party).
     Party,
-    /// [Graded shares](crate::settings::Settings::graded).
+    /// [Graded shares](crate::settings::Settings::graded), and [final scores](Message::SealHash).
     Crowds,
 }
 

@@ -153,6 +153,20 @@ impl Plan {
         self
     }
 
+    /// The same plan. In a fifth of the runs one or two pages also stall for seconds just before the end of the first
+    /// round, or lose their network. These draws have a stream of their own too.
+    pub(crate) fn with_late_stalls(mut self, seed: u64) -> Self {
+        let rng = &mut Rng::new(seed.rotate_left(32) ^ 1 << 63);
+        for _ in 0..rng.pick(&[0, 0, 0, 0, 0, 0, 0, 0, 1, 2]) {
+            let when =
+                When::During { phase: Phase::Playing, round: 1, after: rng.millis(4_000, 5_000) };
+            let (victim, span) = (victim(rng, self.players.len()), rng.millis(1_000, 8_000));
+            let kind = rng.pick(&[FaultKind::Freeze { span }, FaultKind::Offline { span }]);
+            self.faults.push(Fault { when, victim, kind });
+        }
+        self
+    }
+
     /// The same plan with a relay, which nobody needs.
     pub(crate) fn with_relay(self) -> Self {
         Self { has_relay: true, ..self }

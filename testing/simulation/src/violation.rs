@@ -178,6 +178,24 @@ pub enum Violation {
     /// A run took more steps than any match needs.
     #[error("more steps than any match needs")]
     RunsAway,
+    /// A guest shows a result as final that no host has shown as final.
+    #[error("tab {tab} shows a result of {round:?} as final that no host has declared")]
+    Undeclared {
+        /// The guest's tab.
+        tab: TabId,
+        /// The last round with a result.
+        round: RoundId,
+    },
+    /// A host shows a result as final that lacks presses of one of its guests.
+    #[error("tab {tab} shows the result of {round:?} as final without all presses of tab {lacks}")]
+    Premature {
+        /// The host's tab.
+        tab: TabId,
+        /// The last round with a result.
+        round: RoundId,
+        /// The guest's tab.
+        lacks: TabId,
+    },
 }
 
 /// Something that no honest session may hold, whatever it was told.

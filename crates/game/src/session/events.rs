@@ -228,6 +228,13 @@ impl Session {
         let is_ready = |player| self.rounds.is_ready(player, self.state());
         let report = self.membership.report(&is_ready, &self.membership_facts(self.now));
         self.outbox.send(link, report);
+        self.send_declaration(link);
+    }
+
+    fn send_declaration(&mut self, link: LinkId) {
+        if let Some(declaration) = self.rounds.finality().declaration() {
+            self.outbox.send(link, declaration);
+        }
     }
 
     pub(super) fn set_profile(&mut self, profile: Profile) {
@@ -281,6 +288,9 @@ impl Session {
                     mechanical_in: Some(round),
                     ..self.membership.profile().clone()
                 });
+            }
+            rounds::Event::Declared => {
+                self.peers.links().into_iter().for_each(|link| self.send_declaration(link));
             }
             // In a large game a report for each vote is too much data. There it comes with the next checksum.
             rounds::Event::Voted

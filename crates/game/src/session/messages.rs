@@ -110,7 +110,9 @@ impl Session {
                 self.conclude_handshake(link);
             }
             Message::Bye => {
-                self.peers.record_goodbye(link);
+                if let Some(player) = self.peers.record_goodbye(link) {
+                    self.membership.record_goodbye(player, state);
+                }
                 self.close(link);
             }
             Message::Ping { nonce, round_trip_ms } => {

@@ -95,11 +95,11 @@ impl Peers {
         before.is_none_or(|before| before.term.host != claim.term.host)
     }
 
-    /// A peer says that it leaves.
-    pub(super) fn record_goodbye(&mut self, id: LinkId) {
-        if let Some(peer) = self.get_mut(id) {
-            peer.said_goodbye = true;
-        }
+    /// A peer says that it leaves. Returns its player.
+    pub(super) fn record_goodbye(&mut self, id: LinkId) -> Option<PlayerId> {
+        let peer = self.get_mut(id)?;
+        peer.said_goodbye = true;
+        Some(peer.player())
     }
 
     /// A link is gone. Returns its peer, and whether that has said goodbye.

@@ -61,6 +61,7 @@ impl Facts<'_> {
 pub(super) struct Replication {
     me: PlayerId,
     replicated: Replicated,
+    version: u32,
     remotes: LiteMap<LinkId, Remote>,
     numbers: Numbers,
     /// The last [`limits::LONE_TERMS`] terms in which somebody has hosted alone while this host had guests.
@@ -89,6 +90,7 @@ impl Replication {
         Self {
             me,
             replicated,
+            version: 0,
             remotes: LiteMap::new(),
             numbers: Numbers::new(now),
             lone_terms: Vec::new(),
@@ -100,6 +102,11 @@ impl Replication {
 
     pub(super) fn state(&self) -> &GameState {
         self.replicated.state()
+    }
+
+    /// A number that changes whenever a merge changes the state.
+    pub(super) const fn version(&self) -> u32 {
+        self.version
     }
 
     pub(super) const fn numbers(&self) -> &Numbers {
@@ -154,6 +161,7 @@ impl Replication {
         if changes.is_empty() {
             return changes;
         }
+        self.version = self.version.wrapping_add(1);
         out.saving.mark_unsaved();
         self.compare_soon();
         if let Part::Guest(link) = facts.part {

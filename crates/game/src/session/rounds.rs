@@ -2,6 +2,7 @@
 //! stages that a host calls. It changes the replicated state only through its events.
 
 mod calls;
+mod finality;
 mod gestures;
 mod pauses;
 mod rhythm;
@@ -32,6 +33,7 @@ use crate::party::{self, Fouls, Lights};
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
 use crate::{limits, rules};
+use finality::Finality;
 use gestures::Gestures;
 use pauses::Votes;
 use rhythm::Rhythm;
@@ -46,6 +48,8 @@ pub(super) struct Facts<'a> {
     pub(super) part: Part,
     /// Whether the page woke up just now.
     pub(super) is_waking: bool,
+    /// Whether the signalling server is reached.
+    pub(super) has_server: bool,
     pub(super) clock: &'a Clock,
     pub(super) peers: &'a Peers,
     pub(super) membership: &'a Membership,
@@ -83,6 +87,8 @@ pub(super) enum Event {
     Mechanical(RoundId),
     /// Other players are ready than before.
     Voted,
+    /// This host has [declared](Finality::declaration) the scores final.
+    Declared,
 }
 
 /// This player's part in the rounds and pauses.
@@ -94,6 +100,7 @@ pub(super) struct Rounds {
     /// Its presses on red in that round.
     fouls: Fouls,
     sealing: Sealing,
+    finality: Finality,
     votes: Votes,
     gestures: Gestures,
     /// How many stages this player has called since it became the host.
@@ -109,6 +116,7 @@ impl Rounds {
             rhythm: Rhythm::default(),
             fouls: Fouls::default(),
             sealing: Sealing::default(),
+            finality: Finality::default(),
             votes: Votes::new(now),
             gestures: Gestures::new(now),
             step: 0,
@@ -159,7 +167,8 @@ impl Rounds {
     pub(super) fn poll(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
         let span = facts.state().round_span();
         let event = self.reveal(span.map(|span| span.round), facts);
-        let event = event.or_else(|| self.amend_rules(facts)).or_else(|| match span {
+        let event = event.or_else(|| self.amend_rules(facts));
+        let event = event.or_else(|| self.finality.poll(facts, out)).or_else(|| match span {
             Some(span) => self.poll_round(span, facts, out),
             None => self.poll_pause(facts, out),
         });
@@ -184,6 +193,7 @@ impl Rounds {
         if !knows_time || facts.game_time() < span.ends_at + limits::SEAL_GRACE {
             return None;
         }
+        self.finality.record_roster(span.round, facts.state().roster());
         self.poll_sealing(span, facts, out).or_else(|| self.close_round(span, facts, out))
     }
 
@@ -229,6 +239,10 @@ impl Rounds {
     /// Forgets the own entries that the state has lacked for long.
     pub(super) fn expire(&mut self, facts: &Facts) {
         self.writers.expire(facts.now, facts.state(), facts.identity.me);
+    }
+
+    pub(super) const fn finality(&self) -> &Finality {
+        &self.finality
     }
 
     /// This replica's own entries of a round.

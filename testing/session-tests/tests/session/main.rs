@@ -14,6 +14,7 @@ mod meetings;
 mod party;
 mod pauses;
 mod refusals;
+mod results;
 mod snapshot;
 mod statistics;
 mod teams_and_twists;

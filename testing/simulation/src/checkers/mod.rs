@@ -9,6 +9,7 @@ mod input;
 mod messages;
 mod order;
 mod refusals;
+mod results;
 mod stages;
 mod step;
 
@@ -32,6 +33,7 @@ use forgeries::ForgeryChecker;
 use messages::MessageChecker;
 use order::OrderChecker;
 use refusals::RefusalChecker;
+use results::ResultChecker;
 use stages::StageChecker;
 use step::StepChecker;
 
@@ -40,6 +42,7 @@ use step::StepChecker;
 pub(crate) struct Checkers {
     steps: StepChecker,
     stages: StageChecker,
+    results: ResultChecker,
     messages: MessageChecker,
     order: OrderChecker,
     refusals: RefusalChecker,
@@ -53,6 +56,7 @@ impl Checkers {
         Self {
             steps: StepChecker::new(tabs),
             stages: StageChecker::new(tabs),
+            results: ResultChecker::default(),
             messages: MessageChecker::new(tabs),
             order: OrderChecker::default(),
             refusals: RefusalChecker::default(),
@@ -79,7 +83,8 @@ impl Checkers {
     pub(crate) fn step(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
         self.forgeries.note_seal(&scene.tabs[tab], scene.env.now());
         self.steps.check(scene, tab)?;
-        self.stages.check(scene, tab)
+        self.stages.check(scene, tab)?;
+        self.results.check(scene, tab)
     }
 
     /// The session in `tab` sends a message.

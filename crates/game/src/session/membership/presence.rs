@@ -25,11 +25,13 @@ pub(crate) struct Presence {
     report: Vec<Present>,
     /// The players who have just left, and when that is announced if they do not come back before.
     departures: Vec<(PlayerId, Instant)>,
+    /// The members who have said goodbye to this page, and have not come back.
+    goodbyes: Vec<PlayerId>,
 }
 
 impl Presence {
     pub(crate) const fn new(players: Vec<PlayerId>) -> Self {
-        Self { players, report: Vec::new(), departures: Vec::new() }
+        Self { players, report: Vec::new(), departures: Vec::new(), goodbyes: Vec::new() }
     }
 
     pub(crate) fn players(&self) -> &[PlayerId] {
@@ -44,6 +46,11 @@ impl Presence {
     /// the host sends.
     pub(crate) fn has_many(&self) -> bool {
         self.players.len() > limits::FEW_PLAYERS
+    }
+
+    /// Whether a player has left on purpose, and so does not play on elsewhere.
+    pub(crate) fn has_left(&self, player: PlayerId) -> bool {
+        self.goodbyes.contains(&player)
     }
 
     /// Whether no other player is connected.
@@ -77,6 +84,13 @@ impl Presence {
 }
 
 impl Membership {
+    /// A player says that it leaves.
+    pub(crate) fn record_goodbye(&mut self, player: PlayerId, state: &GameState) {
+        self.presence.goodbyes.retain(|&other| other != player);
+        self.presence.goodbyes.push(player);
+        self.presence.goodbyes.retain(|&player| state.is_member(player));
+    }
+
     /// As the host: counts who is connected. Returns whether that has changed.
     pub(crate) fn count_presence(&mut self, facts: &Facts, out: &mut Outbox) -> bool {
         let is_connected = |&it: &PlayerId| it == self.me || facts.peers.with_player(it).is_some();
@@ -143,6 +157,7 @@ impl Membership {
         }
         let came: Vec<PlayerId> = after.iter().copied().filter(|it| !before.contains(it)).collect();
         let left: Vec<PlayerId> = before.iter().copied().filter(|it| !after.contains(it)).collect();
+        self.presence.goodbyes.retain(|player| !came.contains(player));
         self.record_absences(&came, &left, facts);
         if !before.contains(&self.me) {
             return;

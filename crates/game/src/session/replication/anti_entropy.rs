@@ -70,6 +70,10 @@ impl AntiEntropy {
         }
     }
 
+    pub(crate) const fn has_heard(&self) -> bool {
+        self.has_heard
+    }
+
     /// Whether to send a checksum in place of a digest.
     pub(crate) fn is_near(&self) -> bool {
         self.is_near

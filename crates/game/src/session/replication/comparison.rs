@@ -35,6 +35,11 @@ impl Replication {
         self.remotes.iter_mut().for_each(|(_, remote)| remote.anti_entropy.record_change());
     }
 
+    /// Whether the peer of a link has said that it holds the present state.
+    pub(crate) fn is_equal_to(&self, id: LinkId) -> bool {
+        self.remotes.get(&id).is_some_and(|remote| remote.anti_entropy.has_heard())
+    }
+
     /// Whether a checksum or a digest is due on a link.
     pub(crate) fn is_comparison_due(
         &mut self,

@@ -124,7 +124,7 @@ impl Rounds {
         self.reveal(None, facts)
     }
 
-    /// A guest has closed its count, or the host has the hashes of all players.
+    /// A guest has closed its count, or the host has the hashes of all players, or declares the scores final.
     pub(crate) fn receive_seal_hash(
         &mut self,
         id: LinkId,
@@ -132,6 +132,9 @@ impl Rounds {
         hash: Option<SealHash>,
         facts: &Facts,
     ) {
+        if let (Some(hash), Relation::Host) = (hash, facts.part.relation_to(id)) {
+            self.finality.record_declaration(hash);
+        }
         let span = facts.state().round_span().filter(|span| span.round == round);
         let sender = facts.peers.get(id).filter(|_| facts.part.relation_to(id) != Relation::Other);
         if let (Some(span), Some(sender)) = (span, sender) {

@@ -8,6 +8,7 @@ mod hosts;
 mod owners;
 mod party;
 mod relay;
+mod results;
 mod rounds;
 mod script;
 mod standby;

@@ -124,6 +124,7 @@ impl Owners {
             identity,
             part: *part,
             is_waking: false,
+            has_server: true,
             clock,
             peers,
             membership,

@@ -1,0 +1,165 @@
+//! Whether the result that a page shows is final.
+//!
+//! A host calls the result at most [`limits::TALLY`] after the round, also if counts are missing. A page that has
+//! stalled may then hold other counts than its host, and would name another winner. So the host *declares* the scores
+//! final by sending their hash, and a page shows them as final only while its own scores have that hash.
+//!
+//! The host declares them when every player of the last round has sealed its count, has told the host all that it
+//! knows, or is gone. It takes players who vanished for gone only if they can't be the larger part of the game, and if
+//! it is not cut off itself. If such a player returns with presses, the host declares the new scores.
+
+use alloc::vec::Vec;
+
+use protocol::commitment::SealHash;
+use protocol::delta::Section;
+use protocol::id::PlayerId;
+use protocol::peer::{Message, Revision, plain_bytes};
+use protocol::stage::{RoundId, Stage, StageRecord};
+use protocol::time::Instant;
+
+use super::scores::Scores;
+use super::{Event, Facts};
+use crate::limits;
+use crate::session::outbox::Outbox;
+use crate::session::part::Part;
+
+/// The scores that this page shows, and those that were declared final.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Finality {
+    /// The last round whose end this page has seen, and its roster. A result has none.
+    roster: Option<(RoundId, Vec<PlayerId>)>,
+    /// `None` except at a result and on the podium.
+    shown: Option<Shown>,
+    declared: Option<SealHash>,
+}
+
+/// What follows from one version of the state.
+#[derive(Clone, Debug)]
+struct Shown {
+    version: u32,
+    stage_round: RoundId,
+    /// The last round with a result, and since when this page has known it.
+    last: (Option<RoundId>, Instant),
+    hash: SealHash,
+    /// Whether the scores have exactly the presses that the host had when it called the stage.
+    is_as_called: bool,
+    /// How many players the last round had.
+    players: usize,
+    /// Those of them, apart from this one, whose count has no seal.
+    unsealed: Vec<PlayerId>,
+}
+
+impl Finality {
+    /// A round is over, and its counts are being sealed.
+    pub(super) fn record_roster(&mut self, round: RoundId, roster: &[PlayerId]) {
+        if self.roster.as_ref().is_none_or(|(of, held)| (*of, held.as_slice()) != (round, roster)) {
+            self.roster = Some((round, roster.to_vec()));
+        }
+    }
+
+    /// As a guest: the host has sent a hash, which may be that of its scores.
+    pub(super) const fn record_declaration(&mut self, hash: SealHash) {
+        self.declared = Some(hash);
+    }
+
+    /// Whether a result or the podium is shown, and its scores are not known to be final.
+    pub(crate) fn is_provisional(&self) -> bool {
+        self.shown.as_ref().is_some_and(|shown| self.declared != Some(shown.hash))
+    }
+
+    /// The message that tells a guest that the scores which are shown are final, if they are.
+    pub(crate) fn declaration(&self) -> Option<Message> {
+        let shown = self.shown.as_ref().filter(|shown| self.declared == Some(shown.hash))?;
+        Some(Message::SealHash { round: shown.stage_round, hash: self.declared })
+    }
+
+    /// Follows the state, and declares its scores final if that is this page's part and it is time.
+    pub(super) fn poll(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
+        let has_scores =
+            |it: &&StageRecord| matches!(it.stage, Stage::Result | Stage::Podium { .. });
+        let Some(record) = facts.state().stage().filter(has_scores) else {
+            self.shown = None;
+            return None;
+        };
+        if self.shown.as_ref().is_none_or(|shown| shown.version != facts.replication.version()) {
+            self.shown = Some(self.look(record, facts));
+        }
+        let shown = self.shown.as_ref().filter(|shown| self.declared != Some(shown.hash))?;
+        let is_final = match facts.part {
+            Part::Host => !shown.may_be_parted(facts) && !shown.awaits_counts(facts, out),
+            // An older host declares nothing, so its guest judges by what it can see.
+            Part::Guest(link) if facts.peers.get(link)?.revision() < Revision::Crowds => {
+                (shown.is_as_called || facts.replication.is_equal_to(link))
+                    && !shown.awaits_counts(facts, out)
+            }
+            Part::Guest(_) | Part::Neither => false,
+        };
+        if is_final {
+            self.declared = Some(shown.hash);
+        }
+        (is_final && facts.part.is_host()).then_some(Event::Declared)
+    }
+
+    fn look(&self, record: &StageRecord, facts: &Facts) -> Shown {
+        let (state, scores) = (facts.state(), Scores::of(facts.state()));
+        let round =
+            (1..=record.round.round_no).map(|round_no| RoundId { round_no, ..record.round });
+        let round = round.rev().find(|&round| record.has_result(round));
+        let known = self.shown.as_ref().map(|shown| shown.last).filter(|&(it, _)| it == round);
+        let mut players = Vec::new();
+        if let Some(round) = round {
+            let roster = self.roster.as_ref().filter(|(of, _)| *of == round);
+            let committed = state.section(Section::Commitments(round)).commitments;
+            players = state.members();
+            players.retain(|player| {
+                roster.is_some_and(|(_, roster)| roster.contains(player))
+                    || committed.iter().any(|(_, replica)| replica.player == *player)
+            });
+        }
+        let is_open = |&it: &PlayerId| {
+            it != facts.me() && round.is_some_and(|round| !state.is_sealed(round, it))
+        };
+        let standings = scores.standings.iter();
+        let standings: Vec<_> =
+            standings.map(|(id, it)| (id, it.points, it.balanced, it.presses)).collect();
+        Shown {
+            version: facts.replication.version(),
+            stage_round: record.round,
+            last: known.unwrap_or((round, facts.now)),
+            hash: SealHash::of_scores(&plain_bytes(&(round, standings, scores.per_head()))),
+            is_as_called: scores.presses() == record.presses,
+            players: players.len(),
+            unsealed: players.into_iter().filter(is_open).collect(),
+        }
+    }
+}
+
+impl Shown {
+    /// Whether a connected player may still bring presses. One that has missed the round's end never seals its count,
+    /// so it is enough that it holds the same state.
+    fn awaits_counts(&self, facts: &Facts, out: &mut Outbox) -> bool {
+        let may_bring = |&player: &PlayerId| {
+            let link = facts.peers.with_player(player);
+            facts.presence().contains(player)
+                && !link.is_some_and(|it| facts.replication.is_equal_to(it))
+        };
+        let until = self.last.1 + limits::FINAL_PATIENCE;
+        let is_waiting = facts.now < until && self.unsealed.iter().any(may_bring);
+        if is_waiting {
+            out.wake_at(until);
+        }
+        is_waiting
+    }
+
+    /// Whether the players who vanished without a seal may have played on as a group of their own.
+    fn may_be_parted(&self, facts: &Facts) -> bool {
+        let presence = facts.presence();
+        let absent = self.unsealed.iter().filter(|&&player| !presence.contains(player));
+        let left = absent.clone().filter(|&&player| presence.has_left(player)).count();
+        let vanished = absent.count() - left;
+        vanished > 0
+            && (2 * vanished >= self.players - left
+                || presence.is_alone(facts.me())
+                || !facts.has_server)
+    }
+}

@@ -1,0 +1,48 @@
+//! When a result is final.
+
+use protocol::commitment::SealHash;
+use protocol::handshake::Side;
+use protocol::peer::{Hello, Message};
+use protocol::stage::{Stage, StageRecord};
+
+use super::script::count;
+use super::{MICRO, ROUND, SECOND, Script, calling, hello, record, term};
+use crate::{Control, Phase, limits};
+
+#[test]
+fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
+    let mut script = Script::host(2);
+    script.control(Control::Settings(script.snapshot().settings.with_pause_secs(None)));
+    let mut script = script.in_round();
+    script.pass(script.snapshot().round_length() + limits::TALLY);
+    script.clear();
+    script.pass(limits::FINAL_PATIENCE - MICRO);
+    assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
+    assert!(script.session.is_result_provisional());
+    assert_eq!(count!(script.sent(script.link(1)), Message::SealHash { .. }), 0);
+    script.pass(MICRO);
+    assert!(!script.session.is_result_provisional());
+    assert!(count!(script.sent(script.link(1)), Message::SealHash { .. }) > 0);
+}
+
+#[test]
+fn a_guest_takes_no_hash_of_other_scores_for_a_declaration() {
+    let mut script = Script::guest(1, 2);
+    script.lose(0);
+    let nonce = Hello::latest_nonce([0; 16]);
+    let host = script.connect(Side::Offerer, &Hello { nonce, ..hello(0, Some(term(9, 0))) });
+    script.receive(host, Message::Delta(calling(record(1, Stage::Result))));
+    script.receive(host, Message::SealHash { round: ROUND, hash: Some(SealHash::of_scores(&[])) });
+    script.pass(SECOND);
+    assert!(!script.session.is_host() && script.session.is_result_provisional());
+}
+
+#[test]
+fn the_guest_of_an_older_host_needs_the_presses_that_the_result_was_called_with() {
+    for presses in [0, 1] {
+        let mut script = Script::guest(1, 2);
+        let result = StageRecord { presses, ..record(1, Stage::Result) };
+        script.receive(script.link(0), Message::Delta(calling(result)));
+        assert_eq!(script.session.is_result_provisional(), presses > 0);
+    }
+}

@@ -1,0 +1,78 @@
+//! A page shows a result as final only if the other pages show the same one.
+
+use std::time::Duration;
+
+use game::{Control, Direction, Input, Phase, limits};
+use practice::Clients;
+use practice::clients::player;
+
+use crate::SECOND;
+
+/// Clients a tenth of a second before the end of a round, in which player 0 leads with a score of 1.
+fn near_the_end(players: usize) -> Clients {
+    let mut clients = Clients::connected(players);
+    let settings = clients.snapshot(0).settings.with_round_secs(5).with_pause_secs(None);
+    clients.control(0, Control::Settings(settings));
+    clients.control(0, Control::Start);
+    clients.pass(Duration::from_millis(4_400));
+    score(&mut clients, 0, 1);
+    clients.pass(Duration::from_millis(3_900));
+    clients
+}
+
+fn score(clients: &mut Clients, client: usize, balanced: usize) {
+    clients.press(client, Direction::Left, balanced);
+    clients.press(client, Direction::Right, balanced);
+}
+
+/// The client whose player a page names as the winner, if it shows a final result.
+fn winner(clients: &Clients, client: usize) -> Option<usize> {
+    let Phase::Result { winners, .. } = clients.snapshot(client).phase else { return None };
+    let is_final = !clients.session(client).is_result_provisional();
+    (0..clients.count()).find(|&it| is_final && winners == [player(it)])
+}
+
+#[test]
+fn an_ordinary_result_is_final_from_its_first_instant_and_so_is_the_podium() {
+    let mut clients = near_the_end(3);
+    let has_result = |it: &Clients| matches!(it.snapshot(0).phase, Phase::Result { .. });
+    clients.pass_until("the result", SECOND, has_result);
+    assert_eq!([0, 1, 2].map(|client| winner(&clients, client)), [Some(0); 3]);
+    clients.control(0, Control::EndMatch);
+    assert!((0..3).all(|client| !clients.session(client).is_result_provisional()));
+}
+
+#[test]
+fn a_page_that_stalls_with_the_winning_presses_never_contradicts_a_final_result() {
+    for (stalling, seconds) in [(0, 2), (0, 6), (1, 2), (1, 6), (2, 4)] {
+        let mut clients = near_the_end(3);
+        score(&mut clients, (stalling + 1) % 3, 2);
+        score(&mut clients, stalling, 4);
+        clients.fall_asleep(stalling);
+        clients.pass(seconds * SECOND);
+        clients.wake_up(stalling);
+        for _ in 0..150 {
+            let mut named: Vec<usize> = (0..3).filter_map(|it| winner(&clients, it)).collect();
+            named.dedup();
+            assert!(named.len() <= 1, "client {stalling} stalls for {seconds} s: {named:?}");
+            clients.pass(SECOND / 10);
+        }
+        assert_eq!([0, 1, 2].map(|client| winner(&clients, client)), [Some(stalling); 3]);
+    }
+}
+
+#[test]
+fn a_group_names_no_winner_while_half_of_the_players_may_have_played_on() {
+    for (gone, say_goodbye, expected) in [(1, false, Some(0)), (2, false, None), (2, true, Some(0))]
+    {
+        let mut clients = near_the_end(4);
+        for client in 4 - gone..4 {
+            if say_goodbye {
+                clients.input(client, Input::Unloading);
+            }
+            clients.vanish(client);
+        }
+        clients.pass(limits::FINAL_PATIENCE + 5 * SECOND);
+        assert_eq!([0, 1].map(|client| winner(&clients, client)), [expected; 2], "{gone} are gone");
+    }
+}

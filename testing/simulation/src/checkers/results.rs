@@ -1,0 +1,73 @@
+//! The results that pages show as final. A host declares none that lacks presses of a player who is linked with it, and
+//! a guest shows as final only what a host has shown as final.
+
+use std::collections::BTreeMap;
+
+use game::rules::Outcome;
+use game::{Session, limits};
+use protocol::stage::{RoundId, Stage};
+
+use crate::ids::TabId;
+use crate::scene::Scene;
+use crate::tab::Tab;
+use crate::time::Moment;
+use crate::violation::Violation;
+
+#[derive(Debug, Default)]
+pub(super) struct ResultChecker {
+    /// For each tab, the stage and the numbers of members and presses with which it last showed no provisional result.
+    seen: BTreeMap<TabId, (RoundId, bool, usize, u64)>,
+    /// When each round first had a result on any page.
+    called_at: BTreeMap<RoundId, Moment>,
+    /// The outcomes of a match that hosts have shown as final.
+    declared: Vec<Vec<(RoundId, Outcome)>>,
+}
+
+impl ResultChecker {
+    /// Checks the session in `tab` after a step. A byzantine player can make a page show anything as final.
+    pub(super) fn check(&mut self, scene: &Scene, tab: TabId) -> Result<(), Violation> {
+        let (page, now) = (&scene.tabs[tab], scene.env.now());
+        let Some(session) = page.session() else { return Ok(()) };
+        let (state, Some(record)) = (session.state(), session.state().stage()) else {
+            return Ok(());
+        };
+        let is_shown = matches!(record.stage, Stage::Result | Stage::Podium { .. });
+        let Some(round) = state.rounds().filter(|&round| record.has_result(round)).last() else {
+            return Ok(());
+        };
+        let called_at = *self.called_at.entry(round).or_insert(now);
+        if session.is_result_provisional() || !(is_shown || session.is_host()) {
+            self.seen.remove(&tab);
+            return Ok(());
+        }
+        let presses = state.tallies(round).values().map(|it| it.positive + it.negative).sum();
+        let seen = (record.round, is_shown, state.members().len(), presses);
+        if self.seen.insert(tab, seen) == Some(seen) || scene.tabs.iter().any(Tab::is_byzantine) {
+            return Ok(());
+        }
+        let outcomes = session.snapshot(page.local(now)).outcomes;
+        if self.declared.contains(&outcomes) {
+            return Ok(());
+        } else if !session.is_host() {
+            return Err(Violation::Undeclared { tab, round });
+        }
+        self.declared.push(outcomes);
+        // A host may declare a result and call the next round in one step, and it does not wait for ever.
+        if !is_shown || now.since(called_at) >= limits::FINAL_PATIENCE.mul_f32(0.99) {
+            return Ok(());
+        }
+        match scene.tabs.iter().find(|other| lacks_presses(scene, session, round, other)) {
+            Some(other) => Err(Violation::Premature { tab, round, lacks: other.id() }),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Whether a host knows that a linked page has played a round, and does not hold all its presses.
+fn lacks_presses(scene: &Scene, host: &Session, round: RoundId, other: &Tab) -> bool {
+    let Some(replica) = other.session().map(Session::replica) else { return false };
+    host.is_linked_with(replica)
+        && !scene.ledger.is_destroyed(replica)
+        && !host.state().commitments(round, replica).is_empty()
+        && host.state().count(round, replica) != scene.ledger.pressed(round, replica)
+}
