@@ -8,7 +8,7 @@ use proof::chain::Element;
 use protocol::delta::{Count, Delta, LiveCount, RoundDelta};
 use protocol::id::Replica;
 use protocol::peer::{self, Message};
-use protocol::stage::{RoundId, Stage, StageTag, Term};
+use protocol::stage::{RoundId, Stage, StageTag};
 
 use crate::counts::{Entry, Pair};
 use crate::ids::TabId;
@@ -29,9 +29,6 @@ pub(crate) struct Ledger {
     forsaken: BTreeSet<Replica>,
     /// The counts that each page has received.
     received: BTreeMap<TabId, Counts>,
-    /// For each page, the last term whose host has told it of a successor. While the page verifies that, it still
-    /// holds the term, but it reads what follows as from a player that does not host.
-    given_up: BTreeMap<TabId, Term>,
 }
 
 impl Ledger {
@@ -78,7 +75,6 @@ impl Ledger {
     /// A new page was opened in a tab: it has received nothing.
     pub(crate) fn forget_received(&mut self, tab: TabId) {
         self.received.remove(&tab);
-        self.given_up.remove(&tab);
     }
 
     /// The highest count that any of these tabs has received.
@@ -97,17 +93,12 @@ impl Ledger {
     /// replica's commitment can't tell whether its count is true.
     pub(crate) fn receive(&mut self, tab: TabId, session: &Session, link: LinkId, bytes: &[u8]) {
         let sender = session.linked_replica(link);
-        let term = session.state().host_term().filter(|it| self.given_up.get(&tab) != Some(it));
-        let host = term.map(|term| term.host);
+        let host = session.state().host_term().map(|term| term.host);
         if sender.is_none() || (!session.is_host() && host != sender) {
             return;
         }
         let known = session.state().stage().map(|record| record.round);
         match peer::decode(bytes) {
-            Ok(Message::Claim(claim)) if !session.is_host() => {
-                let ended = term.filter(|it| claim.term > *it && claim.term.host != it.host);
-                self.given_up.extend(ended.map(|term| (tab, term)));
-            }
             // A host accepts counts of later rounds only after it has pulled the stage from the
             // group that played them, and only if that stage can be true by its clock.
             Ok(Message::Delta(mut delta) | Message::Push { mut delta, .. })

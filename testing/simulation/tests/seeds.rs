@@ -124,7 +124,7 @@ fn former_violations_do_not_return() {
 /// - 59067: a stalled socket delivered five seconds of pings at once, and the host took them for a flood.
 /// - 59215: a removed player hosted, and a reload had made it forget the host that had removed it.
 /// - 87168: the checker judged a clock by pongs that the session had not taken as samples.
-/// - 89158: the ledger took a count as received that a host had sent after it stepped down.
+/// - 89158: a host sent its last count after it had stepped down, when its guest no longer took it.
 /// - 197330: the checker allowed no time for an idle host between two matches.
 const FOUND_WITH_RELAY: [u64; 5] = [59_067, 59_215, 87_168, 89_158, 197_330];
 

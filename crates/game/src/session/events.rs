@@ -131,7 +131,7 @@ impl Session {
             }
             E::SteppedDown => {
                 self.transport.set_hosting(now, false);
-                self.replication.end_hosting();
+                self.replication.end_hosting(self.election.part(), out);
             }
             E::Learned(claim) => self.raise_term(claim),
             E::Outbid(term) => {

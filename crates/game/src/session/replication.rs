@@ -246,8 +246,13 @@ impl Replication {
         self.broadcast = Broadcast::default();
     }
 
-    /// This player has stepped down. Its last delta tells its guests the term for which it did.
-    pub(super) fn end_hosting(&mut self) {
+    /// This player has stepped down, and has not told its guests yet. They take counts only from their host, so it
+    /// sends them now what it has. Its last delta tells them the term for which it stepped down.
+    pub(super) fn end_hosting(&mut self, part: Part, out: &mut Outbox) {
+        let guests = self.remotes.keys().copied().filter(|&id| part != Part::Guest(id));
+        for id in guests.collect::<Vec<_>>() {
+            self.flush_reliably(id, Part::Host, out);
+        }
         let mut changes = Changes { stage: true, ..Changes::default() };
         self.state().complete(&mut changes);
         self.remotes.iter_mut().for_each(|(_, guest)| guest.deltas.extend(&changes));

@@ -213,3 +213,18 @@ fn a_host_that_crashes_just_after_its_first_guest_came_does_not_host_at_once() {
     script.connect(Side::Answerer, &hello(1, None));
     assert!(!reload(&script, 0).session.is_host());
 }
+
+#[test]
+fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
+    let mut script = Script::host(3).in_round();
+    for _ in 0..2 {
+        script.input(Input::Press { direction: crate::Direction::Right, at: script.now });
+    }
+    script.clear();
+    script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
+    let sent = script.sent(script.link(2));
+    let [Message::Delta(delta), Message::Claim(_), ..] = sent.as_slice() else {
+        panic!("{sent:?}")
+    };
+    assert_eq!(delta.rounds[0].counts[0].positive, 2);
+}
