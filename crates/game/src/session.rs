@@ -126,7 +126,7 @@ impl Session {
         if session.membership.is_alone_at_start(config.opening, session.state()) {
             session.elect(election::Input::Alone);
         }
-        session.advance();
+        session.settle();
         session
     }
 
@@ -136,7 +136,32 @@ impl Session {
             return;
         }
         self.handle_time(now, matches!(input, Input::Resumed));
-        let (state, out) = (self.replication.state(), &mut self.outbox);
+        let is_live = matches!(input, Input::Received { channel: Channel::Live, .. });
+        self.route_input(input);
+        let may_wait = is_live
+            && self.lost.is_empty()
+            && self.with_replication(|it, facts, out| it.awaits_broadcast(facts, out.next_wake()));
+        if !may_wait {
+            self.settle();
+        }
+    }
+
+    /// The next output: a command that the shell must carry out, or an event that it may show.
+    /// `None` once there are no more. The shell calls it until then after [`Session::new`] and
+    /// after every input.
+    pub fn poll_output(&mut self) -> Option<Output> {
+        self.outbox.poll()
+    }
+
+    /// When the session next wants an [`Input::Tick`] if nothing else happens; `None` once it has
+    /// ended.
+    #[must_use]
+    pub fn next_wake(&self) -> Option<Instant> {
+        self.outbox.next_wake()
+    }
+
+    fn route_input(&mut self, input: Input) {
+        let (now, state, out) = (self.now, self.replication.state(), &mut self.outbox);
         match input {
             Input::Tick => {}
             Input::Press { direction, at } => {
@@ -161,16 +186,7 @@ impl Session {
             }
             Input::LinkUp { link } => self.handle_link_up(link),
             Input::LinkDown { link } => self.handle_link_down(link),
-            Input::Received { link, channel, bytes } => {
-                self.handle_received(link, channel, &bytes);
-                if channel == Channel::Live
-                    && self.with_replication(|it, facts, out| {
-                        it.awaits_broadcast(facts, out.next_wake())
-                    })
-                {
-                    return;
-                }
-            }
+            Input::Received { link, channel, bytes } => self.handle_received(link, channel, &bytes),
             Input::Signed { statement, signature } => self.handle_signed(statement, signature),
             Input::Verified { link, are_valid } => self.handle_verified(link, are_valid),
             Input::Congested { link } => self.replication.set_congested(link, true),
@@ -181,21 +197,6 @@ impl Session {
                 self.elect(election::Input::Resumed);
             }
         }
-        self.advance();
-    }
-
-    /// The next output: a command that the shell must carry out, or an event that it may show.
-    /// `None` once there are no more. The shell calls it until then after [`Session::new`] and
-    /// after every input.
-    pub fn poll_output(&mut self) -> Option<Output> {
-        self.outbox.poll()
-    }
-
-    /// When the session next wants an [`Input::Tick`] if nothing else happens; `None` once it has
-    /// ended.
-    #[must_use]
-    pub fn next_wake(&self) -> Option<Instant> {
-        self.outbox.next_wake()
     }
 
     /// If the page has slept, that nothing was heard meanwhile proves nothing, and its clock may have stood still.
@@ -245,27 +246,65 @@ impl Session {
         }
     }
 
-    /// Does everything that is due, and finds out when more is.
-    fn advance(&mut self) {
-        self.settle();
-        self.outbox.clear_wake();
-        if self.state().is_removed(self.identity.me.player) {
-            self.stop(Some(Ending::Removed));
-        } else if !self.election.is_unloaded() {
-            self.advance_links();
-            for claim in self.with_election(|it, facts, out| it.due_claims(facts, out)) {
-                self.elect(claim);
+    /// Ends an input: does everything that is due, and finds out when more is.
+    ///
+    /// The input and each step may close links. Only this function draws the conclusions from that, before the next
+    /// step reads who hosts and who is connected. A lost host can make this player the next one, which closes further
+    /// links, so they are taken from a queue.
+    fn settle(&mut self) {
+        const STEPS: [fn(&mut Session); 5] = [
+            Session::begin_settling,
+            Session::close_overdue,
+            Session::advance_election,
+            Session::advance_rounds,
+            Session::advance_announcements,
+        ];
+        for step in STEPS {
+            self.collect_lost();
+            while let Some(lost) = self.lost.pop_front() {
+                self.route_lost(lost);
             }
-            self.elect(election::Input::Tick);
-            self.settle();
-            self.with_rounds(|it, facts, _| it.expire(facts));
-            while let Some(event) = self.with_rounds(Rounds::poll) {
-                self.route_rounds(event);
+            step(self);
+            if self.election.is_stopped() {
+                break;
             }
-            self.refuse_outdated();
-            self.with_rounds(Rounds::advance_gestures);
-            self.membership.advance(self.now, self.replication.state(), &mut self.outbox);
         }
+        self.flush();
+    }
+
+    fn begin_settling(&mut self) {
+        self.outbox.clear_wake();
+        self.stop_if_removed();
+        self.transport.close_lost_offers(&mut self.outbox);
+    }
+
+    fn close_overdue(&mut self) {
+        self.peers.overdue(self.now, &self.transport).into_iter().for_each(|link| self.close(link));
+    }
+
+    fn advance_election(&mut self) {
+        self.advance_links();
+        for claim in self.with_election(|it, facts, out| it.due_claims(facts, out)) {
+            self.elect(claim);
+        }
+        self.elect(election::Input::Tick);
+    }
+
+    fn advance_rounds(&mut self) {
+        self.with_rounds(|it, facts, _| it.expire(facts));
+        while let Some(event) = self.with_rounds(Rounds::poll) {
+            self.route_rounds(event);
+        }
+        self.refuse_outdated();
+    }
+
+    fn advance_announcements(&mut self) {
+        self.with_rounds(Rounds::advance_gestures);
+        self.membership.advance(self.now, self.replication.state(), &mut self.outbox);
+    }
+
+    /// Hands the shell what waits: deltas, the saved session, and the commands for the sockets.
+    fn flush(&mut self) {
         let has_ended = self.election.ending().is_some();
         if !has_ended {
             self.with_replication(Replication::flush);
@@ -282,12 +321,8 @@ impl Session {
         }
     }
 
-    /// Closes links that took too long or fell silent, and sends pings and checksums on the others.
+    /// Sends the pings and checksums that are due.
     fn advance_links(&mut self) {
-        self.transport.close_lost_offers(&mut self.outbox);
-        self.settle();
-        self.peers.overdue(self.now, &self.transport).into_iter().for_each(|link| self.close(link));
-        self.settle();
         let mut position = 0;
         while let Some(link) = self.peers.id_at(position) {
             let pace = self.with_election(|it, facts, _| it.pace(link, facts));

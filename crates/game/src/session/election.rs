@@ -463,6 +463,11 @@ impl Election {
         if let Role::Ended(ending) = self.role { Some(ending) } else { None }
     }
 
+    /// Whether the page is hidden, or the session is over.
+    pub(super) const fn is_stopped(&self) -> bool {
+        matches!(self.role, Role::Unloaded | Role::Ended(_))
+    }
+
     pub(super) const fn is_unloaded(&self) -> bool {
         matches!(self.role, Role::Unloaded)
     }

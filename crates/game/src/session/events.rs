@@ -54,7 +54,6 @@ impl Session {
             for link in self.peers.find_all(&|peer| peer.revision() < Revision::Party) {
                 self.refuse(link, RefusalReason::Outdated);
             }
-            self.settle();
         }
     }
 
@@ -65,26 +64,26 @@ impl Session {
     }
 
     /// Takes the links that are gone from the owners that keep something for each.
-    fn collect_lost(&mut self) {
+    pub(super) fn collect_lost(&mut self) {
         while let Some((link, failure)) = self.transport.poll_closed() {
             self.replication.remove(link);
             self.lost.push_back(Lost { link, failure, peer: self.peers.remove(link) });
         }
     }
 
-    /// Draws the conclusions from the links that are gone, one after the other. A lost host can make this player the
-    /// next one, which closes further links: these queue up. So no route of an event calls this.
-    pub(super) fn settle(&mut self) {
-        self.collect_lost();
-        while let Some(lost) = self.lost.pop_front() {
-            if !self.is_host() {
-                self.elect(election::Input::Lost(lost));
-                continue;
-            }
-            if let Some((guest, false)) = lost.peer {
-                self.membership.record_loss(guest.player);
-            }
-            self.update_presence();
+    pub(super) fn route_lost(&mut self, lost: Lost) {
+        if !self.is_host() {
+            return self.elect(election::Input::Lost(lost));
+        }
+        if let Some((guest, false)) = lost.peer {
+            self.membership.record_loss(guest.player);
+        }
+        self.update_presence();
+    }
+
+    pub(super) fn stop_if_removed(&mut self) {
+        if self.state().is_removed(self.identity.me.player) {
+            self.stop(Some(Ending::Removed));
         }
     }
 

@@ -41,7 +41,6 @@ impl Session {
             self.read(link, channel, bytes);
         } else {
             self.refuse(link, RefusalReason::Flood);
-            self.settle();
         }
     }
 
@@ -53,7 +52,6 @@ impl Session {
         let is_link_down = unverified.is_link_down();
         let (message, behind) = unverified.into_messages();
         self.dispatch(link, message);
-        self.settle();
         behind.iter().for_each(|bytes| self.read(link, Channel::Control, bytes));
         if is_link_down {
             self.handle_link_down(link);
@@ -73,7 +71,6 @@ impl Session {
             Ok(None) => {}
             Err(reason) => self.refuse(link, reason),
         }
-        self.settle();
     }
 
     fn dispatch(&mut self, link: LinkId, message: Message) {
@@ -217,7 +214,6 @@ impl Session {
             self.send_presence(link);
         }
         self.elect(Input::Claim(link, claim, via));
-        self.settle();
     }
 }
 
@@ -263,7 +259,6 @@ impl Session {
     fn keep_one_link(&mut self, link: LinkId) -> bool {
         let (stays, spare) = self.peers.choose_link(link, self.identity.me.player, &self.transport);
         spare.into_iter().for_each(|link| self.close(link));
-        self.settle();
         stays
     }
 
@@ -387,7 +382,6 @@ impl Session {
         if is_refuted {
             // A host that goes on like this loses its guests.
             self.refuse(link, RefusalReason::FalseProof);
-            self.settle();
         }
         if self.state().is_removed(self.identity.me.player) {
             self.stop(Some(Ending::Removed));
