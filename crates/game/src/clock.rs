@@ -69,6 +69,13 @@ impl Clock {
         Self { offset, furthest: offset, ..Self::default() }
     }
 
+    /// For a new host: begins the game's time anew if it is past [`limits::LATEST_TIME`].
+    pub(crate) fn restart_if_used_up(&mut self, now: Instant) {
+        if self.game(now) > limits::LATEST_TIME {
+            *self = Self::set(now, limits::FIRST_TIME);
+        }
+    }
+
     /// Forgets the samples, because the next ones come from another host or on another path. The
     /// estimate stays until the first new sample.
     pub fn resample(&mut self) {

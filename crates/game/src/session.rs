@@ -33,12 +33,11 @@ mod transport;
 
 use alloc::collections::VecDeque;
 
-use protocol::delta::Profile;
 use protocol::id::Replica;
 use protocol::membership::Member;
 use protocol::peer::{Channel, Vote};
 use protocol::stage::RoundId;
-use protocol::time::{GameTime, Instant, Offset};
+use protocol::time::{GameTime, Instant};
 
 use crate::clock::Clock;
 use crate::config::Config;
@@ -119,7 +118,7 @@ impl Session {
         if let Some(saved) = saved {
             session.membership.restore(session.replication.state(), saved.presence);
             saved.followed.into_iter().for_each(|host| session.membership.record_host(host));
-            session.sign_own_claim();
+            session.replication.sign_own_claim(&mut session.outbox);
         }
         session.outbox.command(Command::Sign { statement: Member::statement(player) });
         session.set_profile(config.profile);
@@ -199,51 +198,58 @@ impl Session {
         }
     }
 
-    /// If the page has slept, that nothing was heard meanwhile proves nothing, and its clock may have stood still.
+    /// If the page has slept, the silence of its peers proves nothing, and its clock may have stood still.
     fn handle_time(&mut self, now: Instant, is_resumed: bool) {
         self.now = now;
-        if self.page.record_call(now) || is_resumed {
-            self.page.wake(now);
+        let waking = self.page.record_call(now, self.outbox.next_wake(), is_resumed);
+        if waking.was_deaf {
             self.peers.forgive_silence(now);
-            if self.election.part().host_link().is_some() {
+            if let Part::Guest(_) = self.election.part() {
                 self.clock.resample();
             }
         }
-        let is_late = self.next_wake().is_some_and(|at| at + limits::SLEEP_THRESHOLD < now);
-        if is_late {
+        if waking.is_late {
             self.transport.handle_sleep(now);
         }
-        if is_late || is_resumed {
+        if waking.was_away {
             self.elect(election::Input::Woke);
         }
     }
 
     fn handle_control(&mut self, control: Control) {
-        let (is_host, state) = (self.is_host(), self.replication.state());
         match control {
-            Control::Ready(true) => self.play(|it, facts, out| it.vote(Vote::Ready, facts, out)),
-            Control::Ready(false) => {
-                self.play(|it, facts, out| it.vote(Vote::NotReady, facts, out));
-            }
-            Control::Hold => self.play(|it, facts, out| it.vote(Vote::Hold, facts, out)),
+            Control::Ready(true) => self.vote(Vote::Ready),
+            Control::Ready(false) => self.vote(Vote::NotReady),
+            Control::Hold => self.vote(Vote::Hold),
             Control::React(reaction) => {
                 self.with_rounds(|it, facts, out| it.react(reaction, facts, out));
             }
             Control::HandOver(player) => self.elect(election::Input::HandOver(player)),
-            Control::ReplaceLink if is_host => {
-                self.membership.replace_link(&self.identity.secret, &mut self.outbox);
-                self.play(|it, facts, _| it.call_again(facts));
+            Control::ReplaceLink => {
+                self.membership.replace_link(
+                    &self.identity,
+                    self.election.part(),
+                    &mut self.outbox,
+                );
+                self.call_again();
             }
-            Control::Remove(player) if is_host => {
-                self.membership.order_removal(player, state, &mut self.outbox);
+            Control::Remove(player) => {
+                self.with_membership(|it, facts, out| it.order_removal(player, facts, out));
             }
-            Control::Profile(profile) => {
-                let mechanical_in = self.membership.profile().mechanical_in;
-                self.set_profile(Profile { mechanical_in, ..profile });
-            }
+            Control::Profile(chosen) => self.set_profile(self.membership.with_choice(chosen)),
             Control::Leave => self.stop(Some(Ending::Left)),
-            control => self.play(|it, facts, _| it.control(&control, facts)),
+            Control::Start
+            | Control::Next
+            | Control::Rematch(_)
+            | Control::ToLobby
+            | Control::EndMatch
+            | Control::CloseDoor(_)
+            | Control::Settings(_) => self.play(|it, facts, _| it.control(&control, facts)),
         }
+    }
+
+    fn vote(&mut self, vote: Vote) {
+        self.play(|it, facts, out| it.vote(vote, facts, out));
     }
 
     /// Ends an input: does everything that is due, and finds out when more is.
@@ -309,11 +315,8 @@ impl Session {
         if !has_ended {
             self.with_replication(Replication::flush);
         }
-        match self.outbox.saving.next_save(self.now).filter(|_| self.is_member()) {
-            // A player whose session has ended may come back, and nobody else may have its last presses.
-            Some(due) if due <= self.now || has_ended => self.save(),
-            Some(due) => self.outbox.wake_at(due),
-            None => {}
+        if self.is_member() && self.outbox.is_save_due(self.now, has_ended) {
+            self.save();
         }
         self.transport.advance_sockets(self.now, &mut self.outbox);
         if has_ended {
@@ -328,17 +331,14 @@ impl Session {
             let pace = self.with_election(|it, facts, _| it.pace(link, facts));
             self.peers.advance(self.now, link, pace, &mut self.outbox);
             if self.with_replication(|it, facts, out| it.is_comparison_due(link, facts, out)) {
-                // In a round the report would bring only round trips, and they can wait.
-                if self.is_host() && !self.state().is_in_round() {
+                if self.with_membership(|_, facts, _| membership::repeats_report(facts)) {
                     self.send_presence(link);
                 }
                 self.replication.compare(self.now, link, &mut self.outbox);
             }
             position += 1;
         }
-        let silent = |link| {
-            self.peers.get(link).and_then(|it| Some((it.player(), it.liveness().silent_since()?)))
-        };
+        let silent = |link| self.peers.silence(link);
         self.transport.advance_links(self.now, &silent, &mut self.outbox);
     }
 
@@ -367,10 +367,7 @@ impl Session {
     /// The data to show at `now`.
     #[must_use]
     pub fn snapshot(&self, now: Instant) -> Snapshot {
-        let Self { identity, membership, election, replication, rounds, .. } = self;
-        let (facts, has_server) = (self.membership_facts(now), self.transport.has_server());
-        snapshot::View { facts, identity, has_server, membership, election, replication, rounds }
-            .snapshot()
+        self.view(now).snapshot()
     }
 
     /// The replicated state.
@@ -427,14 +424,7 @@ impl Session {
     /// This session's knowledge of who hosts.
     #[must_use]
     pub fn leadership(&self) -> Leadership<'_> {
-        let role = match (self.election.part(), self.election.search()) {
-            (Part::Host, _) => LeadershipRole::Host,
-            (Part::Guest(link), _) => LeadershipRole::Guest { host: self.linked_replica(link) },
-            (_, Some(search)) => LeadershipRole::Discovering { line: search.line() },
-            _ if self.election.is_unloaded() => LeadershipRole::Unloaded,
-            _ => LeadershipRole::Ended,
-        };
-        Leadership { role, presence: self.membership.presence().players() }
+        self.view(self.now).leadership()
     }
 
     /// Whether there is an established link with a replica.
@@ -452,20 +442,13 @@ impl Session {
     /// The statistics at `now`.
     #[must_use]
     pub fn statistics(&self, now: Instant) -> SessionStatistics {
-        let links = self.transport.iter().filter(|&(link, _)| !self.peers.is_down(link));
-        let links = links.map(|(link, _)| LinkStatistics {
-            link,
-            peer: self.linked_replica(link),
-            round_trip: self.peers.get(link).and_then(|peer| peer.liveness().round_trip()),
-            congested: self.replication.is_congested(link),
-        });
-        SessionStatistics {
-            me: self.identity.me,
-            term: self.state().host_term(),
-            offset: Offset::between(now, self.clock.game(now)),
-            clock_samples: self.clock.samples(),
-            links: links.collect(),
-        }
+        self.view(now).statistics()
+    }
+
+    fn view(&self, now: Instant) -> snapshot::View<'_> {
+        let Self { identity, transport, membership, election, replication, rounds, .. } = self;
+        let facts = self.membership_facts(now);
+        snapshot::View { facts, identity, transport, membership, election, replication, rounds }
     }
 }
 

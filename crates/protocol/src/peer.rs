@@ -188,7 +188,22 @@ impl Message {
             | Self::Digest(Digest { claim, .. })
             | Self::Delta(Delta { claim, .. })
             | Self::Push { delta: Delta { claim, .. }, .. } => claim.as_mut(),
-            _ => None,
+            Self::Proof { .. }
+            | Self::Refused(_)
+            | Self::Bye
+            | Self::Ping { .. }
+            | Self::Pong { .. }
+            | Self::Checksum(_)
+            | Self::Pull { .. }
+            | Self::HandOver
+            | Self::Suspect(_)
+            | Self::Presence { .. }
+            | Self::Vote { .. }
+            | Self::Gesture(_)
+            | Self::Gestures(_)
+            | Self::Counts { .. }
+            | Self::Broadcast { .. }
+            | Self::SealHash { .. } => None,
         }
     }
 }

@@ -25,7 +25,7 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use protocol::id::{PlayerId, Replica};
-use protocol::peer::Refusal;
+use protocol::peer::{DecodeError, Refusal};
 use protocol::stage::{Claim, Term};
 use protocol::time::Instant;
 
@@ -35,6 +35,7 @@ use super::peers::{Peer, PingPace};
 use super::transport::Link;
 use crate::input::LinkId;
 use crate::limits;
+use crate::output::RefusalReason;
 use crate::snapshot::Ending;
 use crate::token_bucket::TokenBucket;
 pub use case::{Case, Position, Verdict, Via};
@@ -143,10 +144,11 @@ impl Election {
     pub(super) fn step(&mut self, input: Input, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
         let known = facts.state.host_term();
         match (input, &mut self.role) {
+            (_, Role::Ended(_)) => {}
             (Input::Alone, _) => self.become_host(Cause::Alone, known, facts),
             (Input::Claim(link, claim, via), _) => self.receive_claim(link, claim, via, facts),
-            (Input::TermRose(former), _) => {
-                if let Some(term) = known {
+            (Input::Merged(former), _) => {
+                if let Some(term) = known.filter(|&term| Some(term) != former) {
                     self.follow(term, former, facts);
                 }
             }
@@ -202,6 +204,13 @@ impl Election {
         }
     }
 
+    /// This side refuses a message. If the peer speaks another version, a search remembers that as a reason to end.
+    pub(super) fn record_own_refusal(&mut self, link: LinkId, reason: RefusalReason) {
+        if let RefusalReason::Undecodable(DecodeError::Version { theirs }) = reason {
+            self.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
+        }
+    }
+
     /// A link is over, or leads to somebody. That concerns a search that has dialled it.
     pub(super) fn end_dial(&mut self, link: LinkId, end: DialEnd) {
         if let Role::Searching(discovery) = &mut self.role {
@@ -236,6 +245,9 @@ impl Election {
         self.enter(Role::Host(Hosting::new(former)), facts);
         let number = known.map_or(0, |term| term.number).saturating_add(1);
         self.events.push(Event::BecameHost(Term { number, host: facts.me }));
+        if known.is_some() {
+            self.events.push(Event::HostChanged(facts.me.player));
+        }
     }
 
     fn become_guest(&mut self, link: LinkId, facts: &Facts) {
@@ -374,8 +386,7 @@ impl Election {
             // Anybody can send this refusal without a proof, so a search goes on.
             self.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
         }
-        let is_incumbent =
-            facts.peers.get(link).is_some_and(|it| self.is_incumbent_against(it.player(), facts));
+        let is_incumbent = self.is_incumbent_against(link, facts);
         if let Some(ending) = refusals::ending(refusal, link, self.part(), is_incumbent, facts) {
             return self.events.push(Event::End(ending));
         }
@@ -468,17 +479,15 @@ impl Election {
         matches!(self.role, Role::Unloaded | Role::Ended(_))
     }
 
-    pub(super) const fn is_unloaded(&self) -> bool {
-        matches!(self.role, Role::Unloaded)
-    }
-
     /// The search for the host, while there is one.
     pub(super) const fn search(&self) -> Option<&Discovery> {
         if let Role::Searching(discovery) = &self.role { Some(discovery) } else { None }
     }
 
-    /// Whether this player stays the host whatever `rival` says. If two hosts have guests, one of them must step down.
-    pub(super) fn is_incumbent_against(&self, rival: PlayerId, facts: &Facts) -> bool {
+    /// Whether this player stays the host whatever the peer of a link says. If two hosts have guests, one of them must
+    /// step down.
+    pub(super) fn is_incumbent_against(&self, link: LinkId, facts: &Facts) -> bool {
+        let Some(rival) = facts.peers.get(link).map(Peer::player) else { return false };
         matches!(&self.role, Role::Host(hosting) if !hosting.yields_to(rival))
             && facts.transport.has_first_host_address()
             && facts.has_follower_besides(rival)
@@ -501,7 +510,7 @@ impl Election {
 
     fn position(&self, link: LinkId, sender: PlayerId, facts: &Facts) -> Position {
         match self.part() {
-            Part::Host if self.is_incumbent_against(sender, facts) => Position::Incumbent,
+            Part::Host if self.is_incumbent_against(link, facts) => Position::Incumbent,
             Part::Host => Position::Host,
             Part::Guest(host_link) if host_link == link => Position::GuestOfSender,
             Part::Guest(it) if facts.peers.get(it).is_some_and(|it| it.player() != sender) => {

@@ -2,28 +2,25 @@
 
 use proof::key::{Signature, SignedBy, Statement};
 use protocol::delta::{Delta, Profile};
-use protocol::peer::{DecodeError, Message, Refusal, Revision};
+use protocol::peer::{Message, Refusal};
 use protocol::stage::{Claim, RoundId, Term};
 
 use super::Session;
-use super::election::{self, DialEnd, Lost};
-use super::membership::Membership;
+use super::election::{self, Lost};
+use super::membership::{self, Membership};
 use super::outbox::Outbox;
+use super::part::Part;
 use super::replication::{self, Replication};
 use super::rounds::{self, Rounds};
-use crate::clock::Clock;
 use crate::input::LinkId;
-use crate::limits;
-use crate::output::{Command, Event, RefusalReason};
+use crate::output::{Event, RefusalReason};
 use crate::snapshot::Ending;
 
 /// The end of links.
 impl Session {
     /// Refuses a message of a peer, which may end its link.
     pub(super) fn refuse(&mut self, link: LinkId, reason: RefusalReason) {
-        if let RefusalReason::Undecodable(DecodeError::Version { theirs }) = reason {
-            self.election.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
-        }
+        self.election.record_own_refusal(link, reason);
         if let Some(refusal) = self.peers.refuse(link, reason, &mut self.outbox) {
             self.dismiss(link, refusal);
         }
@@ -44,16 +41,10 @@ impl Session {
         }
     }
 
-    pub(super) fn hosts_party(&self) -> bool {
-        self.is_host() && self.state().stage().is_some_and(|record| record.settings.party())
-    }
-
-    /// As the host of a Party match: tells the guests that can't play it to update.
+    /// Tells the guests that can't play this host's match to update.
     pub(super) fn refuse_outdated(&mut self) {
-        if self.hosts_party() {
-            for link in self.peers.find_all(&|peer| peer.revision() < Revision::Party) {
-                self.refuse(link, RefusalReason::Outdated);
-            }
+        for link in membership::outdated_guests(&self.membership_facts(self.now)) {
+            self.refuse(link, RefusalReason::Outdated);
         }
     }
 
@@ -72,13 +63,13 @@ impl Session {
     }
 
     pub(super) fn route_lost(&mut self, lost: Lost) {
-        if !self.is_host() {
-            return self.elect(election::Input::Lost(lost));
+        match self.election.part() {
+            Part::Host => {
+                self.membership.record_lost_guest(lost.peer);
+                self.update_presence();
+            }
+            Part::Guest(_) | Part::Neither => self.elect(election::Input::Lost(lost)),
         }
-        if let Some((guest, false)) = lost.peer {
-            self.membership.record_loss(guest.player);
-        }
-        self.update_presence();
     }
 
     pub(super) fn stop_if_removed(&mut self) {
@@ -135,12 +126,12 @@ impl Session {
             E::Learned(claim) => self.raise_term(claim),
             E::Outbid(term) => {
                 self.raise_term(Claim { term, signed_by: None });
-                self.sign_own_claim();
+                self.replication.sign_own_claim(&mut self.outbox);
             }
             E::HostChanged(host) => out.event(Event::HostChanged { host }),
             E::HostVanished(host) => self.membership.record_loss(host),
             E::WasRival(link) => self.replication.set_catching_up(link, true),
-            E::Tell(link) => self.send_claim(link),
+            E::Tell(link) => self.replication.send_claim(link, out),
             E::Dial(address) => _ = self.transport.dial(now, address, state, out),
             E::Search(address) => {
                 if let Some(link) = self.transport.dial(now, address, state, out) {
@@ -158,22 +149,16 @@ impl Session {
 
     /// Tells every owner that this player hosts, and makes each peer its guest.
     fn begin_hosting(&mut self, term: Term) {
-        if self.clock.game(self.now) > limits::LATEST_TIME {
-            self.clock = Clock::set(self.now, limits::FIRST_TIME);
-        }
-        let had_host = self.state().host_term().is_some();
+        self.clock.restart_if_used_up(self.now);
         self.transport.set_hosting(self.now, true);
         self.replication.begin_hosting();
         self.rounds.begin_hosting();
         let first = self.membership.begin_hosting(self.now, term, self.replication.state());
         self.merge(&first, None);
-        self.sign_own_claim();
-        if had_host {
-            self.outbox.event(Event::HostChanged { host: term.host.player });
-        }
+        self.replication.sign_own_claim(&mut self.outbox);
         for link in self.peers.links() {
             if let Some(was_member) = self.enrol(link) {
-                self.send_claim(link);
+                self.replication.send_claim(link, &mut self.outbox);
                 self.send_presence(link);
                 self.replication.set_catching_up(link, was_member);
                 self.replication.send_digest(self.now, link, &mut self.outbox);
@@ -185,19 +170,6 @@ impl Session {
     fn raise_term(&mut self, claim: Claim) {
         self.replication.charge_term(self.now, claim.term);
         self.merge(&Delta { claim: Some(claim), ..Delta::default() }, None);
-    }
-
-    /// Has the highest term signed, if it lacks its signature. Only a term of this player can lack it.
-    pub(super) fn sign_own_claim(&mut self) {
-        if let Some(Claim { term, signed_by: None }) = self.state().claim() {
-            self.outbox.command(Command::Sign { statement: term.statement() });
-        }
-    }
-
-    fn send_claim(&mut self, link: LinkId) {
-        if let Some(claim) = self.state().claim() {
-            self.outbox.send(link, Message::Claim(claim));
-        }
     }
 }
 
@@ -216,11 +188,15 @@ impl Session {
 
     /// As the host: reports to everybody who is connected, if that has changed.
     pub(super) fn update_presence(&mut self) {
-        if self.is_host() && self.with_membership(Membership::count_presence) {
+        if self.with_membership(Membership::count_presence) {
             // The profiles of those who came must arrive before the report that names them.
             self.with_replication(Replication::flush_at_once);
-            self.peers.links().into_iter().for_each(|link| self.send_presence(link));
+            self.send_presence_to_all();
         }
+    }
+
+    fn send_presence_to_all(&mut self) {
+        self.peers.links().into_iter().for_each(|link| self.send_presence(link));
     }
 
     pub(super) fn send_presence(&mut self, link: LinkId) {
@@ -257,9 +233,8 @@ impl Session {
         let codes = self.state().stage().map(|record| record.invite_codes);
         let is_refuted = self.with_replication(|it, facts, out| it.merge(delta, from, facts, out));
         self.membership.follow_codes(codes, self.replication.state());
-        if from.is_some() && delta.profiles.iter().any(|&(of, _)| of == self.identity.me.player) {
-            // An earlier page of this player may have chosen another profile, which this page never saw.
-            self.set_profile(self.membership.profile().clone());
+        if let Some(profile) = from.and_then(|_| self.membership.profile_to_restore(delta)) {
+            self.set_profile(profile);
         }
         is_refuted
     }
@@ -270,6 +245,10 @@ impl Session {
         act: impl FnOnce(&mut Rounds, &rounds::Facts, &mut Outbox) -> E,
     ) {
         self.with_rounds(act).into_iter().for_each(|event| self.route_rounds(event));
+    }
+
+    pub(super) fn call_again(&mut self) {
+        self.play(|it, facts, _| it.call_again(facts));
     }
 
     pub(super) fn route_rounds(&mut self, event: rounds::Event) {
@@ -283,23 +262,13 @@ impl Session {
                 self.with_replication(|it, facts, out| it.repeat_own(round, facts, out));
             }
             rounds::Event::Mechanical(round) => {
-                self.set_profile(Profile {
-                    mechanical_in: Some(round),
-                    ..self.membership.profile().clone()
-                });
+                self.set_profile(self.membership.with_mechanical(round));
             }
             rounds::Event::Declared => {
                 self.peers.links().into_iter().for_each(|link| self.send_declaration(link));
             }
-            // In a large game a report for each vote is too much data. There it comes with the next checksum.
-            rounds::Event::Voted
-                if self.membership.presence().players().len() > limits::PROMPT_REPORTS =>
-            {
-                self.replication.compare_soon();
-            }
-            rounds::Event::Voted => {
-                self.peers.links().into_iter().for_each(|link| self.send_presence(link));
-            }
+            rounds::Event::VotedInCrowd => self.replication.compare_soon(),
+            rounds::Event::Voted => self.send_presence_to_all(),
         }
     }
 
@@ -326,17 +295,13 @@ impl Session {
         }
         let signed_by = SignedBy { key: self.identity.key, signature };
         self.outbox.sign(statement, signed_by);
-        if let Some(term) = self.state().host_term().filter(|term| term.statement() == statement) {
-            let claim = Some(Claim { term, signed_by: Some(signed_by) });
-            self.merge(&Delta { claim, ..Delta::default() }, None);
+        if let Some(delta) = self.replication.signed_claim(statement, signed_by) {
+            self.merge(&delta, None);
         } else if let Some(delta) =
             self.with_membership(|it, facts, _| it.sign(statement, signed_by, facts))
         {
             self.merge(&delta, None);
-            if !delta.removals.is_empty() {
-                self.dismiss_removed(&delta);
-                self.update_presence();
-            }
+            self.dismiss_removed(&delta);
         } else {
             self.play(|it, _, _| it.sign(statement, signed_by));
         }

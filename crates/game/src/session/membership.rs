@@ -2,6 +2,7 @@
 //! connected, and since when others are away. It changes the replicated state only by returning deltas.
 
 mod absences;
+mod arrivals;
 mod awaited;
 mod presence;
 mod profile;
@@ -13,28 +14,27 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use crdt::GSet;
-use proof::key::{Secret, SignedBy};
+use proof::key::SignedBy;
 use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::id::PlayerId;
+use protocol::id::{PlayerId, Replica};
 use protocol::invitation::{InviteCode, InviteCodes};
-use protocol::limits::PLAYERS;
 use protocol::membership::Member;
-use protocol::peer::Hello;
 use protocol::settings::Settings;
 use protocol::stage::{Claim, RoundId, Stage, StageRecord, Term};
 use protocol::time::Instant;
 
+use super::identity::Identity;
 use super::outbox::Outbox;
 use super::part::Part;
-use super::peers::{Peer, Peers};
+use super::peers::Peers;
 use crate::clock::Clock;
 use crate::config::Opening;
-use crate::limits;
-use crate::output::RefusalReason;
 use crate::state::{GameState, Span};
 use absences::Absences;
+pub(super) use arrivals::{Arrival, Reception, outdated_guests};
 use awaited::Awaited;
-pub(super) use presence::Presence;
+pub(super) use presence::{Presence, repeats_report};
+pub(super) use removals::OwnRemoval;
 
 /// What the membership reads of the rest of the session.
 pub(super) struct Facts<'a> {
@@ -147,8 +147,11 @@ impl Membership {
     }
 
     /// As the host: new players must know another code from now on.
-    pub(super) fn replace_link(&mut self, secret: &Secret, out: &mut Outbox) {
-        self.codes.replace(secret);
+    pub(super) fn replace_link(&mut self, identity: &Identity, part: Part, out: &mut Outbox) {
+        if !part.is_host() {
+            return;
+        }
+        self.codes.replace(&identity.secret);
         // A host that came back with the former code would refuse everybody.
         out.saving.save_at_once();
     }
@@ -181,42 +184,14 @@ impl Membership {
         delta
     }
 
-    /// Decides whether a peer may come in. Returns the delta that makes it a member, unless it is one.
-    pub(super) fn enrol(
-        &self,
-        peer: &Peer,
-        state: &GameState,
-    ) -> Result<Option<Delta>, RefusalReason> {
-        let player = peer.player();
-        if state.is_member(player) {
-            Ok(None)
-        } else if state.is_removed(player) {
-            Err(RefusalReason::Removed)
-        } else if !peer.is_invited(self.codes.present()) {
-            Err(RefusalReason::Uninvited)
-        } else if state.stage().is_some_and(|record| record.door_closed) {
-            Err(RefusalReason::Closed)
-        } else if self.presence.players().len() >= PLAYERS || state.is_full() {
-            Err(RefusalReason::Full)
-        } else {
-            let members =
-                Vec::from([Member { player, seat: state.next_seat(), request: peer.request() }]);
-            Ok(Some(Delta { members, ..Delta::default() }))
+    /// As the host: a link is gone. Its peer, if it had one, comes with whether it has said goodbye.
+    pub(super) fn record_lost_guest(&mut self, peer: Option<(Replica, bool)>) {
+        if let Some((guest, false)) = peer {
+            self.record_loss(guest.player);
         }
     }
 
-    /// The sender of a hello was let in. Returns the delta with its profile, unless it still waits for its signature.
-    pub(super) fn welcome(&mut self, hello: &Hello, is_new: bool) -> Option<Delta> {
-        let player = hello.replica().player;
-        if is_new && hello.claim.is_none() {
-            // It has played nowhere else.
-            self.absences.record_newcomer(player);
-        }
-        let profiles = Vec::from([(player, hello.profile.clone())]);
-        hello.profile.signed_by.map(|_| Delta { profiles, ..Delta::default() })
-    }
-
-    /// A guest was lost without a goodbye.
+    /// A player was lost without a goodbye.
     pub(super) fn record_loss(&mut self, player: PlayerId) {
         self.awaited.record_loss(player);
     }
@@ -225,10 +200,4 @@ impl Membership {
     pub(super) fn awaited(&self, now: Instant) -> Option<(&[PlayerId], Instant)> {
         self.awaited.awaited(now)
     }
-}
-
-/// Whether the host closes the door after a newcomer, to keep places for those whom it invites with a new link.
-pub(super) fn is_crowded(state: &GameState) -> bool {
-    let beyond = state.remembered().checked_sub(limits::CROWDED);
-    beyond.is_some_and(|beyond| beyond % PLAYERS == 0) && !state.is_full()
 }

@@ -11,20 +11,36 @@ pub(super) struct PageLifecycle {
     woke_at: Option<Instant>,
 }
 
+/// What a call of the shell shows about the time before it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Waking {
+    /// The session may have missed messages of its peers. One with peers is never left alone for that long.
+    pub(super) was_deaf: bool,
+    /// The call comes long after the time that the session had asked for, so the page has slept.
+    pub(super) is_late: bool,
+    /// The page has slept, or has said that it was hidden or offline.
+    pub(super) was_away: bool,
+}
+
 impl PageLifecycle {
     pub(super) const fn new(now: Instant) -> Self {
         Self { called_at: now, woke_at: None }
     }
 
-    /// The shell calls the session. Returns whether the page slept since the last call.
-    pub(super) fn record_call(&mut self, now: Instant) -> bool {
+    /// The shell calls the session, which had asked to be woken at `wake`.
+    pub(super) fn record_call(
+        &mut self,
+        now: Instant,
+        wake: Option<Instant>,
+        is_resumed: bool,
+    ) -> Waking {
         let called_at = core::mem::replace(&mut self.called_at, now);
-        now.saturating_since(called_at) > limits::SLEEP_THRESHOLD
-    }
-
-    /// The page slept, or may have slept.
-    pub(super) fn wake(&mut self, now: Instant) {
-        self.woke_at = Some(now);
+        let was_deaf = is_resumed || now.saturating_since(called_at) > limits::SLEEP_THRESHOLD;
+        if was_deaf {
+            self.woke_at = Some(now);
+        }
+        let is_late = wake.is_some_and(|at| at + limits::SLEEP_THRESHOLD < now);
+        Waking { was_deaf, is_late, was_away: is_late || is_resumed }
     }
 
     /// Whether the page woke up just now. It may still get what happened while it slept.
@@ -44,14 +60,20 @@ mod tests {
 
     #[test]
     fn a_long_time_between_two_calls_is_a_sleep() {
-        let slept = |time| PageLifecycle::new(START).record_call(START + time);
-        assert!(!slept(limits::SLEEP_THRESHOLD) && slept(limits::SLEEP_THRESHOLD + MICRO));
+        let call = |time, wake, is_resumed| {
+            let waking = PageLifecycle::new(START).record_call(START + time, wake, is_resumed);
+            [waking.was_deaf, waking.is_late, waking.was_away]
+        };
+        assert_eq!(call(limits::SLEEP_THRESHOLD, Some(START), false), [false; 3]);
+        assert_eq!(call(limits::SLEEP_THRESHOLD + MICRO, Some(START), false), [true; 3]);
+        assert_eq!(call(limits::SLEEP_THRESHOLD + MICRO, None, false), [true, false, false]);
+        assert_eq!(call(MICRO, None, true), [true, false, true]);
     }
 
     #[test]
     fn a_page_is_waking_for_some_seconds() {
         let mut page = PageLifecycle::new(START);
-        page.wake(START);
+        page.record_call(START, None, true);
         let end = START + limits::WAKING;
         assert!(page.is_waking(end - MICRO) && !page.is_waking(end));
     }

@@ -1,5 +1,7 @@
 //! The part that this player has in the game: all that the other owners know of the election.
 
+use protocol::peer::Message;
+
 use crate::input::LinkId;
 
 /// This player's part.
@@ -21,6 +23,35 @@ pub(super) enum Relation {
     Guest,
     /// Another guest, on a standby link, or a former host.
     Other,
+}
+
+impl Relation {
+    /// Whether a message of such a peer is heeded. One that is not comes from a player that hosted a moment ago, or
+    /// that takes this one for its guest or its host.
+    pub(super) fn may_send(self, message: &Message) -> bool {
+        match message {
+            Message::HandOver
+            | Message::Presence { .. }
+            | Message::Gestures(_)
+            | Message::Broadcast { .. } => self == Self::Host,
+            Message::Vote { .. } | Message::Gesture(_) => self == Self::Guest,
+            Message::Hello(_)
+            | Message::Proof { .. }
+            | Message::Refused(_)
+            | Message::Bye
+            | Message::Ping { .. }
+            | Message::Pong { .. }
+            | Message::Delta(_)
+            | Message::Digest(_)
+            | Message::Checksum(_)
+            | Message::Pull { .. }
+            | Message::Push { .. }
+            | Message::Claim(_)
+            | Message::Suspect(_)
+            | Message::Counts { .. }
+            | Message::SealHash { .. } => true,
+        }
+    }
 }
 
 impl Part {

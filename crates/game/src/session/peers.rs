@@ -88,11 +88,12 @@ impl Peers {
         self.contacts.get_indexed(position).map(|(&id, _)| id)
     }
 
-    /// A peer names the highest term that it knows. Returns whether it did not follow that host before.
-    pub(super) fn record_claim(&mut self, id: LinkId, claim: Claim) -> bool {
-        let Some(peer) = self.get_mut(id) else { return false };
-        let before = peer.claim.replace(claim);
-        before.is_none_or(|before| before.term.host != claim.term.host)
+    /// A peer names the highest term that it knows. Returns whether it has just begun to follow this `host`.
+    pub(super) fn record_claim(&mut self, id: LinkId, claim: Option<Claim>, host: Replica) -> bool {
+        let Some((peer, claim)) = self.get_mut(id).zip(claim) else { return false };
+        let followed = peer.follows(host);
+        peer.claim = Some(claim);
+        !followed && peer.follows(host)
     }
 
     /// A peer says that it leaves. Returns its player.

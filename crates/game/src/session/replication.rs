@@ -16,10 +16,11 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
+use proof::key::{SignedBy, Statement};
 use protocol::delta::{Delta, Section};
 use protocol::id::PlayerId;
-use protocol::peer::Revision;
-use protocol::stage::{RoundId, Term};
+use protocol::peer::{Message, Revision};
+use protocol::stage::{Claim, RoundId, Term};
 use protocol::time::Instant;
 
 use super::membership::{Membership, Presence};
@@ -31,8 +32,10 @@ use crate::clock::Clock;
 use crate::input::LinkId;
 use crate::limits;
 use crate::numbers::Numbers;
+use crate::output::Command;
 use crate::state::GameState;
 use crate::writer::Writer;
+pub(super) use admission::Screening;
 use anti_entropy::AntiEntropy;
 use broadcast::Broadcast;
 use buffers::Buffers;
@@ -111,6 +114,26 @@ impl Replication {
 
     pub(super) const fn numbers(&self) -> &Numbers {
         &self.numbers
+    }
+
+    /// Has the highest term signed, if it lacks its signature. Only a term of this player can lack it.
+    pub(super) fn sign_own_claim(&self, out: &mut Outbox) {
+        if let Some(Claim { term, signed_by: None }) = self.state().claim() {
+            out.command(Command::Sign { statement: term.statement() });
+        }
+    }
+
+    /// The delta with the highest claim, if this signature is the one that it waits for.
+    pub(super) fn signed_claim(&self, statement: Statement, signed_by: SignedBy) -> Option<Delta> {
+        let term = self.state().host_term().filter(|term| term.statement() == statement)?;
+        Some(Delta { claim: Some(Claim { term, signed_by: Some(signed_by) }), ..Delta::default() })
+    }
+
+    /// Tells a peer the highest term that is known.
+    pub(super) fn send_claim(&self, id: LinkId, out: &mut Outbox) {
+        if let Some(claim) = self.state().claim() {
+            out.send(id, Message::Claim(claim));
+        }
     }
 
     /// Counts a term that is about to be merged against how fast terms may rise.

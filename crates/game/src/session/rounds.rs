@@ -87,6 +87,8 @@ pub(super) enum Event {
     Mechanical(RoundId),
     /// Other players are ready than before.
     Voted,
+    /// The same in a large game, where a report for each vote would be too much data. It comes with the next checksum.
+    VotedInCrowd,
     /// This host has [declared](Finality::declaration) the scores final.
     Declared,
 }

@@ -1,4 +1,5 @@
-//! Makes the [`Snapshot`] of a session: what there is to show at one instant. It only reads the owners.
+//! Makes the [`Snapshot`] and the statistics of a session: what there is to show at one instant. It only reads the
+//! owners.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -9,14 +10,18 @@ use protocol::id::PlayerId;
 use protocol::invitation::Invitation;
 use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage, StageRecord};
+use protocol::time::Offset;
 
 use super::election::{Discovery, Election};
 use super::identity::Identity;
 use super::membership::{Facts, Membership, Presence};
 use super::part::Part;
+use super::peers::Peer;
 use super::replication::Replication;
 use super::rounds::scores::{self, Scores};
 use super::rounds::{Rounds, stages};
+use super::statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
+use super::transport::Transport;
 use crate::party;
 use crate::rules::{self, Standing, Tally};
 use crate::snapshot::{Connection, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
@@ -26,14 +31,45 @@ use crate::state::GameState;
 pub(super) struct View<'a> {
     pub(super) facts: Facts<'a>,
     pub(super) identity: &'a Identity,
-    pub(super) has_server: bool,
+    pub(super) transport: &'a Transport,
     pub(super) membership: &'a Membership,
     pub(super) election: &'a Election,
     pub(super) replication: &'a Replication,
     pub(super) rounds: &'a Rounds,
 }
 
-impl View<'_> {
+impl<'a> View<'a> {
+    pub(super) fn leadership(&self) -> Leadership<'a> {
+        let role = match (self.facts.part, self.election.search()) {
+            (Part::Host, _) => LeadershipRole::Host,
+            (Part::Guest(link), _) => {
+                LeadershipRole::Guest { host: self.facts.peers.get(link).map(Peer::replica) }
+            }
+            (Part::Neither, Some(search)) => LeadershipRole::Discovering { line: search.line() },
+            (Part::Neither, None) if self.election.ending().is_some() => LeadershipRole::Ended,
+            (Part::Neither, None) => LeadershipRole::Unloaded,
+        };
+        Leadership { role, presence: self.membership.presence().players() }
+    }
+
+    pub(super) fn statistics(&self) -> SessionStatistics {
+        let Facts { now, clock, peers, .. } = self.facts;
+        let links = self.transport.iter().filter(|&(link, _)| !peers.is_down(link));
+        let links = links.map(|(link, _)| LinkStatistics {
+            link,
+            peer: peers.get(link).map(Peer::replica),
+            round_trip: peers.get(link).and_then(|peer| peer.liveness().round_trip()),
+            congested: self.replication.is_congested(link),
+        });
+        SessionStatistics {
+            me: self.identity.me,
+            term: self.state().host_term(),
+            offset: Offset::between(now, clock.game(now)),
+            clock_samples: clock.samples(),
+            links: links.collect(),
+        }
+    }
+
     pub(super) fn snapshot(&self) -> Snapshot {
         let record = self.state().stage();
         let tallies = record.map(|record| self.tallies(record)).unwrap_or_default();
@@ -137,7 +173,7 @@ impl View<'_> {
         if let Some(ending) = self.election.ending() {
             return Connection::Ended(ending);
         }
-        let server = self.has_server;
+        let server = self.transport.has_server();
         match self.facts.part {
             Part::Host => Connection::Connected { server },
             Part::Guest(_) if member && self.presence().contains(self.me()) => {

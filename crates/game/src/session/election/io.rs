@@ -18,8 +18,8 @@ pub(crate) enum Input {
     Tick,
     /// A peer names the highest term that it knows, if it knows any.
     Claim(LinkId, Option<Claim>, Via),
-    /// A delta of this guest's host has raised the term, from this one.
-    TermRose(Option<Term>),
+    /// A delta of this guest's host was merged. This was the highest term before it.
+    Merged(Option<Term>),
     /// A link was established while this player does not host. It may not be the one of several that stays, and its
     /// peer may be neither a member nor invited.
     Met {
@@ -63,7 +63,7 @@ pub(crate) enum Event {
     Learned(Claim),
     /// This host goes on in a higher term.
     Outbid(Term),
-    /// Another player hosts from now on.
+    /// The host is another one from now on.
     HostChanged(PlayerId),
     /// The host was lost without a goodbye, and may come back.
     HostVanished(PlayerId),

@@ -109,7 +109,14 @@ fn after_loss(me: u64) -> (Election, Owners, Vec<Event>) {
 #[test]
 fn the_first_in_line_claims_the_place_of_a_lost_host() {
     let (election, _, events) = after_loss(1);
-    assert_eq!(events, [Event::BecameHost(term(2, 1)), Event::HostVanished(player(0))]);
+    assert_eq!(
+        events,
+        [
+            Event::BecameHost(term(2, 1)),
+            Event::HostChanged(player(1)),
+            Event::HostVanished(player(0))
+        ]
+    );
     assert_eq!(election.part(), Part::Host);
 }
 
@@ -131,7 +138,10 @@ fn a_later_one_claims_in_its_turn_if_no_claim_comes() {
     owners.now = owners.now + limits::CLAIM_PATIENCE - MICRO;
     assert_eq!(step(&mut election, &owners, Input::Tick), []);
     owners.now = owners.now + MICRO;
-    assert_eq!(step(&mut election, &owners, Input::Tick), [Event::BecameHost(term(2, 2))]);
+    assert_eq!(
+        step(&mut election, &owners, Input::Tick),
+        [Event::BecameHost(term(2, 2)), Event::HostChanged(player(2))]
+    );
 }
 
 #[test]

@@ -13,6 +13,7 @@ use super::{Facts, Membership};
 use crate::limits;
 use crate::output::Event;
 use crate::session::outbox::Outbox;
+use crate::session::part::Part;
 use crate::session::peers::in_millis;
 use crate::state::{GameState, following_round};
 
@@ -51,6 +52,11 @@ impl Presence {
     /// Whether a player has left on purpose, and so does not play on elsewhere.
     pub(crate) fn has_left(&self, player: PlayerId) -> bool {
         self.goodbyes.contains(&player)
+    }
+
+    /// How many guests a player with this part has.
+    pub(crate) fn guests(&self, part: Part) -> usize {
+        if part.is_host() { self.players.len().saturating_sub(1) } else { 0 }
     }
 
     /// Whether no other player is connected.
@@ -93,6 +99,9 @@ impl Membership {
 
     /// As the host: counts who is connected. Returns whether that has changed.
     pub(crate) fn count_presence(&mut self, facts: &Facts, out: &mut Outbox) -> bool {
+        if !facts.part.is_host() {
+            return false;
+        }
         let is_connected = |&it: &PlayerId| it == self.me || facts.peers.with_player(it).is_some();
         let (mut players, displays): (Vec<_>, Vec<_>) = (facts.state.members().into_iter())
             .filter(is_connected)
@@ -188,4 +197,10 @@ impl Membership {
             self.absences.record_arrival(player, round, until);
         }
     }
+}
+
+/// Whether this player sends the report again with each checksum. In a round it would bring only round trips, and they
+/// can wait.
+pub(crate) fn repeats_report(facts: &Facts) -> bool {
+    facts.part.is_host() && !facts.state.is_in_round()
 }

@@ -8,6 +8,7 @@ use protocol::delta::{Delta, Profile, StampedProfile};
 use protocol::limits::PROTOCOL_VERSION;
 use protocol::membership::Member;
 use protocol::peer::Hello;
+use protocol::stage::RoundId;
 
 use super::{Facts, Membership};
 use crate::input::LinkId;
@@ -34,8 +35,19 @@ impl Membership {
         }
     }
 
-    pub(crate) const fn profile(&self) -> &Profile {
-        &self.profile.profile
+    /// The profile that the player chooses, with what it can't choose left as it is.
+    pub(crate) fn with_choice(&self, chosen: Profile) -> Profile {
+        Profile { mechanical_in: self.profile.profile.mechanical_in, ..chosen }
+    }
+
+    /// The present profile, marked for a round in which a program may have pressed the keys.
+    pub(crate) fn with_mechanical(&self, round: RoundId) -> Profile {
+        Profile { mechanical_in: Some(round), ..self.profile.profile.clone() }
+    }
+
+    /// The present profile, if a peer's delta may have replaced it with one that an earlier page of this player chose.
+    pub(crate) fn profile_to_restore(&self, delta: &Delta) -> Option<Profile> {
+        delta.profiles.iter().any(|&(of, _)| of == self.me).then(|| self.profile.profile.clone())
     }
 
     /// Has a profile of this player signed, and returns it as a delta, if it has changed.

@@ -9,18 +9,28 @@ use protocol::id::PlayerId;
 use protocol::membership::Removal;
 use protocol::peer::Message;
 
-use super::Membership;
+use super::{Facts, Membership};
 use crate::input::LinkId;
 use crate::limits;
 use crate::output::{Command, Event};
 use crate::session::outbox::Outbox;
 use crate::state::GameState;
 
+/// What a player makes of its own removal, which a peer shows it before it refuses the link.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum OwnRemoval {
+    Believed,
+    /// The message is no answer to this side's hello, so the refusal that follows keeps its authority.
+    Ignored,
+}
+
 impl Membership {
     /// As the host: has the removal of a player signed.
-    pub(crate) fn order_removal(&mut self, player: PlayerId, state: &GameState, out: &mut Outbox) {
-        if let Some(term) =
-            state.host_term().filter(|_| player != self.me && state.is_member(player))
+    pub(crate) fn order_removal(&mut self, player: PlayerId, facts: &Facts, out: &mut Outbox) {
+        if facts.part.is_host()
+            && player != self.me
+            && facts.state.is_member(player)
+            && let Some(term) = facts.state.host_term()
         {
             self.removals.push((player, term));
             out.command(Command::Sign { statement: Removal::statement(player, term) });
@@ -59,17 +69,22 @@ impl Membership {
         }
     }
 
-    /// Shows a removed player its removal, before it is refused. It hosts, and may not believe a bare refusal.
-    pub(crate) fn show_removal(id: LinkId, player: PlayerId, state: &GameState, out: &mut Outbox) {
-        let removals = state.removal(player).copied().into_iter().collect();
-        out.send(id, Message::Delta(Delta { removals, ..Delta::default() }));
-    }
-
-    /// If a delta has this player's removal: whether a host believes it, whoever shows it. It does if one of its former
-    /// hosts has signed it, and is still a member.
-    pub(crate) fn believes_own_removal(&self, delta: &Delta, state: &GameState) -> Option<bool> {
+    /// Judges a message if it is the first on its link and shows this player its own removal. A host believes that,
+    /// whoever shows it, if one of its former hosts has signed it and is still a member.
+    pub(crate) fn own_removal(
+        &self,
+        id: LinkId,
+        message: &Message,
+        facts: &Facts,
+    ) -> Option<OwnRemoval> {
+        let Message::Delta(delta) = message else { return None };
         let signer = delta.removals.iter().find(|it| it.player == self.me)?.term.host.player;
-        Some(self.has_followed(signer) && state.is_member(signer))
+        if facts.peers.get(id)?.has_answered() {
+            return None;
+        }
+        let is_believed =
+            facts.part.is_host() && self.has_followed(signer) && facts.state.is_member(signer);
+        Some(if is_believed { OwnRemoval::Believed } else { OwnRemoval::Ignored })
     }
 
     /// This player follows a host.

@@ -1,8 +1,10 @@
 //! The membership by itself.
 
+use protocol::limits::PLAYERS;
+
 use super::*;
 use crate::session::tests::{MICRO, Owners, calling, hello, player, record, removal};
-use crate::{Event, Output};
+use crate::{Event, Output, RefusalReason, limits};
 
 #[test]
 fn a_newcomer_needs_the_invite_code_and_an_open_door_and_a_member_neither() {
@@ -56,7 +58,7 @@ fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
         let mut owners = Owners { part, ..Owners::new(0, 2) };
         let (membership, facts) = owners.membership();
         assert_eq!(membership.sign(statement, signed.removals[0].signed_by, &facts), None);
-        membership.order_removal(player(1), facts.state, &mut Outbox::default());
+        membership.order_removal(player(1), &facts, &mut Outbox::default());
         let written = membership.sign(statement, signed.removals[0].signed_by, &facts);
         assert_eq!(written.as_ref(), part.is_host().then_some(&signed));
     }

@@ -58,7 +58,17 @@ impl Allowance {
             Message::Vote { .. } => self.votes.take(now, 1),
             Message::Gesture(Gesture::React(_)) => self.reactions.take(now, 1),
             Message::Gesture(_) | Message::Gestures(_) => self.gestures.take(now, 1),
-            _ => true,
+            Message::Hello(_)
+            | Message::Proof { .. }
+            | Message::Refused(_)
+            | Message::Bye
+            | Message::Pong { .. }
+            | Message::Delta(_)
+            | Message::Push { .. }
+            | Message::Presence { .. }
+            | Message::Counts { .. }
+            | Message::Broadcast { .. }
+            | Message::SealHash { .. } => true,
         }
     }
 }

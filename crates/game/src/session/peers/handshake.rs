@@ -134,9 +134,11 @@ impl Peers {
         peers.filter(|peer| peer.player() == player).for_each(|peer| peer.is_confirmed = false);
     }
 
-    /// The peer has sent something after its hello. Returns whether that confirms the link anew.
-    pub(crate) fn confirm(&mut self, id: LinkId) -> bool {
-        let Some(peer) = self.get_mut(id) else { return false };
+    /// The peer has sent a message after its hello. Returns whether that confirms the link anew. A refusal never does.
+    pub(crate) fn confirm(&mut self, id: LinkId, message: &Message) -> bool {
+        let (Some(peer), false) = (self.get_mut(id), matches!(message, Message::Refused(_))) else {
+            return false;
+        };
         peer.has_answered = true;
         !core::mem::replace(&mut peer.is_confirmed, true)
     }

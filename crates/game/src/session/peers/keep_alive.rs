@@ -7,6 +7,7 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use protocol::id::PlayerId;
 use protocol::peer::Message;
 use protocol::time::Instant;
 
@@ -53,6 +54,12 @@ impl Peers {
     /// The answer to a ping. Returns when that was sent.
     pub(crate) fn receive_pong(&mut self, now: Instant, id: LinkId, nonce: u32) -> Option<Instant> {
         self.get_mut(id)?.liveness.record_pong(nonce, now)
+    }
+
+    /// The player at the other end of a link and since when it is silent, if it is.
+    pub(crate) fn silence(&self, id: LinkId) -> Option<(PlayerId, Instant)> {
+        let peer = self.get(id)?;
+        Some((peer.player(), peer.liveness.silent_since()?))
     }
 
     /// Makes the next ping on a link due at once.

@@ -24,8 +24,8 @@ pub(crate) struct Facts<'a> {
     pub(crate) now: Instant,
     pub(crate) game: GameId,
     pub(crate) state: &'a GameState,
-    /// Whether this player passes a guest's proofs on to others. Then it accepts half as many as they accept from it.
-    pub(crate) relays: bool,
+    /// How many guests this player has.
+    pub(crate) guests: usize,
 }
 
 impl Peers {
@@ -73,7 +73,8 @@ impl Peers {
         let checks = verification::checks(facts.game, state, contact.greeting(), &message)?;
         let cost =
             checks.len() + verification::hashes(state, &message) / limits::HASHES_PER_SIGNATURE;
-        let cost = if facts.relays { 2 * cost } else { cost };
+        // A host passes the proofs of a guest on to the others, so it accepts half as many as they accept from it.
+        let cost = if facts.guests > 1 { 2 * cost } else { cost };
         // Before a peer has proved who it is, it sends one message with signatures.
         if player.is_some_and(|player| !self.account(now, player).admit_signatures(now, cost)) {
             return Err(RefusalReason::Flood);
@@ -118,6 +119,16 @@ fn is_in_place(message: &Message, channel: Channel, is_established: bool) -> boo
         | Message::Gestures(_)
         | Message::Counts { .. }
         | Message::Broadcast { .. } => channel == Channel::Live && is_established,
-        _ => channel == Channel::Control && is_established,
+        Message::Bye
+        | Message::Delta(_)
+        | Message::Digest(_)
+        | Message::Checksum(_)
+        | Message::Pull { .. }
+        | Message::Push { .. }
+        | Message::Claim(_)
+        | Message::HandOver
+        | Message::Presence { .. }
+        | Message::Vote { .. }
+        | Message::SealHash { .. } => channel == Channel::Control && is_established,
     }
 }

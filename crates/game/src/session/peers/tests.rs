@@ -31,7 +31,7 @@ fn read(
     message: &Message,
 ) -> Result<Option<Message>, RefusalReason> {
     let facts =
-        Facts { now: owners.now, game: GAME, state: owners.replication.state(), relays: false };
+        Facts { now: owners.now, game: GAME, state: owners.replication.state(), guests: 0 };
     let bytes = peer::encode(message).expect("it is small");
     owners.peers.read(LINK, channel, &bytes, &facts, &mut Outbox::default())
 }

@@ -32,7 +32,23 @@ pub(super) fn checks(
         Message::Claim(claim) => checks.add_claim(Some(*claim))?,
         Message::Digest(digest) => checks.add_claim(digest.claim)?,
         Message::Delta(delta) | Message::Push { delta, .. } => checks.add_delta(delta)?,
-        _ => {}
+        // The signatures of a hello are checked with the proof that follows it.
+        Message::Hello(_)
+        | Message::Refused(_)
+        | Message::Bye
+        | Message::Ping { .. }
+        | Message::Pong { .. }
+        | Message::Checksum(_)
+        | Message::Pull { .. }
+        | Message::HandOver
+        | Message::Suspect(_)
+        | Message::Presence { .. }
+        | Message::Vote { .. }
+        | Message::Gesture(_)
+        | Message::Gestures(_)
+        | Message::Counts { .. }
+        | Message::Broadcast { .. }
+        | Message::SealHash { .. } => {}
     }
     Ok(checks.list)
 }

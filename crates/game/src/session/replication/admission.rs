@@ -13,6 +13,14 @@ use crate::limits;
 use crate::output::RefusalReason;
 use crate::session::outbox::Outbox;
 
+/// What a host does with the delta of a guest.
+pub(crate) struct Screening {
+    /// Whether the rest of the delta may be merged, or why the guest is to blame.
+    pub(crate) verdict: Result<bool, RefusalReason>,
+    /// Whether the host calls its stage once more afterwards.
+    pub(crate) must_call_again: bool,
+}
+
 impl Replication {
     /// As a guest: leaves out of the host's delta what can't be true, and returns why.
     pub(crate) fn admit_hosts(
@@ -23,6 +31,34 @@ impl Replication {
         let game_time = (facts.clock.samples() > 0).then(|| facts.clock.game(facts.now));
         Belief { held: self.replicated.state(), game_time, now: facts.now }
             .admit(delta, &mut self.numbers)
+    }
+
+    /// As the host: screens a guest's delta. One with which the guest catches up may hold what a parted group did. The
+    /// incumbent believes no removal of a connected player in it.
+    pub(crate) fn screen(
+        &mut self,
+        id: LinkId,
+        delta: &mut Delta,
+        (delivery, is_incumbent): (Delivery, bool),
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Screening {
+        let mut has_lone_stage = false;
+        if let (Delivery::CatchUp, Some(guest)) = (delivery, facts.peers.get(id)) {
+            has_lone_stage =
+                self.leave_out_lone_stage(delta, facts.peers.has_any_besides(guest.player()));
+            delta.removals.retain(|it| !(is_incumbent && facts.presence().contains(it.player)));
+        }
+        let verdict = self.admit_guests(id, delta, delivery, facts, out);
+        // The guest has chosen the tag of its stage. If it were that of another roster, this host's live counts would
+        // seem false to guests that still hold that one.
+        let brings_round = is_incumbent
+            && verdict == Ok(true)
+            && delta
+                .stage
+                .as_ref()
+                .is_some_and(|it| !it.stage.is_pause() && Some(it) > self.state().stage());
+        Screening { verdict, must_call_again: has_lone_stage || brings_round }
     }
 
     /// As the host: leaves out of a guest's delta what the guest may not write. Returns whether the rest may be
@@ -69,6 +105,25 @@ impl Replication {
             delta.rounds.clear();
         }
         Ok(true)
+    }
+
+    /// As the host: a guest has come that knows of this term, and so may have news. If it has hosted alone while this
+    /// host had other guests or a held pause, its stages do not count.
+    pub(crate) fn expect_news(
+        &mut self,
+        id: LinkId,
+        term: Term,
+        was_member: bool,
+        holds_pause: bool,
+        facts: &Facts,
+    ) {
+        let Some((remote, guest)) = self.remotes.get_mut(&id).zip(facts.peers.get(id)) else {
+            return;
+        };
+        remote.anti_entropy.expect_news(was_member);
+        if guest.hosted_alone() && (holds_pause || facts.peers.has_any_besides(guest.player())) {
+            self.record_lone_term(term);
+        }
     }
 
     /// Somebody has hosted alone in this term, while this host's group went on.

@@ -222,13 +222,6 @@ impl Replication {
             remote.anti_entropy.set_catching_up(is_catching_up);
         }
     }
-
-    /// As the host: a guest that has just come knows of a host.
-    pub(crate) fn expect_news(&mut self, id: LinkId, was_member: bool) {
-        if let Some(remote) = self.remotes.get_mut(&id) {
-            remote.anti_entropy.expect_news(was_member);
-        }
-    }
 }
 
 /// Whether only hosts write a section: the stage, the members, and the rounds that are over. A guest that

@@ -4,7 +4,7 @@
 
 use litemap::LiteMap;
 use proof::chain::Element;
-use protocol::delta::{Count, Delta, LiveCount, PlacedReplica};
+use protocol::delta::{Count, Delta, LiveCount, PlacedReplica, RoundDelta};
 use protocol::id::{PlayerId, Replica};
 use protocol::peer::{Message, ProvedCounts};
 use protocol::stage::{RoundId, StageRecord, StageTag};
@@ -12,6 +12,7 @@ use protocol::stage::{RoundId, StageRecord, StageTag};
 use super::{Facts, Replication};
 use crate::changes::{Changes, EntryKey};
 use crate::input::LinkId;
+use crate::output::RefusalReason;
 use crate::rules::Tally;
 use crate::session::outbox::Outbox;
 use crate::state::GameState;
@@ -87,16 +88,20 @@ pub(super) fn live_count(
 
 impl Replication {
     /// Counts arrived on the live channel. Shows the unproved ones, and returns the others as a delta, which is to be
-    /// [given back](Self::give_back). `None` unless a round runs in this stage; another may have another roster.
+    /// [given back](Self::give_back). There is none unless a round runs in this stage, since another may have another
+    /// roster. A host then refuses the counts.
     pub(crate) fn receive_counts(
         &mut self,
         stage: StageTag,
         proved: &[(LiveCount, [Element; 2])],
         unproved: &[LiveCount],
         facts: &Facts,
-    ) -> Option<Delta> {
+    ) -> Result<Option<Delta>, RefusalReason> {
         let state = self.replicated.state();
-        let round = running_stage(state).filter(|record| record.tag() == stage)?.round;
+        let Some(&StageRecord { round, .. }) = running_stage(state).filter(|it| it.tag() == stage)
+        else {
+            return if facts.part.is_host() { Err(RefusalReason::ClosedRound) } else { Ok(None) };
+        };
         let delta = self.buffers.take_delta(round, |entries| {
             for &(LiveCount { replica, positive, negative }, elements) in proved {
                 if let Some(replica) = replica.resolve(state.roster()) {
@@ -105,7 +110,11 @@ impl Replication {
             }
         });
         self.show_unproved(round, unproved, facts);
-        Some(delta)
+        if delta.rounds.iter().all(RoundDelta::is_empty) {
+            self.give_back(delta);
+            return Ok(None);
+        }
+        Ok(Some(delta))
     }
 
     /// Keeps the memory of a delta for the next counts.

@@ -11,7 +11,7 @@ use protocol::stage::Stage;
 use protocol::time::Instant;
 
 use super::{Facts, Rounds};
-use crate::input::Direction;
+use crate::input::{Direction, LinkId};
 use crate::limits;
 use crate::output::Event;
 use crate::session::outbox::Outbox;
@@ -76,6 +76,19 @@ impl Rounds {
     pub(crate) fn react(&mut self, reaction: Reaction, facts: &Facts, out: &mut Outbox) {
         if self.gestures.reactions.take(facts.now, 1) {
             self.show_gesture(facts.me(), Gesture::React(reaction), facts, out);
+        }
+    }
+
+    /// As the host: a guest shows a gesture.
+    pub(crate) fn receive_gesture(
+        &mut self,
+        id: LinkId,
+        gesture: Gesture,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) {
+        if let Some(guest) = facts.peers.get(id) {
+            self.show_gesture(guest.player(), gesture, facts, out);
         }
     }
 

@@ -15,6 +15,7 @@ use protocol::time::Instant;
 
 use super::calls::may_call_by_itself;
 use super::{Event, Facts, Rounds, stages};
+use crate::input::LinkId;
 use crate::limits;
 use crate::session::outbox::Outbox;
 use crate::session::part::Part;
@@ -96,10 +97,24 @@ impl Rounds {
         let is_held = vote == Vote::Hold && record.next_at.is_some();
         let call =
             is_held.then(|| self.call(StageRecord { next_at: None, ..record.clone() }, facts));
+        let is_crowd = facts.presence().players().len() > limits::PROMPT_REPORTS;
+        let voted = if is_crowd { Event::VotedInCrowd } else { Event::Voted };
         call.flatten()
             .into_iter()
-            .chain(self.votes.count(pause, player, vote).then_some(Event::Voted))
+            .chain(self.votes.count(pause, player, vote).then_some(voted))
             .collect()
+    }
+
+    /// As the host: a guest votes.
+    pub(crate) fn receive_vote(
+        &mut self,
+        id: LinkId,
+        pause: RoundId,
+        vote: Vote,
+        facts: &Facts,
+    ) -> Vec<Event> {
+        let Some(guest) = facts.peers.get(id) else { return Vec::new() };
+        self.count_vote(guest.player(), pause, vote, facts)
     }
 
     /// As a guest: takes the votes from the host's report.

@@ -24,7 +24,7 @@ fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
             Event::Wrote(round) | Event::Revealed(round) => {
                 owners.merge(&rounds.writer(*round).unwrap().entries());
             }
-            Event::Mechanical(_) | Event::Voted => {}
+            Event::Mechanical(_) | Event::Voted | Event::VotedInCrowd | Event::Declared => {}
         }
         events.push(event);
     }
