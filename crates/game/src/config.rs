@@ -13,7 +13,7 @@ use protocol::name::{Name, NameError};
 /// The configuration of a session.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// The game's link, with which the page was opened. Whoever makes the game chooses it at random.
+    /// The game's invitation, with which the page was opened. Whoever makes the game chooses it at random.
     pub invitation: Invitation,
     /// This player's public key, of which its id is made. The shell has the private key, and signs
     /// with it when the session asks ([`Command::Sign`](crate::Command::Sign)).

@@ -181,7 +181,8 @@ pub enum Control {
     HandOver(PlayerId),
     /// As the host: let nobody new in, or everybody again. Members come back in any case.
     CloseDoor(bool),
-    /// As the host: the game's link gets another invite code, and old links admit nobody new.
+    /// As the host: the game's invitation gets another invite code, and old invitations admit nobody new. It is also
+    /// called [`Control::REPLACE_INVITATION`].
     ReplaceLink,
     /// Show a reaction to all. It is dropped during a round, and if there are too many.
     React(Reaction),
@@ -193,4 +194,9 @@ pub enum Control {
     Profile(Profile),
     /// Leave the game.
     Leave,
+}
+
+impl Control {
+    /// The same as [`Control::ReplaceLink`]. Everywhere else in this crate a link is a connection to a peer.
+    pub const REPLACE_INVITATION: Self = Self::ReplaceLink;
 }

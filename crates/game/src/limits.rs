@@ -287,8 +287,8 @@ pub const PROMPT_REPORTS: usize = 16;
 pub const MEMBERS: usize = 4 * PLAYERS;
 
 /// The host closes the door when the game remembers this many players, and again after each further
-/// [`PLAYERS`]. Somebody with the link could otherwise use up [`MEMBERS`] by joining again and again, and a new
-/// link would not help. An honest game gets here only after twice as many players as can be connected.
+/// [`PLAYERS`]. Somebody with the invitation could otherwise use up [`MEMBERS`] by joining again and again, and a new
+/// invitation would not help. An honest game gets here only after twice as many players as can be connected.
 pub const CROWDED: usize = 2 * PLAYERS;
 
 /// The most rounds that a replica holds at once: those of the match, and of another one that a parted

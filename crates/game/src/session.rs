@@ -3,7 +3,7 @@
 //! The session only routes. Its state belongs to six owners, each of which reads only those before it, and never sees
 //! the session:
 //!
-//! 1. [`transport`]: sockets, and links until their channels are open;
+//! 1. [`connections`]: sockets, and links until their channels are open;
 //! 2. [`peers`]: who is at the other end of a link, and whether it is still there;
 //! 3. [`membership`]: who is in the game, and who is connected;
 //! 4. [`election`]: who hosts;
@@ -13,6 +13,7 @@
 //! An owner puts what the shell must do into the [`outbox`], and returns what concerns other owners. This file routes
 //! inputs and time, [`messages`] what peers say, and [`events`] what owners return.
 
+mod connections;
 mod election;
 mod events;
 mod identity;
@@ -29,7 +30,6 @@ mod snapshot;
 mod statistics;
 #[cfg(test)]
 mod tests;
-mod transport;
 
 use alloc::collections::VecDeque;
 
@@ -48,6 +48,7 @@ use crate::party::{Fouls, Lights};
 use crate::snapshot::{Ending, Snapshot};
 use crate::state::GameState;
 use crate::writer::Writer;
+use connections::Connections;
 use election::{Election, Lost};
 use identity::Identity;
 use membership::Membership;
@@ -59,7 +60,6 @@ use persistence::Saved;
 use replication::Replication;
 use rounds::Rounds;
 pub use statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
-use transport::Transport;
 
 /// The election's rules for a claim, for the model check.
 pub mod claims {
@@ -74,7 +74,7 @@ pub struct Session {
     now: Instant,
     clock: Clock,
     page: PageLifecycle,
-    transport: Transport,
+    connections: Connections,
     peers: Peers,
     membership: Membership,
     election: Election,
@@ -101,7 +101,7 @@ impl Session {
             now,
             clock: Clock::set(now, time),
             page: PageLifecycle::new(now),
-            transport: Transport::new(game, me, config.token, config.seed, now),
+            connections: Connections::new(game, me, config.token, config.seed, now),
             peers: Peers::default(),
             membership: Membership::new(
                 player,
@@ -168,20 +168,20 @@ impl Session {
             }
             Input::Control(control) => self.handle_control(control),
             Input::Signalled { socket, envelope } => {
-                match self.transport.handle_signal(now, socket, envelope, state, out) {
-                    Some(transport::Event::Replaced) => self.stop(Some(Ending::Replaced)),
+                match self.connections.handle_signal(now, socket, envelope, state, out) {
+                    Some(connections::Event::Replaced) => self.stop(Some(Ending::Replaced)),
                     // If ICE was restarted, the peer may be about to give the link up.
-                    Some(transport::Event::Answered(link)) => self.peers.probe(link),
-                    Some(transport::Event::Beacon) => self.elect(election::Input::Beacon),
+                    Some(connections::Event::Answered(link)) => self.peers.probe(link),
+                    Some(connections::Event::Beacon) => self.elect(election::Input::Beacon),
                     None => {}
                 }
             }
-            Input::SocketClosed { socket } => self.transport.handle_socket_closed(now, socket),
+            Input::SocketClosed { socket } => self.connections.handle_socket_closed(now, socket),
             Input::Described { link, description } => {
-                self.transport.handle_described(link, description, out);
+                self.connections.handle_described(link, description, out);
             }
             Input::Gathered { link, candidate } => {
-                self.transport.handle_gathered(link, candidate, out);
+                self.connections.handle_gathered(link, candidate, out);
             }
             Input::LinkUp { link } => self.handle_link_up(link),
             Input::LinkDown { link } => self.handle_link_down(link),
@@ -192,7 +192,7 @@ impl Session {
             Input::Drained { link } => self.replication.set_congested(link, false),
             Input::Unloading => self.stop(None),
             Input::Resumed => {
-                self.transport.retry(now);
+                self.connections.retry(now);
                 self.elect(election::Input::Resumed);
             }
         }
@@ -209,7 +209,7 @@ impl Session {
             }
         }
         if waking.is_late {
-            self.transport.handle_sleep(now);
+            self.connections.handle_sleep(now);
         }
         if waking.was_away {
             self.elect(election::Input::Woke);
@@ -226,7 +226,7 @@ impl Session {
             }
             Control::HandOver(player) => self.elect(election::Input::HandOver(player)),
             Control::ReplaceLink => {
-                self.membership.replace_link(
+                self.membership.replace_invitation(
                     &self.identity,
                     self.election.part(),
                     &mut self.outbox,
@@ -281,11 +281,14 @@ impl Session {
     fn begin_settling(&mut self) {
         self.outbox.clear_wake();
         self.stop_if_removed();
-        self.transport.close_lost_offers(&mut self.outbox);
+        self.connections.close_lost_offers(&mut self.outbox);
     }
 
     fn close_overdue(&mut self) {
-        self.peers.overdue(self.now, &self.transport).into_iter().for_each(|link| self.close(link));
+        self.peers
+            .overdue(self.now, &self.connections)
+            .into_iter()
+            .for_each(|link| self.close(link));
     }
 
     fn advance_election(&mut self) {
@@ -318,7 +321,7 @@ impl Session {
         if self.is_member() && self.outbox.is_save_due(self.now, has_ended) {
             self.save();
         }
-        self.transport.advance_sockets(self.now, &mut self.outbox);
+        self.connections.advance_sockets(self.now, &mut self.outbox);
         if has_ended {
             self.outbox.clear_wake();
         }
@@ -339,7 +342,7 @@ impl Session {
             position += 1;
         }
         let silent = |link| self.peers.silence(link);
-        self.transport.advance_links(self.now, &silent, &mut self.outbox);
+        self.connections.advance_links(self.now, &silent, &mut self.outbox);
     }
 
     /// Whether this player is in the game. A newcomer has nothing to save.
@@ -446,9 +449,9 @@ impl Session {
     }
 
     fn view(&self, now: Instant) -> snapshot::View<'_> {
-        let Self { identity, transport, membership, election, replication, rounds, .. } = self;
+        let Self { identity, connections, membership, election, replication, rounds, .. } = self;
         let facts = self.membership_facts(now);
-        snapshot::View { facts, identity, transport, membership, election, replication, rounds }
+        snapshot::View { facts, identity, connections, membership, election, replication, rounds }
     }
 }
 
@@ -486,7 +489,7 @@ impl Session {
             clock: &self.clock,
             state: self.replication.state(),
             numbers: self.replication.numbers(),
-            transport: &self.transport,
+            connections: &self.connections,
             peers: &self.peers,
             membership: &self.membership,
         };
@@ -515,7 +518,7 @@ impl Session {
         let (now, part, is_waking) =
             (self.now, self.election.part(), self.page.is_waking(self.now));
         let Self { identity, clock, peers, membership, replication, .. } = self;
-        let has_server = self.transport.has_server();
+        let has_server = self.connections.has_server();
         let facts = rounds::Facts {
             now,
             identity,

@@ -135,7 +135,7 @@ pub enum Ending {
     Full,
     /// The host lets nobody new in.
     Closed,
-    /// The link that this player followed was replaced by a new one.
+    /// The invitation that this player followed was replaced by a new one.
     Uninvited,
     /// Another tab uses the identity of this player.
     Replaced,

@@ -1,4 +1,4 @@
-//! The link to a game, and the proof that a peer knows it or an earlier one.
+//! The invitation to a game, and the proof that a peer knows it or an earlier one.
 
 use core::fmt;
 use core::str::FromStr;
@@ -10,10 +10,10 @@ use serde_bytes::ByteArray;
 
 use crate::id::{GameId, ParseIdError};
 
-/// The secret part of a game's link: 60 random bits, which the signalling server never learns.
+/// The secret part of a game's invitation: 60 random bits, which the signalling server never learns.
 ///
 /// A host admits new players only if they know the code, and new players follow a host only if it
-/// does. The host can replace the code, and the old link then admits nobody new.
+/// does. The host can replace the code, and the old invitation then admits nobody new.
 ///
 /// It is written in the same way as a game's id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -61,7 +61,7 @@ impl InviteCodes {
         self.learn(InviteCode::from_random(u64::from_be_bytes(random)));
     }
 
-    /// Takes in the code of a link. If it is not among these, it is taken to be later.
+    /// Takes in the code of an invitation. If it is not among these, it is taken to be later.
     pub fn learn(&mut self, code: InviteCode) {
         if !self.0.contains(&code) {
             self.0.rotate_right(1);
@@ -95,7 +95,7 @@ impl InviteProof {
     }
 }
 
-/// The part of a link that leads into a game: the game's id and its invite code, as 24 base-32 digits.
+/// The part of a URL that leads into a game: the game's id and its invite code, as 24 base-32 digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Invitation {
     /// The game. The signalling server learns it.

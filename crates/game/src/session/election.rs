@@ -29,10 +29,10 @@ use protocol::peer::{DecodeError, Refusal};
 use protocol::stage::{Claim, Term};
 use protocol::time::Instant;
 
+use super::connections::Link;
 use super::outbox::Outbox;
 use super::part::Part;
 use super::peers::{Peer, PingPace};
-use super::transport::Link;
 use crate::input::LinkId;
 use crate::limits;
 use crate::output::RefusalReason;
@@ -65,19 +65,19 @@ enum Role {
 enum Cause {
     /// It makes the game, or returns to one in which it was alone.
     Alone,
-    /// This host is lost, and everybody before this player in the line has had its time.
+    /// Rules 3 and 4: this host is lost, and everybody before this player in the line has had its time.
     FirstInLine(Option<Replica>),
     /// Every dial has failed.
     FoundNobody,
-    /// The host has asked it to.
+    /// Rule 6: the host has asked it to.
     Asked,
-    /// The holder of the highest term was removed, or has loaded its page again.
+    /// Rule 1: the holder of the highest term was removed, or has loaded its page again.
     TermOver,
     /// The host has signed a term that it does not hold. Others may follow that term too.
     HostDenied,
 }
 
-/// Judges a claim. The first rule that matches decides.
+/// Judges a claim. The first arm that matches decides. The numbers are those of the rules in `docs/ELECTION.md`.
 #[must_use]
 pub fn judge(case: Case) -> Verdict {
     use Position::{GuestOfAnother, GuestOfSender, GuestOnOtherLink, Host, Incumbent, Searching};
@@ -92,12 +92,12 @@ pub fn judge(case: Case) -> Verdict {
         Via::Admission | Via::Deferred => true,
     };
     match (case.order, position) {
-        // 1. The term is not higher.
+        // The highest known term stands.
         (Ordering::Less, _) if via == Via::Claim || (via == Via::Digest && !is_over) => {
             Verdict::Answer
         }
         (Ordering::Less | Ordering::Equal, _) => Verdict::Ignore,
-        // 2. The sender has no say, or the number is impossible. A host outbids a hello only if it lets its sender in.
+        // Rule 1: the sender has no say, or the number is impossible. A host outbids a hello only if it lets its sender in.
         _ if via == Via::Admission => Verdict::Outbid,
         _ if !(has_say && case.is_possible) => match position {
             _ if !is_message => Verdict::Ignore,
@@ -105,18 +105,18 @@ pub fn judge(case: Case) -> Verdict {
             Incumbent | Host | Searching => Verdict::MeetHolder,
             GuestOfSender | GuestOnOtherLink | GuestOfAnother => Verdict::Ignore,
         },
-        // 3. A group that works keeps its host. A rival that hosts alone has most likely only lost its network.
+        // Rule 5: a group that works keeps its host. A rival that hosts alone has most likely only lost its network.
         (_, Incumbent) if is_message => Verdict::Outbid,
         (_, Incumbent) => Verdict::Ignore,
         (_, Host) if via == Via::Hello && case.is_lone => Verdict::Ignore,
-        // 4. A guest that hears its host follows no other, as in Raft (D. Ongaro, *Consensus: Bridging Theory and
+        // Rule 2: a guest that hears its host follows no other, as in Raft (D. Ongaro, *Consensus: Bridging Theory and
         // Practice*, 2014, section 4.2.3).
         (_, GuestOfAnother) if via != Via::Deferred => Verdict::Defer,
-        // 5. The term is over, so nobody hosts, unless this guest's host does.
+        // Rule 1: the term is over, so nobody hosts, unless this guest's host does.
         (_, Host | GuestOfSender) if is_over => Verdict::Succeed,
         (_, Searching) if is_over => Verdict::Note,
         _ if is_over => Verdict::Ignore,
-        // 6.
+        // Otherwise the higher term wins.
         _ => Verdict::Follow,
     }
 }
@@ -265,7 +265,7 @@ impl Election {
     fn enter(&mut self, role: Role, facts: &Facts) {
         if let Role::Searching(mut discovery) = core::mem::replace(&mut self.role, role) {
             let is_attempt =
-                |&link: &LinkId| facts.transport.get(link).is_some_and(Link::is_attempt);
+                |&link: &LinkId| facts.connections.get(link).is_some_and(Link::is_attempt);
             self.events
                 .extend(discovery.take_dials().into_iter().filter(is_attempt).map(Event::Close));
         }
@@ -413,11 +413,11 @@ impl Election {
                 self.events.push(Event::End(Ending::ServerUnreachable));
             }
             Role::Searching(discovery) => {
-                let is_answered = |link| facts.transport.get(link).is_some_and(Link::is_answered);
+                let is_answered = |link| facts.connections.get(link).is_some_and(Link::is_answered);
                 if discovery.advance_line(facts.now, facts.me.player, &is_answered) {
                     return self.become_host(Cause::FirstInLine(holder), known, facts);
                 }
-                let has_server = facts.transport.has_server();
+                let has_server = facts.connections.has_server();
                 match discovery.next_step(facts.now, has_server) {
                     Some(DiscoveryStep::Conclude) => {
                         match discovery.conclude(facts.now, facts.searcher(), has_server) {
@@ -489,7 +489,7 @@ impl Election {
     pub(super) fn is_incumbent_against(&self, link: LinkId, facts: &Facts) -> bool {
         let Some(rival) = facts.peers.get(link).map(Peer::player) else { return false };
         matches!(&self.role, Role::Host(hosting) if !hosting.yields_to(rival))
-            && facts.transport.has_first_host_address()
+            && facts.connections.has_first_host_address()
             && facts.has_follower_besides(rival)
     }
 

@@ -50,13 +50,13 @@ impl Session {
 
     /// Closes a link. What follows from that waits for [`settle`](Self::settle).
     pub(super) fn close(&mut self, link: LinkId) {
-        self.transport.close(link, &mut self.outbox);
+        self.connections.close(link, &mut self.outbox);
         self.collect_lost();
     }
 
     /// Takes the links that are gone from the owners that keep something for each.
     pub(super) fn collect_lost(&mut self) {
-        while let Some((link, failure)) = self.transport.poll_closed() {
+        while let Some((link, failure)) = self.connections.poll_closed() {
             self.replication.remove(link);
             self.lost.push_back(Lost { link, failure, peer: self.peers.remove(link) });
         }
@@ -90,7 +90,7 @@ impl Session {
             self.outbox.send(link, Message::Bye);
         }
         self.peers.remove_all();
-        self.transport.close_all(&mut self.outbox);
+        self.connections.close_all(&mut self.outbox);
         self.election.stop(ending);
         if ending.is_none() && self.is_member() {
             self.save();
@@ -120,7 +120,7 @@ impl Session {
                 self.replication.follow(now, link, out);
             }
             E::SteppedDown => {
-                self.transport.set_hosting(now, false);
+                self.connections.set_hosting(now, false);
                 self.replication.end_hosting(self.election.part(), out);
             }
             E::Learned(claim) => self.raise_term(claim),
@@ -132,13 +132,13 @@ impl Session {
             E::HostVanished(host) => self.membership.record_loss(host),
             E::WasRival(link) => self.replication.set_catching_up(link, true),
             E::Tell(link) => self.replication.send_claim(link, out),
-            E::Dial(address) => _ = self.transport.dial(now, address, state, out),
+            E::Dial(address) => _ = self.connections.dial(now, address, state, out),
             E::Search(address) => {
-                if let Some(link) = self.transport.dial(now, address, state, out) {
+                if let Some(link) = self.connections.dial(now, address, state, out) {
                     self.election.record_dial(link);
                 }
             }
-            E::Beacon(player) => self.transport.send_beacon(player),
+            E::Beacon(player) => self.connections.send_beacon(player),
             E::Probe(link) => self.peers.probe(link),
             E::Close(link) => self.close(link),
             E::Dismiss(link) => self.dismiss(link, Refusal::NotHost),
@@ -150,7 +150,7 @@ impl Session {
     /// Tells every owner that this player hosts, and makes each peer its guest.
     fn begin_hosting(&mut self, term: Term) {
         self.clock.restart_if_used_up(self.now);
-        self.transport.set_hosting(self.now, true);
+        self.connections.set_hosting(self.now, true);
         self.replication.begin_hosting();
         self.rounds.begin_hosting();
         let first = self.membership.begin_hosting(self.now, term, self.replication.state());

@@ -53,7 +53,7 @@ pub(super) struct Membership {
     profile: StampedProfile,
     /// This player's request to join, once the shell has signed it.
     request: Option<SignedBy>,
-    /// The code that new players must know, and former ones: that of the link with which this page was
+    /// The code that new players must know, and former ones: that of the invitation with which this page was
     /// opened, or those of the latest stage that changed them.
     codes: InviteCodes,
     /// Whether this player was in the game with another version of the page, whose state this one can't read.
@@ -94,10 +94,10 @@ impl Membership {
         if let Some(term) = state.host_term() {
             self.record_host(term.host.player);
         }
-        // The link with which the page was opened may be older than the state, or newer.
-        let link = self.codes.present();
+        // The invitation with which the page was opened may be older than the state, or newer.
+        let invited_with = self.codes.present();
         self.codes = self.known_codes(state);
-        self.codes.learn(link);
+        self.codes.learn(invited_with);
     }
 
     /// Whether a new session hosts without looking for a host: its player makes the game, or returns to a
@@ -109,9 +109,9 @@ impl Membership {
         let is_returning = state.is_member(self.me) && knows_host;
         // The others may have gone on with the new version of the page.
         let is_founder = opening == Opening::Create && !self.has_old_state;
-        // The player who replaced the link may be there.
-        let has_new_link = self.codes != self.known_codes(state);
-        (is_founder || is_returning) && self.presence.is_alone(self.me) && !has_new_link
+        // The player who replaced the invitation may be there.
+        let has_new_invitation = self.codes != self.known_codes(state);
+        (is_founder || is_returning) && self.presence.is_alone(self.me) && !has_new_invitation
     }
 
     pub(super) const fn has_old_state(&self) -> bool {
@@ -147,7 +147,7 @@ impl Membership {
     }
 
     /// As the host: new players must know another code from now on.
-    pub(super) fn replace_link(&mut self, identity: &Identity, part: Part, out: &mut Outbox) {
+    pub(super) fn replace_invitation(&mut self, identity: &Identity, part: Part, out: &mut Outbox) {
         if !part.is_host() {
             return;
         }
@@ -166,7 +166,7 @@ impl Membership {
         let connected = self.presence.players().iter().copied().filter(|&it| Some(it) != former);
         self.awaited = Awaited::new(connected.collect(), now);
         self.removals.clear();
-        // A host that returns by an old link does not make that link valid again.
+        // A host that returns by an old invitation does not make it valid again.
         self.codes = self.known_codes(state);
         let mut delta = Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() };
         if !state.is_member(self.me) {

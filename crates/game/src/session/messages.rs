@@ -22,7 +22,7 @@ use crate::snapshot::Ending;
 /// From a link to a message.
 impl Session {
     pub(super) fn handle_link_up(&mut self, link: LinkId) {
-        let Some(binding) = self.transport.open(link) else { return };
+        let Some(binding) = self.connections.open(link) else { return };
         let hello = self.membership.hello(link, &self.identity, &self.membership_facts(self.now));
         for early in self.peers.greet(self.now, link, binding, hello, &mut self.outbox) {
             self.read(link, Channel::Control, &early);
@@ -31,12 +31,12 @@ impl Session {
 
     pub(super) fn handle_link_down(&mut self, link: LinkId) {
         if !self.peers.defer_loss(link) {
-            self.transport.lose(link);
+            self.connections.lose(link);
         }
     }
 
     pub(super) fn handle_received(&mut self, link: LinkId, channel: Channel, bytes: &[u8]) {
-        if self.transport.get(link).is_none() {
+        if self.connections.get(link).is_none() {
             return;
         }
         if self.peers.admit(self.now, link) {
@@ -198,7 +198,7 @@ impl Session {
         };
         let key = self.peers.establish(self.now, link, &hello, was_member, code);
         let Some((key, peer)) = key.zip(self.peers.get(link)) else { return };
-        self.transport.establish(link, key);
+        self.connections.establish(link, key);
         self.replication.add(self.now, link, peer);
         match reception {
             Reception::Outdated => self.refuse(link, RefusalReason::Outdated),
@@ -222,7 +222,8 @@ impl Session {
 
     /// Closes the spare links to the player of this one. Returns whether this one stays.
     fn keep_one_link(&mut self, link: LinkId) -> bool {
-        let (stays, spare) = self.peers.choose_link(link, self.identity.me.player, &self.transport);
+        let (stays, spare) =
+            self.peers.choose_link(link, self.identity.me.player, &self.connections);
         spare.into_iter().for_each(|link| self.close(link));
         stays
     }

@@ -12,6 +12,7 @@ use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Offset;
 
+use super::connections::Connections;
 use super::election::{Discovery, Election};
 use super::identity::Identity;
 use super::membership::{Facts, Membership, Presence};
@@ -21,7 +22,6 @@ use super::replication::Replication;
 use super::rounds::scores::{self, Scores};
 use super::rounds::{Rounds, stages};
 use super::statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
-use super::transport::Transport;
 use crate::party;
 use crate::rules::{self, Standing, Tally};
 use crate::snapshot::{Connection, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
@@ -31,7 +31,7 @@ use crate::state::GameState;
 pub(super) struct View<'a> {
     pub(super) facts: Facts<'a>,
     pub(super) identity: &'a Identity,
-    pub(super) transport: &'a Transport,
+    pub(super) connections: &'a Connections,
     pub(super) membership: &'a Membership,
     pub(super) election: &'a Election,
     pub(super) replication: &'a Replication,
@@ -54,7 +54,7 @@ impl<'a> View<'a> {
 
     pub(super) fn statistics(&self) -> SessionStatistics {
         let Facts { now, clock, peers, .. } = self.facts;
-        let links = self.transport.iter().filter(|&(link, _)| !peers.is_down(link));
+        let links = self.connections.iter().filter(|&(link, _)| !peers.is_down(link));
         let links = links.map(|(link, _)| LinkStatistics {
             link,
             peer: peers.get(link).map(Peer::replica),
@@ -173,7 +173,7 @@ impl<'a> View<'a> {
         if let Some(ending) = self.election.ending() {
             return Connection::Ended(ending);
         }
-        let server = self.transport.has_server();
+        let server = self.connections.has_server();
         match self.facts.part {
             Part::Host => Connection::Connected { server },
             Part::Guest(_) if member && self.presence().contains(self.me()) => {

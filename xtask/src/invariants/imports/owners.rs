@@ -18,7 +18,7 @@ const LAYERS: [&str; 13] = [
     "persistence",
     "statistics",
     "outbox",
-    "transport",
+    "connections",
     "peers",
     "membership",
     "election",
@@ -73,7 +73,7 @@ mod tests {
 
     #[test]
     fn an_owner_imports_only_those_before_it() {
-        let code = "use super::Peers; use crate::session::{transport::Link, election::Election};";
+        let code = "use super::Peers; use crate::session::{connections::Link, election::Election};";
         assert_eq!(violations("session/peers/handshake.rs", code), 1);
         assert_eq!(violations("session/rounds/calls.rs", code), 0);
         assert_eq!(violations("rules.rs", "use crate::session::part::Part;"), 1);

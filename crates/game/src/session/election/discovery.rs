@@ -9,7 +9,7 @@ use protocol::time::Instant;
 
 use crate::input::LinkId;
 use crate::limits;
-use crate::session::transport::Failure;
+use crate::session::connections::Failure;
 use crate::snapshot::Ending;
 
 /// A search for the host.

@@ -11,10 +11,10 @@ use super::discovery::{Discovery, DiscoveryStep, Searcher};
 use crate::clock::Clock;
 use crate::limits;
 use crate::numbers::Numbers;
+use crate::session::connections::Connections;
 use crate::session::membership::{Membership, Presence};
 use crate::session::part::Part;
 use crate::session::peers::{Peer, Peers};
-use crate::session::transport::Transport;
 use crate::state::GameState;
 
 /// A view of the owners below the election.
@@ -27,7 +27,7 @@ pub(crate) struct Facts<'a> {
     pub(crate) clock: &'a Clock,
     pub(crate) state: &'a GameState,
     pub(crate) numbers: &'a Numbers,
-    pub(crate) transport: &'a Transport,
+    pub(crate) connections: &'a Connections,
     pub(crate) peers: &'a Peers,
     pub(crate) membership: &'a Membership,
 }
@@ -94,7 +94,7 @@ impl Facts<'_> {
     /// The address of a member that is said to host, unless it is linked or this player dials somebody already.
     pub(super) fn unmet(&self, player: PlayerId) -> Option<Address> {
         let dials = self
-            .transport
+            .connections
             .iter()
             .any(|(_, it)| it.is_offerer() && it.is_attempt() && it.address().player().is_some());
         (self.state.is_member(player) && self.peers.with_player(player).is_none() && !dials)
@@ -105,7 +105,7 @@ impl Facts<'_> {
     /// host of a game, or as the host of a lobby that nobody can find.
     pub(super) fn is_cut_off(&self, part: Part) -> bool {
         let is_in_lobby = || self.state.stage().is_some_and(|record| record.stage == Stage::Lobby);
-        self.transport.is_cut_off()
+        self.connections.is_cut_off()
             && if part.is_host() {
                 self.presence().players().len() <= 1 && is_in_lobby()
             } else {

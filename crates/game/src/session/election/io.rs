@@ -6,7 +6,7 @@ use protocol::stage::{Claim, Term};
 
 use super::case::Via;
 use crate::input::LinkId;
-use crate::session::transport::Failure;
+use crate::session::connections::Failure;
 use crate::snapshot::Ending;
 
 /// Something that has happened.

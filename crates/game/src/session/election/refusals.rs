@@ -14,8 +14,8 @@ use crate::snapshot::Ending;
 ///   the refusal answers this player's hello, and the peer has proved who it is;
 /// - if this player hosts: a peer that answers its hello with a refusal. A former host is believed if it says
 ///   that this player was removed. A member that hosts as well is believed too, but not by the incumbent. If
-///   such a member says that the link was replaced, that counts only while nobody else is connected, because
-///   the member may not know yet that the others have replaced its own link.
+///   such a member says that the invitation was replaced, that counts only while nobody else is connected, because
+///   the member may not know yet that the others have replaced its own.
 pub(super) fn ending(
     refusal: Refusal,
     id: LinkId,
@@ -23,7 +23,7 @@ pub(super) fn ending(
     is_incumbent: bool,
     facts: &Facts,
 ) -> Option<Ending> {
-    let (link, peer) = facts.transport.get(id).zip(facts.peers.get(id))?;
+    let (link, peer) = facts.connections.get(id).zip(facts.peers.get(id))?;
     let has_authority = match part {
         Part::Guest(host_link) => host_link == id,
         _ if peer.has_answered() => false,

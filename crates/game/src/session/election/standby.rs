@@ -28,7 +28,7 @@ impl Standby {
         if facts.peers.has_refusals(host_link)
             && facts.state.is_in_round()
             && facts
-                .transport
+                .connections
                 .iter()
                 .any(|(id, it)| id != host_link && it.is_offerer() && !it.is_attempt())
         {
@@ -39,7 +39,7 @@ impl Standby {
         let successor = host.and_then(|host| facts.presence().successor(host));
         let successor = successor.filter(|&player| player != facts.me.player);
         let mut is_linked = false;
-        for (id, link) in facts.transport.iter() {
+        for (id, link) in facts.connections.iter() {
             let peer = facts.peers.get(id);
             let player = peer.map(Peer::player).or(link.address().player());
             if player == host {
@@ -52,7 +52,7 @@ impl Standby {
                 unused.push(id);
             }
         }
-        let wanted = successor.filter(|_| !is_linked && facts.transport.has_server());
+        let wanted = successor.filter(|_| !is_linked && facts.connections.has_server());
         let dialled = wanted.filter(|&player| self.take_dial(player, facts.now, out));
         (unused, dialled.map(|player| Address::Player { game: facts.game, player }))
     }

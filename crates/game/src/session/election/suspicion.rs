@@ -25,10 +25,10 @@ use protocol::time::Instant;
 use super::facts::Facts;
 use crate::input::LinkId;
 use crate::limits;
+use crate::session::connections::Link;
 use crate::session::outbox::Outbox;
 use crate::session::part::Part;
 use crate::session::peers::{Liveness, Peer, PingPace};
-use crate::session::transport::Link;
 
 /// A guest's questions and answers about its host.
 #[derive(Clone, Debug, Default)]
@@ -185,7 +185,7 @@ pub(super) fn due_claims(part: Part, facts: &Facts, out: &mut Outbox) -> Vec<(Li
         // A host that has lied may have named another successor since this player made its standby link.
         let is_next = |host: &Peer| {
             facts.presence().successor(host.player()) == Some(peer.player())
-                || (has_lied && facts.transport.get(link).is_some_and(Link::is_offerer))
+                || (has_lied && facts.connections.get(link).is_some_and(Link::is_offerer))
         };
         let claim = peer.claim().filter(|claim| Some(claim.term) > facts.state.host_term());
         match claim.filter(|_| facts.state.is_member(peer.player()) && host.is_none_or(is_next)) {

@@ -3,8 +3,8 @@
 use protocol::peer::Hello;
 
 use super::*;
+use crate::session::connections::Failure;
 use crate::session::tests::{MICRO, Owners, claim, hello, player, removal, replica, term};
-use crate::session::transport::Failure;
 
 impl Election {
     pub(crate) fn set_relieved_by(&mut self, host: Replica, now: Instant) {

@@ -8,7 +8,7 @@ use protocol::id::PlayerId;
 use protocol::peer::Hello;
 use protocol::time::Instant;
 
-use crate::session::transport::Binding;
+use crate::session::connections::Binding;
 
 /// The state of a handshake, until the link is established.
 #[derive(Clone, Debug)]

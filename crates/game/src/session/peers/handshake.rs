@@ -24,9 +24,9 @@ use super::{Peer, Peers};
 use crate::input::LinkId;
 use crate::limits;
 use crate::output::{Command, RefusalReason};
+use crate::session::connections::{Binding, Connections, Link};
 use crate::session::identity::Identity;
 use crate::session::outbox::Outbox;
-use crate::session::transport::{Binding, Link, Transport};
 use crate::state::GameState;
 
 impl Peers {
@@ -99,7 +99,7 @@ impl Peers {
     ) {
         let Some(greeting) = self.greeting_mut(id) else { return };
         let Some((hello, statement)) = greeting.awaited_proof() else { return };
-        // If one of two hosts has replaced the link, neither takes the other in.
+        // If one of two hosts has replaced the invitation, neither takes the other in.
         let is_invited = if is_host && hosts(hello) {
             invitation.shows_latest(code, statement)
         } else {
@@ -151,14 +151,15 @@ impl Peers {
         &self,
         id: LinkId,
         me: PlayerId,
-        transport: &Transport,
+        connections: &Connections,
     ) -> (bool, Vec<LinkId>) {
         let (mut stays, mut closed) = (true, Vec::new());
-        let Some((link, peer)) = transport.get(id).zip(self.get(id)) else {
+        let Some((link, peer)) = connections.get(id).zip(self.get(id)) else {
             return (stays, closed);
         };
         for (other_id, other_peer) in self.iter().filter(|(_, it)| it.player() == peer.player()) {
-            let other = transport.get(other_id).filter(|_| other_id != id && !closed.contains(&id));
+            let other =
+                connections.get(other_id).filter(|_| other_id != id && !closed.contains(&id));
             let Some(other) = other else { continue };
             let is_kept = outlasts(me, (link, peer), (other, other_peer));
             stays &= is_kept;

@@ -13,13 +13,13 @@ use protocol::time::Instant;
 
 use super::{Peers, PingPace};
 use crate::input::LinkId;
+use crate::session::connections::Connections;
 use crate::session::outbox::Outbox;
-use crate::session::transport::Transport;
 
 impl Peers {
     /// The links that took too long, or fell silent.
-    pub(crate) fn overdue(&self, now: Instant, transport: &Transport) -> Vec<LinkId> {
-        let overdue = transport.iter().filter(|(id, link)| {
+    pub(crate) fn overdue(&self, now: Instant, connections: &Connections) -> Vec<LinkId> {
+        let overdue = connections.iter().filter(|(id, link)| {
             let deadline = link.deadline().or_else(|| self.contacts.get(id)?.deadline());
             deadline.is_some_and(|at| at <= now)
         });

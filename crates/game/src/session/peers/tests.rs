@@ -64,13 +64,13 @@ fn a_link_ends_after_a_few_refusals_or_many_late_counts() {
 
 #[test]
 fn a_link_is_overdue_only_after_a_ping_without_an_answer() {
-    let Owners { mut peers, transport, now, .. } = Owners::new(0, 2);
+    let Owners { mut peers, connections, now, .. } = Owners::new(0, 2);
     let pinged_at = now + 10 * limits::PING_TIMEOUT;
-    assert_eq!(peers.overdue(pinged_at, &transport), []);
+    assert_eq!(peers.overdue(pinged_at, &connections), []);
     peers.advance(pinged_at, LINK, PingPace::Clock, &mut Outbox::default());
     let deadline = pinged_at + limits::PING_TIMEOUT;
-    assert_eq!(peers.overdue(deadline - MICRO, &transport), []);
-    assert_eq!(peers.overdue(deadline, &transport), [LINK]);
+    assert_eq!(peers.overdue(deadline - MICRO, &connections), []);
+    assert_eq!(peers.overdue(deadline, &connections), [LINK]);
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn the_link_to_an_earlier_page_is_spare_at_once() {
     let mut owners = Owners::new(0, 3);
     let later = owners.connect(1, &Hello { incarnation: 1, ..hello(1, None) }, true);
     assert_eq!(
-        owners.peers.choose_link(later, player(0), &owners.transport),
+        owners.peers.choose_link(later, player(0), &owners.connections),
         (true, Vec::from([LINK]))
     );
 }

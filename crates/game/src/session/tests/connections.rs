@@ -29,7 +29,7 @@ fn a_guest_gives_up_its_other_dials_when_it_has_found_the_host() {
     let mut script = Script::new(config(1, Opening::Join), true);
     assert_eq!(script.dialled, [host_address(0)]);
     let host = script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
-    assert_eq!(Vec::from_iter(script.session.transport.iter().map(|(id, _)| id)), [host]);
+    assert_eq!(Vec::from_iter(script.session.connections.iter().map(|(id, _)| id)), [host]);
 }
 
 #[test]

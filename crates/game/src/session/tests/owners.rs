@@ -10,13 +10,13 @@ use protocol::stage::Stage;
 use protocol::time::Instant;
 
 use super::{GAME, address, calling, claim, config, hello, member, player, record, replica, term};
+use crate::session::connections::Connections;
 use crate::session::identity::Identity;
 use crate::session::membership::{self, Membership};
 use crate::session::outbox::Outbox;
 use crate::session::part::Part;
 use crate::session::peers::Peers;
 use crate::session::replication::{self, Replication};
-use crate::session::transport::Transport;
 use crate::session::{election, rounds};
 use crate::{Clock, Command, LinkId, Opening, Output, limits};
 
@@ -26,7 +26,7 @@ pub(crate) struct Owners {
     pub(crate) identity: Identity,
     pub(crate) part: Part,
     pub(crate) clock: Clock,
-    pub(crate) transport: Transport,
+    pub(crate) connections: Connections,
     pub(crate) peers: Peers,
     pub(crate) membership: Membership,
     pub(crate) replication: Replication,
@@ -52,7 +52,7 @@ impl Owners {
             },
             part: if me == 0 { Part::Host } else { Part::Guest(LinkId(1)) },
             clock: Clock::set(now, limits::FIRST_TIME),
-            transport: Transport::new(GAME, replica(me), config.token, 1, now),
+            connections: Connections::new(GAME, replica(me), config.token, 1, now),
             peers: Peers::default(),
             membership: Membership::new(player(me), config.profile, config.invitation.code, false),
             replication: Replication::new(player(me), Some(&state), now),
@@ -67,13 +67,13 @@ impl Owners {
     /// Establishes a link that this side has offered.
     pub(crate) fn connect(&mut self, index: u64, hello: &Hello, is_invited: bool) -> LinkId {
         let (now, state, out) = (self.now, self.replication.state(), &mut Outbox::default());
-        let link = self.transport.attempt(Side::Offerer, address(index), now);
-        let binding = self.transport.open(link).expect("it is new");
+        let link = self.connections.attempt(Side::Offerer, address(index), now);
+        let binding = self.connections.open(link).expect("it is new");
         self.peers.greet(now, link, binding, hello.clone(), out);
         self.peers.receive_hello(link, hello, &self.identity, state, out).expect("it is honest");
         let code = is_invited.then_some(self.membership.codes().present());
         let key = self.peers.establish(now, link, hello, state.is_member(player(index)), code);
-        self.transport.establish(link, key.expect("both hellos are known"));
+        self.connections.establish(link, key.expect("both hellos are known"));
         self.replication.add(now, link, self.peers.get(link).expect("it is established"));
         link
     }
@@ -101,7 +101,7 @@ impl Owners {
     }
 
     pub(crate) fn election_facts(&self) -> election::Facts<'_> {
-        let Self { now, clock, transport, peers, membership, replication, .. } = self;
+        let Self { now, clock, connections, peers, membership, replication, .. } = self;
         let (me, state, numbers) = (self.identity.me, replication.state(), replication.numbers());
         election::Facts {
             now: *now,
@@ -111,7 +111,7 @@ impl Owners {
             clock,
             state,
             numbers,
-            transport,
+            connections,
             peers,
             membership,
         }

@@ -14,7 +14,7 @@ use protocol::stage::Stage;
 use protocol::time::Instant;
 
 use super::{GAME, SECOND, calling, config, hello, member, player, record, term};
-use crate::session::transport::Link;
+use crate::session::connections::Link;
 use crate::{
     Command, Config, Connection, Control, Ending, Event, Input, LinkId, Opening, Output,
     RefusalReason, Session, Snapshot, SocketId,
@@ -138,12 +138,12 @@ impl Script {
                 Some(Input::SocketClosed { socket })
             }
             Command::Signal { socket, .. }
-                if self.session.transport.own_socket() == Some(socket) =>
+                if self.session.connections.own_socket() == Some(socket) =>
             {
                 Some(Input::Signalled { socket, envelope: Envelope::bare(Kind::Open) })
             }
             Command::MakeOffer { link } => {
-                self.dialled.extend(self.session.transport.get(link).map(Link::address));
+                self.dialled.extend(self.session.connections.get(link).map(Link::address));
                 None
             }
             Command::Send { link, ref bytes, .. } if !self.silent.contains(&link) => {
@@ -204,10 +204,10 @@ impl Script {
 impl Script {
     /// A link whose channels are not open yet. `side` is that of the session.
     pub(super) fn attempt(&mut self, side: Side, address: Address) -> LinkId {
-        self.session.transport.attempt(side, address, self.now)
+        self.session.connections.attempt(side, address, self.now)
     }
 
-    /// A link on which a peer with the game's link has finished its handshake.
+    /// A link on which a peer with the game's invitation has finished its handshake.
     pub(super) fn connect(&mut self, side: Side, hello: &Hello) -> LinkId {
         self.connect_with(side, hello, *self.session.membership.codes())
     }
@@ -237,7 +237,7 @@ impl Script {
     }
 
     pub(super) fn is_open(&self, link: LinkId) -> bool {
-        self.session.transport.get(link).is_some()
+        self.session.connections.get(link).is_some()
     }
 }
 

@@ -9,7 +9,7 @@ use crate::{Input, LinkId, RefusalReason, limits};
 
 /// The dial at the successor, which a new guest has begun.
 fn first_dial(script: &Script) -> LinkId {
-    let mut links = script.session.transport.iter();
+    let mut links = script.session.connections.iter();
     links.find(|(_, link)| link.address() == address(1)).expect("it was dialled").0
 }
 

@@ -8,7 +8,7 @@ use protocol::time::Instant;
 
 use super::negotiation::RemoteCandidate;
 use super::signalling::{Notice, SIGN_OF_LIFE};
-use super::{Event, Failure, Link, Transport};
+use super::{Connections, Event, Failure, Link};
 use crate::input::{LinkId, SocketId};
 use crate::limits;
 use crate::output::Command;
@@ -20,7 +20,7 @@ use crate::token_bucket::TokenBucket;
 /// bytes, and this crate at most 19. An offer with a longer name is ignored.
 const CONNECTION_BYTES: usize = 64;
 
-impl Transport {
+impl Connections {
     /// A message arrived on a signalling socket.
     pub(crate) fn handle_signal(
         &mut self,

@@ -8,7 +8,7 @@ use super::*;
 use crate::Output;
 use crate::session::tests::{GAME, Owners, address, player};
 
-impl Transport {
+impl Connections {
     /// A link whose channels are not open yet. Its connection is named by its id.
     pub(crate) fn attempt(&mut self, side: Side, address: Address, now: Instant) -> LinkId {
         self.last_id += 1;
@@ -30,33 +30,35 @@ fn signal(owners: &mut Owners, kind: Kind, from: u64) -> (Option<Event>, Vec<Out
         Envelope { src: Some(address(from).to_peer_id()), payload, ..Envelope::bare(kind) };
     let (state, mut out) = (owners.replication.state(), Outbox::default());
     (
-        owners.transport.handle_signal(owners.now, SocketId(1), envelope, state, &mut out),
+        owners.connections.handle_signal(owners.now, SocketId(1), envelope, state, &mut out),
         out.take_all(),
     )
 }
 
 #[test]
 fn the_oldest_attempt_of_a_stranger_makes_room_for_a_dial() {
-    let Owners { mut transport, replication, now, .. } = Owners::new(0, 2);
-    transport.attempt(Side::Offerer, Address::Host { game: GAME, index: 1 }, now);
-    transport.attempt(Side::Answerer, address(1), now);
+    let Owners { mut connections, replication, now, .. } = Owners::new(0, 2);
+    connections.attempt(Side::Offerer, Address::Host { game: GAME, index: 1 }, now);
+    connections.attempt(Side::Answerer, address(1), now);
     let strangers: Vec<_> =
-        (3..limits::LINKS).map(|_| transport.attempt(Side::Answerer, address(9), now)).collect();
-    assert!(transport.dial(now, address(1), replication.state(), &mut Outbox::default()).is_some());
+        (3..limits::LINKS).map(|_| connections.attempt(Side::Answerer, address(9), now)).collect();
+    assert!(
+        connections.dial(now, address(1), replication.state(), &mut Outbox::default()).is_some()
+    );
     assert_eq!(
-        transport.poll_closed(),
+        connections.poll_closed(),
         Some((strangers[0], Failure::NotOpened { answered: true }))
     );
-    assert_eq!(transport.poll_closed(), None);
+    assert_eq!(connections.poll_closed(), None);
 }
 
 #[test]
 fn a_link_is_reported_once_with_how_far_it_had_come() {
     let mut owners = Owners::new(0, 2);
-    let dial = owners.transport.attempt(Side::Offerer, address(5), owners.now);
+    let dial = owners.connections.attempt(Side::Offerer, address(5), owners.now);
     signal(&mut owners, Kind::Expire, 5);
-    (0..2).for_each(|_| owners.transport.lose(LinkId(1)));
-    let closed: Vec<_> = core::iter::from_fn(|| owners.transport.poll_closed()).collect();
+    (0..2).for_each(|_| owners.connections.lose(LinkId(1)));
+    let closed: Vec<_> = core::iter::from_fn(|| owners.connections.poll_closed()).collect();
     assert_eq!(
         closed,
         [(dial, Failure::NotOpened { answered: false }), (LinkId(1), Failure::BrokenOff)]
@@ -86,7 +88,7 @@ fn ice_is_restarted_once_for_a_silence() {
     let (since, mut out) = (owners.now, Outbox::default());
     let due = since + limits::ICE_RESTART_AFTER;
     for now in [since, due, due] {
-        owners.transport.advance_links(now, &|_| Some((player(1), since)), &mut out);
+        owners.connections.advance_links(now, &|_| Some((player(1), since)), &mut out);
     }
     assert_eq!(out.next_wake(), Some(due));
     assert_eq!(out.take_all(), [Output::Command(Command::MakeOffer { link: LinkId(1) })]);

@@ -41,7 +41,7 @@ pub(super) enum Event {
 
 /// The sockets and the links of a session.
 #[derive(Clone, Debug)]
-pub(super) struct Transport {
+pub(super) struct Connections {
     game: GameId,
     me: Replica,
     signalling: Signalling,
@@ -54,7 +54,7 @@ pub(super) struct Transport {
     closed: VecDeque<(LinkId, Failure)>,
 }
 
-impl Transport {
+impl Connections {
     /// Opens this player's address at the signalling server.
     pub(super) fn new(game: GameId, me: Replica, token: String, seed: u64, now: Instant) -> Self {
         Self {
@@ -163,7 +163,7 @@ impl Transport {
 }
 
 /// Looking at the links.
-impl Transport {
+impl Connections {
     pub(super) fn get(&self, id: LinkId) -> Option<&Link> {
         self.links.get(&id)
     }
@@ -179,7 +179,7 @@ impl Transport {
 }
 
 /// The signalling server.
-impl Transport {
+impl Connections {
     /// Whether the server has registered this player's address.
     pub(super) fn has_server(&self) -> bool {
         self.signalling.is_open()
