@@ -134,8 +134,8 @@ impl Writer {
     #[must_use]
     pub fn seal_hash(&self) -> Option<SealHash> {
         let [positive, negative] = self.presses;
-        let seal = self.seal(positive, negative).filter(|_| self.is_closed())?;
-        Some(SealHash::new(self.round, (positive, negative), seal))
+        let seal = self.seal(positive, negative)?;
+        self.is_closed().then(|| SealHash::new(self.round, (positive, negative), seal))
     }
 
     /// Whether a state has all of these entries.
@@ -160,9 +160,9 @@ impl Writer {
         let [positive, negative] = self.shown;
         entries.commitments.push(self.commitment);
         entries.counts.extend(self.count(positive, negative));
-        entries
-            .seals
-            .extend(self.seal(positive, negative).filter(|_| self.progress == Progress::Sealed));
+        if self.progress == Progress::Sealed {
+            entries.seals.extend(self.seal(positive, negative));
+        }
     }
 
     /// The count of `positive` increments and `negative` decrements, with its proofs. `None` if hands

@@ -74,7 +74,9 @@ fn round_delta() -> impl Strategy<Value = RoundDelta> {
             delta.counts.extend(writer.count(positive, negative));
             // A seal may also allow fewer presses than there are.
             let seal = writer.seal(positive, 4);
-            delta.seals.extend(seal.filter(|_| is_sealed));
+            if is_sealed {
+                delta.seals.extend(seal);
+            }
         }
         delta
     })

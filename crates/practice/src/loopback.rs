@@ -51,7 +51,8 @@ impl Loopback {
             Command::MakeAnswer { link, offer } => {
                 let end = End { client, link };
                 // An offer on a link that is connected restarts ICE, which changes nothing here.
-                if let Some(offerer) = End::described(&offer).filter(|_| self.other(end).is_none())
+                if let Some(offerer) = End::described(&offer)
+                    && self.other(end).is_none()
                 {
                     self.connections.push([offerer, end]);
                 }
@@ -109,8 +110,10 @@ impl Loopback {
     pub fn drop_sockets(&mut self, client: usize, told: bool) {
         let dropped: Vec<_> =
             self.sockets.extract_if(.., |socket| socket.client == client).collect();
-        for Socket { id: socket, .. } in dropped.into_iter().filter(|_| told) {
-            self.post(client, Input::SocketClosed { socket });
+        if told {
+            for Socket { id: socket, .. } in dropped {
+                self.post(client, Input::SocketClosed { socket });
+            }
         }
     }
 

@@ -140,8 +140,8 @@ impl PlacedReplica {
     #[must_use]
     pub fn resolve(self, roster: &[PlayerId]) -> Option<Replica> {
         let [place, low, high, rest] = self.0.to_le_bytes();
-        let player = *roster.get(usize::from(place)).filter(|_| rest == 0)?;
-        Some(Replica { player, incarnation: u16::from_le_bytes([low, high]) })
+        let player = *roster.get(usize::from(place))?;
+        (rest == 0).then_some(Replica { player, incarnation: u16::from_le_bytes([low, high]) })
     }
 }
 

@@ -264,6 +264,6 @@ impl Direct {
     }
 
     fn connection_of(&mut self, attempt: u32) -> Option<&mut Connection> {
-        self.connection.as_mut().filter(|_| attempt == self.attempt)
+        if attempt == self.attempt { self.connection.as_mut() } else { None }
     }
 }

@@ -72,7 +72,7 @@ impl Socket {
 
     /// The socket for frames, if there is one.
     pub(crate) fn relay(&self) -> Option<SocketId> {
-        self.current.filter(|_| self.has_relay)
+        if self.has_relay { self.current } else { None }
     }
 
     /// Whether the answer to a probe is overdue.
@@ -82,7 +82,7 @@ impl Socket {
 
     /// Sends a signalling message of the session.
     pub(crate) fn signal(&self, envelope: Envelope<Payload>, shell: &mut Shell) {
-        let spare = self.spare.filter(|_| self.is_silent()).map(|(spare, _)| spare);
+        let spare = if self.is_silent() { self.spare.map(|(spare, _)| spare) } else { None };
         if let Some(socket) = spare.or(self.current) {
             shell.command(Command::Signal { socket, envelope });
         }
@@ -179,8 +179,8 @@ impl Socket {
         if let Some((_, since)) = self.spare {
             return Some(since + limits::SPARE_TIMEOUT);
         }
-        let probed_at = self.probed_at.filter(|_| self.awaits_probe())?;
-        Some(probed_at + 2 * self.round_trip? + limits::PROBE_TIMEOUT)
+        let overdue = self.probed_at? + 2 * self.round_trip? + limits::PROBE_TIMEOUT;
+        self.awaits_probe().then_some(overdue)
     }
 
     /// Whether nothing was heard since the last probe.

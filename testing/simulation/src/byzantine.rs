@@ -190,8 +190,10 @@ impl ByzantinePlayers {
     fn lie_as_server(&mut self, scene: &Scene) -> Option<Delivery> {
         let tab = TabId::new(self.rng.index(scene.tabs.len()));
         let page = &scene.tabs[tab];
-        let session = page.running().filter(|_| !page.is_byzantine())?;
-        if !scene.tabs.iter().any(|other| session.is_linked_with(other.replica())) {
+        let session = page.running()?;
+        if page.is_byzantine()
+            || !scene.tabs.iter().any(|other| session.is_linked_with(other.replica()))
+        {
             return None;
         }
         let sockets: Vec<SocketId> = scene.signalling.sockets(tab).collect();

@@ -136,7 +136,10 @@ impl Watch {
             let former = core::mem::replace(&mut self.host, host);
             // An incumbent that some guest still follows takes its place back. No alarm is the cause of that.
             let is_back = core::mem::replace(&mut self.former, former) == host && host.is_some();
-            if let Some(former) = former.filter(|_| is_in_round(scene) && !is_back) {
+            if let Some(former) = former
+                && is_in_round(scene)
+                && !is_back
+            {
                 self.record_loss(now, &scene.tabs[former]);
             }
         }

@@ -289,7 +289,8 @@ impl Signalling {
             to_page.miss();
             return None;
         }
-        match to_page.arrive().filter(|_| !is_severed)? {
+        match to_page.arrive()? {
+            _ if is_severed => None,
             FromServer::Message(envelope) => {
                 let input = Input::Signalled { socket: id, envelope: *envelope };
                 is_held.then_some(Delivery::new(tab, input))
@@ -320,7 +321,7 @@ impl Signalling {
         // All players are at one school.
         let source = broker::Source::from(IpAddr::V4(Ipv4Addr::LOCALHOST));
         self.server.sockets.insert(broker_id(socket), socket);
-        if let Some(relay) = self.server.relay.as_mut().filter(|_| wants_relay) {
+        if wants_relay && let Some(relay) = &mut self.server.relay {
             relay.connect(broker_id(socket), source);
         }
         self.pass_to_broker(

@@ -256,7 +256,7 @@ impl Tab {
         let local = self.local(now);
         let is_lost =
             matches!(&incoming, Incoming::Input(input) if !self.reach.lets_through(input));
-        if let Some(page) = self.page.as_mut().filter(|_| !is_lost) {
+        if !is_lost && let Some(page) = &mut self.page {
             page.transport.handle_input(local, incoming);
         }
     }

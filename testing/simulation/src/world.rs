@@ -247,7 +247,7 @@ impl World<'_> {
             ledger.record(round, session.replica(), direction);
             env.tally.presses += 1;
         }
-        let former = session.state().host_term().filter(|_| !session.is_host());
+        let former = if session.is_host() { None } else { session.state().host_term() };
         let is_release = matches!(input, Input::Verified { .. });
         let is_hand_over = is_hand_over(&input);
         if is_hand_over {

@@ -130,11 +130,12 @@ impl Connections {
         silent: &dyn Fn(LinkId) -> Option<(PlayerId, Instant)>,
         out: &mut Outbox,
     ) {
-        let socket = self.signalling.own().filter(|_| self.signalling.is_open());
+        let socket = if self.signalling.is_open() { self.signalling.own() } else { None };
         for (&id, link) in self.links.iter_mut() {
             if let Some(at) = link.deadline() {
                 out.wake_at(at);
-            } else if let Some(socket) = socket.filter(|_| link.is_offerer())
+            } else if let Some(socket) = socket
+                && link.is_offerer()
                 && let Some((player, since)) = silent(id).filter(|it| !link.was_restarted_for(it.1))
             {
                 if since + limits::ICE_RESTART_AFTER > now {

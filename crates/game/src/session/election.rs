@@ -366,7 +366,9 @@ impl Election {
             self.become_searching(facts.search_for_living_host(), facts);
         } else if line.first().is_none_or(|&first| first == facts.me.player) {
             self.become_host(Cause::FirstInLine(host), facts.state.host_term(), facts);
-            self.events.extend(host.filter(|_| !has_left).map(|it| Event::HostVanished(it.player)));
+            if let Some((host, false)) = peer {
+                self.events.push(Event::HostVanished(host.player));
+            }
         } else {
             self.become_searching(Discovery::after_loss(line, facts.now), facts);
         }

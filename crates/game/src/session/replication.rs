@@ -188,7 +188,9 @@ impl Replication {
         out.saving.mark_unsaved();
         self.compare_soon();
         if let Part::Guest(link) = facts.part {
-            if let Some(host) = self.remotes.get_mut(&link).filter(|_| from != Some(link)) {
+            if from != Some(link)
+                && let Some(host) = self.remotes.get_mut(&link)
+            {
                 changes = changes.of(self.me);
                 host.deltas.extend(&changes);
             }
@@ -239,8 +241,11 @@ impl Replication {
     /// only its own.
     pub(super) fn flush_reliably(&mut self, id: LinkId, part: Part, out: &mut Outbox) {
         let state = self.replicated.state();
-        let remote = self.remotes.get_mut(&id).filter(|_| part.relation_to(id) != Relation::Other);
-        let Some(remote) = remote else { return };
+        let (Some(remote), Relation::Host | Relation::Guest) =
+            (self.remotes.get_mut(&id), part.relation_to(id))
+        else {
+            return;
+        };
         let mut keys = remote.deltas.take_all();
         if let Some(span) = state.round_span() {
             let counts = state.section(Section::Counts(span.round));

@@ -149,7 +149,10 @@ impl Rounds {
             && !state.is_sealed(span.round, me)
             && (span.starts_at..span.ends_at).contains(&at)
             && !is_early;
-        let writer = self.writers.get_mut(span.round).filter(|_| counts)?;
+        if !counts {
+            return None;
+        }
+        let writer = self.writers.get_mut(span.round)?;
         let lights = Lights::of(facts.identity.game, record.settings, span.round);
         if lights.is_some_and(|lights| !self.fouls.judge(lights, since_start)) {
             return None;

@@ -180,7 +180,7 @@ impl World {
     }
 
     fn carry_out(&mut self, at: usize, command: Command) {
-        let others = self.pages[1 - at].connection.filter(|_| self.has_direct_path);
+        let others = if self.has_direct_path { self.pages[1 - at].connection } else { None };
         match command {
             Command::OpenSocket { socket, address, .. } => {
                 self.pages[at].sockets += 1;

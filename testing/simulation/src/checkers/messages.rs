@@ -46,7 +46,7 @@ impl MessageChecker {
         let (Some(to), false) = (peer, scene.tabs[tab].is_byzantine()) else { return Ok(()) };
         let message = peer::decode(bytes).expect("an honest session's message is valid");
         // A byzantine player that floods a session with digests gets a claim for each.
-        let of_kind = rate_of_kind(&message).filter(|_| !scene.tabs[to].is_byzantine());
+        let of_kind = if scene.tabs[to].is_byzantine() { None } else { rate_of_kind(&message) };
         let answer = is_answer(&message).then_some(("bytes of answers", limits::ANSWER_BYTES));
         let charges = [
             (Some(link), Some(("messages", limits::MESSAGES)), 1),

@@ -56,7 +56,7 @@ impl StageChecker {
         let term_before = core::mem::replace(&mut self.terms[tab.index()], term);
         let hosts_in = |term: Option<Term>| term.filter(|term| term.host == session.replica());
         let (seen, stage) = (&mut self.seen[tab.index()], session.state().stage());
-        let Some(record) = stage.filter(|_| seen.as_ref() != stage) else { return Ok(()) };
+        let Some(record) = stage.filter(|&it| seen.as_ref() != Some(it)) else { return Ok(()) };
         let before = seen.replace(record.clone());
         let now = page.local(scene.env.now());
         // A dishonest host sends what it wants, and its guests pass that on.

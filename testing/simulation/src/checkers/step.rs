@@ -111,7 +111,7 @@ impl StepChecker {
     /// A term has one host.
     fn check_host(&mut self, session: &Session, tab: TabId) -> Result<(), Violation> {
         let host_term = session.state().host_term();
-        let Some(term) = host_term.filter(|_| session.is_host()) else { return Ok(()) };
+        let (Some(term), true) = (host_term, session.is_host()) else { return Ok(()) };
         let me = (tab, session.replica());
         let host = *self.hosts.entry(term).or_insert(me);
         if host == me { Ok(()) } else { Err(Violation::TwoHosts { tabs: [host.0, tab], term }) }

@@ -242,7 +242,7 @@ impl Game {
     pub(crate) fn hand_back(&self, world: &mut World, me: PlayerIndex) {
         if let Some(heir) = heir(world, me) {
             self.claim(world, heir);
-            world.tabs[heir].former = Some(me).filter(|_| self.has(Flaw::EndlessHandBack));
+            world.tabs[heir].former = self.has(Flaw::EndlessHandBack).then_some(me);
         }
     }
 

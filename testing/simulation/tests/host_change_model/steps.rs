@@ -275,7 +275,7 @@ fn better_address(world: &World, me: PlayerIndex) -> Option<usize> {
     let is_free =
         |address: &HostAddress| *address == HostAddress::Free || *address == HostAddress::Stale(me);
     let below = &world.addresses[..address_of(world, me)];
-    below.iter().position(is_free).filter(|_| world.is_host(me))
+    if world.is_host(me) { below.iter().position(is_free) } else { None }
 }
 
 /// Whether a digest would change anything. A guest and its host send each other one every second.

@@ -267,7 +267,7 @@ impl Signalling {
         self.advance_host_addresses(now);
         self.beat(now);
         let heartbeats = self.sockets().map(|socket| socket.heartbeat_at).min();
-        let reopening = self.reopen_at.filter(|_| self.own.is_none());
+        let reopening = if self.own.is_none() { self.reopen_at } else { None };
         let retry = self.host.as_ref().and_then(|host| host.retry_at);
         [heartbeats, reopening, retry].into_iter().flatten().min()
     }

@@ -35,8 +35,8 @@ impl Hosting {
 
     /// Asks a connected player to host.
     pub(super) fn ask(&mut self, player: PlayerId, facts: &Facts, out: &mut Outbox) {
-        if let Some(link) =
-            facts.peers.with_player(player).filter(|_| !facts.state.is_display(player))
+        if let Some(link) = facts.peers.with_player(player)
+            && !facts.state.is_display(player)
         {
             self.asked = Some(player);
             out.send(link, Message::HandOver);

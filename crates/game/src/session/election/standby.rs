@@ -52,8 +52,9 @@ impl Standby {
                 unused.push(id);
             }
         }
-        let wanted = successor.filter(|_| !is_linked && facts.connections.has_server());
-        let dialled = wanted.filter(|&player| self.take_dial(player, facts.now, out));
+        let may_dial = !is_linked && facts.connections.has_server();
+        let dialled =
+            successor.filter(|&player| may_dial && self.take_dial(player, facts.now, out));
         (unused, dialled.map(|player| Address::Player { game: facts.game, player }))
     }
 

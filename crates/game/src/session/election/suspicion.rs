@@ -148,8 +148,10 @@ impl Suspicion {
         host_link: LinkId,
         facts: &Facts,
     ) -> Option<Finding> {
-        let is_current = facts.state.host_term() == Some(term) && host_link != link;
-        let host = facts.peers.get(host_link).filter(|_| is_current)?.liveness();
+        if facts.state.host_term() != Some(term) || host_link == link {
+            return None;
+        }
+        let host = facts.peers.get(host_link)?.liveness();
         if is_successor(facts) {
             let may_stall = host.is_relayed() || facts.peers.is_relayed(link);
             let lost_from =
@@ -176,7 +178,7 @@ pub(super) fn due_claims(part: Part, facts: &Facts, out: &mut Outbox) -> Vec<(Li
         Part::Guest(_) | Part::Host => return Vec::new(),
         Part::Neither => (None, false),
     };
-    let trusted = host.filter(|_| !has_lied);
+    let trusted = if has_lied { None } else { host };
     let Some(due) = trusted.map_or(Some(facts.now), |it| it.liveness().suspicious_from()) else {
         return Vec::new();
     };
@@ -188,9 +190,12 @@ pub(super) fn due_claims(part: Part, facts: &Facts, out: &mut Outbox) -> Vec<(Li
                 || (has_lied && facts.connections.get(link).is_some_and(Link::is_offerer))
         };
         let claim = peer.claim().filter(|claim| Some(claim.term) > facts.state.host_term());
-        match claim.filter(|_| facts.state.is_member(peer.player()) && host.is_none_or(is_next)) {
-            Some(_) if due > facts.now => out.wake_at(due),
-            claim => claims.extend(claim.map(|claim| (link, claim))),
+        if let Some(claim) = claim
+            && facts.state.is_member(peer.player())
+            && host.is_none_or(is_next)
+            && is_due(Some(due), facts.now, out)
+        {
+            claims.push((link, claim));
         }
     }
     claims

@@ -141,7 +141,8 @@ impl Membership {
         let link = match facts.part.host_link() {
             Some(host_link) if player == self.me => host_link,
             Some(_) => return self.presence.reported_round_trip(player),
-            None => facts.peers.with_player(player).filter(|_| facts.part.is_host())?,
+            None if facts.part.is_host() => facts.peers.with_player(player)?,
+            None => return None,
         };
         facts.peers.get(link)?.liveness().round_trip()
     }

@@ -95,7 +95,8 @@ impl Membership {
             self.profile.signed_by = Some(signed_by);
             Some(self.profile_delta())
         } else {
-            self.sign_removal(statement, signed_by).filter(|_| facts.part.is_host())
+            let removal = self.sign_removal(statement, signed_by)?;
+            facts.part.is_host().then_some(removal)
         }
     }
 }

@@ -63,7 +63,7 @@ impl Membership {
     ) {
         for &Removal { player, term, .. } in removals {
             let is_news = state.is_member(player) && player != self.me;
-            if let Some(name) = state.announced_name(player).filter(|_| is_news) {
+            if is_news && let Some(name) = state.announced_name(player) {
                 out.event(Event::Removed { name, by: state.announced_name(term.host.player) });
             }
         }

@@ -75,7 +75,10 @@ impl Greeting {
     /// The peer's hello, and the statement of the proof that it has to send next. `None` if its hello
     /// has not arrived, or its proof has.
     pub(crate) fn awaited_proof(&self) -> Option<(&Hello, Statement)> {
-        let hello = self.peers_hello.as_ref().filter(|_| !self.has_peer_proved)?;
+        if self.has_peer_proved {
+            return None;
+        }
+        let hello = self.peers_hello.as_ref()?;
         Some((hello, self.statement(self.binding.side.other())?))
     }
 

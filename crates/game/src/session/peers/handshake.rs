@@ -158,9 +158,10 @@ impl Peers {
             return (stays, closed);
         };
         for (other_id, other_peer) in self.iter().filter(|(_, it)| it.player() == peer.player()) {
-            let other =
-                connections.get(other_id).filter(|_| other_id != id && !closed.contains(&id));
-            let Some(other) = other else { continue };
+            if other_id == id || closed.contains(&id) {
+                continue;
+            }
+            let Some(other) = connections.get(other_id) else { continue };
             let is_kept = outlasts(me, (link, peer), (other, other_peer));
             stays &= is_kept;
             let (kept, spare) = if is_kept { (peer, other_id) } else { (other_peer, id) };

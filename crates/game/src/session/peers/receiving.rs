@@ -79,8 +79,10 @@ impl Peers {
         if player.is_some_and(|player| !self.account(now, player).admit_signatures(now, cost)) {
             return Err(RefusalReason::Flood);
         }
-        let contact = self.contacts.get_mut(&id).filter(|_| !checks.is_empty());
-        let Some(contact) = contact else { return Ok(Some(message)) };
+        if checks.is_empty() {
+            return Ok(Some(message));
+        }
+        let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
         contact.unverified = Some(Unverified::new(message));
         out.command(Command::Verify { link: id, checks });
         Ok(None)

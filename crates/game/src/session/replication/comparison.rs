@@ -47,9 +47,10 @@ impl Replication {
         facts: &Facts,
         out: &mut Outbox,
     ) -> bool {
-        let remote =
-            self.remotes.get_mut(&id).filter(|_| facts.part.relation_to(id) != Relation::Other);
-        let Some(remote) = remote else { return false };
+        if facts.part.relation_to(id) == Relation::Other {
+            return false;
+        }
+        let Some(remote) = self.remotes.get_mut(&id) else { return false };
         let guest = if facts.part.is_host() { remote.player } else { self.me };
         let offset =
             if facts.presence().has_many() { digest_offset(guest) } else { Duration::ZERO };
@@ -88,7 +89,7 @@ impl Replication {
             self.remotes.get_mut(&id)?.anti_entropy.record_peers_change();
             return None;
         }
-        let round = self.state().round_span().filter(|_| ours.counts != theirs.counts);
+        let round = if ours.counts == theirs.counts { None } else { self.state().round_span() };
         let differing = round.map(|span| Section::Counts(span.round));
         self.pull(id, [ours, theirs], differing.into_iter().collect(), facts, out)
     }
@@ -118,8 +119,10 @@ impl Replication {
     ) -> Option<StartedOver> {
         let (relation, state, is_alone) =
             (facts.part.relation_to(id), self.replicated.state(), self.remotes.len() == 1);
-        let peer =
-            &mut self.remotes.get_mut(&id).filter(|_| relation != Relation::Other)?.anti_entropy;
+        if relation == Relation::Other {
+            return None;
+        }
+        let peer = &mut self.remotes.get_mut(&id)?.anti_entropy;
         peer.record_summary_received(ours == theirs, ours.rest == theirs.rest);
         if is_alone {
             peer.catch_up_alone();

@@ -34,7 +34,8 @@ impl Replication {
     ) -> LiteMap<PlayerId, Tally> {
         let (state, unproved) = (self.state(), &self.unproved);
         let mut tallies = state.tallies(round);
-        let reported = unproved.counts.iter().filter(|_| unproved.round == Some(round));
+        let reported =
+            (unproved.round == Some(round)).then(|| unproved.counts.iter()).into_iter().flatten();
         for (replica, (positive, negative)) in reported.map(|(&of, &count)| (of, count)).chain(own)
         {
             let proved = state.count(round, replica);

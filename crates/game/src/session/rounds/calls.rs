@@ -79,7 +79,10 @@ impl Rounds {
         facts: &Facts,
         out: &mut Outbox,
     ) -> Option<Event> {
-        let record = facts.state().stage().filter(|_| may_call_by_itself(facts, out))?;
+        if !may_call_by_itself(facts, out) {
+            return None;
+        }
+        let record = facts.state().stage()?;
         let (now, deadline) = (facts.game_time(), span.ends_at + limits::TALLY);
         if now < deadline && !stages::unsealed(facts.state(), facts.presence()).is_empty() {
             out.wake_at(facts.clock.local(deadline));
@@ -92,7 +95,10 @@ impl Rounds {
     /// Calls a stage, in the present term, as its next step and with the present invite code, if it would prevail.
     pub(super) fn call(&mut self, mut record: StageRecord, facts: &Facts) -> Option<Event> {
         let state = facts.state();
-        record.term = state.host_term().filter(|_| facts.part.is_host())?;
+        if !facts.part.is_host() {
+            return None;
+        }
+        record.term = state.host_term()?;
         self.step = self.step.saturating_add(1);
         record.step = self.step;
         record.invite_codes = *facts.membership.codes();

@@ -130,7 +130,7 @@ impl Rounds {
     ) -> bool {
         let state = facts.state();
         let is_shown = facts.presence().contains(player) && !state.is_display(player);
-        let Some(record) = state.stage().filter(|_| is_shown) else { return false };
+        let (Some(record), true) = (state.stage(), is_shown) else { return false };
         match gesture {
             Gesture::WarmUp { positive, negative } if record.stage == Stage::Lobby => {
                 self.gestures.set_warm_up(player, (positive, negative));

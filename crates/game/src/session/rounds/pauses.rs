@@ -75,11 +75,14 @@ enum Step {
 impl Rounds {
     /// The player wants the pause to end, or to go on.
     pub(crate) fn vote(&mut self, vote: Vote, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
-        let pause = facts.state().stage().and_then(StageRecord::pause_id);
-        match (pause.filter(|_| self.votes.allowance.take(facts.now, 1)), facts.part) {
-            (Some(pause), Part::Host) => return self.count_vote(facts.me(), pause, vote, facts),
-            (Some(pause), Part::Guest(link)) => out.send(link, Message::Vote { pause, vote }),
-            _ => {}
+        if let Some(pause) = facts.state().stage().and_then(StageRecord::pause_id)
+            && self.votes.allowance.take(facts.now, 1)
+        {
+            match facts.part {
+                Part::Host => return self.count_vote(facts.me(), pause, vote, facts),
+                Part::Guest(link) => out.send(link, Message::Vote { pause, vote }),
+                Part::Neither => {}
+            }
         }
         Vec::new()
     }

@@ -71,8 +71,7 @@ impl Sealing {
 impl Rounds {
     /// How many presses of a round have arrived since this page revealed its count, and are not those of a hash.
     pub(crate) fn late_presses(&self, state: &GameState, round: RoundId, me: PlayerId) -> u64 {
-        let Some(revealed) =
-            self.sealing.revealed.as_ref().filter(|_| self.sealing.round == Some(round))
+        let (Some(revealed), true) = (&self.sealing.revealed, self.sealing.round == Some(round))
         else {
             return 0;
         };
@@ -106,7 +105,7 @@ impl Rounds {
         if self.sealing.of(span).revealed.is_none() {
             let hash = self.writer(round).and_then(Writer::seal_hash);
             self.sealing.record(facts.me(), hash);
-            let host_link = facts.part.host_link().filter(|_| hash.is_some());
+            let host_link = hash.and(facts.part.host_link());
             if let Some(id) = host_link.filter(|&id| self.sealing.sent_on != Some(id)) {
                 self.sealing.sent_on = host_link;
                 out.send(id, Message::SealHash { round, hash });
@@ -117,8 +116,10 @@ impl Rounds {
                 return None;
             }
             self.record_reveal(round, facts);
-            for id in facts.peers.links().into_iter().filter(|_| facts.part.is_host()) {
-                out.send(id, Message::SealHash { round, hash });
+            if facts.part.is_host() {
+                for id in facts.peers.links() {
+                    out.send(id, Message::SealHash { round, hash });
+                }
             }
         }
         self.reveal(None, facts)
@@ -136,8 +137,9 @@ impl Rounds {
             self.finality.record_declaration(hash);
         }
         let span = facts.state().round_span().filter(|span| span.round == round);
-        let sender = facts.peers.get(id).filter(|_| facts.part.relation_to(id) != Relation::Other);
-        if let (Some(span), Some(sender)) = (span, sender) {
+        if let (Some(span), Some(sender)) = (span, facts.peers.get(id))
+            && facts.part.relation_to(id) != Relation::Other
+        {
             self.sealing.of(span).record(sender.player(), hash);
         }
     }

@@ -140,7 +140,7 @@ fn first_teams(
         });
     let wish = |&player: &PlayerId| {
         let place = proposed.iter().position(|&(it, _)| it == player);
-        let wanted = place.filter(|_| stands).map(|at| proposed[at].1);
+        let wanted = if stands { place.map(|at| proposed[at].1) } else { None };
         let weaker = place.map_or(0, |at| (proposed.len() - at) as u64);
         let strength = if scores.standings.is_empty() { weaker } else { scores.strength(player) };
         (player, wanted.or(chosen_team(state, player)), strength)
