@@ -14,13 +14,10 @@ use crate::{
     files, files::update, process::capture, process::command, progress::Step, workspace::Workspace,
 };
 
-/// The tests that look for mutants: all of these packages, apart from [`LEFT_OUT`].
+/// The tests that look for mutants: all of these packages.
 const CARGO: &str = "test --no-run --message-format json --tests --package delta-crdt --package game \
     --package practice --package session-tests --package session-bench --package simulation \
     --config profile.dev.debug=false --config profile.dev.package.sha2.opt-level=3";
-
-/// The model check takes minutes, and its model is not mutated.
-const LEFT_OUT: &str = "host_change_model";
 
 /// The result of a build.
 pub(super) struct Build {
@@ -119,7 +116,7 @@ fn read_messages(output: &[u8]) -> Result<(BTreeMap<String, PathBuf>, Vec<Diagno
     let (mut programs, mut errors) = (BTreeMap::new(), Vec::new());
     for message in Message::parse_stream(output) {
         match message? {
-            Message::CompilerArtifact(built) if built.target.name != LEFT_OUT => {
+            Message::CompilerArtifact(built) => {
                 let folder = built.manifest_path.parent().and_then(|folder| folder.file_name());
                 let own = if built.target.is_lib() { "lib" } else { &built.target.name };
                 let name = format!("{}/{own}", folder.unwrap_or_default());

@@ -18,6 +18,9 @@ use crate::progress::Step;
 /// A test that takes longer is slow.
 pub(super) const QUICK: Duration = Duration::from_secs(1);
 
+/// The module of the model check. It takes minutes, and its model is not mutated.
+const LEFT_OUT: &str = "host_change_model::";
+
 /// One test function, and what it does without a mutant.
 pub(super) struct Test {
     /// The program and the function, such as `game/guard pace_is_bounded`.
@@ -43,6 +46,7 @@ impl Test {
         for (name, program) in programs {
             let list = capture(command(program, "--list"))?;
             let functions = list.lines().filter_map(|line| line.strip_suffix(": test"));
+            let functions = functions.filter(|function| !function.starts_with(LEFT_OUT));
             listed.extend(functions.map(|function| (name, program, function.to_owned())));
         }
         let tests = on_all_cores(step, &listed, |(name, program, function)| {

@@ -12,6 +12,7 @@ mod live_delivery;
 mod live_pace;
 mod meetings;
 mod party;
+mod party_balance;
 mod pauses;
 mod refusals;
 mod results;

@@ -61,7 +61,7 @@ pub(crate) struct Replica {
     pub(crate) incarnation: u8,
 }
 
-/// A host's term. The order of terms is one of the [`rules`](crate::rules).
+/// A host's term. The order of terms is one of the [`rules`](super::rules).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Term {
     pub(crate) number: u8,

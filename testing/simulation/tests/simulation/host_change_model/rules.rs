@@ -6,9 +6,9 @@ use std::cmp::Ordering;
 
 use game::claims::{Case, Position, Verdict, Via, judge};
 
-use crate::model::{Game, NO_HOST_STEPS_DOWN_ON_HEARSAY, TERMS_RISE};
-use crate::steps::is_dead;
-use crate::world::{
+use super::model::{Game, NO_HOST_STEPS_DOWN_ON_HEARSAY, TERMS_RISE};
+use super::steps::is_dead;
+use super::world::{
     HostAddress, Life, Message, PlayerIndex, Players, Progress, Replica, Role, Term, World,
 };
 

@@ -221,7 +221,7 @@ fn messages_encode_to_their_golden_bytes() {
 #[test]
 fn the_released_messages_keep_their_meaning() {
     let golden = golden();
-    for line in include_str!("released/messages-14.txt").lines() {
+    for line in include_str!("../released/messages-14.txt").lines() {
         let message = golden.iter().find(|(_, bytes)| hex(bytes) == hex(line));
         let (message, _) = message.unwrap_or_else(|| panic!("no golden message is {line}"));
         assert_eq!(decode(&hex(line)).as_ref(), Ok(message));

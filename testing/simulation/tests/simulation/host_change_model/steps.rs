@@ -1,9 +1,9 @@
 //! The steps of the model: what tabs and the server do by themselves, the faults, and the
 //! recoveries from them.
 
-use crate::model::Game;
-use crate::rules::{Flaw, dials, hears_host_besides, heir, successor};
-use crate::world::{
+use super::model::Game;
+use super::rules::{Flaw, dials, hears_host_besides, heir, successor};
+use super::world::{
     HOST_ADDRESSES, HostAddress, Life, PlayerIndex, Players, Progress, Role, World,
 };
 

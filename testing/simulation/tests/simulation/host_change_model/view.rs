@@ -1,6 +1,6 @@
 //! The abstraction by which the model and the code are compared: one tab's view of who hosts, and
-//! how one input changes it. [`reach`](crate::reach) projects the model's states to it, and
-//! [`sessions`](crate::sessions) those of real sessions.
+//! how one input changes it. [`reach`](super::reach) projects the model's states to it, and
+//! [`sessions`](super::sessions) those of real sessions.
 
 use std::fmt;
 

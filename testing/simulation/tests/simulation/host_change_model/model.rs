@@ -2,9 +2,9 @@
 
 use stateright::{Model, Property};
 
-use crate::rules::{Flaw, heir};
-use crate::steps::{Fault, Step};
-use crate::world::{HostAddress, Message, PLAYERS, PlayerIndex, Players, Progress, Role, World};
+use super::rules::{Flaw, heir};
+use super::steps::{Fault, Step};
+use super::world::{HostAddress, Message, PLAYERS, PlayerIndex, Players, Progress, Role, World};
 
 /// No two hosts hold the same term.
 pub(crate) const ONE_HOST_PER_TERM: &str = "one host per term";

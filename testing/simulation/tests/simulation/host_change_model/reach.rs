@@ -7,9 +7,9 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use stateright::Model;
 
-use crate::model::Game;
-use crate::view::{Holder, Part, TermChange, Transition, View, Who};
-use crate::world::{Life, PlayerIndex, Players, Progress, Role, World};
+use super::model::Game;
+use super::view::{Holder, Part, TermChange, Transition, View, Who};
+use super::world::{Life, PlayerIndex, Players, Progress, Role, World};
 
 /// The length of a walk. Fewer than 256 steps cannot make a term or an incarnation overflow.
 const STEPS_OF_A_WALK: u32 = 200;

@@ -8,8 +8,8 @@ use protocol::id::PlayerId;
 use protocol::stage::Term;
 use simulation::{Change, Moment, TabView, run_observed};
 
-use crate::reach::Allowed;
-use crate::view::{Holder, Part, TermChange, Transition, View, Who};
+use super::reach::Allowed;
+use super::view::{Holder, Part, TermChange, Transition, View, Who};
 
 /// Where a transition was first seen.
 #[derive(Clone, Copy, Debug)]

@@ -6,7 +6,6 @@ use std::time::Duration;
 use game::Direction;
 use game::party::{self, Fouls, Lights, RoundKind};
 use game::rules::{self, Tally};
-use litemap::LiteMap;
 use practice::{Attention, User};
 use protocol::id::{GameId, PlayerId};
 use protocol::settings::Settings;
@@ -49,7 +48,7 @@ fn speed(seed: u64) -> u64 {
 fn winners(settings: Settings, seeds: [u64; 4]) -> Vec<PlayerId> {
     let mut players =
         seeds.map(|it| (PlayerId::from_random(it), User::new(it), Attention::new(!it)));
-    let (mut standings, mut largest) = (LiteMap::new(), 0);
+    let (mut standings, mut largest) = ([].into_iter().collect(), 0);
     for round_no in 1..=settings.rounds() {
         let round = RoundId { match_no: 1, round_no };
         let lights = Lights::of(GameId::from_random(seeds[0]), settings, round);

@@ -1,11 +1,11 @@
 //! The comparison of the model with the code: real sessions play in the simulator, and each change
-//! of a tab's [`View`](crate::view::View) must be a step that the model allows.
+//! of a tab's [`View`](super::view::View) must be a step that the model allows.
 
 use std::sync::OnceLock;
 
-use crate::reach::Allowed;
-use crate::sessions::Seen;
-use crate::{AT_ANY_TIME, FALLING, RISING, WHEN_NOTHING_IS_UNDER_WAY, WHILE_ONE_END_RECEIVES, any};
+use super::reach::Allowed;
+use super::sessions::Seen;
+use super::{AT_ANY_TIME, FALLING, RISING, WHEN_NOTHING_IS_UNDER_WAY, WHILE_ONE_END_RECEIVES, any};
 
 /// The number of seeds that the simulator plays. They take about ten seconds.
 ///
@@ -51,9 +51,9 @@ fn allowed() -> Allowed {
 mod tests {
     use super::{AT_ANY_TIME, RISING, SEEDS, WALKS, WHEN_NOTHING_IS_UNDER_WAY};
     use super::{allowed, any, seen};
-    use crate::model::Game;
-    use crate::reach::Allowed;
-    use crate::rules::Flaw;
+    use crate::host_change_model::model::Game;
+    use crate::host_change_model::reach::Allowed;
+    use crate::host_change_model::rules::Flaw;
 
     /// The fewest inputs that must have been compared. A projection that leaves everything out
     /// would never fail.

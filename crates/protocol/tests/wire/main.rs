@@ -1,0 +1,6 @@
+//! The wire formats: golden bytes, round trips, and bytes that are not valid.
+
+mod handshake;
+mod peer_wire;
+mod signalling;
+mod transport_wire;
