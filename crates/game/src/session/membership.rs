@@ -151,7 +151,7 @@ impl Membership {
         if !part.is_host() {
             return;
         }
-        self.codes.replace(&identity.secret);
+        protocol::join_code::replace_link(&mut self.codes, identity.game, &identity.secret);
         // A host that came back with the former code would refuse everybody.
         out.saving.save_at_once();
     }
