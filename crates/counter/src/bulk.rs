@@ -9,13 +9,16 @@ use crate::entries::Entry;
 use crate::error::DecodeError;
 use crate::ids::Incarnation;
 use crate::limits::MESSAGE_BYTES;
-use crate::names::CounterName;
+use crate::names::{CounterName, Kind};
 use crate::tree::PARTS;
 pub use crate::tree::Range;
 use crate::wire;
 
-/// The first byte of these messages.
+/// The first byte of these messages, if they are about plain names.
 pub const VERSION: u8 = 2;
+
+/// The first byte of the same messages about names that are free text.
+const TEXT_VERSION: u8 = 3;
 
 /// The most bytes of an entry: an id and two numbers.
 const ENTRY_BYTES: usize = 36;
@@ -71,10 +74,18 @@ pub fn decode(bytes: &[u8]) -> Result<(Incarnation, Bulk), DecodeError> {
     wire::decode_as(VERSION, bytes)
 }
 
+/// The first byte of the messages about a kind of names.
+pub(crate) const fn version(kind: Kind) -> u8 {
+    match kind {
+        Kind::Plain => VERSION,
+        Kind::Text => TEXT_VERSION,
+    }
+}
+
 /// The most bytes that a counter takes in a message.
 pub(crate) fn size((name, entries): &Counts) -> usize {
-    // Three bytes are for the two lengths.
-    name.as_str().len() + 3 + ENTRY_BYTES * entries.len()
+    // Four bytes are for the two lengths.
+    name.as_str().len() + 4 + ENTRY_BYTES * entries.len()
 }
 
 /// As many messages as these counts need.

@@ -20,6 +20,8 @@ pub(crate) enum Reply {
     Value(Id),
     /// The node's side of a hand-off.
     HandOff(NodeView),
+    /// The owner's corrections are made.
+    Corrected,
 }
 
 #[derive(Debug, Default)]

@@ -27,8 +27,8 @@ impl Config {
 pub struct OnDemand {
     /// The names that are allowed besides those of [`Config::counters`].
     pub patterns: Vec<NamePattern>,
-    /// A node that has this many counters makes no other for a client. It still takes those of other
-    /// nodes, up to [`ALL_COUNTERS`](crate::limits::ALL_COUNTERS).
+    /// A node that has this many counters, besides retired ones, makes no other for a client. It still takes
+    /// those of other nodes, up to [`ALL_COUNTERS`](crate::limits::ALL_COUNTERS).
     pub most: usize,
 }
 

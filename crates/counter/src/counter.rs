@@ -4,6 +4,7 @@ use core::time::Duration;
 
 use protocol::time::Instant;
 
+use crate::corrections::Correction;
 use crate::entries::{Entries, Entry};
 use crate::error::Refusal;
 use crate::exchange::{ClientView, NodeView};
@@ -119,6 +120,26 @@ impl Counter {
         let answer = first.exchange(now, view, others, hands)?;
         self.hand_offs = first.is_changed().then(|| Box::new(first));
         Ok(answer)
+    }
+
+    /// The entry that carries out a correction after all that is counted so far, or `None` if none is needed.
+    pub(crate) fn correcting(&self, correction: Correction) -> Option<Entry> {
+        let handed = self.hand_offs.as_deref().map(HandOffs::amount).unwrap_or_default();
+        let own = self.direct.working().checked_add(handed)?;
+        let (sum, durable) = (self.value(), self.own());
+        let p = sum.p.saturating_add(own.p.saturating_sub(durable.p));
+        let n = sum.n.saturating_add(own.n.saturating_sub(durable.n));
+        correction.entry(&self.entries, Value { p, n })
+    }
+
+    /// Ends the commit of a correcting entry. If it has failed, the next one writes the former entry, because
+    /// the store may contain the new one after all.
+    pub(crate) fn finish_correction(&mut self, entry: Entry, is_durable: bool) {
+        if is_durable {
+            self.entries.raise(entry);
+        } else {
+            self.entries.save(entry.0);
+        }
     }
 
     /// Joins the count of a node. Returns false if there is no room for it.

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use protocol::time::Instant;
 
+use crate::corrections::{Correction, is_retired};
 use crate::counter::{Counter, News};
 use crate::entries::Entry;
 use crate::error::Refusal;
@@ -16,7 +17,7 @@ use crate::ids::{Id, Incarnation};
 use crate::io::Row;
 use crate::keys::Keys;
 use crate::limits::{ALL_COUNTERS, COUNTERS, LEAST_AGE, SHARED_SLOTS, SLOT_AGE};
-use crate::names::{CounterName, IdempotencyKey};
+use crate::names::{CounterName, IdempotencyKey, Kind};
 use crate::numbers::Numbers;
 use crate::rows::{self, Saved, SavedCounter};
 use crate::tree::Tree;
@@ -28,18 +29,26 @@ pub(crate) struct Counters {
     /// The named counters come first.
     all: Vec<Counter>,
     by_name: BTreeMap<CounterName, Id>,
+    /// How many counters the configuration names.
+    configured: usize,
     /// How many counters are named in heartbeats.
     named: usize,
     /// From this number of counters on, clients make no other.
     most: usize,
-    /// The digests of all counters, if there may be others than the named ones.
-    tree: Option<Tree>,
+    /// The counters that do not count towards `most`.
+    retired: BTreeSet<Id>,
+    /// The digests of all counters of each [`Kind`], if there may be others than the named ones.
+    trees: Option<[Tree; 2]>,
     /// The keys of each named counter, and then those of all others.
     keys: Vec<Keys>,
     /// The counters that may have something to write.
     changed: BTreeSet<Id>,
     /// Those that the commit under way writes.
     in_flight: BTreeSet<Id>,
+    /// The corrections for the next commit.
+    corrections: BTreeMap<Id, Correction>,
+    /// The entries with which the commit under way corrects counters.
+    correcting: Vec<(Id, Entry)>,
     /// The counters that may have something to announce.
     news: BTreeSet<Id>,
     /// The counters that may have slots.
@@ -71,12 +80,16 @@ impl Counters {
             node,
             all: Vec::with_capacity(configured.len() + saved.counters.len()),
             by_name: BTreeMap::new(),
+            configured: 0,
             named: 0,
             most: most.unwrap_or_default().min(ALL_COUNTERS),
-            tree: None,
+            retired: BTreeSet::new(),
+            trees: None,
             keys: Vec::new(),
             changed: BTreeSet::new(),
             in_flight: BTreeSet::new(),
+            corrections: BTreeMap::new(),
+            correcting: Vec::new(),
             news: BTreeSet::new(),
             reserving: BTreeSet::new(),
             shared_slots: 0,
@@ -89,13 +102,15 @@ impl Counters {
                 this.insert(Counter::new(now, name.clone(), node, rows));
             }
         }
-        let configured = this.all.len();
+        this.configured = this.all.len();
         for (name, rows) in saved.counters {
             this.insert(Counter::new(now, name, node, rows));
         }
-        let is_many = most.is_some() || this.all.len() > COUNTERS;
-        this.named = if is_many { configured.min(COUNTERS) } else { this.all.len() };
-        this.tree = is_many.then(Tree::default);
+        let is_many = most.is_some()
+            || this.all.len() > COUNTERS
+            || this.by_name.keys().any(|name| name.kind() == Kind::Text);
+        this.named = if is_many { this.configured.min(COUNTERS) } else { this.all.len() };
+        this.trees = is_many.then(Default::default);
         (0..this.all.len()).for_each(|id| this.refresh(id));
         let mut keys = vec![BTreeMap::new(); this.named + 1];
         for (key, used) in saved.keys {
@@ -105,13 +120,17 @@ impl Counters {
         this
     }
 
+    /// How many counters there are, besides the retired ones.
     pub(crate) fn len(&self) -> usize {
-        self.all.len()
+        self.all.len() - self.retired.len()
     }
 
-    /// The most counters, if a client can make no other.
-    pub(crate) fn reached_limit(&self) -> Option<usize> {
-        (self.all.len() >= self.most).then_some(self.most)
+    /// Whether counting on this name takes room for another counter.
+    ///
+    /// # Errors
+    /// It does, and there is none.
+    pub(crate) fn is_new(&self, name: &CounterName) -> Result<bool, Refusal> {
+        self.takes_room(self.id(name))
     }
 
     pub(crate) fn at(&self, id: Id) -> &Counter {
@@ -119,7 +138,7 @@ impl Counters {
     }
 
     pub(crate) fn find(&self, name: &CounterName) -> Option<&Counter> {
-        self.by_name.get(name).map(|id| self.at(*id))
+        self.id(name).map(|id| self.at(id))
     }
 
     /// The counters in the order of their names, from a name on.
@@ -132,14 +151,14 @@ impl Counters {
         &self.all[..self.named]
     }
 
-    pub(crate) const fn tree(&self) -> Option<&Tree> {
-        self.tree.as_ref()
+    pub(crate) fn tree(&self, kind: Kind) -> Option<&Tree> {
+        self.trees.as_ref().map(|trees| &trees[kind as usize])
     }
 
     /// Whether this node keeps what others tell it of a counter. A node with a tree keeps all, so
     /// that its tree can equal those of nodes with other patterns.
     pub(crate) fn keeps(&self, name: &CounterName) -> bool {
-        self.tree.is_some() || self.by_name.contains_key(name)
+        self.trees.is_some() || self.by_name.contains_key(name)
     }
 
     /// The numbers, but for those that the counters do not know.
@@ -163,10 +182,8 @@ impl Counters {
         amount: Value,
         key: Option<IdempotencyKey>,
     ) -> Result<Id, Refusal> {
-        let known = self.by_name.get(&name).copied();
-        if let (None, Some(most)) = (known, self.reached_limit()) {
-            return Err(Refusal::TooManyCounters { most });
-        }
+        let known = self.id(&name);
+        self.takes_room(known)?;
         let (keys, key) = (self.keys_of(known), key.map(|key| (name.clone(), key)));
         if let Some(key) = &key {
             if let (true, Some(id)) = (self.keys[keys].is_repeated(key, amount)?, known) {
@@ -176,11 +193,35 @@ impl Counters {
         }
         let id = known.unwrap_or_else(|| self.insert(self.empty(now, name)));
         self.all[id].add(amount)?;
+        self.retired.remove(&id);
         self.changed.insert(id);
         if let Some(key) = key {
             self.keys[keys].remember(now, key, amount);
         }
         Ok(id)
+    }
+
+    /// Has the next commit make these corrections.
+    ///
+    /// # Errors
+    /// There is no room for the counters that they make, and nothing has changed.
+    pub(crate) fn correct(
+        &mut self,
+        now: Instant,
+        all: BTreeMap<CounterName, Correction>,
+    ) -> Result<(), Refusal> {
+        let making = all.iter().filter(|(_, correction)| correction.needs_counter());
+        self.check_room(making.filter(|(name, _)| self.is_vacant(self.id(name))).count())?;
+        for (name, correction) in all {
+            let id = match self.id(&name) {
+                Some(id) => id,
+                None if correction.needs_counter() => self.insert(self.empty(now, name)),
+                None => continue,
+            };
+            self.corrections.insert(id, correction);
+            self.changed.insert(id);
+        }
+        Ok(())
     }
 
     /// Takes the next step of a client's hand-off. A counter comes into being with its first slot.
@@ -194,13 +235,16 @@ impl Counters {
         view: &ClientView,
         hands: &mut Hands,
     ) -> Result<NodeView, Refusal> {
-        let known = self.by_name.get(name).copied();
+        let known = self.id(name);
         let is_shared = known.is_none_or(|id| id >= self.named);
         // A client without an amount gets no slot.
         let is_crowded = is_shared && self.shared_slots >= SHARED_SLOTS;
         let modest = is_crowded.then(|| ClientView { amount: Value::default(), ..view.clone() });
         let view = modest.as_ref().unwrap_or(view);
         let Some(id) = known else { return self.first_hand_off(now, name, view, hands) };
+        if view.amount != Value::default() {
+            self.takes_room(known)?;
+        }
         let before = self.all[id].slots();
         let answer = self.all[id].hand_off(now, view, hands)?;
         if is_shared {
@@ -221,9 +265,7 @@ impl Counters {
         let mut counter = self.empty(now, name.clone());
         let answer = counter.hand_off(now, view, hands)?;
         if counter.is_changed() {
-            if let Some(most) = self.reached_limit() {
-                return Err(Refusal::TooManyCounters { most });
-            }
+            self.check_room(1)?;
             self.shared_slots += counter.slots();
             let id = self.insert(counter);
             self.changed.insert(id);
@@ -234,9 +276,9 @@ impl Counters {
     /// Joins counts that another node has told.
     pub(crate) fn learn(&mut self, now: Instant, name: CounterName, entries: &[Entry]) -> Learned {
         let is_empty = entries.iter().all(|(_, value)| *value == Value::default());
-        let id = match self.by_name.get(&name) {
-            Some(id) => *id,
-            None if is_empty || self.tree.is_none() => return Learned::default(),
+        let id = match self.id(&name) {
+            Some(id) => id,
+            None if is_empty || self.trees.is_none() => return Learned::default(),
             None if self.all.len() >= ALL_COUNTERS => {
                 return Learned { ignored: 1, is_outdated: false };
             }
@@ -291,6 +333,11 @@ impl Counters {
         });
     }
 
+    /// How many counters may have something to write.
+    pub(crate) fn unsaved(&self) -> usize {
+        self.changed.len()
+    }
+
     /// Whether there may be something to write.
     pub(crate) fn is_changed(&self) -> bool {
         !self.changed.is_empty() || self.keys.iter().any(Keys::is_changed)
@@ -300,13 +347,19 @@ impl Counters {
     pub(crate) fn stage(&mut self, writes: &mut Vec<Row>) {
         self.in_flight = mem::take(&mut self.changed);
         self.in_flight.iter().for_each(|id| self.all[*id].stage(writes));
+        for (id, correction) in mem::take(&mut self.corrections) {
+            if let Some(entry) = self.all[id].correcting(correction) {
+                writes.push(rows::entry(self.all[id].name(), entry));
+                self.correcting.push((id, entry));
+            }
+        }
         for keys in self.keys.iter_mut().filter(|keys| keys.is_changed()) {
             writes.extend(keys.stage().map(|(key, used)| rows::idempotency(key, used)));
         }
     }
 
-    /// The commit is durable: others may see the changes.
-    pub(crate) fn commit(&mut self) {
+    /// The commit is durable: others may see the changes. Returns whether it has corrected a counter.
+    pub(crate) fn commit(&mut self) -> bool {
         self.keys.iter_mut().for_each(Keys::commit);
         for id in mem::take(&mut self.in_flight) {
             let counter = &mut self.all[id];
@@ -314,17 +367,31 @@ impl Counters {
             counter.commit();
             self.entries += counter.entries().len() - before;
             self.news.insert(id);
+            self.note_retirement(id);
         }
+        let has_corrected = !self.correcting.is_empty();
+        for (id, entry) in mem::take(&mut self.correcting) {
+            let before = self.all[id].entries().len();
+            self.all[id].finish_correction(entry, true);
+            self.entries += self.all[id].entries().len() - before;
+            self.refresh(id);
+        }
+        has_corrected
     }
 
     /// The commit failed: undoes it, and all changes since.
     pub(crate) fn roll_back(&mut self) {
         self.keys.iter_mut().for_each(Keys::roll_back);
         self.changed.append(&mut self.in_flight);
-        for id in &self.changed {
-            self.all[*id].roll_back();
-            if self.all[*id].slots() > 0 {
-                self.reserving.insert(*id);
+        self.corrections.clear();
+        for (id, entry) in mem::take(&mut self.correcting) {
+            self.all[id].finish_correction(entry, false);
+        }
+        for id in self.changed.clone() {
+            self.all[id].roll_back();
+            self.note_retirement(id);
+            if self.all[id].slots() > 0 {
+                self.reserving.insert(id);
             }
         }
     }
@@ -337,6 +404,40 @@ impl Counters {
             self.all[id].renew(now, node);
             self.changed.insert(id);
             self.refresh(id);
+        }
+    }
+
+    fn id(&self, name: &CounterName) -> Option<Id> {
+        self.by_name.get(name).copied()
+    }
+
+    /// Whether a counter does not exist or is retired.
+    fn is_vacant(&self, id: Option<Id>) -> bool {
+        id.is_none_or(|id| self.retired.contains(&id))
+    }
+
+    /// As [`Counters::is_new`], for a counter that was looked up.
+    fn takes_room(&self, id: Option<Id>) -> Result<bool, Refusal> {
+        let is_vacant = self.is_vacant(id);
+        self.check_room(is_vacant.into()).map(|()| is_vacant)
+    }
+
+    /// Refuses unless there is room for `more` counters. Retired ones still take memory, so they count
+    /// towards [`ALL_COUNTERS`].
+    fn check_room(&self, more: usize) -> Result<(), Refusal> {
+        for (held, most) in [(self.len(), self.most), (self.all.len(), ALL_COUNTERS)] {
+            if more > most.saturating_sub(held) {
+                return Err(Refusal::TooManyCounters { most });
+            }
+        }
+        Ok(())
+    }
+
+    fn note_retirement(&mut self, id: Id) {
+        if id >= self.configured && is_retired(self.all[id].entries()) {
+            self.retired.insert(id);
+        } else {
+            self.retired.remove(&id);
         }
     }
 
@@ -363,8 +464,10 @@ impl Counters {
     /// Puts a counter into the tree as others should know it. A count that is not announced yet is
     /// left out, or the trees of busy nodes would never be equal.
     fn refresh(&mut self, id: Id) {
-        if let Some(tree) = &mut self.tree {
-            tree.set(id, self.all[id].name(), self.all[id].told());
+        self.note_retirement(id);
+        if let Some(trees) = &mut self.trees {
+            let counter = &self.all[id];
+            trees[counter.name().kind() as usize].set(id, counter.name(), counter.told());
         }
     }
 }

@@ -4,12 +4,17 @@ use core::time::Duration;
 
 use thiserror::Error;
 
-/// The text is not the name of a counter.
+/// The text is not a plain name of a counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[error(
     "a counter's name is 1 to 64 letters, digits, `-`, `_` and `.`, and begins with neither of the last three"
 )]
 pub struct InvalidName;
+
+/// The text can't name a counter, not even as free text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
+#[error("a counter's name is a line of at most 512 bytes that begins with a letter or a digit")]
+pub struct InvalidText;
 
 /// The text is not a pattern for the names of counters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]

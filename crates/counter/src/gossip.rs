@@ -10,7 +10,7 @@ use crate::counters::Counters;
 use crate::entries::Entries;
 use crate::ids::Incarnation;
 use crate::limits::{ANNOUNCEMENT_INTERVAL, COUNTERS, HEARTBEAT_INTERVAL};
-use crate::names::{CounterName, SoftwareVersion};
+use crate::names::{CounterName, Kind, SoftwareVersion};
 use crate::peers::{NodeStatus, Peers};
 use crate::value::Value;
 use crate::wire::Message;
@@ -32,7 +32,7 @@ pub(crate) struct Announcement {
     /// Of the counters that some node names in its heartbeats.
     pub(crate) deltas: Vec<Message>,
     /// Of all others.
-    pub(crate) bulk: Vec<Bulk>,
+    pub(crate) bulk: Vec<(Kind, Bulk)>,
     pub(crate) changes: Vec<(CounterName, Value)>,
 }
 
@@ -61,7 +61,7 @@ impl Gossip {
 
     /// Has the next heartbeat come at once, or a tenth of a second after the last one: a bus that
     /// drops messages again and again must not get more of them for it.
-    fn hasten_heartbeat(&mut self, now: Instant) {
+    pub(crate) fn hasten_heartbeat(&mut self, now: Instant) {
         let soon = now.max(self.last_heartbeat + ANNOUNCEMENT_INTERVAL);
         self.next_heartbeat = self.next_heartbeat.min(soon);
     }
@@ -87,7 +87,8 @@ impl Gossip {
         self.last_heartbeat = now;
         self.next_heartbeat = now + HEARTBEAT_INTERVAL;
         let digest = |counter: &Counter| (counter.name().clone(), counter.entries().digest());
-        let digests = counters.named().iter().map(digest).collect();
+        let plain = counters.named().iter().filter(|it| it.name().kind() == Kind::Plain);
+        let digests = plain.map(digest).collect();
         Some(Message::Heartbeat { version: self.version.clone(), digests })
     }
 
@@ -101,22 +102,27 @@ impl Gossip {
         if !counters.has_news() || self.next_announcement > now {
             return announcement;
         }
-        let mut others = Vec::new();
+        let mut others = Kind::ALL.map(|_| Vec::new());
         for (news, is_named) in counters.announce() {
             if news.own.is_some() || news.value.is_some() {
                 self.next_announcement = now + ANNOUNCEMENT_INTERVAL;
             }
-            if let Some(own) = news.own.filter(|_| self.has_bus) {
+            if self.has_bus
+                && let Some(own) = news.own
+            {
                 let (counter, entries) = (news.name.clone(), vec![own]);
                 if is_named || self.peers.is_named(&counter) {
                     announcement.deltas.push(Message::Delta { counter, entries });
                 } else {
-                    others.push((counter, entries));
+                    others[counter.kind() as usize].push((counter, entries));
                 }
             }
             announcement.changes.extend(news.value.map(|value| (news.name, value)));
         }
-        Announcement { bulk: bulk::packed(others), ..announcement }
+        for (kind, counts) in Kind::ALL.into_iter().zip(others) {
+            announcement.bulk.extend(bulk::packed(counts).into_iter().map(|it| (kind, it)));
+        }
+        announcement
     }
 
     /// Notes that a node was heard. One that is new is answered with a heartbeat, so that it soon hears
@@ -162,8 +168,8 @@ impl Gossip {
 
     /// This node has all that the tree of another had at the time `equal`, or it has found that they
     /// differ.
-    pub(crate) fn compare_trees(&mut self, from: Incarnation, equal: Option<Instant>) {
-        self.peers.compare_trees(from, equal);
+    pub(crate) fn compare_trees(&mut self, from: Incarnation, kind: Kind, equal: Option<Instant>) {
+        self.peers.compare_trees(from, kind, equal);
     }
 
     /// A node has answered a pull.

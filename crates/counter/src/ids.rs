@@ -76,5 +76,5 @@ fn parse(text: &str) -> Result<u128, InvalidId> {
     id.ok_or(InvalidId)
 }
 
-/// The number of a counter while its node runs. No counter is ever removed.
+/// The number of a counter while its node runs. A retired counter keeps its number.
 pub(crate) type Id = usize;

@@ -53,14 +53,16 @@
 //! [`Node`] coordinates. Each counter has what this node adds itself, staged until it is durable
 //! (`staged`, `keys`, `hand_offs`), and the durable counts of all nodes (`entries`). `counters` knows
 //! which of them have changed, so that no step takes longer with more of them. `commits` holds back the
-//! answers. `gossip` and `peers` keep the nodes equal, with `tree` and `walks` where counters are many.
-//! `rows`, [`wire`] and [`bulk`] have the bytes of the store and of the bus.
+//! answers, and `corrections` sets and retires counters. `gossip` and `peers` keep the nodes equal, with
+//! `tree` and `walks` where counters are many. `rows`, [`wire`] and [`bulk`] define the bytes of the
+//! store and of the bus.
 
 mod ages;
 pub mod bulk;
 mod clock;
 mod commits;
 mod config;
+mod corrections;
 mod counter;
 mod counters;
 mod entries;
@@ -87,9 +89,11 @@ mod walks;
 pub mod wire;
 
 pub use config::{Config, OnDemand};
+pub use corrections::Correction;
 pub use entries::Entry;
 pub use error::{
-    DecodeError, InvalidId, InvalidKey, InvalidName, InvalidPattern, Refusal, RestoreError,
+    DecodeError, InvalidId, InvalidKey, InvalidName, InvalidPattern, InvalidText, Refusal,
+    RestoreError,
 };
 pub use exchange::{ClientView, HandOffCounter, NodeView, Slot, Token};
 pub use ids::{ClientId, Incarnation, RequestId};

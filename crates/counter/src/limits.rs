@@ -3,8 +3,11 @@
 
 use core::time::Duration;
 
-/// The longest name of a counter, in bytes.
+/// The longest plain name of a counter, in bytes.
 pub const NAME_BYTES: usize = 64;
+
+/// The longest name of a counter that is free text, in bytes. A title of 160 Japanese letters fits.
+pub const TEXT_BYTES: usize = 512;
 
 /// The longest idempotency key, in bytes. A UUID has 36.
 pub const KEY_BYTES: usize = 64;
@@ -100,3 +103,7 @@ pub const ANNOUNCEMENT_INTERVAL: Duration = Duration::from_millis(100);
 /// node writes what nobody waits for: counts of other nodes, unless many more are being fetched, and what was
 /// forgotten. A failed commit is tried again then.
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
+
+/// A failed commit is tried again one heartbeat later for each this many counters that it would write. Preparing
+/// them takes about a hundredth of that time, so a node with a full disk is nearly idle.
+pub(crate) const RETRIED_COUNTERS: usize = 10_000;

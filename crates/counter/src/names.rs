@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-use crate::error::{InvalidKey, InvalidName, InvalidPattern};
-use crate::limits::{KEY_BYTES, NAME_BYTES, VERSION_BYTES};
+use crate::error::{InvalidKey, InvalidName, InvalidPattern, InvalidText};
+use crate::limits::{KEY_BYTES, NAME_BYTES, TEXT_BYTES, VERSION_BYTES};
 
 macro_rules! short_text {
-    ($(#[$docs:meta])* $name:ident, $error:ident, $is_valid:ident) => {
+    ($(#[$docs:meta])* $name:ident, $error:ident, $is_valid:ident, $read:ident) => {
         $(#[$docs])*
         #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub struct $name(Arc<str>);
@@ -53,27 +53,59 @@ macro_rules! short_text {
 
         impl<'de> Deserialize<'de> for $name {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                String::deserialize(deserializer)?.parse().map_err(de::Error::custom)
+                Self::$read(&String::deserialize(deserializer)?).map_err(de::Error::custom)
             }
         }
     };
 }
 
 short_text! {
-    /// The name of a counter: 1 to 64 ASCII letters, digits, `-`, `_` and `.`, of which the first is
-    /// a letter or a digit. It needs no escaping in a URL.
-    CounterName, InvalidName, is_name
+    /// The name of a counter. Parsing accepts a *plain* name: 1 to 64 ASCII letters, digits, `-`, `_` and
+    /// `.`, of which the first is a letter or a digit. It needs no escaping in a URL.
+    /// [`CounterName::from_text`] accepts free text too.
+    CounterName, InvalidName, is_name, from_text
 }
 
 short_text! {
     /// A client sends this key with an increment so that it may repeat the request. It has 1 to 64
     /// visible ASCII characters, such as a UUID. Each counter has its own keys.
-    IdempotencyKey, InvalidKey, is_key
+    IdempotencyKey, InvalidKey, is_key, from_str
 }
 
 short_text! {
     /// The names that are like this text, in which each `*` stands for any characters, or none.
-    NamePattern, InvalidPattern, is_pattern
+    NamePattern, InvalidPattern, is_pattern, from_str
+}
+
+/// The two kinds of names. Nodes compare the counters of each kind in messages of their own, because a node
+/// that knows only plain names drops any message that contains another one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Plain,
+    Text,
+}
+
+impl Kind {
+    /// Both kinds, each at the index that `as usize` gives.
+    pub(crate) const ALL: [Self; 2] = [Self::Plain, Self::Text];
+}
+
+impl CounterName {
+    /// A name that may be free text, such as `page-/posts/茶の本`.
+    ///
+    /// # Errors
+    /// The text is longer than [`TEXT_BYTES`], contains a control character, or begins with a space or with
+    /// punctuation of ASCII.
+    pub fn from_text(text: &str) -> Result<Self, InvalidText> {
+        let is_valid = text.len() <= TEXT_BYTES
+            && text.starts_with(|first: char| first.is_ascii_alphanumeric() || !first.is_ascii())
+            && !text.contains(char::is_control);
+        if is_valid { Ok(Self(text.into())) } else { Err(InvalidText) }
+    }
+
+    pub(crate) fn kind(&self) -> Kind {
+        if is_name(&self.0) { Kind::Plain } else { Kind::Text }
+    }
 }
 
 impl NamePattern {

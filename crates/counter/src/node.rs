@@ -1,7 +1,7 @@
 //! The node: takes inputs, and coordinates the parts that hold its state.
 
 use core::ops::Bound;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use protocol::time::Instant;
 
@@ -9,6 +9,7 @@ use crate::bulk::{self, Bulk, Range};
 use crate::clock::Clock;
 use crate::commits::{Accepted, Commits, Reply};
 use crate::config::{Config, OnDemand};
+use crate::corrections::{Correction, is_retired};
 use crate::counter::Counter;
 use crate::counters::{Counters, Learned};
 use crate::entries::Entry;
@@ -18,7 +19,8 @@ use crate::gossip::{Announcement, Gossip};
 use crate::hands::Hands;
 use crate::ids::{Incarnation, RequestId};
 use crate::io::{Answer, Input, Output};
-use crate::names::{CounterName, IdempotencyKey, NamePattern};
+use crate::limits::{HEARTBEAT_INTERVAL, RETRIED_COUNTERS};
+use crate::names::{CounterName, IdempotencyKey, Kind, NamePattern};
 use crate::numbers::Numbers;
 use crate::peers::NodeStatus;
 use crate::rows::{self, Saved};
@@ -40,9 +42,12 @@ pub struct Node {
     hands: Hands,
     commits: Commits,
     gossip: Gossip,
-    walks: Walks,
+    /// One for each [`Kind`].
+    walks: [Walks; 2],
     /// Whether there is something to write for which nobody waits.
     is_save_due: bool,
+    /// After a failed commit, such a write is not tried again before this time.
+    next_save: Instant,
     store: Store,
     /// How many messages and entries of other nodes were ignored.
     ignored: u64,
@@ -97,13 +102,14 @@ impl Node {
             configured: config.counters.into_iter().collect(),
             patterns,
             gossip: Gossip::new(now, config.version),
-            walks: Walks::default(),
+            walks: Default::default(),
             incarnation,
             clock: Clock::new(now),
             counters,
             hands: Hands::default(),
             commits: Commits::default(),
             is_save_due: false,
+            next_save: now,
             store: Store::Current,
             ignored: 0,
             outputs: VecDeque::new(),
@@ -123,16 +129,7 @@ impl Node {
                 let accepted = self.admit(&counter).and_then(|()| self.hand_off(&counter, &view));
                 self.accept(request, accepted);
             }
-            Input::Message { bytes } if bytes.first() == Some(&bulk::VERSION) => {
-                match bulk::decode(&bytes) {
-                    Ok((from, message)) => self.receive_bulk(from, message),
-                    Err(_) => self.ignored += 1,
-                }
-            }
-            Input::Message { bytes } => match wire::decode(&bytes) {
-                Ok(Envelope { from, message }) => self.receive(from, message),
-                Err(_) => self.ignored += 1,
-            },
+            Input::Message { bytes } => self.receive_bytes(&bytes),
             Input::BusConnected => self.gossip.connect(self.clock.now()),
             Input::Committed => self.finish_commit(true),
             Input::CommitFailed => self.finish_commit(false),
@@ -141,6 +138,28 @@ impl Node {
         }
         self.renew();
         self.speak();
+    }
+
+    /// Sets and retires counters for their owner, all of them in one commit or none. The request is answered
+    /// with a count of zero. A counter that the store has may be retired even if its name is not allowed.
+    pub fn correct(
+        &mut self,
+        now: Instant,
+        request: RequestId,
+        corrections: BTreeMap<CounterName, Correction>,
+    ) {
+        self.clock.advance(now);
+        let admit = |(name, correction): (&CounterName, &Correction)| match self.admit(name) {
+            Err(Refusal::UnknownCounter)
+                if *correction == Correction::Retire && self.counters.find(name).is_some() =>
+            {
+                Ok(())
+            }
+            admitted => admitted,
+        };
+        let admitted = corrections.iter().try_for_each(admit);
+        let accepted = admitted.and_then(|()| self.counters.correct(self.clock.now(), corrections));
+        self.accept(request, accepted.map(|()| Reply::Corrected));
     }
 
     /// The next output, or `None` if there is none. To be called until then after each input, or
@@ -171,19 +190,15 @@ impl Node {
             || self.configured.contains(counter)
     }
 
-    /// Whether counting on this name would make a counter.
+    /// Whether counting on this name would make a counter, or bring a retired one back.
     ///
     /// # Errors
     /// It would, but there is no room for one.
     pub fn is_new(&self, counter: &CounterName) -> Result<bool, Refusal> {
-        let is_new = self.counters.find(counter).is_none();
-        match self.counters.reached_limit() {
-            Some(most) if is_new => Err(Refusal::TooManyCounters { most }),
-            _ => Ok(is_new),
-        }
+        self.counters.is_new(counter)
     }
 
-    /// How many counters this node keeps, also those that it does not show.
+    /// How many counters this node keeps besides the retired ones, also those that it does not show.
     #[must_use]
     pub fn counter_count(&self) -> usize {
         self.counters.len()
@@ -198,24 +213,25 @@ impl Node {
     }
 
     /// The counters whose names begin with `prefix` and come after `after`, in the order of their bytes.
-    /// Of the names that a pattern allows, these are the ones that were counted on.
+    /// Of the names that a pattern allows, these are the ones that have a count and are not retired.
     pub fn values<'a>(
         &'a self,
         prefix: &'a str,
         after: &'a str,
     ) -> impl Iterator<Item = (&'a CounterName, Value)> {
         let first = if after < prefix { Bound::Included(prefix) } else { Bound::Excluded(after) };
-        let all = self.counters.from(first).map(|counter| (counter.name(), counter.value()));
-        all.take_while(move |(name, _)| name.as_str().starts_with(prefix)).filter(
-            |(name, value)| {
-                (*value != Value::default() && self.allows(name)) || self.configured.contains(*name)
-            },
-        )
+        let is_listed = |counter: &&Counter| {
+            let has_count = counter.value() != Value::default() && !is_retired(counter.entries());
+            (has_count && self.allows(counter.name())) || self.configured.contains(counter.name())
+        };
+        let all = self.counters.from(first);
+        let all = all.take_while(move |counter| counter.name().as_str().starts_with(prefix));
+        all.filter(is_listed).map(|counter| (counter.name(), counter.value()))
     }
 
     /// The counts of all nodes that are in the value of a counter, in order.
     pub fn entries(&self, counter: &CounterName) -> impl Iterator<Item = Entry> {
-        let counter = self.counters.find(counter).filter(|_| self.allows(counter));
+        let counter = if self.allows(counter) { self.counters.find(counter) } else { None };
         counter.into_iter().flat_map(|counter| counter.entries().iter())
     }
 
@@ -287,6 +303,7 @@ impl Node {
         let answer = match reply {
             Reply::Value(id) => Answer::Counted(self.counters.at(id).value()),
             Reply::HandOff(view) => Answer::HandOff(view),
+            Reply::Corrected => Answer::Counted(Value::default()),
         };
         self.outputs.push_back(Output::Answer { request, result: Ok(answer) });
     }
@@ -323,16 +340,33 @@ impl Node {
         if is_durable && self.store == Store::Current {
             let Some(answered) = self.commits.succeed() else { return };
             self.incarnation.commit();
-            self.counters.commit();
+            if self.counters.commit() {
+                // The others fetch the corrections when they see that the digests differ.
+                self.gossip.hasten_heartbeat(self.clock.now());
+            }
             answered.into_iter().for_each(|accepted| self.answer(accepted));
         } else {
             let Some(refused) = self.commits.fail() else { return };
             self.incarnation.roll_back();
             self.counters.roll_back();
+            let pauses = u32::try_from(self.counters.unsaved() / RETRIED_COUNTERS);
+            self.next_save = self.clock.now() + HEARTBEAT_INTERVAL * pauses.unwrap_or(u32::MAX);
             for Accepted { request, .. } in refused {
                 self.refuse(request, Refusal::NotStored);
             }
         }
+    }
+
+    fn receive_bytes(&mut self, bytes: &[u8]) {
+        let kind = Kind::ALL.into_iter().find(|kind| bytes.first() == Some(&bulk::version(*kind)));
+        let received = match kind {
+            Some(kind) => wire::decode_as(bulk::version(kind), bytes)
+                .map(|(from, message)| self.receive_bulk(from, kind, message)),
+            None => {
+                wire::decode(bytes).map(|Envelope { from, message }| self.receive(from, message))
+            }
+        };
+        self.ignored += u64::from(received.is_err());
     }
 
     fn receive(&mut self, from: Incarnation, message: Message) {
@@ -373,27 +407,29 @@ impl Node {
         }
     }
 
-    fn receive_bulk(&mut self, from: Incarnation, message: Bulk) {
+    fn receive_bulk(&mut self, from: Incarnation, kind: Kind, message: Bulk) {
         let (here, now) = (self.incarnation(), self.clock.now());
         if let Bulk::Counts(all) = message {
             return all.into_iter().for_each(|(counter, entries)| self.learn(counter, &entries));
         }
-        let Some(tree) = self.counters.tree().filter(|_| from != here) else { return };
+        let Some(tree) = self.counters.tree(kind) else { return };
+        let walks = &mut self.walks[kind as usize];
         match message {
+            _ if from == here => {}
             Bulk::Summary { digest } => {
                 let is_equal = digest == tree.digest(Range::default());
-                self.gossip.compare_trees(from, is_equal.then_some(now));
+                self.gossip.compare_trees(from, kind, is_equal.then_some(now));
                 if !is_equal {
-                    self.walks.want(from);
+                    walks.want(from);
                 }
             }
             Bulk::Ask { to, request, ranges } if to == here => {
                 let answers = walks::answer((from, request), &ranges, &self.counters, tree);
-                answers.iter().for_each(|answer| self.publish_bulk(answer));
+                answers.iter().for_each(|answer| self.publish_bulk(kind, answer));
             }
             Bulk::Answer { to, request, parts } if to == here => {
-                let equal = self.walks.take_answer((from, request), parts, tree);
-                self.gossip.compare_trees(from, equal);
+                let equal = walks.take_answer((from, request), parts, tree);
+                self.gossip.compare_trees(from, kind, equal);
             }
             _ => {}
         }
@@ -430,20 +466,31 @@ impl Node {
         let now = self.clock.now();
         if let Some(heartbeat) = self.gossip.take_heartbeat(now, &self.counters) {
             self.publish(heartbeat);
-            if let Some(tree) = self.counters.tree() {
-                self.publish_bulk(&Bulk::Summary { digest: tree.digest(Range::default()) });
-            }
+            Kind::ALL.into_iter().for_each(|kind| self.summarize(kind));
             self.clean_up();
         }
-        if let Some(question) = self.counters.tree().and_then(|tree| self.walks.ask(now, tree)) {
-            self.publish_bulk(&question);
+        for kind in Kind::ALL {
+            let walks = &mut self.walks[kind as usize];
+            if let Some(question) = self.counters.tree(kind).and_then(|it| walks.ask(now, it)) {
+                self.publish_bulk(kind, &question);
+            }
         }
         let Announcement { deltas, bulk, changes } =
             self.gossip.take_announcement(now, &mut self.counters);
         deltas.into_iter().for_each(|delta| self.publish(delta));
-        bulk.iter().for_each(|counts| self.publish_bulk(counts));
+        bulk.iter().for_each(|(kind, counts)| self.publish_bulk(*kind, counts));
         for (counter, value) in changes {
             self.outputs.push_back(Output::Changed { counter, value });
+        }
+    }
+
+    /// Publishes the digest of a tree. An empty tree of free texts is not published, because nodes that know
+    /// only plain names would report the message as ignored.
+    fn summarize(&mut self, kind: Kind) {
+        let Some(tree) = self.counters.tree(kind) else { return };
+        let digest = tree.digest(Range::default());
+        if kind == Kind::Plain || digest != 0 {
+            self.publish_bulk(kind, &Bulk::Summary { digest });
         }
     }
 
@@ -454,15 +501,15 @@ impl Node {
         self.counters.expire(self.clock.now());
         // A walk brings counters in the order of their hashes, so a store that is sorted by name would rewrite most
         // of its pages for each part. The other node has them meanwhile.
-        let may_write = !self.walks.has_far_to_go();
-        self.is_save_due |=
-            self.incarnation.is_changed() || (may_write && self.counters.is_changed());
+        let may_write = !self.walks.iter().any(Walks::has_far_to_go);
+        let is_changed = self.incarnation.is_changed() || (may_write && self.counters.is_changed());
+        self.is_save_due |= is_changed && self.clock.now() >= self.next_save;
     }
 
-    fn publish_bulk(&mut self, message: &Bulk) {
+    fn publish_bulk(&mut self, kind: Kind, message: &Bulk) {
         if self.gossip.has_bus() {
-            self.outputs
-                .push_back(Output::Publish { bytes: bulk::encode(self.incarnation(), message) });
+            let bytes = wire::encode_as(bulk::version(kind), &(self.incarnation(), message));
+            self.outputs.push_back(Output::Publish { bytes });
         }
     }
 

@@ -7,7 +7,7 @@ use protocol::time::Instant;
 
 use crate::ids::Incarnation;
 use crate::limits::{NODE_AGE, NODES};
-use crate::names::{CounterName, SoftwareVersion};
+use crate::names::{CounterName, Kind, SoftwareVersion};
 
 /// Another node, as operators see it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,8 +35,8 @@ struct Peer {
     pulled: BTreeSet<CounterName>,
     /// The counters that its last heartbeat named. It may understand nothing about others.
     named: BTreeSet<CounterName>,
-    /// When this node knew all of the other's tree, if both have one.
-    tree_equal: Option<Instant>,
+    /// When this node knew all of the other's tree for each [`Kind`], if both have one.
+    tree_equal: [Option<Instant>; 2],
 }
 
 #[derive(Debug, Default)]
@@ -53,7 +53,7 @@ impl Peers {
             self.forget_most_silent();
         }
         let version = SoftwareVersion::default();
-        let (pulled, named, tree_equal) = (BTreeSet::new(), BTreeSet::new(), None);
+        let (pulled, named, tree_equal) = (BTreeSet::new(), BTreeSet::new(), [None; 2]);
         let peer =
             Peer { version, heard: now, equal: now, pulled_at: now, pulled, named, tree_equal };
         self.0.insert(node, peer);
@@ -90,9 +90,10 @@ impl Peers {
 
     /// This node has all that the tree of another had at the time `equal`, or it has found that they
     /// differ.
-    pub(crate) fn compare_trees(&mut self, node: Incarnation, equal: Option<Instant>) {
+    pub(crate) fn compare_trees(&mut self, node: Incarnation, kind: Kind, equal: Option<Instant>) {
         if let Some(peer) = self.0.get_mut(&node) {
-            peer.tree_equal = peer.tree_equal.max(equal).or(Some(peer.heard));
+            let known = &mut peer.tree_equal[kind as usize];
+            *known = (*known).max(equal).or(Some(peer.heard));
         }
     }
 
@@ -110,7 +111,8 @@ impl Peers {
             incarnation: *node,
             version: peer.version.clone(),
             silent_for: now.saturating_since(peer.heard),
-            lag: now.saturating_since(peer.tree_equal.map_or(peer.equal, |it| it.min(peer.equal))),
+            lag: now
+                .saturating_since(peer.tree_equal.into_iter().flatten().fold(peer.equal, Ord::min)),
         })
     }
 

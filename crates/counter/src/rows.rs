@@ -120,8 +120,9 @@ impl Saved {
     fn read_row(&mut self, key: &[u8], value: &[u8]) -> Option<()> {
         let (kind, key) = key.split_first()?;
         let end = key.iter().position(|byte| *byte == 0)?;
-        let (name, rest) = (text(key.get(..end)?)?, key.get(end + 1..)?);
-        let counter = self.counters.entry(CounterName::clone(&name)).or_default();
+        let (name, rest) = (str::from_utf8(key.get(..end)?).ok()?, key.get(end + 1..)?);
+        let name = CounterName::from_text(name).ok()?;
+        let counter = self.counters.entry(name.clone()).or_default();
         match *kind {
             DIRECT => counter.direct = read(value)?,
             HAND_OFFS => counter.hand_offs = Some(Box::new(read(value)?)),
@@ -130,7 +131,7 @@ impl Saved {
                 counter.entries.push((node, read(value)?));
             }
             KEY => {
-                self.keys.insert((name, text(rest)?), read(value)?);
+                self.keys.insert((name, str::from_utf8(rest).ok()?.parse().ok()?), read(value)?);
             }
             _ => return None,
         }
@@ -153,10 +154,6 @@ fn read_owner(value: &[u8]) -> Result<Incarnation, RestoreError> {
         return Err(RestoreError::Format { found, expected: FORMAT });
     }
     read(node).ok_or_else(damaged)
-}
-
-fn text<T: core::str::FromStr>(bytes: &[u8]) -> Option<T> {
-    core::str::from_utf8(bytes).ok()?.parse().ok()
 }
 
 /// Reads a value that has nothing behind it.

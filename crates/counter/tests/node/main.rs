@@ -1,5 +1,6 @@
 //! Tests of a node's answers, its store, and its messages to other nodes.
 
+mod corrections;
 mod gossip;
 mod hand_offs;
 mod on_demand;

@@ -17,6 +17,7 @@ const CLIENT: ClientId = ClientId(1_000);
 /// What a script needs of a browser to be loaded.
 const BROWSER: &str = "globalThis.HTMLElement = class {};
     globalThis.customElements = { define() {}, get() {} };
+    globalThis.addEventListener = () => {};
     globalThis.document = { baseURI: 'http://localhost/', currentScript: { src: 'http://localhost/' } };";
 
 /// Takes the steps of `TRANSCRIPTS`, and prints the view after each.
@@ -83,5 +84,7 @@ fn the_games_script_does_what_the_rust_client_does() {
 
 #[test]
 fn the_script_for_other_pages_does_what_the_rust_client_does() {
-    compare(include_str!("../../../server/src/counter/embed.js"));
+    // The Rust client hands over all that it has, and the script one press at a time.
+    let script = include_str!("../../../server/src/counter/embed.js");
+    compare(&format!("{script}\nMOST.presses = {};", limits::HAND_OFF));
 }

@@ -83,7 +83,7 @@ impl Shell {
     ) -> RequestId {
         let request = self.next_request();
         let key = key.map(|key| key.parse::<IdempotencyKey>().expect("a valid key"));
-        let counter = counter.parse().expect("a valid name");
+        let counter = CounterName::from_text(counter).expect("a valid name");
         self.handle(Input::Add { request, counter, amount, direction, key });
         request
     }

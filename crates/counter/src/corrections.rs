@@ -1,0 +1,63 @@
+//! The changes with which the owner sets or retires a counter.
+//!
+//! Counts only grow, so a correction adds what is missing to P or to N. It is kept in an entry like that
+//! of a node, under an id that all nodes share. Nodes join that entry by maximum like any other. So the
+//! same correction at two nodes counts once, and a node that knows no corrections shows the same value.
+
+use crate::entries::{Entries, Entry};
+use crate::ids::Incarnation;
+use crate::value::Value;
+
+/// The entry with all that was added to set the counter.
+const SET: Incarnation = Incarnation(u128::from_be_bytes(*b"seesaw: set to.."));
+
+/// The entry that cancels all others as they were at the last retirement: its P is their N, and its N
+/// is their P.
+const RETIRED: Incarnation = Incarnation(u128::from_be_bytes(*b"seesaw: retired."));
+
+/// What the owner does to a counter. Counts that the node has not heard of yet are added to the result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Correction {
+    /// Gives the counter this value.
+    Set(i64),
+    /// Gives the counter the value zero. Until somebody counts on it again, it is not listed and leaves
+    /// room for another one, unless the configuration names it.
+    Retire,
+}
+
+impl Correction {
+    /// Whether a counter that does not exist must be made for this.
+    pub(crate) const fn needs_counter(self) -> bool {
+        !matches!(self, Self::Set(0) | Self::Retire)
+    }
+
+    /// The entry that corrects a counter with these `entries`, or `None` if it is correct. `sum` is their
+    /// sum together with the counts that the same commit writes.
+    pub(crate) fn entry(self, entries: &Entries, sum: Value) -> Option<Entry> {
+        let (id, value) = match self {
+            Self::Set(target) => {
+                let (held, missing) = (entries.value(SET), i128::from(target) - sum.difference());
+                let raised = |count: u64, by: i128| {
+                    u64::try_from(i128::from(count) + by.max(0)).unwrap_or(u64::MAX)
+                };
+                (SET, Value { p: raised(held.p, missing), n: raised(held.n, -missing) })
+            }
+            Self::Retire => (RETIRED, cancelling(entries, sum)),
+        };
+        let held = entries.value(id);
+        (!value.is_within(held)).then(|| (id, value.join(held)))
+    }
+}
+
+/// Whether the counter was retired, and nothing was counted since.
+pub(crate) fn is_retired(entries: &Entries) -> bool {
+    let sum = entries.sum();
+    sum.p == sum.n && sum.p > 0 && entries.value(RETIRED) == cancelling(entries, sum)
+}
+
+/// The value of [`RETIRED`] that cancels the rest of `sum`.
+fn cancelling(entries: &Entries, sum: Value) -> Value {
+    let held = entries.value(RETIRED);
+    Value { p: sum.n.saturating_sub(held.n), n: sum.p.saturating_sub(held.p) }
+}
