@@ -71,7 +71,9 @@ pub mod fuzzing {
 pub use acme::{AcmeConfig, AcmeError, Domain, DomainError};
 pub use broker::relay::RelayConfig;
 pub use config::Config;
-pub use counter::{BackupError, CounterCommand, CounterConfig, CounterError, UnusableStore};
+pub use counter::{
+    BackupError, CounterAccess, CounterCommand, CounterConfig, CounterError, UnusableStore,
+};
 pub use counter_store::StoreError;
 pub use http::base_path::{BasePath, BasePathError};
 pub use http::origins::{AllowedOrigins, Origin, OriginError};

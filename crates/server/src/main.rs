@@ -55,7 +55,7 @@ fn start(cli: &Cli, warnings: &[String]) -> Result<(), Box<dyn Error>> {
 
 async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
     let files = raise_file_limit();
-    let server = Server::bind(Config::from(cli))?;
+    let server = Server::bind(Config::from(cli))?.with_counter_access(cli.counter_access());
     info!(files, "the limit of open files, which bounds the number of connections");
     let mut out = stdout();
     let with_qr = cli.qr || out.is_terminal() || has_no_options();

@@ -16,7 +16,9 @@ use tracing::{error, info, warn};
 
 use crate::acme::{Acme, AcmeError};
 use crate::config::Config;
-use crate::counter::{self, CounterConfig, CounterError, Counting, FastPath, Opened};
+use crate::counter::{
+    self, CounterAccess, CounterConfig, CounterError, Counting, FastPath, Opened, WorldCounter,
+};
 use crate::http::base_path::BasePath;
 use crate::http::health::Readiness;
 use crate::http::port::Port;
@@ -51,6 +53,7 @@ pub struct Server {
     acme: Option<Acme>,
     tally: Arc<Tally>,
     counter: Option<Opened>,
+    access: CounterAccess,
 }
 
 /// Why the server can't start.
@@ -127,7 +130,14 @@ impl Server {
         let counter =
             config.counter.as_ref().map(|it| Opened::new(it, &config.on_demand)).transpose()?;
         let stun = Stun::bind(config.stun, address);
-        Ok(Self { config, listener, address, metrics, stun, tls, acme, tally, counter })
+        let access = CounterAccess::default();
+        Ok(Self { config, listener, address, metrics, stun, tls, acme, tally, counter, access })
+    }
+
+    /// Gives the world counter its public tallies and its owner.
+    #[must_use]
+    pub fn with_counter_access(self, access: CounterAccess) -> Self {
+        Self { access, ..self }
     }
 
     /// The address that the server listens on, with the actual port.
@@ -210,12 +220,7 @@ impl Server {
             tasks.spawn(self.port(router, &stopping, &tasks).serve(listener));
         }
         self.start_acme(&stopping, &tasks);
-        let Config {
-            max_connections_per_address: connections,
-            new_counters_per_address: names,
-            ..
-        } = self.config;
-        let counting = counter.map(|it| Counting::new(it, Arc::clone(&realm), connections, names));
+        let counting = counter.map(|counter| self.counting(counter, Arc::clone(&realm)));
         let router = self.router(Arc::clone(&realm), counting.clone(), &readiness, tasks.clone());
         let port = Port {
             tls: self.tls.clone(),
@@ -279,6 +284,12 @@ impl Server {
             stop: stop.clone(),
             tasks: tasks.clone(),
         }
+    }
+
+    fn counting(&self, counter: WorldCounter, realm: Arc<Realm>) -> Counting {
+        let Config { max_connections_per_address, new_counters_per_address, .. } = self.config;
+        let access = self.access.clone();
+        Counting::new(counter, realm, access, max_connections_per_address, new_counters_per_address)
     }
 
     /// The fast path for requests that count. It can't serve connections with TLS.

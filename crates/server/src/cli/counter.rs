@@ -8,7 +8,8 @@ use counter::limits::{ALL_COUNTERS, USUAL_COUNTERS};
 use counter::{CounterName, NamePattern, OnDemand};
 
 use super::limit;
-use crate::counter::{ADDRESS_COUNTERS, CounterConfig};
+use crate::counter::{ADDRESS_COUNTERS, CounterAccess, CounterConfig, Names, Secret};
+use crate::system::text_file;
 
 /// The counter in which the game counts.
 const WORLD: &str = "world";
@@ -26,10 +27,25 @@ pub(super) struct CounterOptions {
     /// The names of the counters, and patterns for those that are made on demand, such as
     /// `world,page-*`; the game counts in `world`
     #[arg(long, value_name = "NAME", value_delimiter = ',', default_value = WORLD,
-          value_parser = allowed, env = "SEESAW_COUNTERS")]
-    counters: Vec<Allowed>,
+          env = "SEESAW_COUNTERS")]
+    counters: Vec<Names>,
 
-    /// The number of counters from which on no other is made on demand; a million at most
+    /// Names and patterns of counters that only grow, by one, unless a request has the secret, such as
+    /// `page-*`; they need not be in `--counters` too
+    #[arg(long, value_name = "NAME", value_delimiter = ',', env = "SEESAW_PUBLIC_TALLIES")]
+    public_tallies: Vec<Names>,
+
+    /// The secret with which the owner sets, retires and imports counters; other users of this machine
+    /// can see it here, so prefer the variable or the file
+    #[arg(long, value_name = "SECRET", env = "SEESAW_COUNTER_SECRET", hide_env_values = true)]
+    counter_secret: Option<Secret>,
+
+    /// A file that contains that secret
+    #[arg(long, value_name = "FILE", env = "SEESAW_COUNTER_SECRET_FILE", hide_env_values = true,
+          value_parser = secret_file, conflicts_with = "counter_secret")]
+    counter_secret_file: Option<Secret>,
+
+    /// The most counters, not counting retired ones; a million at most
     #[arg(long, value_name = "COUNTERS", default_value_t = USUAL_COUNTERS,
           value_parser = most_counters, env = "SEESAW_MAX_COUNTERS")]
     max_counters: usize,
@@ -40,19 +56,12 @@ pub(super) struct CounterOptions {
     pub(super) address_counters: usize,
 }
 
-/// An item of `--counters`.
-#[derive(Clone, Debug)]
-enum Allowed {
-    Name(CounterName),
-    Pattern(NamePattern),
-}
-
 impl CounterOptions {
     pub(super) fn config(&self) -> Option<CounterConfig> {
         let store = self.store.clone().filter(|store| !store.as_os_str().is_empty())?;
         let (mut names, patterns) = self.split();
         // The game counts wherever its counter is allowed.
-        let world: CounterName = WORLD.parse().expect("a valid name");
+        let world = world();
         if !names.contains(&world) && patterns.iter().any(|pattern| pattern.matches(&world)) {
             names.push(world);
         }
@@ -63,32 +72,43 @@ impl CounterOptions {
         OnDemand { patterns: self.split().1, most: self.max_counters }
     }
 
+    pub(super) fn access(&self) -> CounterAccess {
+        let secret = self.counter_secret.clone().or_else(|| self.counter_secret_file.clone());
+        CounterAccess { tallies: self.public_tallies.clone(), secret }
+    }
+
     /// What the operator may not expect of these options.
     pub(super) fn warning(&self) -> Option<&'static str> {
-        let is_usual =
-            matches!(&self.counters[..], [Allowed::Name(name)] if name.as_str() == WORLD);
-        (!is_usual && self.config().is_none())
-            .then_some("`--counters` has no effect without `--store`")
+        if self.config().is_some() {
+            return self.access().is_tally(&world()).then_some(
+                "`--public-tallies` includes `world`, so the game's presses are not counted",
+            );
+        }
+        if !self.public_tallies.is_empty() {
+            return Some("`--public-tallies` has no effect without `--store`");
+        }
+        let is_usual = matches!(&self.counters[..], [Names::One(name)] if name.as_str() == WORLD);
+        (!is_usual).then_some("`--counters` has no effect without `--store`")
     }
 
     fn split(&self) -> (Vec<CounterName>, Vec<NamePattern>) {
         let (mut names, mut patterns) = (Vec::new(), Vec::new());
-        for allowed in self.counters.iter().cloned() {
+        for allowed in self.counters.iter().chain(&self.public_tallies).cloned() {
             match allowed {
-                Allowed::Name(name) => names.push(name),
-                Allowed::Pattern(pattern) => patterns.push(pattern),
+                Names::One(name) => names.push(name),
+                Names::Like(pattern) => patterns.push(pattern),
             }
         }
         (names, patterns)
     }
 }
 
-fn allowed(text: &str) -> Result<Allowed, String> {
-    if text.contains('*') {
-        text.parse().map(Allowed::Pattern).map_err(|error| error.to_string())
-    } else {
-        text.parse().map(Allowed::Name).map_err(|error| error.to_string())
-    }
+fn world() -> CounterName {
+    WORLD.parse().expect("a valid name")
+}
+
+fn secret_file(file: &str) -> Result<Secret, String> {
+    text_file::read(file.as_ref()).map_err(|error| format!("can't read the file: {error}"))?.parse()
 }
 
 fn most_counters(text: &str) -> Result<usize, String> {

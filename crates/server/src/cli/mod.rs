@@ -28,7 +28,7 @@ use self::nats::NatsOptions;
 use self::signalling::{LimitOptions, RealmOptions};
 use self::words::{Words, without_variables};
 use crate::config::{Config, PORT};
-use crate::counter::CounterCommand;
+use crate::counter::{CounterAccess, CounterCommand};
 use crate::http::base_path::BasePath;
 use crate::http::public_url::PublicUrl;
 use crate::logs::{LEVEL, filter};
@@ -170,6 +170,13 @@ impl From<&Cli> for Config {
 }
 
 impl Cli {
+    /// The settings for [`Server::with_counter_access`](crate::Server::with_counter_access), which are not a
+    /// part of the [`Config`].
+    #[must_use]
+    pub fn counter_access(&self) -> CounterAccess {
+        self.counter.access()
+    }
+
     /// Reads a command line, which begins with the name of the program, and the variables of the
     /// environment. Unlike [`Parser::parse`], it accepts all equal spellings of a value, takes an
     /// empty variable for none, and prints no secret. `command` is that of this type, to which a program
@@ -548,6 +555,7 @@ mod tests {
             "--nats=nats://u:s3cret,x@a",
             "nats://u:s3cret@a",
             "--nats-nkey s3cret",
+            "--counter-secret s3cret",
             "--turn-secret north s3cret",
             "--turn turn:u:s3cret@a --turn-secret north",
             "--public-url https://u:s3cret@a",
@@ -572,5 +580,8 @@ mod tests {
         assert_eq!(read("*"), r#"[("world")] 1"#, "the game counts too");
         assert!(is_refused(&["--counters=page/*"]) && is_refused(&["--max-counters=1000001"]));
         assert!(meaning("--counters=page-*", &[]).contains("no effect without `--store`"));
+        let tallies = parsed(&["--store=a", "--public-tallies=page-*,likes"]);
+        assert_eq!(tallies.counter.map(|it| it.names.len()), Some(2), "tallies are counters");
+        assert!(meaning("--store=a --public-tallies=*", &[]).contains("the game's presses"));
     }
 }

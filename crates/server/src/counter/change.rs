@@ -9,6 +9,7 @@ use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 
+use super::limits::LARGEST_VALUE;
 use super::problem::Problem;
 use crate::system::text_file;
 
@@ -33,33 +34,64 @@ impl Change {
         body: &[u8],
     ) -> Result<Self, Problem> {
         let mut amount = None;
-        let mut take = |name: &str, value: &str| match name {
+        for_each_parameter(query, body, |name, value| match name {
             "amount" => agree(&mut amount, parse_amount(value)?, "amount"),
             _ => Err(Problem::parameter(name, "`amount`")),
-        };
-        let body = text_file::decode(body).ok_or(Problem::Body)?;
-        let (form, members) = match body.trim() {
-            "null" => ("", Vec::new()),
-            json if json.starts_with('{') => {
-                ("", serde_json::from_str::<Members>(json).map_err(|_| Problem::Body)?.0)
-            }
-            form if form.is_empty() || (form.contains('=') && !form.contains('\n')) => {
-                (form, Vec::new())
-            }
-            _ => return Err(Problem::Body),
-        };
-        for form in [query.unwrap_or_default(), form] {
-            form_urlencoded::parse(form.as_bytes()).try_for_each(|(name, it)| take(&name, &it))?;
-        }
-        for (name, value) in members {
-            take(&name, &value.as_str().map_or_else(|| value.to_string(), str::to_owned))?;
-        }
+        })?;
         let mut key = None;
         for value in KEY_HEADERS.iter().flat_map(|name| headers.get_all(name)) {
             agree(&mut key, parse_key(value).ok_or(Problem::Key)?, "Idempotency-Key")?;
         }
         Ok(Self { amount: amount.unwrap_or(1), key })
     }
+}
+
+/// The value that the owner gives a counter. It may be where an amount may be, or the whole body.
+pub(super) fn read_value(query: Option<&str>, body: &[u8]) -> Result<i64, Problem> {
+    let parse = |text: &str| {
+        let number = text.strip_suffix(".0").unwrap_or(text).parse().ok();
+        number.filter(|it| (-LARGEST_VALUE..=LARGEST_VALUE).contains(it)).ok_or(Problem::Value)
+    };
+    let mut value = text_file::decode(body).and_then(|body| parse(body.trim()).ok());
+    let read =
+        for_each_parameter(
+            query,
+            if value.is_some() { &[] } else { body },
+            |name, text| match name {
+                "value" => agree(&mut value, parse(text)?, "value"),
+                _ => Err(Problem::parameter(name, "`value`")),
+            },
+        );
+    match read {
+        Ok(()) | Err(Problem::Body) if value.is_none() => Err(Problem::Value),
+        read => read.and(value.ok_or(Problem::Value)),
+    }
+}
+
+/// Passes the name and the value of each parameter of the query and of the body to `take`.
+fn for_each_parameter(
+    query: Option<&str>,
+    body: &[u8],
+    mut take: impl FnMut(&str, &str) -> Result<(), Problem>,
+) -> Result<(), Problem> {
+    let body = text_file::decode(body).ok_or(Problem::Body)?;
+    let (form, members) = match body.trim() {
+        "null" => ("", Vec::new()),
+        json if json.starts_with('{') => {
+            ("", serde_json::from_str::<Members>(json).map_err(|_| Problem::Body)?.0)
+        }
+        form if form.is_empty() || (form.contains('=') && !form.contains('\n')) => {
+            (form, Vec::new())
+        }
+        _ => return Err(Problem::Body),
+    };
+    for form in [query.unwrap_or_default(), form] {
+        form_urlencoded::parse(form.as_bytes()).try_for_each(|(name, it)| take(&name, &it))?;
+    }
+    for (name, value) in members {
+        take(&name, &value.as_str().map_or_else(|| value.to_string(), str::to_owned))?;
+    }
+    Ok(())
 }
 
 /// Notes a value that may be given several times if it is the same each time.

@@ -65,7 +65,7 @@ mod tests {
 
     use super::*;
     use crate::config::Config;
-    use crate::counter::{CounterConfig, Counting, Opened};
+    use crate::counter::{CounterAccess, CounterConfig, Counting, Opened};
     use crate::http::health::Readiness;
     use crate::net::permits::Permits;
     use crate::signalling::realm::Realm;
@@ -78,7 +78,7 @@ mod tests {
         let (counter, thread) =
             opened.start(&config.path, None, Readiness::default(), stop.clone(), &tasks);
         let realm = Arc::new(Realm::new(config.realm.clone(), 1_000, Arc::clone(&tally)));
-        let counting = Counting::new(counter, realm, 10, 10);
+        let counting = Counting::new(counter, realm, CounterAccess::default(), 10, 10);
         let fast_path = FastPath::new(counting, &config.path, |routes| routes).await;
         let place = async || match thread::current().name() {
             Some("counter") => "on the counter's thread",

@@ -1,14 +1,17 @@
 //! Counts what a request asks for, within what its source may count. The rules are here for all ways
 //! on which requests arrive.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use ::counter::limits::{LEAST_AGE, SLOTS};
-use ::counter::{Answer, CounterName, Direction, Input, Refusal, RequestId};
+use ::counter::{Answer, Correction, CounterName, Direction, Input, Refusal, RequestId, Value};
+use axum::http::HeaderMap;
 use broker::{Source, charged_bytes};
 use tokio::time::sleep;
 
+use super::access::CounterAccess;
 use super::change::Change;
 use super::handle::WorldCounter;
 use super::new_names::NewNames;
@@ -47,6 +50,7 @@ const FURTHER_NAMES_OF_ADDRESS: usize = 10_000;
 #[derive(Clone, Debug)]
 pub(crate) struct Counting {
     pub(super) counter: WorldCounter,
+    pub(super) access: Arc<CounterAccess>,
     realm: Arc<Realm>,
     /// Those who follow a counter. Connections of a proxy have no limit for each client.
     subscribers: Arc<Permits>,
@@ -61,6 +65,7 @@ impl Counting {
     pub(crate) fn new(
         counter: WorldCounter,
         realm: Arc<Realm>,
+        access: CounterAccess,
         connections: usize,
         new_counters: usize,
     ) -> Self {
@@ -69,12 +74,20 @@ impl Counting {
         let slots = Permits::new(REMEMBERED_SLOTS, SLOTS_OF_ADDRESS);
         let further_names = Permits::new(FURTHER_NAMES, FURTHER_NAMES_OF_ADDRESS);
         let new_names = Arc::new(Mutex::new(NewNames::new(new_counters)));
-        Self { counter, realm, subscribers, further_names, new_names, slots }
+        Self {
+            counter,
+            access: Arc::new(access),
+            realm,
+            subscribers,
+            further_names,
+            new_names,
+            slots,
+        }
     }
 
     /// The name of a counter that the configuration allows.
     pub(crate) fn name(&self, text: &str) -> Result<CounterName, Problem> {
-        let name = text.parse().map_err(|_| Problem::unknown(text))?;
+        let name = CounterName::from_text(text).map_err(|_| Problem::unknown(text))?;
         if self.counter.node().allows(&name) { Ok(name) } else { Err(Problem::unknown(text)) }
     }
 
@@ -143,6 +156,15 @@ impl Counting {
         reply.map_err(Problem::Refused)
     }
 
+    /// Sets and retires counters. Returns when all of that is durable.
+    pub(super) async fn correct(
+        &self,
+        corrections: BTreeMap<CounterName, Correction>,
+    ) -> Result<(), Problem> {
+        let reply = self.counter.correct(corrections).await.ok_or(Problem::Stopping)?;
+        reply.map(drop).map_err(Problem::Refused)
+    }
+
     /// Adds to a counter, or takes away from it. Returns the new value as JSON when it is durable.
     pub(crate) async fn add(
         &self,
@@ -150,7 +172,9 @@ impl Counting {
         counter: CounterName,
         Change { amount, key }: Change,
         direction: Direction,
+        headers: &HeaderMap,
     ) -> Result<String, Problem> {
+        self.access.check_amounts(&counter, [Value::of(direction, amount)], headers)?;
         // A source is not charged for what nobody may add: it would have to wait for years.
         if amount > LARGEST_AMOUNT {
             return Err(Problem::Refused(Refusal::TooMuch { most: LARGEST_AMOUNT }));
@@ -183,7 +207,7 @@ mod tests {
         let node =
             ::counter::Node::new(config, ::counter::Incarnation(1), [], now).expect("no rows");
         let counter = WorldCounter::new(mpsc::channel(1).0, node, Vec::new());
-        Counting::new(counter, Arc::new(realm), 10, 10)
+        Counting::new(counter, Arc::new(realm), CounterAccess::default(), 10, 10)
     }
 
     #[tokio::test(start_paused = true)]

@@ -2,16 +2,17 @@
 // The element <seesaw-counter>, which gives any page a live count. The server sends this script as
 // `embed.js`, inside a function, so that its names do not meet those of the page.
 //
-//   <seesaw-counter name="page-1"></seesaw-counter>             shows the count
-//   <seesaw-counter name="page-1" visit></seesaw-counter>       also counts this visit
-//   <seesaw-counter name="likes" button>Like</seesaw-counter>   a button that counts each press
+//   <seesaw-counter visit></seesaw-counter>                counts this visit, and shows the page's visits
+//   <seesaw-counter button once>Like</seesaw-counter>      a button that counts once for each browser
+//   <seesaw-counter name="page-1"></seesaw-counter>        shows the counter of that name
 //
-// With `once`, a visit or a button counts one time for each browser. A press is saved before it is
-// sent, and is handed over to the server exactly once, as `docs/COUNTER.md` describes.
+// A press is saved before it is sent, and is handed over to the server exactly once, as
+// `docs/COUNTER.md` describes.
 
 /** @typedef {{ clock: number, number: number }} Slot */
 /** @typedef {{ node: string, slot: Slot, amount: { p: string, n: string } }} Token */
 /** @typedef {{ node: string, next_slot: number, slot: Slot | null }} Answer */
+/** @typedef {{ name: string, value: string, p: string, n: string }} Reading */
 /**
  * What this browser has counted on one counter, and not handed over yet.
  * @typedef {{ client: string, clock: number, p: number, n: number, tokens: Token[], counted?: true }} State
@@ -22,14 +23,73 @@ const SERVER = /** @type {HTMLScriptElement} */ (
   document.currentScript ?? document.querySelector('script[src*="/embed.js"]')
 ).src;
 
-/** The limits of the server: presses of one hand-off, tokens of one client, names of one socket. */
-const MOST = { presses: 180_000, tokens: 8, names: 100 };
+/**
+ * The limits of the server: presses of one hand-off to a public tally, tokens of one client, names of one
+ * request, and bytes of a name. A query that has reached `query` characters gets no further name, because
+ * proxies refuse a URL of 8 kB.
+ */
+const MOST = { presses: 1, tokens: 8, names: 100, bytes: 512, query: 4_000 };
+
+/** What crawlers and link previews have in their user agent. Cubot makes phones. */
+const ROBOT =
+  /^(?!.*cubot).*bot\b|crawl|spider|slurp|archiver|preview|prerender|lighthouse|inspectiontool|googleother|-google|externalhit|https?:\/\//i;
 
 /** The first and the longest pause before something is tried again, in milliseconds. */
 const PAUSE = { first: 1_000, longest: 60_000 };
 
 /** @param {string} path */
 const atServer = (path) => new URL(path, SERVER);
+
+/** @param {string} cause */
+const report = (cause) => console.error(`seesaw-counter: ${cause}`);
+
+/**
+ * Chromium before 103 has no signal for a timeout, and waits as long as it likes.
+ * @param {URL | string} address
+ * @param {RequestInit} [options]
+ */
+const request = (address, options) =>
+  fetch(address, { ...options, signal: AbortSignal.timeout?.(PAUSE.longest) });
+
+/**
+ * Runs `action` as soon as the page is visible. A prerendered page is hidden, and so is a tab that was
+ * opened in the background.
+ * @param {() => void} action
+ */
+function whenSeen(action) {
+  if (!document.hidden) action();
+  else document.addEventListener('visibilitychange', () => whenSeen(action), { once: true });
+}
+
+/**
+ * The name for the visits of a page. `page_name` in `table.rs` follows the same rule.
+ * @param {string} address A URL, or a path.
+ */
+function pageName(address) {
+  let path = new URL(address, location.href).pathname;
+  try {
+    const decoded = path.replace(/(%[\da-f]{2})+/gi, decodeURIComponent);
+    if (!/\p{Cc}/u.test(decoded)) path = decoded;
+  } catch {
+    // A path that is not UTF-8 keeps its escapes.
+  }
+  const parts = path.split('/').filter(Boolean);
+  if (/^index\.(html?|php)$/.test(parts[parts.length - 1])) parts.pop();
+  return `page-/${parts.join('/')}`;
+}
+
+/**
+ * A name that the server has room for. A longer one is cut, and ends with a hash (FNV-1a) of all of it.
+ * @param {string} name
+ */
+function shortened(name) {
+  const bytes = new TextEncoder().encode(name);
+  if (bytes.length <= MOST.bytes) return name;
+  const hash = bytes.reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5) >>> 0;
+  // As a part of a stream, a letter that is cut in two is left out.
+  const beginning = new TextDecoder().decode(bytes.slice(0, MOST.bytes - 11), { stream: true });
+  return `${beginning}…${hash.toString(16)}`;
+}
 
 /**
  * A pause that grows with the failures, and differs between pages.
@@ -104,7 +164,11 @@ class Client {
    * @param {Promise<IDBDatabase | undefined>} [database]
    */
   constructor(name, database) {
-    this.address = atServer(`counters/${encodeURIComponent(name)}/handoff`).href;
+    this.name = name;
+    /** The key of the state in the database. */
+    this.key = atServer(`counters/${encodeURIComponent(name)}/handoff`).href;
+    /** Proxies refuse or decode an escaped slash in a path, so a name with escapes goes into the query. */
+    this.address = /^[\w.-]+$/.test(name) ? this.key : atServer(`handoff?${new URLSearchParams({ name })}`);
     this.database = database;
     /** @type {Client | undefined} Takes the presses that a full database refuses, under another id. */
     this.spare = database && new Client(name);
@@ -128,13 +192,13 @@ class Client {
     }
     return new Promise((resolve, reject) => {
       const transaction = database.transaction('clients', 'readwrite', { durability: 'strict' });
-      const reading = transaction.objectStore('clients').get(this.address);
+      const reading = transaction.objectStore('clients').get(this.key);
       transaction.onabort = () => reject(transaction.error);
       reading.onsuccess = () => {
         // A damaged state is as good as none.
         const state = Array.isArray(reading.result?.tokens) ? reading.result : newState();
         step(state);
-        transaction.objectStore('clients').put(state, this.address);
+        transaction.objectStore('clients').put(state, this.key);
         transaction.oncomplete = () => resolve(state);
       };
     });
@@ -152,10 +216,15 @@ class Client {
         if (counts) state.p += 1;
         state.counted = true;
       });
+      this.showPressed();
       this.send();
     } catch {
       if (counts) await this.spare?.count(once);
     }
+  }
+
+  showPressed() {
+    for (const element of feed.elements) if (element.begun === this.name) element.showPressed(true);
   }
 
   /** Hands over what there is, after what is under way, and again later if something is left. */
@@ -171,19 +240,24 @@ class Client {
   /** Returns whether it is of no use to try again. */
   async handOver() {
     let state = await this.change(() => {});
+    if (state.counted) this.showPressed();
     let hasMoved = true;
     while (state.p + state.n + state.tokens.length > 0) {
       if (!hasMoved) return false;
       const body = JSON.stringify(viewOf(state));
-      // Chromium before 103 has no such signal, and waits as long as it likes.
-      const signal = AbortSignal.timeout?.(PAUSE.longest);
-      const response = await fetch(this.address, { method: 'POST', body, signal });
+      const response = await request(this.address, { method: 'POST', body });
       if ([408, 429].includes(response.status) || response.status >= 500) return false;
       if (!response.ok) {
-        console.error(`seesaw-counter: ${await response.text()}`);
+        const { error = response.status, most = Infinity } = await response.json().catch(() => ({}));
+        report(error);
+        // A token from before the counter became a public tally would block all later presses.
+        await this.change((latest) => {
+          latest.tokens = latest.tokens.filter((token) => Number(token.amount.p) <= most);
+        });
         return true;
       }
       const answer = await response.json();
+      if (state.tokens.length > 0) feed.refresh();
       state = await this.change((latest) => {
         hasMoved = merge(latest, answer);
       });
@@ -192,77 +266,128 @@ class Client {
   }
 }
 
-/** Follows the counters of all elements of the page, on as few sockets as the server allows. */
+/** Keeps the numbers of all elements current. It reads them over HTTP, and follows them on sockets. */
 class Feed {
   /** @type {Set<Counter>} */
   elements = new Set();
-  /** @type {Set<string>} The names that the server does not have. */
-  unknown = new Set();
+  /** @type {Set<string>} The names that the server does not allow. */
+  refused = new Set();
   /** @type {WebSocket[]} */
   sockets = [];
   failures = 0;
   timer = 0;
 
   /**
-   * Opens the sockets anew. Elements that come together share that.
+   * Reads all numbers and opens the sockets anew. Elements that come together share that.
    * @param {number} pause In milliseconds.
    */
   plan(pause) {
     clearTimeout(this.timer);
-    this.timer = window.setTimeout(() => {
+    const timer = window.setTimeout(async () => {
       for (const socket of this.sockets.splice(0)) {
         socket.onclose = null;
         socket.onopen = () => socket.close();
         if (socket.readyState === WebSocket.OPEN) socket.close();
       }
-      const all = new Set(Array.from(this.elements, (element) => element.name));
-      const names = [...all].filter((name) => name && !this.unknown.has(name));
-      while (names.length > 0) this.open(names.splice(0, MOST.names));
+      // One refused name would keep a socket from opening, so the names are read first.
+      await this.read();
+      if (timer === this.timer) for (const query of this.queries()) this.open(query);
     }, pause);
+    this.timer = timer;
   }
 
-  /** @param {string[]} names */
-  open(names) {
-    const query = new URLSearchParams({ names: names.join() });
-    const socket = new WebSocket(atServer(`live?${query}`).href.replace('http', 'ws'));
-    socket.onmessage = ({ data }) => {
-      const { name, value } = JSON.parse(data);
-      this.failures = 0;
-      for (const element of this.elements) if (element.name === name) element.show(value);
-    };
-    socket.onclose = async () => {
-      // A socket does not say why it was refused, and one wrong name must not silence the others.
-      const response = await fetch(atServer(`counters?${query}`)).catch(() => undefined);
-      if (response?.status === 404) {
-        const { error, name } = await response.json().catch(() => ({}));
-        console.error(`seesaw-counter: ${error}`);
-        this.unknown.add(name);
+  /** The names of all elements, in as few queries as the server and its proxies allow. */
+  queries() {
+    /** @type {URLSearchParams[]} */
+    const queries = [];
+    for (const name of new Set(Array.from(this.elements, (element) => element.begun))) {
+      if (!name || this.refused.has(name)) continue;
+      const [last] = queries;
+      const isFull = !last || [...last].length >= MOST.names || `${last}`.length >= MOST.query;
+      if (isFull) queries.unshift(new URLSearchParams());
+      queries[0].append('name', name);
+    }
+    return queries;
+  }
+
+  async read() {
+    const read = async (/** @type {URLSearchParams} */ query) => {
+      const response = await request(atServer(`counters?${query}`));
+      if (!response.ok) throw new Error(`${response.status} ${await response.text()}`);
+      const { counters, refused = [] } = await response.json();
+      for (const reading of counters) this.show(reading);
+      for (const { name, error } of refused) {
+        this.refused.add(name);
+        report(error);
       }
-      this.plan(pauseAfter(this.failures++));
     };
-    this.sockets.push(socket);
+    const causes = 'Is it running, and do its `--cors-origin` and this page’s `connect-src` allow this?';
+    const fail = (/** @type {Error} */ { message }) => {
+      if (this.failures === 0) report(`can’t read from ${atServer('.')} (${message}). ${causes}`);
+    };
+    await Promise.all(this.queries().map((query) => read(query).catch(fail)));
+  }
+
+  /** Shows what this page has just counted, unless the sockets will. */
+  refresh() {
+    const isOpen = (/** @type {WebSocket} */ socket) => socket.readyState === WebSocket.OPEN;
+    if (this.sockets.length === 0 || !this.sockets.every(isOpen)) this.read();
+  }
+
+  /** @param {URLSearchParams} query */
+  open(query) {
+    // Where no socket opens, these attempts are what updates the numbers.
+    const retry = () => whenSeen(() => this.plan(pauseAfter(this.failures++)));
+    try {
+      const socket = new WebSocket(atServer(`live?${query}`).href.replace('http', 'ws'));
+      socket.onmessage = ({ data }) => {
+        this.failures = 0;
+        this.show(JSON.parse(data));
+      };
+      socket.onclose = retry;
+      this.sockets.push(socket);
+    } catch {
+      // Some browsers throw if the page's policy forbids the socket.
+      retry();
+    }
+  }
+
+  /** @param {Reading} reading */
+  show(reading) {
+    for (const element of this.elements) if (element.begun === reading.name) element.show(reading);
   }
 }
 
 const feed = new Feed();
 
-/** The element. Pages style its parts `button` and `count`. */
+/** The page whose visit was counted last. A site that changes pages without loading them has several. */
+let visited = '';
+
+/** The element. Pages style its parts `button`, `pressed` and `count`. */
 class Counter extends HTMLElement {
-  static observedAttributes = ['name'];
+  static observedAttributes = ['name', 'path'];
 
   root = this.attachShadow({ mode: 'open' });
   number = document.createElement('span');
+  /** @type {HTMLButtonElement | undefined} */
+  button;
   /** The counter that the element was last set up for. */
   begun = '';
+  /** P + N of the reading that is shown. It only grows, so a late response has less. */
+  total = 0n;
 
   get name() {
-    return this.getAttribute('name')?.trim() ?? '';
+    const page = () => pageName(this.getAttribute('path') ?? location.href);
+    const ending = this.hasAttribute('button') ? '.likes' : '';
+    return shortened(this.getAttribute('name')?.trim() ?? page() + ending);
   }
 
   connectedCallback() {
     feed.elements.add(this);
     feed.plan(0);
-    if (this.begun !== this.name) this.begin();
+    // A script may add the element first and its name next.
+    if (this.hasAttribute('name')) this.update();
+    else queueMicrotask(() => this.update());
   }
 
   disconnectedCallback() {
@@ -274,33 +399,68 @@ class Counter extends HTMLElement {
     if (this.isConnected) this.connectedCallback();
   }
 
-  begin() {
+  /** Sets the element up, if its counter has changed. */
+  update() {
     const name = this.name;
-    const count = () => Client.of(name).count(this.hasAttribute('once'));
-    const content = [document.createElement('slot'), ' ', this.number];
+    if (name === this.begun || !this.isConnected) return;
     this.begun = name;
+    this.total = 0n;
     this.number.textContent = '';
     this.number.part.add('count');
-    if (this.hasAttribute('button')) {
-      const button = Object.assign(document.createElement('button'), { type: 'button' });
-      button.part.add('button');
-      button.append(...content);
-      button.onclick = count;
-      this.root.replaceChildren(button);
-      // An earlier page may have left presses that it could not hand over.
+    this.removeAttribute('value');
+    this.removeAttribute('pressed');
+    feed.plan(0);
+    const content = [document.createElement('slot'), ' ', this.number];
+    const count = () => Client.of(name).count(this.hasAttribute('once'));
+    this.button = undefined;
+    if (name && this.hasAttribute('button')) {
+      this.button = Object.assign(document.createElement('button'), { type: 'button' });
+      this.button.part.add('button');
+      this.button.append(...content);
+      this.button.onclick = count;
+      this.showPressed(false);
+      // This reads whether it is pressed, and sends what an earlier page could not hand over.
       Client.of(name).send();
-    } else {
-      this.root.replaceChildren(...content);
     }
-    if (this.hasAttribute('visit')) count();
+    this.root.replaceChildren(...(this.button ? [this.button] : content));
+    if (!name || !this.hasAttribute('visit') || ROBOT.test(navigator.userAgent)) return;
+    if (!this.hasAttribute('name')) {
+      if (visited === name) return;
+      visited = name;
+    }
+    whenSeen(count);
   }
 
-  /** @param {string} value */
-  show(value) {
+  /** @param {Reading} reading */
+  show({ value, p, n }) {
+    if (BigInt(p) + BigInt(n) < this.total) return;
+    this.total = BigInt(p) + BigInt(n);
     this.setAttribute('value', value);
     this.number.textContent = BigInt(value).toLocaleString();
+  }
+
+  /**
+   * Shows whether this browser has used a button that counts once.
+   * @param {boolean} isPressed
+   */
+  showPressed(isPressed) {
+    if (!this.button || !this.hasAttribute('once')) return;
+    this.toggleAttribute('pressed', isPressed);
+    this.button.setAttribute('aria-pressed', String(isPressed));
+    this.button.part.toggle('pressed', isPressed);
+    // The page's own styles for the part win over this.
+    this.button.style.fontWeight = isPressed ? 'bold' : '';
   }
 }
 
 // A page may have the script twice.
-if (!customElements.get('seesaw-counter')) customElements.define('seesaw-counter', Counter);
+if (!customElements.get('seesaw-counter')) {
+  customElements.define('seesaw-counter', Counter);
+  const follow = () => {
+    for (const element of feed.elements) element.update();
+    if (visited !== shortened(pageName(location.href))) visited = '';
+  };
+  // Only browsers with the Navigation API report that a script has changed the address.
+  Reflect.get(globalThis, 'navigation')?.addEventListener?.('currententrychange', follow);
+  addEventListener('popstate', follow);
+}

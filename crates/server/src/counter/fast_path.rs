@@ -142,7 +142,7 @@ impl FastPath {
     async fn count(&self, plain: &Plain<'_>, source: Source) -> Result<String, Problem> {
         let name = self.counting.name(plain.name)?;
         let change = Change::read(plain.query, &plain.headers, &[])?;
-        self.counting.add(source, name, change, plain.direction).await
+        self.counting.add(source, name, change, plain.direction, &plain.headers).await
     }
 
     /// Writes the response into `response`. After the last one the connection is closed.

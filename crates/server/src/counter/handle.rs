@@ -1,12 +1,14 @@
 //! The part of the counter that the handlers of requests use: its values, and a way to reach
 //! the [`Worker`](super::Worker).
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use ::counter::{
-    Answer, CounterName, Incarnation, Input, Node, NodeStatus, Numbers, Refusal, RequestId, Value,
+    Answer, Correction, CounterName, Incarnation, Input, Node, NodeStatus, Numbers, Refusal,
+    RequestId, Value,
 };
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -16,10 +18,17 @@ use super::live::Update;
 /// The answer to a request, or why it was refused.
 pub(crate) type Reply = Result<Answer, Refusal>;
 
-/// An input for the node, and whom to answer if it is a request.
+/// What the node is to do.
+#[derive(Debug)]
+pub(crate) enum Job {
+    Input(Input),
+    Correct(RequestId, BTreeMap<CounterName, Correction>),
+}
+
+/// A job for the node, and whom to answer if it is a request.
 #[derive(Debug)]
 pub(crate) struct Work {
-    pub(crate) input: Input,
+    pub(crate) job: Job,
     pub(crate) reply: Option<(RequestId, oneshot::Sender<Reply>)>,
 }
 
@@ -41,7 +50,7 @@ struct Shared {
 #[derive(Clone, Debug)]
 pub(crate) struct Status {
     pub(crate) incarnation: Incarnation,
-    /// How many counters the node keeps.
+    /// How many counters the node keeps, besides retired ones.
     pub(crate) counters: usize,
     /// The other nodes, as of `noted`.
     pub(crate) nodes: Vec<NodeStatus>,
@@ -62,16 +71,25 @@ impl WorldCounter {
     /// Sends the node a request, and waits until the answer is durable. `None` if the server stops
     /// before.
     pub(crate) async fn request(&self, input: impl FnOnce(RequestId) -> Input) -> Option<Reply> {
+        self.submit(|id| Job::Input(input(id))).await
+    }
+
+    /// As [`WorldCounter::request`], for the owner's corrections.
+    pub(super) async fn correct(&self, all: BTreeMap<CounterName, Correction>) -> Option<Reply> {
+        self.submit(|id| Job::Correct(id, all)).await
+    }
+
+    async fn submit(&self, job: impl FnOnce(RequestId) -> Job) -> Option<Reply> {
         let id = RequestId(self.0.next_request.fetch_add(1, Ordering::Relaxed));
         let (sender, answer) = oneshot::channel();
-        let work = Work { input: input(id), reply: Some((id, sender)) };
+        let work = Work { job: job(id), reply: Some((id, sender)) };
         self.0.inbox.send(work).await.ok()?;
         answer.await.ok()
     }
 
     /// Tells the node what came from the bus. False if the counter has stopped.
     pub(crate) async fn tell(&self, input: Input) -> bool {
-        self.0.inbox.send(Work { input, reply: None }).await.is_ok()
+        self.0.inbox.send(Work { job: Job::Input(input), reply: None }).await.is_ok()
     }
 
     /// The names of the configuration, without those that only a pattern allows.

@@ -9,3 +9,9 @@ pub(super) const NAMES: usize = 100;
 /// The usual and the greatest number of counters on one page of a list. The latter is some 100 kB.
 pub(super) const USUAL_PAGE: usize = 100;
 pub(super) const LONGEST_PAGE: usize = 1_000;
+
+/// The longest table that the owner imports, in bytes: 250,000 rows of 128 bytes.
+pub(super) const TABLE_BYTES: usize = 32_000_000;
+
+/// The largest value that the owner sets. Spreadsheets keep 15 digits.
+pub(super) const LARGEST_VALUE: i64 = 999_999_999_999_999;

@@ -2,8 +2,9 @@
 //! and the messages to other nodes. `docs/COUNTER.md` describes it for those who use it.
 //!
 //! [`worker`] owns the node and the [`store`], on the counter's own [`thread`]. Handlers reach them
-//! through [`WorldCounter`].
+//! through [`WorldCounter`]. [`routes`](mod@routes) are for everybody, and [`owner`] has those that need the secret.
 
+mod access;
 mod backup;
 mod bus;
 mod change;
@@ -16,10 +17,13 @@ mod handle;
 mod limits;
 mod live;
 mod new_names;
+mod owner;
 mod problem;
+mod retries;
 mod routes;
 mod selection;
 mod store;
+mod table;
 mod thread;
 mod value;
 mod worker;
@@ -32,6 +36,8 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tracing::error;
 
+pub use self::access::CounterAccess;
+pub(crate) use self::access::{Names, Secret};
 pub use self::backup::{BackupError, CounterCommand, check_import};
 pub(crate) use self::connections::serve_port;
 pub(crate) use self::counting::Counting;

@@ -1,4 +1,4 @@
-//! How many counters each address has made in the present hour. No counter is ever removed, so one
+//! How many counters each address has made in the present hour. Only the owner retires counters, so one
 //! address must not be able to use up the room for them.
 
 use std::collections::HashMap;

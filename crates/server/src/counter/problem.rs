@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use ::counter::{CounterName, InvalidName, Refusal};
+use ::counter::{CounterName, InvalidText, Refusal};
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
-use super::limits::{BODY_BYTES, LONGEST_PAGE, NAMES};
+use super::limits::{LONGEST_PAGE, NAMES};
 use crate::http::json::JSON;
 
 /// When a client may try again if something is busy or taken.
@@ -21,11 +21,13 @@ const QUOTED_CHARACTERS: usize = 40;
 pub(crate) enum Problem {
     #[error("there is no counter of the name `{0}`, and `--counters` has no pattern for it")]
     UnknownCounter(String),
-    #[error("there is no counter of the name `{0}`: {InvalidName}")]
+    #[error("there is no counter of the name `{0}`: {InvalidText}")]
     InvalidName(String),
     #[error("this path means the first name of `--counters`, which has only patterns")]
     NoFirstCounter,
-    #[error("`names` takes 1 to {NAMES} names, separated by commas, and no other parameter")]
+    #[error(
+        "a request takes 1 to {NAMES} names, in `names` with commas or each in a `name`, and no other parameter"
+    )]
     Names,
     #[error("`limit` is not a whole number from 1 to {LONGEST_PAGE}")]
     Limit,
@@ -47,14 +49,28 @@ pub(crate) enum Problem {
     Body,
     #[error("the body is not a client's view: {0}")]
     View(#[source] serde_json::Error),
-    #[error("the body is longer than {BODY_BYTES} bytes, or is broken off")]
-    TooLong,
+    #[error("the body is longer than {0} bytes, or is broken off")]
+    TooLong(usize),
     #[error("the body did not arrive in time")]
     Slow,
     #[error("this address has counted too much")]
     TooMany(Duration),
     #[error("this address follows as many counters as it may")]
     Subscribers,
+    #[error("this counter is a public tally: without the owner's secret it only grows, by one")]
+    Tally,
+    #[error("this server has no owner: start it with `--counter-secret`")]
+    NoOwner,
+    #[error("this request needs the header `Authorization: Bearer` with the owner's secret")]
+    NotOwner,
+    #[error("`value` is missing, or is not a whole number of at most 15 digits")]
+    Value,
+    #[error("the table is not text in UTF-8 or UTF-16; save it as \"CSV UTF-8\"")]
+    Encoding,
+    #[error("the table has no row with a name and a count")]
+    NoRows,
+    #[error("line {line}: {cause}")]
+    Row { line: u64, cause: String },
     #[error("the server stops")]
     Stopping,
     #[error(transparent)]
@@ -67,7 +83,7 @@ impl Problem {
     }
 
     pub(super) fn unknown(name: &str) -> Self {
-        let is_valid = name.parse::<CounterName>().is_ok();
+        let is_valid = CounterName::from_text(name).is_ok();
         if is_valid {
             Self::UnknownCounter(name.to_owned())
         } else {
@@ -86,7 +102,9 @@ impl Problem {
             | Self::InvalidName(_)
             | Self::NoFirstCounter
             | Self::Refused(Refusal::UnknownCounter) => StatusCode::NOT_FOUND,
-            Self::TooLong => StatusCode::PAYLOAD_TOO_LARGE,
+            Self::TooLong(_) => StatusCode::PAYLOAD_TOO_LARGE,
+            Self::NotOwner => StatusCode::UNAUTHORIZED,
+            Self::Tally | Self::NoOwner => StatusCode::FORBIDDEN,
             Self::Slow => StatusCode::REQUEST_TIMEOUT,
             Self::TooMany(_)
             | Self::NewNames { .. }
@@ -126,6 +144,7 @@ impl Problem {
             Self::Refused(Refusal::TooManyCounters { .. }) => {
                 json!({ "error": format!("{self} (`--max-counters`)") })
             }
+            Self::Tally => json!({ "error": self.to_string(), "most": 1 }),
             _ => json!({ "error": self.to_string() }),
         }
         .to_string()
@@ -137,6 +156,11 @@ impl IntoResponse for Problem {
         let mut response = (self.status(), JSON, self.json()).into_response();
         if let Some(seconds) = self.retry_after() {
             response.headers_mut().insert(header::RETRY_AFTER, seconds.into());
+        }
+        if matches!(self, Self::NotOwner) {
+            response
+                .headers_mut()
+                .insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
         if self.is_last() {
             response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));

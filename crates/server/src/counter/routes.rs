@@ -19,6 +19,7 @@ use super::change::Change;
 use super::counting::Counting;
 use super::limits::BODY_BYTES;
 use super::live::{self, Updates};
+use super::owner;
 use super::problem::Problem;
 use super::selection::Selection;
 use super::value::value_json;
@@ -58,11 +59,11 @@ struct CounterState {
 impl CounterState {
     async fn read_body(&self, body: Body) -> Result<Bytes, Problem> {
         let body = timeout(self.body_timeout, to_bytes(body, BODY_BYTES)).await;
-        body.map_err(|_| Problem::Slow)?.map_err(|_| Problem::TooLong)
+        body.map_err(|_| Problem::Slow)?.map_err(|_| Problem::TooLong(BODY_BYTES))
     }
 }
 
-/// The counter that the path names, or the first of the configuration if it names none.
+/// The counter that the path names, or else the parameter `name`, or else the first of the configuration.
 struct Name(CounterName);
 
 impl FromRequestParts<CounterState> for Name {
@@ -74,8 +75,10 @@ impl FromRequestParts<CounterState> for Name {
         };
         let first =
             || state.counting.counter.names().first().cloned().ok_or(Problem::NoFirstCounter);
-        let named = params.iter().find(|(key, _)| *key == "name");
-        named.map_or_else(first, |(_, name)| state.counting.name(name)).map(Self)
+        let query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes());
+        let mut all = params.iter().map(|(key, value)| (key.into(), value.into())).chain(query);
+        let named = all.find(|(key, _)| key == "name");
+        named.map_or_else(first, |(_, name)| state.counting.name(&name)).map(Self)
     }
 }
 
@@ -90,6 +93,7 @@ pub(crate) fn routes(
         .route("/counter", get(read))
         .route("/increment", post(add).layer(Extension(Direction::Up)))
         .route("/decrement", post(add).layer(Extension(Direction::Down)))
+        .route("/handoff", post(hand_off))
         .route("/counters", get(list))
         .route("/counters/{name}", get(read))
         .route("/counters/{name}/increment", post(add).layer(Extension(Direction::Up)))
@@ -100,7 +104,13 @@ pub(crate) fn routes(
         .route("/embed.js", get((EMBED_HEADERS, EMBED)))
         .route("/nodes", get(nodes))
         .route("/openapi.json", get((JSON, OPENAPI)))
-        .with_state(CounterState { counting, body_timeout, stream_lifetime, tasks })
+        .with_state(CounterState {
+            counting: counting.clone(),
+            body_timeout,
+            stream_lifetime,
+            tasks,
+        })
+        .merge(owner::routes(counting))
 }
 
 async fn read(
@@ -136,17 +146,20 @@ async fn add(
     body: Body,
 ) -> Result<Response, Problem> {
     let change = Change::read(query.as_deref(), &headers, &state.read_body(body).await?)?;
-    Ok((JSON, state.counting.add(source, name, change, direction).await?).into_response())
+    Ok((JSON, state.counting.add(source, name, change, direction, &headers).await?).into_response())
 }
 
 async fn hand_off(
     State(state): State<CounterState>,
     Extension(source): Extension<Source>,
     Name(counter): Name,
+    headers: HeaderMap,
     body: Body,
 ) -> Result<Response, Problem> {
     let body = text_file::decode(&state.read_body(body).await?).unwrap_or_default();
     let view: ClientView = serde_json::from_str(&body).map_err(Problem::View)?;
+    let amounts = view.tokens.iter().map(|token| token.amount).chain([view.amount]);
+    state.counting.access.check_amounts(&counter, amounts, &headers)?;
     state.counting.charge(source, view.presses())?;
     if view.amount != Value::default() {
         state.counting.admit_name(source, &counter)?;
@@ -167,12 +180,14 @@ async fn list(
     Extension(source): Extension<Source>,
     RawQuery(query): RawQuery,
 ) -> Result<Response, Problem> {
+    let read =
+        |name: &String| counting.name(name).map(|it| (it.clone(), counting.counter.value(&it)));
+    let mut refused = Vec::new();
     let (values, next) = match Selection::read(query.as_deref())? {
-        Selection::Names(names) => {
-            let read = |name: &String| {
-                counting.name(name).map(|it| (it.clone(), counting.counter.value(&it)))
-            };
-            (names.iter().map(read).collect::<Result<Vec<_>, _>>()?, None)
+        Selection::Names(names) => (names.iter().map(read).collect::<Result<Vec<_>, _>>()?, None),
+        Selection::Each(names) => {
+            let known = |name| read(name).map_err(|problem| refused.push(problem.json())).ok();
+            (names.iter().filter_map(known).collect(), None)
         }
         Selection::Page { prefix, after, limit } => {
             let node = counting.counter.node();
@@ -185,7 +200,12 @@ async fn list(
     // Writing a value takes about as long as counting a press.
     counting.charge(source, values.len() as u64)?;
     let values: Vec<_> = values.iter().map(|(name, value)| value_json(name, *value)).collect();
-    let body = format!(r#"{{"counters":[{}],"next":{}}}"#, values.join(","), json!(next));
+    let refused = if refused.is_empty() {
+        String::new()
+    } else {
+        format!(r#","refused":[{}]"#, refused.join(","))
+    };
+    let body = format!(r#"{{"counters":[{}],"next":{}{refused}}}"#, values.join(","), json!(next));
     Ok((JSON, body).into_response())
 }
 
@@ -203,7 +223,9 @@ async fn follow_several(
     Extension(source): Extension<Source>,
     request: Request,
 ) -> Result<Response, Problem> {
-    let Selection::Names(names) = Selection::read(request.uri().query())? else {
+    let (Selection::Names(names) | Selection::Each(names)) =
+        Selection::read(request.uri().query())?
+    else {
         return Err(Problem::Names);
     };
     let names: Vec<_> =

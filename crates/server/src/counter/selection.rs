@@ -7,12 +7,15 @@ use super::limits::{LONGEST_PAGE, NAMES, USUAL_PAGE};
 use super::problem::Problem;
 
 /// The parameters of a list, as an error names them.
-const KNOWN: &str = "`names` alone, or `prefix`, `after` and `limit`";
+const KNOWN: &str = "`names` or `name` alone, or `prefix`, `after` and `limit`";
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Selection {
     /// These, each once, in the order of the request.
     Names(Vec<String>),
+    /// The same from the parameter `name`, which is repeated for each. A name may contain a comma, and one that
+    /// is refused does not keep the others from being read.
+    Each(Vec<String>),
     /// Up to `limit` of those whose names begin with `prefix` and come after `after`.
     Page { prefix: String, after: String, limit: usize },
 }
@@ -20,9 +23,15 @@ pub(super) enum Selection {
 impl Selection {
     pub(super) fn read(query: Option<&str>) -> Result<Self, Problem> {
         let (mut names, mut page) = (None, BTreeMap::<&str, Cow<'_, str>>::new());
+        let mut each = None;
         for (name, value) in form_urlencoded::parse(query.unwrap_or_default().as_bytes()) {
             if name == "names" {
-                add_names(names.get_or_insert_default(), &value)?;
+                let listed = value.split(',').map(str::trim).filter(|name| !name.is_empty());
+                add_names(names.get_or_insert_default(), listed)?;
+                continue;
+            }
+            if name == "name" {
+                add_names(each.get_or_insert_default(), [&*value])?;
                 continue;
             }
             let known = ["prefix", "after", "limit"].into_iter().find(|known| *known == name);
@@ -31,8 +40,11 @@ impl Selection {
                 return Err(Problem::Twice(known));
             }
         }
-        if let Some(names) = names {
-            return if page.is_empty() { Ok(Self::Names(names)) } else { Err(Problem::Names) };
+        match (names, each) {
+            (None, None) => {}
+            (Some(names), None) if page.is_empty() => return Ok(Self::Names(names)),
+            (None, Some(each)) if page.is_empty() => return Ok(Self::Each(each)),
+            _ => return Err(Problem::Names),
         }
         let limit = page.remove("limit").map_or(Some(USUAL_PAGE), |limit| limit.parse().ok());
         let limit =
@@ -46,8 +58,11 @@ impl Selection {
     }
 }
 
-fn add_names(names: &mut Vec<String>, list: &str) -> Result<(), Problem> {
-    for name in list.split(',').map(str::trim).filter(|name| !name.is_empty()) {
+fn add_names<'a>(
+    names: &mut Vec<String>,
+    more: impl IntoIterator<Item = &'a str>,
+) -> Result<(), Problem> {
+    for name in more {
         if names.iter().all(|known| known != name) {
             names.push(name.to_owned());
         }

@@ -59,6 +59,18 @@ pub(crate) fn doubt(path: &Path) -> Option<&'static str> {
     )
 }
 
+/// The free bytes on the disk of a store, or zero if they are not known.
+#[cfg(unix)]
+pub(super) fn room(path: &Path) -> u64 {
+    rustix::fs::statvfs(path).map_or(0, |disk| disk.f_bfree.saturating_mul(disk.f_frsize))
+}
+
+/// Only Unix is asked for the free bytes.
+#[cfg(not(unix))]
+pub(super) fn room(_: &Path) -> u64 {
+    0
+}
+
 /// The rows of an existing store, which a server may have open.
 pub(crate) fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
     counter_store::read(&StoreFiles::at(path)).map_err(UnusableStore::at(path))

@@ -6,10 +6,13 @@
 
 use std::collections::HashMap;
 use std::mem::{self, Discriminant};
+use std::path::PathBuf;
 use std::pin::pin;
 use std::time::Duration;
 
-use ::counter::{Config, Incarnation, Input, Node, OnDemand, Output, RequestId, SoftwareVersion};
+use ::counter::{
+    Config, Incarnation, Input, Node, OnDemand, Output, RequestId, Row, SoftwareVersion,
+};
 use counter_store::{LOG_BYTES, StoreError};
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::yield_now;
@@ -20,7 +23,8 @@ use uuid::Uuid;
 
 use super::checkpoints::{Checkpoints, Due};
 use super::counting::LARGEST_AMOUNT;
-use super::handle::{Reply, Status, Work, WorldCounter};
+use super::handle::{Job, Reply, Status, Work, WorldCounter};
+use super::retries::Pause;
 use super::store::{self, DiskStore};
 use super::{CounterConfig, CounterError};
 use crate::http::health::Readiness;
@@ -48,8 +52,10 @@ pub(crate) struct Worker {
     clock: Clock,
     store: DiskStore,
     checkpoints: Checkpoints,
-    /// Why the last commit failed, if it did, so that the log tells each reason once.
-    failure: Option<Discriminant<StoreError>>,
+    /// The file of the store.
+    path: PathBuf,
+    /// Why the last commit failed, if it did, so that the log tells each reason once, and the pause after it.
+    failure: Option<(Discriminant<StoreError>, Pause)>,
     /// Whether nothing is counted, as far as `/readyz` knows.
     has_failed: bool,
     inbox: mpsc::Receiver<Work>,
@@ -88,6 +94,7 @@ impl Worker {
             clock,
             store,
             checkpoints: Checkpoints::default(),
+            path: config.store.clone(),
             failure: None,
             has_failed: false,
             inbox,
@@ -117,11 +124,14 @@ impl Worker {
                 () = &mut timer => self.tell(self.clock.now(), Input::Tick),
             }
             let now = self.clock.now();
-            for Work { input, reply } in work.drain(..) {
+            for Work { job, reply } in work.drain(..) {
                 if let Some((RequestId(id), sender)) = reply {
                     self.waiting.insert(id, sender);
                 }
-                self.tell(now, input);
+                match job {
+                    Job::Input(input) => self.tell(now, input),
+                    Job::Correct(request, all) => self.counter.node().correct(now, request, all),
+                }
             }
             let answers = self.carry_out();
             self.note_status(&readiness);
@@ -171,23 +181,7 @@ impl Worker {
         while let Some(output) = self.next_output() {
             match output {
                 Output::Commit { writes } => {
-                    let input = match self.store.commit(writes) {
-                        Ok(()) => {
-                            self.failure = None;
-                            self.checkpoints.note_commit(std::time::Instant::now());
-                            Input::Committed
-                        }
-                        Err(error) => {
-                            let failure = Some(mem::discriminant(&error));
-                            if mem::replace(&mut self.failure, failure) != failure {
-                                error!(
-                                    error = &error as &dyn std::error::Error,
-                                    "nothing is counted"
-                                );
-                            }
-                            Input::CommitFailed
-                        }
-                    };
+                    let input = self.commit(writes);
                     self.tell(self.clock.now(), input);
                 }
                 Output::Answer { request: RequestId(id), result } => {
@@ -207,6 +201,26 @@ impl Worker {
             }
         }
         answers
+    }
+
+    /// Writes to the store, unless it has failed a short time ago. Returns the result for the node.
+    fn commit(&mut self, writes: Vec<Row>) -> Input {
+        let now = std::time::Instant::now;
+        if self.failure.is_some_and(|(_, pause)| !pause.is_over(now(), store::room(&self.path))) {
+            return Input::CommitFailed;
+        }
+        let Err(error) = self.store.commit(writes) else {
+            self.failure = None;
+            self.checkpoints.note_commit(now());
+            return Input::Committed;
+        };
+        let counters = self.counter.node().counter_count();
+        let pause = Pause::begin(now(), counters, store::room(&self.path));
+        let reason = mem::discriminant(&error);
+        if self.failure.replace((reason, pause)).is_none_or(|(former, _)| former != reason) {
+            error!(error = &error as &dyn std::error::Error, "nothing is counted");
+        }
+        Input::CommitFailed
     }
 
     fn tell(&self, now: protocol::time::Instant, input: Input) {

@@ -12,6 +12,10 @@ use crate::http::origins::Origin;
 /// How the built page refers to its preview picture.
 const RELATIVE_PREVIEW: &str = r#"content="preview.png""#;
 
+/// Adds the last slash to the page's address, before the page refers to any file. A proxy that removes
+/// `/game` sends the same request for `/game` and for `/game/`, so the server can't redirect.
+const ADD_SLASH: &str = r#"<script>/\/(index\.html)?$/.test(location.pathname)||history.replaceState(null,"",location.pathname+"/"+location.search+location.hash)</script>"#;
+
 /// The characters that are allowed besides ASCII letters and digits. Other characters of a URL have
 /// no use here or a meaning in HTML.
 const ALLOWED_PUNCTUATION: &str = "-._~:/[]%";
@@ -69,9 +73,14 @@ impl PublicUrl {
         self.0.split_at(path.expect("parsing has put a slash behind the host").0)
     }
 
-    /// The page with the absolute URL of its preview picture.
-    pub(crate) fn with_absolute_preview(&self, page: &str) -> String {
-        page.replace(RELATIVE_PREVIEW, &format!(r#"content="{}preview.png""#, self.0))
+    /// The page as it is served at this URL: with the absolute URL of its preview picture, and able to start
+    /// from a folder's address that lacks the last slash.
+    pub(crate) fn in_page(&self, page: &str) -> String {
+        let page = page.replace(RELATIVE_PREVIEW, &format!(r#"content="{}preview.png""#, self.0));
+        if self.split().1 == "/" {
+            return page;
+        }
+        page.replacen("<head>", &format!("<head>{ADD_SLASH}"), 1)
     }
 }
 
@@ -95,12 +104,14 @@ mod tests {
     }
 
     #[test]
-    fn the_preview_is_replaced_exactly_once() {
+    fn the_page_is_adapted_exactly_once() {
         let url: PublicUrl = "https://seesaw.example/games".parse().expect("a public URL");
         let built = include_str!("../../../../index.html");
-        let page = url.with_absolute_preview(built);
+        let page = url.in_page(built);
         let picture = r#"property="og:image" content="https://seesaw.example/games/preview.png""#;
         assert_eq!(page.matches(picture).count(), 1);
-        assert_eq!(page.len() - built.len(), "https://seesaw.example/games/".len());
+        assert_eq!(page.len() - built.len(), url.0.len() + ADD_SLASH.len());
+        assert!(page.find(ADD_SLASH) < page.find("href="), "it comes before the first file");
+        assert!(page.find("charset") < Some(1_000), "browsers look no further for the encoding");
     }
 }

@@ -89,7 +89,7 @@ impl Site {
         let built = self.assets.load(PAGE).await?;
         let mut page = String::from_utf8_lossy(&built.bytes).into_owned();
         if let Some(url) = &self.public_url {
-            page = url.with_absolute_preview(&page);
+            page = url.in_page(&page);
         }
         if let Some(url) = &self.signalling {
             page = url.in_page(&page);

@@ -1,16 +1,18 @@
 //! Compares what the world counter's routes answer with their OpenAPI description.
 
+use std::net::SocketAddr;
+
 use serde_json::{Value, json};
 
 use crate::counter::{json, post, start};
-use crate::support::{Response, TestServer};
+use crate::support::{Response, request};
 
 /// The description, as a client reads it.
-struct Api(Value);
+pub(crate) struct Api(Value);
 
 impl Api {
-    async fn read(server: &TestServer) -> Self {
-        Self(json(&server.get("/openapi.json", &[]).await))
+    pub(crate) async fn read(server: SocketAddr) -> Self {
+        Self(json(&request(server, "GET", "/openapi.json", &[]).await))
     }
 
     /// Follows a reference, and returns other values as they are.
@@ -22,7 +24,7 @@ impl Api {
     }
 
     /// Checks a response to an operation: its status is described, and its body fits.
-    fn check(&self, path: &str, method: &str, response: &Response) {
+    pub(crate) fn check(&self, path: &str, method: &str, response: &Response) {
         let status = response.status.to_string();
         let described = &self.0["paths"][path][method]["responses"][&status];
         assert!(described.is_object(), "{method} {path}: {status} is not described");
@@ -64,7 +66,7 @@ impl Api {
 #[tokio::test]
 async fn every_response_is_as_described() {
     let (server, _folder) = start();
-    let api = Api::read(&server).await;
+    let api = Api::read(server.address).await;
     let view = |amount: Value| {
         let client = "0123456789abcdef0123456789abcdef";
         json!({ "client": client, "clock": 0, "amount": amount, "tokens": [] }).to_string()
@@ -95,6 +97,8 @@ async fn every_response_is_as_described() {
     for query in ["", "limit=1", "names=world", "names=unknown", "limit=0"] {
         api.check("/counters", "get", &server.get(&format!("/counters?{query}"), &[]).await);
     }
+    let ownerless = request(server.address, "DELETE", "/counters/world", &[]).await;
+    assert!(ownerless.status == 403 && ownerless.text().contains("--counter-secret"));
     let described = api.0["paths"].as_object().expect("there are paths").len();
-    assert_eq!(described, 13, "the streams of updates have tests of their own");
+    assert_eq!(described, 14, "the streams of updates and `/handoff` have tests of their own");
 }

@@ -7,6 +7,7 @@ mod counter_api;
 mod counter_connections;
 mod counter_faults;
 mod counter_on_demand;
+mod counter_owner;
 mod counter_released;
 mod deploy;
 #[cfg(unix)]

@@ -1,0 +1,115 @@
+//! Who may change which counter. Anybody may add one to a public tally, and change other counters by any
+//! amount. Only the owner, who has the secret, may do more.
+
+use std::fmt;
+use std::str::FromStr;
+
+use ::counter::{CounterName, NamePattern, Value};
+use axum::http::{HeaderMap, header};
+use sha2::{Digest, Sha256};
+
+use super::problem::Problem;
+
+/// The shortest secret, in characters. An address may make a thousand requests a second, so a word won't do.
+const SECRET_CHARACTERS: usize = 16;
+
+/// Which counters are public tallies, and the secret of the owner. By default there are neither. It comes
+/// from [`Cli::counter_access`](crate::cli::Cli::counter_access).
+#[derive(Clone, Debug, Default)]
+pub struct CounterAccess {
+    pub(crate) tallies: Vec<Names>,
+    pub(crate) secret: Option<Secret>,
+}
+
+impl CounterAccess {
+    pub(crate) fn is_tally(&self, name: &CounterName) -> bool {
+        self.tallies.iter().any(|names| names.contains(name))
+    }
+
+    /// Refuses a request that does not have the secret.
+    pub(super) fn check_owner(&self, headers: &HeaderMap) -> Result<(), Problem> {
+        let secret = self.secret.as_ref().ok_or(Problem::NoOwner)?;
+        let given = headers.get(header::AUTHORIZATION).and_then(|value| value.to_str().ok());
+        match given.and_then(|given| given.split_once(' ')) {
+            Some((scheme, given))
+                if scheme.eq_ignore_ascii_case("bearer") && Secret::of(given) == *secret =>
+            {
+                Ok(())
+            }
+            _ => Err(Problem::NotOwner),
+        }
+    }
+
+    /// Refuses amounts that only the owner may add to this counter.
+    pub(super) fn check_amounts(
+        &self,
+        name: &CounterName,
+        amounts: impl IntoIterator<Item = Value>,
+        headers: &HeaderMap,
+    ) -> Result<(), Problem> {
+        let is_one_up = amounts.into_iter().all(|amount| amount.is_within(Value { p: 1, n: 0 }));
+        if is_one_up || !self.is_tally(name) {
+            return Ok(());
+        }
+        self.check_owner(headers).map_err(|_| Problem::Tally)
+    }
+}
+
+/// A name or a pattern in an option.
+#[derive(Clone, Debug)]
+pub(crate) enum Names {
+    One(CounterName),
+    Like(NamePattern),
+}
+
+impl Names {
+    pub(crate) fn contains(&self, name: &CounterName) -> bool {
+        match self {
+            Self::One(one) => one == name,
+            Self::Like(pattern) => pattern.matches(name),
+        }
+    }
+}
+
+impl FromStr for Names {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        if text.contains('*') {
+            text.parse().map(Self::Like).map_err(|error| error.to_string())
+        } else {
+            text.parse().map(Self::One).map_err(|error| error.to_string())
+        }
+    }
+}
+
+/// The hash of the owner's secret. The time that comparing two hashes takes reveals nothing about the secret.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct Secret([u8; 32]);
+
+impl Secret {
+    fn of(text: &str) -> Self {
+        Self(Sha256::digest(text.trim()).into())
+    }
+}
+
+impl FromStr for Secret {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let text = text.trim();
+        if text.len() < SECRET_CHARACTERS || !text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+            return Err(format!(
+                "the secret is not one line of at least {SECRET_CHARACTERS} ASCII characters; \
+                 `openssl rand -hex 16` makes one"
+            ));
+        }
+        Ok(Self::of(text))
+    }
+}
+
+impl fmt::Debug for Secret {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str("Secret")
+    }
+}

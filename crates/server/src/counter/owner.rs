@@ -1,0 +1,98 @@
+//! The routes with which the owner sets and retires counters.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use ::counter::{Correction, CounterName, Refusal};
+use axum::Router;
+use axum::body::{Body, to_bytes};
+use axum::extract::{Path, RawQuery, Request, State};
+use axum::middleware::{self, Next};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{post, put};
+use serde_json::json;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use super::change::read_value;
+use super::counting::Counting;
+use super::limits::TABLE_BYTES;
+use super::problem::Problem;
+use super::table;
+use super::value::value_json;
+use crate::http::json::JSON;
+
+/// How long the owner may take to send a body. The longest table needs 2 Mbit/s.
+const BODY_TIMEOUT: Duration = Duration::from_mins(2);
+
+/// The routes. They refuse a request without the secret before they read its body.
+pub(super) fn routes(counting: Counting) -> Router {
+    let guard = middleware::from_fn_with_state(counting.clone(), only_owner);
+    Router::new()
+        .route("/counters", post(import).route_layer(guard.clone()))
+        .route("/counters/{name}", put(set).delete(retire).route_layer(guard))
+        .with_state(counting)
+}
+
+async fn only_owner(
+    State(counting): State<Counting>,
+    request: Request,
+    next: Next,
+) -> Result<Response, Problem> {
+    counting.access.check_owner(request.headers())?;
+    Ok(next.run(request).await)
+}
+
+async fn set(
+    State(counting): State<Counting>,
+    Path(name): Path<String>,
+    RawQuery(query): RawQuery,
+    body: Body,
+) -> Result<Response, Problem> {
+    let value = read_value(query.as_deref(), &read_body(body).await?)?;
+    correct_one(&counting, &name, Correction::Set(value)).await
+}
+
+async fn retire(
+    State(counting): State<Counting>,
+    Path(name): Path<String>,
+) -> Result<Response, Problem> {
+    correct_one(&counting, &name, Correction::Retire).await
+}
+
+/// Sets and retires the counters of a table: all of them, or none.
+async fn import(
+    State(counting): State<Counting>,
+    RawQuery(query): RawQuery,
+    body: Body,
+) -> Result<Response, Problem> {
+    let bytes = read_body(body).await?;
+    if let Some((name, _)) = form_urlencoded::parse(query.unwrap_or_default().as_bytes()).next() {
+        return Err(Problem::parameter(&name, "none"));
+    }
+    let names = counting.clone();
+    let read = spawn_blocking(move || table::read(&bytes, |name| names.name(name)));
+    let corrections = read.await.map_err(|_| Problem::Stopping)??;
+    let retired = corrections.values().filter(|it| **it == Correction::Retire).count();
+    let summary = json!({ "set": corrections.len() - retired, "retired": retired });
+    counting.correct(corrections).await?;
+    Ok((JSON, summary.to_string()).into_response())
+}
+
+async fn correct_one(
+    counting: &Counting,
+    text: &str,
+    correction: Correction,
+) -> Result<Response, Problem> {
+    let name = CounterName::from_text(text).map_err(|_| Problem::unknown(text))?;
+    match counting.correct(BTreeMap::from([(name.clone(), correction)])).await {
+        Ok(()) => Ok((JSON, value_json(&name, counting.counter.value(&name))).into_response()),
+        Err(Problem::Refused(Refusal::UnknownCounter)) => Err(Problem::unknown(text)),
+        Err(problem) => Err(problem),
+    }
+}
+
+async fn read_body(body: Body) -> Result<Vec<u8>, Problem> {
+    let body = timeout(BODY_TIMEOUT, to_bytes(body, TABLE_BYTES)).await;
+    body.map_err(|_| Problem::Slow)?.map(Vec::from).map_err(|_| Problem::TooLong(TABLE_BYTES))
+}

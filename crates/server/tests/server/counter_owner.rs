@@ -1,0 +1,107 @@
+//! Tests of public tallies, of what the owner may do, and of names that are free text.
+
+use std::net::SocketAddr;
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use tokio::process::Child;
+
+use crate::counter::json;
+use crate::counter_api::Api;
+use crate::program::start_with;
+use crate::support::{Response, try_request};
+
+const OWNER: &[(&str, &str)] = &[("Authorization", "Bearer 0123456789abcdef")];
+
+/// The program with the options for a blog.
+struct Blog {
+    address: SocketAddr,
+    api: Api,
+    _running: (Child, TempDir),
+}
+
+impl Blog {
+    async fn start() -> Self {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let store = format!("--store={}", folder.path().join("counter").display());
+        let options = [&store, "--public-tallies=page-*", "--counter-secret=0123456789abcdef"];
+        let (process, address) = start_with(&options).await;
+        Self { address, api: Api::read(address).await, _running: (process, folder) }
+    }
+
+    /// Sends a request such as `GET /counters`, and checks that the response is as the API describes it.
+    async fn ask(&self, line: &str, headers: &[(&str, &str)], body: &str) -> Response {
+        let (method, target) = line.split_once(' ').expect("a method and a target");
+        let response = try_request(self.address, method, target, headers, body).await;
+        let response = response.expect("the server responds");
+        let mut path: Vec<_> = target.split('?').next().unwrap_or(target).split('/').collect();
+        path.iter_mut().skip(2).take(1).for_each(|name| *name = "{name}");
+        self.api.check(&path.join("/"), &method.to_lowercase(), &response);
+        response
+    }
+
+    async fn list(&self) -> Value {
+        let list = json(&self.ask("GET /counters?prefix=page-", &[], "").await);
+        let pair = |it: &Value| Some((it["name"].as_str()?.to_owned(), it["value"].clone()));
+        list["counters"].as_array().expect("a list").iter().filter_map(pair).collect()
+    }
+}
+
+fn view(p: u8, n: u8, tokens: &[Value]) -> String {
+    let amount = json!({ "p": p.to_string(), "n": n.to_string() });
+    json!({ "client": "1".repeat(32), "clock": 0, "amount": amount, "tokens": tokens }).to_string()
+}
+
+#[tokio::test]
+async fn a_public_tally_only_grows_by_one_on_every_route_unless_the_owner_asks() {
+    let blog = Blog::start().await;
+    let given = json(&blog.ask("POST /handoff?name=page-a", &[], &view(1, 0, &[])).await);
+    let token =
+        |p| json!({ "node": given["node"], "slot": given["slot"], "amount": { "p": p, "n": "0" } });
+    let guess = &[("Authorization", "Bearer 0123456789abcdeg")][..];
+    for (line, headers, body, status) in [
+        ("POST /counters/page-a/decrement", &[][..], "", 403),
+        ("POST /counters/page-a/increment?amount=2", &[], "", 403),
+        ("POST /counters/page%2Da/increment", guess, "amount=2", 403),
+        ("POST /counters/page-a/handoff", &[], &view(0, 1, &[]), 403),
+        ("POST /handoff?name=page-a", &[], &view(2, 0, &[]), 403),
+        ("POST /handoff?name=page-a", &[], &view(0, 0, &[token("9")]), 403),
+        ("PUT /counters/page-a", &[], "5", 401),
+        ("DELETE /counters/page-a", guess, "", 401),
+        ("POST /counters", &[], "page-a,5", 401),
+        ("POST /handoff?name=page-a", &[], &view(0, 0, &[token("1")]), 200),
+        ("POST /counters/page-a/increment", &[], "", 200),
+        ("POST /counters/page-a/decrement?amount=10", OWNER, "", 200),
+        ("POST /counters/world/decrement?amount=10", &[], "", 200),
+    ] {
+        assert_eq!(blog.ask(line, headers, body).await.status, status, "{line} {body}");
+    }
+    assert_eq!(blog.list().await, json!({ "page-a": "-8" }));
+}
+
+#[tokio::test]
+async fn the_owner_imports_sets_and_retires_counters() {
+    let blog = Blog::start().await;
+    let table = "Path;Views\r\n/茶/;1.200\r\n/茶?a=b;34\r\npage-junk;5\r\npage-old;6\r\n";
+    let imported = blog.ask("POST /counters", OWNER, table).await;
+    assert_eq!(json(&imported), json!({ "set": 3, "retired": 0 }));
+    for (line, body, status) in [
+        ("POST /counters", table, 200),
+        ("POST /counters", "page-b,1\npage-c,many", 400),
+        ("POST /counters", "page-old,retire", 200),
+        ("DELETE /counters/page-junk", "", 200),
+        ("DELETE /counters/other", "", 404),
+        ("PUT /counters/page-a", "", 400),
+        ("PUT /counters/page-a?value=1", "2", 400),
+        ("PUT /counters/page-a", "7\n", 200),
+        ("PUT /counters/page-%22a%22,%2Fb", r#"{"value":-8}"#, 200),
+    ] {
+        assert_eq!(blog.ask(line, OWNER, body).await.status, status, "{line} {body}");
+    }
+    let expected = json!({ "page-/茶": "1234", "page-a": "7", "page-\"a\",/b": "-8" });
+    assert_eq!(blog.list().await, expected);
+
+    let read = json(&blog.ask("GET /counters?name=x&name=page-%22a%22,/b&name=", &[], "").await);
+    assert_eq!(read["counters"][0]["value"], "-8");
+    assert_eq!([&read["refused"][0]["name"], &read["refused"][1]["name"]], ["x", ""]);
+}
