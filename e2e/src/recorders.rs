@@ -85,21 +85,6 @@ impl Player {
 }
 
 impl Player {
-    /// Counts from now on how often the page asks for an animation frame.
-    pub async fn count_frame_requests(&self) -> Result<()> {
-        let script = "window.frameRequests = 0;
-            const request = requestAnimationFrame;
-            window.requestAnimationFrame = draw => { frameRequests += 1; return request(draw); };";
-        self.browser().script(script, vec![]).await
-    }
-
-    /// How often the page has asked for a frame since [`Player::count_frame_requests`].
-    pub async fn frame_requests(&self) -> Result<u64> {
-        self.browser().script("return frameRequests", vec![]).await
-    }
-}
-
-impl Player {
     /// Records from now on which parts of this screen are redrawn.
     pub async fn record_redraws(&self) -> Result<()> {
         let script = "window.redraws = {};
