@@ -41,6 +41,17 @@ const RECORD_PRESSES: &str = "window.presses = { made: [], painted: {} };
         subtree: true, childList: true, characterData: true,
     });";
 
+/// Defines `stillShare`, which returns the percentage of the time since now in which the calm version was on.
+const RECORD_STILLNESS: &str = "const root = document.documentElement, began = performance.now();
+    let still = 0, noted = began, wasStill = 'still' in root.dataset;
+    window.stillShare = () => {
+        const now = performance.now();
+        if (wasStill) still += now - noted;
+        [noted, wasStill] = [now, 'still' in root.dataset];
+        return 100 * still / (now - began);
+    };
+    new MutationObserver(stillShare).observe(root, { attributeFilter: ['data-still'] });";
+
 /// The work of a browser since its start.
 #[derive(Clone, Copy, Debug)]
 pub struct Work {
@@ -82,12 +93,15 @@ impl Player {
         })
     }
 
-    /// How often this player's page was laid out up to now.
-    ///
-    /// # Errors
-    /// If this is Firefox.
-    pub async fn layouts(&self) -> Result<u64> {
-        Ok(whole(self.browser().metrics().await?("LayoutCount")?))
+    /// Records from now on for how long the page has no animations.
+    pub async fn record_stillness(&self) -> Result<()> {
+        self.browser().script(RECORD_STILLNESS, vec![]).await
+    }
+
+    /// The percentage of the time since [`record_stillness`](Self::record_stillness) in which the page had no
+    /// animations.
+    pub async fn still_share(&self) -> Result<f64> {
+        self.browser().script("return stillShare()", vec![]).await
     }
 
     /// Records presses on this screen from now on, and when it shows those of `name`.

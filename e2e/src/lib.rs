@@ -29,6 +29,7 @@
 mod accessibility;
 mod bare_pages;
 mod browser;
+mod comparison;
 mod console;
 mod coturn;
 mod crowd;
@@ -56,6 +57,7 @@ pub mod wait;
 
 pub use bare_pages::connect_bare_pages;
 pub use browser::{Browser, ColorScheme, Device, Engine};
+pub use comparison::{Build, Comparison};
 pub use coturn::Coturn;
 pub use crowd::{Crowd, CrowdReport};
 pub use drawing::Work;

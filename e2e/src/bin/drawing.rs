@@ -1,14 +1,13 @@
 //! Measures what a round of two players costs and how soon a press is on the screens, beside pages
-//! without a game, for `cargo xtask bench drawing`. With the folder of another build as its argument it
-//! measures that one too, in turns.
+//! without a game, for `cargo xtask bench drawing`.
 
-use std::{env, path::PathBuf, time::Duration};
+use std::time::Duration;
 
 use anyhow::Result;
 use e2e::{
     Arrow::{Left, Right},
-    Work, connect_bare_pages, for_each_player, gather_in_lobby, named_story, percentile,
-    print_table, round_length, start_match,
+    Build, Comparison, Work, connect_bare_pages, for_each_player, gather_in_lobby, named_story,
+    percentile, print_table, round_length, start_match,
 };
 use serde_json::{Value, json};
 use tokio::time::{interval, sleep};
@@ -23,7 +22,7 @@ const SECONDS: u32 = 10;
 const PRESSES_A_SECOND: u32 = 5;
 
 /// The rows of the table.
-const ROWS: [&str; 8] = [
+const ROWS: [&str; 9] = [
     "nobody presses: processor of a browser, in % of a core",
     "nobody presses: thread of a page, in % of a core",
     "nobody presses: layouts a second",
@@ -32,31 +31,20 @@ const ROWS: [&str; 8] = [
     "5 presses a second: computations of styles for a press, own screen",
     "key to own screen, in ms",
     "key to the host's screen, in ms",
+    "5 presses a second: time without animations, in %",
 ];
 
-/// The pages that are measured.
-enum Subject {
-    /// Pages without a game, which exchange and draw the presses.
-    BarePages,
-    /// The app that the server contains.
-    ThisBuild,
-    /// The app in this folder.
-    OtherBuild(PathBuf),
-}
-
 fn main() -> Result<()> {
-    let mut subjects = vec![("bare pages", Subject::BarePages), ("this build", Subject::ThisBuild)];
-    if let Some(other) = env::args_os().nth(1) {
-        subjects.insert(1, ("other build", Subject::OtherBuild(other.into())));
-    }
+    let comparison = Comparison::from_arguments();
+    let subjects: Vec<_> = [None].into_iter().chain(comparison.builds.iter().map(Some)).collect();
     let mut runs = vec![Vec::new(); subjects.len()];
-    for _ in 0..RUNS {
-        for ((_, subject), runs) in subjects.iter().zip(&mut runs) {
-            runs.push(measure(subject)?);
+    for _ in 0..comparison.choose(RUNS, 1) {
+        for (&build, runs) in subjects.iter().zip(&mut runs) {
+            runs.push(measure(build)?);
         }
     }
-    let heading = format!("median of {RUNS} rounds of two players");
-    let names = subjects.iter().map(|(name, _)| *name);
+    let heading = format!("median of {} rounds of two players", runs[0].len());
+    let names = subjects.iter().map(|build| build.map_or("bare pages", Build::name));
     let columns: Vec<&str> = [&*heading].into_iter().chain(names).collect();
     let rows = ROWS.iter().enumerate().map(|(row, name)| {
         let median = |runs: &Vec<[f64; ROWS.len()]>| {
@@ -68,14 +56,14 @@ fn main() -> Result<()> {
     Ok(())
 }
 
-/// Returns the numbers of [`ROWS`].
-fn measure(subject: &Subject) -> Result<[f64; ROWS.len()]> {
+/// Returns the numbers of [`ROWS`] for a build, or for bare pages.
+fn measure(build: Option<&Build>) -> Result<[f64; ROWS.len()]> {
     named_story("drawing", async |testbed| {
-        if let Subject::OtherBuild(dist) = subject {
-            testbed.start_server(&[format!("--dist={}", dist.display())]).await?;
+        if let Some(build) = build {
+            build.serve(testbed, &[]).await?;
         }
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
-        if let Subject::BarePages = subject {
+        if build.is_none() {
             connect_bare_pages(players).await?;
         } else {
             gather_in_lobby(players).await?;
@@ -88,6 +76,7 @@ fn measure(subject: &Subject) -> Result<[f64; ROWS.len()]> {
         let idle = ben.work().await?.since(before);
 
         for_each_player(players, async |player| player.record_presses("Ben").await).await?;
+        ben.record_stillness().await?;
         let before = [ana.work().await?, ben.work().await?];
         let mut pace = interval(Duration::from_secs(1) / PRESSES_A_SECOND);
         for pair in 0..SECONDS * PRESSES_A_SECOND {
@@ -95,14 +84,20 @@ fn measure(subject: &Subject) -> Result<[f64; ROWS.len()]> {
             ben.press_all([[Left, Right][pair as usize % 2]]).await?;
         }
         let pressing = [ana.work().await?.since(before[0]), ben.work().await?.since(before[1])];
+        let still = ben.still_share().await?;
         let keys = ben.keys_pressed().await?;
         let delays = [ben.delays_after(&keys).await?, ana.delays_after(&keys).await?];
-        Ok(summary(idle, pressing, delays.map(|delays| percentile(&delays, 50))))
+        Ok(summary(idle, pressing, delays.map(|delays| percentile(&delays, 50)), still))
     })
 }
 
 #[expect(clippy::cast_precision_loss, reason = "there are a few thousand layouts")]
-fn summary(idle: Work, pressing: [Work; 2], [own, hosts]: [f64; 2]) -> [f64; ROWS.len()] {
+fn summary(
+    idle: Work,
+    pressing: [Work; 2],
+    [own, hosts]: [f64; 2],
+    still: f64,
+) -> [f64; ROWS.len()] {
     let share = |time: Duration| time.as_secs_f64() / f64::from(SECONDS) * 100.0;
     let a_press = |count: u64| count as f64 / f64::from(SECONDS * PRESSES_A_SECOND);
     let [host, presser] = pressing;
@@ -115,5 +110,6 @@ fn summary(idle: Work, pressing: [Work; 2], [own, hosts]: [f64; 2]) -> [f64; ROW
         a_press(presser.styles),
         own,
         hosts,
+        still,
     ]
 }

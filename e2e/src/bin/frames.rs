@@ -7,29 +7,34 @@ use std::iter::repeat_n;
 use anyhow::Result;
 use e2e::{
     Arrow::{Left, Right},
-    Crowd,
+    Build, Comparison, Crowd,
     Device::{self, Desktop, Phone},
     Frame, named_story, percentile, print_table,
 };
 use serde_json::{Value, json};
 
 /// The screen, the number of players, and how many times slower than this one the page's processor is.
-const ROUNDS: [(Device, usize, u8); 9] = [
+const ROUNDS: [(Device, usize, u8); 10] = [
     (Desktop, 2, 1),
     (Desktop, 2, 6),
     (Desktop, 8, 1),
     (Desktop, 8, 6),
     (Desktop, 30, 1),
-    (Desktop, 30, 6),
+    (Desktop, 30, 3),
+    GOAL,
     (Desktop, 100, 1),
     (Desktop, 100, 6),
     (Phone, 30, 1),
 ];
 
+/// The round that has a goal: 45 frames a second.
+const GOAL: (Device, usize, u8) = (Desktop, 30, 6);
+
 /// The length of a round, in seconds.
 const ROUND_SECS: &str = "10";
 
-const COLUMNS: [&str; 8] = [
+const COLUMNS: [&str; 10] = [
+    "build",
     "screen",
     "players",
     "processor",
@@ -38,16 +43,23 @@ const COLUMNS: [&str; 8] = [
     "page's work for a frame: median, in ms",
     "95 %, in ms",
     "changes to the document for a frame, median",
+    "time without animations, in %",
 ];
 
 fn main() -> Result<()> {
-    let rows = ROUNDS.map(|(device, players, slowdown)| measure(device, players, slowdown));
-    print_table(&COLUMNS, &rows.into_iter().collect::<Result<Vec<_>>>()?);
+    let comparison = Comparison::from_arguments();
+    let mut rows = Vec::new();
+    for &(device, players, slowdown) in comparison.choose(&ROUNDS[..], &[GOAL]) {
+        for build in &comparison.builds {
+            rows.push(measure(build, device, players, slowdown)?);
+        }
+    }
+    print_table(&COLUMNS, &rows);
     Ok(())
 }
 
 /// Plays a round, and returns its row of the table.
-fn measure(device: Device, players: usize, slowdown: u8) -> Result<Value> {
+fn measure(build: &Build, device: Device, players: usize, slowdown: u8) -> Result<Value> {
     // Tapping takes longer than typing, and must end before the round: the paddles are gone afterwards.
     let (screen, times) = match device {
         Phone => ("360 × 640, touch", 25),
@@ -57,22 +69,29 @@ fn measure(device: Device, players: usize, slowdown: u8) -> Result<Value> {
         let all = players.to_string();
         let options =
             ["--host", "--start-with", &all, "--round-length", ROUND_SECS, "--pause", "60"];
-        let crowd = Crowd::start(testbed, testbed.server().address(), players - 1, &options)?;
+        let server = build.serve(testbed, &[]).await?;
+        let crowd = Crowd::start(testbed, server.address(), players - 1, &options)?;
         let ana = testbed.player("Ana", device).await?;
         ana.request_to_join(&crowd.link().await?).await?;
         ana.countdown().await?;
         ana.browser().slow_processor_down(slowdown).await?;
         ana.record_frames().await?;
         ana.round().await?;
+        ana.record_stillness().await?;
         ana.press_all(repeat_n([Left, Right], times).flatten()).await?;
+        let still = ana.still_share().await?;
         ana.result().await?;
         let frames = ana.frames().await?;
         let processor = if slowdown == 1 { "full".to_owned() } else { format!("1/{slowdown}") };
-        Ok(row([json!(screen), json!(players), json!(processor)], &frames))
+        Ok(row(
+            [json!(build.name()), json!(screen), json!(players), json!(processor)],
+            &frames,
+            still,
+        ))
     })
 }
 
-fn row(round: [Value; 3], frames: &[Frame]) -> Value {
+fn row(round: [Value; 4], frames: &[Frame], still: f64) -> Value {
     let intervals: Vec<f64> = frames.windows(2).map(|pair| pair[1].stamp - pair[0].stamp).collect();
     let busy: Vec<f64> = frames.iter().filter_map(|frame| frame.busy).collect();
     let changes: Vec<f64> = frames.iter().filter_map(|frame| frame.changes).collect();
@@ -83,6 +102,7 @@ fn row(round: [Value; 3], frames: &[Frame]) -> Value {
         percentile(&busy, 50),
         percentile(&busy, 95),
         percentile(&changes, 50),
+        still,
     ];
     round.into_iter().chain(numbers.map(Value::from)).collect()
 }

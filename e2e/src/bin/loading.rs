@@ -4,7 +4,9 @@
 use std::{iter, time::Duration};
 
 use anyhow::Result;
-use e2e::{Device, Network, Player, SlowNetwork, named_story, percentile, print_table};
+use e2e::{
+    Build, Comparison, Device, Network, Player, SlowNetwork, named_story, percentile, print_table,
+};
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
@@ -48,52 +50,49 @@ const RECORD_JOINING: &str =
 type Visit = [f64; 4];
 
 fn main() -> Result<()> {
-    let mut rows = Vec::new();
-    for (device, network, slowdown) in DEVICES {
-        let visits = iter::repeat_with(|| visit_twice(network, slowdown)).take(RUNS);
-        let visits = visits.collect::<Result<Vec<_>>>()?;
-        for (at, visit) in ["first visit", "second visit"].into_iter().enumerate() {
-            let median = |number: usize| {
-                json!(percentile(&visits.iter().map(|run| run[at][number]).collect::<Vec<_>>(), 50))
-            };
-            let name = json!(format!("{visit}, {device}"));
-            rows.push(iter::once(name).chain((0..4).map(median)).collect::<Value>());
+    let comparison = Comparison::from_arguments();
+    let runs = comparison.choose(RUNS, 1);
+    let (mut visits, mut joins) = (Vec::new(), Vec::new());
+    for &(device, network, slowdown) in comparison.choose(&DEVICES[..], &DEVICES[1..]) {
+        for build in &comparison.builds {
+            let twice = iter::repeat_with(|| visit_twice(build, network, slowdown)).take(runs);
+            let twice = twice.collect::<Result<Vec<_>>>()?;
+            for (at, visit) in ["first visit", "second visit"].into_iter().enumerate() {
+                let runs: Vec<Visit> = twice.iter().map(|run| run[at]).collect();
+                visits.push(medians(build, &format!("{visit}, {device}"), &runs));
+            }
+            for &option in comparison.choose(&[None, Some("--no-relay")][..], &[None]) {
+                let name = option.map_or(device.into(), |option| format!("{device}, `{option}`"));
+                let times = iter::repeat_with(|| join(build, network, slowdown, option)).take(runs);
+                joins.push(medians(build, &name, &times.collect::<Result<Vec<_>>>()?));
+            }
         }
     }
     let columns = [
+        "build",
         "visit",
         "first page is painted, in ms",
         "it works, in ms",
         "lobby, in ms",
         "loaded until the lobby, in kB",
     ];
-    print_table(&columns, &rows);
-    print_joining()
-}
-
-fn print_joining() -> Result<()> {
-    let mut rows = Vec::new();
-    let cases =
-        DEVICES.into_iter().flat_map(|device| [(device, None), (device, Some("--no-relay"))]);
-    for ((device, network, slowdown), option) in cases {
-        let device = option.map_or(device.into(), |option| format!("{device}, `{option}`"));
-        let runs = iter::repeat_with(|| join(network, slowdown, option)).take(RUNS);
-        let runs = runs.collect::<Result<Vec<_>>>()?;
-        let median =
-            |at: usize| percentile(&runs.iter().map(|run| run[at]).collect::<Vec<_>>(), 50);
-        rows.push(json!([device, median(0), median(1)]));
-    }
-    print_table(
-        &["invited player", "Join → the host's screen, in ms", "Join → own lobby, in ms"],
-        &rows,
-    );
+    print_table(&columns, &visits);
+    let columns =
+        ["build", "invited player", "Join → the host's screen, in ms", "Join → own lobby, in ms"];
+    print_table(&columns, &joins);
     Ok(())
 }
 
+/// A row of a table, with the median of each of the runs' numbers.
+fn medians<const N: usize>(build: &Build, name: &str, runs: &[[f64; N]]) -> Value {
+    let median = |at| json!(percentile(&runs.iter().map(|run| run[at]).collect::<Vec<f64>>(), 50));
+    [json!(build.name()), json!(name)].into_iter().chain((0..N).map(median)).collect()
+}
+
 /// The time from the button "Join" until the host and the new player show that player, in milliseconds.
-fn join(network: Network, slowdown: u8, option: Option<&str>) -> Result<[f64; 2]> {
+fn join(build: &Build, network: Network, slowdown: u8, option: Option<&str>) -> Result<[f64; 2]> {
     named_story("loading", async |testbed| {
-        let server = testbed.start_server(option.map(Into::into).as_slice()).await?;
+        let server = build.serve(testbed, option.as_slice()).await?;
         let network = SlowNetwork::start(&server, network).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         for player in players {
@@ -115,9 +114,10 @@ fn join(network: Network, slowdown: u8, option: Option<&str>) -> Result<[f64; 2]
 }
 
 /// Visits the page with a new browser, and again when the service worker has cached it.
-fn visit_twice(network: Network, slowdown: u8) -> Result<[Visit; 2]> {
+fn visit_twice(build: &Build, network: Network, slowdown: u8) -> Result<[Visit; 2]> {
     named_story("loading", async |testbed| {
-        let network = SlowNetwork::start(testbed.server(), network).await?;
+        let server = build.serve(testbed, &[]).await?;
+        let network = SlowNetwork::start(&server, network).await?;
         let ana = testbed.player("Ana", Device::Desktop).await?;
         ana.browser().add_preload_script(START_AT_ONCE).await?;
         ana.browser().slow_processor_down(slowdown).await?;

@@ -4,7 +4,7 @@
 use std::time::Instant;
 
 use anyhow::Result;
-use e2e::{Crowd, CrowdReport, Device, named_story, print_table};
+use e2e::{Build, Comparison, Crowd, CrowdReport, Device, named_story, print_table};
 use serde_json::{Value, json};
 
 /// The numbers of bots. A hundred play three times, because their delays depend most on the machine's other work.
@@ -14,7 +14,7 @@ const BOTS: [usize; 6] = [8, 32, 64, 100, 100, 100];
 const ROUND_SECS: u8 = 15;
 
 /// The columns of the table.
-const COLUMNS: [&str; 12] = [
+const COLUMNS: [&str; 13] = [
     "bots, host",
     "presses made",
     "presses counted",
@@ -27,21 +27,28 @@ const COLUMNS: [&str; 12] = [
     "processor of the host's browser, in %",
     "processor of all bots, in %",
     "host's frames a second",
+    "host's time without animations, in %",
 ];
 
 fn main() -> Result<()> {
+    let comparison = Comparison::from_arguments();
     let mut rows = Vec::new();
-    for bots in BOTS {
-        rows.push(host_by_page(bots)?);
-        rows.push(host_by_bot(bots)?);
+    for &bots in comparison.choose(&BOTS[..], &[100]) {
+        for build in &comparison.builds {
+            rows.push(host_by_page(build, bots)?);
+        }
+        if !comparison.is_brief {
+            rows.push(host_by_bot(bots)?);
+        }
     }
     print_table(&COLUMNS, &rows);
     Ok(())
 }
 
 /// A page in Chromium hosts a round, and does not press.
-fn host_by_page(bots: usize) -> Result<Value> {
+fn host_by_page(build: &Build, bots: usize) -> Result<Value> {
     named_story("players", async |testbed| {
+        build.serve(testbed, &[]).await?;
         let ana = testbed.player("Ana", Device::Desktop).await?;
         let link = ana.start_game().await?;
         let crowd = Crowd::start(testbed, &link, bots, &[])?;
@@ -50,12 +57,14 @@ fn host_by_page(bots: usize) -> Result<Value> {
         ana.record_frames().await?;
         ana.lobby().await?.start().await?;
         ana.round().await?;
+        ana.record_stillness().await?;
         let (before, began) = (ana.work().await?, Instant::now());
         ana.result().await?;
         let processor = ana.work().await?.since(before).processor;
         let processor = processor.as_secs_f64() / began.elapsed().as_secs_f64();
         let frames = ana.frames().await?.len() as f64 / f64::from(ROUND_SECS);
-        Ok(row(&format!("{bots}, a page"), &crowd.report().await?, Some([processor, frames])))
+        let page = [processor, frames, ana.still_share().await?];
+        Ok(row(&format!("{bots}, a page of {}", build.name()), &crowd.report().await?, Some(page)))
     })
 }
 
@@ -69,9 +78,9 @@ fn host_by_bot(bots: usize) -> Result<Value> {
     })
 }
 
-/// A row of the table. `page` is the part of a processor that the host's browser used, and its frames a
-/// second.
-fn row(name: &str, report: &CrowdReport, page: Option<[f64; 2]>) -> Value {
+/// A row of the table. `page` is the part of a processor that the host's browser used, its frames a
+/// second, and the percentage of the time in which it had no animations.
+fn row(name: &str, report: &CrowdReport, page: Option<[f64; 3]>) -> Value {
     json!([
         name,
         report.made,
@@ -82,8 +91,9 @@ fn row(name: &str, report: &CrowdReport, page: Option<[f64; 2]>) -> Value {
         report.host.bytes / 1_000.0,
         report.guest.messages,
         report.guest.bytes / 1_000.0,
-        page.map(|[processor, _]| processor * 100.0),
+        page.map(|[processor, ..]| processor * 100.0),
         report.processor_seconds / report.seconds * 100.0,
-        page.map(|[_, frames]| frames),
+        page.map(|[_, frames, _]| frames),
+        page.map(|[.., still]| still),
     ])
 }

@@ -6,79 +6,89 @@ use std::{rc::Rc, time::Duration};
 use anyhow::Result;
 use e2e::{
     Arrow::{Left, Right},
-    Crowd, Player, connect_bare_pages, for_each_player, gather_in_lobby, named_story, percentile,
-    print_table, round_length, start_match,
+    Build, Comparison, Crowd, Player, connect_bare_pages, for_each_player, gather_in_lobby,
+    named_story, percentile, print_table, round_length, start_match,
 };
 use serde_json::{Value, json};
-use tokio::time::{interval, sleep};
+use tokio::time::{Instant, interval};
 
-/// The numbers of players; `None` for the pages without a game. Beyond 14, the guest may have no lane to show its count.
-const PLAYERS: [Option<usize>; 4] = [None, Some(2), Some(8), Some(14)];
+/// The number of players, and how many times slower than this one the guest's processor is. Beyond 16 players, the
+/// guest may have no lane to show its count.
+const ROUNDS: [(usize, u8); 4] = [(2, 1), (8, 1), (8, 3), (16, 1)];
 
-/// For how many seconds the lobby is idle, and then a guest presses.
+/// For how many seconds the players press.
 const SECONDS: u32 = 10;
 
-/// How often that guest presses, as the bots do.
-const PRESSES_A_SECOND: u32 = 10;
+/// How often each player presses.
+const PRESSES_A_SECOND: u32 = 7;
 
-const COLUMNS: [&str; 5] = [
+const COLUMNS: [&str; 8] = [
+    "pages",
     "players",
+    "guest's processor",
+    "key to own screen, median in ms",
     "key to the other screen, median in ms",
     "the same, 95 %",
-    "a guest's thread in a round, in % of a core",
-    "the same in an idle lobby",
+    "processor of both browsers, in cores",
+    "time without animations, in %",
 ];
 
 fn main() -> Result<()> {
-    let rows = PLAYERS.into_iter().map(measure).collect::<Result<Vec<_>>>()?;
+    let builds = Comparison::from_arguments().builds;
+    let mut rows = vec![named_story("show", async |testbed| {
+        let players = &testbed.players(["Ana", "Ben"]).await?;
+        connect_bare_pages(players).await?;
+        Ok(row("bare pages", 2, 1, press(players).await?))
+    })?];
+    for (count, slowdown) in ROUNDS {
+        for build in &builds {
+            rows.push(row(build.name(), count, slowdown, measure(build, count, slowdown)?));
+        }
+    }
     print_table(&COLUMNS, &rows);
     Ok(())
 }
 
-fn measure(count: Option<usize>) -> Result<Value> {
+fn row(pages: &str, players: usize, slowdown: u8, numbers: [f64; 5]) -> Value {
+    let processor = if slowdown == 1 { "full".to_owned() } else { format!("1/{slowdown}") };
+    let round = [json!(pages), json!(players), json!(processor)];
+    round.into_iter().chain(numbers.map(Value::from)).collect()
+}
+
+fn measure(build: &Build, count: usize, slowdown: u8) -> Result<[f64; 5]> {
     named_story("show", async |testbed| {
-        let players @ [ana, _] = &testbed.players(["Ana", "Ben"]).await?;
-        let Some(count) = count else {
-            connect_bare_pages(players).await?;
-            return press("bare pages", players, None).await;
-        };
+        build.serve(testbed, &[]).await?;
+        let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         gather_in_lobby(players).await?;
         let link = ana.lobby().await?.link().await?;
+        let pace = ["--presses", &PRESSES_A_SECOND.to_string()];
         let _bots =
-            (count > 2).then(|| Crowd::start(testbed, &link, count - 2, &[])).transpose()?;
+            (count > 2).then(|| Crowd::start(testbed, &link, count - 2, &pace)).transpose()?;
         ana.lobby().await?.wait_for_number(count).await?;
-        let idle = idle_share(&players[1]).await?;
+        ben.browser().slow_processor_down(slowdown).await?;
         start_match(players, 1, round_length::LONGEST).await?;
-        press(&count.to_string(), players, Some(idle)).await
+        press(players).await
     })
 }
 
-async fn idle_share(player: &Player) -> Result<f64> {
-    player.browser().wait_for_animations().await?;
-    let before = player.work().await?;
-    // Nothing may happen in this time, not even a question to the page.
-    sleep(Duration::from_secs(SECONDS.into())).await;
-    Ok(share(player.work().await?.since(before).page))
-}
-
-/// Ben presses for a while. Returns a row of the table.
-async fn press(
-    name: &str,
-    players @ [ana, ben]: &[Rc<Player>; 2],
-    idle: Option<f64>,
-) -> Result<Value> {
+/// Both pages press for a while. Returns the numbers of a row; the delays are those of the guest's keys.
+async fn press(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<[f64; 5]> {
     for_each_player(players, async |player| player.record_presses("Ben").await).await?;
-    let (before, begun) = (ben.work().await?, tokio::time::Instant::now());
-    let mut pace = interval(Duration::from_secs(1) / PRESSES_A_SECOND);
-    for arrow in [Left, Right].into_iter().cycle().take((SECONDS * PRESSES_A_SECOND) as usize) {
-        pace.tick().await;
-        ben.press_all([arrow]).await?;
-    }
-    let thread = ben.work().await?.since(before).page.div_duration_f64(begun.elapsed()) * 100.0;
-    let delays = ana.delays_after(&ben.keys_pressed().await?).await?;
-    Ok(json!([name, percentile(&delays, 50), percentile(&delays, 95), thread, idle]))
-}
-
-fn share(time: Duration) -> f64 {
-    time.as_secs_f64() / f64::from(SECONDS) * 100.0
+    let began = Instant::now();
+    let costs = for_each_player(players, async |player| {
+        player.record_stillness().await?;
+        let before = player.work().await?;
+        let mut pace = interval(Duration::from_secs(1) / PRESSES_A_SECOND);
+        for arrow in [Left, Right].into_iter().cycle().take((SECONDS * PRESSES_A_SECOND) as usize) {
+            pace.tick().await;
+            player.press_all([arrow]).await?;
+        }
+        Ok((player.work().await?.since(before).processor, player.still_share().await?))
+    })
+    .await?;
+    let cores = (costs[0].0 + costs[1].0).div_duration_f64(began.elapsed());
+    let keys = ben.keys_pressed().await?;
+    let [own, other] = [ben.delays_after(&keys).await?, ana.delays_after(&keys).await?];
+    let still = costs[0].1.max(costs[1].1);
+    Ok([percentile(&own, 50), percentile(&other, 50), percentile(&other, 95), cores, still])
 }

@@ -5,7 +5,7 @@ pub(crate) mod callgrind;
 pub(crate) mod counts;
 mod crdt;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::Result;
 use clap::{Args, ValueEnum};
@@ -28,12 +28,16 @@ pub(crate) struct Options {
     /// Write the tables into docs/PERFORMANCE.md too; those of `crdt` into crates/crdt/BENCHMARKS.md
     #[arg(long)]
     record: bool,
-    /// The `dist` folder of another build, which `drawing` measures in turns with this one
+    /// The `dist` folder of another build, which `loading`, `frames`, `drawing`, `show` and `players` measure in turns
+    /// with this one
     #[arg(long, value_name = "FOLDER")]
     beside: Option<PathBuf>,
+    /// Let these five measure only the cases that have a goal, and each of them once
+    #[arg(long, conflicts_with = "record")]
+    brief: bool,
     /// Only count instructions and allocations, and compare them with the committed counts, as the test
     /// command does
-    #[arg(long, conflicts_with_all = ["measurements", "record", "beside"])]
+    #[arg(long, conflicts_with_all = ["measurements", "record", "beside", "brief"])]
     short: bool,
     /// Write the counts into the repository
     #[arg(long, requires = "short")]
@@ -51,7 +55,7 @@ enum Measurement {
     Drawing,
     /// The same time while 2 and 4 players press as fast as they can (2 minutes)
     Latency,
-    /// The time from a key to the other screen, with two pages and up to 12 bots (2 minutes)
+    /// The time from a key to the other screen, with two pages and up to 14 bots (2 minutes)
     Show,
     /// Games of up to a hundred players, with real connections (6 minutes)
     Players,
@@ -91,7 +95,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     for (measurement, name) in chosen.iter().zip(&names) {
         let name = name.get_name();
         suite.open(name, || {
-            let tables = measurement.take(&workspace, name, options.beside.as_deref())?;
+            let tables = measurement.take(&workspace, name, options)?;
             report::keep(&workspace, name, &tables, options.record)
         });
     }
@@ -99,17 +103,12 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 }
 
 impl Measurement {
-    fn take(self, workspace: &Workspace, name: &str, beside: Option<&Path>) -> Result<Vec<Table>> {
-        let program = match self {
-            Self::Loading | Self::Latency => e2e::program(workspace, name)?,
+    fn take(self, workspace: &Workspace, name: &str, options: &Options) -> Result<Vec<Table>> {
+        let mut program = match self {
+            Self::Loading | Self::Latency | Self::Drawing => e2e::program(workspace, name)?,
             Self::Show | Self::Frames | Self::Players | Self::Relay | Self::Memory => {
                 let mut program = e2e::program(workspace, name)?;
                 program.env("SEESAW_BOT", program::build(workspace, BOT, Build::Release)?);
-                program
-            }
-            Self::Drawing => {
-                let mut program = e2e::program(workspace, name)?;
-                program.args(beside.map(Path::canonicalize).transpose()?);
                 program
             }
             Self::Proofs => {
@@ -127,6 +126,11 @@ impl Measurement {
             }
             Self::Abuse => load::measurement(workspace, name, &[])?,
         };
+        if matches!(self, Self::Loading | Self::Frames | Self::Drawing | Self::Show | Self::Players)
+        {
+            program.args(options.brief.then_some("--brief"));
+            program.args(options.beside.as_ref().map(|folder| folder.canonicalize()).transpose()?);
+        }
         report::measure(program)
     }
 }
