@@ -44,7 +44,8 @@ impl Wait {
 struct LateFrames(u8);
 
 impl LateFrames {
-    /// A frame is late if the page waits this long for it. Below 15 frames a second, motion looks broken anyway.
+    /// A frame is late if the page has waited this long for it, or a task is waiting this long. Below 15 frames a
+    /// second, motion looks broken anyway.
     const LATE: Duration = Duration::from_millis(67);
     /// The count at which a device is too slow for motion. It takes more than a second to get there.
     const TOO_MANY: u8 = 20;
@@ -66,6 +67,28 @@ impl LateFrames {
     }
 }
 
+/// Measures for how long tasks, and so the messages of other players, are held back. If frames are slow and keys are
+/// fast, Chromium runs nothing but these two.
+#[derive(Default)]
+struct TaskProbe {
+    /// When the probe's task was posted, until it has run.
+    posted_at: Rc<Cell<Option<Instant>>>,
+    task: Option<Timeout>,
+}
+
+impl TaskProbe {
+    /// For how long the last task has been waiting. If it has run, posts another one.
+    fn wait(&mut self, now: Instant) -> Duration {
+        if let Some(posted_at) = self.posted_at.get() {
+            return now.saturating_since(posted_at);
+        }
+        self.posted_at.set(Some(now));
+        let posted_at = Rc::clone(&self.posted_at);
+        self.task = Some(browser::soon(move || posted_at.set(None)));
+        Duration::ZERO
+    }
+}
+
 /// The snapshot that the page shows, and the time at which it is given the next one.
 #[derive(Default)]
 pub(super) struct Screen {
@@ -75,6 +98,7 @@ pub(super) struct Screen {
     stale: Cell<bool>,
     /// Each page starts a new count.
     late_frames: Cell<LateFrames>,
+    tasks: RefCell<TaskProbe>,
     /// Held while the calm version is on.
     still: RefCell<Option<Still>>,
     /// Rings when the shown time changes.
@@ -117,7 +141,8 @@ impl Screen {
     /// To be called when a requested frame begins. Returns whether the page must be drawn for it.
     pub(super) fn frame_begins(&self) -> bool {
         if let Wait::Frame { requested_at, .. } = self.wait.take() {
-            let wait = clock::now().saturating_since(requested_at);
+            let now = clock::now();
+            let wait = now.saturating_since(requested_at).max(self.tasks.borrow_mut().wait(now));
             self.late_frames.set(self.late_frames.get().after(wait));
         }
         self.stale.take()
