@@ -81,7 +81,7 @@ fn simulated(bots: u8) -> impl Iterator<Item = Opponent> {
 
 #[test]
 fn adaptive_bots_make_a_close_round_for_a_child_and_for_a_fast_player() {
-    const ROUNDS: u64 = 12;
+    const ROUNDS: u64 = 40;
     for presses_a_second in [2, 6, 16] {
         let mut wins = 0;
         for seed in 0..ROUNDS {
@@ -101,7 +101,7 @@ fn adaptive_bots_make_a_close_round_for_a_child_and_for_a_fast_player() {
             assert!(gap <= 1 + me.balanced / 8, "{} to {}", me.balanced, rival.balanced);
             wins += u64::from(me.rank == 1);
         }
-        assert!((3..=ROUNDS - 2).contains(&wins), "{wins} wins at {presses_a_second} a second");
+        assert!((10..=ROUNDS - 10).contains(&wins), "{wins} wins at {presses_a_second} a second");
     }
 }
 

@@ -4,7 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use e2e::{
     Arrow::{Left, Right},
-    Device, Player, Role, Viewport, start_match, story,
+    Device, Player, Role, Viewport, story,
     wait::{Poll, until},
     wait_for_round,
 };
