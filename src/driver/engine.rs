@@ -2,28 +2,25 @@
 
 use game::{Command, Connection, Direction, Event, Input, Output, Session, Snapshot};
 use protocol::delta::Profile;
-use protocol::peer::{self, Message};
-use protocol::stage::Stage;
 use protocol::time::Instant;
 use transport::Incoming;
 
 use crate::browser::alarm::Alarm;
 use crate::browser::clock;
 use crate::driver::backend::Backend;
-use crate::view_model::{Penalty, Reach, Rivals, Statistics, Traffic};
+use crate::view_model::{Penalty, Reach, Statistics, Traffic};
 
 /// A session with its backend and its alarm.
 pub(super) struct Engine {
     session: Session,
     backend: Backend,
     traffic: Traffic,
-    rivals: Rivals,
     alarm: Alarm,
 }
 
 impl Engine {
     pub(super) fn new(session: Session, backend: Backend, alarm: Alarm) -> Self {
-        Self { session, backend, traffic: Traffic::default(), rivals: Rivals::default(), alarm }
+        Self { session, backend, traffic: Traffic::default(), alarm }
     }
 
     pub(super) const fn backend(&self) -> &Backend {
@@ -85,9 +82,7 @@ impl Engine {
         if let Connection::Connected { server } = &mut snapshot.connection {
             *server &= !transport.is_server_silent();
         }
-        let is_open =
-            |round, player| state.is_member(player) && !state.sealed(round).any(|it| it == player);
-        let is_undecided = self.rivals.may_play_on(&snapshot, is_open);
+        let is_undecided = self.session.is_result_provisional();
         let mut linked =
             transport.links().filter_map(|(link, _)| self.session.linked_replica(link));
         let has_display =
@@ -105,20 +100,10 @@ impl Engine {
     }
 
     fn handle_input(&mut self, input: Input) {
-        if let Input::Received { link, channel, bytes } = &input {
+        if let Input::Received { channel, bytes, .. } = &input {
             self.traffic.receives(*channel, bytes.len());
-            // A goodbye has no content, so no longer message is decoded twice.
-            let is_goodbye = bytes.len() == 1 && matches!(peer::decode(bytes), Ok(Message::Bye));
-            if let Some(sender) = self.session.linked_replica(*link).filter(|_| is_goodbye) {
-                self.rivals.record_goodbye(sender.player);
-            }
         }
         self.session.handle_input(clock::now(), input);
-        if let Some(record) = self.session.state().stage()
-            && let Stage::Round { roster, .. } = &record.stage
-        {
-            self.rivals.observe(record.round, roster);
-        }
     }
 
     fn carry_out(&mut self, command: Command) {

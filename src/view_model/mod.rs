@@ -44,7 +44,7 @@ pub(crate) use player::{all_left, has_won, keep_rows, on_podium, taken_colours, 
 pub(crate) use press_log::{PlayedRound, PressLog};
 pub(crate) use race::{Mood, Race};
 pub(crate) use ranking::{Feat, Row, feat, ranking, standing};
-pub(crate) use reach::{Obstacle, Penalty, Reach, Rivals, is_cut_off};
+pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};
 pub use recording::Recording;
 pub use rhythm::Emphasis;
 pub(crate) use round::{
