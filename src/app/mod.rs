@@ -34,8 +34,9 @@ use crate::browser::random;
 use crate::browser::service_worker::UpdateWatch;
 use crate::browser::shortcuts;
 use crate::components::{self, NameForm, Preference, StartForm, Switches};
-use crate::game_page::{GamePageProps, KnockPageProps};
+use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
 use crate::memory::identity::{self, Identity};
+use crate::memory::last_game;
 use crate::memory::other_tabs::{self, Probe, Takeover};
 use crate::memory::person;
 use crate::memory::preferences;
@@ -90,6 +91,8 @@ enum Msg {
     LabMissing,
     /// The visitor has pressed both sides of the landing page's seesaw.
     PracticeStarted,
+    /// The person goes back into the game whose tab it has closed.
+    GameResumed(Invitation),
     /// The person starts a game with this profile.
     GameStarted(Profile),
     /// The person starts a game that this screen only shows.
@@ -198,6 +201,10 @@ impl Component for App {
         match msg {
             Msg::AddressChanged | Msg::IdentityLost => self.follow_address(ctx),
             Msg::PracticeStarted => self.go(ctx, &Route::Practice),
+            Msg::GameResumed(invitation) => {
+                address::go(&Route::Game(invitation));
+                self.resume(ctx)
+            }
             Msg::GameStarted(profile) => self.go(ctx, &Route::Game(create_game(profile))),
             Msg::ScreenStarted => self.go(ctx, &Route::Display(create_game(display_profile()))),
             Msg::ProfileChosen(profile) => {
@@ -222,11 +229,7 @@ impl Component for App {
                 address::reload();
                 false
             }
-            Msg::SecondPart(part) => {
-                self.second_part = part;
-                self.prepare();
-                self.content.is_game() || self.content == Content::Landing
-            }
+            Msg::SecondPart(part) => self.take_second_part(ctx, part),
             // A parked player can be taken without an answer.
             Msg::OtherTab(None) if self.takeover.is_none() => false,
             Msg::OtherTab(player) => {
@@ -278,12 +281,7 @@ impl Component for App {
         }
     }
 
-    fn rendered(&mut self, ctx: &Context<Self>, first: bool) {
-        if first {
-            // After the first drawing, so as not to delay it.
-            let on_update = ctx.link().callback(|()| Msg::UpdateReady);
-            self.update_watch = UpdateWatch::start(move || on_update.emit(()));
-        }
+    fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
         let is_lab = self.content == Content::Lab;
         if core::mem::replace(&mut self.is_lab_shown, is_lab) || is_lab {
             let link = ctx.link().clone();
@@ -329,6 +327,18 @@ impl App {
     fn go(&mut self, ctx: &Context<Self>, route: &Route) -> bool {
         address::go(route);
         self.follow_address(ctx)
+    }
+
+    /// Takes the outcome of loading the second part. Returns whether the page looks different with it.
+    fn take_second_part(&mut self, ctx: &Context<Self>, part: SecondPart) -> bool {
+        self.second_part = part;
+        self.prepare();
+        // The service worker loads files of its own, which would have shared the line with the second part.
+        if self.update_watch.is_none() {
+            let on_update = ctx.link().callback(|()| Msg::UpdateReady);
+            self.update_watch = UpdateWatch::start(move || on_update.emit(()));
+        }
+        self.content.is_game() || self.content == Content::Landing
     }
 
     /// Asks for the player that another tab has in this game.
@@ -421,8 +431,16 @@ impl App {
                 on_start={link.callback(Msg::GameStarted)} on_join={&on_join}
                 on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
         };
+        let way_back = match (self.second_part, last_game::recent()) {
+            (SecondPart::Loaded(code), Some(invitation)) => (code.way_back)(WayBackProps {
+                invitation,
+                language: text::current_language(),
+                onclick: link.callback(move |_| Msg::GameResumed(invitation)),
+            }),
+            _ => Html::default(),
+        };
         html! {
-            <Home colour={self.suggestion.colour} way_back={Html::default()} {form} on_display={on_join}
+            <Home colour={self.suggestion.colour} {way_back} {form} on_display={on_join}
                 on_screen={link.callback(|_| Msg::ScreenStarted)} on_play={link.callback(|()| Msg::PracticeStarted)} />
         }
     }

@@ -14,7 +14,7 @@ use yew::prelude::*;
 use yew::virtual_dom::Key;
 
 use crate::driver::prepare;
-use crate::game_page::{GamePage, GamePageProps, KnockPage, KnockPageProps};
+use crate::game_page::{GamePage, GamePageProps, KnockPage, KnockPageProps, WayBack, WayBackProps};
 
 /// The functions of the second part.
 #[derive(Clone, Copy)]
@@ -23,6 +23,8 @@ pub(super) struct GameCode {
     pub(super) draw: fn(Key, GamePageProps) -> Html,
     /// Knocks at a game.
     pub(super) knock: fn(Key, KnockPageProps) -> Html,
+    /// Offers the way back into a game that goes on.
+    pub(super) way_back: fn(WayBackProps) -> Html,
     /// Prepares the connection of a new player with this token to a game.
     pub(super) prepare: fn(GameId, String),
 }
@@ -44,6 +46,7 @@ fn game_page() -> Result<GameCode, LoadError> {
     Ok(GameCode {
         draw: |key, props| html! { <GamePage {key} ..props /> },
         knock: |key, props| html! { <KnockPage {key} ..props /> },
+        way_back: |props| html! { <WayBack ..props /> },
         prepare,
     })
 }

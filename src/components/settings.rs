@@ -9,7 +9,6 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::choices::{check, choices};
-use super::element::{element, status, text_in};
 use super::room::notice;
 use crate::text::{self, words};
 use crate::view_model;
@@ -84,7 +83,7 @@ pub(crate) fn settings_form(
             { number(words().rounds(), settings.rounds(), 1..=ROUNDS, on_rounds) }
             { number(words().seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
             { choices("twist", words().twist(), &twists, twist, &on_twist) }
-            { status("hint", text::twist_rule(settings).unwrap_or_default()) }
+            <p class="hint" role="status">{ text::twist_rule(settings) }</p>
             { check(words().party(), settings.party(), on_party) }
             { check(words().two_teams(), settings.teams(), on_teams) }
             { pause(settings, on_change) }
@@ -136,5 +135,5 @@ fn number(
         <input type="number" inputmode="numeric" min={min.to_string()} max={max.to_string()}
             ~defaultValue={value.clone()} placeholder={value} {oninput} {onchange} />
     };
-    element("label", "", vec![text_in("span", "", label), field])
+    html! { <label><span>{ label }</span>{ field }</label> }
 }

@@ -17,6 +17,7 @@ mod sharing;
 mod statistics;
 mod toasts;
 mod view;
+mod way_back;
 
 use std::rc::Rc;
 
@@ -48,6 +49,7 @@ use crate::game_page::records::Records;
 use crate::game_page::statistics::OpenStatistics;
 use crate::game_page::toasts::Toasts;
 use crate::memory::identity::{self, Identity};
+use crate::memory::last_game;
 use crate::memory::other_tabs;
 use crate::memory::person;
 use crate::memory::preferences;
@@ -55,6 +57,7 @@ use crate::text::{self, Language, Remedy, words};
 use crate::view_model::{Effect, News, Page, Press, Reach, Seat};
 
 pub(crate) use knock::{KnockPage, KnockPageProps};
+pub(crate) use way_back::{WayBack, WayBackProps};
 
 /// The interval at which a display that has failed tries again, in milliseconds. Somebody may start the game,
 /// or the server, in the meantime.
@@ -501,10 +504,16 @@ impl GamePage {
     }
 }
 
-/// Lets another tab go on as this tab's player while this one is hidden.
+/// Lets another tab go on as this tab's player while this one is hidden, or after it is closed.
 fn park_while_hidden(game: GameId) -> EventListener {
     page_lifecycle::when_seen_or_hidden(move |is_visible| {
-        if is_visible { identity::unpark(game) } else { identity::park(game) }
+        if is_visible {
+            return identity::unpark(game);
+        }
+        identity::park(game);
+        if let Some(invitation) = address::invitation() {
+            last_game::remember(invitation);
+        }
     })
 }
 

@@ -2,6 +2,7 @@
 //! game, the person's name, colour and best scores, and the person's preferences.
 
 pub(crate) mod identity;
+pub(crate) mod last_game;
 pub(crate) mod other_tabs;
 pub(crate) mod person;
 pub(crate) mod preferences;

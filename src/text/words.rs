@@ -119,6 +119,8 @@ catalogue! {
         /// Said to somebody who has knocked.
         host_decides: "Waiting for the host to let you in…",
         checking_tab: "Looking for your place in the game…",
+        /// On the landing page, while a game that this browser has played in goes on.
+        back_to_game: "Back to your game",
         lobby: "Lobby",
         invite: "Invite",
         /// Above the code on a big screen; 0 is the site’s address.
@@ -305,8 +307,7 @@ catalogue! {
         /// Stands in place of a result.
         undecided: {
             "Not decided yet",
-            "The connection was lost during the round, and the others may have played on. The result follows \
-             when you are connected again."
+            "Some presses may still be on their way. The result follows as soon as they are in."
         },
         connected_again: "Connected again",
         /// 0 is a name.

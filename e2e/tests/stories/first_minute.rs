@@ -5,7 +5,7 @@ use e2e::{
     Arrow::{Left, Right},
     Device, Role,
     pages::Score,
-    story,
+    start_match, story,
     wait::until_page,
 };
 
@@ -78,5 +78,24 @@ fn a_host_plays_bots_until_the_round_in_which_a_friend_arrives_is_over() -> Resu
         ben.join_as("Ben").await?;
         ana.wait_for_announcement("Ben joined").await?;
         ana.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
+    })
+}
+
+#[test]
+fn a_host_who_closed_the_page_comes_back_and_invites_a_latecomer() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let code = ana.lobby().await?.code().await?;
+        start_match(players, 2, 5).await?;
+        ana.press_alternately(2).await?;
+        ben.result().await?;
+        ana.browser().open(&format!("{}404.html", testbed.server().address())).await?;
+        ana.browser().script::<()>("sessionStorage.clear()", vec![]).await?;
+        ana.open_landing_page().await?;
+        ana.browser().click(Role::Button, "Back to your game").await?;
+        ana.wait_for_text("You lead by 2 points").await?;
+        ana.browser().open_menu().await?;
+        ana.wait_for_text(&format!("{} {}", &code[..3], &code[3..])).await?;
+        ana.browser().find(Role::Button, "Copy link").await.map(drop)
     })
 }

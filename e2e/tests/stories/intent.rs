@@ -49,7 +49,7 @@ fn no_choice_is_lost_on_a_device_whose_frames_are_late() -> Result<()> {
 
 #[test]
 fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
-    const BOXES: &str = "return [...document.querySelectorAll('.paddle, .primary')]
+    const BOXES: &str = "return [...document.querySelectorAll('.paddle, .actions .primary')]
         .map(part => JSON.stringify(part.getBoundingClientRect()))";
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Phone).await?;
