@@ -1,6 +1,5 @@
 //! The store: commits go to the log, and from there to the database.
 
-use std::collections::BTreeMap;
 use std::io;
 
 use counter::Row;
@@ -33,8 +32,8 @@ pub struct Store<F: Files> {
     log: Option<Log<F::File>>,
     /// Whether the database says that it needs the log. Only then does the log take commits.
     needs_log: bool,
-    /// The rows that are in the log and not in the database.
-    logged: BTreeMap<Vec<u8>, Option<Vec<u8>>>,
+    /// The rows that are in the log and not in the database, oldest first. The size of the log bounds them.
+    logged: Vec<Row>,
 }
 
 /// What follows when the database has taken the logged rows over.
@@ -59,7 +58,7 @@ impl<F: Files> Store<F> {
         let (pairs, logged, start) = match &database {
             Some(database) => {
                 let content = Content::read(database, &bytes(&files, Part::Log)?)?.checked()?;
-                (content.pairs, content.logged.rows.into_iter().collect(), content.start)
+                (content.pairs, content.logged.rows, content.start)
             }
             None => Default::default(),
         };
@@ -129,11 +128,12 @@ impl<F: Files> Store<F> {
         let start = self.starts.next();
         // The database needs only a log that is durable already, or a crash would look like a loss.
         let seal = log.as_ref().filter(|_| then == Then::Log).map(Log::seal);
-        let all = self.logged.iter().chain(rows.iter().map(|(key, value)| (key, value)));
         // In another order, a database that outgrows its cache reads and writes a page for each row. The sort is
-        // stable, so the last row of a key still counts.
-        let mut all: Vec<_> = all.collect();
-        all.sort_by_key(|(key, _)| *key);
+        // stable, so the newest row of a key comes first and is kept.
+        let newest_first = self.logged.iter().chain(rows).rev();
+        let mut all: Vec<_> = newest_first.map(|(key, value)| (key, value)).collect();
+        all.sort_by_cached_key(|(key, _)| (beginning(key), key.as_slice()));
+        all.dedup_by_key(|(key, _)| *key);
         self.own_starts[1] = Some(start);
         content::write(&database, all.into_iter(), start, seal)?;
         self.own_starts[0] = Some(start);
@@ -159,7 +159,7 @@ impl<F: Files> Store<F> {
             return Err(StoreError::Replaced);
         }
         self.own_starts[0] = content.start;
-        self.logged = content.logged.rows.into_iter().collect();
+        self.logged = content.logged.rows;
         Ok(database)
     }
 
@@ -179,6 +179,11 @@ impl<F: Files> Drop for Store<F> {
             let _ = self.files.remove(Part::Log);
         }
     }
+}
+
+/// The first bytes of a key as a number that sorts like them. Most comparisons then read no key.
+fn beginning(key: &[u8]) -> u128 {
+    u128::from_be_bytes(core::array::from_fn(|at| key.get(at).copied().unwrap_or(0)))
 }
 
 /// `None` if there was no room on the disk, or no more than its user may have.

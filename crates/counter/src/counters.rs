@@ -20,7 +20,7 @@ use crate::limits::{ALL_COUNTERS, COUNTERS, LEAST_AGE, SHARED_SLOTS, SLOT_AGE};
 use crate::names::{CounterName, IdempotencyKey, Kind};
 use crate::numbers::Numbers;
 use crate::rows::{self, Saved, SavedCounter};
-use crate::tree::Tree;
+use crate::tree::{Tree, place};
 use crate::value::Value;
 
 #[derive(Debug)]
@@ -29,6 +29,9 @@ pub(crate) struct Counters {
     /// The named counters come first.
     all: Vec<Counter>,
     by_name: BTreeMap<CounterName, Id>,
+    /// The last counter at each place. Comparing numbers is several times faster than comparing names, each of
+    /// which is a miss of the processor's cache.
+    by_place: BTreeMap<u64, Id>,
     /// How many counters the configuration names.
     configured: usize,
     /// How many counters are named in heartbeats.
@@ -80,6 +83,7 @@ impl Counters {
             node,
             all: Vec::with_capacity(configured.len() + saved.counters.len()),
             by_name: BTreeMap::new(),
+            by_place: BTreeMap::new(),
             configured: 0,
             named: 0,
             most: most.unwrap_or_default().min(ALL_COUNTERS),
@@ -408,7 +412,9 @@ impl Counters {
     }
 
     fn id(&self, name: &CounterName) -> Option<Id> {
-        self.by_name.get(name).copied()
+        let id = *self.by_place.get(&place(name))?;
+        // Two names may have one place.
+        if self.at(id).name() == name { Some(id) } else { self.by_name.get(name).copied() }
     }
 
     /// Whether a counter does not exist or is retired.
@@ -448,6 +454,7 @@ impl Counters {
     fn insert(&mut self, counter: Counter) -> Id {
         let id = self.all.len();
         self.by_name.insert(counter.name().clone(), id);
+        self.by_place.insert(place(counter.name()), id);
         self.entries += counter.entries().len();
         if counter.slots() > 0 {
             self.reserving.insert(id);

@@ -6,7 +6,7 @@
 //! with fixed bounds. The hashes are part of the protocol.
 
 use core::ops::RangeInclusive;
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
@@ -51,29 +51,39 @@ impl Range {
 
 #[derive(Debug)]
 pub(crate) struct Tree {
-    /// The digests of the counters that have counts, by their places.
-    counters: BTreeMap<(u64, Id), u64>,
+    /// The counters that have counts, by their places.
+    counters: BTreeSet<(u64, Id)>,
+    /// The digest of each counter by its id, so that a change needs no search. Zero if it is not in the tree.
+    digests: Vec<u64>,
     /// The digests of the ranges of [`KEPT_DIGITS`].
     kept: Vec<u64>,
 }
 
 impl Default for Tree {
     fn default() -> Self {
-        Self { counters: BTreeMap::new(), kept: vec![0; kept_at(u64::MAX) + 1] }
+        Self {
+            counters: BTreeSet::new(),
+            digests: Vec::new(),
+            kept: vec![0; kept_at(u64::MAX) + 1],
+        }
     }
 }
 
 impl Tree {
     /// Notes the entries that a counter has now.
     pub(crate) fn set(&mut self, id: Id, name: &CounterName, entries: impl Iterator<Item = Entry>) {
-        let place = hash(0, name.as_str().bytes().map(u64::from));
+        let place = place(name);
         let digest = sum(entries.map(|(node, value)| {
             let bytes = node.0.to_le_bytes();
             let halves = bytes.as_chunks().0.iter().copied().map(u64::from_le_bytes);
             hash(place, halves.chain([value.p, value.n]))
         }));
         if digest != 0 {
-            let former = self.counters.insert((place, id), digest).unwrap_or(0);
+            self.digests.resize(self.digests.len().max(id + 1), 0);
+            let former = core::mem::replace(&mut self.digests[id], digest);
+            if former == 0 {
+                self.counters.insert((place, id));
+            }
             let kept = &mut self.kept[kept_at(place)];
             *kept = kept.wrapping_sub(former).wrapping_add(digest);
         }
@@ -92,8 +102,13 @@ impl Tree {
     /// The counters of a range, each with its digest.
     pub(crate) fn within(&self, range: Range) -> impl Iterator<Item = (Id, u64)> {
         let (first, last) = range.places().into_inner();
-        self.counters.range((first, 0)..=(last, Id::MAX)).map(|((_, id), digest)| (*id, *digest))
+        self.counters.range((first, 0)..=(last, Id::MAX)).map(|(_, id)| (*id, self.digests[*id]))
     }
+}
+
+/// The place of a counter, which is the hash of its name.
+pub(crate) fn place(name: &CounterName) -> u64 {
+    hash(0, name.as_str().bytes().map(u64::from))
 }
 
 fn kept_at(place: u64) -> usize {
