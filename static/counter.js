@@ -114,16 +114,15 @@ const count = (match, p, n) =>
 // Without storage nothing is counted, and without a network it is handed over later.
 const ignore = () => {};
 
-// <seesaw-world text="… {0} …">: how often the world has pressed. A seesaw beside it leans as the world
-// does. With the attributes `match`, `p` and `n`, this player's presses in a match are counted first;
-// they are `{1}` in the text.
+// <seesaw-world text="… {0} …"> shows how often the world has pressed. With the attributes `match`, `p`
+// and `n`, it counts this player's presses in a match.
 class World extends HTMLElement {
   connectedCallback() {
     const match = this.getAttribute('match');
     if (match) {
       count(match, this.presses('p'), this.presses('n')).then(handOver).catch(ignore);
     }
-    this.subscribe();
+    if (this.getAttribute('text')) this.subscribe();
   }
 
   // The language of the page has changed.
@@ -135,6 +134,7 @@ class World extends HTMLElement {
 
   disconnectedCallback() {
     clearTimeout(this.retry);
+    if (!this.socket) return;
     this.socket.onclose = null;
     this.socket.close();
   }
@@ -156,17 +156,8 @@ class World extends HTMLElement {
 
   show(latest) {
     this.latest = latest;
-    const { value, p, n } = latest;
-    const world = BigInt(p) + BigInt(n);
-    const numbers = [world, this.presses('p') + this.presses('n')];
-    const text = (_, index) => numbers[index].toLocaleString(document.documentElement.lang);
-    this.textContent = this.getAttribute('text').replace(/\{(\d)\}/g, text);
-    // Fair presses lean by about the root of their number. The steepest tilt is 16 degrees.
-    const lean = Number(value);
-    const tilt = Math.round((1_600 * lean) / (Math.abs(lean) + Math.sqrt(Number(world)) + 1));
-    const plank = this.parentElement.querySelector('.plank');
-    plank?.style.setProperty('--tilt', tilt);
-    plank?.toggleAttribute('data-leans', true);
+    const presses = (BigInt(latest.p) + BigInt(latest.n)).toLocaleString(document.documentElement.lang);
+    this.textContent = this.getAttribute('text').replace('{0}', presses);
   }
 }
 
