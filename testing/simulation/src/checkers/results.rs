@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use game::rules::Outcome;
 use game::{Session, limits};
+use protocol::id::PlayerId;
 use protocol::stage::{RoundId, Stage};
 
 use crate::ids::TabId;
@@ -15,8 +16,8 @@ use crate::violation::Violation;
 
 #[derive(Debug, Default)]
 pub(super) struct ResultChecker {
-    /// For each tab, the stage and the numbers of members and presses with which it last showed no provisional result.
-    seen: BTreeMap<TabId, (RoundId, bool, usize, u64)>,
+    /// For each tab, the stage, the members and the number of presses with which it last showed no provisional result.
+    seen: BTreeMap<TabId, (RoundId, bool, Vec<PlayerId>, u64)>,
     /// When each round first had a result on any page.
     called_at: BTreeMap<RoundId, Moment>,
     /// The outcomes of a match that hosts have shown as final.
@@ -40,9 +41,12 @@ impl ResultChecker {
             self.seen.remove(&tab);
             return Ok(());
         }
-        let presses = state.tallies(round).values().map(|it| it.positive + it.negative).sum();
-        let seen = (record.round, is_shown, state.members().len(), presses);
-        if self.seen.insert(tab, seen) == Some(seen) || scene.tabs.iter().any(Tab::is_byzantine) {
+        let counts = state.rounds().flat_map(|round| state.counts(round));
+        let presses = counts.map(|(_, count)| u64::from(count.0 + count.1)).sum();
+        let seen = (record.round, is_shown, state.members(), presses);
+        if self.seen.insert(tab, seen.clone()) == Some(seen)
+            || scene.tabs.iter().any(Tab::is_byzantine)
+        {
             return Ok(());
         }
         let outcomes = session.snapshot(page.local(now)).outcomes;
