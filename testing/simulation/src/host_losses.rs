@@ -75,7 +75,8 @@ pub struct Succession {
 }
 
 /// Runs a seed in which so many players are all relayed, and a tenth of all packets is lost. The host dies in the
-/// second of two rounds. [`Tally::replaced`](crate::Tally::replaced) counts the hosts that were replaced while they
+/// second of two rounds. With an even seed its machine stops. With an odd one only its page crashes, and what waits in
+/// its socket is still delivered. [`Tally::replaced`](crate::Tally::replaced) counts the hosts that were replaced while they
 /// lived. With `verbose`, the log has a line for everything that happened.
 #[must_use]
 pub fn run_with_lossy_crowd(
@@ -98,7 +99,7 @@ pub fn run_with_lossy_crowd(
             succession.followed_after = have_a_host(scene).then(|| now.since(died_at));
         }
     };
-    let plan = |rng: &mut _| Plan::with_lossy_crowd(rng, players);
+    let plan = |rng: &mut _| Plan::with_lossy_crowd(rng, players, seed.is_multiple_of(2));
     let (report, lines) = crate::play(seed, verbose, Some(&mut observer), plan);
     (report, succession, lines)
 }

@@ -23,6 +23,8 @@ pub(crate) struct Plan {
     pub(crate) matches: u16,
     pub(crate) broker: broker::Config,
     pub(crate) has_relay: bool,
+    /// Whether no host ends the match early.
+    pub(crate) is_played_out: bool,
     pub(crate) faults: Vec<Fault>,
 }
 
@@ -52,7 +54,16 @@ impl Plan {
         let matches = if rng.percent(6) { 2 } else { 1 };
         let broker = broker(rng);
         let faults = faults(rng, count);
-        Self { players, quality, settings, matches, broker, has_relay: false, faults }
+        Self {
+            players,
+            quality,
+            settings,
+            matches,
+            broker,
+            has_relay: false,
+            is_played_out: false,
+            faults,
+        }
     }
 
     /// The same players and delays, but no faults, losses or byzantine players.
@@ -98,8 +109,8 @@ impl Plan {
     }
 
     /// So many honest players, all on the relay, on lines that lose a tenth of their packets. They play two rounds.
-    /// Early in the second one the host's page crashes, in half of the runs together with its machine.
-    pub(crate) fn with_lossy_crowd(rng: &mut Rng, count: usize) -> Self {
+    /// Early in the second one the host's page crashes, with `power` together with its machine.
+    pub(crate) fn with_lossy_crowd(rng: &mut Rng, count: usize, power: bool) -> Self {
         let reach_us = rng.pick(&[2_000, 20_000, 60_000]);
         let relayed = |index| Player {
             reach: Reach::WithoutWebRtc,
@@ -108,7 +119,7 @@ impl Plan {
         };
         let players = (0..count).map(relayed).collect();
         let when = When::During { phase: Phase::Playing, round: 2, after: rng.millis(0, 4_000) };
-        let kind = FaultKind::Crash { power: rng.percent(50), back_after: None };
+        let kind = FaultKind::Crash { power, back_after: None };
         Self {
             players,
             quality: Quality { loss_ppm: 100_000, ..quality(rng) },
@@ -116,6 +127,7 @@ impl Plan {
             matches: 1,
             broker: broker(rng),
             has_relay: true,
+            is_played_out: true,
             faults: vec![Fault { when, victim: Victim::Host, kind }],
         }
     }

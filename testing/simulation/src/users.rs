@@ -228,7 +228,7 @@ impl Users {
                 user.waits_since = None;
                 // The counts that are on their way when a match ends are refused. In a run without faults
                 // nothing is.
-                let may_end = is_host && !scene.plan.faults.is_empty();
+                let may_end = is_host && !scene.plan.faults.is_empty() && !scene.plan.is_played_out;
                 return if may_end { self.host_a_round() } else { None };
             }
         };
