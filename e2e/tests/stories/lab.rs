@@ -85,17 +85,17 @@ fn a_reader_of_the_lab_is_the_network_and_shares_the_history_by_its_link() -> Re
             "Ben: Decrement",
             "Deliver: message 3",
         ] {
-            browser.click(Role::Button, button).await?;
+            tap_beside_stage(&ana, button).await?;
         }
         ana.wait_for_text("Presses made: 2 · Counted: 0 to 2").await?;
         ana.inspect("9-lab-free-play").await?;
 
         let link: String = browser.script("return location.href", vec![]).await?;
         browser.reload().await?;
-        browser.click(Role::Button, "Deliver: message 1").await?;
-        browser.click(Role::Button, "Run").await?;
+        tap_beside_stage(&ana, "Deliver: message 1").await?;
+        tap_beside_stage(&ana, "Run").await?;
         ana.wait_for_text("Presses made: 2 · Counted: 2").await?;
-        browser.click(Role::Button, "Overwrite Lost: 1").await?;
+        tap_beside_stage(&ana, "Overwrite Lost: 1").await?;
         ana.wait_for_announcement("Lost: 1").await?;
 
         browser.open(&link[..link.len() - 1]).await?;
@@ -126,6 +126,22 @@ fn the_lab_opens_without_the_server_after_one_visit() -> Result<()> {
         ana.browser().reload().await?;
         ana.wait_for_text("min(7, 8) = 7").await
     })
+}
+
+/// Scrolls to a button as the browser does for the focus, checks that the replicas are in view too, and taps it.
+async fn tap_beside_stage(player: &Player, name: &str) -> Result<()> {
+    let script = "const nameOf = it => it.ariaLabel ?? it.innerText.replace(/\\s+/g, ' ');
+        [...document.querySelectorAll('button')].find(it => nameOf(it) === arguments[0])
+            .scrollIntoView({ block: 'center' });
+        const { top, bottom } = document.querySelector('.lab-cards').getBoundingClientRect();
+        return top >= 0 && bottom <= innerHeight";
+    let browser = player.browser();
+    browser.find(Role::Button, name).await?;
+    ensure!(
+        browser.script::<bool>(script, vec![name.into()]).await?,
+        "“{name}” hides the replicas"
+    );
+    browser.click(Role::Button, name).await
 }
 
 async fn has_loaded_lab(player: &Player) -> Result<bool> {
