@@ -27,8 +27,8 @@ const SCHEMES: [(&str, ColorScheme); 2] =
 /// file.
 const README_IMAGES: [(&str, usize, usize, &str); 3] = [
     ("20-practice-playing", 3, 1, "round.webp"),
-    ("12-playing-guest", 1, 0, "round-on-a-phone.webp"),
-    ("15-result-host", 1, 1, "result-on-a-phone.webp"),
+    ("47-round-of-three", 1, 0, "round-on-a-phone.webp"),
+    ("48-result-of-three", 1, 1, "result-on-a-phone.webp"),
 ];
 
 /// The screenshots taken so far.

@@ -5,7 +5,8 @@ use std::rc::Rc;
 use anyhow::Result;
 use e2e::{
     Arrow::{Left, Right},
-    Player, Role, Testbed, for_each_player, gather_in_lobby, round_length, wait_for_round,
+    Player, Role, Testbed, for_each_player, gather_in_lobby, round_length, start_match,
+    wait_for_round,
 };
 use tokio::try_join;
 
@@ -58,6 +59,25 @@ async fn tally(gallery: &Gallery, players: &[Rc<Player>; 4]) -> Result<()> {
     host.tally().await?;
     gallery.add(host, "14-tally").await?;
     start_clocks(players).await
+}
+
+/// The first round of a match of three, for the README's pictures of a phone.
+pub(crate) async fn one_round(testbed: &Testbed, gallery: &Gallery) -> Result<()> {
+    let all @ [host, guest, third] = &players(testbed, ["Amelia", "Benjamin", "Chloé"]).await?;
+    gather_in_lobby(all).await?;
+    start_match(all, 3, round_length::MANY_PRESSES).await?;
+    try_join!(
+        host.press_alternately(23),
+        guest.press_alternately(26),
+        third.press_alternately(17)
+    )?;
+    guest.press(Left, 2).await?;
+    stop_clocks(all).await?;
+    gallery.add(guest, "47-round-of-three").await?;
+    start_clocks(all).await?;
+    host.result().await?;
+    host.browser().wait_until_awake().await?;
+    gallery.add(host, "48-result-of-three").await
 }
 
 /// A match between two teams, on their screens and on a television.

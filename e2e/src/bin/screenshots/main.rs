@@ -25,6 +25,7 @@ fn main() -> Result<()> {
     let mut stories = Stories { gallery, words: arguments.collect(), told: 0, failed: Vec::new() };
     stories.tell("before a game", before::a_game);
     stories.tell("a match", games::a_match);
+    stories.tell("one round", games::one_round);
     stories.tell("teams", games::teams);
     stories.tell("dialogs", games::dialogs);
     stories.tell("a practice", games::practice);
