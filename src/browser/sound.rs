@@ -41,6 +41,11 @@ pub(crate) fn unlock() {
     });
 }
 
+/// Whether the browser lets the page play sounds now.
+pub(crate) fn is_allowed() -> bool {
+    CONTEXT.with_borrow(|it| it.as_ref().is_some_and(|it| it.state() == AudioContextState::Running))
+}
+
 /// Plays notes now. If the audio context does not run they are dropped.
 pub(crate) fn play(notes: &[Note]) {
     CONTEXT.with_borrow(|context| {

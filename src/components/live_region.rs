@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::element::status;
+use super::lasting::Lasting;
 use crate::text::words;
 
 /// The turns of the game, for screen readers alone. They interrupt other speech, since they are
@@ -14,12 +14,13 @@ pub(crate) fn live_region(text: &AttrValue) -> Html {
 
 /// A warning that key presses go to another window, if they do. Clicks pass through it.
 pub(crate) fn focus_warning(shown: bool) -> Html {
-    let text = shown.then(|| words().keys_go_elsewhere());
-    html! { <p class="elsewhere" role="alert">{ text }</p> }
+    let warning = shown.then(|| words().keys_go_elsewhere());
+    html! { <p class="elsewhere" role="alert"><Lasting {warning} /></p> }
 }
 
 /// A notice that this device has no network, if it has none. The style sheet then hides what a page says
 /// about the host, which it can't know.
 pub(crate) fn offline_notice(shown: bool) -> Html {
-    status("offline", if shown { words().no_network() } else { "" })
+    let warning = shown.then(|| words().no_network());
+    html! { <p class="offline" role="status"><Lasting {warning} /></p> }
 }

@@ -17,7 +17,7 @@ mod unseen;
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use game::{Config, Control, Event, Input, Opening, Phase, Session, Snapshot};
+use game::{Config, Connection, Control, Event, Input, Opening, Phase, Session, Snapshot};
 use gloo::events::EventListener;
 use practice::Practice;
 use transport::Incoming;
@@ -39,7 +39,7 @@ use crate::driver::screen::Screen;
 use crate::driver::unseen::Unseen;
 use crate::memory::preferences;
 use crate::net;
-use crate::view_model::{self, Page, Press, Reach, Seat, Statistics};
+use crate::view_model::{self, Press, Reach, Seat, Statistics};
 
 pub(crate) use backend::prepare;
 pub(crate) use door::DoorDriver;
@@ -289,8 +289,9 @@ impl Core {
         // Players often press on when the time is up; that must not scroll the page.
         let in_round = view_model::is_running(&snapshot);
         self.in_round.set(in_round || matches!(snapshot.phase, Phase::Tally { .. }));
-        // A phone that sleeps leaves the game.
-        let may_sleep = matches!(Page::of(&snapshot), Page::Connecting | Page::Failure);
+        // A phone that sleeps leaves the game. The wait for an absent host has a lock of its own, which ends.
+        let may_sleep =
+            matches!(snapshot.connection, Connection::Ended(_) | Connection::HostAbsent);
         self.wake_lock.set_wanted(!may_sleep);
         self.gamepads.set_wanted(self.is_duel || preferences::wants_extra_keys());
 

@@ -70,6 +70,13 @@ impl State {
         }
     }
 
+    /// From now on an absent host is a failure.
+    pub(super) const fn end_patience(&mut self) {
+        if let Self::Playing { shown, .. } = self {
+            shown.end_patience();
+        }
+    }
+
     /// Whether the game could not be entered, or has ended by a failure. A removal is none.
     pub(super) fn has_failed(&self) -> bool {
         let connection = self.snapshot().map(|snapshot| snapshot.connection);

@@ -6,8 +6,10 @@
 //! ways into a game, from the identity that this tab stored to the running session; `view` draws the
 //! page.
 
+mod awaiting_host;
 mod bots;
 mod challenge;
+mod display_sound;
 mod door;
 mod entry;
 mod guards;
@@ -23,7 +25,7 @@ use std::rc::Rc;
 
 use game::{Control, Event, Snapshot};
 use gloo::events::EventListener;
-use gloo::timers::callback::Interval;
+use gloo::timers::callback::{Interval, Timeout};
 use protocol::delta::{Colour, Profile};
 use protocol::id::GameId;
 use yew::prelude::*;
@@ -127,6 +129,8 @@ pub(crate) enum Msg {
     /// The device has a network, or has lost it.
     OnlineChanged(bool),
     StatisticsDue,
+    /// The first minute is over, in which an absent host is no failure.
+    PatienceEnded,
     /// The person starts the round of a challenge with this profile.
     ChallengeAccepted(Profile),
     /// Something has happened at the door.
@@ -171,6 +175,7 @@ pub(crate) struct GamePage {
     _awake: Option<AlwaysAwake>,
     /// Loads a display's page again after a failure.
     retry: Option<Interval>,
+    _patience: Timeout,
 }
 
 impl Component for GamePage {
@@ -226,6 +231,7 @@ impl Component for GamePage {
             _visibility: if is_display { None } else { game.map(park_while_hidden) },
             _awake: is_display.then(AlwaysAwake::new),
             retry: None,
+            _patience: end_patience_later(ctx),
         }
     }
 
@@ -281,6 +287,7 @@ impl Component for GamePage {
                 return core::mem::replace(&mut self.window_has_focus, focused) != focused;
             }
             Msg::OnlineChanged(is_online) => self.is_online = is_online,
+            Msg::PatienceEnded => self.state.end_patience(),
             Msg::StatisticsDue => return self.measure(),
             Msg::ChallengeAccepted(profile) => self.accept_challenge(&profile),
             Msg::DoorNews => return self.door.work(),
@@ -515,6 +522,11 @@ fn park_while_hidden(game: GameId) -> EventListener {
             last_game::remember(invitation);
         }
     })
+}
+
+fn end_patience_later(ctx: &Context<GamePage>) -> Timeout {
+    let link = ctx.link().clone();
+    Timeout::new(awaiting_host::PATIENCE_MS, move || link.send_message(Msg::PatienceEnded))
 }
 
 fn open_statistics(ctx: &Context<GamePage>) -> OpenStatistics {

@@ -2,16 +2,18 @@
 
 use std::rc::Rc;
 
-use game::{Ending, Snapshot, StartGate};
+use game::{Connection, Ending, Snapshot, StartGate};
 use yew::prelude::*;
 
+use super::awaiting_host::AwaitingHost;
+use super::display_sound::DisplaySound;
 use super::entry::State;
 use super::sharing::{self, Challenge, Invite};
 use super::{GamePage, GamePageProps, Msg, WaitingLobby};
 use crate::browser::address;
 use crate::components::{
     self, NameForm, Preference, Room, Switches, focus_warning, in_room, live_region,
-    offline_notice, reaction_switch, sound_offer, sound_switch,
+    offline_notice, reaction_switch, sound_offer,
 };
 use crate::memory::{person, preferences};
 use crate::pages::{self, Duel, GameMenu, Join, Lobby, Podium, RoundResult, SoloResult};
@@ -19,7 +21,7 @@ use crate::text::{self, Failure, Remedy, words};
 use crate::view_model::{self, Company, Page, Seat, Shown};
 
 impl GamePage {
-    /// The whole page: its content, and what lies above it. A display has only the switch of its sounds there.
+    /// The whole page: its content, and what lies above it. A display has only its sound and its network there.
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
         if self.plays_meanwhile {
             return self.practice_meanwhile(ctx);
@@ -28,8 +30,14 @@ impl GamePage {
         let content = self.content(ctx);
         let reactions = html! { <span id="reactions" class="floating" aria-hidden="true" /> };
         if ctx.props().is_display {
-            let sounds = sound_switch(preferences::wants_sounds(), on_preference);
-            return html! { <>{ in_room(self.room(), content) }<nav class="menu on-tv">{ sounds }</nav>{ reactions }</> };
+            return html! {
+                <>
+                    { offline_notice(!self.is_online) }
+                    { in_room(self.room(), content) }
+                    <DisplaySound is_wanted={preferences::wants_sounds()} {on_preference} />
+                    { reactions }
+                </>
+            };
         }
         let statistics = self.statistics.as_ref().map(|statistics| {
             let on_copy = ctx.link().callback(|_| Msg::CopyStatistics);
@@ -149,6 +157,9 @@ impl GamePage {
             // The player has left, and the landing page follows.
             Page::Landing | Page::Lab | Page::Join => Html::default(),
             Page::Connecting if !self.is_online => pages::connecting(words().no_network()),
+            Page::Connecting if snapshot.connection == Connection::HostAbsent => {
+                html! { <AwaitingHost on_leave={&ctx.props().on_leave} /> }
+            }
             Page::Connecting => pages::connecting(text::waiting_for(snapshot.connection)),
             Page::Failure if reach.lacks_web_rtc(snapshot) => {
                 page_of_failure(ctx, text::no_web_rtc())

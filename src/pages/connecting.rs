@@ -16,6 +16,19 @@ pub(crate) fn connecting(waiting_for: &'static str) -> Html {
     frame(Page::Connecting, content)
 }
 
+/// Shows that the page joins by itself when the host is back.
+pub(crate) fn awaiting_host(on_cancel: Callback<MouseEvent>) -> Html {
+    let content = html! {
+        <>
+            { seesaw(&Balance::default(), None) }
+            { heading(words().connecting()) }
+            { status("waiting", words().awaiting_host()) }
+            { button("quiet", words().cancel(), on_cancel) }
+        </>
+    };
+    frame(Page::Connecting, content)
+}
+
 /// What is shown while the lab is loaded, which then hides it.
 pub(crate) fn before_lab() -> Html {
     frame(

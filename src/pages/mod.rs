@@ -20,7 +20,7 @@ mod undecided;
 
 pub use crate::components::SharedLink;
 pub use crate::view_model::{Best, Emphasis, Recording};
-pub(crate) use connecting::{before_lab, connecting, knocking};
+pub(crate) use connecting::{awaiting_host, before_lab, connecting, knocking};
 pub(crate) use duel::Duel;
 pub(crate) use failure::failure;
 pub use from_snapshot::{game_menu, lobby, podium, result};

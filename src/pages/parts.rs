@@ -6,13 +6,13 @@ use game::{Connection, Control, Snapshot};
 use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
-use crate::components::control_button;
+use crate::components::{Lasting, control_button};
 use crate::text::{self, words};
 use crate::view_model;
 
 /// A message about the connection, if something is wrong with it.
 pub(super) fn trouble(snapshot: &Snapshot) -> Html {
-    html! { <p class="trouble" role="status">{ text::trouble(snapshot) }</p> }
+    html! { <p class="trouble" role="status"><Lasting warning={text::trouble(snapshot)} /></p> }
 }
 
 /// This player's current profile; `None` before it is in the game.

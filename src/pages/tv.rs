@@ -3,14 +3,14 @@
 
 use std::rc::Rc;
 
-use game::{Phase, Snapshot};
+use game::{Connection, Phase, Snapshot};
 use protocol::id::PlayerId;
 use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    SharedLink, Standing, Verdict, awards, confetti, crowd, dots, heading, join_code, keycaps,
-    of_room, pouring, qr_code, steps,
+    Lasting, SharedLink, Standing, Verdict, awards, confetti, crowd, dots, heading, join_code,
+    keycaps, of_room, pouring, qr_code, steps,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Page, Race};
@@ -39,12 +39,19 @@ pub(crate) fn tv(snapshot: &Rc<Snapshot>, race: Race, link: &SharedLink) -> Html
             { content }
             <footer>
                 <p class="waiting">{ line }</p>
-                if page != Page::Lobby && !snapshot.door_closed {
+                if page != Page::Lobby && !can_be_joined(snapshot) {
+                    <p role="status"><Lasting warning={text::trouble(snapshot)} /></p>
+                } else if page != Page::Lobby && !snapshot.door_closed {
                     <p class="way-in">{ site(link) }{ " " }{ join_code() }</p>
                 }
             </footer>
         </main>
     }
+}
+
+/// Whether a newcomer can reach the game, which takes the server and the host.
+fn can_be_joined(snapshot: &Snapshot) -> bool {
+    snapshot.connection == Connection::Connected { server: true }
 }
 
 /// The address of the game's site, without what need not be typed.
@@ -65,7 +72,9 @@ fn lobby(snapshot: &Snapshot, link: &SharedLink) -> Html {
             <div class="welcome">
                 <div>
                     { heading(words().title()) }
-                    if snapshot.door_closed {
+                    if !can_be_joined(snapshot) {
+                        <p class="how" role="status"><Lasting warning={text::trouble(snapshot)} /></p>
+                    } else if snapshot.door_closed {
                         <p class="how">{ words().door_is_closed() }</p>
                     } else {
                         { how }
@@ -74,7 +83,7 @@ fn lobby(snapshot: &Snapshot, link: &SharedLink) -> Html {
                 </div>
                 if link.local {
                     <p class="hint">{ words().local_hint() }</p>
-                } else if !snapshot.door_closed {
+                } else if can_be_joined(snapshot) && !snapshot.door_closed {
                     { qr_code(&link.url) }
                 }
             </div>

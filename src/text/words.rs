@@ -538,6 +538,9 @@ catalogue! {
         react: "React",
         /// The button that offers the sounds.
         sound_on: "Sound on",
+        /// The button of a TV whose browser allows no sound before a press.
+        press_for_sound: "Press for sound",
+        awaiting_host: "Waiting for the host. You join as soon as the host’s page is back.",
         /// First, second, third, and every other place; 0 is the number.
         ordinals: ["{0}st", "{0}nd", "{0}rd", "{0}th"],
         /// In place of `place_of`, for the winner of a round or a match.

@@ -84,6 +84,8 @@ pub(crate) struct Shown {
     rhythm: Rhythm,
     race: Race,
     reach: Reach,
+    /// Whether the page has waited so long that an absent host is a failure.
+    is_out_of_patience: bool,
 }
 
 impl Shown {
@@ -110,8 +112,18 @@ impl Shown {
         match self.snapshot() {
             None => Page::Connecting,
             Some(snapshot) if self.reach.lacks_web_rtc(snapshot) => Page::Failure,
+            Some(snapshot)
+                if self.is_out_of_patience && snapshot.connection == Connection::HostAbsent =>
+            {
+                Page::Failure
+            }
             Some(snapshot) => Page::of(snapshot),
         }
+    }
+
+    /// From now on an absent host is a failure. The page still joins if the host comes.
+    pub(crate) const fn end_patience(&mut self) {
+        self.is_out_of_patience = true;
     }
 
     /// What is known of the paths to the others.
@@ -233,6 +245,20 @@ mod tests {
         snapshot.me = PlayerId::from_random(1);
         snapshot.players[1].colour = Colour::from(1);
         Snapshot { phase, start: StartGate::NotHost, ..snapshot }
+    }
+
+    #[test]
+    fn an_absent_host_is_a_failure_only_after_a_calm_wait_and_until_it_comes() {
+        let mut shown = Shown::default();
+        shown.show(Rc::new(Snapshot {
+            connection: Connection::HostAbsent,
+            ..guest(Phase::Unknown)
+        }));
+        assert_eq!(shown.page(), Page::Connecting);
+        shown.end_patience();
+        assert_eq!(shown.page(), Page::Failure);
+        shown.show(Rc::new(guest(Phase::Lobby)));
+        assert_eq!(shown.page(), Page::Lobby);
     }
 
     fn result() -> Snapshot {

@@ -25,8 +25,8 @@ impl Page {
         let settled = matches!(snapshot.connection, Connection::Connected { .. });
         match (snapshot.connection, &snapshot.phase) {
             (Connection::Ended(Ending::Left), _) => Self::Landing,
-            (Connection::Ended(_) | Connection::HostAbsent, _) => Self::Failure,
-            (_, Phase::Unknown) => Self::Connecting,
+            (Connection::Ended(_), _) => Self::Failure,
+            (Connection::HostAbsent, _) | (_, Phase::Unknown) => Self::Connecting,
             // A player who comes back can do nothing in a lobby before the host is found, but can
             // press in a round.
             (_, Phase::Lobby) if !settled => Self::Connecting,

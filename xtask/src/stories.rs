@@ -29,8 +29,9 @@ use crate::{
 
 /// The stories of `cargo xtask test`, by a part of their names. They guard what only a browser shows, and must pass
 /// on the plain build of the app. `--all` runs the others too.
-pub(crate) const CORE: [&str; 9] = [
+pub(crate) const CORE: [&str; 10] = [
     "web_tests::",
+    "a_lone_visitor_learns_the_rule_and_races_bots_with_keys",
     "three_players_play_a_match",
     "a_match_between_firefox_and_chromium",
     "browsers_without_web_rtc_join_and_host_through_the_relay",

@@ -11,7 +11,16 @@ fn a_link_to_a_game_without_a_host_is_explained() -> Result<()> {
         ana.lobby().await?.leave().await?;
         ana.landing().await?;
 
+        // The story ends the first minute, in which the wait is calm.
+        let hold = "const set = setTimeout;
+            window.setTimeout = (end, ms, ...more) =>
+                ms === 60000 ? ((window.ends ??= []).push(end), 0) : set(end, ms, ...more);";
+        ben.browser().add_preload_script(hold).await?;
         ben.request_to_join(&link).await?;
+        ben.wait_for_text("Waiting for the host. You join").await?;
+        ensure!(ben.page().await? == "connecting", "the wait is not calm");
+        ben.inspect("7-awaiting-host").await?;
+        ben.browser().script::<()>("ends.forEach(end => end())", vec![]).await?;
         let failure = ben.failure().await?;
         failure.wait_for_heading("The host is not there").await?;
         ben.inspect("7-host-absent").await?;

@@ -23,13 +23,14 @@ fn a_television_shows_a_whole_match_untouched() -> Result<()> {
         tv.browser().open(&format!("{link}/tv")).await?;
         tv.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         tv.inspect("9-tv-lobby").await?;
-        // It has no place among the players, and no controls but the switch of its sounds, which are on.
+        // It has no place among the players, and no controls but that of its sounds, which asks for one press.
         for player in players {
             player.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         }
         let buttons = tv.browser().find_all(Role::Button).await?;
         ensure!(buttons.len() == 1, "there are {} buttons", buttons.len());
-        until_page(&tv, "document.querySelector('.switch').ariaPressed === 'true'").await?;
+        tv.browser().click(Role::Button, "Press for sound").await?;
+        until_page(&tv, "document.querySelector('.switch')?.ariaPressed === 'true'").await?;
         start_match(players, 1, round_length::INSPECTED).await?;
         tv.browser().script::<()>(WATCH_CALLS, vec![]).await?;
         ana.press_alternately(5).await?;
@@ -43,6 +44,28 @@ fn a_television_shows_a_whole_match_untouched() -> Result<()> {
         ana.result().await?.to_the_podium().await?;
         tv.podium().await?.wait_for_heading("Ben wins the match").await?;
         tv.inspect("9-tv-podium").await
+    })
+}
+
+#[test]
+fn a_television_without_a_network_says_so_and_has_its_code_again_afterwards() -> Result<()> {
+    story(async |testbed| {
+        let [ana, tv] = testbed.players(["Ana", "TV"]).await?;
+        let link = ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+        let has_code = format!("document.body.innerText.replace(/\\s/g, '').includes('{code}')");
+        tv.browser().enable_network_emulation().await?;
+        tv.browser().ignore_console("net::ERR_INTERNET_DISCONNECTED");
+        tv.browser().open(&format!("{link}/tv")).await?;
+        until_page(&tv, &has_code).await?;
+        tv.browser().set_offline(true).await?;
+        tv.wait_for_text("You are offline").await?;
+        until_page(&tv, &format!("!{has_code} && !document.body.innerText.includes('Scan')"))
+            .await?;
+        tv.inspect("9-tv-offline").await?;
+        tv.browser().set_offline(false).await?;
+        tv.lobby().await?.wait_for_players(&["Ana"]).await?;
+        until_page(&tv, &has_code).await
     })
 }
 

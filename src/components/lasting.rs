@@ -1,0 +1,28 @@
+//! A warning that appears only if its cause lasts. A page that comes back from the background lacks its connection or
+//! the focus for a moment, and a warning about that would only flash.
+
+use gloo::timers::callback::Timeout;
+use yew::prelude::*;
+
+/// How long a cause must last, in milliseconds. A socket on a mobile network opens again within this time.
+const DELAY_MS: u32 = 1_000;
+
+/// The properties of [`Lasting`].
+#[derive(PartialEq, Properties)]
+pub(crate) struct LastingProps {
+    /// The warning, while it has a cause.
+    pub(crate) warning: Option<&'static str>,
+}
+
+/// The text of a warning, once there has been one for a second.
+#[component]
+pub(crate) fn Lasting(&LastingProps { warning }: &LastingProps) -> Html {
+    let has_lasted = use_state_eq(|| false);
+    let setter = has_lasted.setter();
+    use_effect_with(warning.is_some(), move |&has_cause| {
+        setter.set(false);
+        let timeout = has_cause.then(|| Timeout::new(DELAY_MS, move || setter.set(true)));
+        || drop(timeout)
+    });
+    html! { if *has_lasted { { warning } } }
+}
