@@ -17,6 +17,22 @@ const BLOG: &str = r#"<!doctype html><link rel="icon" href="data:,">
     <seesaw-counter name="page-claps" button>Clap</seesaw-counter>
     <seesaw-counter name="page-likes" button once>Like</seesaw-counter>"#;
 
+/// A post as the documentation has it, under a policy that allows no WebSocket, and with a wrong name.
+const POST: &str = r#"<!doctype html><link rel="icon" href="data:,">
+    <meta http-equiv="Content-Security-Policy" content="connect-src SERVER">
+    <script src="SERVERembed.js" defer></script>
+    <seesaw-counter name="wrong"></seesaw-counter>
+    <seesaw-counter visit>Views:</seesaw-counter>
+    <seesaw-counter button once>Like</seesaw-counter>"#;
+
+/// Makes the page that of a crawler or a hidden one, if its query says so.
+const NOBODY: &str = "if (location.search === '?robot')
+        Object.defineProperty(navigator, 'userAgent', { value: 'Mozilla/5.0 (compatible; Googlebot/2.1)' });
+    if (location.search === '?hidden') Object.defineProperty(document, 'hidden', { value: true });";
+
+const PRESSED: &str = "return document.querySelector('[once][pressed]')?.shadowRoot
+    .querySelector('[part~=pressed]').getAttribute('aria-pressed') === 'true';";
+
 /// Sends each request twice, and loses the answers to the first four.
 const BAD_NETWORK: &str = "const send = fetch;
     let requests = 0;
@@ -65,10 +81,7 @@ fn a_page_of_another_origin_counts_each_press_once_and_shows_it_live() -> Result
     story(async |testbed| {
         let store = format!("--store={}", testbed.path("counter").display());
         let server = testbed.start_server(&[store, "--counters=world,page-*".into()]).await?;
-        let listener = TcpListener::bind("127.0.0.1:0").await?;
-        let blog = format!("http://localhost:{}/", listener.local_addr()?.port());
-        let page = Html(BLOG.replace("SERVER", server.address()));
-        tokio::spawn(axum::serve(listener, Router::new().route("/", get(page))).into_future());
+        let blog = serve(BLOG.replace("SERVER", server.address())).await?;
 
         let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         ben.browser().open(&blog).await?;
@@ -90,6 +103,41 @@ fn a_page_of_another_origin_counts_each_press_once_and_shows_it_live() -> Result
         ben.browser().script::<()>(PRESS_BOTH, Vec::new()).await?;
         wait_for_counts(ana, ["3", "6", "2"]).await
     })
+}
+
+#[test]
+fn a_blog_counts_the_readers_of_a_path_without_a_websocket() -> Result<()> {
+    story(async |testbed| {
+        let store = format!("--store={}", testbed.path("counter").display());
+        let server = testbed.start_server(&[store, "--public-tallies=page-*".into()]).await?;
+        let blog = serve(POST.replace("SERVER", server.address())).await?;
+        let [ana] = &testbed.players(["Ana"]).await?;
+        let browser = ana.browser();
+        browser.ignore_console("connect-src");
+        browser.ignore_console("there is no counter of the name `wrong`");
+        browser.add_preload_script(NOBODY).await?;
+        for (path, views) in [("茶?robot", "0"), ("茶?hidden", "0"), ("茶/", "1")] {
+            browser.open(&format!("{blog}{path}")).await?;
+            wait_for_counts(ana, ["", views, "0"]).await?;
+        }
+        browser.script::<()>(PRESS_BOTH, Vec::new()).await?;
+        wait_for_counts(ana, ["", "1", "1"]).await?;
+
+        browser.open(&format!("{blog}茶?utm_source=x")).await?;
+        wait_for_counts(ana, ["", "2", "1"]).await?;
+        until("the button to be pressed", async || {
+            Ok(Poll::ready_if(browser.script(PRESSED, Vec::new()).await?, "it is not"))
+        })
+        .await
+    })
+}
+
+/// Serves a page at all paths of another origin. Returns the address of its root.
+async fn serve(page: String) -> Result<String> {
+    let listener = TcpListener::bind("127.0.0.1:0").await?;
+    let address = format!("http://localhost:{}/", listener.local_addr()?.port());
+    tokio::spawn(axum::serve(listener, Router::new().fallback(get(Html(page)))).into_future());
+    Ok(address)
 }
 
 async fn wait_for_counts(visitor: &Player, expected: [&str; 3]) -> Result<()> {
