@@ -33,13 +33,13 @@ const NOBODY: &str = "if (location.search === '?robot')
 const PRESSED: &str = "return document.querySelector('[once][pressed]')?.shadowRoot
     .querySelector('[part~=pressed]').getAttribute('aria-pressed') === 'true';";
 
-/// Sends each request twice, and loses the answers to the first four.
+/// Sends each request twice, and loses the answers to the first four hand-off requests.
 const BAD_NETWORK: &str = "const send = fetch;
     let requests = 0;
     window.fetch = async (...request) => {
         await send(...request);
         const response = await send(...request);
-        if (requests++ < 4) throw new TypeError('the answer is lost');
+        if (request[1].body && requests++ < 4) throw Error('lost');
         return response;
     };";
 
