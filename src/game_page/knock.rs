@@ -7,8 +7,10 @@ use transport::door::{Answer, Knocker};
 use yew::prelude::*;
 
 use crate::browser::focus::PageFocus;
+use crate::browser::wake_lock::AlwaysAwake;
 use crate::browser::{clock, online, random};
 use crate::driver::DoorDriver;
+use crate::memory::identity;
 use crate::pages;
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
@@ -34,6 +36,8 @@ pub(crate) enum Msg {
 pub(crate) struct KnockPage {
     knocker: DoorDriver<Knocker>,
     page_focus: PageFocus,
+    /// Keeps the screen on while the person waits.
+    awake: Option<AlwaysAwake>,
 }
 
 impl Component for KnockPage {
@@ -41,7 +45,7 @@ impl Component for KnockPage {
     type Properties = KnockPageProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        Self { knocker: knock(ctx), page_focus: PageFocus::default() }
+        Self { knocker: knock(ctx), page_focus: PageFocus::default(), awake: None }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -71,6 +75,8 @@ impl Component for KnockPage {
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let page = if self.failure().is_some() { Page::Failure } else { Page::Connecting };
         self.page_focus.after_drawing(page);
+        self.awake =
+            (page == Page::Connecting).then(|| self.awake.take().unwrap_or_else(AlwaysAwake::new));
     }
 }
 
@@ -82,6 +88,7 @@ impl KnockPage {
 
 fn knock(ctx: &Context<KnockPage>) -> DoorDriver<Knocker> {
     let KnockPageProps { code, profile, .. } = ctx.props();
-    let knocker = Knocker::new(clock::now(), *code, profile.name.clone(), random::secret());
+    let (name, former) = (profile.name.clone(), identity::parked_link());
+    let knocker = Knocker::returning(clock::now(), *code, name, former, random::secret());
     DoorDriver::start(knocker, ctx.link().callback(|()| Msg::News))
 }

@@ -7,8 +7,11 @@ use core::time::Duration;
 use game::Opening;
 use protocol::delta::{Colour, Participation, Profile, Team};
 use protocol::id::GameId;
+use protocol::invitation::Invitation;
+use protocol::join_code::JoinCode;
 use protocol::name::Name;
 
+use crate::browser::address;
 use crate::browser::clock;
 use crate::browser::random;
 use crate::browser::storage::Memory;
@@ -129,6 +132,20 @@ pub(crate) fn session_age(game: GameId) -> Duration {
     Duration::from_millis(clock::wall_millis().saturating_sub(saved_at.unwrap_or(u64::MAX)))
 }
 
+/// The key of the join code that this tab has shown last.
+const CODE: &str = "seesaw.code";
+
+/// Stores the join code of this tab's game, so that a host keeps it over a reload.
+pub(crate) fn save_code(code: JoinCode) {
+    Memory::Tab.save(CODE, &code.to_string());
+}
+
+/// The code that [`save_code`] stored, which may be that of an earlier game.
+#[must_use]
+pub(crate) fn load_code() -> Option<JoinCode> {
+    Memory::Tab.load(CODE)?.parse().ok()
+}
+
 /// Removes everything that this tab stored about a game.
 pub(crate) fn forget(game: GameId) {
     for key in [identity_key(game), saved_key(game), saved_at_key(game), held_key(game)] {
@@ -175,6 +192,12 @@ pub(crate) fn move_out(game: GameId) -> String {
 /// The key of the player whose tab was hidden last. All tabs can read it.
 const PARKED: &str = "seesaw.parked";
 
+/// The key of the link to the parked player's game.
+const PARKED_LINK: &str = "seesaw.parked-link";
+
+/// How long the parked player's game is assumed to run, in milliseconds: six hours.
+const PARKED_LINK_MS: u64 = 6 * 3_600_000;
+
 /// How long a parked player can be taken, in milliseconds: eight days, so that a group can meet every week at the
 /// same link.
 const PARKED_MS: u64 = 8 * 24 * 3_600_000;
@@ -185,7 +208,20 @@ pub(crate) fn park(game: GameId) {
     // A player that went on in another tab is parked by that one.
     if Identity::load(game).is_some() {
         Memory::Person.save(PARKED, &format!("{game} {} {}", clock::wall_millis(), packed(game)));
+        if let Some(link) = address::invitation().filter(|link| link.game == game) {
+            Memory::Person.save(PARKED_LINK, &format!("{} {link}", clock::wall_millis()));
+        }
     }
+}
+
+/// The link to the game of the parked player, if that game may still run.
+#[must_use]
+pub(crate) fn parked_link() -> Option<Invitation> {
+    let text = Memory::Person.load(PARKED_LINK)?;
+    let (at, link) = text.split_once(' ')?;
+    let (at, link): (u64, Invitation) = (at.parse().ok()?, link.parse().ok()?);
+    let is_recent = clock::wall_millis() < at.saturating_add(PARKED_LINK_MS);
+    (is_recent && parked(link.game).is_some()).then_some(link)
 }
 
 /// Whether the parked player is this tab's, and no other tab has gone on as it.
@@ -209,8 +245,8 @@ pub(crate) fn parked(game: GameId) -> Option<(Identity, String)> {
     let text = Memory::Person.load(PARKED)?;
     let (at, player) = text.strip_prefix(&format!("{game} "))?.split_once(' ')?;
     let is_recent = clock::wall_millis() < at.parse::<u64>().ok()?.saturating_add(PARKED_MS);
-    let identity = Identity::from_text(player.lines().next()?).filter(|_| is_recent)?;
-    Some((identity, player.to_owned()))
+    let identity = Identity::from_text(player.lines().next()?)?;
+    is_recent.then(|| (identity, player.to_owned()))
 }
 
 /// Stores a player that came from another tab, as if this tab were loaded again.

@@ -1,18 +1,27 @@
 //! The ICE servers, by which two browsers find an address at which each reaches the other, and the
 //! path that they found.
+//!
+//! The configuration also says whether players may see each other's addresses. That fails closed: a connection gathers
+//! no candidates until the policy is known.
 
-use js_sys::{Object, Reflect};
+use js_sys::{Object, Reflect, SyntaxError};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{EventTarget, RtcPeerConnection};
 
-use super::call::{close, promise};
+use super::call::{call, close, promise};
 use super::json::Reader;
-use crate::browser::{fetch, spawn, window};
+use crate::browser::{fetch, meta, spawn, window};
 
 /// The file beside the page that holds an `RTCConfiguration`. Our server makes it, with credentials
 /// for the TURN servers; on static hosting it may be missing.
 const FILE: &str = "ice";
+
+/// The `meta` element by which a server with `--relay-only` marks its page.
+const RELAY_ONLY: &str = "seesaw-relay-only";
+
+/// The member of an `RTCConfiguration` that is `relay` if direct paths are forbidden.
+const POLICY: &str = "iceTransportPolicy";
 
 /// A connection without ICE servers.
 ///
@@ -39,41 +48,54 @@ pub(crate) fn warm_up() {
     });
 }
 
-/// With `relay` in the query a connection leads through relays only, also if the file says nothing of it or
-/// can't be had.
+/// If the page or its address forbids direct paths, that holds whatever the file says.
 fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
-    if wants_relay() {
-        Reflect::set(configuration, &"iceTransportPolicy".into(), &"relay".into())?;
+    if wants_relay() || meta(RELAY_ONLY).is_some() {
+        Reflect::set(configuration, &POLICY.into(), &"relay".into())?;
     }
     Ok(())
 }
 
-/// Whether the query of the page's address has `relay` in it.
+/// Whether the page's address has the parameter `relay`.
 pub(crate) fn wants_relay() -> bool {
-    query().split('&').any(|part| part.split('=').next() == Some("relay"))
+    has_relay_parameter(&window().location().href().unwrap_or_default())
 }
 
-/// The query of the page's address. Behind a link to a game it is a part of the fragment.
-fn query() -> String {
-    let href = window().location().href().unwrap_or_default();
-    let query = href.split_once('?').map(|(_, query)| query);
-    query.and_then(|query| query.split('#').next()).unwrap_or_default().to_owned()
+/// The parameter counts before the fragment and behind the link in it, since people append it to links.
+fn has_relay_parameter(address: &str) -> bool {
+    let mut parameters = address.split('#').flat_map(|part| part.split(['?', '&']).skip(1));
+    parameters.any(|it| it.split('=').next().is_some_and(|name| name.eq_ignore_ascii_case("relay")))
 }
 
 /// Fetches the configuration and applies it to a connection, which must not have a description of
 /// its own yet, or be about to restart ICE. The browser's HTTP cache answers as long as the server
-/// allows. The query of the page's address is passed on: with `?relay` in it our server answers that
-/// this browser shall connect through relays only.
+/// allows. The query of the page's address is passed on.
+///
+/// A site may have no such file, and a browser may refuse what it says: Firefox before version 119 has no
+/// `setConfiguration`. The connection then has no ICE servers, and still finds a path within one network.
 ///
 /// # Errors
 ///
-/// The browser's exception: there is no such file, or the browser refuses what it says. The
-/// connection then keeps the configuration that it had. Firefox before version 119 has no
-/// `setConfiguration`, and so uses no ICE servers.
+/// The policy is unknown because the server did not answer, or the browser did not accept a policy that forbids
+/// direct paths. The connection must not be used.
 pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsValue> {
-    let configuration = fetch(&format!("{FILE}?{}", query()), "json").await?;
+    let query = window().location().search().unwrap_or_default();
+    let configuration =
+        match fetch(&format!("{FILE}?{}", query.trim_start_matches('?')), "json").await {
+            Ok(configuration) if configuration.is_object() => configuration,
+            Err(error) if !is_missing(&error) => return Err(error),
+            _ => Object::new().into(),
+        };
     choose_policy(&configuration)?;
-    connection.set_configuration_with_configuration(configuration.unchecked_ref())
+    let applied = call(connection, "setConfiguration", &[&configuration]);
+    let is_private = Reader(configuration).text(POLICY).is_some_and(|policy| policy != "all");
+    if is_private { applied.map(drop) } else { Ok(()) }
+}
+
+/// Whether a failed fetch shows that the site has no such file. File servers answer with 404 or 403, or with a page.
+fn is_missing(error: &JsValue) -> bool {
+    let status = Reflect::get(error, &"status".into()).ok().and_then(|status| status.as_f64());
+    error.is_instance_of::<SyntaxError>() || matches!(status, Some(403.0 | 404.0 | 410.0))
 }
 
 /// Whether a connection's selected path leads through a relay, on either side (W3C WebRTC
@@ -95,4 +117,20 @@ pub(super) async fn is_relayed(connection: &RtcPeerConnection) -> Result<bool, J
         candidate.text("candidateType").as_deref() == Some("relay")
     };
     Ok(is_relay("localCandidateId") || is_relay("remoteCandidateId"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn relay_counts_wherever_the_address_has_it_as_a_parameter() {
+        for end in ["?relay#a", "?x=1&relay=1#a", "#a?relay", "?x=1#a?relay", "#a&relay", "?Relay"]
+        {
+            assert!(has_relay_parameter(&format!("https://a.example/{end}")), "{end}");
+        }
+        for end in ["relay", "#relay", "?relayed#a", "?x=relay"] {
+            assert!(!has_relay_parameter(&format!("https://relay/{end}")), "{end}");
+        }
+    }
 }

@@ -41,10 +41,6 @@ use crate::browser::spawn;
 /// 16 kB none arrived in Chromium 156, and all when the channel was closed first.
 const CLOSE_MS: u32 = 1_000;
 
-/// How long a connection waits for the ICE servers. Without them, players in one network still
-/// connect.
-const ICE_PATIENCE_MS: u32 = 2_000;
-
 /// A connection, or an attempt at one. Dropping it closes it, and nothing more is reported of it.
 pub(super) struct Link {
     shared: Rc<Shared>,
@@ -87,8 +83,6 @@ struct Shared {
     down: Cell<bool>,
     /// Whether the path led through a relay when [`Link::is_relayed`] last looked.
     relayed: Cell<bool>,
-    /// Until this side's description is made: the time at which it is made at the latest.
-    late: Cell<Option<Timeout>>,
 }
 
 impl Link {
@@ -104,7 +98,6 @@ impl Link {
             up: Cell::new(false),
             down: Cell::new(false),
             relayed: Cell::new(false),
-            late: Cell::default(),
         });
         let listeners = shared.listen();
         Self { shared, listeners }
@@ -175,7 +168,6 @@ impl Link {
 
 impl Drop for Link {
     fn drop(&mut self) {
-        self.shared.late.take();
         // A link without listeners is closed by its `ClosingLink`.
         if !self.listeners.is_empty() {
             call::close(&self.shared.connection);
@@ -252,22 +244,18 @@ impl Shared {
         }
     }
 
-    /// Makes this side's description when the ICE servers are known, or [`ICE_PATIENCE_MS`] later.
+    /// Makes this side's description when the ICE configuration is known. Until then the link uses the server's relay.
     fn describe(self: Rc<Self>, kind: Kind) {
-        let shared = Rc::clone(&self);
-        self.late.set(Some(Timeout::new(ICE_PATIENCE_MS, move || shared.describe_now(kind))));
-        spawn(async move {
-            // Without the servers the link may still come up.
-            let _ = ice::configure(&self.connection).await;
-            self.describe_now(kind);
-        });
+        let (connection, is_restart) = (self.connection.clone(), self.up.get());
+        let configured = async move {
+            // A connection that is up has its policy already.
+            ice::configure(&connection).await.or_else(|error| is_restart.then_some(()).ok_or(error))
+        };
+        self.when(configured, move |shared, ()| shared.describe_now(kind));
     }
 
-    /// Makes this side's description, sets it and reports it, once for each [`Self::describe`].
+    /// Makes this side's description, sets it and reports it.
     fn describe_now(self: &Rc<Self>, kind: Kind) {
-        if self.late.take().is_none() {
-            return;
-        }
         let (connection, ahead) = (self.connection.clone(), self.offer.take());
         let described = async move {
             let made = match (kind, ahead) {
