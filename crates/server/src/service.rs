@@ -345,6 +345,7 @@ fn site(config: &Config) -> Site {
         path: config.path.clone(),
         public_url: config.public_url.clone(),
         signalling: config.signalling.clone(),
+        is_relay_only: config.ice.relay_only,
         frame_ancestors: config.frame_ancestors.as_slice().into(),
         has_counter: config.counter.as_ref().is_some_and(CounterConfig::has_world),
     }

@@ -2,10 +2,10 @@
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Device, FlakyProxy, Player, gather_in_lobby,
+    Device, FlakyProxy, Player, Role, gather_in_lobby,
     pages::{ResultRow, Score},
     round_length, start_match, story,
-    wait::{Poll, until},
+    wait::{Poll, until, until_page},
     wait_for_result,
 };
 use tokio::try_join;
@@ -74,6 +74,47 @@ fn relayed_guests_play_on_together_when_their_host_leaves() -> Result<()> {
     })
 }
 
+/// Records the policy of each connection that starts to gather candidates in `policies`. `answerIce` stands in for the
+/// request of `/ice`, and the page loses the mark by which the server announces `--relay-only` if `isUnmarked` is set.
+const RECORD_POLICIES: &str = "window.policies = [];
+    const { setLocalDescription } = RTCPeerConnection.prototype;
+    RTCPeerConnection.prototype.setLocalDescription = function (description) {
+        policies.push(this.getConfiguration().iceTransportPolicy);
+        return setLocalDescription.call(this, description);
+    };
+    const realFetch = fetch;
+    window.fetch = (url) => (`${url}`.startsWith('ice?') ? answerIce(() => realFetch(url)) : realFetch(url));
+    if (isUnmarked) addEventListener('DOMContentLoaded', () => document.querySelector('[name=seesaw-relay-only]').remove());";
+
+#[test]
+fn no_direct_path_is_tried_while_a_server_that_forbids_them_gives_no_configuration() -> Result<()> {
+    story(async |testbed| {
+        testbed.start_server(&["--relay-only".into()]).await?;
+        let [ana] = testbed.players(["Ana"]).await?;
+        let link = ana.start_game().await?;
+        // The last guest's answer comes too late for its offer, and arrives when the story lets it.
+        for (name, is_unmarked, answer) in [
+            ("Ben", false, "async () => new Response('', { status: 404 })"),
+            ("Cat", true, "async () => new Response('', { status: 503 })"),
+            ("Dan", true, "(ask) => new Promise((go) => { window.letIceAnswer = go; }).then(ask)"),
+        ] {
+            let guest = testbed.player(name, Device::Desktop).await?;
+            let script = format!(
+                "const isUnmarked = {is_unmarked}, answerIce = {answer}; {RECORD_POLICIES}"
+            );
+            guest.browser().add_preload_script(&script).await?;
+            guest.join_game(&link).await?;
+            guest.browser().script::<()>("window.letIceAnswer?.()", vec![]).await?;
+            if name != "Cat" {
+                until_page(&guest, "policies.length > 0").await?;
+            }
+            let policies: Vec<String> = guest.browser().script("return policies", vec![]).await?;
+            ensure!(policies.iter().all(|policy| policy == "relay"), "{name}: {policies:?}");
+        }
+        Ok(())
+    })
+}
+
 #[test]
 fn a_direct_path_that_is_closed_is_bridged_by_the_relay_and_made_anew() -> Result<()> {
     story(async |testbed| {
@@ -119,5 +160,39 @@ fn a_page_that_is_cut_off_says_so_and_names_no_winner_until_it_is_back() -> Resu
         proxy.set_blocked(false)?;
         let rows = [ResultRow::of("Ana", 6, 6, 11), ResultRow::of("Ben", 5, 5, 0)];
         wait_for_result(players, "Ana wins round 1", 11, &rows).await
+    })
+}
+
+/// A television hosts, and loses its network. Then a player closes its tab behind a closed door.
+#[test]
+fn the_code_works_after_an_outage_and_for_a_known_player_at_a_closed_door() -> Result<()> {
+    story(async |testbed| {
+        let proxy = testbed.keep(FlakyProxy::start(testbed.server().port()?).await?);
+        let [tv, ana, ben] = &testbed.players(["TV", "Ana", "Ben"]).await?;
+        tv.browser().ignore_console("WebSocket connection to");
+        tv.browser().open(&format!("http://{}/", proxy.address())).await?;
+        tv.browser().click(Role::Button, "TV").await?;
+        tv.browser().click(Role::Button, "Start on a TV").await?;
+        let code = tv.lobby().await?.code().await?;
+        // Neither end is told of the cut, so the television has to notice it.
+        let cut = proxy.opened();
+        proxy.cut(0..cut)?;
+        until("new sockets for its player, its game and its code", async || {
+            Ok(Poll::ready_if(proxy.opened() >= cut + 3, proxy.opened()))
+        })
+        .await?;
+        for player in [ana, ben] {
+            player.open_landing_page().await?.enter_code(player.name(), &code).await?;
+            ensure!(player.lobby().await?.code().await? == code, "the code has changed");
+        }
+
+        ana.lobby().await?.open_settings().await?;
+        ana.browser().click(Role::Checkbox, "Let nobody new in").await?;
+        ben.wait_for_text("The host lets nobody new in").await?;
+        ben.browser().duplicate_tab().await?;
+        ben.browser().close_other_tabs().await?;
+        ben.open_landing_page().await?.enter_code("Ben", &code).await?;
+        ben.browser().click(Role::Button, "Continue here").await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
     })
 }

@@ -2,11 +2,12 @@
 
 use std::path::Path;
 use std::pin::Pin;
-use std::sync::Arc;
-use std::time::Duration;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, SystemTime};
 
 use axum::body::Bytes;
-use axum::http::Request;
+use axum::http::header::RETRY_AFTER;
+use axum::http::{Request, StatusCode};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -20,11 +21,19 @@ use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
 use super::plain_http::Challenges;
+use super::schedule;
 use super::{AcmeConfig, AcmeError};
 use crate::tls::pem_file;
 
 /// How the state of an order is polled. An authority usually validates and issues within seconds.
 const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(120));
+
+/// What the head of a response says about a failure. `instant-acme` reports only the body.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ResponseHead {
+    pub(super) status: StatusCode,
+    pub(super) retry_after: Option<Duration>,
+}
 
 /// The authority, and our account there.
 pub(super) struct Authority {
@@ -46,6 +55,11 @@ impl Authority {
 
     pub(super) const fn config(&self) -> &AcmeConfig {
         &self.config
+    }
+
+    /// The response to the latest request; `None` if there was none.
+    pub(super) fn last_response(&self) -> Option<ResponseHead> {
+        *self.https.last.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// A new key and its certificate, in PEM.
@@ -113,7 +127,10 @@ fn roots(file: Option<&Path>) -> Result<RootCertStore, AcmeError> {
 
 /// A client for HTTP/1.1 over TLS. That of `instant-acme` would add HTTP/2 to the binary.
 #[derive(Clone)]
-struct Https(Client<HttpsConnector<HttpConnector>, BodyWrapper<Bytes>>);
+struct Https {
+    client: Client<HttpsConnector<HttpConnector>, BodyWrapper<Bytes>>,
+    last: Arc<Mutex<Option<ResponseHead>>>,
+}
 
 impl Https {
     fn new(roots: RootCertStore) -> Result<Self, AcmeError> {
@@ -124,7 +141,8 @@ impl Https {
         let connector = HttpsConnectorBuilder::new().with_tls_config(tls).https_only();
         // Orders are months apart, so no connection is kept.
         let mut client = Client::builder(TokioExecutor::new());
-        Ok(Self(client.pool_max_idle_per_host(0).build(connector.enable_http1().build())))
+        let client = client.pool_max_idle_per_host(0).build(connector.enable_http1().build());
+        Ok(Self { client, last: Arc::default() })
     }
 }
 
@@ -133,9 +151,15 @@ impl HttpClient for Https {
         &self,
         request: Request<BodyWrapper<Bytes>>,
     ) -> Pin<Box<dyn Future<Output = Result<BytesResponse, Error>> + Send>> {
-        let response = self.0.request(request);
-        Box::pin(async {
-            response.await.map(Into::into).map_err(|error| Error::Other(error.into()))
+        let (response, last) = (self.client.request(request), Arc::clone(&self.last));
+        let record = move |head| *last.lock().unwrap_or_else(PoisonError::into_inner) = head;
+        record(None);
+        Box::pin(async move {
+            let response = response.await.map_err(|error| Error::Other(error.into()))?;
+            let told = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
+            let retry_after = told.and_then(|text| schedule::retry_after(text, SystemTime::now()));
+            record(Some(ResponseHead { status: response.status(), retry_after }));
+            Ok(response.into())
         })
     }
 }

@@ -5,14 +5,14 @@ use std::time::{Duration, SystemTime};
 
 use httpdate::fmt_http_date;
 use tokio::task::spawn_blocking;
-use tokio::time::error::Elapsed;
 use tokio::time::{sleep, timeout};
 use tracing::{error, info, warn};
 
 use super::AcmeError;
 use super::authority::Authority;
-use super::certificate::{Issued, UnusableCertificate};
-use super::schedule::{self, Failure};
+use super::certificate::Issued;
+use super::failure::{Failure, OrderError};
+use super::schedule::{self, Pauses};
 use super::store::Store;
 use crate::tls::Tls;
 
@@ -31,19 +31,6 @@ pub(crate) struct Keeper {
     due: SystemTime,
 }
 
-/// Why an order gave no certificate.
-#[derive(Debug, thiserror::Error)]
-enum OrderError {
-    #[error(transparent)]
-    Authority(#[from] instant_acme::Error),
-    #[error("the authority does not answer")]
-    Timeout(#[from] Elapsed),
-    #[error("the new certificate can't be used: {0}")]
-    Unusable(#[from] UnusableCertificate),
-    #[error("the new certificate is due for renewal already: is this machine's clock right?")]
-    AlreadyDue,
-}
-
 impl Keeper {
     /// Puts the stored certificate into `tls`, if there is one.
     pub(super) fn new(authority: Authority, store: Store, tls: Tls) -> Result<Self, AcmeError> {
@@ -59,20 +46,22 @@ impl Keeper {
 
     /// Runs until it is cancelled.
     pub(crate) async fn run(mut self) {
-        let mut failures = 0_u32;
+        let mut pauses = Pauses::default();
         loop {
             while let Ok(left) = self.due.duration_since(SystemTime::now()) {
                 sleep(left.min(CALENDAR_INTERVAL)).await;
             }
             let Err(error) = self.renew().await else {
-                failures = 0;
+                pauses = Pauses::default();
                 continue;
             };
-            let pause = schedule::pause(error.failure(), failures);
+            let response = self.authority.last_response();
+            let failure = Failure::of(&error, response.map(|head| head.status));
+            let pause = pauses.after(failure, response.and_then(|head| head.retry_after));
             let causes = std::iter::successors(error.source(), |cause| (*cause).source());
             let cause = causes.last().map(ToString::to_string);
-            warn!(%error, cause, next_attempt_in = ?pause, "{}", error.advice());
-            failures = failures.saturating_add(1);
+            let status = response.map(|head| head.status.as_u16()).filter(|&status| status >= 300);
+            warn!(%error, cause, status, next_attempt_in = ?pause, "no certificate was obtained: {failure}");
             sleep(pause).await;
         }
     }
@@ -99,23 +88,5 @@ impl Keeper {
             renewal = fmt_http_date(self.due),
             "{news}"
         );
-    }
-}
-
-impl OrderError {
-    const fn failure(&self) -> Failure {
-        match self {
-            Self::Authority(instant_acme::Error::Other(_)) | Self::Timeout(_) => Failure::Unreached,
-            _ => Failure::Refused,
-        }
-    }
-
-    const fn advice(&self) -> &'static str {
-        match self.failure() {
-            Failure::Unreached => "no certificate was obtained: the authority can't be reached",
-            Failure::Refused => {
-                "no certificate was obtained: the name must lead to this machine, and port 80 must be open"
-            }
-        }
     }
 }

@@ -7,6 +7,7 @@
 mod authority;
 mod certificate;
 mod domain;
+mod failure;
 mod keeper;
 mod plain_http;
 mod schedule;

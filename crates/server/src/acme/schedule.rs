@@ -1,19 +1,16 @@
 //! When to ask the authority for a certificate. The functions here read no clock.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::{Duration, SystemTime};
 
-/// The longest pause between two attempts. Let's Encrypt allows five failed validations an hour.
-const LONGEST_PAUSE: Duration = Duration::from_secs(3_600);
+use super::failure::Failure;
 
-/// How an attempt has failed.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Failure {
-    /// The authority was not reached, as while a machine starts. Another attempt costs nothing.
-    Unreached,
-    /// The authority has refused, or its certificate is of no use. It counts such attempts.
-    Refused,
-}
+/// The longest pause that the server chooses itself. Let's Encrypt allows five failed validations an hour.
+const LONGEST_PAUSE: Duration = Duration::from_hours(1);
+
+/// The longest pause that an authority can ask for. No rate limit of Let's Encrypt lasts longer.
+const LONGEST_RETRY_AFTER: Duration = Duration::from_hours(7 * 24);
 
 /// When a certificate is renewed: with a third of its time left, as Let's Encrypt recommends.
 pub(super) fn renewal(validity: &Range<SystemTime>) -> SystemTime {
@@ -21,13 +18,37 @@ pub(super) fn renewal(validity: &Range<SystemTime>) -> SystemTime {
     validity.end - length / 3
 }
 
-/// The pause after a failure that follows `earlier` others. It doubles each time.
-pub(super) fn pause(failure: Failure, earlier: u32) -> Duration {
-    let first = match failure {
-        Failure::Unreached => Duration::from_secs(1),
-        Failure::Refused => Duration::from_secs(60),
-    };
-    first.saturating_mul(2_u32.saturating_pow(earlier)).min(LONGEST_PAUSE)
+/// Reads a `Retry-After` header, which has seconds or a date (RFC 9110 section 10.2.3).
+pub(super) fn retry_after(text: &str, now: SystemTime) -> Option<Duration> {
+    let until = |date: SystemTime| date.duration_since(now).unwrap_or_default();
+    let seconds = text.trim().parse().ok().map(Duration::from_secs);
+    let pause = seconds.or_else(|| httpdate::parse_http_date(text.trim()).ok().map(until))?;
+    Some(pause.min(LONGEST_RETRY_AFTER))
+}
+
+/// How often each kind of failure has occurred since the last certificate.
+#[derive(Default)]
+pub(super) struct Pauses(BTreeMap<Failure, u32>);
+
+impl Pauses {
+    /// The pause after a failure. It doubles with each failure of the same kind, and is at least what the authority
+    /// has asked for (RFC 8555 section 6.6).
+    pub(super) fn after(&mut self, failure: Failure, retry_after: Option<Duration>) -> Duration {
+        let first = Duration::from_secs(match failure {
+            // The network may still be starting, and the attempt costs nothing.
+            Failure::Unreached => 1,
+            Failure::Unavailable | Failure::RateLimited if retry_after.is_some() => 1,
+            Failure::Untrusted | Failure::Unavailable => 10,
+            // The authority counts such attempts.
+            Failure::UnknownName | Failure::Unvalidated | Failure::Unusable => 60,
+            // Time or the operator must mend these.
+            Failure::RateLimited | Failure::Rejected => LONGEST_PAUSE.as_secs(),
+        });
+        let earlier = self.0.entry(failure).or_default();
+        let pause = first.saturating_mul(2_u32.saturating_pow(*earlier)).min(LONGEST_PAUSE);
+        *earlier = earlier.saturating_add(1);
+        pause.max(retry_after.unwrap_or_default())
+    }
 }
 
 #[cfg(test)]
@@ -41,10 +62,28 @@ mod tests {
     }
 
     #[test]
-    fn pauses_double_up_to_an_hour() {
-        let seconds =
-            |failure| [0, 1, 6, u32::MAX].map(|earlier| pause(failure, earlier).as_secs());
-        assert_eq!(seconds(Failure::Unreached), [1, 2, 64, 3_600]);
-        assert_eq!(seconds(Failure::Refused), [60, 120, 3_600, 3_600]);
+    fn the_pauses_of_each_kind_double_up_to_an_hour() {
+        let mut pauses = Pauses::default();
+        for (failure, expected) in [
+            (Failure::Unreached, [1, 2, 64, 3_600]),
+            (Failure::Unvalidated, [60, 120, 3_600, 3_600]),
+        ] {
+            let seconds: Vec<_> = (0..40).map(|_| pauses.after(failure, None).as_secs()).collect();
+            assert_eq!([0, 1, 6, 39].map(|earlier| seconds[earlier]), expected);
+        }
+    }
+
+    #[test]
+    fn retry_after_has_seconds_or_a_date_and_a_bound() {
+        let now = httpdate::parse_http_date("Mon, 01 Jan 2024 00:00:00 GMT").unwrap();
+        for (text, seconds) in [
+            ("122400", Some(122_400)),
+            ("Tue, 02 Jan 2024 10:00:00 GMT", Some(122_400)),
+            ("Sun, 31 Dec 2023 00:00:00 GMT", Some(0)),
+            ("18446744073709551615", Some(604_800)),
+            ("soon", None),
+        ] {
+            assert_eq!(retry_after(text, now), seconds.map(Duration::from_secs), "{text}");
+        }
     }
 }

@@ -98,8 +98,10 @@ impl Servers {
         let asked =
             headers.get(header::HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
         let host = self.public_host.as_deref().or(asked.as_ref().map(Authority::host));
-        let bound = self.own_stun.filter(|_| self.config.stun.is_empty())?;
-        stun::url(bound, host?)?.parse().ok()
+        if !self.config.stun.is_empty() {
+            return None;
+        }
+        stun::url(self.own_stun?, host?)?.parse().ok()
     }
 }
 

@@ -2,16 +2,21 @@
 //! address from it, so that two homes connect directly without a third party.
 //!
 //! Anybody can forge the sender of a UDP packet. So an answer holds only the address, and each address gets few.
+//!
+//! An answer leaves from the address that was asked (section 6.3.1.2), or the client's router would drop it. On a
+//! machine with several addresses that takes a control message, which `quinn-udp` writes for each platform.
 
-use std::io;
+use std::io::{self, IoSliceMut};
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use broker::{Budgets, Rate, Source};
+use quinn_udp::{RecvMeta, Transmit, UdpSocketState};
 use socket2::{Domain, Protocol, Socket, Type};
 use stun_types::attribute::XorMappedAddress;
 use stun_types::message::{BINDING, Message, MessageClass, MessageWriteVec};
 use stun_types::prelude::{MessageWrite, MessageWriteExt};
+use tokio::io::Interest;
 use tokio::net::UdpSocket;
 use tokio_util::sync::CancellationToken;
 use tracing::warn;
@@ -44,6 +49,7 @@ pub enum StunListen {
 #[derive(Debug)]
 pub(crate) struct Stun {
     socket: UdpSocket,
+    state: UdpSocketState,
     address: SocketAddr,
 }
 
@@ -68,7 +74,8 @@ impl Stun {
         socket.set_nonblocking(true)?;
         socket.bind(&address.into())?;
         let socket = UdpSocket::from_std(socket.into())?;
-        Ok(Self { address: socket.local_addr()?, socket })
+        let state = UdpSocketState::new((&socket).into())?;
+        Ok(Self { address: socket.local_addr()?, socket, state })
     }
 
     pub(crate) const fn address(&self) -> SocketAddr {
@@ -78,24 +85,40 @@ impl Stun {
     /// Answers until `stop` is cancelled.
     pub(crate) async fn serve(self, stop: CancellationToken) {
         let (clock, mut budgets) = (Clock::start(), Budgets::new(ANSWERS));
-        let (mut request, mut swept_at) = ([0; REQUEST_BYTES], clock.now());
-        while let Some(received) =
-            stop.run_until_cancelled(self.socket.recv_from(&mut request)).await
-        {
+        let (mut buffer, mut swept_at) = ([0; REQUEST_BYTES], clock.now());
+        while let Some(received) = stop.run_until_cancelled(self.receive(&mut buffer)).await {
             // Some systems report here that an earlier answer was not delivered.
-            let Ok((length, sender)) = received else { continue };
+            let Ok(RecvMeta { addr: sender, dst_ip: asked, len, stride, .. }) = received else {
+                continue;
+            };
             let now = clock.now();
             if now >= swept_at + SWEEP_INTERVAL {
                 budgets.sweep(now);
                 swept_at = now;
             }
-            if let Some(answer) = answer(&request[..length], sender)
-                && budgets.spend(now, Source::from(sender.ip()), 1)
-            {
-                // A lost answer is asked for again.
-                let _ = self.socket.send_to(&answer, sender).await;
+            // The system may join several packets of one sender.
+            for request in buffer[..len.min(REQUEST_BYTES)].chunks(stride.max(1)) {
+                if let Some(answer) = answer(request, sender)
+                    && budgets.spend(now, Source::from(sender.ip()), 1)
+                {
+                    self.send(&answer, asked, sender);
+                }
             }
         }
+    }
+
+    async fn receive(&self, buffer: &mut [u8]) -> io::Result<RecvMeta> {
+        let mut meta = [RecvMeta::default()];
+        let read =
+            || self.state.recv((&self.socket).into(), &mut [IoSliceMut::new(buffer)], &mut meta);
+        self.socket.async_io(Interest::READABLE, read).await?;
+        Ok(meta[0])
+    }
+
+    fn send(&self, contents: &[u8], src_ip: Option<IpAddr>, destination: SocketAddr) {
+        let packet = Transmit { destination, ecn: None, contents, segment_size: None, src_ip };
+        // A lost answer is asked for again.
+        let _ = self.state.try_send((&self.socket).into(), &packet);
     }
 }
 

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeSet;
 use std::fmt;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use async_nats::{Client, ConnectOptions, Event, ServerAddr};
+use async_nats::{
+    Client, ClientError, ConnectErrorKind, ConnectOptions, Event, Server, ServerAddr,
+};
 use tokio::time::timeout;
 use tracing::{debug, info, warn};
 
@@ -47,9 +49,9 @@ pub(crate) async fn connect(
     options: ConnectOptions,
     on_event: impl Fn(&Event) + Send + Sync + 'static,
 ) -> Option<Client> {
-    let problems = Mutex::default();
-    let name = |server: &ServerAddr| format!("{}:{}", server.host(), server.port());
     let names = config.servers.iter().map(name).collect::<Vec<_>>().join(", ");
+    let problems = Arc::new(Problems::default());
+    let failures = Arc::clone(&problems);
     let options = login
         .apply(options, &config.servers)
         .retry_on_initial_connect()
@@ -59,6 +61,11 @@ pub(crate) async fn connect(
         .reconnect_delay_callback(|attempt| {
             let attempt = u32::try_from(attempt).unwrap_or(u32::MAX);
             RECONNECT_DELAY.min(Duration::from_millis(20).saturating_mul(attempt))
+        })
+        // Only here does the client tell why an attempt has failed. It goes on choosing the server itself.
+        .reconnect_to_server_callback(move |servers, _| {
+            log_failures(&servers, &failures);
+            async { None }
         })
         .event_callback(move |event| {
             log(&event, &names, &problems);
@@ -70,25 +77,58 @@ pub(crate) async fn connect(
     connected.inspect_err(|error| warn!(%error, "NATS can't be used; this node stays alone")).ok()
 }
 
-/// Logs an event. The client tries to connect twice a second, and a message without permission is an
-/// error each time. So a problem is logged once for each connection; `problems` are those that are
-/// logged. `servers` names the addresses that are tried.
-fn log(event: &Event, servers: &str, problems: &Mutex<BTreeSet<String>>) {
-    // Nothing panics while it is locked.
-    let mut problems = problems.lock().unwrap_or_else(PoisonError::into_inner);
+/// The problems that have been logged since the last connection was made. The client tries to connect twice a second,
+/// and a message without permission is an error each time.
+#[derive(Default)]
+struct Problems(Mutex<BTreeSet<String>>);
+
+impl Problems {
+    /// Whether a problem is still to be logged. Digits do not count: the error of an expired certificate has the time.
+    fn is_new(&self, server: &str, error: &str) -> bool {
+        let error = error.replace(|letter: char| letter.is_ascii_digit(), "");
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(format!("{server} {error}"))
+    }
+
+    fn clear(&self) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clear();
+    }
+}
+
+fn name(server: &ServerAddr) -> String {
+    format!("{}:{}", server.host(), server.port())
+}
+
+/// Logs why the last attempt at each server has failed.
+fn log_failures(servers: &[Server], problems: &Problems) {
+    for server in servers {
+        if let Some(error) = &server.last_error {
+            log_failure(&name(&server.addr), error, problems);
+        }
+    }
+}
+
+fn log_failure(servers: &str, error: &str, problems: &Problems) {
+    if problems.is_new(servers, error) {
+        warn!(%error, servers, "can't connect to NATS; trying again");
+    }
+}
+
+/// Logs an event. `servers` names the addresses that are tried.
+fn log(event: &Event, servers: &str, problems: &Problems) {
     match event {
         Event::Connected => {
             problems.clear();
             info!("connected to NATS");
         }
         Event::Disconnected => warn!("NATS is lost"),
-        Event::ClientError(error) => {
-            if problems.insert(error.to_string()) {
-                warn!(%error, servers, "can't connect to NATS; trying again");
-            }
+        // The event has only the kind of an error. All other kinds are logged with their cause, by `log_failures`.
+        Event::ClientError(ClientError::Other(kind))
+            if *kind == ConnectErrorKind::Dns.to_string() =>
+        {
+            log_failure(servers, kind, problems);
         }
         Event::ServerError(error) => {
-            if problems.insert(error.to_string()) {
+            if problems.is_new("", &error.to_string()) {
                 warn!(%error, "NATS reports an error");
             }
         }

@@ -22,7 +22,7 @@ use crate::site::counter_script::with_counter;
 use crate::site::csp::{self, Eval};
 use crate::site::encoding::{Encoding, by_preference};
 use crate::site::frame_ancestor::FrameAncestor;
-use crate::site::signalling_url::SignallingUrl;
+use crate::site::signalling_url::{SignallingUrl, with_relay_only};
 
 /// The app's only page.
 const PAGE: &str = "index.html";
@@ -58,13 +58,17 @@ pub(crate) struct Site {
     pub(crate) public_url: Option<PublicUrl>,
     pub(crate) signalling: Option<SignallingUrl>,
     pub(crate) has_counter: bool,
+    pub(crate) is_relay_only: bool,
     pub(crate) frame_ancestors: Arc<[FrameAncestor]>,
 }
 
 impl Site {
     /// Whether the page is served as it was built.
     const fn serves_page_as_built(&self) -> bool {
-        self.public_url.is_none() && self.signalling.is_none() && !self.has_counter
+        self.public_url.is_none()
+            && self.signalling.is_none()
+            && !self.has_counter
+            && !self.is_relay_only
     }
 
     /// The content security policy of a page, for the browser that has sent these headers.
@@ -93,6 +97,9 @@ impl Site {
         }
         if let Some(url) = &self.signalling {
             page = url.in_page(&page);
+        }
+        if self.is_relay_only {
+            page = with_relay_only(&page);
         }
         if self.has_counter {
             page = with_counter(&page);

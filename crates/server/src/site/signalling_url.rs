@@ -67,6 +67,11 @@ impl SignallingUrl {
     }
 }
 
+/// The page with the mark that forbids direct paths. `/ice` says so too, but a proxy may answer in its place.
+pub(crate) fn with_relay_only(page: &str) -> String {
+    page.replacen(META, &format!(r#"<meta name="seesaw-relay-only" content="" />{META}"#), 1)
+}
+
 /// The origin of the signalling server that a page names, as a source of a content security policy;
 /// `None` if it is the page's own.
 pub(crate) fn origin_in_page(page: &str) -> Option<String> {

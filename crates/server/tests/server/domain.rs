@@ -1,21 +1,27 @@
 //! Tests of `--domain` against pebble, the ACME authority for tests.
 
 use std::fs;
+use std::future::ready;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::process::Stdio;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use hyper::body::Incoming;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Request, Response};
+use hyper_util::rt::TokioIo;
 use serde_json::json;
 use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, Lines};
-use tokio::net::TcpStream;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, ChildStderr, Command};
-use tokio_rustls::TlsConnector;
-use tokio_rustls::rustls::pki_types::CertificateDer;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto::ring};
+use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig, crypto::ring};
+use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use crate::program::{program, start_with};
 use crate::support::{print_skipped, request, within};
@@ -51,13 +57,17 @@ impl World {
             print_skipped("there is no pebble; `apt-get install pebble`");
             return None;
         }
+        Some(Self::without_pebble())
+    }
+
+    fn without_pebble() -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a key");
         for (name, pem) in [("crt", own.cert.pem()), ("key", own.signing_key.serialize_pem())] {
             fs::write(folder.path().join(name), pem).expect("the folder is writable");
         }
         let [directory, management, http] = [(); 3].map(|()| spare_address());
-        Some(Self { folder, directory, management, http, programs: Vec::new() })
+        Self { folder, directory, management, http, programs: Vec::new() }
     }
 
     fn path(&self, name: &str) -> String {
@@ -85,6 +95,30 @@ impl World {
         let own = CertificateDer::from_pem_file(self.path("crt")).expect("it is PEM");
         let (_, root) = get(self.management, "127.0.0.1", &own, "/roots/0").await;
         CertificateDer::from_pem_slice(root.as_bytes()).expect("the response has the root")
+    }
+
+    /// Plays an authority that answers each signed request with an error.
+    async fn start_refusing_authority(&self, status: u16, retry_after: &'static str, body: String) {
+        let listener = TcpListener::bind(self.directory).await.expect("the port is spare");
+        let tls = acceptor(&self.path("crt"), &self.path("key"));
+        let url = format!("https://{}/", self.directory);
+        let directory = json!({ "newNonce": url, "newAccount": url, "newOrder": url }).to_string();
+        let respond = service_fn(move |request: Request<Incoming>| {
+            let response = Response::builder().header("Replay-Nonce", "once");
+            ready(match request.method().as_str() {
+                "POST" => {
+                    response.status(status).header("Retry-After", retry_after).body(body.clone())
+                }
+                _ => response.body(directory.clone()),
+            })
+        });
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                let Ok(stream) = tls.accept(stream).await else { continue };
+                let http = http1::Builder::new();
+                tokio::spawn(http.serve_connection(TokioIo::new(stream), respond.clone()));
+            }
+        });
     }
 
     async fn spawn(&mut self, mut command: Command, listens_at: &[SocketAddr]) {
@@ -144,6 +178,17 @@ impl Public {
     async fn stop(mut self) {
         self.process.kill().await.expect("it runs");
     }
+}
+
+/// The server's side of TLS, with a certificate and its key in two files.
+pub(crate) fn acceptor(certificate: &str, key: &str) -> TlsAcceptor {
+    let chain = vec![CertificateDer::from_pem_file(certificate).expect("it is PEM")];
+    let config = ServerConfig::builder_with_provider(ring::default_provider().into())
+        .with_safe_default_protocol_versions()
+        .expect("the provider has them")
+        .with_no_client_auth()
+        .with_single_cert(chain, PrivateKeyDer::from_pem_file(key).expect("it is PEM"));
+    Arc::new(config.expect("the key fits")).into()
 }
 
 /// An address at which nobody listens, and that stays free while the authority is down: its port is below those
@@ -242,6 +287,38 @@ async fn a_closed_port_is_reported_with_the_authoritys_reason_and_a_long_pause()
     world.start_authority(LONG_S).await;
     let log = world.start_server_at(0).await.log_until("port 80 must be open").await;
     assert!(log.contains("connection refused") && log.contains("60s"), "{log}");
+}
+
+#[tokio::test]
+async fn each_refusal_is_named_and_the_server_waits_as_it_is_told() {
+    let problem =
+        |kind| json!({ "type": format!("urn:ietf:params:acme:error:{kind}") }).to_string();
+    for (status, retry_after, body, advice, pause) in [
+        (429, "122400", problem("rateLimited"), "rate limit", "=122400s"),
+        (429, "", "<h1>Slow down</h1>".into(), "rate limit", "=3600s"),
+        (503, "7200", "<h1>Maintenance</h1>".into(), "out of service", "=7200s"),
+        (500, "", problem("serverInternal"), "out of service", "=10s"),
+        (400, "", problem("dns"), "DNS records", "=60s"),
+        (400, "", problem("invalidContact"), "rejects", "=3600s"),
+        (404, "", "<h1>Not found</h1>".into(), "--acme-directory", "=60s"),
+    ] {
+        let world = World::without_pebble();
+        world.start_refusing_authority(status, retry_after, body).await;
+        let log = world.start_server().await.log_until("no certificate was obtained").await;
+        assert!(
+            log.contains(advice) && log.contains(pause) && !log.contains("port 80 must"),
+            "{log}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn an_authority_that_is_not_trusted_is_not_called_unreachable() {
+    let (world, other) = (World::without_pebble(), World::without_pebble());
+    world.start_refusing_authority(500, "", String::new()).await;
+    fs::copy(other.path("crt"), world.path("crt")).expect("the folder is writable");
+    let log = world.start_server().await.log_until("no certificate was obtained").await;
+    assert!(log.contains("--acme-roots") && log.contains("invalid peer certificate"), "{log}");
 }
 
 #[tokio::test]

@@ -6,6 +6,7 @@ use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
+use crate::domain::acceptor;
 use crate::program::start_with;
 use crate::support::within;
 
@@ -67,4 +68,31 @@ async fn credentials_and_an_nkey_are_read_as_windows_saves_them() {
 async fn a_login_for_tls_goes_to_no_server_in_the_clear() {
     let (sent, _) = greeted(&["--nats=tls://ana:s3cret@127.0.0.1:0,nats://ADDRESS"]).await;
     assert!(!sent.starts_with(b"CONNECT"));
+}
+
+#[tokio::test]
+async fn the_cause_of_a_failed_handshake_is_logged_once() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let [crt, key] = ["crt", "key"].map(|name| folder.path().join(name).display().to_string());
+    for (name, ends_in, cause) in
+        [("nats.example", 4000, "not valid for name"), ("127.0.0.1", 2000, "certificate expired")]
+    {
+        let mut params = rcgen::CertificateParams::new([name.to_owned()]).expect("a name");
+        params.not_after = rcgen::date_time_ymd(ends_in, 1, 1);
+        let pair = rcgen::KeyPair::generate().expect("a key");
+        std::fs::write(&crt, params.self_signed(&pair).expect("it signs").pem()).expect("a file");
+        std::fs::write(&key, pair.serialize_pem()).expect("a file");
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a free port");
+        let url = format!("--nats=tls://{}", listener.local_addr().expect("it is bound"));
+        let (mut child, _) = start_with(&[&url, "--nats-ca", &crt]).await;
+        for _ in 0..4 {
+            let mut stream = within(listener.accept()).await.expect("it connects").0;
+            stream.write_all(b"INFO {\"tls_required\":true}\r\n").await.expect("it is open");
+            assert!(within(acceptor(&crt, &key).accept(stream)).await.is_err());
+        }
+        child.start_kill().expect("it runs");
+        let log = within(child.wait_with_output()).await.expect("it can be waited for").stderr;
+        let log = String::from_utf8_lossy(&log);
+        assert_eq!(log.matches(cause).count(), 1, "{log}");
+    }
 }

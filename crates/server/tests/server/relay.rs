@@ -134,7 +134,8 @@ async fn stun_client(server: &TestServer, from: Ipv4Addr) -> UdpSocket {
 async fn mapped_port(socket: &UdpSocket) -> u16 {
     socket.send(BINDING_REQUEST).await.expect("the server listens");
     let mut answer = [0; 64];
-    assert_eq!(within(socket.recv(&mut answer)).await.expect("the server listens"), 32);
+    let length = if socket.local_addr().expect("it is bound").is_ipv4() { 32 } else { 44 };
+    assert_eq!(within(socket.recv(&mut answer)).await.expect("the server listens"), length);
     u16::from_be_bytes([answer[26], answer[27]]) ^ 0x2112
 }
 
@@ -149,6 +150,41 @@ async fn the_stun_server_that_pages_are_told_of_names_their_address() {
     let socket = stun_client(&server, Ipv4Addr::LOCALHOST).await;
     socket.send(b"no request").await.unwrap();
     assert_eq!(mapped_port(&socket).await, socket.local_addr().unwrap().port());
+}
+
+/// Asks a server that listens on all addresses at one of them. A connected socket takes answers only from there.
+#[cfg(target_os = "linux")]
+async fn ask_at(listen: &str, from: &str, asked: &str) {
+    let stun = StunListen::At(listen.parse().expect("an address"));
+    let server = TestServer::start(Config { stun, ..Config::default() });
+    let port = stun_client(&server, Ipv4Addr::LOCALHOST).await.peer_addr().expect("a peer").port();
+    let socket = UdpSocket::bind((from, 0)).await.expect("some port is free");
+    socket.connect((asked, port)).await.expect("the address is of this machine");
+    assert_eq!(mapped_port(&socket).await, socket.local_addr().expect("it is bound").port());
+}
+
+/// The test runs itself again in a network namespace, whose loopback has a second IPv6 address.
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn a_stun_answer_comes_from_the_address_that_was_asked() {
+    const INSIDE: &str = "IN_NETWORK_NAMESPACE";
+    ask_at("0.0.0.0:0", "127.0.0.1", "127.0.0.2").await;
+    if std::env::var_os(INSIDE).is_some() {
+        ask_at("[::]:0", "127.0.0.1", "127.0.0.2").await;
+        return ask_at("[::]:0", "::1", "fd00::2").await;
+    }
+    let succeeds = async |command: &str| {
+        let script =
+            format!("ip link set lo up && ip address add fd00::2 dev lo nodad && {command}");
+        let mut unshare = tokio::process::Command::new("unshare");
+        unshare.args(["-rn", "sh", "-c", &script]).arg(std::env::current_exe().expect("a path"));
+        unshare.env(INSIDE, "1").output().await.is_ok_and(|output| output.status.success())
+    };
+    if succeeds("true").await {
+        assert!(succeeds(r#""$0" a_stun_answer_comes_from | grep "ok. 1 passed""#).await);
+    } else {
+        crate::support::print_skipped("there are no network namespaces with IPv6");
+    }
 }
 
 #[cfg(target_os = "linux")]

@@ -170,7 +170,7 @@ impl Realm {
         let socket = SocketId(self.next_socket.fetch_add(1, Ordering::Relaxed));
         let mut state = self.lock();
         state.outboxes.insert(socket, Arc::clone(outbox));
-        if let Some(relaying) = state.relaying.as_mut().filter(|_| wants_relay) {
+        if wants_relay && let Some(relaying) = &mut state.relaying {
             relaying.relay.connect(socket, source);
         }
         state.connect(socket, source, params);

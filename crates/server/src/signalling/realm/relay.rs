@@ -78,8 +78,11 @@ impl State {
         let Some(Relaying { relay, .. }) = &mut self.relaying else { return Ok(false) };
         let Some(source) = relay.source(socket) else { return Ok(false) };
         let (verdict, paid_at) = relay.receive(self.now, socket, message);
+        self.broker.note_activity(socket, paid_at.max(self.now));
         let outbox = self.outboxes.get(&socket);
-        if let Some(outbox) = outbox.filter(|_| paid_at > self.now) {
+        if let Some(outbox) = outbox
+            && paid_at > self.now
+        {
             outbox.pause(paid_at);
         }
         match (verdict, outbox) {
@@ -135,4 +138,47 @@ impl State {
 
 fn expiry(parcel: &Parcel) -> Option<Instant> {
     parcel.is_live().then(|| Instant::now() + LIVE_LIFETIME)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::{IpAddr, Ipv4Addr};
+    use std::sync::Arc;
+
+    use broker::{ConnectParams, Rate};
+    use protocol::id::{Address, GameId, PlayerId};
+    use protocol::peer::Channel;
+
+    use super::*;
+
+    #[test]
+    fn any_frame_renews_the_lease_and_a_pause_is_no_silence() {
+        let (game, player) = (GameId::from_random(1), PlayerId::from_random(1));
+        let (lease, source) = (Duration::from_secs(6), IpAddr::from(Ipv4Addr::LOCALHOST).into());
+        let record = |channel| Frame::Record { channel, peer: player, record: b"x" }.encode();
+        let slow = Rate { burst_bytes: 1, bytes_per_second: 10 };
+        let slow = RelayConfig { client_rate: slow, ..RelayConfig::default() };
+        for (frame, config, interval) in [
+            (record(Channel::Control), RelayConfig::default(), lease / 2),
+            (record(Channel::Live), RelayConfig::default(), lease / 2),
+            (record(Channel::Live), slow, lease * 3),
+            (Frame::Probe.encode(), slow, lease * 3),
+        ] {
+            let realm = Realm::new(broker::Config::default(), 1_000_000, Arc::default());
+            let realm = realm.with_relay(Some(config));
+            let params = ConnectParams::new(&Address::Player { game, player }.to_peer_id(), "t");
+            let params = ConnectParams { lease: Some(lease), ..params };
+            let socket = realm.connect(source, (params, true), &realm.outbox());
+            let mut state = realm.lock();
+            for _ in 0..10 {
+                assert!(state.relay(socket, &frame).is_ok());
+                state.now = state.now + interval;
+                state.tick();
+            }
+            assert_eq!(state.broker.clients(), 1, "{frame:?}");
+            state.now = state.now + lease;
+            state.tick();
+            assert_eq!(state.broker.clients(), 0, "silence still ends it");
+        }
+    }
 }
