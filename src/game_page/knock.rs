@@ -10,7 +10,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::wake_lock::AlwaysAwake;
 use crate::browser::{clock, online, random};
 use crate::driver::DoorDriver;
-use crate::memory::identity;
+use crate::memory::last_game;
 use crate::pages;
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
@@ -88,7 +88,7 @@ impl KnockPage {
 
 fn knock(ctx: &Context<KnockPage>) -> DoorDriver<Knocker> {
     let KnockPageProps { code, profile, .. } = ctx.props();
-    let (name, former) = (profile.name.clone(), identity::parked_link());
+    let (name, former) = (profile.name.clone(), last_game::recent());
     let knocker = Knocker::returning(clock::now(), *code, name, former, random::secret());
     DoorDriver::start(knocker, ctx.link().callback(|()| Msg::News))
 }

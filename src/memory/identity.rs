@@ -7,11 +7,9 @@ use core::time::Duration;
 use game::Opening;
 use protocol::delta::{Colour, Participation, Profile, Team};
 use protocol::id::GameId;
-use protocol::invitation::Invitation;
 use protocol::join_code::JoinCode;
 use protocol::name::Name;
 
-use crate::browser::address;
 use crate::browser::clock;
 use crate::browser::random;
 use crate::browser::storage::Memory;
@@ -192,12 +190,6 @@ pub(crate) fn move_out(game: GameId) -> String {
 /// The key of the player whose tab was hidden last. All tabs can read it.
 const PARKED: &str = "seesaw.parked";
 
-/// The key of the link to the parked player's game.
-const PARKED_LINK: &str = "seesaw.parked-link";
-
-/// How long the parked player's game is assumed to run, in milliseconds: six hours.
-const PARKED_LINK_MS: u64 = 6 * 3_600_000;
-
 /// How long a parked player can be taken, in milliseconds: eight days, so that a group can meet every week at the
 /// same link.
 const PARKED_MS: u64 = 8 * 24 * 3_600_000;
@@ -208,20 +200,7 @@ pub(crate) fn park(game: GameId) {
     // A player that went on in another tab is parked by that one.
     if Identity::load(game).is_some() {
         Memory::Person.save(PARKED, &format!("{game} {} {}", clock::wall_millis(), packed(game)));
-        if let Some(link) = address::invitation().filter(|link| link.game == game) {
-            Memory::Person.save(PARKED_LINK, &format!("{} {link}", clock::wall_millis()));
-        }
     }
-}
-
-/// The link to the game of the parked player, if that game may still run.
-#[must_use]
-pub(crate) fn parked_link() -> Option<Invitation> {
-    let text = Memory::Person.load(PARKED_LINK)?;
-    let (at, link) = text.split_once(' ')?;
-    let (at, link): (u64, Invitation) = (at.parse().ok()?, link.parse().ok()?);
-    let is_recent = clock::wall_millis() < at.saturating_add(PARKED_LINK_MS);
-    (is_recent && parked(link.game).is_some()).then_some(link)
 }
 
 /// Whether the parked player is this tab's, and no other tab has gone on as it.

@@ -4,7 +4,7 @@ use std::{env, path::PathBuf};
 
 use anyhow::Result;
 
-use crate::{dist, process::run_quietly, progress, workspace::Workspace};
+use crate::{process::run_quietly, progress, workspace::Workspace};
 
 /// A package, and the name of its program.
 pub(crate) type Program = (&'static str, &'static str);
@@ -17,6 +17,9 @@ pub(crate) const BOT: Program = ("bot", "seesaw-bot");
 
 /// Lets two browsers play a round.
 pub(crate) const ROUND: Program = ("e2e", "round");
+
+/// The target of a [static](Build::Static) build.
+pub(crate) const STATIC_TARGET: &str = "x86_64-unknown-linux-musl";
 
 /// How a program is built.
 #[derive(Clone, Copy)]
@@ -48,8 +51,8 @@ pub(crate) fn build(
         Build::Tested => ("--workspace --test stories".to_owned(), "debug".to_owned()),
         Build::Release => (alone("--release"), "release".to_owned()),
         Build::Static => (
-            alone(&format!("--release --target {}", dist::TARGET)),
-            format!("{}/release", dist::TARGET),
+            alone(&format!("--release --target {}", STATIC_TARGET)),
+            format!("{}/release", STATIC_TARGET),
         ),
     };
     progress::step(program, |step| {

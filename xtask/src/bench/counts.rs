@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     dist,
-    program::{Build, build},
+    program::{Build, STATIC_TARGET, build},
     progress::{self, Skip},
     rust,
     workspace::Workspace,
@@ -64,7 +64,7 @@ pub(crate) fn check(workspace: &Workspace, accept: bool) -> Result<()> {
 fn count(workspace: &Workspace) -> Result<Counts> {
     progress::step("valgrind and Rust's static target", |step| {
         let obtained =
-            callgrind::obtain(step).and_then(|_| rust::ensure_target(step, dist::TARGET));
+            callgrind::obtain(step).and_then(|_| rust::ensure_target(step, STATIC_TARGET));
         obtained.map_err(|error| Skip(format!("{error:#}")).into())
     })?;
     let mut counts = Counts::new();

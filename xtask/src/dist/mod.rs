@@ -27,9 +27,6 @@ use crate::{
     workspace::Workspace,
 };
 
-/// The static target on which instructions are counted.
-pub(crate) const TARGET: &str = "x86_64-unknown-linux-musl";
-
 /// Whether this machine can run what is built for that target.
 pub(crate) const IS_NATIVE: bool = cfg!(all(target_os = "linux", target_arch = "x86_64"));
 

@@ -86,7 +86,9 @@ const ROWS: &[Row] = &[
     (
         "components",
         &[
+            "crate::browser::animator",
             "crate::browser::sheets",
+            "gloo::timers",
             "crate::text",
             "crate::view_model",
             "game",
@@ -161,6 +163,7 @@ const ROWS: &[Row] = &[
             "crate::view_model",
             "game::Direction",
             "getrandom",
+            "gloo::render",
             "gloo::events",
             "gloo::timers",
             "js_sys",

@@ -30,8 +30,7 @@ fn read(
     channel: Channel,
     message: &Message,
 ) -> Result<Option<Message>, RefusalReason> {
-    let facts =
-        Facts { now: owners.now, game: GAME, state: owners.replication.state(), guests: 0 };
+    let facts = Facts { now: owners.now, game: GAME, state: owners.replication.state(), guests: 0 };
     let bytes = peer::encode(message).expect("it is small");
     owners.peers.read(LINK, channel, &bytes, &facts, &mut Outbox::default())
 }
