@@ -110,9 +110,10 @@ fn result(snapshot: &Rc<Snapshot>, winners: &[PlayerId]) -> Html {
 }
 
 fn podium(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
+    let layout = view_model::awards(snapshot).is_empty().then_some("without-awards");
     html! {
         <>
-            <div class="title">{ heading(text::match_won(&text::winners(snapshot, winners))) }</div>
+            <div class={classes!("title", layout)}>{ heading(text::match_won(&text::winners(snapshot, winners))) }</div>
             { steps(snapshot) }
             <div class="verdict"><p class="why">{ text::matches_won(snapshot) }</p></div>
             <div class="honours">{ awards(snapshot, AWARDS) }</div>
