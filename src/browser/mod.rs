@@ -12,6 +12,7 @@ pub(crate) mod clock;
 pub(crate) mod crash;
 pub(crate) mod focus;
 pub(crate) mod gamepad;
+pub(crate) mod grace;
 pub(crate) mod key_sets;
 pub mod keyboard;
 pub(crate) mod keys;

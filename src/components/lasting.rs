@@ -1,11 +1,9 @@
 //! A warning that appears only if its cause lasts. A page that comes back from the background lacks its connection or
 //! the focus for a moment, and a warning about that would only flash.
 
-use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
-/// How long a cause must last, in milliseconds. A socket on a mobile network opens again within this time.
-const DELAY_MS: u32 = 1_000;
+use crate::browser::grace;
 
 /// The properties of [`Lasting`].
 #[derive(PartialEq, Properties)]
@@ -21,7 +19,7 @@ pub(crate) fn Lasting(&LastingProps { warning }: &LastingProps) -> Html {
     let setter = has_lasted.setter();
     use_effect_with(warning.is_some(), move |&has_cause| {
         setter.set(false);
-        let timeout = has_cause.then(|| Timeout::new(DELAY_MS, move || setter.set(true)));
+        let timeout = has_cause.then(|| grace::begin(move || setter.set(true)));
         || drop(timeout)
     });
     html! { if *has_lasted { { warning } } }

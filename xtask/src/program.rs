@@ -51,8 +51,8 @@ pub(crate) fn build(
         Build::Tested => ("--workspace --test stories".to_owned(), "debug".to_owned()),
         Build::Release => (alone("--release"), "release".to_owned()),
         Build::Static => (
-            alone(&format!("--release --target {}", STATIC_TARGET)),
-            format!("{}/release", STATIC_TARGET),
+            alone(&format!("--release --target {STATIC_TARGET}")),
+            format!("{STATIC_TARGET}/release"),
         ),
     };
     progress::step(program, |step| {

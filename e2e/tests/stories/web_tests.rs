@@ -32,6 +32,8 @@ fn the_parts_of_the_app_pass_their_tests_in_chromium() -> Result<()> {
     modules.retain(|name| name.ends_with(".js"));
     ensure!(!modules.is_empty(), "there are no tests in {}", folder.display());
     story(async |testbed| {
+        // The tests of the paddles tell a slow device from one whose system asks for reduced motion.
+        testbed.animate();
         let site = testbed.keep(e2e::StaticSite::serve(&folder).await?);
         let tester = testbed.player("Tester", Device::Desktop).await?;
         let browser = tester.browser();

@@ -87,8 +87,8 @@ const ROWS: &[Row] = &[
         "components",
         &[
             "crate::browser::animator",
+            "crate::browser::grace",
             "crate::browser::sheets",
-            "gloo::timers",
             "crate::text",
             "crate::view_model",
             "game",
