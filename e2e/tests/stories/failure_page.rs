@@ -12,9 +12,12 @@ fn a_link_to_a_game_without_a_host_is_explained() -> Result<()> {
         ana.landing().await?;
 
         // The story ends the first minute, in which the wait is calm.
-        let hold = "const set = setTimeout;
+        let hold = "const [set, clear] = [setTimeout, clearTimeout];
+            let ids = 0;
+            window.ends = new Map();
+            window.clearTimeout = id => ends.delete(id) || clear(id);
             window.setTimeout = (end, ms, ...more) =>
-                ms === 60000 ? ((window.ends ??= []).push(end), 0) : set(end, ms, ...more);";
+                ms === 60000 ? (ends.set(--ids, end), ids) : set(end, ms, ...more);";
         ben.browser().add_preload_script(hold).await?;
         ben.request_to_join(&link).await?;
         ben.wait_for_text("Waiting for the host. You join").await?;
