@@ -192,7 +192,6 @@ fn the_code_works_after_an_outage_and_for_a_known_player_at_a_closed_door() -> R
         ben.browser().duplicate_tab().await?;
         ben.browser().close_other_tabs().await?;
         ben.open_landing_page().await?.enter_code("Ben", &code).await?;
-        ben.browser().click(Role::Button, "Continue here").await?;
         ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
     })
 }
