@@ -28,8 +28,8 @@ const EVERYWHERE: &[&str] = &["core", "std::collections", "std::rc"];
 /// The table. A folder or file that is not in it is a violation, and so is an entry that nothing
 /// uses.
 const ROWS: &[Row] = &[
-    ("main.rs", &["seesaw::mount", "talc::wasm"]),
-    ("lib.rs", &[]),
+    ("main", &["seesaw::mount", "talc::wasm"]),
+    ("lib", &[]),
     (
         "app",
         &[
@@ -218,7 +218,7 @@ fn compare(rows: &[Row], sources: &[(String, Vec<Import>)]) -> Vec<String> {
             violations.push(format!("src/{file}: {name} is not in the table of imports"));
             continue;
         };
-        let own = ["crate", name.trim_end_matches(".rs")].join("::");
+        let own = ["crate", name].join("::");
         let allowed: Vec<&str> = allowed.iter().chain(EVERYWHERE).copied().chain([&*own]).collect();
         for Import { path, line } in imports {
             if !allowed.iter().any(|entry| covers(entry, path)) {
@@ -245,9 +245,9 @@ fn compare(rows: &[Row], sources: &[(String, Vec<Import>)]) -> Vec<String> {
     violations
 }
 
-/// The first part of a file's path below `src/`: a folder, or a file at the top.
+/// The top-level module of a file in `src/`: `net` for both `net.rs` and `net/socket.rs`.
 fn row_name(file: &str) -> &str {
-    file.split(['/', '\\']).next().unwrap_or(file)
+    file.split(['/', '\\', '.']).next().unwrap_or(file)
 }
 
 /// Whether an entry of the table allows a path: whether it is the path or one of its parents.
@@ -327,7 +327,7 @@ mod tests {
 
     #[test]
     fn a_folder_without_a_row_and_a_loose_file_are_violations() {
-        for file in ["attic/mod.rs", "loose.rs"] {
+        for file in ["attic/box.rs", "loose.rs"] {
             let found = violations(file, "");
             assert_eq!(found.len(), 1, "{found:?}");
             assert!(found[0].ends_with("is not in the table of imports"), "{found:?}");
@@ -337,7 +337,7 @@ mod tests {
     #[test]
     fn a_row_without_files_and_an_entry_without_use_are_violations() {
         let rows: &[Row] = &[("text", &["game"]), ("attic", &[])];
-        let found = compare(rows, &[("text/mod.rs".to_owned(), Vec::new())]);
+        let found = compare(rows, &[("text.rs".to_owned(), Vec::new())]);
         let expected = [
             "src/text may import game, but does not",
             "src/attic is in the table of imports, but does not exist",

@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn folders_form_a_circle_although_their_files_do_not() {
         let circle = found(&[
-            ("a/mod.rs", ""),
+            ("a.rs", ""),
             ("a/high.rs", "use crate::b::B;"),
             ("a/low.rs", ""),
             ("b.rs", "use crate::a::low::L;"),
@@ -122,7 +122,7 @@ mod tests {
 
     #[test]
     fn a_module_may_use_the_items_of_its_parent_but_not_those_of_the_root() {
-        let parent = ("a/mod.rs", "use self::inner::I;");
+        let parent = ("a.rs", "use self::inner::I;");
         assert_eq!(found(&[parent, ("a/inner.rs", "use super::A;")]), [""; 0]);
         assert_eq!(found(&[parent, ("a/inner.rs", "use crate::A;")]).len(), 1);
     }

@@ -41,7 +41,7 @@ pub(super) fn module_of(file: &Path) -> Vec<String> {
     let parts = file.iter().filter_map(|part| part.to_str());
     module.extend(parts.map(|part| part.trim_end_matches(".rs").to_owned()));
     // These files have the name of the module that they are in.
-    module.pop_if(|last| ["mod", "lib", "main"].contains(&last.as_str()));
+    module.pop_if(|last| ["lib", "main"].contains(&last.as_str()));
     module
 }
 
@@ -222,7 +222,7 @@ mod tests {
             "crate::components::frame",
         ];
         assert_eq!(paths("components/dialog.rs", code), expected);
-        assert_eq!(paths("net/mod.rs", "use super::browser;"), ["crate::browser"]);
+        assert_eq!(paths("net.rs", "use super::browser;"), ["crate::browser"]);
         assert_eq!(paths("lib.rs", "pub use self::app::mount;"), ["crate::app::mount"]);
     }
 
@@ -232,7 +232,7 @@ mod tests {
                     fn f(x: &dyn Fn(game::Input)) { if let game::Phase::Lobby = x {} }\n\
                     use web_sys as w; extern crate gloo;\n\
                     fn g() { a!(b!(js_sys::Date::now())); c!(use crate::{browser};) }";
-        let found = paths("text/mod.rs", code);
+        let found = paths("text.rs", code);
         for path in [
             "web_sys::Storage",
             "game::Input",
@@ -251,6 +251,6 @@ mod tests {
         let code = "#[cfg(test)]\nmod tests { use web_sys::window; }\n\
                     pub(in crate::view_model) struct S;\nmod gloo;\n\
                     pub use gloo::g;\nfn f() { local::g(); game(); Self::h(); }";
-        assert_eq!(paths("view_model/mod.rs", code), Vec::<String>::new());
+        assert_eq!(paths("view_model.rs", code), Vec::<String>::new());
     }
 }

@@ -131,7 +131,7 @@ impl Component for Lab {
         let cards = (0..replicas).map(|id| card::card(&tools, id, shown, &before));
         html! {
             <main class="lab" data-replicas={replicas.to_string()} style={format!("--replicas: {replicas}")}>
-                <style>{ include_str!("style.css") }</style>
+                <style>{ include_str!("page/style.css") }</style>
                 { guide::header(words, &self.situation) }
                 { guide::guide(&tools, &self.situation, &world, self.error) }
                 <div class="lab-stage">
