@@ -1,13 +1,14 @@
-//! The lab, “How it works”: replicas of a counter side by side, with the reader as the network between them.
+//! The lab, which the app calls “How it works”: an interactive lesson on CRDTs. It shows replicas of a counter side by
+//! side, and the reader acts as the network by delivering, duplicating and dropping their messages.
 //!
-//! | folder | what it has |
+//! | module | contents |
 //! | --- | --- |
-//! | `model` | replicas, messages, scenes and links, in plain Rust over `delta-crdt` |
-//! | `text` | all words, by language |
-//! | `page` | the Yew component, its parts and its style sheet |
+//! | `model` | the replicas, their messages and the guided scenes, in plain Rust on top of `delta-crdt` |
+//! | `text` | the texts in each language |
+//! | `page` | the Yew components and their style sheet |
 //!
-//! It is a WebAssembly module of its own, so that players download none of it. The app loads it at the address `#lab`,
-//! and calls [`show`]. The lab uses the app's first style sheet and its menu.
+//! The lab is a WebAssembly module of its own, so players who never open it do not download it. The app loads it at the
+//! address `#lab` and calls [`show`]. The app's base style sheet and its menu stay on the page.
 
 mod model;
 mod page;

@@ -1,7 +1,8 @@
-//! The model, which knows neither the browser nor Yew.
+//! The state of the lab, in plain Rust without the browser or Yew.
 //!
-//! A [`History`] is all that the reader has done. Replaying it gives a [`World`], from which every number on the page
-//! is read. The same actions can be replayed under another [`Rule`].
+//! A [`History`] lists the reader's actions, such as a press or the delivery of a message. Replaying it gives a
+//! [`World`] of replicas and messages, which supplies every number on the page. To compare two ways of merging, the lab
+//! replays the same history under another [`Rule`].
 
 mod action;
 mod history;

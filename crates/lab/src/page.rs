@@ -1,4 +1,5 @@
-//! The page: one component that owns the situation, and functions that draw its parts.
+//! The lab's user interface. The root component owns the reader's history and keeps it in the page's address. Its
+//! child components show the replicas and messages that result from that history.
 
 mod browser;
 mod cables;
@@ -8,11 +9,18 @@ mod guide;
 mod messages;
 mod settings;
 
+use std::rc::Rc;
+
 use gloo::events::EventListener;
 use gloo::timers::callback::{Interval, Timeout};
 use yew::prelude::*;
 
 pub use self::browser::show;
+use self::cables::Cables;
+use self::card::Card;
+use self::guide::{Guide, Header, VerdictLine};
+use self::messages::Network;
+use self::settings::Settings;
 use crate::model::{Action, History, LinkError, Place, Situation, Verdict};
 use crate::text::Words;
 
@@ -42,9 +50,10 @@ enum Msg {
     Arrived,
 }
 
-/// What the parts of the page are drawn with.
+/// What every part of the page needs: the texts, and the way to send a message.
+#[derive(PartialEq)]
 struct Tools {
-    words: &'static Words,
+    words: Words,
     send: Callback<Msg>,
 }
 
@@ -52,13 +61,21 @@ impl Tools {
     fn on_click(&self, msg: Msg) -> Callback<MouseEvent> {
         self.send.reform(move |_| msg.clone())
     }
+}
 
-    /// A button that sends a message. Without one it is disabled, but keeps the focus.
-    fn button(&self, class: &'static str, label: &'static str, msg: Option<Msg>) -> Html {
-        let is_disabled = msg.is_none().then_some("true");
-        let onclick = msg.map(|msg| self.on_click(msg));
-        html! { <button {class} aria-disabled={is_disabled} {onclick}>{ label }</button> }
-    }
+#[derive(PartialEq, Properties)]
+struct ButtonProps {
+    #[prop_or_default]
+    class: Option<&'static str>,
+    label: &'static str,
+    /// Without it the button is disabled, but keeps the focus.
+    onclick: Option<Callback<MouseEvent>>,
+}
+
+#[component]
+fn Button(&ButtonProps { class, label, ref onclick }: &ButtonProps) -> Html {
+    let is_disabled = onclick.is_none().then_some("true");
+    html! { <button {class} aria-disabled={is_disabled} onclick={onclick.clone()}>{ label }</button> }
 }
 
 struct Lab {
@@ -120,27 +137,26 @@ impl Component for Lab {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let words = Words::of(&browser::language());
-        let tools = Tools { words, send: ctx.link().callback(|msg| msg) };
-        let history = self.situation.history();
-        let (before, world) = (self.before.replay(), history.replay());
+        let tools = &Rc::new(Tools { words, send: ctx.link().callback(|msg| msg) });
+        let history = &Rc::new(self.situation.history());
+        let (before, world) = (&Rc::new(self.before.replay()), &Rc::new(history.replay()));
         let (shown, ending) = match self.travel {
-            Some(_) => (&before, &world.ended()[before.ended().len()..]),
-            None => (&world, &[][..]),
+            Some(_) => (before, world.ended()[before.ended().len()..].to_vec()),
+            None => (world, Vec::new()),
         };
         let replicas = history.setup().replicas;
-        let cards = (0..replicas).map(|id| card::card(&tools, id, shown, &before));
         html! {
             <main class="lab" data-replicas={replicas.to_string()} style={format!("--replicas: {replicas}")}>
                 <style>{ include_str!("page/style.css") }</style>
-                { guide::header(words, &self.situation) }
-                { guide::guide(&tools, &self.situation, &world, self.error) }
+                <Header {tools} situation={self.situation.clone()} />
+                <Guide {tools} situation={self.situation.clone()} {world} error={self.error} />
                 <div class="lab-stage">
-                    { guide::verdict(words, Verdict::of(shown)) }
-                    <div class="lab-cards">{ for cards }</div>
-                    { cables::cables(&tools, &world, ending) }
+                    <VerdictLine {tools} verdict={Verdict::of(shown)} />
+                    <div class="lab-cards">for id in 0..replicas { <Card {tools} {id} world={shown} {before} /> }</div>
+                    <Cables {tools} {world} {ending} />
                 </div>
-                { messages::network(&tools, &history, &world, self.running.is_some()) }
-                { settings::settings(&tools, &history) }
+                <Network {tools} {history} {world} is_running={self.running.is_some()} />
+                <Settings {tools} {history} />
             </main>
         }
     }

@@ -9,14 +9,15 @@ use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
-const ARROWS: [(&str, &[&str]); 25] = [
+const ARROWS: [(&str, &[&str]); 26] = [
     ("artwork", &[]),
     ("load", &[]),
     ("delta-crdt", &[]),
     ("proof", &[]),
     ("crdt-bench", &["delta-crdt"]),
     ("seesaw-ed25519", &[]),
-    ("seesaw-lab", &["delta-crdt"]),
+    ("seesaw-catalogue", &[]),
+    ("seesaw-lab", &["delta-crdt", "seesaw-catalogue"]),
     ("protocol", &["proof"]),
     ("game", &["delta-crdt", "proof", "protocol"]),
     ("broker", &["protocol"]),
@@ -31,7 +32,7 @@ const ARROWS: [(&str, &[&str]); 25] = [
     ("sim", &["simulation", "counter-simulation"]),
     ("server", &["protocol", "broker", "counter", "counter-store"]),
     ("bot", &["proof", "protocol", "game", "transport", "practice", "server"]),
-    ("seesaw", &["proof", "protocol", "game", "transport", "practice"]),
+    ("seesaw", &["proof", "protocol", "game", "transport", "practice", "seesaw-catalogue"]),
     ("e2e", &[]),
     ("fuzz", &["proof", "protocol", "game", "counter", "counter-store", "practice", "server"]),
     ("xtask", &[]),

@@ -26,7 +26,7 @@ pub(crate) enum Fate {
 }
 
 /// All that a history has led to.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct World {
     setup: Setup,
     replicas: Vec<Replica>,

@@ -1,9 +1,11 @@
 //! The cables below the replicas, and the messages that travel on them.
 
+use std::rc::Rc;
+
 use yew::prelude::*;
 
 use super::figures::{PLUG, RIGHT, SCISSORS, colour, icon};
-use super::messages::contents;
+use super::messages::Contents;
 use super::{Msg, Tools};
 use crate::model::{Action, Fate, Id, Message, World};
 use crate::text::{NAMES, fill};
@@ -12,8 +14,16 @@ use crate::text::{NAMES, fill};
 const WAITS_AT: usize = 22;
 const BEHIND: usize = 18;
 
-/// All cables. `ending` are the messages that are seen on their last way.
-pub(super) fn cables(tools: &Tools, world: &World, ending: &[(Message, Fate)]) -> Html {
+#[derive(PartialEq, Properties)]
+pub(super) struct CablesProps {
+    pub(super) tools: Rc<Tools>,
+    pub(super) world: Rc<World>,
+    /// The messages that are seen on their last way.
+    pub(super) ending: Vec<(Message, Fate)>,
+}
+
+#[component]
+pub(super) fn Cables(CablesProps { tools, world, ending }: &CablesProps) -> Html {
     let waiting = world.messages().iter().map(|message| (message, None));
     let ending = ending.iter().map(|(message, fate)| (message, Some(*fate)));
     let mut messages: Vec<_> = waiting.chain(ending).collect();
@@ -25,8 +35,8 @@ pub(super) fn cables(tools: &Tools, world: &World, ending: &[(Message, Fate)]) -
     let cable = |(&(one, other), lane): (&(Id, Id), &usize)| {
         let is_cut = world.is_cut((one, other));
         let (name, strokes) =
-            if is_cut { (tools.words.mend, PLUG) } else { (tools.words.cut, SCISSORS) };
-        let name = fill(name, &[("one", &NAMES[one]), ("other", &NAMES[other])]);
+            if is_cut { (tools.words.mend(), PLUG) } else { (tools.words.cut(), SCISSORS) };
+        let name = fill(name, &[NAMES[one], NAMES[other]]);
         let onclick = tools.on_click(Msg::Act(vec![Action::Cable(one, other)]));
         let on_it = messages.iter().filter(|(message, _)| message.cable() == (one, other));
         let style = format!("grid-area: {} / {} / auto / {}", lane + 1, 2 * one + 2, 2 * other + 2);
@@ -56,7 +66,7 @@ pub(super) fn cables(tools: &Tools, world: &World, ending: &[(Message, Fate)]) -
 }
 
 /// A message on its cable.
-fn traveller(tools: &Tools, world: &World, message: &Message, fate: Option<Fate>) -> Html {
+fn traveller(tools: &Rc<Tools>, world: &World, message: &Message, fate: Option<Fate>) -> Html {
     let is_ahead = |it: &&Message| {
         (it.from, it.to) == (message.from, message.to) && it.number < message.number
     };
@@ -73,7 +83,7 @@ fn traveller(tools: &Tools, world: &World, message: &Message, fate: Option<Fate>
             style={format!("--way: {way}%")}>
             <div class="lab-letter" data-colour={colour(message.from)}>
                 <b class="lab-number">{ "#" }{ message.number }</b>
-                { contents(tools.words, message) }
+                <Contents {tools} message={message.clone()} />
                 { icon(RIGHT) }
             </div>
         </div>

@@ -1,10 +1,11 @@
 //! A replica: its character on a seesaw, its table, what it reads, and its keys.
 
 use core::cmp::Ordering;
+use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::figures::{CALM, GLAD, LEFT, RIGHT, TICK, WORRIED, character, colour, icon};
+use super::figures::{CALM, Character, GLAD, LEFT, RIGHT, TICK, WORRIED, colour, icon};
 use super::{Msg, Tools};
 use crate::model::{
     Action, CLOCK_ERROR_S, Column, Id, Label, NODE, Replica, Rule, Side, Table, Verdict, World,
@@ -15,13 +16,25 @@ use crate::text::{NAMES, Words, fill, signed};
 const STEEPEST: i64 = 1_400;
 const HALF_TILT: i64 = 5;
 
-/// The card of a replica. Entries that differ from those of `before` are lit.
-pub(super) fn card(tools: &Tools, id: Id, world: &World, before: &World) -> Html {
-    let (words, replica, rule) = (tools.words, &world.replicas()[id], world.setup().rule);
+#[derive(PartialEq, Properties)]
+pub(super) struct CardProps {
+    pub(super) tools: Rc<Tools>,
+    pub(super) id: Id,
+    pub(super) world: Rc<World>,
+    /// Entries that differ from those of this world are lit.
+    pub(super) before: Rc<World>,
+}
+
+/// The card of a replica.
+#[component]
+pub(super) fn Card(&CardProps { ref tools, id, ref world, ref before }: &CardProps) -> Html {
+    let (words, replica, rule) = (&tools.words, &world.replicas()[id], world.setup().rule);
     let role = match rule {
-        Rule::Handoff if id == NODE => Some(words.node.into()),
-        Rule::Handoff => Some(words.client.into()),
-        Rule::LastWriter if id == 0 => Some(fill(words.clock_ahead, &[("count", &CLOCK_ERROR_S)])),
+        Rule::Handoff if id == NODE => Some(words.node().into()),
+        Rule::Handoff => Some(words.client().into()),
+        Rule::LastWriter if id == 0 => {
+            Some(fill(words.clock_ahead(), &[&CLOCK_ERROR_S.to_string()]))
+        }
         _ => None,
     };
     html! {
@@ -49,7 +62,7 @@ fn seesaw(id: Id, world: &World) -> Html {
     html! {
         <div class="seesaw" aria-hidden="true">
             <div class="plank" style={format!("--tilt: {}", STEEPEST * lean / (lean.abs() + HALF_TILT))}>
-                { weight(0) }<span class="toy">{ character(id, mood) }</span>{ weight(1) }
+                { weight(0) }<span class="toy"><Character {id} {mood} /></span>{ weight(1) }
             </div>
         </div>
     }
@@ -75,10 +88,10 @@ fn table(words: &Words, id: Id, table: &Table, before: &Table) -> Html {
         html! { <th scope="col" {class}>{ name }</th> }
     };
     html! {
-        <table aria-label={fill(words.table_of, &[("name", &NAMES[id])])}>
+        <table aria-label={fill(words.table_of(), &[NAMES[id]])}>
             <thead>
                 <tr>
-                    <th scope="col"><span class="said">{ words.replica }</span></th>
+                    <th scope="col"><span class="said">{ words.replica() }</span></th>
                     { for table.columns.iter().map(head) }
                 </tr>
             </thead>
@@ -90,9 +103,9 @@ fn table(words: &Words, id: Id, table: &Table, before: &Table) -> Html {
 /// The character and the name at the beginning of a row.
 pub(super) fn row_name(words: &Words, label: Label) -> (Option<Html>, String) {
     match label {
-        Label::Replica(id) => (Some(character(id, CALM)), NAMES[id].into()),
-        Label::Slot(id) => (None, fill(words.slot, &[("name", &NAMES[id])])),
-        Label::Token => (None, words.token.into()),
+        Label::Replica(id) => (Some(html! { <Character {id} mood={CALM} /> }), NAMES[id].into()),
+        Label::Slot(id) => (None, fill(words.slot(), &[NAMES[id]])),
+        Label::Token => (None, words.token().into()),
     }
 }
 
@@ -102,18 +115,18 @@ pub(super) fn column_name(words: &Words, column: Column) -> (&'static str, &'sta
         Column::Decrements => ("lab-left", "N"),
         Column::Increments => ("lab-right", "P"),
         Column::Net => ("lab-plain", "P − N"),
-        Column::Member => ("lab-right", words.member),
-        Column::Removed => ("lab-left", words.removed),
-        Column::Added => ("lab-right", words.added),
+        Column::Member => ("lab-right", words.member()),
+        Column::Removed => ("lab-left", words.removed()),
+        Column::Added => ("lab-right", words.added()),
     }
 }
 
 fn cell(words: &Words, column: Column, number: i64, change: Ordering) -> Html {
     let (class, said) = match change {
-        Ordering::Greater => ("lab-rose", Some(words.rose)),
-        Ordering::Less => ("lab-fell", Some(words.fell)),
-        Ordering::Equal if number == 0 => ("lab-zero", None),
-        Ordering::Equal => ("", None),
+        Ordering::Greater => (Some("lab-rose"), Some(words.rose())),
+        Ordering::Less => (Some("lab-fell"), Some(words.fell())),
+        Ordering::Equal if number == 0 => (Some("lab-zero"), None),
+        Ordering::Equal => (None, None),
     };
     let content = match column {
         Column::Decrements | Column::Increments | Column::Net => signed(number).into(),
@@ -134,9 +147,9 @@ fn cell(words: &Words, column: Column, number: i64, change: Ordering) -> Html {
 
 fn readings(words: &Words, replica: &Replica, rule: Rule) -> Html {
     let readings = [
-        (if rule.is_of_sets() { words.elements } else { words.value }, Some(replica.value())),
-        (words.balanced, replica.balanced()),
-        (words.stamp, replica.stamp_s().map(i64::from)),
+        (if rule.is_of_sets() { words.elements() } else { words.value() }, Some(replica.value())),
+        (words.balanced(), replica.balanced()),
+        (words.stamp(), replica.stamp_s().map(i64::from)),
     ];
     let reading = |(name, number): (&'static str, Option<i64>)| {
         Some(html! { <div><dt>{ name }</dt><dd>{ signed(number?) }</dd></div> })
@@ -145,9 +158,8 @@ fn readings(words: &Words, replica: &Replica, rule: Rule) -> Html {
 }
 
 fn keys(tools: &Tools, id: Id, world: &World) -> Html {
-    let words = tools.words;
-    let [left, right] =
-        if world.setup().rule.is_of_sets() { words.collecting } else { words.counting };
+    let words = &tools.words;
+    let names = if world.setup().rule.is_of_sets() { words.collecting() } else { words.counting() };
     let named = |what: &str| format!("{}: {what}", NAMES[id]);
     let key = |class: &'static str, strokes, name, side| {
         let onclick = tools.on_click(Msg::Act(vec![Action::Press(id, side)]));
@@ -158,10 +170,10 @@ fn keys(tools: &Tools, id: Id, world: &World) -> Html {
     let is_disabled = sends.is_empty().then_some("true");
     html! {
         <div class="lab-keys">
-            { key("lab-left", LEFT, left, Side::Left) }
-            { key("lab-right", RIGHT, right, Side::Right) }
-            <button aria-label={named(words.send)} aria-disabled={is_disabled}
-                onclick={tools.on_click(Msg::Act(sends))}>{ words.send }</button>
+            { key("lab-left", LEFT, names[0], Side::Left) }
+            { key("lab-right", RIGHT, names[1], Side::Right) }
+            <button aria-label={named(words.send())} aria-disabled={is_disabled}
+                onclick={tools.on_click(Msg::Act(sends))}>{ words.send() }</button>
         </div>
     }
 }

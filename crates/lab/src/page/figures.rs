@@ -47,8 +47,15 @@ pub(super) const fn colour(id: Id) -> &'static str {
     CHARACTERS[id].0
 }
 
+#[derive(PartialEq, Properties)]
+pub(super) struct CharacterProps {
+    pub(super) id: Id,
+    pub(super) mood: Mood,
+}
+
 /// A replica's character. It is hidden from screen readers: the name is beside it.
-pub(super) fn character(id: Id, (mood, mouth): Mood) -> Html {
+#[component]
+pub(super) fn Character(&CharacterProps { id, mood: (mood, mouth) }: &CharacterProps) -> Html {
     let (colour, shape, face) = CHARACTERS[id];
     html! {
         <svg class="mark" data-colour={colour} data-mood={mood} viewBox="0 0 24 24" aria-hidden="true">

@@ -1,12 +1,21 @@
 //! The choices of the setup. Each shows what it makes of the same history.
 
+use std::rc::Rc;
+
 use yew::prelude::*;
 
 use super::{Msg, Tools};
 use crate::model::{History, Payload, REPLICAS, Rule, Setup, Verdict};
 
-pub(super) fn settings(tools: &Tools, history: &History) -> Html {
-    let (words, setup) = (tools.words, history.setup());
+#[derive(PartialEq, Properties)]
+pub(super) struct SettingsProps {
+    pub(super) tools: Rc<Tools>,
+    pub(super) history: Rc<History>,
+}
+
+#[component]
+pub(super) fn Settings(SettingsProps { tools, history }: &SettingsProps) -> Html {
+    let (words, setup) = (&tools.words, history.setup());
     let choice = |other: History, name: Html, outcome: Option<Html>| {
         let is_chosen = (other.setup() == setup).to_string();
         let onclick = tools.on_click(Msg::Replace(other));
@@ -19,24 +28,24 @@ pub(super) fn settings(tools: &Tools, history: &History) -> Html {
             if verdict.is_wrong() { words.errors(verdict) } else { words.counts(verdict) };
         let outcome =
             html! { <small data-wrong={verdict.is_wrong().then_some("")}>{ outcome }</small> };
-        choice(other, words.rules[rule as usize].0.into(), Some(outcome))
+        choice(other, words.rule_names()[rule as usize].into(), Some(outcome))
     };
     let payload = |payload: Payload| {
         let other = history.under(Setup { payload, ..setup });
         let bytes = html! { <small>{ format!("{} B", other.replay().bytes_sent()) }</small> };
-        choice(other, words.payloads[payload as usize].into(), Some(bytes))
+        choice(other, words.payloads()[payload as usize].into(), Some(bytes))
     };
     let count =
         |replicas| choice(history.under(Setup { replicas, ..setup }), replicas.into(), None);
     html! {
         <div class="lab-settings">
             <fieldset>
-                <legend>{ words.merging }</legend>
+                <legend>{ words.merging() }</legend>
                 <div>{ for setup.rule.rivals().iter().map(rule) }</div>
-                <p class="hint">{ words.rules[setup.rule as usize].1 }</p>
+                <p class="hint">{ words.rule_descriptions()[setup.rule as usize] }</p>
             </fieldset>
-            <fieldset><legend>{ words.sending }</legend><div>{ for Payload::ALL.map(payload) }</div></fieldset>
-            <fieldset><legend>{ words.replicas }</legend><div>{ for REPLICAS.map(count) }</div></fieldset>
+            <fieldset><legend>{ words.sending() }</legend><div>{ for Payload::ALL.map(payload) }</div></fieldset>
+            <fieldset><legend>{ words.replicas() }</legend><div>{ for REPLICAS.map(count) }</div></fieldset>
         </div>
     }
 }
