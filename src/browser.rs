@@ -1,7 +1,8 @@
-//! The browser's interfaces outside of the network, a file for each. The rest of the app reaches
-//! `web_sys` only through this folder; `net` has the network, and views know event types.
+//! Thin wrappers around the Web APIs that the app uses, one file for each, such as the clipboard or the wake lock. The
+//! network has a module of its own, `net`. Other modules use `web_sys` only for the types of elements and events.
 //!
-//! A listener or a timer is a value that stops when it is dropped. A task of [`spawn`] runs to its end.
+//! A function that starts a listener or a timer returns a value, and dropping that value stops it. A task that
+//! [`spawn`] starts can't be cancelled.
 
 pub(crate) mod address;
 pub(crate) mod alarm;

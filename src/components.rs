@@ -1,31 +1,27 @@
-//! The parts that pages are made of. They know Yew, the view model and the texts, and touch no
-//! network, storage or clock.
+//! The Yew components that pages are made of. They show the view model in the reader's language, and use no network,
+//! storage or clock.
 //!
-//! Most are plain functions. A part is a component if it has a state, or if it would otherwise be drawn sixty times a
-//! second: one whose properties are unchanged is not drawn again.
+//! Yew does not render a component again while its properties are unchanged. A component that shows words therefore
+//! calls [`use_language`]. Each type of component adds to the download, so a small fragment without state, such as an
+//! icon, is a function of one or two values.
 
-mod button;
 mod chart;
-mod choices;
+mod checkbox;
 mod code_forms;
 mod confetti;
 mod crowd;
-mod element;
 mod facts;
 mod frame;
 pub(crate) mod icon;
 mod keycaps;
 mod lasting;
-mod live_region;
 mod mark;
-mod markup;
 mod movement;
 mod name_form;
 mod paddles;
 mod pot;
 mod preferences;
 mod qr_code;
-mod questions;
 mod race;
 mod reactions;
 mod room;
@@ -35,46 +31,62 @@ mod share;
 mod sheet;
 mod stage;
 mod standings;
-mod statistics;
 mod steps;
 mod story;
 mod timer;
-mod toasts;
-mod update_notice;
-mod world;
+mod wake_lock;
 
-pub(crate) use button::{button, control_button};
-pub(crate) use chart::chart;
-pub(crate) use choices::control_check;
+use std::rc::Rc;
+
+use game::{Control, Snapshot};
+use yew::prelude::*;
+
+use crate::text::Language;
+
+pub(crate) use chart::{match_chart, round_chart};
+pub(crate) use checkbox::Checkbox;
 pub(crate) use code_forms::{DisplayForm, StartForm};
 pub(crate) use confetti::confetti;
-pub(crate) use crowd::crowd;
-pub(crate) use element::{heading, status};
+pub(crate) use crowd::Crowd;
 pub(crate) use facts::{awards, facts};
-pub(crate) use frame::frame;
+pub(crate) use frame::Frame;
 pub(crate) use keycaps::keycaps;
 pub(crate) use lasting::Lasting;
-pub(crate) use live_region::{focus_warning, live_region, offline_notice};
 pub(crate) use mark::character;
 pub(crate) use name_form::NameForm;
-pub(crate) use paddles::{Paddles, paddles};
+pub(crate) use paddles::Paddles;
 pub(crate) use pot::{Pot, pouring};
-pub(crate) use preferences::{Preference, Switches, menu, sound_offer, sound_switch};
-pub(crate) use qr_code::qr_code;
-pub(crate) use questions::{knock, leaving};
-pub(crate) use reactions::{picture_of, reaction_sheet, reaction_switch};
-pub(crate) use room::{Room, in_room, join_code, of_room};
-pub(crate) use seesaw::{Rider, Seesaw, seesaw};
-pub(crate) use settings::{other_rules_to_try, party_card, settings_form};
+pub(crate) use preferences::{Preference, Preferences, menu, sound_switch};
+pub(crate) use qr_code::QrCode;
+pub(crate) use reactions::{ReactionSheet, picture_of};
+pub(crate) use room::{GameCode, Room, use_room};
+pub(crate) use seesaw::{PlainSeesaw, Rider, Seesaw};
+pub(crate) use settings::{OtherRules, SettingsForm, party_card};
 pub use share::SharedLink;
 pub(crate) use share::{CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons};
-pub(crate) use sheet::{Opener, sheet};
+pub(crate) use sheet::{AboveSheets, Sheet};
 pub(crate) use stage::{Stage, StageProps};
-pub(crate) use standings::{Column, columns_of_result, standings};
-pub(crate) use statistics::{STATISTICS_FIELD, statistics};
+pub(crate) use standings::{Column, ScoreTable, columns_of_result};
 pub(crate) use steps::steps;
 pub(crate) use story::{Standing, Verdict};
 pub(crate) use timer::{Clock, Sand, TrafficLight, dots};
-pub(crate) use toasts::{Toast, toasts};
-pub(crate) use update_notice::update_notice;
-pub(crate) use world::{count_for_world, world};
+pub(crate) use wake_lock::use_wake_lock;
+
+/// The properties of a component that only shows a game.
+#[derive(PartialEq, Properties)]
+pub(crate) struct SnapshotProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+}
+
+/// The properties of a component that shows a game and has controls for it.
+#[derive(PartialEq, Properties)]
+pub(crate) struct ControlProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    pub(crate) on_control: Callback<Control>,
+}
+
+/// Renders the calling component again when the language changes.
+#[hook]
+pub(crate) fn use_language() {
+    use_context::<&'static Language>();
+}

@@ -1,10 +1,9 @@
-//! Runs a session: feeds it with time, keys and network messages, and carries out its commands.
-//! This is the only place where the sans-IO core and the browser meet. The game page starts a
-//! [`Driver`], and receives snapshots and events through [`Callbacks`].
+//! Runs a [`Session`] in the browser. The session does no I/O, so the [`Driver`] feeds it with the time, key presses
+//! and network messages, and carries out its commands. The game page starts the driver, and receives snapshots and
+//! events through [`Callbacks`].
 //!
-//! The session is driven by events and by an alarm, not by animation frames, so that a host whose
-//! tab is hidden holds up no one. The page gets a snapshot when it would look different: `screen`
-//! decides that.
+//! The driver runs on events and on a timer. It does not depend on animation frames, which stop in a hidden tab, so a
+//! host who switches tabs does not stall the game. `screen` decides when the page gets a new snapshot.
 
 mod backend;
 mod door;
@@ -69,6 +68,8 @@ pub(crate) enum BackendChoice {
 /// everything.
 pub(crate) struct Driver {
     core: Rc<Core>,
+    /// For each seat, the callback of its paddles.
+    paddles: [Callback<Press>; 2],
     _keyboards: Vec<Keyboard>,
     _lifecycle: [EventListener; 4],
 }
@@ -85,7 +86,8 @@ impl Driver {
             core.task(Core::page_returns),
             core.task(Core::page_wakes),
         );
-        Self { core, _keyboards: keyboards, _lifecycle: lifecycle }
+        let paddles = Seat::ALL.map(|seat| core.presses_of(seat).into());
+        Self { core, paddles, _keyboards: keyboards, _lifecycle: lifecycle }
     }
 
     /// Hands a wish of the player to the session.
@@ -100,20 +102,23 @@ impl Driver {
         }
     }
 
-    /// The statistics up to now.
-    #[must_use]
-    pub(crate) fn statistics(&self) -> Statistics {
-        self.core.engine.borrow().statistics(clock::now(), self.core.screen.drawings())
+    /// A function that returns the statistics up to the time of its call, or `None` once the driver is dropped.
+    pub(crate) fn meter(&self) -> Callback<(), Option<Statistics>> {
+        let core = Rc::downgrade(&self.core);
+        Callback::from(move |()| {
+            let core = core.upgrade()?;
+            Some(core.engine.borrow().statistics(clock::now(), core.screen.drawings()))
+        })
     }
 
-    /// Counts a press of this page's player.
-    pub(crate) fn press(&self, press: Press) {
-        self.core.press(press);
+    /// Counts the presses of this page's player. It is always the same callback, so the paddles are rendered once.
+    pub(crate) const fn on_press(&self) -> &Callback<Press> {
+        &self.paddles[Seat::Second as usize]
     }
 
-    /// Counts a press of one player of a duel.
-    pub(crate) fn press_in_seat(&self, seat: Seat, press: Press) {
-        self.core.press_in_seat((seat, press));
+    /// The same for each player of a duel, in the order of [`Seat::ALL`].
+    pub(crate) fn on_press_in_seats(&self) -> [Callback<Press>; 2] {
+        self.paddles.clone()
     }
 }
 
@@ -196,11 +201,12 @@ impl Core {
             let press = weak_callback(&self.this, Self::press);
             return vec![Keyboard::listen(in_round(), preferences::wants_extra_keys, press)];
         }
-        let of_seat = |seat| {
-            let press_in_seat = weak_callback(&self.this, Self::press_in_seat);
-            key_sets::of_seat(seat, in_round(), move |press| press_in_seat((seat, press)))
-        };
-        Seat::ALL.map(of_seat).into()
+        Seat::ALL.map(|seat| key_sets::of_seat(seat, in_round(), self.presses_of(seat))).into()
+    }
+
+    fn presses_of(&self, seat: Seat) -> impl Fn(Press) + use<> {
+        let press_in_seat = weak_callback(&self.this, Self::press_in_seat);
+        move |press| press_in_seat((seat, press))
     }
 
     fn press(&self, (direction, time_stamp_ms): Press) {
@@ -302,7 +308,7 @@ impl Core {
         });
         self.screen.set_timer(change, on_change);
         if let Some(unseen) = self.unseen.borrow_mut().as_mut() {
-            unseen.drawn(change.filter(|_| !page_lifecycle::is_visible()));
+            unseen.drawn(if page_lifecycle::is_visible() { None } else { change });
         }
         if let Some(snapshot) = self.screen.draw(snapshot, self.task(Self::frame_begins)) {
             self.callbacks.on_snapshot.emit(snapshot);
@@ -345,7 +351,7 @@ impl Core {
 }
 
 /// A function that does nothing once the core is dropped.
-fn weak_callback<T: 'static>(core: &Weak<Core>, act: fn(&Core, T)) -> impl Fn(T) + 'static {
+fn weak_callback<T: 'static>(core: &Weak<Core>, act: fn(&Core, T)) -> impl Fn(T) + use<T> {
     let core = core.clone();
     move |value| {
         if let Some(core) = core.upgrade() {

@@ -1,23 +1,22 @@
-//! The browser app of Seesaw.
+//! The browser app of Seesaw, a Yew application.
 //!
-//! [`mount`] draws the root component of `app`, which shows a page by the address. A game runs
-//! through these folders, from the browser to the screen:
+//! [`mount`] starts the root component in `app`, which chooses a page from the browser's address. During a game, data
+//! flows through these modules, from the browser to the screen:
 //!
-//! | folder | what it has |
+//! | module | job |
 //! | --- | --- |
-//! | [`browser`] | the browser's interfaces outside of the network, a file for each |
-//! | [`net`] | adapters to the network: signalling socket, peer connections, data channels |
+//! | [`browser`] | wraps the Web APIs other than the network, such as the keyboard and storage |
+//! | [`net`] | wraps the signalling WebSocket, peer connections and data channels |
 //! | `driver` | feeds a [`game::Session`] with keys, time and messages, and carries out its commands |
-//! | `memory` | the memory of the tab and of the device: identity, person, preferences |
-//! | `view_model` | computes, in plain Rust, what views show of a [`game::Snapshot`], and its effects |
-//! | `text` | all words, by language |
-//! | [`pages`], `components` | functions that draw the view model |
-//! | `game_page` | the controller of a game: hands snapshots to the view model, and carries out its effects |
+//! | `memory` | stores the player's identity and preferences in the browser |
+//! | `game_page` | passes the session's snapshots to the view model, and carries out the effects that it returns |
+//! | `view_model` | computes in plain Rust what to show of a [`game::Snapshot`] |
+//! | `text` | supplies every text in the reader's language |
+//! | [`pages`], `components` | render the result as Yew components |
 //!
 //! In a [`practice`], bots in the same tab take the place of the network.
 //!
-//! `cargo xtask test` holds each folder to a list of what it may import, which is in
-//! `xtask/src/invariants/imports.rs`.
+//! `xtask/src/invariants/imports.rs` lists what each module may import, and `cargo xtask test` checks that list.
 
 mod app;
 pub mod browser;

@@ -1,4 +1,4 @@
-//! The program that the page loads: mounts the app.
+//! The entry point of the WebAssembly module that `index.html` loads. It mounts the app.
 
 /// The allocator Talc, in its variant for one thread, which is 7 kB smaller than the default one. It
 /// can't be built for more threads.

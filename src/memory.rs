@@ -1,5 +1,6 @@
-//! The memory of the tab and of the device, in the browser's storage: the identity of this tab in a
-//! game, the person's name, colour and best scores, and the person's preferences.
+//! What the app keeps in the browser's storage. A tab stores who its player is in a game, so that the player survives a
+//! reload. The device stores the person's name, colour, best scores and preferences, and the last game. `other_tabs`
+//! makes sure that only one tab at a time plays as a given player.
 
 pub(crate) mod identity;
 pub(crate) mod last_game;

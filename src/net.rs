@@ -1,7 +1,9 @@
-//! Adapters to the browser's network: the signalling socket, peer connections and data channels,
-//! behind one type, [`Network`]. They decide nothing. Each callback of the browser becomes one
-//! [`Input`], and each [`Command`] about the network is carried out. A value that is dropped closes
-//! what it stands for, and reports nothing more.
+//! The browser's network behind one type, [`Network`]: the signalling WebSocket, the WebRTC peer connections and their
+//! data channels.
+//!
+//! This module makes no decisions. It turns each callback of the browser into an [`Input`] for the session, and carries
+//! out each [`Command`] that concerns the network. Dropping a socket, a connection or a channel closes it, and it then
+//! reports no more events.
 
 mod call;
 mod channel;
@@ -11,11 +13,11 @@ mod link;
 mod offer;
 mod preconnection;
 mod socket;
-mod table;
 
 use std::rc::Rc;
 
 use game::{Command, Input, LinkId, SocketId};
+use litemap::LiteMap;
 use protocol::id::Address;
 use protocol::peer::Channel;
 
@@ -23,7 +25,6 @@ pub(crate) use ice::{wants_relay, warm_up};
 use link::{ClosingLink, Connection, Link};
 pub(crate) use offer::prepare as prepare_offer;
 pub(crate) use socket::Socket;
-use table::Table;
 
 /// The function that takes each [`Input`] of the network, as it happens.
 pub type Sink = Rc<dyn Fn(Input)>;
@@ -42,8 +43,8 @@ pub(crate) fn preconnect(address: Address, token: &str) {
 pub struct Network {
     sink: Sink,
     frames: FrameSink,
-    sockets: Table<SocketId, Socket>,
-    links: Table<LinkId, Link>,
+    sockets: LiteMap<SocketId, Socket>,
+    links: LiteMap<LinkId, Link>,
     /// Links that wait for their last messages to leave.
     closing: Vec<ClosingLink>,
 }
@@ -52,7 +53,7 @@ impl Network {
     /// A network with nothing open. It reports to `sink`.
     #[must_use]
     pub fn new(sink: Sink) -> Self {
-        let (sockets, links) = (Table::default(), Table::default());
+        let (sockets, links) = (LiteMap::new(), LiteMap::new());
         Self { sink, frames: Rc::new(|_, _| {}), sockets, links, closing: Vec::new() }
     }
 
@@ -64,7 +65,7 @@ impl Network {
 
     /// Sends a frame of the relay. One of the live channel is dropped while too much waits on the socket.
     pub fn send_frame(&self, socket: SocketId, channel: Channel, bytes: &[u8]) {
-        if let Some(socket) = self.sockets.get(socket) {
+        if let Some(socket) = self.sockets.get(&socket) {
             socket.send_frame(channel, bytes);
         }
     }
@@ -75,13 +76,13 @@ impl Network {
             Command::OpenSocket { socket: id, address, token } => {
                 let (sink, frames) = (Rc::clone(&self.sink), Rc::clone(&self.frames));
                 match Socket::open(id, &address.to_peer_id(), &token, sink, frames) {
-                    Ok(socket) => self.sockets.insert(id, socket),
+                    Ok(socket) => drop(self.sockets.insert(id, socket)),
                     Err(_) => (self.sink)(Input::SocketClosed { socket: id }),
                 }
             }
             Command::CloseSocket { socket } => self.drop_socket(socket),
             Command::Signal { socket, envelope } => {
-                if let Some(socket) = self.sockets.get(socket) {
+                if let Some(socket) = self.sockets.get(&socket) {
                     socket.send(&envelope);
                 }
             }
@@ -105,17 +106,17 @@ impl Network {
     /// Whether a link leads through a TURN server, as of the last time that this was asked.
     #[must_use]
     pub fn is_relayed(&self, link: LinkId) -> bool {
-        self.links.get(link).is_some_and(Link::is_relayed)
+        self.links.get(&link).is_some_and(Link::is_relayed)
     }
 
     /// Drops a link without waiting for its last messages.
     pub fn drop_link(&mut self, link: LinkId) {
-        drop(self.links.remove(link));
+        drop(self.links.remove(&link));
     }
 
     /// Drops a socket.
     pub fn drop_socket(&mut self, socket: SocketId) {
-        drop(self.sockets.remove(socket));
+        drop(self.sockets.remove(&socket));
     }
 
     /// Closes everything at once, while the page is unloaded. Returns the inputs that the session
@@ -124,8 +125,8 @@ impl Network {
         self.closing.clear();
         let links = core::mem::take(&mut self.links);
         let sockets = core::mem::take(&mut self.sockets);
-        let links = links.into_ids().map(|link| Input::LinkDown { link });
-        links.chain(sockets.into_ids().map(|socket| Input::SocketClosed { socket })).collect()
+        let links = links.keys().map(|&link| Input::LinkDown { link });
+        links.chain(sockets.keys().map(|&socket| Input::SocketClosed { socket })).collect()
     }
 
     /// Starts an exchange of descriptions on a link, which may be new. A new one gets the peer connection that
@@ -136,7 +137,7 @@ impl Network {
         ahead: fn() -> Option<Connection>,
         start: impl FnOnce(&Link),
     ) {
-        if let Some(link) = self.links.get(id) {
+        if let Some(link) = self.links.get(&id) {
             return start(link);
         }
         match ahead().map_or_else(Connection::new, Ok) {
@@ -152,14 +153,14 @@ impl Network {
 
     /// Acts on a link. A command for a link that went down meanwhile does nothing.
     fn on(&self, id: LinkId, act: impl FnOnce(&Link)) {
-        if let Some(link) = self.links.get(id) {
+        if let Some(link) = self.links.get(&id) {
             act(link);
         }
     }
 
     fn close(&mut self, id: LinkId) {
         self.closing.retain(|link| !link.is_closed());
-        if let Some(link) = self.links.remove(id) {
+        if let Some(link) = self.links.remove(&id) {
             self.closing.push(link.close());
         }
     }

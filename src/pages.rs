@@ -1,5 +1,5 @@
-//! The pages: components that draw a snapshot and report what the player wants through callbacks.
-//! They know Yew, the view model and the texts, and touch no network, storage or clock.
+//! The pages: Yew components that each fill the window. A page shows its properties, usually a snapshot of the game,
+//! and reports the player's choices through callbacks. It uses no network, storage or clock.
 
 mod commentary;
 mod connecting;
@@ -20,17 +20,18 @@ mod undecided;
 
 pub use crate::components::SharedLink;
 pub use crate::view_model::{Best, Emphasis, Recording};
-pub(crate) use connecting::{awaiting_host, before_lab, connecting, knocking};
+pub(crate) use connecting::Connecting;
+pub use connecting::{Knocking, KnockingProps};
 pub(crate) use duel::Duel;
-pub(crate) use failure::failure;
-pub use from_snapshot::{game_menu, lobby, podium, result};
+pub(crate) use failure::FailurePage;
+pub use from_snapshot::{game_menu, lobby, podium, result, round};
 pub(crate) use game_menu::GameMenu;
 pub(crate) use join::Join;
 pub(crate) use landing::Landing;
 pub(crate) use lobby::Lobby;
 pub(crate) use podium::Podium;
 pub(crate) use result::RoundResult;
-pub use round::round;
+pub(crate) use round::Round;
 pub(crate) use solo_result::SoloResult;
-pub(crate) use tv::tv;
-pub(crate) use undecided::{undecided, undecided_on_tv};
+pub(crate) use tv::Tv;
+pub(crate) use undecided::{Undecided, undecided_on_tv};

@@ -1,9 +1,8 @@
-//! All texts that a player reads. `words` holds them in English, with a method for each; the other
-//! languages are catalogues in `static/`, one file a language. The functions here fill values into
-//! texts and choose the right one. Text that the page shows before the app is loaded is in
-//! `index.html`.
+//! Every text that a player reads, except those that `index.html` shows before the app is loaded.
+//!
+//! `words` declares the English texts with the crate [`catalogue`], and each other language is a file in `static/`. The
+//! functions here choose the text for a situation and fill values into it, as in "Ana wins round 2".
 
-mod catalogue;
 mod failure;
 mod language;
 mod name;
@@ -19,8 +18,9 @@ use game::party::Light;
 use game::{Connection, Direction, Event, Phase, PlayerSnapshot, RefusalReason, Snapshot};
 use protocol::name::Name;
 
-use crate::view_model::{Lesson, News};
+use crate::view_model::{self, Lesson, News};
 
+pub(crate) use catalogue::{fill, fill_in};
 pub(crate) use failure::{
     Failure, Remedy, failure, failure_of, failure_of_knock, no_web_rtc, not_loaded,
     unreadable_challenge, wrong_link,
@@ -30,52 +30,13 @@ pub(crate) use language::{
 };
 pub(crate) use name::{isolated, name};
 pub(crate) use pause::{settings, twist_rule, waiting_in_pause};
-pub(crate) use place::{Step, matches_won, own_place, steps, team, team_scores, winners};
+pub(crate) use place::{Step, matches_won, own_place, steps, team, team_scores};
 pub(crate) use result::{
     against_best, award, challenged, decimal, in_words, left_out, new_best, why, won_alone,
 };
 pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_summary, team_numbers};
 pub(crate) use statistics::statistics;
-
-/// Puts values into a text: the first for `{0}`, the second for `{1}`. Braces in the
-/// values have no meaning.
-#[must_use]
-pub(crate) fn fill(template: &str, values: &[&str]) -> String {
-    fill_in(template, values, &[])
-}
-
-/// Like [`fill`], with numbers that follow after the texts.
-#[must_use]
-pub(crate) fn fill_in(template: &str, texts: &[&str], numbers: &[u64]) -> String {
-    let mut filled = String::new();
-    fill_into(&mut filled, template, texts, numbers, String::push_str);
-    filled
-}
-
-/// Like [`fill_in`], appended to `filled`; `push` appends each value.
-pub(crate) fn fill_into(
-    filled: &mut String,
-    template: &str,
-    texts: &[&str],
-    numbers: &[u64],
-    push: fn(&mut String, &str),
-) {
-    for (at, part) in template.split('{').enumerate() {
-        match part.split_once('}') {
-            Some((index, rest)) if at > 0 => {
-                let index = index.parse().unwrap_or(usize::MAX);
-                if let Some(text) = texts.get(index) {
-                    push(filled, text);
-                } else if let Some(number) = numbers.get(index.wrapping_sub(texts.len())) {
-                    push(filled, &number.to_string());
-                }
-                filled.push_str(rest);
-            }
-            _ => filled.push_str(part),
-        }
-    }
-}
 
 /// A suggested name for a new player, from random bits.
 #[must_use]
@@ -115,9 +76,17 @@ pub(crate) fn round_of(round: u8, rounds: u8) -> String {
     fill_in(words().round_of(), &[], &[round.into(), rounds.into()])
 }
 
-/// The heading that names the winners of a round.
+/// The heading that names the winners of the round or the match that has just ended.
 #[must_use]
-pub(crate) fn round_won(names: &[impl AsRef<str>], round: u8) -> String {
+pub(crate) fn who_won(snapshot: &Snapshot) -> String {
+    let names = place::winners(snapshot, view_model::winners(snapshot));
+    match snapshot.phase {
+        Phase::Podium { .. } => match_won(&names),
+        _ => round_won(&names, snapshot.round),
+    }
+}
+
+fn round_won(names: &[impl AsRef<str>], round: u8) -> String {
     let template = match names {
         [] => return fill_in(words().nobody_scores(), &[], &[round.into()]),
         [_] => words().one_wins_round(),
@@ -126,9 +95,7 @@ pub(crate) fn round_won(names: &[impl AsRef<str>], round: u8) -> String {
     fill_in(template, &[&listing(names)], &[round.into()])
 }
 
-/// The heading that names the winners of the match.
-#[must_use]
-pub(crate) fn match_won(names: &[impl AsRef<str>]) -> String {
+fn match_won(names: &[impl AsRef<str>]) -> String {
     match names {
         [] => words().nobody_wins_match().into(),
         [one] => fill(words().one_wins_match(), &[one.as_ref()]),
@@ -153,7 +120,7 @@ pub(crate) fn waiting_for(connection: Connection) -> &'static str {
 #[must_use]
 pub(crate) fn trouble(snapshot: &Snapshot) -> Option<&'static str> {
     match snapshot.connection {
-        _ if crate::view_model::is_cut_off(snapshot) => Some(words().cut_off()),
+        _ if view_model::is_cut_off(snapshot) => Some(words().cut_off()),
         Connection::Connected { server: false } => Some(words().no_new_players()),
         Connection::Connected { server: true } | Connection::Ended(_) => None,
         _ => Some(words().reconnecting()),
@@ -199,29 +166,24 @@ pub(crate) fn news(news: News, snapshot: &Snapshot) -> String {
         News::TimeUp => words().time_up().into(),
         News::RoundOver { .. } | News::MatchOver { .. } => outcome(snapshot),
         News::StartsLate => words().you_start_late().into(),
-        News::PauseEnds => waiting_in_pause(snapshot),
+        News::PauseEnds => waiting_in_pause(snapshot).unwrap_or_default(),
     }
 }
 
 /// The sentences that name the winners, this player's score and the end of the pause; empty before there is a
 /// result.
 fn outcome(snapshot: &Snapshot) -> String {
-    let (won, template, score): (_, _, fn(&PlayerSnapshot) -> u64) = match &snapshot.phase {
-        Phase::Result { winners: won, .. } => {
-            let won = round_won(&winners(snapshot, won), snapshot.round);
-            (won, words().you_got(), |me| me.balanced)
-        }
-        Phase::Podium { winners: won } => {
-            (match_won(&winners(snapshot, won)), words().you_end_with(), |me| me.points)
-        }
+    let (template, score): (_, fn(&PlayerSnapshot) -> u64) = match &snapshot.phase {
+        Phase::Result { .. } => (words().you_got(), |me| me.balanced),
+        Phase::Podium { .. } => (words().you_end_with(), |me| me.points),
         _ => return String::new(),
     };
     // Between teams a player's points decide nothing.
     let has_points = snapshot.teams.is_none() || matches!(snapshot.phase, Phase::Result { .. });
     let me = snapshot.player(snapshot.me).filter(|me| me.rank > 0 && has_points);
     let own = me.map(|me| fill_in(template, &[], &[score(me), me.rank.into()]));
-    let next = snapshot.next_in.map(|_| format!(" {}.", waiting_in_pause(snapshot)));
-    format!("{won}. {}{}", own.unwrap_or_default(), next.unwrap_or_default())
+    let next = snapshot.next_in.and(waiting_in_pause(snapshot)).map(|next| format!(" {next}."));
+    format!("{}. {}{}", who_won(snapshot), own.unwrap_or_default(), next.unwrap_or_default())
 }
 
 /// The most names in a list. Of more, all but three are counted, so that a heading stays short.
@@ -248,7 +210,6 @@ mod tests {
 
     use super::language::tests::{load_all, load_and_use};
     use super::*;
-    use crate::view_model;
 
     #[test]
     fn a_long_list_of_names_ends_with_the_number_of_the_others() {
@@ -286,13 +247,6 @@ mod tests {
         snapshot.players[0].rank = 0;
         assert_eq!(news(News::MatchOver { won: false }, &snapshot), "Ana wins the match. ");
         assert_eq!(news(News::Count(3), &snapshot), "3");
-    }
-
-    #[test]
-    fn braces_in_a_value_are_not_placeholders() {
-        assert_eq!(fill("{1} and {0}!", &["{1}", "a}b{"]), "a}b{ and {1}!");
-        assert_eq!(fill("{2}, {}, {x", &["one"]), ", , x");
-        assert_eq!(fill_in("{1} {0} {2} {3}", &["a"], &[7, 8]), "7 a 8 ");
     }
 
     #[test]

@@ -1,6 +1,8 @@
-//! The model of the views, in plain Rust: this folder knows neither the browser nor Yew, and its tests
-//! run natively. The driver publishes a [`Snapshot`](game::Snapshot) of the session at most once a
-//! frame. The functions here compute what views show of it, and which [`Effect`]s it has.
+//! Decides what the pages show. It is plain Rust without the browser or Yew, so its tests run natively.
+//!
+//! The driver publishes a [`Snapshot`](game::Snapshot) of the session at most once a frame. The functions here derive
+//! from it the values that components display, such as the tilt of a seesaw. They also compare it with the previous
+//! snapshot to find its [`Effect`]s, such as a sound when a round starts.
 
 mod awards;
 pub(crate) mod chart;
@@ -40,13 +42,16 @@ pub(crate) use news::News;
 pub(crate) use page::Page;
 pub(crate) use pasted::Pasted;
 pub(crate) use place::{Gap, Place, TieBreak, place_of};
-pub(crate) use player::{all_left, has_won, keep_rows, on_podium, taken_colours, waited_for};
+pub(crate) use player::{
+    all_left, has_won, keep_rows, on_podium, taken_colours, waited_for, winners,
+};
 pub(crate) use press_log::{PlayedRound, PressLog};
 pub(crate) use race::{Mood, Race};
 pub(crate) use ranking::{Feat, Row, feat, ranking, standing};
 pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};
 pub use recording::Recording;
 pub use rhythm::Emphasis;
+pub(crate) use rhythm::Feedback;
 pub(crate) use round::{
     Balance, Time, count, is_blind, is_running, is_swapped, look_alike, missing_side, next_change,
     pot_permille, seconds, takes_presses,

@@ -5,12 +5,12 @@ use protocol::join_code::ALPHABET;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::icon::{LEFT, icon_button};
+use super::icon::{IconButton, LEFT};
 use super::name_form::{NameField, accept_again, entered, handle_no_name, refuse};
+use super::use_language;
 use crate::text::words;
 use crate::view_model::{Pasted, Route};
 
-/// The properties of [`StartForm`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct StartFormProps {
     /// The profile that the form starts with.
@@ -29,6 +29,7 @@ pub(crate) struct StartFormProps {
 /// field Enter is pressed. The button says which.
 #[component]
 pub(crate) fn StartForm(props: &StartFormProps) -> Html {
+    use_language();
     let (name, code, has_code) = (use_node_ref(), use_node_ref(), use_state_eq(|| false));
     let onchange = {
         let (name, profile, on_change) =
@@ -64,7 +65,6 @@ pub(crate) fn StartForm(props: &StartFormProps) -> Html {
     }
 }
 
-/// The properties of [`DisplayForm`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct DisplayFormProps {
     /// Gets the route to the display of the game that was entered.
@@ -74,6 +74,7 @@ pub(crate) struct DisplayFormProps {
 /// A form that shows a game on this screen, with a key for each character of a code, for a remote control.
 #[component]
 pub(crate) fn DisplayForm(DisplayFormProps { on_link }: &DisplayFormProps) -> Html {
+    use_language();
     let field = use_node_ref();
     let edit = |letter: Option<char>| {
         let field = field.clone();
@@ -105,7 +106,7 @@ pub(crate) fn DisplayForm(DisplayFormProps { on_link }: &DisplayFormProps) -> Ht
             </form>
             <div class="keypad">
                 { for ALPHABET.chars().map(key) }
-                { icon_button(LEFT, words().delete(), edit(None)) }
+                { IconButton { strokes: LEFT, name: words().delete(), onclick: edit(None) }.view() }
             </div>
         </>
     }
@@ -119,6 +120,7 @@ struct CodeFieldProps {
 
 #[component]
 fn CodeField(CodeFieldProps { field, placeholder }: &CodeFieldProps) -> Html {
+    use_language();
     html! {
         <input ref={field} type="text" name="code" aria-label={words().code_or_link()} placeholder={*placeholder}
             autocomplete="off" autocapitalize="characters" spellcheck="false" enterkeyhint="go"

@@ -2,7 +2,6 @@
 
 use game::Snapshot;
 use protocol::delta::COLOURS;
-use protocol::id::PlayerId;
 use yew::prelude::*;
 
 use crate::view_model;
@@ -12,7 +11,8 @@ const PIECES: u16 = 36;
 
 /// Pieces that fall once over the page, if this player is among the winners, or is a display. The style sheet moves
 /// them, and leaves them out for those who want less motion.
-pub(crate) fn confetti(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
+pub(crate) fn confetti(snapshot: &Snapshot) -> Html {
+    let winners = view_model::winners(snapshot);
     let is_display = snapshot.player(snapshot.me).is_none() && !winners.is_empty();
     let piece = |piece: u16| {
         // Steps that have no common divisor with 100 spread the pieces without order.

@@ -5,7 +5,8 @@ use yew::prelude::*;
 
 use super::icon::{HOURGLASS, TICK, icon};
 use super::reactions::floating;
-use super::seesaw::{Rider, small_seesaw};
+use super::seesaw::{PlainSeesaw, Rider};
+use super::{SnapshotProps, use_language};
 use crate::text::{self, words};
 use crate::view_model::{Balance, ConnectionQuality, Mood};
 
@@ -20,7 +21,9 @@ fn warming_up(player: &PlayerSnapshot) -> Rider {
 }
 
 /// Everybody who is in the game.
-pub(crate) fn crowd(snapshot: &Snapshot) -> Html {
+#[component]
+pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
+    use_language();
     let size = SIZES.iter().filter(|&&from| snapshot.players.len() >= from).count();
     html! {
         <ul class="crowd" role="list" aria-label={words().players()} data-size={size.to_string()} tabindex="0">
@@ -39,12 +42,13 @@ fn member(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
         text::team(team),
     ];
     let sign = |strokes, name| html! { <span class="sign">{ icon(strokes) }<span class="said">{ name }</span></span> };
+    let balance = Balance { tilt: Balance::of_warm_up(player.warm_up).tilt, ..Balance::default() };
     let is_slow = ConnectionQuality::of(player) == Some(ConnectionQuality::Slow);
     html! {
         <li key={id.to_bits()} data-away={(!connected).then_some("")} data-ready={ready.then_some("")}
             data-team={team.map(|team| (team as u8).to_string())} data-player-name={player.name.to_string()}>
             <div class="figure">
-                { small_seesaw(Balance::of_warm_up(player.warm_up).tilt, warming_up(player)) }
+                <PlainSeesaw {balance} rider={warming_up(player)} is_small=true />
                 { floating(id) }
             </div>
             <p>

@@ -4,9 +4,16 @@ use yew::prelude::*;
 
 use crate::view_model::Page;
 
-/// A page in its frame. The first `h1` of `content` is the page's heading. Another page has new elements, so its
+#[derive(PartialEq, Properties)]
+pub(crate) struct FrameProps {
+    pub(crate) page: Page,
+    pub(crate) children: Html,
+}
+
+/// A page in its frame. The first `h1` of the children is the page's heading. Another page has new elements, so its
 /// sheets are closed and its animations start.
-pub(crate) fn frame(page: Page, content: Html) -> Html {
-    let layout = page.heading_of().name();
-    html! { <div class="frame"><main key={layout} data-layout={layout}>{ content }</main></div> }
+#[component]
+pub(crate) fn Frame(FrameProps { page, children }: &FrameProps) -> Html {
+    let layout = page.name();
+    html! { <div class="frame"><main key={layout} data-layout={layout}>{ children.clone() }</main></div> }
 }

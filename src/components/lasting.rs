@@ -5,7 +5,6 @@ use yew::prelude::*;
 
 use crate::browser::grace;
 
-/// The properties of [`Lasting`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct LastingProps {
     /// The warning, while it has a cause.

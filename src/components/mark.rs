@@ -53,11 +53,10 @@ pub(crate) fn character(colour: Colour, mood: Mood) -> Html {
     }
 }
 
-/// The shape alone, for the labels of a chart, as markup that the browser parses.
-pub(super) fn mark_as_text(colour: u8) -> String {
-    let (shape, _) = SHAPES[usize::from(colour) % SHAPES.len()];
-    format!(
-        "<svg class=mark data-colour={colour} viewBox='0 0 24 24' aria-hidden=true>\
-         <path d='{shape}'/></svg>"
-    )
+/// The shape without a face, for the labels of a chart.
+pub(super) fn shape(colour: Colour) -> Html {
+    let colour = u8::from(colour);
+    let (d, _) = SHAPES[usize::from(colour) % SHAPES.len()];
+    let colour = colour.to_string();
+    html! { <svg class="mark" data-colour={colour} viewBox="0 0 24 24" aria-hidden="true"><path {d} /></svg> }
 }

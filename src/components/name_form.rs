@@ -5,12 +5,12 @@ use protocol::name::Name;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use super::icon::{AFTER, BEFORE, icon_button};
+use super::icon::{AFTER, BEFORE, IconButton};
 use super::mark::character;
+use super::use_language;
 use crate::text::words;
 use crate::view_model::{Mood, Pasted, Route};
 
-/// The properties of [`NameForm`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct NameFormProps {
     /// The profile that the form starts with.
@@ -36,6 +36,7 @@ pub(crate) struct NameFormProps {
 /// keeps what was typed and chosen when it is drawn again.
 #[component]
 pub(crate) fn NameForm(props: &NameFormProps) -> Html {
+    use_language();
     let (field, chosen) = (use_node_ref(), use_state(|| None));
     let profile =
         Profile { colour: chosen.unwrap_or(props.suggestion.colour), ..props.suggestion.clone() };
@@ -72,9 +73,9 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
     html! {
         <form class="name-form" method="dialog" novalidate=true {onsubmit} {onchange}>
             <div class="who">
-                { icon_button(BEFORE, words().previous_character(), step(COLOURS - 1)) }
+                { IconButton { strokes: BEFORE, name: words().previous_character(), onclick: step(COLOURS - 1) }.view() }
                 <span role="status"><span class="said">{ symbol }</span>{ character(profile.colour, Mood::Calm) }</span>
-                { icon_button(AFTER, words().next_character(), step(1)) }
+                { IconButton { strokes: AFTER, name: words().next_character(), onclick: step(1) }.view() }
                 <NameField {field} suggestion={props.suggestion.name.clone()} />
             </div>
             <button class={(!props.is_secondary).then_some("primary")}>{ props.label }</button>
@@ -82,7 +83,6 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
     }
 }
 
-/// The properties of [`NameField`].
 #[derive(PartialEq, Properties)]
 pub(super) struct NameFieldProps {
     pub(super) field: NodeRef,
@@ -93,6 +93,7 @@ pub(super) struct NameFieldProps {
 /// The field for a name.
 #[component]
 pub(super) fn NameField(NameFieldProps { field, suggestion }: &NameFieldProps) -> Html {
+    use_language();
     html! {
         <input ref={field} type="text" name="name" ~defaultValue={suggestion.to_string()}
             aria-label={words().your_name()} placeholder={words().your_name()} autocomplete="nickname"

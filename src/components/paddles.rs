@@ -6,6 +6,7 @@ use web_sys::{Element, EventTarget, TouchList};
 use yew::prelude::*;
 
 use super::icon::{LEFT, RIGHT, icon};
+use super::use_language;
 use crate::text::words;
 use crate::view_model::{Fingers, Moment, Sighting, Stream};
 
@@ -13,20 +14,13 @@ use crate::view_model::{Fingers, Moment, Sighting, Stream};
 pub(crate) struct PaddlesProps {
     /// Takes each press, with the time stamp of its event in milliseconds.
     pub(crate) on_press: Callback<(Direction, f64)>,
-    /// The accessible names of the left and the right paddle.
-    #[prop_or([words().left(), words().right()])]
-    pub(crate) names: [&'static str; 2],
-}
-
-/// The [`Paddles`] with their usual names.
-pub(crate) fn paddles(on_press: &Callback<(Direction, f64)>) -> Html {
-    html! { <Paddles {on_press} /> }
 }
 
 /// Two buttons that count when a finger touches them, not when it is lifted. Several fingers may
 /// press at the same time.
 #[component]
-pub(crate) fn Paddles(PaddlesProps { on_press, names: [left, right] }: &PaddlesProps) -> Html {
+pub(crate) fn Paddles(PaddlesProps { on_press }: &PaddlesProps) -> Html {
+    use_language();
     let fingers = use_mut_ref(Fingers::default);
     let see = {
         let (fingers, on_press) = (fingers.clone(), on_press.clone());
@@ -63,8 +57,8 @@ pub(crate) fn Paddles(PaddlesProps { on_press, names: [left, right] }: &PaddlesP
             onpointerup={pointer(Moment::End)} onpointercancel={pointer(Moment::End)}
             ontouchstart={touch(Moment::Start)} ontouchmove={touch(Moment::Rest)}
             ontouchend={touch(Moment::End)} ontouchcancel={touch(Moment::End)}>
-            <button type="button" class="paddle" aria-label={*left} tabindex="-1">{ icon(LEFT) }</button>
-            <button type="button" class="paddle" aria-label={*right} tabindex="-1">{ icon(RIGHT) }</button>
+            <button type="button" class="paddle" aria-label={words().left()} tabindex="-1">{ icon(LEFT) }</button>
+            <button type="button" class="paddle" aria-label={words().right()} tabindex="-1">{ icon(RIGHT) }</button>
         </div>
     }
 }

@@ -1,10 +1,10 @@
 //! The pot: it fills in a round, and at the result it pours to the winners.
 
 use game::Snapshot;
-use protocol::id::PlayerId;
 use yew::prelude::*;
 
 use super::mark::character;
+use super::use_language;
 use crate::text::words;
 use crate::view_model::{self, Mood};
 
@@ -22,6 +22,7 @@ pub(crate) struct PotProps {
 /// The pot of a running round.
 #[component]
 pub(crate) fn Pot(&PotProps { count, filled }: &PotProps) -> Html {
+    use_language();
     // A hundredth is about a pixel, so the level rises smoothly without an animation.
     let level = filled / 10 * 10;
     jar(
@@ -36,7 +37,8 @@ fn jar(filled: u32, label: Html) -> Html {
 
 /// The winners of a round, with the pot that pours to them. Between teams there is no pot. The heading says the same
 /// to a screen reader.
-pub(crate) fn pouring(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
+pub(crate) fn pouring(snapshot: &Snapshot) -> Html {
+    let winners = view_model::winners(snapshot);
     let players = snapshot.players.iter().zip(snapshot.shares());
     let won = players.filter(|(player, _)| view_model::has_won(snapshot, winners, player.id));
     let won: Vec<_> = won.take(WINNERS).collect();

@@ -2,9 +2,9 @@
 
 use yew::prelude::*;
 
-use super::element::{element, text_in};
 use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, icon};
-use super::sheet::{Opener, sheet};
+use super::sheet::Sheet;
+use super::use_language;
 use crate::text::{self, Language, words};
 use crate::view_model::STATISTICS_KEY;
 
@@ -22,82 +22,72 @@ pub(crate) enum Preference {
     Statistics(bool),
 }
 
-/// The preferences that are on.
-#[derive(Clone, Copy)]
-pub(crate) struct Switches {
-    pub(crate) sounds: bool,
-    pub(crate) extra_keys: bool,
-    /// `None` outside of a game.
-    pub(crate) statistics: Option<bool>,
+/// The button in the corner, and its sheet. The sheet closes when the key changes.
+pub(crate) fn menu(key: &'static str, content: Html) -> Html {
+    html! { <nav {key} class="menu"><Sheet name={words().menu()} icon={MENU}>{ content }</Sheet></nav> }
 }
 
-/// The menu: `first`, which a game puts there, the preferences, the other languages, and the rules. It closes when its
-/// key changes.
-pub(crate) fn menu(
-    key: &'static str,
-    first: Html,
-    on: Switches,
-    on_choice: &Callback<Preference>,
-) -> Html {
+#[derive(PartialEq, Properties)]
+pub(crate) struct PreferencesProps {
+    pub(crate) sounds: bool,
+    pub(crate) extra_keys: bool,
+    /// Whether the statistics are open; `None` outside of a game.
+    #[prop_or_default]
+    pub(crate) statistics: Option<bool>,
+    pub(crate) on_choice: Callback<Preference>,
+}
+
+/// What every menu ends with: the switches, the other languages, and the rules.
+#[component]
+pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
+    use_language();
+    let &PreferencesProps { sounds, extra_keys, statistics, ref on_choice } = props;
     let current = text::current_language();
     let others = text::languages().into_iter().filter(|language| *language != current);
     let language = |language: &'static Language| {
         let onclick = on_choice.reform(move |_| Preference::Language(language));
         html! { <button type="button" lang={language.code} {onclick}>{ language.name }</button> }
     };
-    let statistics = on.statistics.map(|open| {
-        toggle(
-            words().statistics(),
-            BARS,
-            Some(STATISTICS_KEY),
-            open,
-            Preference::Statistics,
-            on_choice,
-        )
-    });
-    let switches = vec![
-        sound_switch(on.sounds, on_choice),
-        toggle(words().extra_keys(), KEYS, None, on.extra_keys, Preference::ExtraKeys, on_choice),
-        statistics.unwrap_or_default(),
-    ];
-    let rules = words().rules().iter().map(|rule| text_in("li", "", *rule)).collect();
-    let body = html! {
+    let keys = Switch { name: words().extra_keys(), strokes: KEYS, shortcut: None };
+    let bars = Switch { name: words().statistics(), strokes: BARS, shortcut: Some(STATISTICS_KEY) };
+    html! {
         <>
-            { first }
-            { element("div", "preferences", switches) }
-            { element("div", "row", others.map(language).collect()) }
+            <div class="preferences">
+                { sound_switch(sounds, on_choice) }
+                { keys.view(extra_keys, &on_choice.reform(Preference::ExtraKeys)) }
+                if let Some(is_open) = statistics {
+                    { bars.view(is_open, &on_choice.reform(Preference::Statistics)) }
+                }
+            </div>
+            <div class="row">{ for others.map(language) }</div>
             <h3>{ words().how_to_play() }</h3>
-            { element("ol", "rules", rules) }
+            <ol class="rules">{ for words().rules().iter().map(|rule| html! { <li>{ *rule }</li> }) }</ol>
         </>
-    };
-    html! { <nav {key} class="menu">{ sheet("", Opener::Icon(MENU), words().menu(), body) }</nav> }
+    }
 }
 
 /// The button that turns the sounds on and off.
-pub(crate) fn sound_switch(on: bool, on_choice: &Callback<Preference>) -> Html {
-    let loudspeaker = if on { LOUD } else { SILENT };
-    toggle(words().sounds(), loudspeaker, None, on, Preference::Sounds, on_choice)
+pub(crate) fn sound_switch(is_on: bool, on_choice: &Callback<Preference>) -> Html {
+    let strokes = if is_on { LOUD } else { SILENT };
+    let switch = Switch { name: words().sounds(), strokes, shortcut: None };
+    switch.view(is_on, &on_choice.reform(Preference::Sounds))
 }
 
-/// The offer to turn the sounds on.
-pub(crate) fn sound_offer(on_choice: &Callback<Preference>) -> Html {
-    let onclick = on_choice.reform(|_| Preference::Sounds(true));
-    html! { <button type="button" class="offer" {onclick}>{ icon(LOUD) }<span>{ words().sound_on() }</span></button> }
-}
-
-/// A button that turns a preference on and off. `key` is a key that does the same.
-fn toggle(
+/// A button that turns a preference on and off.
+struct Switch {
     name: &'static str,
     strokes: &'static str,
-    key: Option<&'static str>,
-    on: bool,
-    preference: fn(bool) -> Preference,
-    on_choice: &Callback<Preference>,
-) -> Html {
-    let onclick = on_choice.reform(move |_| preference(!on));
-    html! {
-        <button type="button" class="switch" aria-pressed={on.to_string()} title={key} {onclick}>
-            { icon(strokes) }<span>{ name }</span>
-        </button>
+    /// A key that does the same.
+    shortcut: Option<&'static str>,
+}
+
+impl Switch {
+    fn view(self, is_on: bool, on_change: &Callback<bool>) -> Html {
+        let onclick = on_change.reform(move |_| !is_on);
+        html! {
+            <button type="button" class="switch" aria-pressed={is_on.to_string()} title={self.shortcut} {onclick}>
+                { icon(self.strokes) }<span>{ self.name }</span>
+            </button>
+        }
     }
 }

@@ -4,24 +4,20 @@ use qrcode::QrCode as Code;
 use qrcode::render::svg;
 use yew::prelude::*;
 
+use super::use_language;
 use crate::text::words;
 
 #[derive(PartialEq, Properties)]
-struct Props {
-    url: AttrValue,
-    label: &'static str,
+pub(crate) struct QrCodeProps {
+    pub(crate) url: AttrValue,
 }
 
 /// The picture; nothing for an address that is too long for one.
-pub(crate) fn qr_code(url: &str) -> Html {
-    html! { <QrCode url={url.to_owned()} label={words().qr_code()} /> }
-}
-
-/// A component, so that a code is computed once and not in each frame of a round.
-#[function_component]
-fn QrCode(Props { url, label }: &Props) -> Html {
+#[component]
+pub(crate) fn QrCode(QrCodeProps { url }: &QrCodeProps) -> Html {
+    use_language();
     let Ok(code) = Code::new(url.as_bytes()) else { return Html::default() };
     let picture = code.render::<svg::Color<'_>>().module_dimensions(1, 1).build();
     let src = format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&picture));
-    html! { <img {src} alt={*label} width="160" height="160" /> }
+    html! { <img {src} alt={words().qr_code()} width="160" height="160" /> }
 }

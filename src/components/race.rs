@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use super::movement::use_movement;
 use super::seesaw::{Character, Rider, Seesaw};
+use super::use_language;
 use crate::text::{self, words};
 use crate::view_model::{Balance, Mood, Motion, Race};
 
@@ -77,6 +78,7 @@ impl SideProps {
 
 #[component]
 fn Side(SideProps { team, lanes, field }: &SideProps) -> Html {
+    use_language();
     let name = text::team(team.map(|it| it.team)).unwrap_or(words().scores());
     let list = html! {
         <ul class="scores" role="list" aria-label={name}>
@@ -172,6 +174,7 @@ struct FieldProps {
 /// The lane of all who have none of their own.
 #[component]
 fn Field(FieldProps { count, sample }: &FieldProps) -> Html {
+    use_language();
     html! {
         <li class="lane field">
             <span class="name">{ text::fill_in(words().more_players(), &[], &[*count as u64]) }</span>

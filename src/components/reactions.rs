@@ -6,10 +6,9 @@ use protocol::gesture::{REACTIONS, Reaction};
 use protocol::id::PlayerId;
 use yew::prelude::*;
 
-use super::choices::check;
 use super::icon::SMILE;
-use super::preferences::Preference;
-use super::sheet::{Opener, sheet};
+use super::sheet::Sheet;
+use super::use_language;
 use crate::text::words;
 
 /// The picture of each reaction.
@@ -20,22 +19,31 @@ pub(crate) fn picture_of(reaction: Reaction) -> &'static str {
     PICTURES[usize::from(u8::from(reaction))]
 }
 
-/// The sheet with a button for each reaction, which closes it, and with the `switch` for those of others.
-pub(crate) fn reaction_sheet(switch: Html, on_control: &Callback<Control>) -> Html {
+#[derive(PartialEq, Properties)]
+pub(crate) struct ReactionSheetProps {
+    /// The switch for the reactions of others.
+    pub(crate) switch: Html,
+    pub(crate) on_control: Callback<Control>,
+}
+
+/// The sheet with a button for each reaction, which closes it.
+#[component]
+pub(crate) fn ReactionSheet(
+    ReactionSheetProps { switch, on_control }: &ReactionSheetProps,
+) -> Html {
+    use_language();
     let button = |(index, (picture, name)): (u8, (&&'static str, &&'static str))| {
         let reaction = Reaction::try_from(index).ok()?;
         let onclick = on_control.reform(move |_: MouseEvent| Control::React(reaction));
         Some(html! { <button aria-label={*name} title={*name} {onclick}>{ *picture }</button> })
     };
     let buttons = (0..).zip(PICTURES.iter().zip(words().reactions())).filter_map(button);
-    let body =
-        html! { <><form class="reactions" method="dialog">{ for buttons }</form>{ switch }</> };
-    sheet("unfolds react", Opener::Icon(SMILE), words().react(), body)
-}
-
-/// The choice to see the reactions of others.
-pub(crate) fn reaction_switch(on: bool, on_choice: &Callback<Preference>) -> Html {
-    check(words().show_reactions(), on, on_choice.reform(move |_| Preference::Reactions(!on)))
+    html! {
+        <Sheet name={words().react()} class="unfolds react" icon={SMILE}>
+            <form class="reactions" method="dialog">{ for buttons }</form>
+            { switch.clone() }
+        </Sheet>
+    }
 }
 
 /// The element at a player's character to which `browser::reactions` adds the player's reactions. The key keeps them

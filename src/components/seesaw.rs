@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::mark::character;
 use super::movement::use_movement;
+use super::use_language;
 use crate::text::words;
 use crate::view_model::{Balance, Mood, Motion};
 
@@ -36,9 +37,11 @@ impl Rider {
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct SeesawProps {
+    #[prop_or_default]
     pub(crate) balance: Balance,
+    #[prop_or_default]
     pub(crate) rider: Option<Rider>,
-    /// Whether it stands in a lane, where it is a picture without a name.
+    /// Whether it stands beside a player's name, where it is a picture without a name.
     #[prop_or_default]
     pub(crate) is_small: bool,
 }
@@ -47,6 +50,7 @@ pub(crate) struct SeesawProps {
 /// side to press next is marked.
 #[component]
 pub(crate) fn Seesaw(&SeesawProps { balance, rider, is_small }: &SeesawProps) -> Html {
+    use_language();
     let plank = use_movement(Motion::Swing, balance.tilt);
     let presses = rider.and_then(|rider| i32::try_from(rider.presses).ok());
     let toy = use_movement(Motion::Hop, presses.unwrap_or_default());
@@ -80,27 +84,20 @@ pub(super) fn Character(&CharacterProps { colour, mood }: &CharacterProps) -> Ht
 }
 
 /// A [`Seesaw`] for the pages outside of a round. The style sheet moves it, so it needs none of the stage's code.
-pub(crate) fn seesaw(balance: &Balance, rider: Option<Rider>) -> Html {
-    html! {
-        <div class="seesaw large" role="img" aria-label={words().seesaw()} data-press={balance.press}>
-            { plank(balance.tilt, balance.counts, rider) }
-        </div>
-    }
-}
-
-/// The same without numbers, beside a player's name.
-pub(crate) fn small_seesaw(tilt: i32, rider: Rider) -> Html {
-    html! { <div class="seesaw">{ plank(tilt, None, Some(rider)) }</div> }
-}
-
-fn plank(tilt: i32, counts: Option<[u64; 2]>, rider: Option<Rider>) -> Html {
+#[component]
+pub(crate) fn PlainSeesaw(&SeesawProps { balance, rider, is_small }: &SeesawProps) -> Html {
+    use_language();
     // The style sheet has one animation under three names. So it starts again after one press, and after two at once.
     let hop = rider.filter(|it| it.presses > 0).map(|it| (it.presses % 3).to_string());
+    let is_large = !is_small;
     html! {
-        <div class="plank" style={format!("--tilt: {tilt}")}>
-            <b class="weight">{ counts.map(|[left, _]| left) }</b>
-            <span class="toy" data-hop={hop}>{ rider.map(|it| character(it.colour, it.mood)) }</span>
-            <b class="weight">{ counts.map(|[_, right]| right) }</b>
+        <div class={if is_large { "seesaw large" } else { "seesaw" }} role={is_large.then_some("img")}
+            aria-label={is_large.then(|| words().seesaw())} data-press={balance.press}>
+            <div class="plank" style={format!("--tilt: {}", balance.tilt)}>
+                <b class="weight">{ balance.counts.map(|[left, _]| left) }</b>
+                <span class="toy" data-hop={hop}>{ rider.map(|it| character(it.colour, it.mood)) }</span>
+                <b class="weight">{ balance.counts.map(|[_, right]| right) }</b>
+            </div>
         </div>
     }
 }

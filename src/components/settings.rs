@@ -2,14 +2,13 @@
 
 use core::ops::RangeInclusive;
 
-use game::{Control, Snapshot};
+use game::Control;
 use protocol::limits::ROUNDS;
 use protocol::settings::{Settings, Twist};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::choices::{check, choices};
-use super::room::notice;
+use super::{Checkbox, ControlProps, Sheet, use_language, use_room};
 use crate::text::{self, words};
 use crate::view_model;
 
@@ -27,36 +26,45 @@ fn twist_name(twist: Option<Twist>) -> &'static str {
     words().twists()[twist.map_or(0, |twist| twist as usize + 1)]
 }
 
-/// The host's buttons that play another match at once, each with its rule: Party, a twist, teams, and the usual rules.
-pub(crate) fn other_rules_to_try(snapshot: &Snapshot, on_control: &Callback<Control>) -> Vec<Html> {
+/// The host's sheet of ways to play again by other rules: at once with Party, a twist, teams or the usual rules, or
+/// after choosing them in the lobby.
+#[component]
+pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
+    use_language();
     let now = snapshot.settings;
-    let mut offers = vec![(now.with_party(true), words().party(), words().party_rule())];
+    let try_out = |name| text::fill(words().try_twist(), &[name]);
+    let mut offers =
+        vec![(now.with_party(true), try_out(words().party()), Some(words().party_rule()))];
     for &twist in &TWISTS[1..] {
         let twisted = now.with_twist(twist);
-        offers.push((twisted, twist_name(twist), text::twist_rule(twisted).unwrap_or_default()));
+        offers.push((twisted, try_out(twist_name(twist)), text::twist_rule(twisted)));
     }
     if view_model::waited_for(snapshot).count() >= TEAMS {
-        offers.push((now.with_teams(true), words().two_teams(), words().team_rule()));
+        offers.push((
+            now.with_teams(true),
+            try_out(words().two_teams()),
+            Some(words().team_rule()),
+        ));
     }
-    let button = |settings, label: String, rule: &'static str| {
-        let onclick = on_control.reform(move |_: MouseEvent| Control::Rematch(settings));
-        (settings != now).then(
-            || html! { <><button {onclick}>{ label }</button><p class="hint">{ rule }</p></> },
-        )
-    };
     let usual = now.with_party(false).with_twist(None).with_teams(false);
-    let offer =
-        |(settings, name, rule)| button(settings, text::fill(words().try_twist(), &[name]), rule);
-    offers
-        .into_iter()
-        .filter_map(offer)
-        .chain(button(usual, words().without_twist().into(), ""))
-        .collect()
+    offers.push((usual, words().without_twist().into(), None));
+    offers.retain(|(settings, ..)| *settings != now);
+    html! {
+        <Sheet name={words().other_rules()} button_class="quiet">
+            <div class="entries">
+                for (settings, label, rule) in offers {
+                    <button onclick={on_control.reform(move |_| Control::Rematch(settings))}>{ label }</button>
+                    <p class="hint">{ rule }</p>
+                }
+                <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words().change_settings() }</button>
+            </div>
+        </Sheet>
+    }
 }
 
 /// The card that turns the Party rules on and off.
 pub(crate) fn party_card(settings: Settings, on_change: &Callback<Settings>) -> Html {
-    let onclick = on_change.reform(move |_: MouseEvent| settings.with_party(!settings.party()));
+    let onclick = on_change.reform(move |_| settings.with_party(!settings.party()));
     html! {
         <button class="switch card" aria-pressed={settings.party().to_string()}
             title={words().party_rule()} {onclick}>
@@ -65,44 +73,53 @@ pub(crate) fn party_card(settings: Settings, on_change: &Callback<Settings>) -> 
     }
 }
 
-/// Fields for the rounds, the choices that make a match another game, and `more`.
-pub(crate) fn settings_form(
-    settings: Settings,
-    more: Html,
-    on_change: &Callback<Settings>,
-) -> Html {
+#[derive(PartialEq, Properties)]
+pub(crate) struct SettingsProps {
+    pub(crate) settings: Settings,
+    pub(crate) on_change: Callback<Settings>,
+    /// Further controls at the end of the form.
+    pub(crate) children: Html,
+}
+
+/// Fields for the rounds, and the choices that make a match another game.
+#[component]
+pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
+    use_language();
+    let (&SettingsProps { settings, ref on_change, ref children }, room) = (props, use_room());
     let on_rounds = on_change.reform(move |rounds| settings.with_rounds(rounds));
     let on_secs = on_change.reform(move |secs| settings.with_round_secs(secs));
-    let twist = TWISTS.iter().position(|&twist| twist == settings.twist());
-    let on_twist = on_change.reform(move |at| settings.with_twist(TWISTS[at]));
-    let twists = TWISTS.map(|twist| AttrValue::Static(twist_name(twist)));
-    let on_teams = on_change.reform(move |_| settings.with_teams(!settings.teams()));
-    let on_party = on_change.reform(move |_| settings.with_party(!settings.party()));
+    let radio = |name: &'static str, label: String, chosen: Settings| {
+        // A click is also what the browser makes of an arrow key.
+        let (checked, onclick) = (chosen == settings, on_change.reform(move |_| chosen));
+        html! { <label><input type="radio" {name} {checked} {onclick} /><span>{ label }</span></label> }
+    };
+    let twist = |twist| radio("twist", twist_name(twist).into(), settings.with_twist(twist));
+    let pause = |secs| radio("pause", pause_name(secs), settings.with_pause_secs(secs));
     html! {
         <div class="settings">
             { number(words().rounds(), settings.rounds(), 1..=ROUNDS, on_rounds) }
             { number(words().seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
-            { choices("twist", words().twist(), &twists, twist, &on_twist) }
+            <fieldset class="choices"><legend>{ words().twist() }</legend>{ for TWISTS.map(twist) }</fieldset>
             <p class="hint" role="status">{ text::twist_rule(settings) }</p>
-            { check(words().party(), settings.party(), on_party) }
-            { check(words().two_teams(), settings.teams(), on_teams) }
-            { pause(settings, on_change) }
-            { more }
-            { notice() }
+            <Checkbox label={words().party()} checked={settings.party()}
+                on_change={on_change.reform(move |party| settings.with_party(party))} />
+            <Checkbox label={words().two_teams()} checked={settings.teams()}
+                on_change={on_change.reform(move |teams| settings.with_teams(teams))} />
+            <fieldset class="choices">
+                <legend>{ words().pause_after_round() }</legend>
+                { for PAUSES.map(pause) }
+            </fieldset>
+            { children.clone() }
+            <p class="notice" role="status">{ room.notice.clone() }</p>
         </div>
     }
 }
 
-/// The choice of the pause after a round.
-fn pause(settings: Settings, on_change: &Callback<Settings>) -> Html {
-    let secs = |pause: Option<u8>| match pause {
-        None => AttrValue::Static(words().by_hand()),
-        Some(secs) => text::fill_in(words().after_seconds(), &[], &[secs.into()]).into(),
-    };
-    let pause = settings.pause().map(|pause| pause.as_secs());
-    let pause = PAUSES.iter().position(|secs| secs.map(u64::from) == pause);
-    let on_pause = on_change.reform(move |at| settings.with_pause_secs(PAUSES[at]));
-    choices("pause", words().pause_after_round(), &PAUSES.map(secs), pause, &on_pause)
+fn pause_name(secs: Option<u8>) -> String {
+    match secs {
+        None => words().by_hand().into(),
+        Some(secs) => text::fill_in(words().after_seconds(), &[], &[secs.into()]),
+    }
 }
 
 /// A field for a number within bounds. What is typed counts at once, as the nearest number that is allowed. The

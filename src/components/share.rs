@@ -3,8 +3,7 @@
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::qr_code::qr_code;
-use super::room::door_switch;
+use super::{Checkbox, QrCode, use_language, use_room};
 use crate::text::words;
 use crate::view_model::display_link;
 
@@ -28,7 +27,6 @@ pub struct SharedLink {
     pub on_share: Option<Callback<String>>,
 }
 
-/// The properties of [`Invitation`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct InvitationProps {
     pub(crate) link: SharedLink,
@@ -43,6 +41,8 @@ pub(crate) struct InvitationProps {
 /// host's choice about the code.
 #[component]
 pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &InvitationProps) -> Html {
+    use_language();
+    let room = use_room();
     let sentence = match is_closed {
         true => words().door_is_closed(),
         false if link.local => words().local_hint(),
@@ -54,18 +54,19 @@ pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &Invitatio
     html! {
         <section class="invitation">
             if !link.local {
-                { qr_code(&link.url) }
+                <QrCode url={link.url.clone()} />
             }
             <p class="hint">{ sentence }</p>
             <LinkButtons id={LINK_FIELD} label={words().link_to_this_game()} link={link.clone()} notice={*notice}>
                 <a class="button tv-link" href={big_screen} target="_blank" rel="noopener">{ words().show_on_tv() }</a>
             </LinkButtons>
-            { door_switch() }
+            if let Some((checked, on_change)) = room.door.clone() {
+                <Checkbox label={words().let_all_in()} {checked} {on_change} />
+            }
         </section>
     }
 }
 
-/// The properties of [`LinkButtons`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct LinkButtonsProps {
     /// The id of the field that holds the link.
@@ -87,6 +88,7 @@ pub(crate) struct LinkButtonsProps {
 /// browser refuses to copy.
 #[component]
 pub(crate) fn LinkButtons(props: &LinkButtonsProps) -> Html {
+    use_language();
     let &LinkButtonsProps { id, label, ref link, message, notice, ref children } = props;
     let onfocus = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     html! {

@@ -10,44 +10,45 @@ use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 use super::icon::{CLOSE, icon};
+use super::use_language;
 use crate::browser::sheets::{self, open_sheet};
 use crate::text::words;
 
-/// The button of a sheet.
-#[derive(Clone, Copy)]
-pub(crate) enum Opener {
-    /// The sheet's name, as a button with this class.
-    Text(&'static str),
-    /// An icon of these strokes.
-    Icon(&'static str),
+#[derive(PartialEq, Properties)]
+pub(crate) struct SheetProps {
+    /// The heading of the sheet, and the name of its button.
+    pub(crate) name: AttrValue,
+    /// A sheet of the class `unfolds` is a part of a wide page.
+    #[prop_or_default]
+    pub(crate) class: Option<&'static str>,
+    #[prop_or_default]
+    pub(crate) button_class: Option<&'static str>,
+    /// The strokes of an icon that the button shows in place of the name.
+    #[prop_or_default]
+    pub(crate) icon: Option<&'static str>,
+    pub(crate) children: Html,
 }
 
-/// A button with a name, and the sheet of that name. A sheet of the class `unfolds` is a part of a wide page.
-pub(crate) fn sheet(
-    class: &'static str,
-    opener: Opener,
-    name: impl Into<AttrValue>,
-    body: Html,
-) -> Html {
-    let (name, dialog) = (name.into(), NodeRef::default());
-    let onclick = {
-        let dialog = dialog.clone();
-        move |_| open(&dialog)
-    };
-    let (look, label, face) = match opener {
-        Opener::Text(look) => (look, None, name.clone().into()),
-        Opener::Icon(strokes) => ("icon", Some(name.clone()), icon(strokes)),
+/// A button, and the sheet that it opens.
+#[component]
+pub(crate) fn Sheet(props: &SheetProps) -> Html {
+    use_language();
+    let (name, dialog) = (&props.name, use_node_ref());
+    let onclick = use_callback(dialog.clone(), |_, dialog| open(dialog));
+    let (class, label, face) = match props.icon {
+        Some(strokes) => (Some("icon"), Some(name.clone()), icon(strokes)),
+        None => (props.button_class, None, name.clone().into()),
     };
     html! {
-        <div ~className={format!("sheet {class}")}>
-            <button type="button" ~className={look} aria-haspopup="dialog" aria-label={label.clone()} title={label}
+        <div class={classes!("sheet", props.class)}>
+            <button type="button" {class} aria-haspopup="dialog" aria-label={label.clone()} title={label}
                 {onclick}>{ face }</button>
-            <dialog ref={dialog} closedby="any" aria-label={name.clone()}>
+            <dialog ref={dialog} closedby="any" aria-label={name}>
                 <form class="top" method="dialog">
                     <h2>{ name }</h2>
                     <button class="icon" aria-label={words().close()}>{ icon(CLOSE) }</button>
                 </form>
-                { body }
+                { props.children.clone() }
             </dialog>
         </div>
     }

@@ -4,6 +4,7 @@ use game::{Phase, Snapshot};
 use yew::prelude::*;
 
 use super::race::{Racetrack, RacetrackProps};
+use super::use_language;
 use crate::text::{self, words};
 use crate::view_model::{self, Race};
 
@@ -19,7 +20,7 @@ pub(crate) struct StageProps {
 struct Announcement {
     name: AttrValue,
     rule: AttrValue,
-    late_start: AttrValue,
+    late_start: Option<AttrValue>,
 }
 
 impl StageProps {
@@ -34,7 +35,7 @@ impl StageProps {
             announcement: special.map(|(name, rule)| Announcement {
                 name: name.into(),
                 rule: rule.into(),
-                late_start: text::late_start(snapshot).into(),
+                late_start: text::late_start(snapshot).map(Into::into),
             }),
         }
     }
@@ -48,6 +49,7 @@ impl StageProps {
 /// The race, or the curtain of a blind finish. In the countdown, the rule of a special round lies over it.
 #[component]
 pub(crate) fn Stage(props: &StageProps) -> Html {
+    use_language();
     html! {
         <div class="stage" data-announces={props.announces().then_some("")}>
             if let Some(racetrack) = &props.racetrack {
@@ -59,7 +61,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
                 <div class="announcement">
                     <h2>{ name }</h2>
                     <p>{ rule }</p>
-                    <p class="late">{ late_start }</p>
+                    <p class="late">{ late_start.clone() }</p>
                 </div>
             }
         </div>

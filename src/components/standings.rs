@@ -1,11 +1,14 @@
 //! The table of players, at the end of a round and of a match.
 
+use core::cmp::Reverse;
+use std::rc::Rc;
+
 use game::{Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::Participation;
 use yew::prelude::*;
 
-use super::element::{element, nodes, text_in};
 use super::mark::character;
+use super::use_language;
 use crate::text::{self, words};
 use crate::view_model::Mood;
 
@@ -61,68 +64,69 @@ pub(crate) fn columns_of_result(snapshot: &Snapshot, last: bool) -> &'static [Co
     if snapshot.teams.is_some() || tells_too_much { &columns[..3] } else { columns }
 }
 
+#[derive(PartialEq, Properties)]
+pub(crate) struct ScoreTableProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    /// The name of the table for screen readers.
+    pub(crate) label: &'static str,
+    pub(crate) columns: &'static [Column],
+}
+
 /// A table with a row for each player who has a rank, sorted by rank, and the spectators below it.
-pub(crate) fn standings(caption: &'static str, columns: &[Column], snapshot: &Snapshot) -> Html {
+#[component]
+pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTableProps) -> Html {
+    use_language();
+    let is_over = matches!(snapshot.phase, Phase::Podium { .. });
     let heading = |column: &Column| {
         html! { <th scope="col" aria-label={column.heading()}>{ column.sign() }</th> }
     };
-    let (mut ranked, others): (Vec<_>, Vec<_>) =
+    let (mut ranked, mut others): (Vec<_>, Vec<_>) =
         snapshot.players.iter().partition(|player| player.rank > 0);
-    if snapshot.teams.is_some() && matches!(snapshot.phase, Phase::Podium { .. }) {
-        sort_by_total(&mut ranked);
+    if snapshot.teams.is_some() && is_over {
+        ranked.sort_by_key(|player| Reverse(player.total_balanced));
     }
-    let row = |player: &&PlayerSnapshot| {
-        let mut cells = vec![html! { <th scope="row">{ who(player, snapshot) }</th> }];
-        cells.extend(columns.iter().map(|column| text_in("td", "", column.of(player).to_string())));
+    others.retain(|player| player.connected);
+    let row = |player: &PlayerSnapshot| {
         html! {
             <tr key={player.id.to_bits()} data-me={(player.id == snapshot.me).then_some("")}>
-                { nodes(cells) }
+                <th scope="row">{ who(player, snapshot) }</th>
+                { for columns.iter().map(|column| html! { <td>{ column.of(player) }</td> }) }
             </tr>
         }
     };
-    let mut headings = vec![html! { <th scope="col">{ words().player() }</th> }];
-    headings.extend(columns.iter().map(heading));
-    let content = nodes(vec![
-        element("thead", "", vec![element("tr", "", headings)]),
-        element("tbody", "", ranked.iter().map(row).collect()),
-    ]);
-    let table = html! { <table class="standings" aria-label={caption}>{ content }</table> };
-    // On the podium, players without a rank may have come for the next match. A tag marks the spectators.
-    let is_over = matches!(snapshot.phase, Phase::Podium { .. });
-    let label = if is_over { "" } else { words().also_watching() };
-    let mut watching = vec![text_in("span", "", label)];
-    let present = others.iter().filter(|player| player.connected);
-    watching.extend(present.map(|player| who(player, snapshot)));
-    let watching = (watching.len() > 1).then(|| element("div", "watching", watching));
-    nodes(vec![table, watching.unwrap_or_default()])
-}
-
-/// Sorts players by their balanced presses of the whole match. By insertion, because the standard library's sort takes
-/// 4 kB of code.
-fn sort_by_total(players: &mut [&PlayerSnapshot]) {
-    for end in 1..players.len() {
-        for at in (1..=end).rev() {
-            if players[at - 1].total_balanced >= players[at].total_balanced {
-                break;
+    html! {
+        <>
+            <table class="standings" aria-label={*label}>
+                <thead><tr><th scope="col">{ words().player() }</th>{ for columns.iter().map(heading) }</tr></thead>
+                <tbody>{ for ranked.into_iter().map(row) }</tbody>
+            </table>
+            if !others.is_empty() {
+                <div class="watching">
+                    // On the podium, players without a rank may wait for the next match. A tag marks the spectators.
+                    <span>{ (!is_over).then(|| words().also_watching()) }</span>
+                    { for others.into_iter().map(|player| who(player, snapshot)) }
+                </div>
             }
-            players.swap(at - 1, at);
-        }
+        </>
     }
 }
 
 /// A player's character, name and team.
 fn who(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
-    let mut content = vec![
-        character(player.colour, Mood::Calm),
-        text_in("span", "name", text::name(snapshot, player)),
-    ];
-    if player.id == snapshot.me {
-        content.push(text_in("span", "tag you", words().you()));
-    }
     let is_over = matches!(snapshot.phase, Phase::Podium { .. });
-    if is_over && player.rank == 0 && player.participation == Participation::Spectator {
-        content.push(text_in("span", "tag", words().watching()));
+    html! {
+        <div>
+            { character(player.colour, Mood::Calm) }
+            <span class="name">{ text::name(snapshot, player) }</span>
+            if player.id == snapshot.me {
+                <span class="tag you">{ words().you() }</span>
+            }
+            if is_over && player.rank == 0 && player.participation == Participation::Spectator {
+                <span class="tag">{ words().watching() }</span>
+            }
+            if let Some(team) = text::team(player.team) {
+                <span class="tag">{ team }</span>
+            }
+        </div>
     }
-    content.extend(text::team(player.team).map(|team| text_in("span", "tag", team)));
-    element("div", "", content)
 }

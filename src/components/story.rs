@@ -9,13 +9,13 @@ use yew::prelude::*;
 
 use super::mark::character;
 use super::reactions::floating;
+use super::{SnapshotProps, use_language};
 use crate::text::{self, words};
 use crate::view_model::{self, Mood, Row};
 
 /// The most characters that stand for a team.
 const FACES: usize = 4;
 
-/// The properties of [`Verdict`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct VerdictProps {
     pub(crate) snapshot: Rc<Snapshot>,
@@ -30,6 +30,7 @@ pub(crate) struct VerdictProps {
 /// The round in one line, and below it what the match needs now. After the last round it is the reader's place.
 #[component]
 pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) -> Html {
+    use_language();
     let outlook = text::outlook(snapshot).or_else(|| Some(text::own_place(snapshot)?.0));
     html! {
         <div class="verdict">
@@ -43,16 +44,11 @@ pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) 
     }
 }
 
-/// The properties of [`Standing`].
-#[derive(PartialEq, Properties)]
-pub(crate) struct StandingProps {
-    pub(crate) snapshot: Rc<Snapshot>,
-}
-
 /// The one list of a result: the players or the teams in the match so far. After the last round, which the podium
 /// follows, it has the scores of that round.
 #[component]
-pub(crate) fn Standing(StandingProps { snapshot }: &StandingProps) -> Html {
+pub(crate) fn Standing(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
+    use_language();
     let after_round = |template| text::fill_in(template, &[], &[snapshot.round.into()]);
     let goes_on = snapshot.next_round_kind().is_some();
     let players = |rows: &[Row<'_>]| rows.iter().map(|row| player(snapshot, row)).collect();

@@ -5,6 +5,7 @@ use game::party::Light;
 use yew::prelude::*;
 
 use super::movement::use_movement;
+use super::use_language;
 use crate::text::words;
 use crate::view_model::{Motion, Time};
 
@@ -19,6 +20,7 @@ pub(crate) struct ClockProps {
 /// The seconds of the countdown or the round in large digits, or that the round is being counted.
 #[component]
 pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
+    use_language();
     let (label, seconds, is_running) = match *time {
         Time::UntilStart(seconds) => (words().countdown(), seconds, false),
         Time::Left(seconds) => (words().time_left(), seconds, true),
@@ -57,6 +59,7 @@ pub(crate) struct TrafficLightProps {
 /// The light of a final: a band with a word, and a tint over the page. The live region says its changes.
 #[component]
 pub(crate) fn TrafficLight(&TrafficLightProps { light, must_wait }: &TrafficLightProps) -> Html {
+    use_language();
     let (colour, word) = match light {
         Light::Green if must_wait => ("green", words().wait()),
         Light::Green => ("green", words().go()),

@@ -18,7 +18,9 @@ pub(crate) fn prepare(game: GameId, token: String) {
     net::prepare_offer();
     KeyPair::open(&token.clone(), move |keys| {
         // If the player has joined meanwhile, a second socket would take the address from its session.
-        if let Some(keys) = keys.filter(|_| Identity::load(game).is_none()) {
+        if let Some(keys) = keys
+            && Identity::load(game).is_none()
+        {
             let player = PlayerId::of(game, keys.public());
             net::preconnect(Address::Player { game, player }, &token);
         }

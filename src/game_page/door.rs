@@ -1,19 +1,43 @@
 //! Connects a game page to the game's join code: the host holds the code and answers knocks, and the others show it.
 
-use game::{Connection, Snapshot};
+use game::Connection;
 use protocol::join_code::JoinCode;
-use protocol::name::Name;
 use transport::door::{Keeper, Member, Policy, Situation};
 use yew::Callback;
 
+use super::playing::Playing;
 use crate::browser::{clock, random};
 use crate::driver::DoorDriver;
 use crate::memory::identity;
-use crate::view_model::Page;
+use crate::text;
+use crate::view_model::{Company, Page};
+
+#[derive(Clone, Copy)]
+pub(crate) enum Msg {
+    /// Something has happened at the door's socket.
+    News,
+    /// The host chooses whether to let in everybody who has the code.
+    Open(bool),
+    /// The host answers a knock.
+    Answer { number: u32, admits: bool },
+}
+
+/// Somebody who waits for the host's decision.
+#[derive(PartialEq)]
+pub(super) struct Knock {
+    pub(super) number: u32,
+    pub(super) name: String,
+    /// How many others wait behind it.
+    pub(super) more: usize,
+}
 
 /// The door of a game, as one page sees it.
 pub(super) struct Door {
+    /// Whether this page is a display.
+    is_display: bool,
     on_news: Callback<()>,
+    /// It stays the same, so that the parts that get it are not drawn again.
+    on_open: Callback<bool>,
     /// `None` before the first snapshot, and after the end of the session.
     driver: Option<DoorDriver<Member>>,
     /// The host's choice to let in everybody who has the code. Without one, that holds while a display shows it.
@@ -22,16 +46,42 @@ pub(super) struct Door {
 }
 
 impl Door {
-    /// `on_news` must lead to [`Self::work`].
-    pub(super) const fn new(on_news: Callback<()>) -> Self {
-        Self { on_news, driver: None, chosen: None, policy: Policy::Ask }
+    /// `send` must lead to [`Self::update`].
+    pub(super) fn new(is_display: bool, send: &Callback<Msg>) -> Self {
+        let (on_news, on_open) = (send.reform(|()| Msg::News), send.reform(Msg::Open));
+        Self { is_display, on_news, on_open, driver: None, chosen: None, policy: Policy::Ask }
     }
 
-    /// Takes the part that a snapshot asks for. `is_display` is about this page, `has_display` about its guests.
-    pub(super) fn follow(&mut self, snapshot: &Snapshot, is_display: bool, has_display: bool) {
+    /// Returns whether the page must be drawn again.
+    pub(super) fn update(&mut self, msg: Msg, playing: Option<&Playing>) -> bool {
+        let Some(driver) = &mut self.driver else { return false };
+        match msg {
+            Msg::News => return self.work(),
+            Msg::Open(is_open) => {
+                self.chosen = Some(is_open);
+                self.follow(playing);
+            }
+            Msg::Answer { number, admits } => driver.tell(|member| {
+                if let Some(keeper) = member.keeper_mut() {
+                    keeper.decide(number, admits);
+                }
+            }),
+        }
+        true
+    }
+
+    /// Closes the socket, and so gives up the code.
+    pub(super) fn stop(&mut self) {
+        self.driver = None;
+    }
+
+    /// Holds the code or looks it up, whichever the session that is shown asks for. Only an online game has a door.
+    pub(super) fn follow(&mut self, playing: Option<&Playing>) {
+        let shown = playing.map(Playing::shown).filter(|it| it.company() == Company::Online);
+        let Some(shown) = shown else { return };
+        let Some(snapshot) = shown.snapshot() else { return };
         if matches!(snapshot.connection, Connection::Ended(_)) {
-            self.driver = None;
-            return;
+            return self.stop();
         }
         self.driver.take_if(|driver| driver.side().invitation() != snapshot.invitation);
         let driver = self.driver.get_or_insert_with(|| {
@@ -44,7 +94,7 @@ impl Door {
             is_connected: snapshot.connection == (Connection::Connected { server: true }),
             is_in_round: Page::of(snapshot).heading_of() == Page::Playing,
         };
-        self.policy = match self.chosen.unwrap_or(is_display || has_display) {
+        self.policy = match self.chosen.unwrap_or(self.is_display || shown.reach().has_display) {
             _ if snapshot.door_closed => Policy::Closed,
             true => Policy::Open,
             false => Policy::Ask,
@@ -60,46 +110,34 @@ impl Door {
     }
 
     /// Handles what has happened at the door. Returns whether the page looks different.
-    pub(super) fn work(&mut self) -> bool {
-        let look =
-            |door: &Self| (door.code(), door.knock().map(|(number, _, more)| (number, more)));
-        let before = look(self);
+    fn work(&mut self) -> bool {
+        let before = (self.code(), self.knock());
         if let Some(driver) = &mut self.driver {
             driver.work();
         }
         self.save_code(before.0);
-        before != look(self)
+        before != (self.code(), self.knock())
     }
 
     pub(super) fn code(&self) -> Option<JoinCode> {
         self.driver.as_ref()?.side().code()
     }
 
-    /// The number and the name of the first who waits for this host's decision, and how many others do.
-    pub(super) fn knock(&self) -> Option<(u32, &Name, usize)> {
+    /// The knock that the host is asked about on this page. A round is not interrupted.
+    pub(super) fn question(&self, page: Page) -> Option<Knock> {
+        if page.heading_of() == Page::Playing { None } else { self.knock() }
+    }
+
+    /// Whether everybody who has the code is let in, and the way to change that; `None` if this page has no say in it.
+    pub(super) fn switch(&self) -> Option<(bool, Callback<bool>)> {
+        let has_say = self.keeper().is_some() && self.policy != Policy::Closed;
+        has_say.then(|| (self.policy == Policy::Open, self.on_open.clone()))
+    }
+
+    fn knock(&self) -> Option<Knock> {
         let mut waiting = self.keeper()?.waiting();
         let (number, name) = waiting.next()?;
-        Some((number, name, waiting.count()))
-    }
-
-    /// Whether everybody who has the code is let in; `None` if this page has no say in it.
-    pub(super) fn is_open(&self) -> Option<bool> {
-        let has_say = self.keeper().is_some() && self.policy != Policy::Closed;
-        has_say.then_some(self.policy == Policy::Open)
-    }
-
-    /// The choice holds from the next [`Self::follow`] on.
-    pub(super) const fn choose(&mut self, is_open: bool) {
-        self.chosen = Some(is_open);
-    }
-
-    pub(super) fn decide(&mut self, number: u32, admits: bool) {
-        let Some(driver) = &mut self.driver else { return };
-        driver.tell(|member| {
-            if let Some(keeper) = member.keeper_mut() {
-                keeper.decide(number, admits);
-            }
-        });
+        Some(Knock { number, name: text::isolated(name), more: waiting.count() })
     }
 
     fn keeper(&self) -> Option<&Keeper> {

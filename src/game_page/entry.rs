@@ -2,29 +2,54 @@
 
 use std::rc::Rc;
 
-use game::{Config, Connection, Control, Ending, Opening, Snapshot};
+use game::{Connection, Control, Ending, Opening, Snapshot};
+use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
 use practice::{Ghost, Practice};
 use proof::ideal;
-use proof::key::PublicKey;
 use protocol::delta::{Colour, Participation, Profile};
 use protocol::id::GameId;
-use protocol::invitation::Invitation;
 use protocol::name::Name;
 use yew::Callback;
 
 use super::challenge::{self, Opposition};
+use super::playing::Playing;
 use crate::browser::keys::KeyPair;
-use crate::browser::random;
-use crate::browser::{address, clock};
-use crate::driver::{self, BackendChoice, Driver};
+use crate::browser::{address, clock, page_lifecycle, random};
+use crate::driver::{self, BackendChoice};
 use crate::memory::identity::{self, Identity};
-use crate::memory::other_tabs::{self, Probe, TabResponder};
-use crate::memory::person;
+use crate::memory::other_tabs::{self, Probe};
+use crate::memory::{last_game, person};
 use crate::text::words;
-use crate::view_model::{Company, Page, Route, Seat, Shown};
+use crate::view_model::{Page, Route, Seat};
+
+/// How long the page calmly waits for an absent host, in milliseconds. A host's phone often still shows the messenger
+/// when the first friend opens the invitation. After this time the page says that the link may be wrong.
+const PATIENCE_MS: u32 = 60_000;
+
+pub(crate) enum Msg {
+    /// The other tabs have said whether one of them uses the identity that this tab stored.
+    TabChecked {
+        game: GameId,
+        identity: Identity,
+        in_use: bool,
+    },
+    /// The player's key is there; none if the script that keeps the keys could not be loaded.
+    KeyOpened {
+        game: GameId,
+        identity: Identity,
+        keys: Option<KeyPair>,
+    },
+    /// Another tab wants to go on as this tab's player.
+    PlayerRequested,
+    /// The person starts the round of a challenge with this profile.
+    ChallengeAccepted(Profile),
+    /// The player wants another round against bots, or against the ghost of its challenge.
+    Again,
+    PatienceEnded,
+}
 
 /// How far the player has come into the game.
-#[allow(clippy::large_enum_variant, reason = "a page has one")]
 pub(super) enum State {
     /// Another tab may use the identity that this tab stored, and is asked.
     CheckingTab(
@@ -42,64 +67,122 @@ pub(super) enum State {
     Unreadable,
     /// The player went on in another tab.
     Elsewhere,
-    /// The session runs. There is no responder for a display, which has no player, and none for a
-    /// practice, which exists in this tab only.
-    Playing {
-        identity: Identity,
-        driver: Box<Driver>,
-        shown: Shown,
-        #[expect(dead_code, reason = "it answers until it is dropped")]
-        responder: Option<TabResponder>,
-    },
+    Playing(Box<Playing>),
 }
 
-impl State {
+pub(super) struct Callbacks {
+    /// It must lead to [`Entry::update`].
+    pub(super) send: Callback<Msg>,
+    /// Called when this tab turns out to have no identity in the game.
+    pub(super) on_identity_lost: Callback<()>,
+    pub(super) driver: driver::Callbacks,
+}
+
+/// Takes the player from one [`State`] to the next.
+pub(super) struct Entry {
+    state: State,
+    callbacks: Callbacks,
+    _parking: Option<EventListener>,
+    _patience: Timeout,
+}
+
+impl Entry {
+    /// Begins to enter a game, or without one the practice or the duel that the address asks for.
+    pub(super) fn new(game: Option<GameId>, is_display: bool, callbacks: Callbacks) -> Self {
+        let (state, _parking) = match game {
+            None => (play_at_this_device(&callbacks), None),
+            // A display must not take the place of the person's parked player.
+            Some(game) if is_display => (display(game, &callbacks), None),
+            Some(game) => (enter(game, &callbacks), Some(park_while_hidden(game))),
+        };
+        let send = callbacks.send.clone();
+        let _patience = Timeout::new(PATIENCE_MS, move || send.emit(Msg::PatienceEnded));
+        Self { state, callbacks, _parking, _patience }
+    }
+
+    pub(super) fn update(&mut self, msg: Msg) {
+        let Self { state, callbacks, .. } = self;
+        match msg {
+            // This tab is a duplicate, and its user is another player.
+            Msg::TabChecked { game, in_use: true, .. } => *state = be_a_stranger(game, callbacks),
+            Msg::TabChecked { game, identity, .. } => *state = come_back(game, identity, callbacks),
+            Msg::KeyOpened { keys: None, .. } => *state = State::Keyless,
+            Msg::KeyOpened { game, identity, keys: Some(keys) } => {
+                let (key, backend) = (keys.public(), BackendChoice::Browser(keys));
+                *state = State::Playing(Playing::start(game, key, identity, backend, callbacks));
+            }
+            Msg::PlayerRequested => {
+                if let State::Playing(playing) = core::mem::replace(state, State::Elsewhere) {
+                    playing.hand_over();
+                }
+            }
+            Msg::ChallengeAccepted(profile) => {
+                let State::Challenged(ghost) = state else { return };
+                person::remember(&profile);
+                *state = practise(Some(ghost.clone()), callbacks);
+            }
+            Msg::Again => {
+                *state = practise(challenge::in_address().and_then(Result::ok), callbacks);
+            }
+            Msg::PatienceEnded => {
+                let State::Playing(playing) = state else { return };
+                playing.end_patience();
+            }
+        }
+    }
+
+    pub(super) const fn state(&self) -> &State {
+        &self.state
+    }
+
+    pub(super) fn playing(&self) -> Option<&Playing> {
+        let State::Playing(playing) = &self.state else { return None };
+        Some(playing)
+    }
+
+    pub(super) fn playing_mut(&mut self) -> Option<&mut Playing> {
+        let State::Playing(playing) = &mut self.state else { return None };
+        Some(playing)
+    }
+
     /// The snapshot that is shown; `None` before the first.
     pub(super) fn snapshot(&self) -> Option<&Rc<Snapshot>> {
-        let Self::Playing { shown, .. } = self else { return None };
-        shown.snapshot()
+        self.playing()?.shown().snapshot()
     }
 
     /// The page that is shown.
     pub(super) fn page(&self) -> Page {
-        match self {
-            Self::CheckingTab(_) | Self::Stranger | Self::OpeningKey => Page::Connecting,
-            Self::Challenged(_) => Page::Join,
-            Self::Keyless | Self::Unreadable | Self::Elsewhere => Page::Failure,
-            Self::Playing { shown, .. } => shown.page(),
-        }
-    }
-
-    /// From now on an absent host is a failure.
-    pub(super) const fn end_patience(&mut self) {
-        if let Self::Playing { shown, .. } = self {
-            shown.end_patience();
+        match &self.state {
+            State::CheckingTab(_) | State::Stranger | State::OpeningKey => Page::Connecting,
+            State::Challenged(_) => Page::Join,
+            State::Keyless | State::Unreadable | State::Elsewhere => Page::Failure,
+            State::Playing(playing) => playing.shown().page(),
         }
     }
 
     /// Whether the game could not be entered, or has ended by a failure. A removal is none.
     pub(super) fn has_failed(&self) -> bool {
         let connection = self.snapshot().map(|snapshot| snapshot.connection);
-        matches!(self, Self::Keyless)
+        matches!(self.state, State::Keyless)
             || matches!(connection, Some(Connection::Ended(ending)) if ending != Ending::Removed)
     }
 }
 
-/// The functions that are called after the player began to enter a game.
-pub(super) struct Callbacks {
-    /// Takes an identity that this tab stored, and whether another tab uses it.
-    pub(super) on_tab_checked: Callback<(GameId, Identity, bool)>,
-    /// Takes an identity, and its key; none if the script that keeps the keys could not be loaded.
-    pub(super) on_key_opened: Callback<(GameId, Identity, Option<KeyPair>)>,
-    /// Called when this tab turns out to have no identity in the game.
-    pub(super) on_identity_lost: Callback<()>,
-    /// Called when another tab wants to go on as this tab's player.
-    pub(super) on_requested: Callback<()>,
-    pub(super) driver: driver::Callbacks,
+/// Lets another tab go on as this tab's player while this one is hidden, or after it is closed.
+fn park_while_hidden(game: GameId) -> EventListener {
+    page_lifecycle::when_seen_or_hidden(move |is_visible| {
+        if is_visible {
+            return identity::unpark(game);
+        }
+        identity::park(game);
+        if let Some(invitation) = address::invitation() {
+            last_game::remember(invitation);
+        }
+    })
 }
 
 /// Enters a game with the identity that this tab stored.
-pub(super) fn enter(game: GameId, callbacks: &Callbacks) -> State {
+fn enter(game: GameId, callbacks: &Callbacks) -> State {
     // The tab may have been the game's display before.
     let stored = Identity::load(game).filter(|identity| !identity.profile.is_display());
     let Some(identity) = stored else { return be_a_stranger(game, callbacks) };
@@ -111,24 +194,11 @@ pub(super) fn enter(game: GameId, callbacks: &Callbacks) -> State {
     if !identity::is_held(game) && is_unused {
         return come_back(game, identity, callbacks);
     }
-    let (token, on_tab_checked) = (identity.token.clone(), callbacks.on_tab_checked.clone());
-    let done =
-        move |holder: Option<String>| on_tab_checked.emit((game, identity, holder.is_some()));
+    let (token, send) = (identity.token.clone(), callbacks.send.clone());
+    let done = move |holder: Option<String>| {
+        send.emit(Msg::TabChecked { game, identity, in_use: holder.is_some() });
+    };
     State::CheckingTab(Probe::ask(&token, other_tabs::ANSWER_MS, done))
-}
-
-/// Goes on after the other tabs were asked for the identity that this tab stored.
-pub(super) fn tab_checked(
-    game: GameId,
-    identity: Identity,
-    in_use: bool,
-    callbacks: &Callbacks,
-) -> State {
-    if in_use {
-        // This tab is a duplicate, and its user is another player.
-        return be_a_stranger(game, callbacks);
-    }
-    come_back(game, identity, callbacks)
 }
 
 /// Comes back as the same player in its next incarnation.
@@ -147,7 +217,7 @@ fn be_a_stranger(game: GameId, callbacks: &Callbacks) -> State {
 }
 
 /// Enters a game as a display: as the one that this tab was before a reload, or as a new one.
-pub(super) fn display(game: GameId, callbacks: &Callbacks) -> State {
+fn display(game: GameId, callbacks: &Callbacks) -> State {
     let stored = Identity::load(game).filter(|identity| identity.profile.is_display());
     // A duplicate of the tab is another display.
     let stored =
@@ -168,25 +238,13 @@ pub(super) fn display(game: GameId, callbacks: &Callbacks) -> State {
 fn open_key(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
     identity::unpark(game);
     identity.save(game);
-    let on_key_opened = callbacks.on_key_opened.clone();
-    let name = identity.token.clone();
-    KeyPair::open(&name, move |keys| on_key_opened.emit((game, identity, keys)));
+    let (name, send) = (identity.token.clone(), callbacks.send.clone());
+    KeyPair::open(&name, move |keys| send.emit(Msg::KeyOpened { game, identity, keys }));
     State::OpeningKey
 }
 
-/// Enters the game with a key, if there is one.
-pub(super) fn key_opened(
-    game: GameId,
-    identity: Identity,
-    keys: Option<KeyPair>,
-    callbacks: &Callbacks,
-) -> State {
-    let Some(keys) = keys else { return State::Keyless };
-    play(game, keys.public(), identity, BackendChoice::Browser(keys), callbacks)
-}
-
 /// Begins the duel or the practice that the page's address asks for, or introduces the challenge in it.
-pub(super) fn play_at_this_device(callbacks: &Callbacks) -> State {
+fn play_at_this_device(callbacks: &Callbacks) -> State {
     match challenge::in_address() {
         None if address::route() == Route::Duel => duel(callbacks),
         None => practise(None, callbacks),
@@ -196,7 +254,7 @@ pub(super) fn play_at_this_device(callbacks: &Callbacks) -> State {
 }
 
 /// Makes a game with the ghost of a challenge, or else with bots. It exists in this tab only.
-pub(super) fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
+fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
     let game = GameId::from_random(random::bits());
     let profile = person::suggestion();
     let seed = random::bits();
@@ -207,11 +265,9 @@ pub(super) fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
     let identity = Identity::fresh(Opening::Create, profile);
     let key = ideal::key(seed);
     let practice = Practice::adaptive(game, key, opponents, seed, clock::now());
-    let state = play(game, key, identity, BackendChoice::Practice(practice), callbacks);
-    if let State::Playing { driver, .. } = &state {
-        driver.control(Control::Settings(settings));
-    }
-    state
+    let playing = Playing::start(game, key, identity, BackendChoice::Practice(practice), callbacks);
+    playing.driver().control(Control::Settings(settings));
+    State::Playing(playing)
 }
 
 /// Makes a game of two people at this device. Each is named after its character.
@@ -223,42 +279,6 @@ fn duel(callbacks: &Callbacks) -> State {
     let (game, seed) = (GameId::from_random(random::bits()), random::bits());
     let key = ideal::key(seed);
     let backend = BackendChoice::Duel(Practice::duel(game, key, partner, seed, clock::now()));
-    play(game, key, Identity::fresh(Opening::Create, host), backend, callbacks)
-}
-
-fn play(
-    game: GameId,
-    key: PublicKey,
-    identity: Identity,
-    backend: BackendChoice,
-    callbacks: &Callbacks,
-) -> State {
-    let company = match backend {
-        BackendChoice::Browser(_) => Company::Online,
-        BackendChoice::Practice(_) => Company::Bots,
-        BackendChoice::Duel(_) => Company::Partner,
-    };
-    let responder = (company == Company::Online && !identity.profile.is_display()).then(|| {
-        let on_requested = callbacks.on_requested.clone();
-        TabResponder::of(game, identity.token.clone(), move || on_requested.emit(()))
-    });
-    // A practice has no link. The address may hold that of a lobby which waits meanwhile.
-    let invitation = match address::invitation() {
-        Some(invitation) if company == Company::Online => invitation,
-        _ => Invitation::public(game),
-    };
-    let config = Config {
-        invitation: Invitation { game, ..invitation },
-        key,
-        incarnation: identity.incarnation,
-        token: identity.token.clone(),
-        profile: identity.profile.clone(),
-        opening: identity.opening,
-        saved: identity::load_session(game),
-        saved_age: identity::session_age(game),
-        seed: random::bits(),
-        secret: random::secret(),
-    };
-    let driver = Box::new(Driver::start(config, backend, callbacks.driver.clone()));
-    State::Playing { identity, driver, shown: Shown::new(company), responder }
+    let identity = Identity::fresh(Opening::Create, host);
+    State::Playing(Playing::start(game, key, identity, backend, callbacks))
 }

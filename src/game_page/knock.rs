@@ -7,15 +7,13 @@ use transport::door::{Answer, Knocker};
 use yew::prelude::*;
 
 use crate::browser::focus::PageFocus;
-use crate::browser::wake_lock::AlwaysAwake;
 use crate::browser::{clock, online, random};
 use crate::driver::DoorDriver;
 use crate::memory::last_game;
-use crate::pages;
+use crate::pages::{FailurePage, Knocking};
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
 
-/// The properties of [`KnockPage`].
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct KnockPageProps {
     pub(crate) code: JoinCode,
@@ -36,8 +34,6 @@ pub(crate) enum Msg {
 pub(crate) struct KnockPage {
     knocker: DoorDriver<Knocker>,
     page_focus: PageFocus,
-    /// Keeps the screen on while the person waits.
-    awake: Option<AlwaysAwake>,
 }
 
 impl Component for KnockPage {
@@ -45,7 +41,7 @@ impl Component for KnockPage {
     type Properties = KnockPageProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        Self { knocker: knock(ctx), page_focus: PageFocus::default(), awake: None }
+        Self { knocker: knock(ctx), page_focus: PageFocus::default() }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
@@ -66,17 +62,15 @@ impl Component for KnockPage {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let KnockPageProps { code, profile, on_leave, .. } = ctx.props();
         if let Some(failure) = self.failure() {
-            return pages::failure(failure, &ctx.link().callback(Msg::RemedyChosen));
+            return html! { <FailurePage {failure} on_remedy={ctx.link().callback(Msg::RemedyChosen)} /> };
         }
         let is_heard = self.knocker.side().answer() != Answer::NotYet;
-        pages::knocking(*code, profile.colour, is_heard, on_leave.reform(|_| ()))
+        html! { <Knocking code={*code} colour={profile.colour} {is_heard} on_cancel={on_leave.reform(|_| ())} /> }
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let page = if self.failure().is_some() { Page::Failure } else { Page::Connecting };
         self.page_focus.after_drawing(page);
-        self.awake =
-            (page == Page::Connecting).then(|| self.awake.take().unwrap_or_else(AlwaysAwake::new));
     }
 }
 

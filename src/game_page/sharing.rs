@@ -6,11 +6,10 @@ use yew::prelude::*;
 use crate::browser::clipboard::{self, Copied};
 use crate::browser::{address, share_sheet};
 use crate::components::{
-    CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons, Opener, SharedLink, sheet,
+    CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons, SharedLink, Sheet, use_language,
 };
-use crate::text::{Language, words};
+use crate::text::words;
 
-/// The properties of [`Invite`].
 #[derive(PartialEq, Properties)]
 pub(super) struct InviteProps {
     pub(super) invitation: invitation::Invitation,
@@ -18,19 +17,17 @@ pub(super) struct InviteProps {
     pub(super) origin: Option<AttrValue>,
     /// Whether the host lets nobody new in.
     pub(super) is_closed: bool,
-    /// The component is drawn again when the language changes.
-    pub(super) language: &'static Language,
 }
 
 /// The ways to invite somebody to the game.
 #[component]
 pub(super) fn Invite(props: &InviteProps) -> Html {
+    use_language();
     let (link, notice) =
         use_sharing(LINK_FIELD, game_link(props.invitation, props.origin.as_deref()));
     html! { <Invitation {link} is_closed={props.is_closed} {notice} /> }
 }
 
-/// The properties of [`Challenge`].
 #[derive(PartialEq, Properties)]
 pub(super) struct ChallengeProps {
     pub(super) url: AttrValue,
@@ -39,15 +36,15 @@ pub(super) struct ChallengeProps {
 /// The sheet with the link of a challenge.
 #[component]
 pub(super) fn Challenge(ChallengeProps { url }: &ChallengeProps) -> Html {
+    use_language();
     let (link, notice) = use_sharing(CHALLENGE_FIELD, link_to(url.to_string(), false));
-    let body = html! {
-        <>
+    html! {
+        <Sheet name={words().challenge()} button_class="quiet">
             <p class="hint">{ words().challenge_sentence() }</p>
             <LinkButtons id={CHALLENGE_FIELD} label={words().challenge_link()} {link}
                 message={words().challenge_text()} {notice} />
-        </>
-    };
-    sheet("", Opener::Text("quiet"), words().challenge(), body)
+        </Sheet>
+    }
 }
 
 /// The link to a game, for a page that only shows it.

@@ -1,43 +1,77 @@
-//! The statistics of a game page. They are measured once a second while they are open, and not at
-//! all while they are closed.
+//! The panel with the statistics of the connections, to look at and to copy into a bug report.
 
+use std::rc::Rc;
+
+use game::Snapshot;
 use gloo::timers::callback::Interval;
 use yew::prelude::*;
 
-use crate::components;
-use crate::driver::Driver;
-use crate::text;
+use crate::browser::clipboard::{self, Copied};
+use crate::text::{self, words};
 use crate::view_model::Statistics;
 
 /// The interval of the measurements. Rates are those of the last interval.
 const INTERVAL_MS: u32 = 1_000;
 
-/// Open statistics. Dropping them closes them.
-pub(super) struct OpenStatistics {
+/// The id of the field that holds the text.
+const FIELD: &str = "statistics";
+
+#[derive(PartialEq, Properties)]
+pub(super) struct StatisticsProps {
+    pub(super) snapshot: Option<Rc<Snapshot>>,
+    /// Measures the running session.
+    pub(super) meter: Option<Callback<(), Option<Statistics>>>,
+    /// Takes the sentence that says how a copy went.
+    pub(super) on_notice: Callback<&'static str>,
+    pub(super) on_close: Callback<MouseEvent>,
+}
+
+/// The panel measures once a second. Nothing is measured while it is closed.
+pub(super) struct StatisticsPanel {
     last: Option<Statistics>,
     text: AttrValue,
     _interval: Interval,
 }
 
-impl OpenStatistics {
-    /// Opens the statistics. `on_due` is called once a second, for [`Self::measure`].
-    pub(super) fn new(on_due: Callback<()>) -> Self {
-        let interval = Interval::new(INTERVAL_MS, move || on_due.emit(()));
-        Self { last: None, text: AttrValue::default(), _interval: interval }
+impl Component for StatisticsPanel {
+    /// A measurement is due.
+    type Message = ();
+    type Properties = StatisticsProps;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let link = ctx.link().clone();
+        link.send_message(());
+        let _interval = Interval::new(INTERVAL_MS, move || link.send_message(()));
+        Self { last: None, text: AttrValue::default(), _interval }
     }
 
-    pub(super) fn measure(&mut self, driver: &Driver, snapshot: &game::Snapshot) {
-        let now = driver.statistics();
-        let before = self.last.as_ref().unwrap_or(&now);
-        self.text = text::statistics(before, &now, snapshot).into();
+    fn update(&mut self, ctx: &Context<Self>, (): ()) -> bool {
+        let StatisticsProps { snapshot, meter, .. } = ctx.props();
+        let now = meter.as_ref().and_then(|meter| meter.emit(()));
+        let (Some(snapshot), Some(now)) = (snapshot, now) else { return false };
+        self.text = text::statistics(self.last.as_ref().unwrap_or(&now), &now, snapshot).into();
         self.last = Some(now);
+        true
     }
 
-    pub(super) fn draw(
-        &self,
-        on_copy: Callback<MouseEvent>,
-        on_close: Callback<MouseEvent>,
-    ) -> Html {
-        components::statistics(&self.text, on_copy, on_close)
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let on_copied = ctx.props().on_notice.reform(|copied| match copied {
+            Copied::Yes => words().copied(),
+            Copied::OnlySelected => words().selected(),
+        });
+        let copy = move |_| {
+            let on_copied = on_copied.clone();
+            clipboard::copy_field(FIELD, move |copied| on_copied.emit(copied));
+        };
+        let (label, rows) = (words().statistics(), self.text.lines().count().to_string());
+        html! {
+            <aside class="statistics" aria-label={label}>
+                <textarea id={FIELD} readonly=true {rows} value={&self.text} aria-label={label} />
+                <div class="row">
+                    <button onclick={copy}>{ words().copy() }</button>
+                    <button onclick={&ctx.props().on_close}>{ words().close() }</button>
+                </div>
+            </aside>
+        }
     }
 }

@@ -1,67 +1,76 @@
-//! Draws a game or a practice in each state of its controller.
+//! Chooses the page of a game or a practice, and what lies above it.
 
 use std::rc::Rc;
 
-use game::{Connection, Ending, Snapshot, StartGate};
+use game::{Connection, Control, Ending, Snapshot, StartGate};
 use yew::prelude::*;
 
-use super::awaiting_host::AwaitingHost;
-use super::display_sound::DisplaySound;
-use super::entry::State;
+use super::display::Unattended;
+use super::door::{self, Knock};
+use super::entry::{self, State};
+use super::playing::Playing;
 use super::sharing::{self, Challenge, Invite};
-use super::{GamePage, GamePageProps, Msg, WaitingLobby};
+use super::statistics::StatisticsPanel;
+use super::{GamePage, GamePageProps, Msg, WaitingLobby, notices};
 use crate::browser::address;
 use crate::components::{
-    self, NameForm, Preference, Room, Switches, focus_warning, in_room, live_region,
-    offline_notice, reaction_switch, sound_offer,
+    AboveSheets, Checkbox, Lasting, NameForm, Preference, Preferences, Room, icon, menu,
 };
 use crate::memory::{person, preferences};
-use crate::pages::{self, Duel, GameMenu, Join, Lobby, Podium, RoundResult, SoloResult};
+use crate::pages::{
+    Connecting, Duel, FailurePage, GameMenu, Join, Lobby, Podium, Round, RoundResult, SoloResult,
+    Tv, Undecided, undecided_on_tv,
+};
 use crate::text::{self, Failure, Remedy, words};
-use crate::view_model::{self, Company, Page, Seat, Shown};
+use crate::view_model::{self, Company, Page};
 
 impl GamePage {
-    /// The whole page: its content, and what lies above it. A display has only its sound and its network there.
+    /// The whole page. A display has no menu, and above its content only the warning of a lost network.
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
         if self.plays_meanwhile {
             return self.practice_meanwhile(ctx);
         }
-        let on_preference = &ctx.props().on_preference;
-        let content = self.content(ctx);
-        let reactions = html! { <span id="reactions" class="floating" aria-hidden="true" /> };
-        if ctx.props().is_display {
-            return html! {
-                <>
-                    { offline_notice(!self.is_online) }
-                    { in_room(self.room(), content) }
-                    <DisplaySound is_wanted={preferences::wants_sounds()} {on_preference} />
-                    { reactions }
-                </>
-            };
-        }
-        let statistics = self.statistics.as_ref().map(|statistics| {
-            let on_copy = ctx.link().callback(|_| Msg::CopyStatistics);
-            statistics.draw(on_copy, on_preference.reform(|_| Preference::Statistics(false)))
-        });
-        let presses_are_lost = !self.window_has_focus
-            && self.state.snapshot().is_some_and(|snapshot| view_model::takes_presses(snapshot));
+        let (props, snapshot) = (ctx.props(), self.entry.snapshot());
+        let is_offline = !self.surroundings.is_online && props.game.is_some();
+        let presses_are_lost = !self.surroundings.has_focus
+            && snapshot.is_some_and(|it| view_model::takes_presses(it));
+        let (code, door) = (self.door.code(), self.door.switch());
+        let room = Rc::new(Room { code, door, notice: self.notices.latest_toast() });
         html! {
             <>
-                { offline_notice(!self.is_online && ctx.props().game.is_some()) }
+                // While this warning is shown, the style sheet hides what the page says about the host.
+                <p class="offline" role="status"><Lasting warning={is_offline.then(|| words().no_network())} /></p>
                 { self.question(ctx).unwrap_or_default() }
-                { in_room(self.room(), html! { <>{ content }{ self.menu(ctx) }</> }) }
-                { focus_warning(presses_are_lost) }
-                { live_region(&self.announcement) }
-                { statistics.unwrap_or_default() }
-                { self.toasts.draw() }
-                { reactions }
+                <ContextProvider<Rc<Room>> context={room}>
+                    { self.content(ctx) }
+                    if !props.is_display {
+                        { self.menu(ctx) }
+                    }
+                </ContextProvider<Rc<Room>>>
+                if props.is_display {
+                    <Unattended has_failed={self.entry.has_failed()} wants_sounds={preferences::wants_sounds()}
+                        on_choice={&props.on_preference} />
+                } else {
+                    <p class="elsewhere" role="alert">
+                        <Lasting warning={presses_are_lost.then(|| words().keys_go_elsewhere())} />
+                    </p>
+                    { self.notices.view_announcement() }
+                    if props.statistics {
+                        <StatisticsPanel snapshot={snapshot.cloned()}
+                            meter={self.entry.playing().map(|it| it.driver().meter())}
+                            on_notice={ctx.link().callback(|text| Msg::Notices(notices::Msg::Toast(text)))}
+                            on_close={props.on_preference.reform(|_| Preference::Statistics(false))} />
+                    }
+                    { self.notices.view_toasts() }
+                }
+                <span id="reactions" class="floating" aria-hidden="true" />
             </>
         }
     }
 
     /// A practice in place of the lobby. Whoever knocks or joins is announced above it.
     fn practice_meanwhile(&self, ctx: &Context<Self>) -> Html {
-        let has_guest = self.state.snapshot().is_some_and(|it| it.start != StartGate::Alone);
+        let has_guest = self.entry.snapshot().is_some_and(|it| it.start != StartGate::Alone);
         let props = GamePageProps {
             game: None,
             lobby: Some(if has_guest { WaitingLobby::HasGuest } else { WaitingLobby::Empty }),
@@ -69,38 +78,37 @@ impl GamePage {
             on_start: ctx.link().callback(|_| Msg::Meanwhile(false)),
             ..ctx.props().clone()
         };
-        html! { <>{ self.question(ctx).unwrap_or_default() }<GamePage ..props />{ self.toasts.draw() }</> }
+        html! { <>{ self.question(ctx).unwrap_or_default() }<GamePage ..props />{ self.notices.view_toasts() }</> }
     }
 
-    fn room(&self) -> Room {
-        let door = self.door.is_open().map(|is_open| (is_open, self.on_door.clone()));
-        Room { code: self.door.code(), door, notice: self.toasts.latest() }
-    }
-
-    /// The number and the name of the knock that the host is asked about, and how many wait behind it. A round is not
-    /// interrupted.
-    pub(super) fn knock(&self) -> Option<(u32, String, usize)> {
-        let (number, name, more) = self.door.knock()?;
-        (self.state.page().heading_of() != Page::Playing)
-            .then(|| (number, text::isolated(name), more))
-    }
-
+    /// The question whether the player leaves the match, or else whether somebody who knocks is let in.
     fn question(&self, ctx: &Context<Self>) -> Option<Html> {
+        let link = ctx.link();
         if self.guards.as_ref()?.asks_to_leave() {
-            return Some(components::leaving(&ctx.link().callback(Msg::LeavingAnswered)));
+            let stay = (words().stay(), link.callback(|_| Msg::AskToLeave(false)));
+            let leave = (words().leave(), link.callback(|_| Msg::Control(Control::Leave)));
+            return Some(question(words().leave_the_match().into(), [stay, leave]));
         }
-        let (number, name, more) = self.knock()?;
-        let on_answer = ctx.link().callback(move |admits| Msg::KnockAnswered(number, admits));
-        Some(components::knock(&name, more, &on_answer))
+        let Knock { number, name, more } = self.door.question(self.entry.page())?;
+        let mut asked = text::fill(words().knocks(), &[&name]);
+        if more > 0 {
+            asked += &format!(" (+{more})");
+        }
+        let answer =
+            |admits| link.callback(move |_| Msg::Door(door::Msg::Answer { number, admits }));
+        Some(question(
+            asked,
+            [(words().let_in(), answer(true)), (words().not_now(), answer(false))],
+        ))
     }
 
     fn menu(&self, ctx: &Context<Self>) -> Html {
-        let (props, page) = (ctx.props(), self.state.page().heading_of());
-        let entries = match self.state.snapshot() {
+        let (props, page) = (ctx.props(), self.entry.page().heading_of());
+        let entries = match self.entry.snapshot() {
             _ if matches!(page, Page::Connecting | Page::Failure) => Html::default(),
             Some(snapshot) if props.game.is_some() => {
                 let on_control = ctx.link().callback(Msg::Control);
-                let (invitation, reaction_switch) = (self.invite(ctx, snapshot), reactions(ctx));
+                let (invitation, reaction_switch) = (self.invite(snapshot), reactions(ctx));
                 html! { <GameMenu {snapshot} {invitation} {reaction_switch} {on_control} /> }
             }
             _ => html! {
@@ -112,89 +120,93 @@ impl GamePage {
                 </div>
             },
         };
-        let switches = Switches {
-            sounds: preferences::wants_sounds(),
-            extra_keys: preferences::wants_extra_keys(),
-            statistics: Some(props.statistics),
+        let preferences = html! {
+            <Preferences sounds={preferences::wants_sounds()} extra_keys={preferences::wants_extra_keys()}
+                statistics={props.statistics} on_choice={&props.on_preference} />
         };
-        components::menu(page.name(), entries, switches, &props.on_preference)
+        menu(page.name(), html! { <>{ entries }{ preferences }</> })
     }
 
     fn content(&self, ctx: &Context<Self>) -> Html {
-        let failure = match &self.state {
+        let failure = match self.entry.state() {
             State::CheckingTab(_) | State::Stranger => {
-                return pages::connecting(words().checking_tab());
+                return connecting(words().checking_tab());
             }
-            State::OpeningKey => return pages::connecting(words().reaching_server()),
+            State::OpeningKey => return connecting(words().reaching_server()),
             State::Challenged(ghost) => {
                 let name = text::isolated(&ghost.profile().name);
                 return html! {
                     <Join title={text::fill(words().challenges_you(), &[&name])} colour={ghost.profile().colour}
                         dare={text::challenged(&name, ghost.balanced())}>
                         <NameForm suggestion={person::suggestion()} label={words().start_challenge()}
-                            on_submit={ctx.link().callback(Msg::ChallengeAccepted)} />
+                            on_submit={ctx.link().callback(|it| Msg::Entry(entry::Msg::ChallengeAccepted(it)))} />
                     </Join>
                 };
             }
-            State::Playing { shown, .. } => {
-                return match shown.snapshot() {
-                    None => pages::connecting(words().reaching_server()),
-                    Some(snapshot) => self.page(ctx, snapshot, shown),
+            State::Playing(playing) => {
+                return match playing.shown().snapshot() {
+                    None => connecting(words().reaching_server()),
+                    Some(snapshot) => self.page(ctx, snapshot, playing),
                 };
             }
-            State::Keyless => text::failure(Ending::ServerUnreachable, self.is_online),
-            State::Elsewhere => text::failure(Ending::Replaced, self.is_online),
+            State::Keyless => text::failure(Ending::ServerUnreachable, self.surroundings.is_online),
+            State::Elsewhere => text::failure(Ending::Replaced, self.surroundings.is_online),
             State::Unreadable => text::unreadable_challenge(),
         };
         page_of_failure(ctx, failure)
     }
 
     /// The page of a running session.
-    fn page(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>, shown: &Shown) -> Html {
+    fn page(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>, playing: &Playing) -> Html {
+        let (shown, records, driver) = (playing.shown(), playing.records(), playing.driver());
         let reach = shown.reach();
         let on_control = ctx.link().callback(Msg::Control);
         match shown.page() {
             // The player has left, and the landing page follows.
             Page::Landing | Page::Lab | Page::Join => Html::default(),
-            Page::Connecting if !self.is_online => pages::connecting(words().no_network()),
+            Page::Connecting if !self.surroundings.is_online => connecting(words().no_network()),
             Page::Connecting if snapshot.connection == Connection::HostAbsent => {
-                html! { <AwaitingHost on_leave={&ctx.props().on_leave} /> }
+                let on_cancel = ctx.props().on_leave.reform(|_| ());
+                html! { <Connecting status={words().awaiting_host()} {on_cancel} /> }
             }
-            Page::Connecting => pages::connecting(text::waiting_for(snapshot.connection)),
+            Page::Connecting => connecting(text::waiting_for(snapshot.connection)),
             Page::Failure if reach.lacks_web_rtc(snapshot) => {
                 page_of_failure(ctx, text::no_web_rtc())
             }
             Page::Failure => page_of_failure(
                 ctx,
-                text::failure_of(snapshot.connection, self.is_online, reach.obstacle),
+                text::failure_of(snapshot.connection, self.surroundings.is_online, reach.obstacle),
             ),
-            _ if reach.is_undecided && ctx.props().is_display => pages::undecided_on_tv(snapshot),
+            _ if reach.is_undecided && ctx.props().is_display => undecided_on_tv(snapshot),
             Page::Result | Page::Podium if reach.is_undecided => {
-                pages::undecided(snapshot, &on_control)
+                html! { <Undecided {snapshot} {on_control} /> }
             }
             _ if ctx.props().is_display => {
-                let link = sharing::game_link(snapshot.invitation, self.origin.as_deref());
-                pages::tv(snapshot, shown.emphasis().race, &link)
+                let link =
+                    sharing::game_link(snapshot.invitation, self.surroundings.origin.as_deref());
+                html! { <Tv {snapshot} race={shown.emphasis().race} {link} /> }
             }
             Page::Lobby | Page::Countdown | Page::Playing | Page::Tally
                 if shown.company() == Company::Partner =>
             {
-                let of_seat =
-                    |seat| ctx.link().callback(move |press| Msg::Pressed(Some(seat), press));
-                html! { <Duel {snapshot} on_press={Seat::ALL.map(of_seat)} /> }
+                html! { <Duel {snapshot} on_press={driver.on_press_in_seats()} /> }
             }
-            Page::Lobby => self.lobby(ctx, snapshot),
+            Page::Lobby => html! {
+                <Lobby {snapshot} invitation={self.invite(snapshot)} sound_offer={sound_offer(ctx)}
+                    reaction_switch={reactions(ctx)} {on_control} on_press={driver.on_press()}
+                    on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
+            },
             Page::Countdown | Page::Playing | Page::Tally => {
-                pages::round(snapshot, shown.emphasis(), &self.on_press)
+                html! { <Round {snapshot} emphasis={shown.emphasis()} on_press={driver.on_press()} /> }
             }
             Page::Result if shown.company() == Company::Bots => html! {
-                <SoloResult {snapshot} recording={self.records.recording().clone()} best={self.records.best()}
-                    challenge={self.challenge()} on_again={ctx.link().callback(|_| Msg::Again)}
+                <SoloResult {snapshot} recording={records.recording().clone()} best={records.best()}
+                    challenge={self.challenge()} on_again={ctx.link().callback(|_| Msg::Entry(entry::Msg::Again))}
                     friends_label={friends_label(ctx.props())}
                     on_friends={ctx.props().on_start.reform(|_| person::suggestion())} />
             },
             Page::Result => html! {
-                <RoundResult {snapshot} recording={self.records.recording().clone()} best={self.records.best()}
+                <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}
                     fouls={reach.penalty.fouls} reaction_switch={ctx.props().game.map(|_| reactions(ctx))}
                     {on_control} />
             },
@@ -205,37 +217,55 @@ impl GamePage {
         }
     }
 
-    fn lobby(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>) -> Html {
-        let on_preference = &ctx.props().on_preference;
-        let sound_offer = preferences::is_sound_offer_due().then(|| sound_offer(on_preference));
-        html! {
-            <Lobby {snapshot} invitation={self.invite(ctx, snapshot)} {sound_offer} reaction_switch={reactions(ctx)}
-                on_control={ctx.link().callback(Msg::Control)} on_press={&self.on_press}
-                on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
-        }
-    }
-
-    fn invite(&self, ctx: &Context<Self>, snapshot: &Snapshot) -> Html {
-        html! {
-            <Invite invitation={snapshot.invitation} origin={self.origin.clone()} is_closed={snapshot.door_closed}
-                language={ctx.props().language} />
-        }
+    fn invite(&self, snapshot: &Snapshot) -> Html {
+        let origin = self.surroundings.origin.clone();
+        html! { <Invite invitation={snapshot.invitation} {origin} is_closed={snapshot.door_closed} /> }
     }
 
     /// The way to challenge a friend, if a round of this player is known.
     fn challenge(&self) -> Html {
-        let State::Playing { identity, .. } = &self.state else { return Html::default() };
         html! {
-            if let Some(packed) = self.records.challenge(&identity.profile) {
-                <Challenge url={address::link_to_challenge(&packed, self.origin.as_deref())} />
+            if let Some(packed) = self.entry.playing().and_then(Playing::challenge) {
+                <Challenge url={address::link_to_challenge(&packed, self.surroundings.origin.as_deref())} />
             }
         }
     }
 }
 
+fn connecting(status: &'static str) -> Html {
+    html! { <Connecting {status} /> }
+}
+
+/// A question at the top of the page, with the likelier answer first. It covers no paddle, and the game goes on.
+fn question(asked: String, answers: [(&'static str, Callback<MouseEvent>); 2]) -> Html {
+    let [(first, on_first), (second, on_second)] = answers;
+    html! {
+        <AboveSheets>
+            <aside class="question" aria-label={asked.clone()}>
+                <p role="alert">{ asked }</p>
+                <button class="yes" onclick={on_first}>{ first }</button>
+                <button onclick={on_second}>{ second }</button>
+            </aside>
+        </AboveSheets>
+    }
+}
+
+/// The offer to turn the sounds on, while it is due.
+fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
+    let onclick = ctx.props().on_preference.reform(|_| Preference::Sounds(true));
+    preferences::is_sound_offer_due().then(|| {
+        html! {
+            <button type="button" class="offer" {onclick}>
+                { icon::icon(icon::LOUD) }<span>{ words().sound_on() }</span>
+            </button>
+        }
+    })
+}
+
 /// The switch for the reactions of others.
 fn reactions(ctx: &Context<GamePage>) -> Html {
-    reaction_switch(preferences::wants_reactions(), &ctx.props().on_preference)
+    let on_change = ctx.props().on_preference.reform(Preference::Reactions);
+    html! { <Checkbox label={words().show_reactions()} checked={preferences::wants_reactions()} {on_change} /> }
 }
 
 /// The label of the way from a practice to a game with people.
@@ -248,5 +278,13 @@ fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {
         // Nobody plays at a display, so all that it offers is to try again.
         failure.remedies = &[Remedy::TryAgain];
     }
-    pages::failure(failure, &ctx.link().callback(Msg::RemedyChosen))
+    let on_leave = ctx.props().on_leave.clone();
+    let on_remedy = move |remedy| match remedy {
+        // After a reload the tab enters the game again, as the same player.
+        Remedy::TryAgain | Remedy::Reload => address::reload(),
+        Remedy::StartNew | Remedy::OtherCode => on_leave.emit(()),
+        // This remedy is a link.
+        Remedy::Practise => {}
+    };
+    html! { <FailurePage {failure} {on_remedy} /> }
 }

@@ -8,7 +8,6 @@ use crate::browser::{clock, random};
 use crate::driver::DoorDriver;
 use crate::text::{Language, words};
 
-/// The properties of [`WayBack`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct WayBackProps {
     /// The game that this browser has played in last.

@@ -45,6 +45,13 @@ fn about(beginning: &str, name: &str) -> String {
     beginning.to_owned() + name + ":"
 }
 
+/// Sends a message to the other tabs, and passes theirs to `on_message` until the channel is dropped.
+fn send(message: &str, on_message: impl Fn(String) + 'static) -> Option<TabChannel> {
+    let channel = TabChannel::open(CHANNEL, Box::new(move |_, message| on_message(message)))?;
+    channel.send(message);
+    Some(channel)
+}
+
 /// Answers other tabs for the player of this one, until it is dropped.
 pub(crate) struct TabResponder {
     _channel: Option<TabChannel>,
@@ -100,15 +107,12 @@ impl Probe {
             }
         };
         let (on_answer, answer) = (finish.clone(), about(ANSWER, name));
-        let on_message = move |_: Reply<'_>, message: String| {
+        let on_message = move |message: String| {
             if let Some(token) = message.strip_prefix(&answer) {
                 on_answer(Some(token.to_owned()));
             }
         };
-        let channel = TabChannel::open(CHANNEL, Box::new(on_message));
-        if let Some(channel) = &channel {
-            channel.send(&about(QUESTION, name));
-        }
+        let channel = send(&about(QUESTION, name), on_message);
         let timeout = Timeout::new(limit_ms, move || finish(None));
         Self { _channel: channel, _timeout: timeout }
     }
@@ -116,9 +120,7 @@ impl Probe {
 
 /// Gives the player with this token to the tab that asked for it.
 pub(crate) fn hand_over(game: GameId, token: &str) {
-    if let Some(channel) = TabChannel::open(CHANNEL, Box::new(|_, _| {})) {
-        channel.send(&(about(HANDOVER, token) + &identity::move_out(game)));
-    }
+    send(&(about(HANDOVER, token) + &identity::move_out(game)), drop);
 }
 
 /// A wish to go on as the player of another tab. Dropping it withdraws the wish.
@@ -138,23 +140,19 @@ impl Takeover {
     ) -> Self {
         let handover = about(HANDOVER, token);
         let on_handover = done.clone();
-        let on_message = move |_: Reply<'_>, message: String| {
+        let on_message = move |message: String| {
             if let Some(player) = message.strip_prefix(&handover) {
                 identity::move_in(game, player);
                 on_handover();
             }
         };
-        let channel = TabChannel::open(CHANNEL, Box::new(on_message));
-        if let Some(channel) = &channel {
-            channel.send(&(about(REQUEST, token) + &clock::wall_millis().to_string()));
-        }
+        let channel =
+            send(&(about(REQUEST, token) + &clock::wall_millis().to_string()), on_message);
         let token = token.to_owned();
         let on_timeout = move || match identity::parked(game).filter(|(it, _)| it.token == token) {
             Some((_, player)) => {
                 identity::move_in(game, &player);
-                if let Some(channel) = TabChannel::open(CHANNEL, Box::new(|_, _| {})) {
-                    channel.send(&about(TAKEN, &token));
-                }
+                send(&about(TAKEN, &token), drop);
                 done();
             }
             None => on_silence(),

@@ -127,7 +127,8 @@ fn preferred_language() -> Option<&'static Language> {
 fn set_language(language: &'static Language, done: Box<dyn FnOnce()>) {
     spawn(async move {
         if !language.is_loaded()
-            && let Some(texts) = language::texts(language.catalogue).await
+            && let Some(file) = language.catalogue
+            && let Some(texts) = language::texts(file).await
         {
             language.load(texts);
         }

@@ -10,9 +10,9 @@ use crate::components::keycaps;
 use crate::text::{self, words};
 use crate::view_model::{self, Lesson, Penalty};
 
-/// The line for this player. `plays` says whether it plays this round.
-pub(super) fn commentary(snapshot: &Snapshot, plays: bool, penalty: Penalty) -> Html {
+pub(super) fn commentary(snapshot: &Snapshot, penalty: Penalty) -> Html {
     let me = snapshot.player(snapshot.me);
+    let plays = me.is_some_and(|me| me.plays);
     let is_swapped = view_model::is_swapped(snapshot);
     let is_red = snapshot.light().is_some_and(|signal| signal.light == Light::Red);
     let line = match snapshot.phase {
@@ -39,8 +39,7 @@ pub(super) fn commentary(snapshot: &Snapshot, plays: bool, penalty: Penalty) -> 
     });
     let late = (snapshot.starts_late || is_red || penalty.is_held).then_some("");
     html! {
-        <p class="hint" data-missing={missing}
-            data-late={late}>{ line }</p>
+        <p class="hint" data-missing={missing} data-late={late}>{ line }</p>
     }
 }
 

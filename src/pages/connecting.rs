@@ -1,56 +1,64 @@
-//! The pages before there is a snapshot to show.
+//! The pages on which a person waits to get into a game.
 
 use protocol::delta::Colour;
 use protocol::join_code::JoinCode;
 use yew::prelude::*;
 
-use crate::components::{Rider, button, frame, heading, seesaw, status};
+use crate::components::{Frame, PlainSeesaw, Rider, use_language, use_wake_lock};
 use crate::text::words;
-use crate::view_model::{Balance, Mood, Page};
+use crate::view_model::{Mood, Page};
 
-/// Shows what the app waits for.
-pub(crate) fn connecting(waiting_for: &'static str) -> Html {
-    let content = html! {
-        <>{ seesaw(&Balance::default(), None) }{ heading(words().connecting()) }{ status("waiting", waiting_for) }</>
-    };
-    frame(Page::Connecting, content)
+#[derive(PartialEq, Properties)]
+pub(crate) struct ConnectingProps {
+    /// What the app waits for.
+    pub(crate) status: &'static str,
+    /// Ends a wait that may be long. During such a wait the screen stays on, because a phone that sleeps can't join.
+    #[prop_or_default]
+    pub(crate) on_cancel: Option<Callback<MouseEvent>>,
 }
 
-/// Shows that the page joins by itself when the host is back.
-pub(crate) fn awaiting_host(on_cancel: Callback<MouseEvent>) -> Html {
-    let content = html! {
-        <>
-            { seesaw(&Balance::default(), None) }
-            { heading(words().connecting()) }
-            { status("waiting", words().awaiting_host()) }
-            { button("quiet", words().cancel(), on_cancel) }
-        </>
-    };
-    frame(Page::Connecting, content)
+/// The page before there is a snapshot to show.
+#[component]
+pub(crate) fn Connecting(ConnectingProps { status, on_cancel }: &ConnectingProps) -> Html {
+    use_language();
+    use_wake_lock(on_cancel.is_some());
+    html! {
+        <Frame page={Page::Connecting}>
+            <PlainSeesaw />
+            <h1 tabindex="-1">{ words().connecting() }</h1>
+            <p class="waiting" role="status">{ *status }</p>
+            if let Some(onclick) = on_cancel {
+                <button class="quiet" {onclick}>{ words().cancel() }</button>
+            }
+        </Frame>
+    }
 }
 
-/// What is shown while the lab is loaded, which then hides it.
-pub(crate) fn before_lab() -> Html {
-    frame(
-        Page::Lab,
-        html! { <>{ seesaw(&Balance::default(), None) }{ heading(words().how_it_works()) }</> },
-    )
+/// The properties of [`Knocking`].
+#[derive(PartialEq, Properties)]
+pub struct KnockingProps {
+    /// The code that the person has entered.
+    pub code: JoinCode,
+    /// The person's character.
+    pub colour: Colour,
+    /// Whether the game's host has received the knock.
+    pub is_heard: bool,
+    /// Called when the person gives up.
+    pub on_cancel: Callback<MouseEvent>,
 }
 
-/// Shows that the person has knocked at a game. `is_heard` says whether its host knows that.
-pub(crate) fn knocking(
-    code: JoinCode,
-    colour: Colour,
-    is_heard: bool,
-    on_cancel: Callback<MouseEvent>,
-) -> Html {
-    let content = html! {
-        <>
-            { seesaw(&Balance::default(), Some(Rider::at_rest(colour, Mood::Calm))) }
-            <h1 class="code" tabindex="-1">{ code.grouped() }</h1>
-            { status("waiting", if is_heard { words().host_decides() } else { words().finding_host() }) }
-            { button("quiet", words().cancel(), on_cancel) }
-        </>
-    };
-    frame(Page::Connecting, content)
+/// The page of a person who waits to be let into a game. It keeps the screen on.
+#[component]
+pub fn Knocking(props: &KnockingProps) -> Html {
+    use_language();
+    use_wake_lock(true);
+    let status = if props.is_heard { words().host_decides() } else { words().finding_host() };
+    html! {
+        <Frame page={Page::Connecting}>
+            <PlainSeesaw rider={Rider::at_rest(props.colour, Mood::Calm)} />
+            <h1 class="code" tabindex="-1">{ props.code.grouped() }</h1>
+            <p class="waiting" role="status">{ status }</p>
+            <button class="quiet" onclick={&props.on_cancel}>{ words().cancel() }</button>
+        </Frame>
+    }
 }

@@ -5,11 +5,10 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::prelude::*;
 
-use crate::components::{Paddles, Rider, Seesaw, keycaps};
+use crate::components::{Paddles, Rider, Seesaw, keycaps, use_language};
 use crate::text::{self, words};
 use crate::view_model::{self, Balance, Mood, Press, Seat};
 
-/// The properties of [`Duel`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct DuelProps {
     pub(crate) snapshot: Rc<Snapshot>,
@@ -20,6 +19,7 @@ pub(crate) struct DuelProps {
 /// The two halves, with the clock between them. The match starts when both players have pressed both sides.
 #[component]
 pub(crate) fn Duel(DuelProps { snapshot, on_press }: &DuelProps) -> Html {
+    use_language();
     let title = match snapshot.phase {
         Phase::Lobby => words().duel_start().into(),
         _ => text::round_of(snapshot.round, snapshot.settings.rounds()),

@@ -3,26 +3,38 @@
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{Rider, button, frame, heading, seesaw};
+use crate::components::{Frame, PlainSeesaw, Rider, use_language};
 use crate::text::{Failure, Remedy};
 use crate::view_model::{Balance, Mood, PRACTICE_LINK, Page};
 
 /// The seesaw of a failure has tipped over.
 const TIPPED: Balance = Balance { tilt: 1_500, counts: None, press: None };
 
+#[derive(PartialEq, Properties)]
+pub(crate) struct FailurePageProps {
+    pub(crate) failure: Failure,
+    pub(crate) on_remedy: Callback<Remedy>,
+}
+
 /// Shows what happened, and a button or link for each remedy.
-pub(crate) fn failure(failure: Failure, on_remedy: &Callback<Remedy>) -> Html {
+#[component]
+pub(crate) fn FailurePage(FailurePageProps { failure, on_remedy }: &FailurePageProps) -> Html {
+    use_language();
     let Failure { problem, remedies } = failure;
     let remedy = |&remedy: &Remedy| match remedy {
         Remedy::Practise => html! { <a class="button" href={PRACTICE_LINK}>{ remedy.label() }</a> },
-        _ => button("", remedy.label(), on_remedy.reform(move |_| remedy)),
+        _ => {
+            html! { <button onclick={on_remedy.reform(move |_| remedy)}>{ remedy.label() }</button> }
+        }
     };
-    let content = html! {
-        <>
-            { seesaw(&TIPPED, Some(Rider::at_rest(Colour::from(4), Mood::Worried))) }
-            <div class="problem" role="alert">{ heading(problem.heading) }<p>{ problem.sentence }</p></div>
+    html! {
+        <Frame page={Page::Failure}>
+            <PlainSeesaw balance={TIPPED} rider={Rider::at_rest(Colour::from(4), Mood::Worried)} />
+            <div class="problem" role="alert">
+                <h1 tabindex="-1">{ problem.heading }</h1>
+                <p>{ problem.sentence }</p>
+            </div>
             <div class="remedies">{ for remedies.iter().map(remedy) }</div>
-        </>
-    };
-    frame(Page::Failure, content)
+        </Frame>
+    }
 }

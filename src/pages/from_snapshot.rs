@@ -5,9 +5,9 @@ use std::rc::Rc;
 use game::{Control, Direction, Snapshot};
 use yew::prelude::*;
 
-use super::{GameMenu, Lobby, Podium, RoundResult};
+use super::{GameMenu, Lobby, Podium, Round, RoundResult};
 use crate::components::{Invitation, SharedLink};
-use crate::view_model::{Best, Recording};
+use crate::view_model::{Best, Emphasis, Recording};
 
 /// The lobby. `sounds` and `reactions` are the switches for these. `on_press` takes the direction of the paddle that
 /// was touched, and the time stamp of the event in milliseconds.
@@ -24,6 +24,15 @@ pub fn lobby(
         <Lobby snapshot={Rc::new(snapshot.clone())} {invitation} sound_offer={Some(sounds)} reaction_switch={reactions}
             {on_control} {on_press} />
     }
+}
+
+/// A round, from the countdown to the tally. `on_press` is the same as in [`lobby`].
+pub fn round(
+    snapshot: &Snapshot,
+    emphasis: Emphasis,
+    on_press: &Callback<(Direction, f64)>,
+) -> Html {
+    html! { <Round snapshot={Rc::new(snapshot.clone())} {emphasis} {on_press} /> }
 }
 
 /// The result of a round. `best` is this person's best score, `more` are further links, and `reactions` is the switch

@@ -8,11 +8,10 @@ use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use super::parts::{end_match, profile};
-use crate::components::{NameForm, Opener, control_button, control_check, join_code, sheet};
+use crate::components::{Checkbox, GameCode, NameForm, Sheet, use_language};
 use crate::text::{self, words};
 use crate::view_model::{self, Page, taken_colours};
 
-/// The properties of [`GameMenu`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct GameMenuProps {
     pub(crate) snapshot: Rc<Snapshot>,
@@ -27,9 +26,10 @@ pub(crate) struct GameMenuProps {
 /// The entries of a game with people. A round has only the invitation and the way out.
 #[component]
 pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
+    use_language();
     let GameMenuProps { snapshot, invitation, reaction_switch, on_control } = props;
     let page = Page::of(snapshot).heading_of();
-    let (is_host, closed) = (snapshot.is_host(), snapshot.door_closed);
+    let is_host = snapshot.is_host();
     // A player whom all have left has this button beside the words that say so.
     let can_end = is_host
         && matches!(snapshot.phase, Phase::Result { last: false, .. })
@@ -38,15 +38,20 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
     html! {
         <div class="entries">
             if page != Page::Lobby {
-                { join_code() }
+                <GameCode />
                 { invitation.clone() }
                 if is_host {
-                    { control_check(words().close_door(), closed, Control::CloseDoor(!closed), on_control) }
+                    <Checkbox label={words().close_door()} checked={snapshot.door_closed}
+                        on_change={on_control.reform(Control::CloseDoor)} />
                 }
             }
             if let Some(profile) = profile(snapshot) {
                 if page == Page::Lobby {
-                    { change_profile(snapshot, &profile, on_control) }
+                    <Sheet name={words().change_profile()}>
+                        // If the player had to take another colour, the form starts again.
+                        <NameForm key={u8::from(profile.colour)} suggestion={profile.clone()} label={words().save()}
+                            taken={taken_colours(snapshot)} on_submit={on_control.reform(Control::Profile)} />
+                    </Sheet>
                 }
                 if page != Page::Playing {
                     { watch_instead(profile, on_control) }
@@ -57,37 +62,34 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
                 <div class="managed">{ for others.map(|player| manage(snapshot, player, on_control)) }</div>
             }
             if can_end { { end_match(on_control) } }
-            { control_button("alarm", words().leave(), Control::Leave, on_control) }
+            <button class="alarm" onclick={on_control.reform(|_| Control::Leave)}>{ words().leave() }</button>
         </div>
     }
 }
 
-fn change_profile(snapshot: &Snapshot, profile: &Profile, on_control: &Callback<Control>) -> Html {
-    // If the player had to take another colour, the form starts again.
-    let form = html! {
-        <NameForm key={u8::from(profile.colour)} suggestion={profile.clone()} taken={taken_colours(snapshot)}
-            label={words().save()} on_submit={on_control.reform(Control::Profile)} />
-    };
-    sheet("", Opener::Text(""), words().change_profile(), form)
-}
-
 fn watch_instead(profile: Profile, on_control: &Callback<Control>) -> Html {
-    let watches = profile.participation == Participation::Spectator;
-    let participation = if watches { Participation::Player } else { Participation::Spectator };
-    let control = Control::Profile(Profile { participation, ..profile });
-    control_check(words().watch_instead(), watches, control, on_control)
+    let checked = profile.participation == Participation::Spectator;
+    let on_change = on_control.reform(move |watches| {
+        let participation = if watches { Participation::Spectator } else { Participation::Player };
+        Control::Profile(Profile { participation, ..profile.clone() })
+    });
+    html! { <Checkbox label={words().watch_instead()} {checked} {on_change} /> }
 }
 
 /// The sheet in which the host hands over to a player, or removes it.
 fn manage(snapshot: &Snapshot, player: &PlayerSnapshot, on_control: &Callback<Control>) -> Html {
-    let answers = html! {
-        <form class="entries" method="dialog">
-            { control_button("", words().make_host(), Control::HandOver(player.id), on_control) }
-            { control_button("alarm", words().remove_now(), Control::Remove(player.id), on_control) }
-            <p class="hint">{ words().removal_hint() }</p>
-        </form>
-    };
-    let name = text::fill(words().manage(), &[&text::name(snapshot, player)]);
-    // The key keeps an open sheet from becoming another player's.
-    html! { <div key={player.id.to_bits()}>{ sheet("", Opener::Text(""), name, answers) }</div> }
+    let id = player.id;
+    let on_remove = on_control.reform(move |_| Control::Remove(id));
+    html! {
+        // The key keeps an open sheet from becoming another player's.
+        <div key={id.to_bits()}>
+            <Sheet name={text::fill(words().manage(), &[&text::name(snapshot, player)])}>
+                <form class="entries" method="dialog">
+                    <button onclick={on_control.reform(move |_| Control::HandOver(id))}>{ words().make_host() }</button>
+                    <button class="alarm" onclick={on_remove}>{ words().remove_now() }</button>
+                    <p class="hint">{ words().removal_hint() }</p>
+                </form>
+            </Sheet>
+        </div>
+    }
 }

@@ -3,11 +3,10 @@
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{Rider, frame, keycaps, seesaw};
+use crate::components::{Frame, PlainSeesaw, Rider, keycaps, use_language};
 use crate::text::words;
-use crate::view_model::{Balance, Mood, Page};
+use crate::view_model::{Mood, Page};
 
-/// The properties of [`Join`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct JoinProps {
     pub(crate) title: AttrValue,
@@ -29,12 +28,13 @@ pub(crate) struct JoinProps {
 /// The rule of the game, and the form.
 #[component]
 pub(crate) fn Join(props: &JoinProps) -> Html {
+    use_language();
     let JoinProps { title, colour, dare, hint, on_continue, children } = props;
-    let content = html! {
-        <>
+    html! {
+        <Frame page={Page::Join}>
             <div class="hero">
                 <h1 tabindex="-1">{ title }</h1>
-                { seesaw(&Balance::default(), Some(Rider::at_rest(*colour, Mood::Glad))) }
+                <PlainSeesaw rider={Rider::at_rest(*colour, Mood::Glad)} />
                 if let Some(dare) = dare {
                     <p class="tagline">{ dare }</p>
                     <p class="hint">{ keycaps(words().tagline()) }{ " " }{ words().smaller_counts() }</p>
@@ -49,7 +49,6 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
                 }
                 { children.clone() }
             </div>
-        </>
-    };
-    frame(Page::Join, content)
+        </Frame>
+    }
 }

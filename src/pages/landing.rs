@@ -4,12 +4,11 @@ use protocol::delta::Colour;
 use yew::prelude::*;
 
 use crate::components::{
-    DisplayForm, Opener, Rider, frame, keycaps, paddles, seesaw, sheet, world,
+    DisplayForm, Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_language,
 };
 use crate::text::{self, words};
 use crate::view_model::{DUEL_LINK, LAB_LINK, Lesson, Mood, Page, Pasted, Press, Trial};
 
-/// The properties of [`Landing`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct LandingProps {
     /// The presses so far.
@@ -32,24 +31,17 @@ pub(crate) struct LandingProps {
 /// The page at an address without a game. `index.html` has a copy of it, which is shown until the app has arrived.
 #[component]
 pub(crate) fn Landing(props: &LandingProps) -> Html {
+    use_language();
     let &LandingProps { trial, colour, best, .. } = props;
     let lesson = trial.lesson();
     let mood = if matches!(lesson, Lesson::ScoreStaysZero(_)) { Mood::Worried } else { Mood::Glad };
-    let screen = html! {
-        <>
-            <p class="hint">{ words().tv_sentence() }</p>
-            <button class="primary" onclick={&props.on_screen}>{ words().start_on_tv() }</button>
-            <h3>{ words().tv_has_game() }</h3>
-            <DisplayForm on_link={&props.on_display} />
-        </>
-    };
-    let content = html! {
-        <>
+    html! {
+        <Frame page={Page::Landing}>
             <div class="hero" data-tried={(lesson != Lesson::Rule).then_some("")}>
                 <h1 tabindex="-1">{ words().title() }</h1>
-                { seesaw(&trial.balance(), Some(Rider { colour, mood, presses: trial.presses() })) }
+                <PlainSeesaw balance={trial.balance()} rider={Rider { colour, mood, presses: trial.presses() }} />
                 <p class="tagline" role="status"><span>{ keycaps(&text::lesson(lesson)) }</span></p>
-                { paddles(&props.on_press) }
+                <Paddles on_press={&props.on_press} />
             </div>
             <div class="actions">
                 <div class="corner">
@@ -59,12 +51,17 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
                 { props.form.clone() }
                 <div class="links">
                     <a href={DUEL_LINK}>{ words().two_players() }</a>
-                    { sheet("", Opener::Text("quiet"), words().tv(), screen) }
+                    <Sheet name={words().tv()} button_class="quiet">
+                        <p class="hint">{ words().tv_sentence() }</p>
+                        <button class="primary" onclick={&props.on_screen}>{ words().start_on_tv() }</button>
+                        <h3>{ words().tv_has_game() }</h3>
+                        <DisplayForm on_link={&props.on_display} />
+                    </Sheet>
                     <a href={LAB_LINK}>{ words().how_it_works() }</a>
                 </div>
-                { world() }
+                // `static/counter.js` fills this in where the server has a world counter.
+                <seesaw-world text={words().world()} />
             </div>
-        </>
-    };
-    frame(Page::Landing, content)
+        </Frame>
+    }
 }

@@ -8,8 +8,8 @@ use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, profile, trouble};
 use crate::components::{
-    Opener, control_button, control_check, crowd, frame, icon, join_code, keycaps, paddles,
-    party_card, reaction_sheet, settings_form, sheet,
+    Checkbox, Crowd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, icon, keycaps,
+    party_card, use_language,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Balance, Page, Press};
@@ -17,7 +17,6 @@ use crate::view_model::{self, Balance, Page, Press};
 /// From this number of players on, the host is offered Party with one tap.
 const PARTY_FROM: usize = 3;
 
-/// The properties of [`Lobby`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct LobbyProps {
     pub(crate) snapshot: Rc<Snapshot>,
@@ -37,21 +36,23 @@ pub(crate) struct LobbyProps {
 /// The invitation, the players, the rules, the start of the match, and paddles to warm up.
 #[component]
 pub(crate) fn Lobby(props: &LobbyProps) -> Html {
+    use_language();
     let LobbyProps { snapshot, on_control, .. } = props;
     let is_alone = snapshot.start == StartGate::Alone;
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
     let next = (!is_alone).then(|| (words().start(), Control::Start));
-    let opener = Opener::Text(if is_alone { "yes" } else { "" });
-    let content = html! {
-        <>
+    html! {
+        <Frame page={Page::Lobby}>
             <div class="said"><h1 tabindex="-1">{ words().lobby() }</h1></div>
             <div class="bar">
-                { join_code() }
-                { sheet("unfolds invite", opener, words().invite(), props.invitation.clone()) }
+                <GameCode />
+                <Sheet name={words().invite()} class="unfolds invite" button_class={is_alone.then_some("yes")}>
+                    { props.invitation.clone() }
+                </Sheet>
                 { props.sound_offer.clone().unwrap_or_default() }
             </div>
             { trouble(snapshot) }
-            { crowd(snapshot) }
+            <Crowd {snapshot} />
             <div class="actions">
                 <p class="hint">{ text::matches_won(snapshot) }</p>
                 <Waiting {snapshot} />
@@ -59,7 +60,7 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
                     { rules(snapshot, on_control) }
                     { team(snapshot, on_control).unwrap_or_default() }
                     if snapshot.players.len() > 1 {
-                        { reaction_sheet(props.reaction_switch.clone(), on_control) }
+                        <ReactionSheet switch={props.reaction_switch.clone()} {on_control} />
                     }
                 </div>
                 if is_alone && is_player {
@@ -69,9 +70,8 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
                 }
             </div>
             { warm_up(snapshot, &props.on_press) }
-        </>
-    };
-    frame(Page::Lobby, content)
+        </Frame>
+    }
 }
 
 /// The paddles, which move this player's character in the crowd. Nothing counts here.
@@ -83,32 +83,31 @@ fn warm_up(snapshot: &Snapshot, on_press: &Callback<Press>) -> Html {
             text::fill_in(words().score_is_smaller(), &[], &[left, right, left.min(right)])
         }
     };
-    html! { <section class="warm-up"><p class="hint">{ keycaps(&hint) }</p>{ paddles(on_press) }</section> }
+    html! { <section class="warm-up"><p class="hint">{ keycaps(&hint) }</p><Paddles {on_press} /></section> }
 }
 
 /// A sentence about the rules, and for the host the ways to change them.
 fn rules(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
-    let (settings, closed) = (snapshot.settings, snapshot.door_closed);
+    let settings = snapshot.settings;
     let sentence = html! { <p class="hint" role="status">{ text::settings(settings) }</p> };
     if !snapshot.is_host() {
         return sentence;
     }
-    let door = html! {
-        <>
-            { control_check(words().close_door(), closed, Control::CloseDoor(!closed), on_control) }
-            <button onclick={on_control.reform(|_| Control::ReplaceLink)}>{ words().replace_link() }</button>
-        </>
-    };
-    let on_settings = on_control.reform(Control::Settings);
-    let form = settings_form(settings, door, &on_settings);
+    let on_change = &on_control.reform(Control::Settings);
     html! {
         <>
             if view_model::waited_for(snapshot).count() >= PARTY_FROM {
-                { party_card(settings, &on_settings) }
+                { party_card(settings, on_change) }
             } else {
                 { sentence }
             }
-            { sheet("", Opener::Icon(icon::SLIDERS), words().settings(), form) }
+            <Sheet name={words().settings()} icon={icon::SLIDERS}>
+                <SettingsForm {settings} {on_change}>
+                    <Checkbox label={words().close_door()} checked={snapshot.door_closed}
+                        on_change={on_control.reform(Control::CloseDoor)} />
+                    <button onclick={on_control.reform(|_| Control::ReplaceLink)}>{ words().replace_link() }</button>
+                </SettingsForm>
+            </Sheet>
         </>
     }
 }
@@ -118,5 +117,6 @@ fn team(snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let team = snapshot.player(snapshot.me)?.team?;
     let other = if team == Team::Left { Team::Right } else { Team::Left };
     let control = Control::Profile(Profile { team: Some(other), ..profile(snapshot)? });
-    Some(control_button("team", words().change_team(), control, on_control))
+    let onclick = on_control.reform(move |_| control.clone());
+    Some(html! { <button class="team" {onclick}>{ words().change_team() }</button> })
 }

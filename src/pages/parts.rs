@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Snapshot};
+use game::{Control, Phase, Snapshot};
 use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
-use crate::components::{Lasting, control_button};
+use crate::components::{Lasting, SnapshotProps, use_language};
 use crate::text::{self, words};
 use crate::view_model;
 
@@ -22,21 +22,15 @@ pub(super) fn profile(snapshot: &Snapshot) -> Option<Profile> {
     Some(Profile { participation: me.participation, team: me.chosen_team, ..profile })
 }
 
-/// The properties of [`Waiting`].
-#[derive(PartialEq, Properties)]
-pub(super) struct WaitingProps {
-    pub(super) snapshot: Rc<Snapshot>,
-}
-
 /// What a pause waits for.
 #[component]
-pub(super) fn Waiting(WaitingProps { snapshot }: &WaitingProps) -> Html {
+pub(super) fn Waiting(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
+    use_language();
     // Screen readers would say each second of a countdown.
     let role = snapshot.next_in.is_none().then_some("status");
     html! { <p class="waiting" {role}>{ text::waiting_in_pause(snapshot) }</p> }
 }
 
-/// The properties of [`MainAction`].
 #[derive(PartialEq, Properties)]
 pub(super) struct MainActionProps {
     pub(super) snapshot: Rc<Snapshot>,
@@ -49,17 +43,23 @@ pub(super) struct MainActionProps {
 /// that it wants to play. The place is kept while there is no such button.
 #[component]
 pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainActionProps) -> Html {
+    use_language();
     let voters = view_model::waited_for(snapshot).count();
     let me = view_model::waited_for(snapshot).find(|player| player.id == snapshot.me);
     let spectator = profile(snapshot).filter(|it| it.participation == Participation::Spectator);
+    let button = |label: &'static str, is_pressed: Option<bool>, control: Control| {
+        let onclick = on_control.reform(move |_| control.clone());
+        let is_pressed = is_pressed.map(|it| it.to_string());
+        html! { <button class="primary" aria-pressed={is_pressed} {onclick}>{ label }</button> }
+    };
     let button = match (next, me, spectator) {
-        (Some((label, control)), ..) if snapshot.is_host() => {
-            control_button("primary", label, control.clone(), on_control)
+        (Some((label, control)), ..) if snapshot.is_host() => button(label, None, control.clone()),
+        (_, Some(me), _) if voters > 1 => {
+            button(words().ready(), Some(me.ready), Control::Ready(!me.ready))
         }
-        (_, Some(me), _) if voters > 1 => ready(me.ready, on_control),
         (.., Some(profile)) => {
             let player = Profile { participation: Participation::Player, ..profile };
-            control_button("primary", words().join(), Control::Profile(player), on_control)
+            button(words().join(), None, Control::Profile(player))
         }
         _ => html! { <p class="vacant">{ (voters < 2).then(|| words().waiting_for_player()) }</p> },
     };
@@ -73,23 +73,14 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
     }
 }
 
-/// The button by which a player says that it is ready, or not any more.
-fn ready(is_ready: bool, on_control: &Callback<Control>) -> Html {
-    let onclick = on_control.reform(move |_: MouseEvent| Control::Ready(!is_ready));
-    html! { <button class="primary" aria-pressed={is_ready.to_string()} {onclick}>{ words().ready() }</button> }
+/// The host's way on from the result of a round; `None` without the two players that another round needs.
+pub(super) fn after_result(snapshot: &Snapshot) -> Option<(&'static str, Control)> {
+    let Phase::Result { last, .. } = snapshot.phase else { return None };
+    let label = if last { words().to_the_podium() } else { words().next_round() };
+    (last || view_model::waited_for(snapshot).count() > 1).then_some((label, Control::Next))
 }
 
 /// A button that ends the match, for its host.
 pub(super) fn end_match(on_control: &Callback<Control>) -> Html {
-    control_button("", words().end_match(), Control::EndMatch, on_control)
-}
-
-/// For a player whom everybody else has left in a match: that it is so, and its host's way to end the
-/// match. Without the server the player has most likely lost its network, and the others go on.
-pub(super) fn deserted(snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
-    view_model::all_left(snapshot).then(|| {
-        let is_online = snapshot.connection == Connection::Connected { server: true };
-        let end = (snapshot.is_host() && is_online).then(|| end_match(on_control));
-        html! { <div class="trouble" role="alert"><p>{ words().all_left() }</p>{ end }</div> }
-    })
+    html! { <button onclick={on_control.reform(|_| Control::EndMatch)}>{ words().end_match() }</button> }
 }

@@ -7,16 +7,15 @@ use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, trouble};
 use crate::components::{
-    Column, Opener, awards, chart, confetti, control_button, count_for_world, frame,
-    other_rules_to_try, reaction_sheet, sheet, standings, steps,
+    Column, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards, confetti, match_chart,
+    steps, use_language,
 };
 use crate::text::{self, words};
-use crate::view_model::{self, Page};
+use crate::view_model::Page;
 
 /// The awards that the page has room for. The sheet of the scores has all.
 const AWARDS: usize = 3;
 
-/// The properties of [`Podium`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct PodiumProps {
     pub(crate) snapshot: Rc<Snapshot>,
@@ -30,13 +29,14 @@ pub(crate) struct PodiumProps {
 /// The winners of the match and the next step; nothing outside of [`Phase::Podium`].
 #[component]
 pub(crate) fn Podium(props: &PodiumProps) -> Html {
+    use_language();
     let PodiumProps { snapshot, reaction_switch, challenge, on_control } = props;
-    let Phase::Podium { winners } = &snapshot.phase else { return Html::default() };
+    let Phase::Podium { .. } = &snapshot.phase else { return Html::default() };
     let is_online = reaction_switch.is_some();
     let again = (words().play_again(), Control::Rematch(snapshot.settings));
-    let content = html! {
-        <>
-            <div class="title"><h1 tabindex="-1">{ text::match_won(&text::winners(snapshot, winners)) }</h1></div>
+    html! {
+        <Frame page={Page::Podium}>
+            <div class="title"><h1 tabindex="-1">{ text::who_won(snapshot) }</h1></div>
             { steps(snapshot) }
             <div class="verdict">
                 { trouble(snapshot) }
@@ -53,13 +53,13 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                     <Waiting {snapshot} />
                 }
                 <div class="links">
-                    { sheet("numbers", Opener::Text("quiet"), words().all_scores(), numbers(snapshot)) }
+                    { numbers(snapshot) }
                     { challenge.clone() }
                     if is_online && snapshot.is_host() {
-                        { other_rules(snapshot, on_control) }
+                        <OtherRules {snapshot} {on_control} />
                     }
                     if let Some(switch) = reaction_switch {
-                        { reaction_sheet(switch.clone(), on_control) }
+                        <ReactionSheet switch={switch.clone()} {on_control} />
                     }
                 </div>
             </div>
@@ -70,44 +70,44 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                     { count_for_world(snapshot) }
                 }
             </div>
-            { confetti(snapshot, winners) }
-        </>
-    };
-    frame(Page::Podium, content)
+            { confetti(snapshot) }
+        </Frame>
+    }
 }
 
-fn numbers(snapshot: &Snapshot) -> Html {
+fn numbers(snapshot: &Rc<Snapshot>) -> Html {
     // Between teams the points decide nothing.
     let columns: &[_] = match snapshot.teams {
         Some(_) => &[Column::Total],
         None => &[Column::Place, Column::Total, Column::Points],
     };
     html! {
-        <>
-            { standings(words().final_standings(), columns, snapshot) }
+        <Sheet name={words().all_scores()} class="numbers" button_class="quiet">
+            <ScoreTable {snapshot} label={words().final_standings()} {columns} />
             if snapshot.late > 0 {
                 <p class="why">{ text::fill_in(words().late(), &[], &[snapshot.late]) }</p>
             }
             { awards(snapshot, usize::MAX) }
-            { view_model::chart::of_match(snapshot).map(|course| chart(words().course_of_match(), "{0}", &course)) }
-        </>
+            { match_chart(snapshot) }
+        </Sheet>
     }
 }
 
 /// After a one-sided classic match, the host's way to a closer one.
 fn party_offer(snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let is_due = snapshot.is_host() && !snapshot.settings.party() && snapshot.was_one_sided();
-    let party = Control::Rematch(snapshot.settings.with_party(true));
-    is_due.then(|| control_button("party", words().try_party(), party, on_control))
+    let party = snapshot.settings.with_party(true);
+    let onclick = on_control.reform(move |_| Control::Rematch(party));
+    is_due.then(|| html! { <button class="party" {onclick}>{ words().try_party() }</button> })
 }
 
-/// The host's ways to play again by other rules, at once or after choosing them in the lobby.
-fn other_rules(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
-    let choices = html! {
-        <div class="entries">
-            { for other_rules_to_try(snapshot, on_control) }
-            <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words().change_settings() }</button>
-        </div>
-    };
-    sheet("", Opener::Text("quiet"), words().other_rules(), choices)
+/// An invisible element by which `static/counter.js` adds this player's presses to the world counter, once a match.
+fn count_for_world(snapshot: &Snapshot) -> Html {
+    let (p, n) = (snapshot.pressed.positive, snapshot.pressed.negative);
+    let match_id = format!("{}/{}", snapshot.invitation.game, snapshot.match_no);
+    html! {
+        if p + n > 0 {
+            <seesaw-world match={match_id} p={p.to_string()} n={n.to_string()} text="" />
+        }
+    }
 }

@@ -2,18 +2,17 @@
 
 use std::rc::Rc;
 
-use game::{Control, Phase, Snapshot};
+use game::{Connection, Control, Phase, Snapshot};
 use yew::prelude::*;
 
-use super::parts::{MainAction, Waiting, deserted, trouble};
+use super::parts::{MainAction, Waiting, after_result, end_match, trouble};
 use crate::components::{
-    Opener, Standing, Verdict, chart, columns_of_result, confetti, dots, facts, frame, pouring,
-    reaction_sheet, sheet, standings,
+    Frame, ReactionSheet, ScoreTable, Sheet, Standing, Verdict, columns_of_result, confetti, dots,
+    facts, pouring, round_chart, use_language,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Best, Page, Recording};
 
-/// The properties of [`RoundResult`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct RoundResultProps {
     pub(crate) snapshot: Rc<Snapshot>,
@@ -34,64 +33,55 @@ pub(crate) struct RoundResultProps {
 /// The winners, the match so far and the next step; nothing outside of [`Phase::Result`].
 #[component]
 pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
+    use_language();
     let RoundResultProps { snapshot, recording, reaction_switch, on_control, .. } = props;
-    let Phase::Result { winners, last } = &snapshot.phase else { return Html::default() };
-    let label = if *last { words().to_the_podium() } else { words().next_round() };
-    // A round needs two players.
-    let can_go_on = *last || view_model::waited_for(snapshot).count() > 1;
+    let Phase::Result { .. } = &snapshot.phase else { return Html::default() };
+    // Without the server this page has most likely lost its network, and the others go on.
+    let can_end =
+        snapshot.is_host() && snapshot.connection == Connection::Connected { server: true };
     let me = snapshot.player(snapshot.me);
     let feat = me.and_then(|me| view_model::feat(snapshot, me, props.best, props.fouls));
-    let content = html! {
-        <>
-            <div class="title">
-                <h1 tabindex="-1">{ text::round_won(&text::winners(snapshot, winners), snapshot.round) }</h1>
-                { dots(snapshot) }
-            </div>
-            { pouring(snapshot, winners) }
+    html! {
+        <Frame page={Page::Result}>
+            <div class="title"><h1 tabindex="-1">{ text::who_won(snapshot) }</h1>{ dots(snapshot) }</div>
+            { pouring(snapshot) }
             <Verdict {snapshot} feat={feat.map(|feat| AttrValue::from(text::feat(feat)))}>
                 { trouble(snapshot) }
-                { deserted(snapshot, on_control).unwrap_or_default() }
+                if view_model::all_left(snapshot) {
+                    <div class="trouble" role="alert">
+                        <p>{ words().all_left() }</p>
+                        { can_end.then(|| end_match(on_control)) }
+                    </div>
+                }
             </Verdict>
             <div class="actions">
-                <MainAction {snapshot} next={can_go_on.then_some((label, Control::Next))} {on_control} />
+                <MainAction {snapshot} next={after_result(snapshot)} {on_control} />
                 if reaction_switch.is_some() || snapshot.next_in.is_some() {
                     <Waiting {snapshot} />
                 }
                 <div class="links">
-                    <RoundDetails {snapshot} recording={recording.clone()} />
+                    { round_details(snapshot, recording) }
                     { props.children.clone() }
                     if let Some(switch) = reaction_switch {
-                        { reaction_sheet(switch.clone(), on_control) }
+                        <ReactionSheet switch={switch.clone()} {on_control} />
                     }
                 </div>
             </div>
             <Standing {snapshot} />
-            { confetti(snapshot, winners) }
-        </>
-    };
-    frame(Page::Result, content)
-}
-
-/// The properties of [`RoundDetails`].
-#[derive(PartialEq, Properties)]
-pub(super) struct RoundDetailsProps {
-    pub(super) snapshot: Rc<Snapshot>,
-    pub(super) recording: Recording,
+            { confetti(snapshot) }
+        </Frame>
+    }
 }
 
 /// The sheet with all numbers of a round.
-#[component]
-pub(super) fn RoundDetails(RoundDetailsProps { snapshot, recording }: &RoundDetailsProps) -> Html {
+pub(super) fn round_details(snapshot: &Rc<Snapshot>, recording: &Recording) -> Html {
     let Phase::Result { winners, last } = &snapshot.phase else { return Html::default() };
-    let numbers = html! {
-        <>
+    html! {
+        <Sheet name={words().all_scores()} class="numbers" button_class="quiet">
             <p class="why" data-pot={snapshot.pot.to_string()}>{ text::why(snapshot, winners) }</p>
-            { standings(words().results(), columns_of_result(snapshot, *last), snapshot) }
+            <ScoreTable {snapshot} label={words().results()} columns={columns_of_result(snapshot, *last)} />
             { facts(snapshot) }
-            if let Some(course) = view_model::chart::of_round(snapshot, recording) {
-                { chart(words().course_of_round(), words().after_seconds(), &course) }
-            }
-        </>
-    };
-    sheet("numbers", Opener::Text("quiet"), words().all_scores(), numbers)
+            { round_chart(snapshot, recording) }
+        </Sheet>
+    }
 }

@@ -1,24 +1,30 @@
 //! The page of a round, from the countdown to the tally.
 
-use game::{Direction, Snapshot};
+use std::rc::Rc;
+
+use game::Snapshot;
 use yew::prelude::*;
 
 use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::{
-    Clock, Paddles, Pot, Rider, Sand, Seesaw, Stage, StageProps, TrafficLight, dots, frame,
-    heading, keycaps,
+    Clock, Paddles, Pot, Rider, Sand, Seesaw, Stage, StageProps, TrafficLight, dots, keycaps,
+    use_language,
 };
 use crate::text::{self, words};
-use crate::view_model::{self, Balance, Emphasis, Page, Race, Time};
+use crate::view_model::{self, Balance, Emphasis, Page, Press, Race, Time};
 
-/// The clock, the race, this player's seesaw and the paddles. `on_press` takes the direction of the paddle
-/// that was touched, and the time stamp of the event in milliseconds.
-pub fn round(
-    snapshot: &Snapshot,
-    emphasis: Emphasis,
-    on_press: &Callback<(Direction, f64)>,
-) -> Html {
+#[derive(PartialEq, Properties)]
+pub(crate) struct RoundProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    pub(crate) emphasis: Emphasis,
+    pub(crate) on_press: Callback<Press>,
+}
+
+/// The clock, the race, this player's seesaw and the paddles.
+#[component]
+pub(crate) fn Round(&RoundProps { ref snapshot, emphasis, ref on_press }: &RoundProps) -> Html {
+    use_language();
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);
     let must_wait = snapshot.starts_late || emphasis.penalty.is_held;
@@ -45,13 +51,14 @@ pub fn round(
                 }
                 <Seesaw balance={Balance::of(snapshot)} rider={me.map(|me| Rider::of(me, emphasis.race.mood(me, snapshot)))} />
             </div>
-            { commentary(snapshot, me.is_some(), emphasis.penalty) }
+            { commentary(snapshot, emphasis.penalty) }
             if me.is_some() {
                 <Paddles {on_press} />
             }
         </div>
     };
-    frame(Page::of(snapshot), content)
+    // This page is rendered in most frames of a round, and a `Frame` would compare all of its content each time.
+    html! { <div class="frame"><main data-layout={Page::Playing.name()}>{ content }</main></div> }
 }
 
 /// The same round on a big screen, which has no player of its own. Its countdown stands before the lanes, unless the
@@ -88,7 +95,7 @@ pub(super) fn round_on_tv(snapshot: &Snapshot, race: Race) -> Html {
 fn title(snapshot: &Snapshot, team: Option<&str>) -> Html {
     let mut round = text::round_of(snapshot.round, snapshot.settings.rounds());
     round.extend(team.into_iter().flat_map(|team| [" · ", team]));
-    html! { <div class="title">{ heading(round) }{ dots(snapshot) }</div> }
+    html! { <div class="title"><h1 tabindex="-1">{ round }</h1>{ dots(snapshot) }</div> }
 }
 
 /// The pot, unless it is hidden or, between teams, decides nothing.

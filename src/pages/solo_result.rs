@@ -5,12 +5,11 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::prelude::*;
 
-use super::result::RoundDetails;
-use crate::components::{Standing, character, confetti, frame};
+use super::result::round_details;
+use crate::components::{Frame, Standing, character, confetti, use_language};
 use crate::text::{self, words};
 use crate::view_model::{Best, Mood, Page, Recording};
 
-/// The properties of [`SoloResult`].
 #[derive(PartialEq, Properties)]
 pub(crate) struct SoloResultProps {
     pub(crate) snapshot: Rc<Snapshot>,
@@ -28,6 +27,7 @@ pub(crate) struct SoloResultProps {
 /// The result; nothing outside of [`Phase::Result`].
 #[component]
 pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
+    use_language();
     let SoloResultProps { snapshot, recording, best, .. } = props;
     let (Phase::Result { winners, .. }, Some(me)) = (&snapshot.phase, snapshot.player(snapshot.me))
     else {
@@ -38,8 +38,8 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
         Some(best) if me.balanced > 0 => text::against_best(me.balanced, *best),
         _ => words().smaller_counts().into(),
     };
-    let content = html! {
-        <>
+    html! {
+        <Frame page={Page::Result}>
             <div class="title"><h1 tabindex="-1">{ text::won_alone(snapshot, winners) }</h1></div>
             <p class="own-score">
                 { character(me.colour, mood) }
@@ -50,13 +50,12 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
                 <button class="primary" onclick={&props.on_again}>{ words().play_again() }</button>
                 <button onclick={&props.on_friends}>{ props.friends_label }</button>
                 <div class="links">
-                    <RoundDetails {snapshot} recording={recording.clone()} />
+                    { round_details(snapshot, recording) }
                     { props.challenge.clone() }
                 </div>
             </div>
             <Standing {snapshot} />
-            { confetti(snapshot, winners) }
-        </>
-    };
-    frame(Page::Result, content)
+            { confetti(snapshot) }
+        </Frame>
+    }
 }

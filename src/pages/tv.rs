@@ -4,13 +4,12 @@
 use std::rc::Rc;
 
 use game::{Connection, Phase, Snapshot};
-use protocol::id::PlayerId;
 use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    Lasting, SharedLink, Standing, Verdict, awards, confetti, crowd, dots, heading, join_code,
-    keycaps, of_room, pouring, qr_code, steps,
+    Crowd, GameCode, Lasting, QrCode, SharedLink, Standing, Verdict, awards, confetti, dots,
+    keycaps, pouring, steps, use_language, use_room,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Page, Race};
@@ -18,20 +17,30 @@ use crate::view_model::{self, Page, Race};
 /// The awards beside the podium.
 const AWARDS: usize = 4;
 
+#[derive(PartialEq, Properties)]
+pub(crate) struct TvProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    pub(crate) race: Race,
+    pub(crate) link: SharedLink,
+}
+
 /// The page of a display, for each page that players see.
-pub(crate) fn tv(snapshot: &Rc<Snapshot>, race: Race, link: &SharedLink) -> Html {
+#[component]
+pub(crate) fn Tv(TvProps { snapshot, race, link }: &TvProps) -> Html {
+    use_language();
+    let has_code = use_room().code.is_some();
     let content = match &snapshot.phase {
-        Phase::Unknown | Phase::Lobby => lobby(snapshot, link),
+        Phase::Unknown | Phase::Lobby => lobby(snapshot, link, has_code),
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
-            round_on_tv(snapshot, race)
+            round_on_tv(snapshot, *race)
         }
-        Phase::Result { winners, .. } => result(snapshot, winners),
-        Phase::Podium { winners } => podium(snapshot, winners),
+        Phase::Result { .. } => result(snapshot),
+        Phase::Podium { .. } => podium(snapshot),
     };
     let page = Page::of(snapshot).heading_of();
     let line = match page {
-        Page::Playing if view_model::is_swapped(snapshot) => words().sides_swapped().into(),
-        Page::Playing => String::new(),
+        Page::Playing if view_model::is_swapped(snapshot) => Some(words().sides_swapped().into()),
+        Page::Playing => None,
         _ => text::waiting_in_pause(snapshot),
     };
     html! {
@@ -42,7 +51,7 @@ pub(crate) fn tv(snapshot: &Rc<Snapshot>, race: Race, link: &SharedLink) -> Html
                 if page != Page::Lobby && !can_be_joined(snapshot) {
                     <p role="status"><Lasting warning={text::trouble(snapshot)} /></p>
                 } else if page != Page::Lobby && !snapshot.door_closed {
-                    <p class="way-in">{ site(link) }{ " " }{ join_code() }</p>
+                    <p class="way-in">{ site(link) }{ " " }<GameCode /></p>
                 }
             </footer>
         </main>
@@ -60,64 +69,60 @@ fn site(link: &SharedLink) -> String {
     address.split_once("//").map_or(address, |(_, rest)| rest).trim_end_matches('/').into()
 }
 
-fn lobby(snapshot: &Snapshot, link: &SharedLink) -> Html {
-    let (site, url) = (site(link), link.url.clone());
-    // A host of an older version holds no code, and then the link is all there is.
-    let how = of_room(move |room| match room.code {
-        Some(_) => html! { <p class="how">{ text::fill(words().go_and_type(), &[&site]) }</p> },
-        None => html! { <p class="how">{ words().scan() }<small>{ &url }</small></p> },
-    });
+fn lobby(snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
     html! {
         <>
             <div class="welcome">
                 <div>
-                    { heading(words().title()) }
+                    <h1 tabindex="-1">{ words().title() }</h1>
                     if !can_be_joined(snapshot) {
                         <p class="how" role="status"><Lasting warning={text::trouble(snapshot)} /></p>
                     } else if snapshot.door_closed {
                         <p class="how">{ words().door_is_closed() }</p>
                     } else {
-                        { how }
-                        { join_code() }
+                        if has_code {
+                            <p class="how">{ text::fill(words().go_and_type(), &[&site(link)]) }</p>
+                        } else {
+                            // A host of an older version holds no code, and then the link is all there is.
+                            <p class="how">{ words().scan() }<small>{ &link.url }</small></p>
+                        }
+                        <GameCode />
                     }
                 </div>
                 if link.local {
                     <p class="hint">{ words().local_hint() }</p>
                 } else if can_be_joined(snapshot) && !snapshot.door_closed {
-                    { qr_code(&link.url) }
+                    <QrCode url={link.url.clone()} />
                 }
             </div>
-            { crowd(snapshot) }
+            <Crowd {snapshot} />
             <p class="rule">{ keycaps(words().tagline()) }{ " " }{ text::settings(snapshot.settings) }</p>
             <p class="hint">{ text::matches_won(snapshot) }</p>
         </>
     }
 }
 
-fn result(snapshot: &Rc<Snapshot>, winners: &[PlayerId]) -> Html {
+fn result(snapshot: &Rc<Snapshot>) -> Html {
     html! {
         <>
-            <div class="title">
-                { heading(text::round_won(&text::winners(snapshot, winners), snapshot.round)) }
-                { dots(snapshot) }
-            </div>
-            { pouring(snapshot, winners) }
+            <div class="title"><h1 tabindex="-1">{ text::who_won(snapshot) }</h1>{ dots(snapshot) }</div>
+            { pouring(snapshot) }
             <Verdict {snapshot} />
             <Standing {snapshot} />
-            { confetti(snapshot, winners) }
+            { confetti(snapshot) }
         </>
     }
 }
 
-fn podium(snapshot: &Snapshot, winners: &[PlayerId]) -> Html {
+fn podium(snapshot: &Rc<Snapshot>) -> Html {
     let layout = view_model::awards(snapshot).is_empty().then_some("without-awards");
     html! {
         <>
-            <div class={classes!("title", layout)}>{ heading(text::match_won(&text::winners(snapshot, winners))) }</div>
+            <div class={classes!("title", layout)}><h1 tabindex="-1">{ text::who_won(snapshot) }</h1></div>
             { steps(snapshot) }
             <div class="verdict"><p class="why">{ text::matches_won(snapshot) }</p></div>
             <div class="honours">{ awards(snapshot, AWARDS) }</div>
-            { confetti(snapshot, winners) }
+            { confetti(snapshot) }
         </>
     }
 }

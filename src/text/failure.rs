@@ -3,7 +3,6 @@
 use game::{Connection, Ending};
 use transport::door::Answer;
 
-use super::catalogue::Problem;
 use super::words;
 use crate::view_model::Obstacle;
 
@@ -39,7 +38,7 @@ impl Remedy {
 /// A failure: its description, and the remedies, the best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Failure {
-    pub(crate) problem: Problem,
+    pub(crate) problem: catalogue::Passage,
     pub(crate) remedies: &'static [Remedy],
 }
 

@@ -17,8 +17,8 @@ pub(crate) struct Language {
     pub(crate) code: &'static str,
     /// The language's name in that language.
     pub(crate) name: &'static str,
-    /// The address of its catalogue; empty for English.
-    pub(crate) catalogue: &'static str,
+    /// The address of its catalogue; `None` for English.
+    pub(crate) catalogue: Option<&'static str>,
     words: OnceCell<Words>,
 }
 
@@ -31,7 +31,11 @@ impl PartialEq for Language {
 }
 
 impl Language {
-    fn new(code: &'static str, name: &'static str, catalogue: &'static str) -> &'static Self {
+    fn new(
+        code: &'static str,
+        name: &'static str,
+        catalogue: Option<&'static str>,
+    ) -> &'static Self {
         Box::leak(Box::new(Self { code, name, catalogue, words: OnceCell::new() }))
     }
 
@@ -60,7 +64,7 @@ struct Languages {
 
 thread_local! {
     static LANGUAGES: Languages = {
-        let english = Language::new("en", "English", "");
+        let english = Language::new("en", "English", None);
         english.words.get_or_init(Words::english);
         Languages { current: Cell::new(english), offered: RefCell::new(vec![english]) }
     };
@@ -68,7 +72,7 @@ thread_local! {
 
 /// Offers another language. To be called once for each, when the app starts.
 pub(crate) fn offer(code: &'static str, name: &'static str, catalogue: &'static str) {
-    let language = Language::new(code, name, catalogue);
+    let language = Language::new(code, name, Some(catalogue));
     LANGUAGES.with(|languages| languages.offered.borrow_mut().push(language));
 }
 
@@ -167,32 +171,9 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn every_catalogue_has_the_names_of_the_english_texts_in_their_order() {
-        for Translation { name: language, catalogue, .. } in translations() {
-            let name_of = |line: &'static str| line.split_once('=').expect(line).0;
-            let names: Vec<_> = catalogue.lines().map(name_of).collect();
-            let expected = Words::names();
-            let wrong = names.iter().zip(&expected).position(|(name, expected)| name != expected);
-            assert_eq!(wrong.map(|line| line + 1), None, "{language}: the first line out of place");
-            assert_eq!(names.len(), expected.len(), "{language}");
-        }
-    }
-
-    #[test]
-    fn every_text_has_the_placeholders_of_the_english_one() {
-        let placeholders = |text: &str| {
-            let mut found: Vec<char> =
-                text.split('{').skip(1).filter_map(|rest| rest.chars().next()).collect();
-            found.sort_unstable();
-            found
-        };
-        for Translation { name: language, catalogue, .. } in translations() {
-            let words = Words::translated(catalogue).expect("a catalogue");
-            for (english, text) in Words::english().lines().iter().zip(words.lines()) {
-                assert_eq!(placeholders(text), placeholders(english), "{language}: {text}");
-                assert!(!text.trim().is_empty(), "{language}: {english}");
-                assert_eq!(text.starts_with(' '), english.starts_with(' '), "{language}: {text}");
-            }
+    fn every_catalogue_has_the_names_and_placeholders_of_the_english_texts() {
+        for Translation { name, catalogue: file, .. } in translations() {
+            assert_eq!(catalogue::mistakes(Words::CATALOGUE, file), [""; 0], "{name}");
         }
     }
 

@@ -13,18 +13,18 @@ const FEW: usize = 2;
 
 /// Says how long a pause lasts, for which players it waits, or both.
 #[must_use]
-pub(crate) fn waiting_in_pause(snapshot: &Snapshot) -> String {
+pub(crate) fn waiting_in_pause(snapshot: &Snapshot) -> Option<String> {
     let all = view_model::waited_for(snapshot).count();
     let missing: Vec<_> = view_model::waited_for(snapshot).filter(|player| !player.ready).collect();
     let is_missing = |id| missing.iter().any(|player| player.id == id);
     let ready = all - missing.len();
     let how_many = || fill_in(words().how_many_ready(), &[], &[ready as u64, all as u64]);
-    match snapshot.next_in {
+    Some(match snapshot.next_in {
         Some(left) if ready == 0 => next_in(left, &snapshot.phase),
         Some(left) => next_in(left, &snapshot.phase) + " · " + &how_many(),
         // The podium needs no second player.
         None if all < 2 && matches!(snapshot.phase, Phase::Result { last: true, .. }) => {
-            String::new()
+            return None;
         }
         None if all < 2 && snapshot.start != StartGate::Ready => {
             words().waiting_for_player().into()
@@ -38,7 +38,7 @@ pub(crate) fn waiting_in_pause(snapshot: &Snapshot) -> String {
             fill(words().waiting_for(), &[&listing(&names)])
         }
         None => how_many(),
-    }
+    })
 }
 
 /// The seconds until a pause in this phase ends by itself, as a sentence.
@@ -85,25 +85,29 @@ mod tests {
     #[test]
     fn a_pause_says_what_it_waits_for() {
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0), ("Dan", 0)]);
-        assert_eq!(waiting_in_pause(&snapshot), "0 of 4 ready");
+        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "0 of 4 ready");
         snapshot.players[1].ready = true;
-        assert_eq!(waiting_in_pause(&snapshot), "1 of 4 ready");
+        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "1 of 4 ready");
         snapshot.players[2].connected = false;
-        assert_eq!(waiting_in_pause(&snapshot), "Waiting for Ana and Dan", "nobody waits for Cid");
+        assert_eq!(
+            waiting_in_pause(&snapshot).unwrap(),
+            "Waiting for Ana and Dan",
+            "nobody waits for Cid"
+        );
         for player in &mut snapshot.players {
             player.ready = true;
         }
-        assert_eq!(waiting_in_pause(&snapshot), "3 of 3 ready", "it ends in a moment");
+        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "3 of 3 ready", "it ends in a moment");
         snapshot.players[0].ready = false;
         snapshot.players[3].ready = false;
         snapshot.next_in = Some(Duration::from_millis(7_100));
-        assert_eq!(waiting_in_pause(&snapshot), "The match starts in 8 s · 1 of 3 ready");
+        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "The match starts in 8 s · 1 of 3 ready");
         snapshot.phase = Phase::Result { winners: Vec::new(), last: true };
         snapshot.players[1].ready = false;
-        assert_eq!(waiting_in_pause(&snapshot), "Podium in 8 s");
+        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "Podium in 8 s");
         snapshot.next_in = None;
         snapshot.players.truncate(1);
-        assert_eq!(waiting_in_pause(&snapshot), "", "the podium needs no second player");
+        assert_eq!(waiting_in_pause(&snapshot), None, "the podium needs no second player");
     }
 
     #[test]

@@ -76,15 +76,10 @@ fn reason(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     why
 }
 
-/// The sentence about a new personal best, for screen readers; empty if there is none.
+/// The sentence about a new personal best, for screen readers, if there is one.
 #[must_use]
-pub(crate) fn new_best(best: Option<Best>) -> String {
-    match best {
-        Some(Best { balanced, new: true }) => {
-            fill_in(" {0}: {1}.", &[words().new_best()], &[balanced])
-        }
-        _ => String::new(),
-    }
+pub(crate) fn new_best(best: Best) -> Option<String> {
+    best.new.then(|| fill_in(" {0}: {1}.", &[words().new_best()], &[best.balanced]))
 }
 
 /// The sentence for whoever opens a challenge: who has played the round, and with how many balanced

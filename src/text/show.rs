@@ -23,16 +23,16 @@ pub(crate) fn special(snapshot: &Snapshot) -> Option<(&'static str, &'static str
     }
 }
 
-/// The sentence that names who starts late; empty if nobody does.
+/// The sentence that names who starts late, if anybody does.
 #[must_use]
-pub(crate) fn late_start(snapshot: &Snapshot) -> String {
-    let Some(late) = snapshot.late_start() else { return String::new() };
+pub(crate) fn late_start(snapshot: &Snapshot) -> Option<String> {
+    let late = snapshot.late_start()?;
     let players: Vec<_> = late.players.iter().filter_map(|&id| snapshot.player(id)).collect();
     let names: Vec<_> = match players.first().and_then(|player| super::team(player.team)) {
         Some(team) => vec![team.into()],
         None => players.iter().map(|player| name(snapshot, player)).collect(),
     };
-    fill_in(words().starts_late(), &[&listing(&names)], &[view_model::seconds(late.by)])
+    Some(fill_in(words().starts_late(), &[&listing(&names)], &[view_model::seconds(late.by)]))
 }
 
 /// The sentence about a player's round.

@@ -72,7 +72,7 @@ pub(crate) fn coming_up(snapshot: &Snapshot) -> Option<String> {
     let left = snapshot.settings.rounds().saturating_sub(snapshot.round);
     Some(match snapshot.next_round_kind()? {
         RoundKind::Final => fill(words().final_is_next(), &[words().final_rule()]),
-        _ if snapshot.late_start().is_some() => late_start(snapshot),
+        _ if snapshot.late_start().is_some() => late_start(snapshot)?,
         _ => fill_in(words().rounds_to_go()[usize::from(left != 1)], &[], &[left.into()]),
     })
 }

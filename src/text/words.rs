@@ -1,13 +1,9 @@
 //! The texts by name, in English.
 //!
-//! A text of the form `[…]` is a list. One of the form `{heading, sentence}` is a [`Problem`]. Each
-//! other language is a file of the same names in the same order, such as `static/es.txt`.
+//! A text of the form `[…]` is a list. One of the form `{heading, sentence}` is a [`catalogue::Passage`].
+//! Each other language is a file of the same names in the same order, such as `static/es.txt`.
 
-use core::cell::OnceCell;
-
-use super::catalogue::{Problem, Text, catalogue, read};
-
-catalogue! {
+catalogue::catalogue! {
     /// All texts of one language. `{0}`, `{1}` and so on are placeholders for values that
     /// [`fill`](super::fill) puts there; the comment of a text says which.
     Words
@@ -111,6 +107,8 @@ catalogue! {
         ],
         /// A suggested name; 0 is one of `adjectives`, 1 one of `animals`.
         suggested_name: "{0} {1}",
+        cancel: "Cancel",
+        smaller_counts: "Your score is the smaller of your two counts.",
     }
     // The second part has these. Only its functions may call their methods.
     in_a_game {
@@ -152,7 +150,6 @@ catalogue! {
         slow_connection: "slow connection",
         change_profile: "Change name and character",
         save: "Save",
-        cancel: "Cancel",
         watch_instead: "Watch instead of playing",
         rounds: "Rounds",
         seconds: "Seconds",
@@ -442,7 +439,6 @@ catalogue! {
         warm_up: "Warm up: hit ← and →",
         /// The same after it; 0 and 1 are the two counts, and 2 is the smaller one.
         score_is_smaller: "← {0} and → {1} make a score of {2}",
-        smaller_counts: "Your score is the smaller of your two counts.",
         /// The button that says that the player is ready to go on.
         ready: "Ready",
         /// Stands beside a player's name.

@@ -53,8 +53,8 @@ impl ConnectionQuality {
     /// `None` for a player who is away, or whose round trip is not known.
     #[must_use]
     pub(crate) fn of(player: &PlayerSnapshot) -> Option<Self> {
-        let round_trip = player.round_trip.filter(|_| player.connected)?;
-        Some(if round_trip < SLOW { Self::Good } else { Self::Slow })
+        let quality = if player.round_trip? < SLOW { Self::Good } else { Self::Slow };
+        player.connected.then_some(quality)
     }
 }
 

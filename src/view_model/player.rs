@@ -4,6 +4,15 @@ use game::{Connection, Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::{COLOURS, Colour, Participation};
 use protocol::id::PlayerId;
 
+/// The winners of the round or the match that has just ended. Other phases have none.
+#[must_use]
+pub(crate) fn winners(snapshot: &Snapshot) -> &[PlayerId] {
+    match &snapshot.phase {
+        Phase::Result { winners, .. } | Phase::Podium { winners } => winners,
+        _ => &[],
+    }
+}
+
 /// Whether a player is among the winners: in a match with teams, whether its team is.
 #[must_use]
 pub(crate) fn has_won(snapshot: &Snapshot, winners: &[PlayerId], player: PlayerId) -> bool {

@@ -74,7 +74,7 @@ impl PressLog {
 
     fn begin(&mut self, round: RoundId, secs: u64) {
         let same_match = self.round.is_some_and(|before| before.match_no == round.match_no);
-        self.best = self.best().filter(|_| same_match).cloned();
+        self.best = if same_match { self.best().cloned() } else { None };
         self.current = PlayedRound { secs, ..PlayedRound::default() };
         self.round = Some(round);
     }

@@ -111,8 +111,8 @@ impl Rhythm {
 /// The number of balanced presses that this player made between two snapshots of a running round.
 fn new_pairs(before: Option<&Snapshot>, after: &Snapshot) -> u64 {
     let balanced = |snapshot: &Snapshot| {
-        let plays = matches!(snapshot.phase, Phase::Playing { .. });
-        snapshot.player(snapshot.me).filter(|_| plays).map(|me| me.balanced)
+        let Phase::Playing { .. } = snapshot.phase else { return None };
+        Some(snapshot.player(snapshot.me)?.balanced)
     };
     let before = before.filter(|before| before.round_id() == after.round_id());
     match (before.and_then(balanced), balanced(after)) {

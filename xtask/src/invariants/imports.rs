@@ -89,6 +89,7 @@ const ROWS: &[Row] = &[
             "crate::browser::animator",
             "crate::browser::grace",
             "crate::browser::sheets",
+            "crate::browser::wake_lock",
             "crate::text",
             "crate::view_model",
             "game",
@@ -104,7 +105,6 @@ const ROWS: &[Row] = &[
             "web_sys::TouchList",
             "yew::html::ChildrenProps",
             "yew::prelude",
-            "yew::virtual_dom",
         ],
     ),
     // Feeds the session. It reaches the browser through `browser`, `memory` and `net`.
@@ -149,6 +149,7 @@ const ROWS: &[Row] = &[
             "gloo::events",
             "gloo::timers",
             "js_sys",
+            "litemap",
             "protocol",
             "transport::limits",
             "wasm_bindgen",
@@ -175,7 +176,7 @@ const ROWS: &[Row] = &[
         ],
     ),
     // These know neither the browser nor Yew.
-    ("text", &["crate::view_model", "game", "protocol", "transport::door"]),
+    ("text", &["catalogue", "crate::view_model", "game", "protocol", "transport::door"]),
     ("view_model", &["game", "protocol"]),
 ];
 

@@ -1,0 +1,25 @@
+//! The app's side of the lab, which is a WebAssembly module of its own and draws itself beside the app.
+
+use yew::prelude::*;
+
+use crate::browser::lab;
+use crate::components::{Frame, PlainSeesaw, use_language};
+use crate::text::words;
+use crate::view_model::Page;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct LabPageProps {
+    /// The lab's module can't be loaded.
+    pub(super) on_missing: Callback<()>,
+}
+
+/// Shows the lab for as long as it is part of the page. Its own content is seen only while the lab is loaded.
+#[component]
+pub(super) fn LabPage(props: &LabPageProps) -> Html {
+    use_language();
+    let on_missing = props.on_missing.clone();
+    // Each call draws the lab in the present language.
+    use_effect(move || lab::show(true, move || on_missing.emit(())));
+    use_effect_with((), |()| || lab::show(false, || {}));
+    html! { <Frame page={Page::Lab}><PlainSeesaw /><h1 tabindex="-1">{ words().how_it_works() }</h1></Frame> }
+}

@@ -1,0 +1,45 @@
+//! Starts the app in place of the static copy of the landing page that `index.html` shows first.
+
+use core::cell::RefCell;
+use std::rc::Rc;
+
+use gloo::timers::callback::Timeout;
+
+use super::{App, Msg};
+use crate::browser::{self, address, crash};
+use crate::memory::preferences;
+use crate::text::words;
+
+/// How long the first page waits for the texts of its language, in milliseconds.
+const TEXTS_TIMEOUT_MS: u32 = 2_000;
+
+/// Draws the app in place of the static shell, in English if the texts of the language are late. Draws it
+/// again when they arrive.
+///
+/// # Panics
+///
+/// If the page has no element with the id `app`.
+pub fn mount() {
+    address::mend();
+    let shell = browser::shell();
+    let broken = shell.clone();
+    crash::on_trap(move || {
+        // It throws only for an attribute name that is not allowed.
+        let _ = broken.set_attribute("role", "alert");
+        broken.set_text_content(Some(words().broken()));
+    });
+    let app = RefCell::new(None);
+    let draw = Rc::new(move || {
+        let mut app = app.borrow_mut();
+        match &*app {
+            None => *app = Some(yew::Renderer::<App>::with_root(shell.clone()).render()),
+            Some(app) => app.send_message(Msg::LanguageSet),
+        }
+    });
+    let draw_late = Rc::clone(&draw);
+    let timeout = Timeout::new(TEXTS_TIMEOUT_MS, move || draw_late());
+    preferences::apply_language(move || {
+        drop(timeout);
+        draw();
+    });
+}

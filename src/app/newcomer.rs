@@ -1,0 +1,89 @@
+//! A person who has opened the link of a game and is asked for a name. Another tab of the browser may have a player in
+//! that game already, and then the person can go on as that player.
+
+use game::Opening;
+use protocol::delta::Profile;
+use protocol::id::GameId;
+use yew::Callback;
+
+use super::second_part::SecondPart;
+use crate::browser::random;
+use crate::memory::identity::{self, Identity};
+use crate::memory::other_tabs::{self, Probe, Takeover};
+
+/// What is known of a player in another tab.
+#[derive(Clone, Copy)]
+pub(super) enum OtherTab {
+    /// It has a player, as whom the person can go on.
+    HasPlayer,
+    /// It is asked for its player.
+    HandsOver,
+    /// It was asked for its player, and did not answer.
+    Closed,
+}
+
+pub(super) struct Newcomer {
+    game: GameId,
+    on_answer: Callback<Option<String>>,
+    /// The question to the other tabs whether they are in the game.
+    probe: Option<Probe>,
+    /// The token of the player of another tab, which has answered or is parked.
+    other_player: Option<String>,
+    /// The request for that player, if the person has made one.
+    takeover: Option<Takeover>,
+    /// The token of the new player whose connection is prepared.
+    prepared: Option<String>,
+}
+
+impl Newcomer {
+    /// Asks the other tabs whether they are in the game. `on_answer` must lead to [`Self::hear`].
+    pub(super) fn new(game: GameId, on_answer: Callback<Option<String>>) -> Self {
+        let answer = on_answer.clone();
+        let done = move |player| answer.emit(player);
+        let probe = Some(Probe::ask(&game.to_string(), other_tabs::LATE_ANSWER_MS, done));
+        let other_player = identity::parked(game).map(|(player, _)| player.token);
+        Self { game, on_answer, probe, other_player, takeover: None, prepared: None }
+    }
+
+    pub(super) const fn other_tab(&self) -> Option<OtherTab> {
+        match (&self.other_player, &self.takeover) {
+            (None, None) => None,
+            (Some(_), None) => Some(OtherTab::HasPlayer),
+            (Some(_), Some(_)) => Some(OtherTab::HandsOver),
+            (None, Some(_)) => Some(OtherTab::Closed),
+        }
+    }
+
+    /// Takes the token of another tab's player, or `None` if no tab has answered. Returns whether that is news.
+    pub(super) fn hear(&mut self, player: Option<String>) -> bool {
+        // A parked player can be taken without an answer.
+        let is_news = player != self.other_player && (player.is_some() || self.takeover.is_some());
+        if is_news {
+            self.other_player = player;
+        }
+        is_news
+    }
+
+    /// Asks for the player of the other tab. Calls `on_arrival` once this tab has stored it.
+    pub(super) fn take_over(&mut self, on_arrival: Callback<()>) {
+        self.probe = None;
+        let on_answer = self.on_answer.clone();
+        let (done, on_silence) = (move || on_arrival.emit(()), move || on_answer.emit(None));
+        let ask = |token| Takeover::ask(self.game, token, done, on_silence);
+        self.takeover = self.other_player.as_deref().map(ask);
+    }
+
+    /// Prepares the connection of the new player while the person types, if the code for that is loaded.
+    pub(super) fn prepare(&mut self, second_part: SecondPart) {
+        if let SecondPart::Loaded(code) = second_part {
+            (code.prepare)(self.game, self.prepared.insert(random::token()).clone());
+        }
+    }
+
+    /// Enters the game as a new player, on the prepared connection if there is one.
+    pub(super) fn join(&mut self, profile: Profile) {
+        let fresh = Identity::fresh(Opening::Join, profile);
+        let token = self.prepared.take().unwrap_or(fresh.token);
+        super::enter_game(self.game, &Identity { token, ..fresh });
+    }
+}

@@ -1,0 +1,41 @@
+//! The notice that a newer version of the app is ready.
+
+use yew::prelude::*;
+
+use crate::browser::address;
+use crate::browser::service_worker::UpdateWatch;
+use crate::components::use_language;
+use crate::text::words;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct UpdateNoticeProps {
+    /// Whether the app's own downloads have ended. The service worker's would slow them down.
+    pub(super) may_download: bool,
+    /// Nobody is at a display to press a button. It loads itself again if its game has a newer version.
+    pub(super) is_display: bool,
+}
+
+/// Installs the service worker, and offers a reload when the worker has a newer version. The style sheet hides the
+/// offer during a match.
+#[component]
+pub(super) fn UpdateNotice(props: &UpdateNoticeProps) -> Html {
+    use_language();
+    let (is_ready, watch) = (use_state_eq(|| false), use_mut_ref(|| None));
+    let setter = is_ready.setter();
+    use_effect_with(props.may_download, move |&may_download| {
+        if may_download && watch.borrow().is_none() {
+            watch.replace(UpdateWatch::start(move || setter.set(true)));
+        }
+    });
+    html! {
+        // The element is always there, because a screen reader reads out changes only of an element that it knows.
+        <div class="renewal" role="status">
+            if *is_ready && !props.is_display {
+                <div>
+                    <p>{ words().newer_version() }</p>
+                    <button class="quiet" onclick={|_| address::reload()}>{ words().reload() }</button>
+                </div>
+            }
+        </div>
+    }
+}

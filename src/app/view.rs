@@ -1,0 +1,142 @@
+//! Chooses the page for the content at the present address.
+
+use protocol::delta::{Participation, Profile};
+use protocol::name::Name;
+use yew::prelude::*;
+
+use super::content::Content;
+use super::home::Home;
+use super::lab_page::LabPage;
+use super::newcomer::{Newcomer, OtherTab};
+use super::second_part::{GameCode, SecondPart};
+use super::update_notice::UpdateNotice;
+use super::{App, Msg};
+use crate::browser::address;
+use crate::components::{NameForm, Preferences, StartForm, menu};
+use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
+use crate::memory::{last_game, person, preferences};
+use crate::pages::{Connecting, FailurePage, Join};
+use crate::text::{self, Language, Remedy, words};
+use crate::view_model::Route;
+
+impl App {
+    pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
+        let has_own_menu = matches!(
+            (self.content, self.second_part),
+            (Content::Game { .. }, SecondPart::Loaded(_))
+        );
+        html! {
+            <ContextProvider<&'static Language> context={text::current_language()}>
+                { self.page(ctx) }
+                if !has_own_menu {
+                    { menu("outside of a game", html! {
+                        <Preferences sounds={preferences::wants_sounds()} extra_keys={preferences::wants_extra_keys()}
+                            on_choice={ctx.link().callback(Msg::PreferenceChosen)} />
+                    }) }
+                }
+                <UpdateNotice may_download={!matches!(self.second_part, SecondPart::Coming)}
+                    is_display={matches!(self.content, Content::Game { is_display: true, .. })} />
+            </ContextProvider<&'static Language>>
+        }
+    }
+
+    fn page(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let on_leave = link.callback(|()| Msg::Go(Route::Landing));
+        let failure = |failure| {
+            let on_leave = on_leave.clone();
+            let on_remedy = move |remedy| match remedy {
+                Remedy::Reload => address::reload(),
+                _ => on_leave.emit(()),
+            };
+            html! { <FailurePage {failure} {on_remedy} /> }
+        };
+        match (self.content, self.second_part) {
+            (Content::Landing, _) => self.landing(ctx),
+            (Content::Code(_) | Content::Join(_), _) => self.join(ctx),
+            (Content::WrongLink, _) => failure(text::wrong_link()),
+            (Content::Lab, _) => {
+                html! { <LabPage on_missing={link.callback(|()| Msg::LabMissing)} /> }
+            }
+            (Content::MissingLab, _) | (_, SecondPart::Missing) => failure(text::not_loaded()),
+            (_, SecondPart::Coming) => html! { <Connecting status={words().loading_game()} /> },
+            (Content::Knock { code, is_display }, SecondPart::Loaded(GameCode { knock, .. })) => {
+                let name = if is_display { Name::clean(words().tv()).ok() } else { None };
+                let name = name.unwrap_or_else(|| self.suggestion.name.clone());
+                let profile = Profile::new(name, self.suggestion.colour);
+                let on_admitted = link.callback(Msg::Admitted);
+                knock(
+                    self.key.as_str().into(),
+                    KnockPageProps { code, profile, on_admitted, on_leave },
+                )
+            }
+            (Content::Game { game, is_display }, SecondPart::Loaded(GameCode { draw, .. })) => {
+                let props = GamePageProps {
+                    game,
+                    lobby: None,
+                    is_display,
+                    language: text::current_language(),
+                    statistics: self.statistics,
+                    on_leave,
+                    on_identity_lost: link.callback(|()| Msg::AddressChanged),
+                    on_start: link.callback(Msg::GameStarted),
+                    on_preference: link.callback(Msg::PreferenceChosen),
+                };
+                // Another game is a new component, and so is its display.
+                draw(format!("{}{is_display}", self.key).into(), props)
+            }
+        }
+    }
+
+    fn landing(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let on_join = link.callback(|link| Msg::LinkEntered(link, true));
+        let form = html! {
+            <StartForm suggestion={self.suggestion.clone()} on_change={link.callback(Msg::ProfileChosen)}
+                on_start={link.callback(Msg::GameStarted)} on_join={&on_join}
+                on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
+        };
+        let way_back = match (self.second_part, last_game::recent()) {
+            (SecondPart::Loaded(code), Some(invitation)) => (code.way_back)(WayBackProps {
+                invitation,
+                language: text::current_language(),
+                onclick: link.callback(move |_| Msg::GameResumed(invitation)),
+            }),
+            _ => Html::default(),
+        };
+        let on_screen = link.callback(|_| {
+            Msg::GameStarted(Profile {
+                participation: Participation::Display,
+                ..person::suggestion()
+            })
+        });
+        html! {
+            <Home colour={self.suggestion.colour} {way_back} {form} on_display={on_join}
+                {on_screen} on_play={link.callback(|()| Msg::Go(Route::Practice))} />
+        }
+    }
+
+    /// The question for a name, before the game in the address or before a knock.
+    fn join(&self, ctx: &Context<Self>) -> Html {
+        let link = ctx.link();
+        let (hint, on_continue) = match self.newcomer.as_ref().and_then(Newcomer::other_tab) {
+            Some(OtherTab::HandsOver) => {
+                return html! { <Connecting status={words().loading_game()} /> };
+            }
+            Some(OtherTab::HasPlayer) => {
+                (Some(words().in_another_tab()), Some(link.callback(|_| Msg::ContinueHere)))
+            }
+            Some(OtherTab::Closed) => (Some(words().other_tab_closed()), None),
+            None => (None, None),
+        };
+        // A player who opens the link a second time mostly wants to go on.
+        let is_secondary = on_continue.is_some();
+        html! {
+            <Join title={words().join_the_game()} colour={self.suggestion.colour} {hint} {on_continue}>
+                <NameForm suggestion={self.suggestion.clone()} label={words().join()} {is_secondary}
+                    on_submit={link.callback(Msg::Named)} on_change={link.callback(Msg::ProfileChosen)}
+                    on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
+            </Join>
+        }
+    }
+}

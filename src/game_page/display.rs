@@ -1,0 +1,53 @@
+//! What a big screen needs because nobody touches it: it stays on, it retries after a failure, and it asks for the
+//! press without which a browser allows no sound.
+
+use gloo::timers::callback::Interval;
+use yew::prelude::*;
+
+use crate::browser::{address, sound};
+use crate::components::{Preference, sound_switch, use_language, use_wake_lock};
+use crate::memory::preferences;
+use crate::text::words;
+
+/// How often the page looks whether sound is allowed, in milliseconds. The browser's own event would come between the
+/// two halves of a click, which would then turn off the sound that it has just allowed.
+const POLL_MS: u32 = 1_000;
+
+/// The interval at which a display that has failed tries again, in milliseconds. Somebody may start the game,
+/// or the server, in the meantime.
+const RETRY_MS: u32 = 10_000;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct UnattendedProps {
+    pub(super) has_failed: bool,
+    pub(super) wants_sounds: bool,
+    pub(super) on_choice: Callback<Preference>,
+}
+
+/// The one control of a display. It asks for a press until the browser allows sound, and is then the sound switch.
+#[component]
+pub(super) fn Unattended(props: &UnattendedProps) -> Html {
+    use_language();
+    use_wake_lock(true);
+    let &UnattendedProps { has_failed, wants_sounds, ref on_choice } = props;
+    use_memo(has_failed, |failed| {
+        failed.then(|| Interval::new(RETRY_MS, address::reload_if_served))
+    });
+    use_state(preferences::unlock_sounds);
+    let is_allowed = use_state_eq(sound::is_allowed);
+    let setter = is_allowed.setter();
+    use_effect_with((), move |()| {
+        let poll = Interval::new(POLL_MS, move || setter.set(sound::is_allowed()));
+        || drop(poll)
+    });
+    html! {
+        <nav class="menu on-tv">
+            if wants_sounds && !*is_allowed {
+                <button key="request" type="button" class="request"
+                    onclick={on_choice.reform(|_| Preference::Sounds(true))}>{ words().press_for_sound() }</button>
+            } else {
+                { sound_switch(wants_sounds, on_choice) }
+            }
+        </nav>
+    }
+}

@@ -1,0 +1,87 @@
+//! What a game page tells the player in passing: toasts, and announcements for screen readers.
+
+use gloo::timers::callback::Timeout;
+use yew::prelude::*;
+
+use super::playing::Playing;
+use crate::text;
+use crate::view_model::News;
+
+/// How long a toast is shown: time to look up and read a few words.
+const SHOWN_MS: u32 = 4_000;
+
+/// The greatest number of toasts at once. Only the newest is seen, but a screen reader reads all. A
+/// further one replaces the oldest.
+const MAX_TOASTS: usize = 4;
+
+#[derive(Clone, Copy)]
+pub(crate) enum Msg {
+    Toast(&'static str),
+    /// The time of the toast with this id is over.
+    Expired(u32),
+}
+
+struct Toast {
+    id: u32,
+    text: AttrValue,
+    _expiry: Timeout,
+}
+
+pub(super) struct Notices {
+    send: Callback<Msg>,
+    /// The oldest is first.
+    toasts: Vec<Toast>,
+    last_id: u32,
+    announcement: AttrValue,
+}
+
+impl Notices {
+    /// `send` must lead to [`Self::update`].
+    pub(super) fn new(send: Callback<Msg>) -> Self {
+        Self { send, toasts: Vec::new(), last_id: 0, announcement: AttrValue::default() }
+    }
+
+    pub(super) fn update(&mut self, msg: Msg) {
+        match msg {
+            Msg::Toast(text) => self.toast(text.into()),
+            Msg::Expired(id) => self.toasts.retain(|toast| toast.id != id),
+        }
+    }
+
+    pub(super) fn toast(&mut self, text: AttrValue) {
+        self.last_id += 1;
+        if self.toasts.len() == MAX_TOASTS {
+            self.toasts.remove(0);
+        }
+        let (id, send) = (self.last_id, self.send.clone());
+        let _expiry = Timeout::new(SHOWN_MS, move || send.emit(Msg::Expired(id)));
+        self.toasts.push(Toast { id, text, _expiry });
+    }
+
+    pub(super) fn announce(&mut self, news: News, playing: &Playing) {
+        let Some(snapshot) = playing.shown().snapshot() else { return };
+        let mut text = text::news(news, snapshot);
+        if matches!(news, News::RoundOver { .. }) {
+            text.extend(playing.records().best().and_then(text::new_best));
+        }
+        self.announcement = text.into();
+    }
+
+    pub(super) fn latest_toast(&self) -> Option<AttrValue> {
+        self.toasts.last().map(|toast| toast.text.clone())
+    }
+
+    /// The element is always there, because a screen reader reads out changes only of an element that it knows.
+    pub(super) fn view_toasts(&self) -> Html {
+        html! {
+            <div class="toasts" role="status">
+                { for self.toasts.iter().map(|toast| html! { <p key={toast.id}>{ &toast.text }</p> }) }
+            </div>
+        }
+    }
+
+    /// Announcements are about the time, so they interrupt other speech.
+    pub(super) fn view_announcement(&self) -> Html {
+        html! { <p class="said" aria-live="assertive">{ &self.announcement }</p> }
+    }
+}

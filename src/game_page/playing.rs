@@ -1,0 +1,136 @@
+//! A running session, with the player's identity in it and what the page has seen of it.
+
+use std::rc::Rc;
+
+use game::{Config, Control, Snapshot};
+use proof::key::PublicKey;
+use protocol::delta::Colour;
+use protocol::id::GameId;
+use protocol::invitation::Invitation;
+
+use super::entry::{Callbacks, Msg};
+use super::records::Records;
+use crate::browser::{address, random};
+use crate::driver::{BackendChoice, Driver};
+use crate::memory::identity::{self, Identity};
+use crate::memory::other_tabs::{self, TabResponder};
+use crate::memory::{person, preferences};
+use crate::view_model::{Company, Effect, Page, Reach, Score, Shown};
+
+pub(super) struct Playing {
+    game: GameId,
+    identity: Identity,
+    driver: Driver,
+    shown: Shown,
+    records: Records,
+    /// Answers other tabs that ask for this player. A display has no player, and a practice exists in this tab only.
+    _responder: Option<TabResponder>,
+}
+
+impl Playing {
+    pub(super) fn start(
+        game: GameId,
+        key: PublicKey,
+        identity: Identity,
+        backend: BackendChoice,
+        callbacks: &Callbacks,
+    ) -> Box<Self> {
+        let company = match backend {
+            BackendChoice::Browser(_) => Company::Online,
+            BackendChoice::Practice(_) => Company::Bots,
+            BackendChoice::Duel(_) => Company::Partner,
+        };
+        let _responder =
+            (company == Company::Online && !identity.profile.is_display()).then(|| {
+                let send = callbacks.send.clone();
+                TabResponder::of(game, identity.token.clone(), move || {
+                    send.emit(Msg::PlayerRequested);
+                })
+            });
+        // A practice has no link. The address may hold that of a lobby which waits meanwhile.
+        let invitation = match address::invitation() {
+            Some(invitation) if company == Company::Online => invitation,
+            _ => Invitation::public(game),
+        };
+        let config = Config {
+            invitation: Invitation { game, ..invitation },
+            key,
+            incarnation: identity.incarnation,
+            token: identity.token.clone(),
+            profile: identity.profile.clone(),
+            opening: identity.opening,
+            saved: identity::load_session(game),
+            saved_age: identity::session_age(game),
+            seed: random::bits(),
+            secret: random::secret(),
+        };
+        let driver = Driver::start(config, backend, callbacks.driver.clone());
+        let (shown, records) = (Shown::new(company), Records::default());
+        Box::new(Self { game, identity, driver, shown, records, _responder })
+    }
+
+    pub(super) const fn driver(&self) -> &Driver {
+        &self.driver
+    }
+
+    pub(super) const fn shown(&self) -> &Shown {
+        &self.shown
+    }
+
+    pub(super) const fn records(&self) -> &Records {
+        &self.records
+    }
+
+    /// This snapshot is shown from now on.
+    pub(super) fn show(&mut self, new: &Rc<Snapshot>) {
+        self.records.observe(new);
+        if self.shown.page() == Page::Lobby && Page::of(new) == Page::Countdown {
+            preferences::close_sound_offer();
+        }
+        self.shown.show(Rc::clone(new));
+    }
+
+    pub(super) fn set_reach(&mut self, reach: Reach) -> Option<Effect<'static>> {
+        self.shown.set_reach(reach)
+    }
+
+    /// From now on an absent host is a failure.
+    pub(super) const fn end_patience(&mut self) {
+        self.shown.end_patience();
+    }
+
+    pub(super) fn record(&mut self, score: Option<Score>) {
+        self.records.record(score, &self.identity.profile);
+    }
+
+    /// This player's best round of the match, packed for the link of a challenge.
+    pub(super) fn challenge(&self) -> Option<String> {
+        self.records.challenge(&self.identity.profile)
+    }
+
+    /// Hands a wish of the player to the session. A changed profile is kept for a reload, and for other games.
+    pub(super) fn control(&mut self, control: Control) {
+        if let (Control::Profile(profile), Company::Online) = (&control, self.shown.company()) {
+            person::remember_change(&self.identity.profile, profile);
+            self.identity.profile = profile.clone();
+            self.identity.save(self.game);
+        }
+        self.driver.control(control);
+    }
+
+    /// Takes a colour in this game only, and keeps it for a reload.
+    pub(super) fn take_colour(&mut self, colour: Colour) {
+        self.identity.profile.colour = colour;
+        if self.shown.company() == Company::Online {
+            self.identity.save(self.game);
+        }
+        self.driver.control(Control::Profile(self.identity.profile.clone()));
+    }
+
+    /// Gives this tab's player to the tab that asked for it.
+    pub(super) fn hand_over(self) {
+        // The session saves itself when its driver is dropped.
+        drop(self.driver);
+        other_tabs::hand_over(self.game, &self.identity.token);
+    }
+}
