@@ -9,10 +9,11 @@ use gloo::timers::future::TimeoutFuture;
 use protocol::delta::{Colour, Participation, Profile, Team};
 use protocol::id::{GameId, PlayerId};
 use protocol::invitation::Invitation;
+use protocol::join_code::JoinCode;
 use protocol::name::Name;
 use protocol::settings::{Settings, Twist};
 use seesaw::browser::reactions;
-use seesaw::pages::{self, Best, Recording, SharedLink};
+use seesaw::pages::{self, Best, Knocking, KnockingProps, Recording, SharedLink};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::{Element, HtmlDocument, HtmlElement, HtmlInputElement};
@@ -158,15 +159,7 @@ impl Shown {
     }
 
     async fn until(&self, what: &str, done: impl Fn(&Self) -> bool) {
-        for _ in 0..TASKS {
-            // On a busy machine Yew pauses between a page and the components in it.
-            yew::scheduler::flush().await;
-            if done(self) {
-                return;
-            }
-            TimeoutFuture::new(0).await;
-        }
-        panic!("it did not appear: {what}");
+        until(what, || done(self)).await;
     }
 
     fn find(&self, selector: &str) -> Option<Element> {
@@ -203,6 +196,18 @@ impl Shown {
     fn attribute(&self, selector: &str, name: &str) -> Option<String> {
         self.find(selector).expect("it is there").get_attribute(name)
     }
+}
+
+async fn until(what: &str, done: impl Fn() -> bool) {
+    for _ in 0..TASKS {
+        // On a busy machine Yew pauses between a page and the components in it.
+        yew::scheduler::flush().await;
+        if done() {
+            return;
+        }
+        TimeoutFuture::new(0).await;
+    }
+    panic!("it did not appear: {what}");
 }
 
 impl Drop for Shown {
@@ -369,6 +374,62 @@ async fn a_lobby_shows_the_quality_of_each_connection_and_what_it_waits_for() {
     assert!(lobby.find("[data-player-name=Ana] .sign").is_none(), "its round trip is not known");
     assert_eq!(lobby.text(".actions .waiting"), "0 of 2 ready");
     assert_eq!(lobby.text(".rules-row .hint"), "3 rounds of 15 seconds.");
+}
+
+/// Runs JavaScript in the page, and returns its result as a number.
+fn script(code: &str) -> Option<f64> {
+    js_sys::eval(code).unwrap().as_f64()
+}
+
+#[wasm_bindgen_test]
+async fn a_warning_is_shown_only_if_its_cause_outlasts_the_grace_time() {
+    // The test rings the timers of one second itself. Other timers run as usual.
+    script(
+        "globalThis.grace = { timers: new Map(), set: setTimeout, clear: clearTimeout, last: 0 };
+        setTimeout = (ring, ms) => ms === 1000 ? (grace.timers.set(--grace.last, ring), grace.last)
+            : grace.set.call(window, ring, ms);
+        clearTimeout = (id) => grace.timers.delete(id) || grace.clear.call(window, id);",
+    );
+    let a_second_passes = || script("grace.timers.forEach((ring) => ring()); grace.timers.clear()");
+    let timers = |count| move |_: &Shown| script("grace.timers.size") == Some(count);
+    let healthy = snapshot(Phase::Lobby);
+    let broken =
+        Snapshot { connection: Connection::Connected { server: false }, ..healthy.clone() };
+    let mut lobby = Shown::at(healthy.clone()).await;
+
+    lobby.changes(broken.clone(), "the grace time", timers(1.0)).await;
+    assert_eq!(lobby.text(".trouble"), "");
+    lobby.changes(healthy.clone(), "the end of the timer", timers(0.0)).await;
+    assert_eq!(lobby.text(".trouble"), "");
+
+    lobby.changes(broken, "another grace time", timers(1.0)).await;
+    a_second_passes();
+    lobby.until("the warning", |lobby| !lobby.text(".trouble").is_empty()).await;
+    lobby.changes(healthy, "no warning", |lobby| lobby.text(".trouble").is_empty()).await;
+    script("setTimeout = grace.set; clearTimeout = grace.clear");
+}
+
+#[wasm_bindgen_test]
+async fn the_screen_stays_on_while_a_person_waits_to_be_let_in() {
+    script(
+        "globalThis.locks = 0;
+        Object.defineProperty(navigator, 'wakeLock', { configurable: true, value: {
+            request: async () => { locks += 1; return { release() { locks -= 1; } }; },
+        } });",
+    );
+    let root = web_sys::window().unwrap().document().unwrap().create_element("div").unwrap();
+    let code = JoinCode::of(Invitation::public(GameId::from_random(5)), 0);
+    let props = KnockingProps {
+        code,
+        colour: Colour::from(0),
+        is_heard: true,
+        on_cancel: Callback::noop(),
+    };
+    let page = yew::Renderer::<Knocking>::with_root_and_props(root, props).render();
+    until("a wake lock", || script("locks") == Some(1.0)).await;
+    page.destroy();
+    until("its release", || script("locks") == Some(0.0)).await;
+    script("delete navigator.wakeLock");
 }
 
 #[wasm_bindgen_test]
