@@ -34,16 +34,14 @@ mod tests;
 use alloc::collections::VecDeque;
 
 use protocol::id::Replica;
-use protocol::membership::Member;
-use protocol::peer::{Channel, Vote};
+use protocol::peer::Channel;
 use protocol::stage::RoundId;
 use protocol::time::{GameTime, Instant};
 
 use crate::clock::Clock;
 use crate::config::Config;
 use crate::input::{Control, Input, LinkId};
-use crate::limits;
-use crate::output::{Command, Output};
+use crate::output::Output;
 use crate::party::{Fouls, Lights};
 use crate::snapshot::{Ending, Snapshot};
 use crate::state::GameState;
@@ -54,9 +52,8 @@ use identity::Identity;
 use membership::Membership;
 use outbox::Outbox;
 use page_lifecycle::PageLifecycle;
-use part::Part;
 use peers::{Peer, Peers};
-use persistence::Saved;
+use persistence::Start;
 use replication::Replication;
 use rounds::Rounds;
 pub use statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
@@ -92,10 +89,7 @@ impl Session {
     pub fn new(config: Config, now: Instant) -> Self {
         let (game, player) = (config.invitation.game, config.player());
         let me = Replica { player, incarnation: config.incarnation };
-        let bytes = config.saved.unwrap_or_default();
-        let saved = Saved::decode(&bytes, game, player);
-        let time = saved.as_ref().map_or(limits::FIRST_TIME, |it| it.now + config.saved_age);
-        let has_old_state = Saved::is_of_unknown_format(&bytes, game, player);
+        let Start { saved, time, has_old_state } = Start::new(&config);
         let mut session = Self {
             identity: Identity { game, me, key: config.key, secret: config.secret },
             now,
@@ -116,11 +110,10 @@ impl Session {
             outbox: Outbox::default(),
         };
         if let Some(saved) = saved {
-            session.membership.restore(session.replication.state(), saved.presence);
-            saved.followed.into_iter().for_each(|host| session.membership.record_host(host));
-            session.replication.sign_own_claim(&mut session.outbox);
+            session.membership.restore(session.replication.state(), saved.presence, saved.followed);
         }
-        session.outbox.command(Command::Sign { statement: Member::statement(player) });
+        session.replication.sign_own_claim(&mut session.outbox);
+        session.membership.sign_request(&mut session.outbox);
         session.set_profile(config.profile);
         if session.membership.is_alone_at_start(config.opening, session.state()) {
             session.elect(election::Input::Alone);
@@ -156,7 +149,7 @@ impl Session {
     /// ended.
     #[must_use]
     pub fn next_wake(&self) -> Option<Instant> {
-        self.outbox.next_wake()
+        self.election.ending().map_or(self.outbox.next_wake(), |_| None)
     }
 
     fn route_input(&mut self, input: Input) {
@@ -190,7 +183,10 @@ impl Session {
             Input::Verified { link, are_valid } => self.handle_verified(link, are_valid),
             Input::Congested { link } => self.replication.set_congested(link, true),
             Input::Drained { link } => self.replication.set_congested(link, false),
-            Input::Unloading => self.stop(None),
+            Input::Unloading => {
+                out.saving.mark_unsaved();
+                self.stop(None);
+            }
             Input::Resumed => {
                 self.connections.retry(now);
                 self.elect(election::Input::Resumed);
@@ -204,9 +200,7 @@ impl Session {
         let waking = self.page.record_call(now, self.outbox.next_wake(), is_resumed);
         if waking.was_deaf {
             self.peers.forgive_silence(now);
-            if let Part::Guest(_) = self.election.part() {
-                self.clock.resample();
-            }
+            self.clock.resample();
         }
         if waking.is_late {
             self.connections.handle_sleep(now);
@@ -218,12 +212,6 @@ impl Session {
 
     fn handle_control(&mut self, control: Control) {
         match control {
-            Control::Ready(true) => self.vote(Vote::Ready),
-            Control::Ready(false) => self.vote(Vote::NotReady),
-            Control::Hold => self.vote(Vote::Hold),
-            Control::React(reaction) => {
-                self.with_rounds(|it, facts, out| it.react(reaction, facts, out));
-            }
             Control::HandOver(player) => self.elect(election::Input::HandOver(player)),
             Control::ReplaceLink => {
                 self.membership.replace_invitation(
@@ -238,18 +226,19 @@ impl Session {
             }
             Control::Profile(chosen) => self.set_profile(self.membership.with_choice(chosen)),
             Control::Leave => self.stop(Some(Ending::Left)),
-            Control::Start
+            Control::Ready(_)
+            | Control::Hold
+            | Control::React(_)
+            | Control::Start
             | Control::Next
             | Control::Rematch(_)
             | Control::ToLobby
             | Control::EndMatch
             | Control::CloseDoor(_)
-            | Control::Settings(_) => self.play(|it, facts, _| it.control(&control, facts)),
+            | Control::Settings(_) => {
+                self.play(|it, facts, out| it.handle_control(&control, facts, out))
+            }
         }
-    }
-
-    fn vote(&mut self, vote: Vote) {
-        self.play(|it, facts, out| it.vote(vote, facts, out));
     }
 
     /// Ends an input: does everything that is due, and finds out when more is.
@@ -314,17 +303,10 @@ impl Session {
 
     /// Hands the shell what waits: deltas, the saved session, and the commands for the sockets.
     fn flush(&mut self) {
-        let has_ended = self.election.ending().is_some();
-        if !has_ended {
-            self.with_replication(Replication::flush);
-        }
-        if self.is_member() && self.outbox.is_save_due(self.now, has_ended) {
-            self.save();
-        }
+        let game = self.identity.game;
+        self.with_replication(Replication::flush);
+        self.with_membership(|it, facts, out| it.save_if_due(game, facts, out));
         self.connections.advance_sockets(self.now, &mut self.outbox);
-        if has_ended {
-            self.outbox.clear_wake();
-        }
     }
 
     /// Sends the pings and checksums that are due.
@@ -343,25 +325,6 @@ impl Session {
         }
         let silent = |link| self.peers.silence(link);
         self.connections.advance_links(self.now, &silent, &mut self.outbox);
-    }
-
-    /// Whether this player is in the game. A newcomer has nothing to save.
-    fn is_member(&self) -> bool {
-        self.state().is_member(self.identity.me.player)
-    }
-
-    fn save(&mut self) {
-        let saved = Saved {
-            format: persistence::FORMAT,
-            game: self.identity.game,
-            player: self.identity.me.player,
-            now: self.clock.game(self.now),
-            state: self.state().whole(),
-            presence: self.membership.presence().players().to_vec(),
-            followed: self.membership.followed().collect(),
-        };
-        self.outbox.command(Command::Save(saved.encode()));
-        self.outbox.saving.record_save(self.now);
     }
 }
 

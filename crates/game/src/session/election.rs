@@ -39,8 +39,8 @@ use crate::output::RefusalReason;
 use crate::snapshot::Ending;
 use crate::token_bucket::TokenBucket;
 pub use case::{Case, Position, Verdict, Via};
-use discovery::{Conclusion, DiscoveryStep};
-pub(super) use discovery::{DialEnd, Discovery};
+pub(super) use discovery::Discovery;
+use discovery::{Conclusion, DialEnd, DiscoveryStep};
 pub(super) use facts::Facts;
 use hand_back::{FormerHost, Hosting};
 pub(super) use io::{Event, Input, Lost};
@@ -153,6 +153,10 @@ impl Election {
                 }
             }
             (Input::Met { link, stays, is_known }, _) => self.meet(link, stays, is_known, facts),
+            (Input::MetStranger(link), _) => {
+                self.end_dial(link, DialEnd::Refused(Ending::Uninvited));
+                self.events.push(Event::Close(link));
+            }
             (Input::Refused(link, refusal), _) => self.receive_refusal(link, refusal, facts),
             (Input::Lost(lost), Role::Guest(link, ..)) if lost.link == *link => {
                 self.lose_host(lost.link, lost.peer, facts);
@@ -206,13 +210,17 @@ impl Election {
 
     /// This side refuses a message. If the peer speaks another version, a search remembers that as a reason to end.
     pub(super) fn record_own_refusal(&mut self, link: LinkId, reason: RefusalReason) {
-        if let RefusalReason::Undecodable(DecodeError::Version { theirs }) = reason {
-            self.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
+        match reason {
+            RefusalReason::Undecodable(DecodeError::Version { theirs }) => {
+                self.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
+            }
+            RefusalReason::Removed => self.end_dial(link, DialEnd::MetRemoved),
+            _ => {}
         }
     }
 
     /// A link is over, or leads to somebody. That concerns a search that has dialled it.
-    pub(super) fn end_dial(&mut self, link: LinkId, end: DialEnd) {
+    fn end_dial(&mut self, link: LinkId, end: DialEnd) {
         if let Role::Searching(discovery) = &mut self.role {
             discovery.end_dial(link, end);
         }

@@ -9,7 +9,6 @@ use super::Session;
 use super::election::{self, Lost};
 use super::membership::{self, Membership};
 use super::outbox::Outbox;
-use super::part::Part;
 use super::replication::{self, Replication};
 use super::rounds::{self, Rounds};
 use crate::input::LinkId;
@@ -26,6 +25,15 @@ impl Session {
         }
     }
 
+    /// The value of an owner's answer. If the owner has named a reason instead, the peer is refused.
+    pub(super) fn or_refuse<T>(
+        &mut self,
+        link: LinkId,
+        answer: Result<T, RefusalReason>,
+    ) -> Option<T> {
+        answer.map_err(|reason| self.refuse(link, reason)).ok()
+    }
+
     /// Tells the peer why the link ends, and closes it.
     fn dismiss(&mut self, link: LinkId, refusal: Refusal) {
         self.outbox.send(link, Message::Refused(refusal));
@@ -34,10 +42,8 @@ impl Session {
 
     /// Closes all links with the players whom a delta has removed.
     pub(super) fn dismiss_removed(&mut self, delta: &Delta) {
-        for removal in &delta.removals {
-            while let Some(link) = self.peers.with_player(removal.player) {
-                self.dismiss(link, Refusal::Removed);
-            }
+        for link in self.peers.removed_by(&delta.removals) {
+            self.dismiss(link, Refusal::Removed);
         }
     }
 
@@ -63,18 +69,14 @@ impl Session {
     }
 
     pub(super) fn route_lost(&mut self, lost: Lost) {
-        match self.election.part() {
-            Part::Host => {
-                self.membership.record_lost_guest(lost.peer);
-                self.update_presence();
-            }
-            Part::Guest(_) | Part::Neither => self.elect(election::Input::Lost(lost)),
-        }
+        self.membership.record_lost_link(lost.peer, self.election.part());
+        self.update_presence();
+        self.elect(election::Input::Lost(lost));
     }
 
     pub(super) fn stop_if_removed(&mut self) {
-        if self.state().is_removed(self.identity.me.player) {
-            self.stop(Some(Ending::Removed));
+        if let Some(ending) = self.membership.ending(self.state()) {
+            self.stop(Some(ending));
         }
     }
 
@@ -92,9 +94,8 @@ impl Session {
         self.peers.remove_all();
         self.connections.close_all(&mut self.outbox);
         self.election.stop(ending);
-        if ending.is_none() && self.is_member() {
-            self.save();
-        }
+        // The player may come back, and nobody else may have its last presses.
+        self.outbox.saving.save_at_once();
     }
 }
 
@@ -168,8 +169,8 @@ impl Session {
     }
 
     fn raise_term(&mut self, claim: Claim) {
-        self.replication.charge_term(self.now, claim.term);
-        self.merge(&Delta { claim: Some(claim), ..Delta::default() }, None);
+        let delta = self.replication.raise_term(self.now, claim);
+        self.merge(&delta, None);
     }
 }
 
@@ -178,7 +179,7 @@ impl Session {
     /// As the host: makes the peer of a link a member, or refuses it. Returns whether it was one before, if it is now.
     pub(super) fn enrol(&mut self, link: LinkId) -> Option<bool> {
         let entry = self.membership.enrol(self.peers.get(link)?, self.state());
-        let entry = entry.map_err(|reason| self.refuse(link, reason)).ok()?;
+        let entry = self.or_refuse(link, entry)?;
         if let Some(delta) = &entry {
             self.merge(delta, None);
             self.replication.queue_game(link);
@@ -233,9 +234,6 @@ impl Session {
         let codes = self.state().stage().map(|record| record.invite_codes);
         let is_refuted = self.with_replication(|it, facts, out| it.merge(delta, from, facts, out));
         self.membership.follow_codes(codes, self.replication.state());
-        if let Some(profile) = from.and_then(|_| self.membership.profile_to_restore(delta)) {
-            self.set_profile(profile);
-        }
         is_refuted
     }
 

@@ -16,7 +16,7 @@ use core::time::Duration;
 use crdt::GSet;
 use proof::key::SignedBy;
 use protocol::delta::{Delta, Profile, StampedProfile};
-use protocol::id::{PlayerId, Replica};
+use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::{InviteCode, InviteCodes};
 use protocol::membership::Member;
 use protocol::settings::Settings;
@@ -27,8 +27,10 @@ use super::identity::Identity;
 use super::outbox::Outbox;
 use super::part::Part;
 use super::peers::Peers;
+use super::persistence::{FORMAT, Saved};
 use crate::clock::Clock;
 use crate::config::Opening;
+use crate::output::Command;
 use crate::state::{GameState, Span};
 use absences::Absences;
 pub(super) use arrivals::{Arrival, Reception, outdated_guests};
@@ -88,16 +90,41 @@ impl Membership {
         }
     }
 
-    /// Goes on with the state of an earlier page, and with the players who were connected then.
-    pub(super) fn restore(&mut self, state: &GameState, connected: Vec<PlayerId>) {
+    /// Goes on with the state of an earlier page, the players who were connected then, and the hosts it had followed.
+    pub(super) fn restore(
+        &mut self,
+        state: &GameState,
+        connected: Vec<PlayerId>,
+        followed: Vec<PlayerId>,
+    ) {
         self.presence = Presence::new(connected);
-        if let Some(term) = state.host_term() {
-            self.record_host(term.host.player);
-        }
+        let last = state.host_term().map(|term| term.host.player);
+        last.into_iter().chain(followed).for_each(|host| self.record_host(host));
         // The invitation with which the page was opened may be older than the state, or newer.
         let invited_with = self.codes.present();
         self.codes = self.known_codes(state);
         self.codes.learn(invited_with);
+    }
+
+    /// Has the session saved if that is due, and otherwise asks to be woken then. A newcomer has nothing to save.
+    pub(super) fn save_if_due(&self, game: GameId, facts: &Facts, out: &mut Outbox) {
+        let Some(due) = out.saving.next_save(facts.now) else { return };
+        if !facts.state.is_member(self.me) {
+            return;
+        } else if due > facts.now {
+            return out.wake_at(due);
+        }
+        let saved = Saved {
+            format: FORMAT,
+            game,
+            player: self.me,
+            now: facts.clock.game(facts.now),
+            state: facts.state.whole(),
+            presence: self.presence.players().to_vec(),
+            followed: self.followed.iter().copied().collect(),
+        };
+        out.command(Command::Save(saved.encode()));
+        out.saving.record_save(facts.now);
     }
 
     /// Whether a new session hosts without looking for a host: its player makes the game, or returns to a
@@ -184,9 +211,9 @@ impl Membership {
         delta
     }
 
-    /// As the host: a link is gone. Its peer, if it had one, comes with whether it has said goodbye.
-    pub(super) fn record_lost_guest(&mut self, peer: Option<(Replica, bool)>) {
-        if let Some((guest, false)) = peer {
+    /// A link is gone. Its peer, if it had one, comes with whether it has said goodbye.
+    pub(super) fn record_lost_link(&mut self, peer: Option<(Replica, bool)>, part: Part) {
+        if let (Some((guest, false)), Part::Host) = (peer, part) {
             self.record_loss(guest.player);
         }
     }

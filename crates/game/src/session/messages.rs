@@ -1,4 +1,5 @@
-//! Routes what a peer says to the owner that it is for.
+//! Routes what a peer says to the owner that it is for. An owner that refuses a message names the reason, and the
+//! functions here pass it up to the place where the message was read.
 
 use proof::chain::Element;
 use protocol::delta::{Delta, LiveCount, Section};
@@ -7,17 +8,20 @@ use protocol::stage::{Claim, StageTag};
 use protocol::time::GameTime;
 
 use super::Session;
-use super::election::{DialEnd, Input, Via};
+use super::election::{Input, Via};
 use super::membership::{Arrival, Membership, OwnRemoval, Reception};
 use super::outbox::Outbox;
 use super::part::{Part, Relation};
 use super::peers;
-use super::replication::{self, Replication, Screening, StartedOver};
+use super::replication::{self, Origin, Replication, StartedOver};
+use crate::clock::ClockJump;
 use crate::guard::Delivery;
-use crate::input::{Control, LinkId};
-use crate::limits;
+use crate::input::LinkId;
 use crate::output::RefusalReason;
 use crate::snapshot::Ending;
+
+/// `Err` has the reason for which an owner refuses a message.
+type Routed = Result<(), RefusalReason>;
 
 /// From a link to a message.
 impl Session {
@@ -36,21 +40,15 @@ impl Session {
     }
 
     pub(super) fn handle_received(&mut self, link: LinkId, channel: Channel, bytes: &[u8]) {
-        if self.connections.get(link).is_none() {
-            return;
-        }
-        if self.peers.admit(self.now, link) {
-            self.read(link, channel, bytes);
-        } else {
-            self.refuse(link, RefusalReason::Flood);
+        match self.peers.admit(self.now, link, &self.connections) {
+            Ok(()) => self.read(link, channel, bytes),
+            Err(reason) => self.refuse(link, reason),
         }
     }
 
     pub(super) fn handle_verified(&mut self, link: LinkId, are_valid: bool) {
-        let Some(unverified) = self.peers.end_verification(link) else { return };
-        if !are_valid {
-            return self.refuse(link, RefusalReason::FalseSignature);
-        }
+        let verified = self.peers.end_verification(link, are_valid);
+        let Some(unverified) = self.or_refuse(link, verified).flatten() else { return };
         let is_link_down = unverified.is_link_down();
         let (message, behind) = unverified.into_messages();
         self.dispatch(link, message);
@@ -68,10 +66,9 @@ impl Session {
             state: self.replication.state(),
             guests,
         };
-        match self.peers.read(link, channel, bytes, &facts, &mut self.outbox) {
-            Ok(Some(message)) => self.dispatch(link, message),
-            Ok(None) => {}
-            Err(reason) => self.refuse(link, reason),
+        let read = self.peers.read(link, channel, bytes, &facts, &mut self.outbox);
+        if let Some(message) = self.or_refuse(link, read).flatten() {
+            self.dispatch(link, message);
         }
     }
 
@@ -84,14 +81,19 @@ impl Session {
         if self.peers.confirm(link, &message) {
             self.keep_one_link(link);
         }
-        if self.election.part().relation_to(link).may_send(&message) {
-            self.route_message(link, message);
+        if self.election.part().relation_to(link).may_send(&message)
+            && let Err(reason) = self.route_message(link, message)
+        {
+            self.refuse(link, reason);
         }
     }
 
-    fn route_message(&mut self, link: LinkId, message: Message) {
+    fn route_message(&mut self, link: LinkId, message: Message) -> Routed {
+        let (state, out) = (self.replication.state(), &mut self.outbox);
         match message {
-            Message::Hello(hello) => self.receive_hello(link, &hello),
+            Message::Hello(hello) => {
+                self.peers.receive_hello(link, &hello, &self.identity, state, out)?
+            }
             Message::Proof { invitation, .. } => {
                 let code = self.membership.codes().present();
                 self.peers.receive_proof(link, invitation, code, self.is_host());
@@ -100,18 +102,18 @@ impl Session {
             Message::Refused(refusal) => self.elect(Input::Refused(link, refusal)),
             Message::Bye => self.receive_goodbye(link),
             Message::Ping { nonce, round_trip_ms } => {
-                self.peers.receive_ping(link, round_trip_ms);
-                self.outbox
-                    .send_live(link, &Message::Pong { nonce, now: self.clock.game(self.now) });
+                self.peers.answer_ping(link, nonce, round_trip_ms, self.clock.game(self.now), out);
             }
-            Message::Pong { nonce, now } => self.receive_pong(link, nonce, now),
+            Message::Pong { nonce, now } => self.receive_pong(link, nonce, now)?,
             Message::Claim(claim) => self.receive_claim(link, Some(claim), Via::Claim),
             Message::Suspect(term) => self.elect(Input::Suspect(link, term)),
             Message::HandOver => self.elect(Input::Asked),
-            Message::Delta(mut delta) => self.receive_delta(link, &mut delta, Delivery::Control),
-            Message::Counts { stage, counts } => self.receive_counts(link, stage, &counts, &[]),
+            Message::Delta(mut delta) => {
+                self.receive_delta(Origin::unasked(link, Delivery::Control), &mut delta)?
+            }
+            Message::Counts { stage, counts } => self.receive_counts(link, stage, &counts, &[])?,
             Message::Broadcast { stage, proved, unproved } => {
-                self.receive_counts(link, stage, &proved, &unproved);
+                self.receive_counts(link, stage, &proved, &unproved)?;
             }
             Message::Checksum(checksum) => {
                 self.compare(|it, facts, out| it.receive_checksum(link, checksum, facts, out));
@@ -120,19 +122,16 @@ impl Session {
                 self.receive_claim(link, digest.claim, Via::Digest);
                 self.compare(|it, facts, out| it.receive_digest(link, &digest, facts, out));
             }
-            Message::Pull { sections, everything } => self.answer(link, &sections, everything),
+            Message::Pull { sections, everything } => self.answer(link, &sections, everything)?,
             Message::Push { mut delta, last } => {
-                match self.replication.receive_push(
-                    link,
-                    self.election.part().relation_to(link),
-                    last,
-                ) {
-                    Some(delivery) => self.receive_delta(link, &mut delta, delivery),
-                    None => self.refuse(link, RefusalReason::OutOfPlace),
-                }
+                let is_incumbent =
+                    self.with_election(|it, facts, _| it.is_incumbent_against(link, facts));
+                let origin = self.with_replication(|it, facts, _| {
+                    it.receive_push(link, last, is_incumbent, facts)
+                })?;
+                self.receive_delta(origin, &mut delta)?;
             }
-            Message::Presence { pause, mut players } => {
-                players.truncate(limits::LINKS);
+            Message::Presence { pause, players } => {
                 self.rounds.receive_votes(pause, &players);
                 self.with_membership(|it, facts, out| it.receive_report(players, facts, out));
             }
@@ -149,6 +148,7 @@ impl Session {
                 self.with_rounds(|it, facts, _| it.receive_seal_hash(link, round, hash, facts));
             }
         }
+        Ok(())
     }
 
     fn receive_goodbye(&mut self, link: LinkId) {
@@ -160,17 +160,16 @@ impl Session {
 
     /// The host's pong is a sample of the game's clock. If one of the two clocks has stood still, the refusals end with
     /// another link, on which the clock is read anew.
-    fn receive_pong(&mut self, link: LinkId, nonce: u32, game: GameTime) {
-        if let Some(sent) = self.peers.receive_pong(self.now, link, nonce)
-            && self.election.part() == Part::Guest(link)
-            && self.clock.sample(sent, game, self.now).is_err()
-        {
-            self.refuse(link, RefusalReason::ClockJump);
-        }
+    fn receive_pong(&mut self, link: LinkId, nonce: u32, game: GameTime) -> Routed {
+        let Some(sent) = self.peers.receive_pong(self.now, link, nonce, self.election.part())
+        else {
+            return Ok(());
+        };
+        self.clock.sample(sent, game, self.now).map_err(|ClockJump| RefusalReason::ClockJump)
     }
 
     fn receive_claim(&mut self, link: LinkId, claim: Option<Claim>, via: Via) {
-        if self.peers.record_claim(link, claim, self.identity.me) && self.is_host() {
+        if self.peers.record_claim(link, claim, self.identity.me, self.election.part()) {
             // It has ignored the reports that it got while it followed another host.
             self.send_presence(link);
         }
@@ -180,38 +179,25 @@ impl Session {
 
 /// The handshake.
 impl Session {
-    fn receive_hello(&mut self, link: LinkId, hello: &Hello) {
-        let (state, out) = (self.replication.state(), &mut self.outbox);
-        if let Err(reason) = self.peers.receive_hello(link, hello, &self.identity, state, out) {
-            self.refuse(link, reason);
-        }
-    }
-
     /// Establishes the link or refuses the peer, once both sides have proved themselves.
     pub(super) fn conclude_handshake(&mut self, link: LinkId) {
         let Some((hello, is_invited)) = self.peers.take_outcome(link) else { return };
         let arrival =
             self.with_membership(|it, facts, out| it.receive(link, &hello, is_invited, facts, out));
-        let Some(Arrival { was_member, code, reception }) = arrival else {
-            self.election.end_dial(link, DialEnd::MetRemoved);
-            return self.refuse(link, RefusalReason::Removed);
-        };
-        let key = self.peers.establish(self.now, link, &hello, was_member, code);
+        let Some(arrival) = self.or_refuse(link, arrival) else { return };
+        let key = self.peers.establish(self.now, link, &hello, arrival.was_member, arrival.code);
         let Some((key, peer)) = key.zip(self.peers.get(link)) else { return };
         self.connections.establish(link, key);
         self.replication.add(self.now, link, peer);
-        match reception {
-            Reception::Outdated => self.refuse(link, RefusalReason::Outdated),
-            Reception::Stranger => {
-                self.election.end_dial(link, DialEnd::Refused(Ending::Uninvited));
-                self.close(link);
-            }
+        match arrival.reception {
+            Reception::Refused(reason) => self.refuse(link, reason),
+            Reception::Stranger => self.elect(Input::MetStranger(link)),
             Reception::Accepted { is_known } => {
                 self.peers.doubt_links_with(hello.replica().player);
                 let stays = self.keep_one_link(link);
                 self.elect(Input::Claim(link, hello.claim, Via::Hello));
                 match self.election.part() {
-                    Part::Host => self.admit(link, &hello, was_member),
+                    Part::Host => self.admit(link, &hello, arrival),
                     Part::Guest(_) | Part::Neither => {
                         self.elect(Input::Met { link, stays, is_known });
                     }
@@ -229,26 +215,25 @@ impl Session {
     }
 
     /// As the host: takes a guest in.
-    fn admit(&mut self, link: LinkId, hello: &Hello, was_member: bool) {
-        let is_new = !self.state().remembers(hello.replica().player);
+    fn admit(&mut self, link: LinkId, hello: &Hello, Arrival { is_new, was_member, .. }: Arrival) {
         if self.enrol(link).is_none() {
             return;
         }
         if let Some(profile) = self.membership.welcome(hello, is_new) {
             self.merge(&profile, None);
         }
-        if let Some(term) = hello.host_term() {
-            let holds_pause = self.rounds.holds_pause(self.state());
-            self.with_replication(|it, facts, _| {
-                it.expect_news(link, term, was_member, holds_pause, facts);
-            });
-            self.elect(Input::Claim(link, hello.claim, Via::Admission));
-        }
+        let holds_pause = self.rounds.holds_pause(self.state());
+        self.with_replication(|it, facts, _| {
+            it.expect_news(link, hello.host_term(), was_member, holds_pause, facts);
+        });
+        self.elect(Input::Claim(link, hello.claim, Via::Admission));
         self.update_presence();
         self.send_presence(link);
         self.replication.send_digest(self.now, link, &mut self.outbox);
-        if Membership::closes_door(is_new, self.replication.state(), &mut self.outbox) {
-            self.play(|it, facts, _| it.control(&Control::CloseDoor(true), facts));
+        if let Some(control) =
+            Membership::close_if_crowded(is_new, self.replication.state(), &mut self.outbox)
+        {
+            self.handle_control(control);
         }
     }
 }
@@ -265,13 +250,12 @@ impl Session {
         }
     }
 
-    fn answer(&mut self, link: LinkId, sections: &[Section], everything: bool) {
-        let answer =
-            self.with_replication(|it, facts, _| it.answer(link, sections, everything, facts));
-        let Some(parts) = answer else { return self.close(link) };
-        if let Err(reason) = self.peers.send_answer(self.now, link, parts, &mut self.outbox) {
-            self.refuse(link, reason);
+    fn answer(&mut self, link: LinkId, sections: &[Section], everything: bool) -> Routed {
+        match self.with_replication(|it, facts, _| it.answer(link, sections, everything, facts)) {
+            Some(parts) => self.peers.send_answer(self.now, link, parts, &mut self.outbox)?,
+            None => self.close(link),
         }
+        Ok(())
     }
 
     fn receive_counts(
@@ -280,70 +264,60 @@ impl Session {
         stage: StageTag,
         proved: &[(LiveCount, [Element; 2])],
         unproved: &[LiveCount],
-    ) {
-        match self
-            .with_replication(|it, facts, _| it.receive_counts(stage, proved, unproved, facts))
-        {
-            Ok(Some(mut delta)) => {
-                self.receive_delta(link, &mut delta, Delivery::Live);
-                self.replication.give_back(delta);
-            }
-            Ok(None) => {}
-            Err(reason) => self.refuse(link, reason),
-        }
+    ) -> Routed {
+        let delta = self
+            .with_replication(|it, facts, _| it.receive_counts(stage, proved, unproved, facts))?;
+        let Some(mut delta) = delta else { return Ok(()) };
+        let routed = self.receive_delta(Origin::unasked(link, Delivery::Live), &mut delta);
+        self.replication.give_back(delta);
+        routed
     }
 
-    fn receive_delta(&mut self, link: LinkId, delta: &mut Delta, delivery: Delivery) {
-        let merged = match self.election.part().relation_to(link) {
-            Relation::Host => return self.merge_from_host(link, delta),
-            Relation::Guest => self.merge_from_guest(link, delta, delivery),
+    fn receive_delta(&mut self, origin: Origin, delta: &mut Delta) -> Routed {
+        let (Origin { link, delivery, .. }, part) = (origin, self.election.part());
+        let is_refuted = match part.relation_to(link) {
+            Relation::Host => self.merge_from_host(link, delta),
+            Relation::Guest => self.merge_from_guest(origin, delta)?,
             // This is a standby link, or the host is changing. Anti-entropy with the host brings the entries.
-            Relation::Other => return,
+            Relation::Other => return Ok(()),
         };
-        if let Err(reason) = merged {
-            self.refuse(link, reason);
-        }
-    }
-
-    /// A host takes what its guest may write.
-    fn merge_from_guest(
-        &mut self,
-        link: LinkId,
-        delta: &mut Delta,
-        delivery: Delivery,
-    ) -> Result<(), RefusalReason> {
-        let is_incumbent = delivery == Delivery::CatchUp
-            && self.with_election(|it, facts, _| it.is_incumbent_against(link, facts));
-        let Screening { verdict, must_call_again } = self.with_replication(|it, facts, out| {
-            it.screen(link, delta, (delivery, is_incumbent), facts, out)
-        });
-        let is_refuted = verdict == Ok(true) && self.merge(delta, Some(link));
-        if must_call_again {
-            self.call_again();
-        }
-        if verdict? {
-            self.dismiss_removed(delta);
-        }
+        self.dismiss_removed(delta);
         if is_refuted {
-            self.peers.charge_false_proofs(self.now, link, delivery.is_asked())?;
+            self.peers.charge_false_proofs(self.now, link, delivery.is_asked(), part)?;
         }
         Ok(())
     }
 
-    /// A guest takes whatever its host says, if it can be true.
-    fn merge_from_host(&mut self, link: LinkId, delta: &mut Delta) {
+    /// A host takes what its guest may write. Returns whether that had a false proof.
+    fn merge_from_guest(
+        &mut self,
+        origin: Origin,
+        delta: &mut Delta,
+    ) -> Result<bool, RefusalReason> {
+        let must_call_again =
+            self.with_replication(|it, facts, out| it.screen_guests(origin, delta, facts, out))?;
+        let is_refuted = self.merge_received(origin.link, delta);
+        if must_call_again {
+            self.call_again();
+        }
+        Ok(is_refuted)
+    }
+
+    /// A guest takes whatever its host says, if it can be true. Returns whether that had a false proof.
+    fn merge_from_host(&mut self, link: LinkId, delta: &mut Delta) -> bool {
         let former = self.state().host_term();
-        let refused = self.with_replication(|it, facts, _| it.admit_hosts(delta, facts));
-        let is_refuted = self.merge(delta, Some(link));
-        if let Some(reason) = refused {
-            self.peers.report(link, reason, &mut self.outbox);
-        }
-        if is_refuted {
-            // A host that goes on like this loses its guests.
-            self.refuse(link, RefusalReason::FalseProof);
-        }
+        self.with_replication(|it, facts, out| it.screen_hosts(link, delta, facts, out));
+        let is_refuted = self.merge_received(link, delta);
         self.stop_if_removed();
         self.elect(Input::Merged(former));
-        self.dismiss_removed(delta);
+        is_refuted
+    }
+
+    fn merge_received(&mut self, link: LinkId, delta: &Delta) -> bool {
+        let is_refuted = self.merge(delta, Some(link));
+        if let Some(profile) = self.membership.profile_to_restore(delta) {
+            self.set_profile(profile);
+        }
+        is_refuted
     }
 }

@@ -49,17 +49,6 @@ impl Outbox {
         self.wake = None;
     }
 
-    /// Whether the session is to be saved now. If that is due later, it asks to be woken then. A session that
-    /// `has_ended` does not wait: its player may come back, and nobody else may have its last presses.
-    pub(super) fn is_save_due(&mut self, now: Instant, has_ended: bool) -> bool {
-        let Some(due) = self.saving.next_save(now) else { return false };
-        let is_due = due <= now || has_ended;
-        if !is_due {
-            self.wake_at(due);
-        }
-        is_due
-    }
-
     pub(super) fn poll(&mut self) -> Option<Output> {
         let output = self.outputs.pop_front();
         if matches!(output, Some(Output::Event(_))) {

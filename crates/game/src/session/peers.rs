@@ -20,9 +20,11 @@ use alloc::vec::Vec;
 
 use litemap::LiteMap;
 use protocol::id::{PlayerId, Replica};
+use protocol::membership::Removal;
 use protocol::stage::Claim;
 use protocol::time::Instant;
 
+use super::part::Part;
 use crate::input::LinkId;
 use crate::limits;
 use allowance::Account;
@@ -68,6 +70,11 @@ impl Peers {
         self.iter().find(|(_, peer)| peer.player() == player).map(|(id, _)| id)
     }
 
+    /// The established links to the players of these removals.
+    pub(super) fn removed_by(&self, removals: &[Removal]) -> Vec<LinkId> {
+        removals.iter().flat_map(|it| self.find_all(&|peer| peer.player() == it.player)).collect()
+    }
+
     /// The established links to a replica. It may have lost all but the last.
     pub(super) fn with_replica(&self, replica: Replica) -> Vec<LinkId> {
         self.find_all(&|peer| peer.replica() == replica)
@@ -88,12 +95,19 @@ impl Peers {
         self.contacts.get_indexed(position).map(|(&id, _)| id)
     }
 
-    /// A peer names the highest term that it knows. Returns whether it has just begun to follow this `host`.
-    pub(super) fn record_claim(&mut self, id: LinkId, claim: Option<Claim>, host: Replica) -> bool {
+    /// A peer names the highest term that it knows. Returns whether it has just begun to follow this player, who
+    /// hosts.
+    pub(super) fn record_claim(
+        &mut self,
+        id: LinkId,
+        claim: Option<Claim>,
+        me: Replica,
+        part: Part,
+    ) -> bool {
         let Some((peer, claim)) = self.get_mut(id).zip(claim) else { return false };
-        let followed = peer.follows(host);
+        let followed = peer.follows(me);
         peer.claim = Some(claim);
-        !followed && peer.follows(host)
+        part.is_host() && !followed && peer.follows(me)
     }
 
     /// A peer says that it leaves. Returns its player.

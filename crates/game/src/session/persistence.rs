@@ -7,6 +7,7 @@ use protocol::id::{GameId, PlayerId};
 use protocol::time::{GameTime, Instant};
 use serde::{Deserialize, Serialize};
 
+use crate::config::Config;
 use crate::limits;
 
 /// The number of the format in which a session is saved. It does not follow the protocol's number. It rises when the
@@ -46,6 +47,25 @@ impl SaveTimer {
     }
 }
 
+/// What a new session takes over from an earlier page of its player.
+pub(super) struct Start {
+    pub(super) saved: Option<Saved>,
+    /// The game's time, as far as this page can tell before it has met a host.
+    pub(super) time: GameTime,
+    /// Whether the earlier page saved a session in a format that this one can't read.
+    pub(super) has_old_state: bool,
+}
+
+impl Start {
+    pub(super) fn new(config: &Config) -> Self {
+        let (game, player) = (config.invitation.game, config.player());
+        let bytes = config.saved.as_deref().unwrap_or_default();
+        let saved = Saved::decode(bytes, game, player);
+        let time = saved.as_ref().map_or(limits::FIRST_TIME, |it| it.now + config.saved_age);
+        Self { saved, time, has_old_state: Saved::is_of_unknown_format(bytes, game, player) }
+    }
+}
+
 /// A saved session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Saved {
@@ -69,7 +89,7 @@ impl Saved {
 
     /// The saved session in these bytes, if it is that of this player of this game, in a known format.
     /// Otherwise the player starts anew.
-    pub(super) fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
+    fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
         match Self::format(bytes, game, player)? {
             FORMAT => postcard::from_bytes(bytes).ok(),
             // A zero is an empty list.
@@ -79,7 +99,7 @@ impl Saved {
     }
 
     /// Whether these bytes were saved for this player of this game by a page whose format this one can't read.
-    pub(super) fn is_of_unknown_format(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
+    fn is_of_unknown_format(bytes: &[u8], game: GameId, player: PlayerId) -> bool {
         Self::format(bytes, game, player).is_some_and(|it| !(FIRST_FORMAT..=FORMAT).contains(&it))
     }
 

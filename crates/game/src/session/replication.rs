@@ -35,7 +35,7 @@ use crate::numbers::Numbers;
 use crate::output::Command;
 use crate::state::GameState;
 use crate::writer::Writer;
-pub(super) use admission::Screening;
+pub(super) use admission::Origin;
 use anti_entropy::AntiEntropy;
 use broadcast::Broadcast;
 use buffers::Buffers;
@@ -136,10 +136,11 @@ impl Replication {
         }
     }
 
-    /// Counts a term that is about to be merged against how fast terms may rise.
-    pub(super) fn charge_term(&mut self, now: Instant, term: Term) {
+    /// Counts a claim against how fast terms may rise, and returns the delta that merges it.
+    pub(super) fn raise_term(&mut self, now: Instant, claim: Claim) -> Delta {
         let known = self.state().host_term().map(|known| known.number);
-        self.numbers.take_term(now, known, term.number);
+        self.numbers.take_term(now, known, claim.term.number);
+        Delta { claim: Some(claim), ..Delta::default() }
     }
 
     /// Merges a delta of this player, or one that arrived on a link. Returns whether it had a count or a seal that its

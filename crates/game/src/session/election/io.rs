@@ -27,6 +27,8 @@ pub(crate) enum Input {
         stays: bool,
         is_known: bool,
     },
+    /// A dial has led to a peer that is neither a member nor invited.
+    MetStranger(LinkId),
     Lost(Lost),
     /// A peer closes its link.
     Refused(LinkId, Refusal),

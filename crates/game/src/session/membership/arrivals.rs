@@ -9,7 +9,7 @@ use protocol::membership::Member;
 use protocol::peer::{Hello, Message, Revision};
 
 use super::{Facts, Membership};
-use crate::input::LinkId;
+use crate::input::{Control, LinkId};
 use crate::limits;
 use crate::output::{Event, RefusalReason};
 use crate::session::outbox::Outbox;
@@ -20,6 +20,8 @@ use crate::state::GameState;
 /// What the game knew of a peer when its handshake ended.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Arrival {
+    /// Whether the game has never had this player.
+    pub(crate) is_new: bool,
     pub(crate) was_member: bool,
     /// The game's present invite code, if the peer has proved that it knows it.
     pub(crate) code: Option<InviteCode>,
@@ -31,14 +33,14 @@ pub(crate) struct Arrival {
 pub(crate) enum Reception {
     /// The election and then a host judge it further. It `is_known` if it is a member or invited.
     Accepted { is_known: bool },
-    /// It can't play this host's match.
-    Outdated,
+    /// It is told why it can't play this host's match.
+    Refused(RefusalReason),
     /// This player looks for its host, and the peer only knows the game's id, or an older invitation.
     Stranger,
 }
 
 impl Membership {
-    /// Judges the sender of a hello. Returns `None` for a removed player. If that hosts, it is shown its removal,
+    /// Judges the sender of a hello. A removed player is refused. If it hosts, it is first shown its removal,
     /// because it may not believe a bare refusal.
     pub(crate) fn receive(
         &self,
@@ -47,23 +49,26 @@ impl Membership {
         is_invited: bool,
         facts: &Facts,
         out: &mut Outbox,
-    ) -> Option<Arrival> {
+    ) -> Result<Arrival, RefusalReason> {
         let player = hello.replica().player;
         if facts.state.is_removed(player) {
             if peers::hosts(hello) {
                 let removals = facts.state.removal(player).copied().into_iter().collect();
                 out.send(id, Message::Delta(Delta { removals, ..Delta::default() }));
             }
-            return None;
+            return Err(RefusalReason::Removed);
         }
         let was_member = facts.state.is_member(player);
         let is_known = was_member || is_invited;
         let reception = match facts.part {
-            Part::Host if hello.revision() < needed_revision(facts) => Reception::Outdated,
+            Part::Host if hello.revision() < needed_revision(facts) => {
+                Reception::Refused(RefusalReason::Outdated)
+            }
             Part::Neither if !is_known => Reception::Stranger,
             Part::Host | Part::Guest(_) | Part::Neither => Reception::Accepted { is_known },
         };
-        Some(Arrival { was_member, code: is_invited.then_some(self.codes.present()), reception })
+        let code = is_invited.then_some(self.codes.present());
+        Ok(Arrival { is_new: !facts.state.remembers(player), was_member, code, reception })
     }
 
     /// Decides whether a peer may come in. Returns the delta that makes it a member, unless it is one.
@@ -101,16 +106,20 @@ impl Membership {
         hello.profile.signed_by.map(|_| Delta { profiles, ..Delta::default() })
     }
 
-    /// A guest has come. Returns whether the host closes the door behind it, to keep places for those whom it invites
-    /// anew, and then announces that.
-    pub(crate) fn closes_door(is_new: bool, state: &GameState, out: &mut Outbox) -> bool {
+    /// A guest has come. If the game is crowded, this announces it and returns the control that closes the door, which
+    /// keeps places for those whom the host invites anew.
+    pub(crate) fn close_if_crowded(
+        is_new: bool,
+        state: &GameState,
+        out: &mut Outbox,
+    ) -> Option<Control> {
         let beyond = state.remembered().checked_sub(limits::CROWDED);
         let closes =
             is_new && beyond.is_some_and(|beyond| beyond % PLAYERS == 0) && !state.is_full();
         if closes {
             out.event(Event::Crowded);
         }
-        closes
+        closes.then_some(Control::CloseDoor(true))
     }
 }
 

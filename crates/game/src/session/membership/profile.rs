@@ -18,6 +18,11 @@ use crate::session::outbox::Outbox;
 use crate::state::GameState;
 
 impl Membership {
+    /// Has this player's request to join signed.
+    pub(crate) fn sign_request(&self, out: &mut Outbox) {
+        out.command(Command::Sign { statement: Member::statement(self.me) });
+    }
+
     /// The hello with which this player introduces itself on a link.
     pub(crate) fn hello(&self, id: LinkId, identity: &Identity, facts: &Facts) -> Hello {
         // No other link of this session has this id, and no other session has this secret.

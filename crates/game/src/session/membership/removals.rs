@@ -14,6 +14,7 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::output::{Command, Event};
 use crate::session::outbox::Outbox;
+use crate::snapshot::Ending;
 use crate::state::GameState;
 
 /// What a player makes of its own removal, which a peer shows it before it refuses the link.
@@ -87,16 +88,16 @@ impl Membership {
         Some(if is_believed { OwnRemoval::Believed } else { OwnRemoval::Ignored })
     }
 
+    /// The end of this player's session, if the state holds its removal.
+    pub(crate) fn ending(&self, state: &GameState) -> Option<Ending> {
+        state.is_removed(self.me).then_some(Ending::Removed)
+    }
+
     /// This player follows a host.
     pub(crate) fn record_host(&mut self, host: PlayerId) {
         if self.followed.len() < limits::MEMBERS {
             self.followed.insert(host);
         }
-    }
-
-    /// The players who have been this player's host.
-    pub(crate) fn followed(&self) -> impl Iterator<Item = PlayerId> {
-        self.followed.iter().copied()
     }
 
     pub(crate) fn has_followed(&self, player: PlayerId) -> bool {

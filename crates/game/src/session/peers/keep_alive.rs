@@ -9,12 +9,13 @@ use core::time::Duration;
 
 use protocol::id::PlayerId;
 use protocol::peer::Message;
-use protocol::time::Instant;
+use protocol::time::{GameTime, Instant};
 
 use super::{Peers, PingPace};
 use crate::input::LinkId;
 use crate::session::connections::Connections;
 use crate::session::outbox::Outbox;
+use crate::session::part::Part;
 
 impl Peers {
     /// The links that took too long, or fell silent.
@@ -44,16 +45,32 @@ impl Peers {
         out.wake_at(now + pace.shortest_interval());
     }
 
-    /// A ping tells the round trip that its sender has measured.
-    pub(crate) fn receive_ping(&mut self, id: LinkId, round_trip_ms: Option<u16>) {
+    /// Answers a ping with the game's time. A ping tells the round trip that its sender has measured.
+    pub(crate) fn answer_ping(
+        &mut self,
+        id: LinkId,
+        nonce: u32,
+        round_trip_ms: Option<u16>,
+        now: GameTime,
+        out: &mut Outbox,
+    ) {
         if let (Some(peer), Some(ms)) = (self.get_mut(id), round_trip_ms) {
             peer.liveness.set_round_trip(Duration::from_millis(ms.into()));
         }
+        out.send_live(id, &Message::Pong { nonce, now });
     }
 
-    /// The answer to a ping. Returns when that was sent.
-    pub(crate) fn receive_pong(&mut self, now: Instant, id: LinkId, nonce: u32) -> Option<Instant> {
-        self.get_mut(id)?.liveness.record_pong(nonce, now)
+    /// Takes the answer to a ping. If it is the host's, and so a sample of the game's clock, this returns when the ping
+    /// was sent.
+    pub(crate) fn receive_pong(
+        &mut self,
+        now: Instant,
+        id: LinkId,
+        nonce: u32,
+        part: Part,
+    ) -> Option<Instant> {
+        let sent = self.get_mut(id)?.liveness.record_pong(nonce, now)?;
+        (part == Part::Guest(id)).then_some(sent)
     }
 
     /// The player at the other end of a link and since when it is silent, if it is.

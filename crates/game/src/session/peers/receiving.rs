@@ -16,6 +16,7 @@ use super::{Peers, verification};
 use crate::input::{LinkId, path_notice};
 use crate::limits;
 use crate::output::{Command, RefusalReason};
+use crate::session::connections::Connections;
 use crate::session::outbox::Outbox;
 use crate::state::GameState;
 
@@ -29,9 +30,19 @@ pub(crate) struct Facts<'a> {
 }
 
 impl Peers {
-    /// Bytes arrived on a link. Returns whether the peer may send them.
-    pub(crate) fn admit(&mut self, now: Instant, id: LinkId) -> bool {
-        self.contacts.entry(id).or_insert_with(|| Contact::new(now)).allowance.admit_any(now)
+    /// Bytes arrived on a link, and are charged to its allowance. Those of a link that is gone are dropped when they
+    /// are read.
+    pub(crate) fn admit(
+        &mut self,
+        now: Instant,
+        id: LinkId,
+        connections: &Connections,
+    ) -> Result<(), RefusalReason> {
+        if connections.get(id).is_none() {
+            return Ok(());
+        }
+        let contact = self.contacts.entry(id).or_insert_with(|| Contact::new(now));
+        if contact.allowance.admit_any(now) { Ok(()) } else { Err(RefusalReason::Flood) }
     }
 
     /// Reads bytes that have just arrived, or that had to wait. Returns the message, unless it has to wait.
@@ -64,7 +75,10 @@ impl Peers {
                 None => {}
             },
         }
-        let message = peer::decode(bytes)?;
+        let mut message = peer::decode(bytes)?;
+        if let Message::Presence { players, .. } = &mut message {
+            players.truncate(limits::LINKS);
+        }
         if !contact.allowance.admit(now, &message) {
             return Err(RefusalReason::Flood);
         } else if !is_in_place(&message, channel, player.is_some()) {
@@ -89,8 +103,15 @@ impl Peers {
     }
 
     /// The shell has verified signatures. Returns the messages that waited for it.
-    pub(crate) fn end_verification(&mut self, id: LinkId) -> Option<Unverified> {
-        self.contacts.get_mut(&id)?.unverified.take()
+    pub(crate) fn end_verification(
+        &mut self,
+        id: LinkId,
+        are_valid: bool,
+    ) -> Result<Option<Unverified>, RefusalReason> {
+        match self.contacts.get_mut(&id).and_then(|contact| contact.unverified.take()) {
+            Some(_) if !are_valid => Err(RefusalReason::FalseSignature),
+            unverified => Ok(unverified),
+        }
     }
 
     /// A link is down. Returns whether messages of it are still being verified. They are handled first: a player

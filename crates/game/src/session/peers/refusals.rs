@@ -11,6 +11,7 @@ use crate::input::LinkId;
 use crate::limits;
 use crate::output::{Event, RefusalReason};
 use crate::session::outbox::Outbox;
+use crate::session::part::Part;
 
 impl Peers {
     /// Refuses a message. Returns what the peer is to be told if its link must end: at once for some reasons, and
@@ -45,13 +46,18 @@ impl Peers {
         self.contacts.get(&id).is_some_and(|contact| contact.refusals > 0)
     }
 
-    /// A guest has sent false proofs. One that `was_asked` also passes on entries of others, and is not to blame.
+    /// A peer has sent false proofs. A host is always to blame for them. A guest that `was_asked` also passes on
+    /// entries of others, and is not.
     pub(crate) fn charge_false_proofs(
         &mut self,
         now: Instant,
         id: LinkId,
         was_asked: bool,
+        part: Part,
     ) -> Result<(), RefusalReason> {
+        if !part.is_host() {
+            return Err(RefusalReason::FalseProof);
+        }
         let Some(player) = self.get(id).map(Peer::player) else { return Ok(()) };
         if !self.account(now, player).admit_false_proofs(now) {
             return Err(RefusalReason::Flood);

@@ -44,7 +44,8 @@ fn a_signed_message_waits_for_the_shell_and_holds_up_only_its_channel() {
     assert_eq!(read(&mut owners, Channel::Control, &signed), Ok(None));
     assert_eq!(read(&mut owners, Channel::Control, &Message::Bye), Ok(None));
     assert_eq!(read(&mut owners, Channel::Live, &ping), Ok(Some(ping)));
-    let (first, behind) = owners.peers.end_verification(LINK).unwrap().into_messages();
+    let (first, behind) =
+        owners.peers.end_verification(LINK, true).unwrap().unwrap().into_messages();
     assert_eq!((first, peer::decode(&behind[0])), (signed, Ok(Message::Bye)));
 }
 

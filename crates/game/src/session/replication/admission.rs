@@ -13,57 +13,89 @@ use crate::limits;
 use crate::output::RefusalReason;
 use crate::session::outbox::Outbox;
 
-/// What a host does with the delta of a guest.
-pub(crate) struct Screening {
-    /// Whether the rest of the delta may be merged, or why the guest is to blame.
-    pub(crate) verdict: Result<bool, RefusalReason>,
-    /// Whether the host calls its stage once more afterwards.
-    pub(crate) must_call_again: bool,
+/// How a delta has come.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Origin {
+    pub(crate) link: LinkId,
+    pub(crate) delivery: Delivery,
+    /// Whether its sender catches up with a host that stays the host whatever the sender says.
+    meets_incumbent: bool,
+}
+
+impl Origin {
+    /// A delta that this player has not asked for.
+    pub(crate) const fn unasked(link: LinkId, delivery: Delivery) -> Self {
+        Self { link, delivery, meets_incumbent: false }
+    }
 }
 
 impl Replication {
-    /// As a guest: leaves out of the host's delta what can't be true, and returns why.
-    pub(crate) fn admit_hosts(
+    /// A part of the answer to a pull arrived. Returns how it is to be read, or refuses it if it was not asked for.
+    pub(crate) fn receive_push(
         &mut self,
-        delta: &mut Delta,
+        link: LinkId,
+        is_last: bool,
+        is_incumbent: bool,
         facts: &Facts,
-    ) -> Option<RefusalReason> {
-        let game_time = (facts.clock.samples() > 0).then(|| facts.clock.game(facts.now));
-        Belief { held: self.replicated.state(), game_time, now: facts.now }
-            .admit(delta, &mut self.numbers)
+    ) -> Result<Origin, RefusalReason> {
+        let is_from_host = facts.part.host_link() == Some(link);
+        let most_parts = if is_from_host { u32::MAX } else { limits::ANSWER_PARTS };
+        let remote = self.remotes.get_mut(&link);
+        let delivery = remote.and_then(|it| it.anti_entropy.record_push(is_last, most_parts));
+        let delivery = delivery.ok_or(RefusalReason::OutOfPlace)?;
+        Ok(Origin {
+            link,
+            delivery,
+            meets_incumbent: is_incumbent && delivery == Delivery::CatchUp,
+        })
     }
 
-    /// As the host: screens a guest's delta. One with which the guest catches up may hold what a parted group did. The
-    /// incumbent believes no removal of a connected player in it.
-    pub(crate) fn screen(
+    /// As a guest: leaves out of the host's delta what can't be true, and reports why.
+    pub(crate) fn screen_hosts(
         &mut self,
         id: LinkId,
         delta: &mut Delta,
-        (delivery, is_incumbent): (Delivery, bool),
         facts: &Facts,
         out: &mut Outbox,
-    ) -> Screening {
+    ) {
+        let game_time = (facts.clock.samples() > 0).then(|| facts.clock.game(facts.now));
+        let belief = Belief { held: self.replicated.state(), game_time, now: facts.now };
+        if let Some(reason) = belief.admit(delta, &mut self.numbers) {
+            facts.peers.report(id, reason, out);
+        }
+    }
+
+    /// As the host: leaves out of a guest's delta what is not to be merged. Returns whether this host must call its
+    /// stage once more after the merge, or why the guest is to blame.
+    ///
+    /// A delta with which the guest catches up may hold what a parted group did. The incumbent believes no removal of a
+    /// connected player in it.
+    pub(crate) fn screen_guests(
+        &mut self,
+        Origin { link, delivery, meets_incumbent }: Origin,
+        delta: &mut Delta,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Result<bool, RefusalReason> {
         let mut has_lone_stage = false;
-        if let (Delivery::CatchUp, Some(guest)) = (delivery, facts.peers.get(id)) {
+        if let (Delivery::CatchUp, Some(guest)) = (delivery, facts.peers.get(link)) {
             has_lone_stage =
                 self.leave_out_lone_stage(delta, facts.peers.has_any_besides(guest.player()));
-            delta.removals.retain(|it| !(is_incumbent && facts.presence().contains(it.player)));
+            delta.removals.retain(|it| !(meets_incumbent && facts.presence().contains(it.player)));
         }
-        let verdict = self.admit_guests(id, delta, delivery, facts, out);
+        if !self.admit_guests(link, delta, delivery, facts, out)? {
+            *delta = Delta::default();
+        }
         // The guest has chosen the tag of its stage. If it were that of another roster, this host's live counts would
         // seem false to guests that still hold that one.
-        let brings_round = is_incumbent
-            && verdict == Ok(true)
-            && delta
-                .stage
-                .as_ref()
-                .is_some_and(|it| !it.stage.is_pause() && Some(it) > self.state().stage());
-        Screening { verdict, must_call_again: has_lone_stage || brings_round }
+        let is_new_round =
+            |it: &StageRecord| !it.stage.is_pause() && Some(it) > self.state().stage();
+        Ok(has_lone_stage || (meets_incumbent && delta.stage.as_ref().is_some_and(is_new_round)))
     }
 
     /// As the host: leaves out of a guest's delta what the guest may not write. Returns whether the rest may be
     /// merged, or why the guest is to blame.
-    pub(crate) fn admit_guests(
+    pub(super) fn admit_guests(
         &mut self,
         id: LinkId,
         delta: &mut Delta,
@@ -107,17 +139,19 @@ impl Replication {
         Ok(true)
     }
 
-    /// As the host: a guest has come that knows of this term, and so may have news. If it has hosted alone while this
+    /// As the host: a guest has come. If it knows of a term, it may have news. If it has hosted alone while this
     /// host had other guests or a held pause, its stages do not count.
     pub(crate) fn expect_news(
         &mut self,
         id: LinkId,
-        term: Term,
+        term: Option<Term>,
         was_member: bool,
         holds_pause: bool,
         facts: &Facts,
     ) {
-        let Some((remote, guest)) = self.remotes.get_mut(&id).zip(facts.peers.get(id)) else {
+        let (Some(remote), Some(guest), Some(term)) =
+            (self.remotes.get_mut(&id), facts.peers.get(id), term)
+        else {
             return;
         };
         remote.anti_entropy.expect_news(was_member);

@@ -13,7 +13,6 @@ use super::replicated::Replicated;
 use super::{Facts, Replication, readable};
 use crate::changes::Changes;
 use crate::chunks::chunks;
-use crate::guard::Delivery;
 use crate::input::LinkId;
 use crate::limits;
 use crate::output::Event;
@@ -202,17 +201,6 @@ impl Replication {
                 .map(|(at, delta)| Message::Push { delta, last: at == last })
                 .collect(),
         )
-    }
-
-    /// A part of the answer to a pull arrived. Returns how it is to be read, or `None` if it was not asked for.
-    pub(crate) fn receive_push(
-        &mut self,
-        id: LinkId,
-        relation: Relation,
-        is_last: bool,
-    ) -> Option<Delivery> {
-        let most_parts = if relation == Relation::Host { u32::MAX } else { limits::ANSWER_PARTS };
-        self.remotes.get_mut(&id)?.anti_entropy.record_push(is_last, most_parts)
     }
 
     /// As the host: whether a guest may know what this host does not, and has not said it yet.

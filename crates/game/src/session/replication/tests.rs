@@ -74,7 +74,7 @@ fn a_guest_that_stays_ahead_of_its_host_starts_over() {
     let (replication, facts) = owners.replication();
     for _ in 1..limits::DIGESTS_AHEAD {
         assert_eq!(replication.receive_digest(link, &hosts, &facts, out), None);
-        assert!(replication.receive_push(link, Relation::Host, true).is_some(), "it has pulled");
+        assert!(replication.receive_push(link, true, false, &facts).is_ok(), "it has pulled");
     }
     assert_eq!(replication.receive_digest(link, &hosts, &facts, out), Some(StartedOver));
     assert_eq!(*replication.state(), GameState::default());

@@ -2,9 +2,10 @@
 //! host calls nothing.
 
 use alloc::boxed::Box;
+use alloc::vec::Vec;
 
 use protocol::id::PlayerId;
-use protocol::peer::Revision;
+use protocol::peer::{Revision, Vote};
 use protocol::stage::{Stage, StageRecord};
 
 use super::scores::Scores;
@@ -20,8 +21,27 @@ impl Rounds {
         self.step = 0;
     }
 
+    /// Carries out a player's vote, reaction or request for a stage.
+    pub(crate) fn handle_control(
+        &mut self,
+        control: &Control,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Vec<Event> {
+        match *control {
+            Control::Ready(true) => self.vote(Vote::Ready, facts, out),
+            Control::Ready(false) => self.vote(Vote::NotReady, facts, out),
+            Control::Hold => self.vote(Vote::Hold, facts, out),
+            Control::React(reaction) => {
+                self.react(reaction, facts, out);
+                Vec::new()
+            }
+            _ => self.control(control, facts).into_iter().collect(),
+        }
+    }
+
     /// Calls the stage that a control asks for, if it is one for stages. A click that comes late changes nothing.
-    pub(crate) fn control(&mut self, control: &Control, facts: &Facts) -> Option<Event> {
+    pub(super) fn control(&mut self, control: &Control, facts: &Facts) -> Option<Event> {
         let (state, presence, now) = (facts.state(), facts.presence(), facts.game_time());
         let held = state.stage()?;
         let record = match (control, &held.stage) {

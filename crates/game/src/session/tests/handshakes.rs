@@ -107,6 +107,7 @@ fn a_peer_is_told_why_it_is_refused() {
     script.session.membership.restore(
         script.session.replication.state(),
         (0..).map(PlayerId::from_random).take(PLAYERS).collect(),
+        Vec::new(),
     );
     let link = script.connect(Side::Answerer, &hello(1, None));
     assert!(script.sent(link).contains(&Message::Refused(Refusal::Full)));

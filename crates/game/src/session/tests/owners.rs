@@ -57,7 +57,11 @@ impl Owners {
             membership: Membership::new(player(me), config.profile, config.invitation.code, false),
             replication: Replication::new(player(me), Some(&state), now),
         };
-        owners.membership.restore(owners.replication.state(), (0..players).map(player).collect());
+        owners.membership.restore(
+            owners.replication.state(),
+            (0..players).map(player).collect(),
+            Vec::new(),
+        );
         for index in (0..players).filter(|&index| index != me) {
             owners.connect(index, &hello(index, Some(term(1, 0))), true);
         }
