@@ -1,7 +1,10 @@
-//! The game's clock, as a guest estimates it. The estimate is the offset of the guest's clock to the
-//! host's, from the ping-pong exchange with the least round trip (Cristian 1989, "Probabilistic
-//! clock synchronization"; NTP's clock filter chooses the same way, RFC 5905 section 10). The error
-//! is at most half of that round trip, and in practice half the asymmetry of the path.
+//! A guest's estimate of the game's clock, which is the host's clock.
+//!
+//! The guest pings the host, and the pong carries the host's time. The host read that time between the ping's departure
+//! and the pong's arrival, so each exchange confines the offset between the two clocks to an interval (Cristian 1989,
+//! "Probabilistic clock synchronization"). The estimate is the middle of the intersection of these intervals (Marzullo
+//! 1984). So one quick ping and one quick pong are enough, even if they belong to different exchanges. The error is at
+//! most half of the shortest round trip, and in practice half of the path's asymmetry.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -121,13 +124,20 @@ impl Clock {
         }
         self.samples.push(sample);
         self.taken += 1;
-        if let Some(best) = self.samples.iter().min_by_key(|sample| sample.round_trip) {
-            self.offset = best.offset;
-            if self.furthest.as_micros() < best.offset.as_micros() {
-                self.furthest = best.offset;
-            }
-        }
+        self.offset = Offset::between(received, self.middle(received));
+        self.furthest = core::cmp::max_by_key(self.furthest, self.offset, |it| it.as_micros());
         Ok(())
+    }
+
+    /// The middle of the times that all samples allow the game's clock to read at `now`.
+    fn middle(&self, now: Instant) -> GameTime {
+        let (mut earliest, mut latest) = (u64::MIN, u64::MAX);
+        for sample in &self.samples {
+            let (game, error) = (sample.offset.to_game(now), sample.round_trip / 2);
+            earliest = earliest.max((game - error).as_micros());
+            latest = latest.min((game + error).as_micros());
+        }
+        GameTime::from_micros(earliest.midpoint(latest))
     }
 
     /// How many samples the estimate is based on.
@@ -181,6 +191,15 @@ mod tests {
         let mut clock = Clock::default();
         assert_eq!(clock.sample(local(0), game(5_005), local(10)), Ok(()));
         assert_eq!(clock.sample(local(1_000), game(6_300), local(1_400)), Ok(()));
+        assert_eq!(clock.game(local(2_000)), game(7_000));
+    }
+
+    /// On a lossy relay, nearly every exchange is held back in one direction.
+    #[test]
+    fn a_clock_is_right_although_every_ping_or_its_pong_was_slow() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(0), game(5_020), local(700)), Ok(()));
+        assert_eq!(clock.sample(local(1_000), game(6_900), local(1_920)), Ok(()));
         assert_eq!(clock.game(local(2_000)), game(7_000));
     }
 

@@ -119,8 +119,15 @@ impl ClockChecker {
             .zip(to_host.rev())
             .take_while(|&(later, &(_, at, _))| later < samples || (samples > 0 && is_recent(at)));
         let slowest = possible.map(|(_, &(.., round_trip))| round_trip).max();
+        // A page whose socket is being replaced sends nothing, and still has the samples that came through the relay.
+        let has_no_direct_path = page.transport().is_some_and(|transport| {
+            let mut links = transport.links();
+            links.any(|(link, peer)| {
+                peer == Some(scene.tabs[host].player()) && transport.is_relayed(now, link)
+            })
+        });
         has_losses
-            && page.relayed_at().is_some_and(is_recent)
+            && (has_no_direct_path || page.relayed_at().is_some_and(is_recent))
             && slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2)
     }
 
