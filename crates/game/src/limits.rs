@@ -124,16 +124,19 @@ pub const WAKING: Duration = Duration::from_secs(3);
 pub const RELAYED_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// For how long a relayed host may be silent after a ping before a guest confirms the successor's suspicion, and
-/// follows its claim. With [`CLOCK_INTERVAL`] it is less than [`BEACON_TIMEOUT`], so the guests are ready when asked.
+/// follows its claim.
 pub const RELAYED_SUSPICION: Duration = Duration::from_millis(600);
 
-/// How often a host sends a beacon to a relayed successor. It uses the socket of its host address, which carries
-/// little else and so seldom stalls.
+/// How often a host sends beacons to a relayed successor.
 pub const BEACON_INTERVAL: Duration = Duration::from_millis(250);
 
+/// How many sockets a host opens for beacons, besides that of its host address. If a tenth of all packets is lost, one
+/// such socket stalls for [`BEACON_TIMEOUT`] every four minutes, and three at once about twice in a year.
+pub const BEACON_SOCKETS: usize = 2;
+
 /// A relayed successor suspects a host of which it has had neither a message nor a beacon for this long: the interval
-/// of the beacons, and the time by which three losses in a row delay one.
-pub const BEACON_TIMEOUT: Duration = Duration::from_millis(1_700);
+/// of the beacons, the time by which two losses in a row delay one, and a margin for jitter.
+pub const BEACON_TIMEOUT: Duration = Duration::from_secs(1);
 
 // The game's clock.
 

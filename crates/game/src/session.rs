@@ -1,17 +1,18 @@
-//! The session of one player, as the host or as a guest, sans-IO.
+//! One player's session in a game, as the host or as a guest.
 //!
-//! The session only routes. Its state belongs to six owners, each of which reads only those before it, and never sees
-//! the session:
+//! [`Session`] only routes. Its state is divided among six *owners*, which make the decisions. Each owner may read
+//! those before it in this list, and none of them sees the session:
 //!
-//! 1. [`connections`]: sockets, and links until their channels are open;
-//! 2. [`peers`]: who is at the other end of a link, and whether it is still there;
-//! 3. [`membership`]: who is in the game, and who is connected;
-//! 4. [`election`]: who hosts;
-//! 5. [`replication`]: the replicated state, and what each peer lacks of it;
-//! 6. [`rounds`]: presses, seals, pauses, and the stages that a host calls.
+//! 1. [`connections`] has the sockets, and each link until its channels are open.
+//! 2. [`peers`] knows who is at the other end of a link, and whether that player is still there.
+//! 3. [`membership`] knows who is in the game, and who is connected.
+//! 4. [`election`] decides who hosts.
+//! 5. [`replication`] has the replicated state, and knows what each peer lacks of it.
+//! 6. [`rounds`] handles presses, seals and pauses, and announces the stages if this player hosts.
 //!
-//! An owner puts what the shell must do into the [`outbox`], and returns what concerns other owners. This file routes
-//! inputs and time, [`messages`] what peers say, and [`events`] what owners return.
+//! An owner puts commands for the shell into the [`outbox`], and returns whatever concerns other owners. This file
+//! routes inputs and the passing of time. [`messages`] routes the messages of peers, and [`events`] routes what owners
+//! return.
 
 mod connections;
 mod election;
@@ -166,6 +167,7 @@ impl Session {
                     // If ICE was restarted, the peer may be about to give the link up.
                     Some(connections::Event::Answered(link)) => self.peers.probe(link),
                     Some(connections::Event::Beacon) => self.elect(election::Input::Beacon),
+                    Some(connections::Event::Echo) => self.elect(election::Input::Echo),
                     None => {}
                 }
             }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use game::{Command, Config, Input, LinkId, SocketId};
 use litemap::LiteMap;
 use proof::key::Secret;
-use protocol::id::{Address, PlayerId};
+use protocol::id::PlayerId;
 use protocol::relay::{self, Frame};
 use protocol::signalling::{Description, Envelope, Kind, Payload};
 use protocol::time::Instant;
@@ -62,11 +62,9 @@ impl Transport {
     /// Takes a command of the session. Those that do not concern the network pass through.
     pub fn carry_out(&mut self, now: Instant, command: Command) {
         match command {
-            Command::OpenSocket {
-                socket,
-                address: address @ Address::Player { .. },
-                ref token,
-            } => {
+            Command::OpenSocket { socket, address, ref token }
+                if address.player() == Some(self.me) =>
+            {
                 self.socket = Some(Socket::new(now, socket, address, token.clone()));
                 self.shell.command(command);
             }
@@ -381,7 +379,7 @@ impl Transport {
         }
     }
 
-    /// Whether a socket is or was the player's own, and not one under a host address.
+    /// Whether a socket is or was the player's own, and not one that it has as the host.
     fn is_own(&self, socket: SocketId) -> bool {
         Shell::is_own_id(socket.0) || self.socket.as_ref().is_some_and(|own| own.name() == socket)
     }

@@ -18,12 +18,15 @@ pub(crate) fn run(players: usize, seeds: Range<u64>, verbose: bool) -> Result<()
         if !is_sound {
             println!("✗ {report}; {} living hosts were replaced", report.tally.replaced);
         }
-        (is_sound, succession)
+        (is_sound, (seed, succession))
     };
-    let (sound, successions): (Vec<bool>, Vec<Succession>) =
+    let (sound, successions): (Vec<bool>, Vec<(u64, Succession)>) =
         seeds.into_par_iter().map(play).unzip();
-    print_times("another player hosts", successions.iter().map(|it| it.claimed_after));
-    print_times("all follow it", successions.iter().map(|it| it.followed_after));
+    for (death, parity) in [("machine stops", 0), ("page crashes", 1)] {
+        let deaths = || successions.iter().filter(|(seed, _)| seed % 2 == parity).map(|it| it.1);
+        print_times(&format!("{death}, another hosts"), deaths().map(|it| it.claimed_after));
+        print_times(&format!("{death}, all follow"), deaths().map(|it| it.followed_after));
+    }
     let failed = sound.iter().filter(|&&is_sound| !is_sound).count();
     ensure!(
         failed == 0,

@@ -35,8 +35,10 @@ pub(super) enum Event {
     Replaced,
     /// The peer of a link has answered an offer.
     Answered(LinkId),
-    /// A page at one of the game's host addresses shows that it is alive.
+    /// A beacon has come, or some may have been lost with a socket that was replaced.
     Beacon,
+    /// A message that this player has sent to itself has come back.
+    Echo,
 }
 
 /// The sockets and the links of a session.
@@ -201,8 +203,13 @@ impl Connections {
     }
 
     /// As the host: shows a player, past the relay, that this page is alive.
-    pub(super) fn send_beacon(&mut self, player: PlayerId) {
-        self.signalling.send_beacon(player);
+    pub(super) fn send_beacon(&mut self, now: Instant, player: PlayerId) {
+        self.signalling.send_beacon(now, player);
+    }
+
+    /// Asks for an [`Event::Echo`].
+    pub(super) fn send_echo(&mut self) {
+        self.signalling.send_echo();
     }
 
     pub(super) fn handle_socket_closed(&mut self, now: Instant, socket: SocketId) {

@@ -171,6 +171,7 @@ impl Election {
                 }
             }
             (Input::Beacon, Role::Guest(_, suspicion, _)) => suspicion.record_beacon(facts.now),
+            (Input::Echo, Role::Guest(_, suspicion, _)) => suspicion.record_echo(facts.now),
             (Input::HandOver(player), Role::Host(hosting)) => hosting.ask(player, facts, out),
             (Input::Asked, _) => self.take_over(facts),
             // Dials that failed in the meantime do not show that there is no path to the host.
@@ -187,6 +188,7 @@ impl Election {
             (
                 Input::Suspect(..)
                 | Input::Beacon
+                | Input::Echo
                 | Input::HandOver(_)
                 | Input::Woke
                 | Input::Resumed,
@@ -454,7 +456,7 @@ impl Election {
             // A dishonest host can show an old claim to a guest that has started over, and others may follow it.
             Role::Guest(..) if holder == Some(facts.me) => self.take_over(facts),
             Role::Guest(link, suspicion, standby) => {
-                suspicion.advance(*link, facts, out);
+                self.events.extend(suspicion.advance(*link, facts, out));
                 let (unused, dial) = standby.advance(*link, facts, out);
                 self.events
                     .extend(unused.into_iter().map(Event::Close).chain(dial.map(Event::Dial)));

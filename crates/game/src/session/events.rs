@@ -1,5 +1,7 @@
 //! Routes what an owner returns to the other owners.
 
+use alloc::vec::Vec;
+
 use proof::key::{Signature, SignedBy, Statement};
 use protocol::delta::{Delta, Profile};
 use protocol::peer::{Message, Refusal};
@@ -139,7 +141,8 @@ impl Session {
                     self.election.record_dial(link);
                 }
             }
-            E::Beacon(player) => self.connections.send_beacon(player),
+            E::Beacon(player) => self.connections.send_beacon(now, player),
+            E::Echo => self.connections.send_echo(),
             E::Probe(link) => self.peers.probe(link),
             E::Close(link) => self.close(link),
             E::Dismiss(link) => self.dismiss(link, Refusal::NotHost),
@@ -157,13 +160,14 @@ impl Session {
         let first = self.membership.begin_hosting(self.now, term, self.replication.state());
         self.merge(&first, None);
         self.replication.sign_own_claim(&mut self.outbox);
-        for link in self.peers.links() {
-            if let Some(was_member) = self.enrol(link) {
-                self.replication.send_claim(link, &mut self.outbox);
-                self.send_presence(link);
-                self.replication.set_catching_up(link, was_member);
-                self.replication.send_digest(self.now, link, &mut self.outbox);
-            }
+        let links = self.peers.links().into_iter();
+        let guests: Vec<_> = links.filter_map(|link| Some((link, self.enrol(link)?))).collect();
+        // On the relay all links share one socket, and a lost packet holds back what follows. So the claims go first.
+        guests.iter().for_each(|&(link, _)| self.replication.send_claim(link, &mut self.outbox));
+        for (link, was_member) in guests {
+            self.send_presence(link);
+            self.replication.set_catching_up(link, was_member);
+            self.replication.send_digest(self.now, link, &mut self.outbox);
         }
         self.update_presence();
     }

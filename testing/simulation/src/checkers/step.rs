@@ -16,8 +16,9 @@ use crate::tab::Tab;
 use crate::time::Moment;
 use crate::violation::{Forgery, Violation};
 
-/// The most sockets of one page: the old and the new one of a host, one that it dials with, and a spare for that.
-const SOCKETS: usize = 4;
+/// The most sockets of one page: the old and the new one of a host, one that it dials with, a spare for that, and
+/// those for beacons.
+const SOCKETS: usize = 4 + game::limits::BEACON_SOCKETS;
 
 #[derive(Debug)]
 pub(super) struct StepChecker {

@@ -35,6 +35,7 @@ impl Connections {
         }
         match self.signalling.handle_message(now, socket, envelope) {
             Notice::Nothing => None,
+            Notice::Registered => Some(Event::Beacon),
             // A session with links needs no server, so it goes on even if its address is taken.
             Notice::AddressTaken => {
                 self.links.values().all(Link::is_attempt).then_some(Event::Replaced)
@@ -61,8 +62,10 @@ impl Connections {
         out: &mut Outbox,
     ) -> Option<Event> {
         let from: Address = envelope.src?.parse().ok()?;
-        if from.game() != self.game || from.player() == Some(self.me.player) {
+        if from.game() != self.game {
             return None;
+        } else if from.player() == Some(self.me.player) {
+            return (self.signalling.own() == Some(socket)).then_some(Event::Echo);
         }
         let Payload { connection_id, sdp, candidate, msg: proof, .. } =
             envelope.payload.unwrap_or_default();
@@ -97,9 +100,8 @@ impl Connections {
                     RemoteCandidate::TooMany | RemoteCandidate::Held => {}
                 }
             }
-            (Kind::Candidate, None) if from.player().is_none() && connection == SIGN_OF_LIFE => {
-                return Some(Event::Beacon);
-            }
+            // A host also sends itself such messages, on each of its sockets. Only a guest heeds them.
+            (Kind::Candidate, None) if connection == SIGN_OF_LIFE => return Some(Event::Beacon),
             // Nobody is registered at the address, so the offers to it have failed.
             (Kind::Expire | Kind::Leave, _) => {
                 self.close_where(

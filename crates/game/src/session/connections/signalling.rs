@@ -1,7 +1,6 @@
-//! The sockets to the signalling server, sans-IO: one under the player's own address, and one under
-//! a host address while the player hosts. [`Signalling`] opens them, keeps them alive and opens them
-//! again. It hands the messages of peers on to the session, which takes its commands after each
-//! call.
+//! The sockets to the signalling server: one under the player's own address, one under a host address while the player
+//! hosts, and two more while it sends beacons. [`Signalling`] opens them, keeps them alive and opens them again. It
+//! hands the messages of peers on to the session, which takes its commands after each call.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -25,6 +24,8 @@ pub(super) const SIGN_OF_LIFE: &str = "dc_self";
 pub(crate) enum Notice {
     /// The session has nothing to do.
     Nothing,
+    /// The server has registered a new socket under the player's own address.
+    Registered,
     /// The server says that another client has registered this player's own address. It is asked for
     /// again after [`limits::TAKEN_RETRY`].
     AddressTaken,
@@ -70,6 +71,10 @@ struct HostSockets {
     retry_at: Option<Instant>,
     /// How many sockets were closed since one last stayed open.
     failures: u32,
+    /// The sockets that carry nothing but beacons.
+    beacons: [Option<Socket>; limits::BEACON_SOCKETS],
+    /// From when on those of them that are closed may be opened.
+    beacons_from: Instant,
 }
 
 /// The signalling sockets of a session.
@@ -157,17 +162,38 @@ impl Signalling {
     /// Gives up the host address.
     pub(crate) fn stop_hosting(&mut self) {
         if let Some(host) = self.host.take() {
-            for socket in [host.held, host.wanted].into_iter().flatten() {
+            for socket in [host.held, host.wanted].into_iter().chain(host.beacons).flatten() {
                 self.commands.push(Command::CloseSocket { socket: socket.id });
             }
         }
     }
 
-    /// Sends a player a beacon from the host address, if this host has one.
-    pub(crate) fn send_beacon(&mut self, player: PlayerId) {
-        if let Some(socket) = self.host.as_ref().and_then(|host| host.held.as_ref()) {
+    /// Sends a player a beacon on each socket of this host but the one that carries the relay's frames.
+    pub(crate) fn send_beacon(&mut self, now: Instant, player: PlayerId) {
+        self.open_beacon_sockets(now);
+        let Some(host) = &self.host else { return };
+        for socket in host.beacons.iter().chain([&host.held]).flatten() {
             let envelope = sign_of_life(Address::Player { game: self.game, player });
             self.commands.push(Command::Signal { socket: socket.id, envelope });
+        }
+    }
+
+    /// Opens the sockets for beacons that are not open. Their addresses follow the player's own, and belong to no key.
+    fn open_beacon_sockets(&mut self, now: Instant) {
+        let Some(mut host) = self.host.take_if(|host| host.beacons_from <= now) else { return };
+        for (socket, distance) in host.beacons.iter_mut().zip(1..) {
+            let player = PlayerId::from_random(self.me.to_bits().wrapping_add(distance));
+            socket
+                .get_or_insert_with(|| self.open(Address::Player { game: self.game, player }, now));
+        }
+        self.host = Some(HostSockets { beacons_from: now + limits::BACKOFF.1, ..host });
+    }
+
+    /// Sends this player a message through the server. When it comes back, so has everything that the server had for
+    /// this player before.
+    pub(crate) fn send_echo(&mut self) {
+        if let Some(Socket { id, address, .. }) = self.own {
+            self.commands.push(Command::Signal { socket: id, envelope: sign_of_life(address) });
         }
     }
 
@@ -227,10 +253,10 @@ impl Signalling {
         match envelope.kind {
             Kind::Open => {
                 self.handle_open(now, id);
-                Notice::Nothing
+                if self.own() == Some(id) { Notice::Registered } else { Notice::Nothing }
             }
-            Kind::IdTaken => self.handle_taken(now, id),
-            Kind::Error => {
+            Kind::IdTaken if !self.is_for_beacons(id) => self.handle_taken(now, id),
+            Kind::IdTaken | Kind::Error => {
                 self.commands.push(Command::CloseSocket { socket: id });
                 self.handle_closed(now, id);
                 Notice::Nothing
@@ -250,6 +276,7 @@ impl Signalling {
             self.failures = self.failures.saturating_add(1);
             self.reopen_at = Some(now + next_backoff(&mut self.seed, self.failures));
         } else if let Some(host) = &mut self.host {
+            host.beacons.iter_mut().for_each(|it| _ = it.take_if(|socket| socket.id == id));
             let held = host.held.take_if(|socket| socket.id == id);
             let wanted = host.wanted.take_if(|socket| socket.id == id);
             if held.or(wanted).is_some() {
@@ -365,18 +392,22 @@ impl Signalling {
         Notice::HostAddressTaken(index)
     }
 
+    fn is_for_beacons(&self, id: SocketId) -> bool {
+        self.host.iter().flat_map(|host| &host.beacons).flatten().any(|socket| socket.id == id)
+    }
+
     fn sockets(&self) -> impl Iterator<Item = &Socket> {
-        let host = self.host.as_ref();
-        let host_sockets =
-            host.into_iter().flat_map(|host| [host.held.as_ref(), host.wanted.as_ref()]);
-        [self.own.as_ref()].into_iter().chain(host_sockets).flatten()
+        let host =
+            self.host.iter().flat_map(|it| [&it.held, &it.wanted].into_iter().chain(&it.beacons));
+        [&self.own].into_iter().chain(host).flatten()
     }
 
     fn sockets_mut(&mut self) -> impl Iterator<Item = &mut Socket> {
-        let host = self.host.as_mut();
-        let host_sockets =
-            host.into_iter().flat_map(|host| [host.held.as_mut(), host.wanted.as_mut()]);
-        [self.own.as_mut()].into_iter().chain(host_sockets).flatten()
+        let host = self
+            .host
+            .iter_mut()
+            .flat_map(|it| [&mut it.held, &mut it.wanted].into_iter().chain(&mut it.beacons));
+        [&mut self.own].into_iter().chain(host).flatten()
     }
 
     fn open_own(&mut self, now: Instant) {

@@ -1,4 +1,4 @@
-//! The transport by itself.
+//! Tests of the connections without the other owners.
 
 use alloc::string::ToString;
 

@@ -34,8 +34,10 @@ pub(crate) enum Input {
     Refused(LinkId, Refusal),
     /// A peer hears nothing of the host with this term.
     Suspect(LinkId, Term),
-    /// A beacon has come from a host address.
+    /// A beacon has come, or may have been lost.
     Beacon,
+    /// The answer to an [`Event::Echo`] has come.
+    Echo,
     /// This player wants another one to host.
     HandOver(PlayerId),
     /// The host wants this player to.
@@ -78,6 +80,8 @@ pub(crate) enum Event {
     Search(Address),
     /// Send the successor a beacon.
     Beacon(PlayerId),
+    /// Send this player a message through the server.
+    Echo,
     /// Ping at once.
     Probe(LinkId),
     Close(LinkId),

@@ -12,9 +12,10 @@
 //! for its retransmission, which takes longer than the whole suspicion.
 //!
 //! Through the server's relay, witnesses prove little: when the host's socket stalls, all of them hear nothing. So the
-//! host sends a relayed successor *beacons* on a second, quiet socket, and the successor asks only when these stop
-//! too. A confirmation then shows that the successor's own socket is not the one that stalls. A relayed link has a long
-//! time-out, so its guest watches the host between rounds as well.
+//! host sends a relayed successor *beacons* on three quiet sockets, which hardly ever stall together. When these stop
+//! too, the successor's own socket may be the one that stalls. So it sends itself an *echo* through the server, and asks
+//! the others only when that has come back without a beacon before it. A relayed link has a long time-out, so its guest
+//! watches the host between rounds as well.
 
 use alloc::vec::Vec;
 
@@ -23,6 +24,7 @@ use protocol::stage::{Claim, Term};
 use protocol::time::Instant;
 
 use super::facts::Facts;
+use super::io::Event;
 use crate::input::LinkId;
 use crate::limits;
 use crate::session::connections::Link;
@@ -39,9 +41,10 @@ pub(super) struct Suspicion {
     next_question: Instant,
     /// When a question last made this guest ping a host that it had heard.
     probed_at: Option<Instant>,
-    /// When the last beacon came. Anybody may send one from a free host address, so it never extends the link's
-    /// time-out.
+    /// When the last beacon came. Anybody may send one, so it never extends the link's time-out.
     beacon_at: Instant,
+    /// When the last echo came.
+    echo_at: Instant,
 }
 
 /// What follows from another guest's suspicion.
@@ -83,61 +86,79 @@ impl Suspicion {
         self.beacon_at = now;
     }
 
+    /// An echo has come, so the successor may ask at once.
+    pub(super) const fn record_echo(&mut self, now: Instant) {
+        (self.echo_at, self.next_question) = (now, now);
+    }
+
     /// Tells the others that the host is silent. The successor asks all of them, and they answer it.
-    pub(super) fn advance(&mut self, host_link: LinkId, facts: &Facts, out: &mut Outbox) {
-        let Some((host, term)) = facts.peers.get(host_link).zip(facts.state.host_term()) else {
-            return;
-        };
-        let host = host.liveness();
+    pub(super) fn advance(
+        &mut self,
+        host_link: LinkId,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Option<Event> {
+        let (host, term) = (facts.peers.get(host_link)?.liveness(), facts.state.host_term()?);
         if host.silent_since().is_none() {
             self.asked_by = None;
         } else if is_successor(facts) {
-            for link in self.witnesses(host_link, host, facts, out) {
-                out.send_live(link, &Message::Suspect(term));
-            }
+            return self.ask(term, host_link, host, facts, out);
         } else if self.asked_by.is_some()
             && is_due(host.confirmed_from(), facts.now, out)
             && let Some(link) = self.asked_by.take().filter(|&it| facts.peers.get(it).is_some())
         {
             out.send_live(link, &Message::Suspect(term));
         }
+        None
     }
 
-    /// As the successor of a silent host: the guests that are to be asked now.
-    fn witnesses(
+    /// As the successor of a silent host: asks the other guests if that is due, or first asks for an echo.
+    fn ask(
         &mut self,
+        term: Term,
         host_link: LinkId,
         host: &Liveness,
         facts: &Facts,
         out: &mut Outbox,
-    ) -> Vec<LinkId> {
-        let (now, certain_from) = (facts.now, self.certain_from(host));
+    ) -> Option<Event> {
         let (due, interval) = if host.is_relayed() {
-            (certain_from, limits::PING_RETRY)
+            (self.long_silence_from(host), limits::PING_RETRY)
         } else {
             (host.overdue_from(), limits::WATCH_RETRY)
         };
         let due = due.map(|at| at.max(self.next_question));
-        if !is_watched(host_link, facts) || !is_due(due, now, out) {
-            return Vec::new();
+        if !is_watched(host_link, facts) || !is_due(due, facts.now, out) {
+            return None;
         }
-        self.next_question = now + interval;
+        self.next_question = facts.now + interval;
         out.wake_at(self.next_question);
-        let is_certain = certain_from.is_some_and(|at| at <= now);
-        let mut links = facts.peers.find_all(&|it| is_certain || !it.liveness().is_relayed());
-        links.retain(|&link| link != host_link);
-        links
+        let is_certain = self.is_certain(host, facts.now);
+        if host.is_relayed() && !is_certain {
+            return Some(Event::Echo);
+        }
+        for (link, peer) in facts.peers.iter() {
+            if link != host_link && (is_certain || !peer.liveness().is_relayed()) {
+                out.send_live(link, &Message::Suspect(term));
+            }
+        }
+        None
     }
 
-    /// As the successor: from when on its own evidence is so strong that a relayed witness is enough.
-    fn certain_from(&self, host: &Liveness) -> Option<Instant> {
-        let confirmed = host.confirmed_from()?;
-        let last_sign = host.heard_at().max(self.beacon_at);
+    /// As the successor: from when on lost packets can hardly explain the host's silence.
+    fn long_silence_from(&self, host: &Liveness) -> Option<Instant> {
+        let (confirmed, last_sign) = (host.confirmed_from()?, host.heard_at().max(self.beacon_at));
         Some(if host.is_relayed() {
             confirmed.max(last_sign + limits::BEACON_TIMEOUT)
         } else {
             confirmed
         })
+    }
+
+    /// As the successor: whether its own evidence is so strong that a relayed witness is enough. On the relay it knows
+    /// of the host's silence only up to the last echo.
+    fn is_certain(&self, host: &Liveness, now: Instant) -> bool {
+        let known_until = if host.is_relayed() { self.echo_at } else { now };
+        self.long_silence_from(host).is_some_and(|at| at <= known_until)
     }
 
     /// Another guest hears nothing of the host with this term, or the successor asks.
@@ -154,9 +175,12 @@ impl Suspicion {
         let host = facts.peers.get(host_link)?.liveness();
         if is_successor(facts) {
             let may_stall = host.is_relayed() || facts.peers.is_relayed(link);
-            let lost_from =
-                if may_stall { self.certain_from(host) } else { host.suspicious_from() };
-            return (lost_from? <= facts.now).then_some(Finding::HostLost);
+            let is_lost = if may_stall {
+                self.is_certain(host, facts.now)
+            } else {
+                host.suspicious_from()? <= facts.now
+            };
+            return is_lost.then_some(Finding::HostLost);
         }
         self.asked_by = Some(link);
         // If each question led to a ping, another guest could make this one flood the host.

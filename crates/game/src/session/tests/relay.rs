@@ -1,13 +1,14 @@
 //! Links through the server's relay, which stall when packets are lost.
 
+use alloc::vec::Vec;
 use core::time::Duration;
 
 use protocol::id::Address;
 use protocol::peer::Message;
-use protocol::signalling::Envelope;
+use protocol::signalling::{Envelope, Kind};
 
 use super::script::count;
-use super::{GAME, SECOND, Script, address, claim, player, term};
+use super::{SECOND, Script, address, claim, player, term};
 use crate::{Command, Input, LinkId, SocketId, limits};
 
 /// The peer of a link is heard through the relay once more, and then falls silent.
@@ -18,22 +19,45 @@ fn stall(script: &mut Script, link: LinkId) {
     script.clear();
 }
 
-/// What a host of so many players sends its successor through the signalling server in a second.
-fn beacons(players: u64, is_relayed: bool) -> alloc::vec::Vec<Input> {
+/// The signalling messages to player 1 since the script was cleared, as they arrive from an address.
+fn signals(script: &Script, from: Address) -> Vec<(SocketId, Input)> {
+    let signal = |command: &Command| match command {
+        Command::Signal { socket, envelope } if envelope.dst == Some(address(1).to_peer_id()) => {
+            let envelope = Envelope { src: Some(from.to_peer_id()), ..envelope.clone() };
+            Some((*socket, Input::Signalled { socket: SocketId(1), envelope }))
+        }
+        _ => None,
+    };
+    script.commands.iter().filter_map(signal).collect()
+}
+
+/// A host of so many players, a second after it has last heard its successor on this path.
+fn host(players: u64, is_relayed: bool) -> Script {
     let mut host = Script::incumbent(players);
     host.input(Input::path_changed(host.link(1), is_relayed));
     host.clear();
     host.pass(SECOND);
-    let beacon = |command| match command {
-        Command::Signal { socket: SocketId(2), envelope }
-            if envelope.dst == Some(address(1).to_peer_id()) =>
-        {
-            let src = Some(Address::Host { game: GAME, index: 0 }.to_peer_id());
-            Some(Input::Signalled { socket: SocketId(1), envelope: Envelope { src, ..envelope } })
-        }
-        _ => None,
-    };
-    host.commands.into_iter().filter_map(beacon).collect()
+    host
+}
+
+/// The sockets on which a host has sent beacons, with a socket for each beacon.
+fn beacon_sockets(host: &Script) -> Vec<u32> {
+    signals(host, address(9)).into_iter().map(|(socket, _)| socket.0).collect()
+}
+
+/// A relayed successor whose host has been silent until an echo is due, and its link to another guest.
+fn successor_of_silent_host(mut script: Script) -> (Script, LinkId) {
+    let (host, witness) = (script.link(0), script.connect_guest(2));
+    stall(&mut script, host);
+    script.pass(limits::CLOCK_INTERVAL + limits::RELAYED_SUSPICION);
+    (script, witness)
+}
+
+/// Delivers the echo that the successor has asked for.
+fn echo(script: &mut Script) {
+    let (_, echo) = signals(script, address(1)).pop().expect("it has asked for one");
+    script.clear();
+    script.input(echo);
 }
 
 #[test]
@@ -49,31 +73,62 @@ fn a_relayed_link_outlasts_a_long_stall_and_is_pinged_once_a_second_meanwhile() 
 }
 
 #[test]
-fn a_host_sends_beacons_only_to_a_relayed_successor_that_has_a_witness() {
-    assert_eq!(
-        [beacons(3, true), beacons(3, false), beacons(2, true)].map(|it| it.len()),
-        [4, 0, 0]
-    );
+fn a_host_sends_beacons_on_three_sockets_to_a_relayed_successor_that_has_a_witness() {
+    assert_eq!(beacon_sockets(&host(3, true)), [3, 4, 2].repeat(4));
+    assert_eq!([host(3, false), host(2, true)].map(|it| beacon_sockets(&it).len()), [0, 0]);
+}
+
+#[test]
+fn a_socket_for_beacons_is_opened_again_after_a_pause_and_closed_with_the_others() {
+    for kind in [Kind::IdTaken, Kind::Error] {
+        let mut host = host(3, true);
+        host.signal(SocketId(3), kind);
+        assert!(host.session.connections.has_first_host_address());
+        host.pass(limits::BACKOFF.1 - SECOND - limits::BEACON_INTERVAL);
+        assert_eq!(count!(host.commands, Command::OpenSocket { .. }), 0);
+        host.clear();
+        host.pass(limits::BEACON_INTERVAL);
+        assert_eq!(beacon_sockets(&host), [5, 4, 2]);
+        host.input(Input::Unloading);
+        assert_eq!(count!(host.commands, Command::CloseSocket { .. }), 4);
+    }
 }
 
 #[test]
 fn a_relayed_successor_takes_over_only_when_the_beacons_have_stopped_too() {
-    let beacon = beacons(3, true).remove(0);
-    for mut script in [Script::guest(1, 3), Script::guest(1, 3).in_round()] {
-        let (host, witness) = (script.link(0), script.connect_guest(2));
-        stall(&mut script, host);
-        for _ in 0..4 {
-            script.input(beacon.clone());
-            script.pass(limits::BEACON_TIMEOUT - Duration::from_millis(1));
-            script.receive(witness, Message::Suspect(term(1, 0)));
-        }
+    let (_, beacon) = signals(&host(3, true), address(9)).remove(0);
+    for script in [Script::guest(1, 3), Script::guest(1, 3).in_round()] {
+        let (mut script, witness) = successor_of_silent_host(script);
+        script.input(beacon.clone());
+        script.pass(limits::BEACON_TIMEOUT - Duration::from_millis(1));
+        echo(&mut script);
+        script.receive(witness, Message::Suspect(term(1, 0)));
         assert!(!script.session.is_host());
-        assert_eq!(count!(script.sent(witness), Message::Suspect(_)), 0);
         script.pass(Duration::from_millis(1));
+        echo(&mut script);
         assert_eq!(count!(script.sent(witness), Message::Suspect(_)), 1);
         script.receive(witness, Message::Suspect(term(1, 0)));
         assert!(script.session.is_host());
     }
+}
+
+/// The witness has a direct path to the successor, so its answer shows nothing about the successor's socket.
+#[test]
+fn a_successor_whose_own_socket_stalls_does_not_replace_a_living_host() {
+    let (mut script, witness) = successor_of_silent_host(Script::guest(1, 3));
+    script.pass(2 * SECOND);
+    assert_eq!(count!(script.sent(witness), Message::Suspect(_)), 0);
+    script.receive(witness, Message::Suspect(term(1, 0)));
+    assert!(!script.session.is_host());
+}
+
+#[test]
+fn a_successor_that_lost_the_beacons_with_its_socket_does_not_replace_a_living_host() {
+    let (mut script, witness) = successor_of_silent_host(Script::guest(1, 3));
+    script.signal(SocketId(1), Kind::Open);
+    echo(&mut script);
+    script.receive(witness, Message::Suspect(term(1, 0)));
+    assert!(!script.session.is_host());
 }
 
 #[test]
@@ -95,7 +150,7 @@ fn between_rounds_a_relayed_guest_confirms_a_silence_and_follows_the_successor()
     let mut script = Script::guest(2, 3);
     let (host, successor) = (script.link(0), script.connect_guest(1));
     stall(&mut script, host);
-    script.pass(limits::BEACON_TIMEOUT);
+    script.pass(limits::CLOCK_INTERVAL + limits::RELAYED_SUSPICION);
     script.receive(successor, Message::Suspect(term(1, 0)));
     assert_eq!(count!(script.sent(successor), Message::Suspect(_)), 1);
     script.receive(successor, Message::Claim(claim(term(2, 1))));

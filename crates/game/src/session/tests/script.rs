@@ -140,7 +140,9 @@ impl Script {
             Command::Signal { socket, .. }
                 if self.session.connections.own_socket() == Some(socket) =>
             {
-                Some(Input::Signalled { socket, envelope: Envelope::bare(Kind::Open) })
+                let is_open = self.session.connections.has_server();
+                let kind = if is_open { Kind::Heartbeat } else { Kind::Open };
+                Some(Input::Signalled { socket, envelope: Envelope::bare(kind) })
             }
             Command::MakeOffer { link } => {
                 self.dialled.extend(self.session.connections.get(link).map(Link::address));
