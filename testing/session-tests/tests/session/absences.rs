@@ -5,7 +5,7 @@ use practice::Clients;
 use practice::clients::player;
 use protocol::settings::Settings;
 
-use crate::{SECOND, at_result, left, ready};
+use crate::{SECOND, at_result, left, ready, started};
 
 /// All clients are connected, and show a result.
 fn assert_at_result(clients: &Clients, what: &str) {
@@ -56,9 +56,7 @@ fn a_host_that_slept_does_not_end_a_pause_that_the_others_hold() {
 #[test]
 fn a_player_whose_network_comes_back_does_not_end_a_pause_that_the_others_hold() {
     for away in 0..3 {
-        let mut clients = Clients::connected(4);
-        clients.control(0, Control::Start);
-        clients.pass(10 * SECOND);
+        let mut clients = started(4, 10_000);
         clients.lose_network(away);
         clients.pass(10 * SECOND);
         clients.control(3, Control::Hold);

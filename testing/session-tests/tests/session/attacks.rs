@@ -9,10 +9,10 @@ mod counts;
 mod false_messages;
 mod floods;
 mod host;
+mod invitation;
 mod keys;
 mod keys_ed25519;
 mod last_presses;
-mod link;
 mod membership;
 mod seals;
 mod signalling;
@@ -85,9 +85,14 @@ fn bring(clients: &mut Clients, client: usize, delta: Delta) {
     let sections = fixed.into_iter().chain(rounds).map(|section| (section, 0xbad)).collect();
     let digest = Digest { claim: Some(entries::claim(term(clients))), sections };
     clients.forge(client, 0, Channel::Control, &Message::Digest(digest));
+    let delta = entries::committed(delta);
+    try_forge(clients, client, Channel::Control, &Message::Push { delta, last: true });
+}
+
+/// A client sends the host a message, unless the host has closed its link.
+fn try_forge(clients: &mut Clients, client: usize, channel: Channel, message: &Message) {
     if clients.link(0, client).is_some() {
-        let delta = entries::committed(delta);
-        clients.forge(client, 0, Channel::Control, &Message::Push { delta, last: true });
+        clients.forge(client, 0, channel, message);
     }
 }
 

@@ -69,14 +69,6 @@ fn a_link_whose_path_dies_goes_on_after_a_restart_of_ice() {
 }
 
 #[test]
-fn a_silent_link_is_lost_if_the_restart_of_ice_has_no_answer() {
-    let mut clients = Clients::connected(2);
-    clients.vanish(0);
-    clients.pass(4 * SECOND);
-    assert!(clients.snapshot(1).is_host());
-}
-
-#[test]
 fn a_player_knows_whom_it_waits_for() {
     let mut clients = Clients::connected(3);
     clients.vanish(0);

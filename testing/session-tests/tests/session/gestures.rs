@@ -1,13 +1,11 @@
-//! Warm-up presses and reactions: all see them, they score nothing, and floods and forgeries of them
-//! are refused.
+//! Warm-up presses and reactions: all players see them, and they score nothing.
 
 use std::time::Duration;
 
 use game::{Control, Direction, Event, Opening, Phase, limits};
 use practice::Clients;
 use practice::clients::{LiveDelivery, config, player};
-use protocol::gesture::{Gesture, Reaction};
-use protocol::peer::{Channel, Message};
+use protocol::gesture::Reaction;
 
 use crate::SECOND;
 
@@ -102,13 +100,4 @@ fn a_player_who_reacts_all_the_time_is_not_refused_if_the_network_repeats_messag
     }
     let is_refusal = |event: &Event| matches!(event, Event::Refused { .. });
     assert!(!clients.events(0).iter().any(is_refusal));
-}
-
-#[test]
-fn a_guest_cannot_react_for_another() {
-    let mut clients = Clients::connected(3);
-    let forged = Message::Gestures(vec![(player(2), Gesture::React(reaction(3)))]);
-    clients.forge(1, 0, Channel::Live, &forged);
-    clients.pass(SECOND);
-    assert!((0..3).all(|client| reacted(&clients, client).is_empty()));
 }

@@ -12,7 +12,7 @@ use protocol::peer::{Channel, Message};
 use protocol::settings::Settings;
 use protocol::stage::RoundId;
 
-use crate::SECOND;
+use crate::{SECOND, await_result, started};
 
 /// Starts the match, and waits until the first round runs.
 fn begin(clients: &mut Clients) {
@@ -34,8 +34,7 @@ fn counts(clients: &Clients, client: usize) -> Vec<(u64, u64)> {
 
 #[test]
 fn the_longest_present_player_hosts_at_once_when_the_host_leaves() {
-    let mut clients = Clients::connected(4);
-    begin(&mut clients);
+    let mut clients = started(4, 3_500);
     for client in 0..4 {
         clients.press(client, Direction::Right, client + 1);
     }
@@ -111,8 +110,7 @@ fn a_newcomer_joins_under_the_new_host() {
 
 #[test]
 fn the_round_survives_four_hosts_that_vanish_one_after_another() {
-    let mut clients = Clients::connected(5);
-    begin(&mut clients);
+    let mut clients = started(5, 3_500);
     for client in 0..4 {
         clients.press(4, Direction::Right, 1);
         clients.vanish(client);
@@ -126,8 +124,7 @@ fn the_round_survives_four_hosts_that_vanish_one_after_another() {
 
 #[test]
 fn the_host_can_change_while_the_signalling_server_is_down() {
-    let mut clients = Clients::connected(4);
-    begin(&mut clients);
+    let mut clients = started(4, 3_500);
     clients.stop_server();
     clients.control(0, Control::Leave);
     clients.press(3, Direction::Right, 1);
@@ -151,8 +148,7 @@ fn a_host_whose_sockets_closed_can_be_joined_again_after_a_pause() {
 
 #[test]
 fn a_reloaded_guest_is_the_same_player_with_its_counts() {
-    let mut clients = Clients::connected(3);
-    begin(&mut clients);
+    let mut clients = started(3, 3_500);
     clients.press(2, Direction::Right, 3);
     clients.input(2, Input::Unloading);
     assert!(!clients.snapshot(0).player(player(2)).unwrap().connected, "at the same instant");
@@ -188,8 +184,7 @@ fn a_host_that_is_reloaded_in_the_lobby_hosts_again_and_nobody_is_said_to_have_l
 #[test]
 fn a_player_without_a_network_does_not_end_the_match_of_the_others() {
     for (away, host) in [(0, 1), (1, 0), (2, 0)] {
-        let mut clients = Clients::connected(3);
-        begin(&mut clients);
+        let mut clients = started(3, 3_500);
         clients.lose_network(away);
         clients.pass(6 * SECOND);
         assert!(clients.snapshot(away).is_host(), "client {away} is alone");
@@ -261,8 +256,7 @@ fn a_host_that_stays_away_for_long_does_not_get_its_place_back() {
 
 #[test]
 fn a_host_that_is_reloaded_in_a_round_is_a_guest_until_its_end() {
-    let mut clients = Clients::connected(3);
-    begin(&mut clients);
+    let mut clients = started(3, 3_500);
     clients.press(0, Direction::Right, 3);
     clients.input(0, Input::Unloading);
     assert_eq!(hosts(&clients, 1..3), [1]);
@@ -302,9 +296,7 @@ fn fail_for_a_moment(clients: &mut Clients) {
     for client in 0..3 {
         assert_eq!(clients.snapshot(client).host, Some(player(1)), "client {client}, in the round");
     }
-    clients.pass_until("the result", 15 * SECOND, |clients| {
-        matches!(clients.snapshot(1).phase, Phase::Result { .. })
-    });
+    await_result(clients, 1, 15);
     clients.pass(2 * SECOND);
 }
 
@@ -351,8 +343,7 @@ fn a_host_alone_hosts_again_at_once_after_a_reload() {
 
 #[test]
 fn a_page_that_was_hidden_and_is_shown_again_rejoins() {
-    let mut clients = Clients::connected(3);
-    begin(&mut clients);
+    let mut clients = started(3, 3_500);
     clients.press(2, Direction::Right, 1);
     clients.input(2, Input::Unloading);
     clients.pass(3 * SECOND);
@@ -369,8 +360,7 @@ fn a_page_that_was_hidden_and_is_shown_again_rejoins() {
 /// client 1 has received the seal. The present page of player 3 does not know of the seal.
 #[test]
 fn the_seal_of_a_former_incarnation_reaches_everybody_once_the_round_is_over() {
-    let mut clients = Clients::connected(3);
-    begin(&mut clients);
+    let mut clients = started(3, 3_500);
     let returned = clients.join(config(3, Opening::Join), SECOND);
     clients.pass(SECOND);
     let round = RoundId { match_no: 1, round_no: 1 };
@@ -411,8 +401,7 @@ fn time_to_another_host(clients: &mut Clients) -> Duration {
 #[test]
 fn a_host_that_vanishes_is_replaced_within_a_second() {
     for offset in [0, 90, 170, 240] {
-        let mut clients = Clients::connected(4);
-        begin(&mut clients);
+        let mut clients = started(4, 3_500);
         clients.pass(SECOND + Duration::from_millis(offset));
         let time = time_to_another_host(&mut clients);
         // Messages take no time here. The rest of the second is for those between the guests.
@@ -434,8 +423,7 @@ fn a_host_that_vanishes_between_rounds_is_replaced_within_three_seconds() {
 /// Its silence may be the fault of the path or of the guest's own page, so a lone guest waits longer.
 #[test]
 fn a_host_with_one_guest_is_replaced_within_three_seconds() {
-    let mut clients = Clients::connected(2);
-    begin(&mut clients);
+    let mut clients = started(2, 3_500);
     clients.pass(SECOND);
     let time = time_to_another_host(&mut clients);
     assert!(2 * SECOND < time && time < 3 * SECOND, "{time:?}");
@@ -444,8 +432,7 @@ fn a_host_with_one_guest_is_replaced_within_three_seconds() {
 /// Only the successor's path is gone. The others hear the host and say nothing.
 #[test]
 fn a_guest_that_alone_hears_nothing_of_the_host_does_not_take_over() {
-    let mut clients = Clients::connected(4);
-    begin(&mut clients);
+    let mut clients = started(4, 3_500);
     clients.cut_path(0, 1);
     clients.pass(Duration::from_millis(1_500));
     assert_eq!(hosts(&clients, 0..4), [0]);

@@ -6,7 +6,7 @@ use game::Control;
 use practice::Clients;
 use protocol::peer::{Channel, Message};
 
-use crate::SECOND;
+use crate::{SECOND, started};
 
 /// The messages that all clients send in a second in which nobody does anything, by kind.
 fn idle_messages(clients: &mut Clients) -> BTreeMap<String, f64> {
@@ -41,9 +41,7 @@ fn eight_players_who_do_nothing_send_few_messages() {
 
 #[test]
 fn the_only_guest_pings_its_host_about_once_a_second_in_a_round() {
-    let mut clients = Clients::connected(2);
-    clients.control(0, Control::Start);
-    clients.pass(5 * SECOND);
+    let mut clients = started(2, 5_000);
     let kinds = idle_messages(&mut clients);
     assert!(kinds["Ping"] < 2.0, "{kinds:?}");
 }

@@ -3,17 +3,14 @@
 use std::time::Duration;
 
 use game::{Control, Direction, Input, Phase};
-use practice::Clients;
 use practice::clients::{LiveDelivery, player};
 
-use crate::SECOND;
+use crate::{SECOND, await_result, started};
 
 /// The counts of player 1 as each of three clients sees them, `span` after three presses to the right
 /// and two to the left.
 fn counts_after(live: LiveDelivery, span: Duration) -> [(u64, u64); 3] {
-    let mut clients = Clients::connected(3);
-    clients.control(0, Control::Start);
-    clients.pass(4 * SECOND);
+    let mut clients = started(3, 4_000);
     clients.set_live_delivery(live);
     clients.press(1, Direction::Right, 3);
     clients.press(1, Direction::Left, 2);
@@ -39,28 +36,11 @@ fn lost_live_messages_are_made_up_for_by_the_comparison_of_digests() {
     assert_eq!(counts_after(LiveDelivery::Never, 3 * SECOND), [(3, 2); 3]);
 }
 
-/// Otherwise the host would call a result without the last presses.
-#[test]
-fn a_seal_brings_the_count_along_whose_live_message_was_lost() {
-    let mut clients = Clients::connected(2);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(18_350));
-    clients.set_live_delivery(LiveDelivery::Never);
-    clients.press(1, Direction::Left, 4);
-    let round = clients.snapshot(0).round_id();
-    let is_sealed = |clients: &Clients| clients.session(0).state().is_sealed(round, player(1));
-    clients.pass_until("the guest has sealed its count", SECOND, is_sealed);
-    let row = clients.snapshot(0).player(player(1)).expect("it plays").clone();
-    assert_eq!((row.positive, row.negative), (0, 4));
-}
-
 /// A page that is closed sends everything once more. Here that waits behind a new name, whose signature
 /// is being verified when the link closes.
 #[test]
 fn the_last_presses_of_a_page_count_although_its_link_closes_while_they_are_verified() {
-    let mut clients = Clients::connected(3);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(3_500));
+    let mut clients = started(3, 3_500);
     clients.set_live_delivery(LiveDelivery::Never);
     clients.press(1, Direction::Left, 4);
     let renamed = game::profile("P1 again", 0).expect("letters are a name");
@@ -76,17 +56,13 @@ fn the_last_presses_of_a_page_count_although_its_link_closes_while_they_are_veri
     assert_eq!([row(0), row(2)], [Some(4); 2]);
 }
 
-/// Otherwise the others would show the result without the last press, until they compare their states.
+/// Otherwise the host would call a result without the last presses, or the others would show it without them.
 #[test]
 fn a_seal_that_the_host_passes_on_brings_the_count_along() {
-    let mut clients = Clients::connected(3);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(18_350));
+    let mut clients = started(3, 18_350);
     clients.set_live_delivery(LiveDelivery::Never);
     clients.press(1, Direction::Left, 4);
-    clients.pass_until("the result", SECOND, |clients| {
-        matches!(clients.snapshot(2).phase, Phase::Result { .. })
-    });
+    await_result(&mut clients, 2, 1);
     let row = clients.snapshot(2).player(player(1)).expect("it plays").clone();
     assert_eq!((row.positive, row.negative), (0, 4));
 }

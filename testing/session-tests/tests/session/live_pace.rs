@@ -10,7 +10,7 @@ use practice::entries::bytes_without_proofs;
 use protocol::limits::PRESSES_PER_SECOND;
 use protocol::peer::{self, Message};
 
-use crate::SECOND;
+use crate::{SECOND, await_result, started};
 
 /// The headers of a message on a data channel, in bytes: IP and UDP 28, DTLS 37, SCTP 28.
 const PACKET_HEADERS: usize = 93;
@@ -18,9 +18,7 @@ const PACKET_HEADERS: usize = 93;
 /// The traffic of the host in a second in which everybody pressed evenly: the number of live deltas to one
 /// guest, and the bits of all messages to all guests.
 fn host_sends(players: usize) -> (usize, usize) {
-    let mut clients = Clients::connected(players);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(3_450));
+    let mut clients = started(players, 3_450);
     clients.forget(0);
     let presses = players * PRESSES_PER_SECOND as usize;
     let step = SECOND / u32::try_from(presses).expect("a few thousand");
@@ -56,9 +54,7 @@ fn with_a_hundred_players_a_guest_gets_a_delta_ten_times_a_second() {
 
 #[test]
 fn a_hundred_guests_hear_of_a_press_in_groups_within_a_tenth_of_a_second() {
-    let mut clients = Clients::connected(100);
-    clients.control(0, Control::Start);
-    clients.pass(5 * SECOND);
+    let mut clients = started(100, 5_000);
     let informed = |clients: &Clients| {
         let shown = |guest| clients.snapshot(guest).player(player(0)).map(|host| host.positive);
         (1..100).filter(|&guest| shown(guest) == Some(1)).count()
@@ -72,9 +68,7 @@ fn a_hundred_guests_hear_of_a_press_in_groups_within_a_tenth_of_a_second() {
 /// The host does not look at its links after each live message, but it must not miss the next frame.
 #[test]
 fn a_host_of_many_relays_a_press_that_comes_just_after_another_one() {
-    let mut clients = Clients::connected(10);
-    clients.control(0, Control::Start);
-    clients.pass(5 * SECOND);
+    let mut clients = started(10, 5_000);
     for guest in [1, 2] {
         clients.press(guest, Direction::Right, 1);
     }
@@ -87,9 +81,7 @@ fn a_host_of_many_relays_a_press_that_comes_just_after_another_one() {
 fn bytes_a_press(players: usize) -> f64 {
     const PRESSES: usize = 50;
     let pause = 5 * SECOND / u32::try_from(PRESSES * players).expect("a few thousand");
-    let mut clients = Clients::connected(players);
-    clients.control(0, Control::Start);
-    clients.pass(5 * SECOND);
+    let mut clients = started(players, 5_000);
     (0..players).for_each(|client| clients.forget(client));
     for press in 0..PRESSES {
         for player in 0..players {
@@ -113,9 +105,7 @@ fn a_press_takes_few_bytes() {
 /// If a host compared its state with all guests at the same time, presses would wait until it had done so.
 #[test]
 fn a_hundred_guests_take_turns_in_comparing_their_state() {
-    let mut clients = Clients::connected(101);
-    clients.control(0, Control::Start);
-    clients.pass(5 * SECOND);
+    let mut clients = started(101, 5_000);
     let digests = (0..10).map(|press| {
         clients.forget(0);
         clients.press(press, Direction::Right, 1);
@@ -147,9 +137,7 @@ fn with_many_players_a_result_is_complete_as_soon_as_it_is_shown() {
         }
     }
     for guest in 1..9 {
-        clients.pass_until("the result", 2 * SECOND, |clients| {
-            matches!(clients.snapshot(guest).phase, Phase::Result { .. })
-        });
+        await_result(&mut clients, guest, 2);
         let result = clients.snapshot(guest);
         let balanced: Vec<u64> = result.players.iter().map(|player| player.balanced).collect();
         assert_eq!(balanced, [[74; 9].as_slice(), &[65]].concat(), "guest {guest}");
@@ -159,17 +147,13 @@ fn with_many_players_a_result_is_complete_as_soon_as_it_is_shown() {
 /// The host sends the counts of nine players without all proofs, and those of eight with them.
 #[test]
 fn a_result_is_complete_although_the_ninth_player_leaves_in_the_last_moment() {
-    let mut clients = Clients::connected(9);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(18_200));
+    let mut clients = started(9, 18_200);
     clients.press(8, Direction::Left, 7);
     clients.press(8, Direction::Right, 7);
     clients.pass(Duration::from_millis(50));
     clients.control(8, Control::Leave);
     for guest in 1..8 {
-        clients.pass_until("the result", 2 * SECOND, |clients| {
-            matches!(clients.snapshot(guest).phase, Phase::Result { .. })
-        });
+        await_result(&mut clients, guest, 2);
         let result = clients.snapshot(guest);
         let balanced = result.player(player(8)).map(|player| player.balanced);
         assert_eq!(balanced, Some(7), "guest {guest}");
@@ -179,9 +163,7 @@ fn a_result_is_complete_although_the_ninth_player_leaves_in_the_last_moment() {
 /// A host of many players reports counts that it will prove later.
 #[test]
 fn the_presses_of_a_removed_player_leave_the_pot_of_every_page() {
-    let mut clients = Clients::connected(10);
-    clients.control(0, Control::Start);
-    clients.pass(4 * SECOND);
+    let mut clients = started(10, 4_000);
     for press in 0..20 {
         clients.press(9, [Direction::Left, Direction::Right][press % 2], 1);
         clients.pass(SECOND / 20);
@@ -196,9 +178,7 @@ fn the_presses_of_a_removed_player_leave_the_pot_of_every_page() {
 /// the channel is free.
 #[test]
 fn while_the_live_channel_is_congested_nothing_is_sent_on_it() {
-    let mut clients = Clients::connected(2);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(3_450));
+    let mut clients = started(2, 3_450);
     let link = clients.link(1, 0).expect("they are connected");
     let live_deltas = |clients: &Clients| {
         let sent = clients.sent(1).iter();

@@ -1,6 +1,5 @@
-//! The session, as clients on a perfect network see it: matches, host migration, refusals,
-//! statistics. These tests are above `game` because they need the network of `practice`, and a crate
-//! depends on nothing above it, not even for its tests.
+//! Tests of several real sessions on a perfect network: matches, changes of host, refusals and statistics. They need the
+//! network of `practice`, which depends on `game`, so they have a package of their own.
 
 mod absences;
 mod attacks;
@@ -45,11 +44,17 @@ fn removed_by(host: usize, players: &[usize]) -> Delta {
     Delta { removals, ..Delta::default() }
 }
 
+/// So many clients, so many milliseconds after the host has started the match. The first round begins after 3,400.
+fn started(players: usize, millis: u64) -> Clients {
+    let mut clients = Clients::connected(players);
+    clients.control(0, Control::Start);
+    clients.pass(Duration::from_millis(millis));
+    clients
+}
+
 /// A host (client 0) and two guests, a second into the first round, each with one press.
 fn playing() -> Clients {
-    let mut clients = Clients::connected(3);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(4_400));
+    let mut clients = started(3, 4_400);
     for client in 0..3 {
         clients.press(client, Direction::Right, 1);
     }
@@ -57,17 +62,19 @@ fn playing() -> Clients {
     clients
 }
 
+/// Lets time pass until a client shows a result, for so many seconds at most.
+fn await_result(clients: &mut Clients, client: usize, seconds: u32) {
+    let has_result = |it: &Clients| matches!(it.snapshot(client).phase, Phase::Result { .. });
+    clients.pass_until("the result", seconds * SECOND, has_result);
+}
+
 /// Clients at the result of the first of three rounds, in which player 1 has won two points. The pause
 /// has just begun.
 fn at_result(players: usize) -> Clients {
-    let mut clients = Clients::connected(players);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(3_450));
+    let mut clients = started(players, 3_450);
     clients.press(1, Direction::Right, 2);
     clients.press(1, Direction::Left, 2);
-    clients.pass_until("the result", 20 * SECOND, |clients| {
-        matches!(clients.snapshot(0).phase, Phase::Result { .. })
-    });
+    await_result(&mut clients, 0, 20);
     clients
 }
 

@@ -1,5 +1,5 @@
-//! Players meet that know different things: one was removed and does not know it, one has played
-//! alone, one has only just joined, one is met twice.
+//! Players with different knowledge meet: one was removed without knowing it, one has played alone, one has only just
+//! joined, and one is connected twice.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use protocol::peer::{Channel, Message, Refusal};
 use protocol::settings::Settings;
 use protocol::stage::RoundId;
 
-use crate::SECOND;
+use crate::{SECOND, started};
 
 /// Long enough for some dials to fail, and for players to find each other afterwards.
 const HALF_A_MINUTE: Duration = Duration::from_secs(30);
@@ -259,9 +259,7 @@ fn a_guest_that_takes_over_as_its_network_returns_does_not_stay_the_host() {
 /// Pages keep their player for eight days after they were closed.
 #[test]
 fn a_group_meets_again_at_its_link_a_week_later() {
-    let mut clients = Clients::connected(3);
-    clients.control(0, Control::Start);
-    clients.pass(20 * SECOND);
+    let mut clients = started(3, 20_000);
     for client in [1, 0, 2] {
         clients.control(client, Control::Leave);
         clients.pass(SECOND);
@@ -285,9 +283,7 @@ fn a_group_meets_again_at_its_link_a_week_later() {
 /// The host has refused it, for example, so that nobody else has them.
 #[test]
 fn a_page_whose_session_ends_has_saved_the_last_presses() {
-    let mut clients = Clients::connected(2);
-    clients.control(0, Control::Start);
-    clients.pass(4 * SECOND);
+    let mut clients = started(2, 4_000);
     clients.press(1, Direction::Right, 3);
     clients.control(1, Control::Leave);
     let saved = clients.saved(1).map(<[u8]>::to_vec);

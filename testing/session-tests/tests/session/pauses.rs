@@ -8,7 +8,7 @@ use practice::clients::{config, player};
 use protocol::delta::{Participation, Profile};
 use protocol::settings::Settings;
 
-use crate::{SECOND, at_result, left, ready};
+use crate::{SECOND, at_result, await_result, left, ready};
 
 fn is_counted_down(snapshot: &Snapshot, round: u8) -> bool {
     matches!(snapshot.phase, Phase::Countdown { .. }) && snapshot.round == round
@@ -253,9 +253,7 @@ fn a_vote_that_arrives_after_the_pause_changes_nothing() {
     let pause = clients.session(1).state().stage().and_then(protocol::stage::StageRecord::pause_id);
     let pause = pause.expect("the lobby is a pause");
     clients.control(0, Control::Start);
-    clients.pass_until("the result", 30 * SECOND, |clients| {
-        matches!(clients.snapshot(0).phase, Phase::Result { .. })
-    });
+    await_result(&mut clients, 0, 30);
     let vote = protocol::peer::Message::Vote { pause, vote: protocol::peer::Vote::Hold };
     clients.forge(1, 0, protocol::peer::Channel::Control, &vote);
     assert!(clients.snapshot(0).next_in.is_some());

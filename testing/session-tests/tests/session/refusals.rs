@@ -118,21 +118,6 @@ fn a_count_of_a_round_that_has_not_started_is_refused() {
 }
 
 #[test]
-fn a_count_that_rises_faster_than_people_press_is_refused() {
-    let mut clients = playing();
-    let before = hosts_state(&clients);
-    let message = live(&clients, ROUND, 2, 50, 45);
-    clients.forge(2, 0, Channel::Live, &message);
-    assert_ne!(hosts_state(&clients), before, "possible within a second and a burst");
-    let message = live(&clients, ROUND, 2, 60, 60);
-    assert_refused(&mut clients, Channel::Live, &message, RefusalReason::TooFast);
-    clients.pass(SECOND);
-    clients.forge(2, 0, Channel::Live, &message);
-    let balanced = clients.snapshot(0).player(player(2)).unwrap().balanced;
-    assert_eq!(balanced, 60, "possible within two seconds");
-}
-
-#[test]
 fn a_push_that_was_not_asked_for_closes_the_link() {
     let mut clients = playing();
     let before = hosts_state(&clients);

@@ -6,7 +6,7 @@ use game::{Control, Direction, Input, Phase, limits};
 use practice::Clients;
 use practice::clients::player;
 
-use crate::SECOND;
+use crate::{SECOND, await_result};
 
 /// Clients a tenth of a second before the end of a round, in which player 0 leads with a score of 1.
 fn near_the_end(players: usize) -> Clients {
@@ -35,8 +35,7 @@ fn winner(clients: &Clients, client: usize) -> Option<usize> {
 #[test]
 fn an_ordinary_result_is_final_from_its_first_instant_and_so_is_the_podium() {
     let mut clients = near_the_end(3);
-    let has_result = |it: &Clients| matches!(it.snapshot(0).phase, Phase::Result { .. });
-    clients.pass_until("the result", SECOND, has_result);
+    await_result(&mut clients, 0, 1);
     assert_eq!([0, 1, 2].map(|client| winner(&clients, client)), [Some(0); 3]);
     clients.control(0, Control::EndMatch);
     assert!((0..3).all(|client| !clients.session(client).is_result_provisional()));

@@ -6,7 +6,7 @@ use practice::clients::{config, player};
 use protocol::delta::{Participation, Profile};
 use std::time::Duration;
 
-use crate::SECOND;
+use crate::{SECOND, started};
 
 /// A player in the snapshot of a client.
 fn row(clients: &Clients, client: usize, of: usize) -> PlayerSnapshot {
@@ -76,9 +76,7 @@ fn a_newcomer_knows_a_player_that_has_changed_its_name_two_thousand_times() {
 /// vary more.
 #[test]
 fn a_result_shows_whose_presses_are_as_regular_as_those_of_a_program() {
-    let mut clients = Clients::connected(3);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(3_500));
+    let mut clients = started(3, 3_500);
     for press in 0..130 {
         clients.press(1, Direction::Left, 1);
         clients.pass(Duration::from_micros(50_000 + press % 2 * 500));

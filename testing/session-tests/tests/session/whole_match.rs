@@ -7,7 +7,7 @@ use practice::Clients;
 use practice::clients::{config, player};
 use protocol::settings::Settings;
 
-use crate::SECOND;
+use crate::{SECOND, started};
 
 /// Waits from the countdown until the round runs, for every client.
 fn play(clients: &mut Clients) {
@@ -127,9 +127,7 @@ fn a_guest_cannot_do_what_only_the_host_may_do() {
 
 #[test]
 fn a_round_that_runs_keeps_its_settings_and_its_match() {
-    let mut clients = Clients::connected(2);
-    clients.control(0, Control::Start);
-    clients.pass(4 * SECOND);
+    let mut clients = started(2, 4_000);
     let before = clients.session(1).state().clone();
     for control in [
         Control::Settings(Settings::new(1, 5).expect("within the bounds")),

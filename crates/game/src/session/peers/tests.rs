@@ -1,7 +1,7 @@
 //! The peers by themselves.
 
 use proof::key::Statement;
-use protocol::peer::{self, Channel, Hello, Message, Refusal};
+use protocol::peer::{self, Channel, Hello, Message};
 
 use super::*;
 use crate::RefusalReason;
@@ -47,19 +47,6 @@ fn a_signed_message_waits_for_the_shell_and_holds_up_only_its_channel() {
     let (first, behind) =
         owners.peers.end_verification(LINK, true).unwrap().unwrap().into_messages();
     assert_eq!((first, peer::decode(&behind[0])), (signed, Ok(Message::Bye)));
-}
-
-#[test]
-fn a_link_ends_after_a_few_refusals_or_many_late_counts() {
-    for (reason, most) in [
-        (RefusalReason::ForeignCount, limits::REFUSALS),
-        (RefusalReason::ClosedRound, limits::LATE_COUNTS),
-    ] {
-        let (mut peers, out) = (Owners::new(0, 2).peers, &mut Outbox::default());
-        assert!((0..most).all(|_| peers.refuse(LINK, reason, out).is_none()));
-        assert_eq!(peers.refuse(LINK, reason, out), Some(Refusal::Misconduct));
-        assert_eq!(peers.has_refusals(LINK), reason == RefusalReason::ForeignCount);
-    }
 }
 
 #[test]

@@ -73,7 +73,7 @@ impl Rounds {
     }
 
     /// The player shows a reaction.
-    pub(crate) fn react(&mut self, reaction: Reaction, facts: &Facts, out: &mut Outbox) {
+    pub(super) fn react(&mut self, reaction: Reaction, facts: &Facts, out: &mut Outbox) {
         if self.gestures.reactions.take(facts.now, 1) {
             self.show_gesture(facts.me(), Gesture::React(reaction), facts, out);
         }

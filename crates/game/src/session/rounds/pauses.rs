@@ -74,7 +74,7 @@ enum Step {
 
 impl Rounds {
     /// The player wants the pause to end, or to go on.
-    pub(crate) fn vote(&mut self, vote: Vote, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
+    pub(super) fn vote(&mut self, vote: Vote, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
         if let Some(pause) = facts.state().stage().and_then(StageRecord::pause_id)
             && self.votes.allowance.take(facts.now, 1)
         {
@@ -88,7 +88,7 @@ impl Rounds {
     }
 
     /// As the host: counts a vote of a connected player, or of this one.
-    pub(crate) fn count_vote(
+    fn count_vote(
         &mut self,
         player: PlayerId,
         pause: RoundId,

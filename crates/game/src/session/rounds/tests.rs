@@ -2,12 +2,11 @@
 
 use alloc::vec::Vec;
 
-use protocol::peer::Vote;
 use protocol::stage::Stage;
 
 use super::*;
 use crate::Control;
-use crate::session::tests::{Owners, ROUND, SECOND, calling, player};
+use crate::session::tests::{Owners, ROUND, SECOND, calling};
 
 impl Rounds {
     pub(crate) fn may_call_by_itself(_: &mut Self, facts: &Facts, out: &mut Outbox) -> bool {
@@ -43,19 +42,6 @@ fn counting_down() -> (Rounds, Owners) {
 }
 
 #[test]
-fn only_a_host_calls_a_stage_and_only_one_that_may_follow() {
-    for (me, control, calls) in
-        [(0, Control::Start, true), (1, Control::Start, false), (0, Control::Next, false)]
-    {
-        let owners = Owners::new(me, 2);
-        assert_eq!(
-            Rounds::new(owners.now).control(&control, &owners.rounds_facts()).is_some(),
-            calls
-        );
-    }
-}
-
-#[test]
 fn a_round_goes_from_a_commitment_over_presses_and_a_seal_to_its_result() {
     let (mut rounds, mut owners) = counting_down();
     assert_eq!(settle(&mut rounds, &mut owners), [Event::Wrote(ROUND)]);
@@ -85,17 +71,4 @@ fn entries_that_the_state_does_not_take_are_offered_once_in_each_turn() {
     let polls =
         [(); 4].map(|()| rounds.poll(&owners.rounds_facts(), &mut Outbox::default()).is_some());
     assert_eq!(polls, [true, false, true, false]);
-}
-
-#[test]
-fn a_pause_ends_when_all_are_ready() {
-    let mut owners = Owners::new(0, 2);
-    let mut rounds = Rounds::new(owners.now);
-    assert_eq!(
-        rounds.vote(Vote::Ready, &owners.rounds_facts(), &mut Outbox::default()),
-        [Event::Voted]
-    );
-    assert_eq!(settle(&mut rounds, &mut owners), []);
-    rounds.count_vote(player(1), ROUND, Vote::Ready, &owners.rounds_facts());
-    assert!(matches!(&settle(&mut rounds, &mut owners)[0], Event::Call(it) if it.round == ROUND));
 }

@@ -19,7 +19,7 @@ use super::{
     ROUND, bring, commitment, count, counts, hello, impostor, nobodies_below, playing, presses,
     refusals, replica, returning_guest, state, term, told,
 };
-use crate::{SECOND, removed_by};
+use crate::{SECOND, removed_by, started};
 
 /// A stage that an earlier host can have called, but for what a test changes in it.
 fn record(round: RoundId, stage: Stage) -> StageRecord {
@@ -103,9 +103,7 @@ fn a_guest_brings_presses_of_nobodies() {
 /// The players with the highest ids would have no counts in this round.
 #[test]
 fn a_stranger_fills_the_bound_on_commitments_during_the_countdown() {
-    let mut clients = Clients::connected(3);
-    clients.control(0, Control::Start);
-    clients.pass(SECOND);
+    let mut clients = started(3, 1_000);
     let stranger = impostor(&mut clients, 7, 0);
     let nobodies: Vec<_> = nobodies_below(player(0)).take(limits::MEMBERS).collect();
     for part in nobodies.chunks(64) {

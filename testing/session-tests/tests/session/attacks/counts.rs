@@ -15,16 +15,13 @@ use protocol::stage::RoundId;
 
 use super::{
     ROUND, bring, count, counts, hello, impostor, playing, presses, refusals, replica,
-    returning_guest, term,
+    returning_guest, term, try_forge,
 };
-use crate::SECOND;
+use crate::{SECOND, started};
 
 /// Exactly a second after the start of the first round: nobody has pressed yet.
 fn one_second_in() -> Clients {
-    let mut clients = Clients::connected(3);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(4_400));
-    clients
+    started(3, 4_400)
 }
 
 /// The most presses that hands can have made after one second.
@@ -83,10 +80,8 @@ fn presses_of_many_incarnations_in_one_message() {
     let own = |incarnation| Replica { player: player(2), incarnation };
     let many: Vec<_> = (0..9).map(|incarnation| count(own(incarnation), 20, 20)).collect();
     bring(&mut clients, guest, counts(ROUND, many.clone()));
-    if clients.link(0, guest).is_some() {
-        let delta = entries::committed(counts(ROUND, many));
-        clients.forge(guest, 0, Channel::Control, &Message::Delta(delta));
-    }
+    let delta = entries::committed(counts(ROUND, many));
+    try_forge(&mut clients, guest, Channel::Control, &Message::Delta(delta));
     assert!(presses(&clients, 0, player(2)) <= u64::from(MOST));
 }
 
@@ -100,10 +95,8 @@ fn as_many_presses_again_in_each_incarnation() {
     let second = Replica { player: player(2), incarnation: 1 };
     let delta = counts(ROUND, vec![count(second, MOST, MOST)]);
     bring(&mut clients, guest, delta.clone());
-    if clients.link(0, guest).is_some() {
-        let message = live(clients.session(0).state(), &delta);
-        clients.forge(guest, 0, Channel::Live, &message);
-    }
+    let message = live(clients.session(0).state(), &delta);
+    try_forge(&mut clients, guest, Channel::Live, &message);
     assert_eq!(presses(&clients, 0, player(2)), u64::from(MOST));
 }
 
@@ -116,10 +109,8 @@ fn more_presses_by_reconnecting_again_and_again() {
         let own = Replica { player: player(2), incarnation };
         let delta = counts(ROUND, vec![count(own, 30, 30)]);
         bring(&mut clients, guest, delta.clone());
-        if clients.link(0, guest).is_some() {
-            let message = live(clients.session(0).state(), &delta);
-            clients.forge(guest, 0, Channel::Live, &message);
-        }
+        let message = live(clients.session(0).state(), &delta);
+        try_forge(&mut clients, guest, Channel::Live, &message);
         clients.vanish(guest);
         clients.pass(Duration::from_millis(10));
     }
@@ -199,9 +190,7 @@ fn an_entry_for_every_incarnation_that_a_number_has() {
     for incarnation in 1..200 {
         let own = Replica { player: player(2), incarnation };
         let delta = entries::committed(counts(ROUND, vec![count(own, 1, 0)]));
-        if clients.link(0, guest).is_some() {
-            clients.forge(guest, 0, Channel::Control, &Message::Delta(delta));
-        }
+        try_forge(&mut clients, guest, Channel::Control, &Message::Delta(delta));
     }
     let held = clients.session(0).state().counts(ROUND);
     let own = held.filter(|(replica, _)| replica.player == player(2)).count();
@@ -212,9 +201,7 @@ fn an_entry_for_every_incarnation_that_a_number_has() {
 /// A round is over at its end, and not after it.
 #[test]
 fn a_press_at_the_very_end_of_a_round() {
-    let mut clients = Clients::connected(2);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(3_400));
+    let mut clients = started(2, 3_400);
     let starts = clients.local(0);
     let press = |clients: &mut Clients, at| {
         let direction = Direction::Left;
@@ -232,9 +219,7 @@ fn a_press_at_the_very_end_of_a_round() {
 /// A time stamp in the future counts as now.
 #[test]
 fn a_press_that_is_dated_into_the_round() {
-    let mut clients = Clients::connected(2);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(3_000));
+    let mut clients = started(2, 3_000);
     let at = clients.local(0) + SECOND;
     clients.input(0, Input::Press { direction: Direction::Left, at });
     assert_eq!(presses(&clients, 0, player(0)), 0, "the round has not begun");

@@ -15,8 +15,10 @@ use protocol::limits::INCARNATIONS;
 use protocol::peer::{Channel, Message, Refusal, Vote};
 use protocol::stage::RoundId;
 
-use super::{ROUND, commitment, impostor, playing, refusals, replica, returning_guest, told};
-use crate::SECOND;
+use super::{
+    ROUND, commitment, impostor, playing, refusals, replica, returning_guest, told, try_forge,
+};
+use crate::{SECOND, started};
 
 /// A guest sends the host the same message `times` times, as long as it has a link. Returns how many of them
 /// the host has received.
@@ -116,9 +118,7 @@ fn a_guest_stays_just_below_the_bounds() {
 /// The answers are large, so that this bound is reached before that of the pulls.
 #[test]
 fn a_guest_is_answered_with_more_bytes_than_the_bound() {
-    let mut clients = Clients::connected(100);
-    clients.control(0, Control::Start);
-    clients.pass(20 * SECOND);
+    let mut clients = started(100, 20_000);
     clients.control(0, Control::Next);
     clients.pass(5 * SECOND);
     let guest = returning_guest(&mut clients);
@@ -225,10 +225,8 @@ fn a_guest_has_the_host_flood_the_others_with_signatures() {
     for most_presses in 1..1_200 {
         let signed = |incarnation| commitment(key(2), incarnation, most_presses);
         let commitments = incarnations.clone().map(signed).collect();
-        if clients.link(0, guest).is_some() {
-            let round = RoundDelta { commitments, ..RoundDelta::new(ROUND) };
-            clients.forge(guest, 0, Channel::Control, &of_round(round));
-        }
+        let round = RoundDelta { commitments, ..RoundDelta::new(ROUND) };
+        try_forge(&mut clients, guest, Channel::Control, &of_round(round));
         clients.pass(Duration::from_millis(20));
     }
     assert!(clients.link(0, guest).is_none(), "the flood costs its sender the link");

@@ -23,7 +23,7 @@ use protocol::time::GameTime;
 use super::{
     ROUND, count, counts, nobodies_below, playing, presses, refusals, replica, state, term,
 };
-use crate::SECOND;
+use crate::{SECOND, started};
 
 /// The host tells guest 1 this.
 fn tells(clients: &mut Clients, delta: Delta) {
@@ -320,9 +320,7 @@ fn the_host_fills_a_guests_state_with_profiles() {
 /// With many players, counts are shown before they are proved. They decide nothing.
 #[test]
 fn the_host_reports_counts_that_it_never_proves() {
-    let mut clients = Clients::connected(10);
-    clients.control(0, Control::Start);
-    clients.pass(Duration::from_millis(4_400));
+    let mut clients = started(10, 4_400);
     let early = |place, positive| {
         let replica = PlacedReplica::at(place, 0);
         LiveCount { replica, positive, negative: 40 }

@@ -14,7 +14,7 @@ use protocol::peer::{Channel, Message, Refusal};
 use protocol::settings::Settings;
 use protocol::stage::Term;
 
-use super::{hello, impostor, refusals, replica, state, term};
+use super::{hello, impostor, refusals, replica, state, term, try_forge};
 use crate::SECOND;
 
 /// The page of a player who has the link with this code.
@@ -226,9 +226,7 @@ fn to_make_the_host_leave() {
         let attacker = clients.join_mute(config(5, Opening::Join));
         let higher = Term { number: term(&clients).number + 1, host: replica(5) };
         clients.greet(attacker, 0, &hello(key(5), 0, Some(higher)));
-        if clients.link(0, attacker).is_some() {
-            clients.forge(attacker, 0, Channel::Control, &Message::Refused(refusal));
-        }
+        try_forge(&mut clients, attacker, Channel::Control, &Message::Refused(refusal));
         assert_eq!(connection(&clients, 0), Connection::Connected { server: true }, "{refusal:?}");
         assert_eq!(clients.snapshot(1).host, Some(player(0)));
     }

@@ -11,7 +11,7 @@ use protocol::id::Replica;
 use protocol::peer::{Channel, Hello, Message, Vote};
 use protocol::stage::{Claim, StageRecord, Term};
 
-use super::{hello, playing, refusals, replica, returning_guest, term, told};
+use super::{hello, playing, refusals, replica, returning_guest, term, told, try_forge};
 use crate::SECOND;
 
 fn hosts(clients: &Clients, client: usize) -> Term {
@@ -127,10 +127,8 @@ fn a_guest_claims_the_last_term_that_a_number_has() {
     clients.forget(0);
     clients.forge(guest, 0, Channel::Control, &Message::Claim(entries::claim(last)));
     assert_eq!(refusals(&clients, 0), [RefusalReason::HostOnly], "it counts as misconduct");
-    if clients.link(0, guest).is_some() {
-        let digest = Digest { claim: Some(entries::claim(last)), sections: vec![] };
-        clients.forge(guest, 0, Channel::Control, &Message::Digest(digest));
-    }
+    let digest = Digest { claim: Some(entries::claim(last)), sections: vec![] };
+    try_forge(&mut clients, guest, Channel::Control, &Message::Digest(digest));
     assert!(clients.snapshot(0).is_host());
     assert!(hosts(&clients, 1).number < 10);
 }
@@ -142,9 +140,7 @@ fn a_guest_floods_the_host_with_claims() {
     clients.forget(0);
     let claim = Message::Claim(entries::claim(Term { number: 1, host: replica(1) }));
     for _ in 0..200 {
-        if clients.link(0, guest).is_some() {
-            clients.forge(guest, 0, Channel::Control, &claim);
-        }
+        try_forge(&mut clients, guest, Channel::Control, &claim);
     }
     assert!(clients.link(0, guest).is_none());
     assert!(clients.sent(0).len() < 120, "{} messages", clients.sent(0).len());
