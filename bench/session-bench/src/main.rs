@@ -1,9 +1,9 @@
-//! Lets a session press, or relay presses, in the function [`measured`], for callgrind to count the
-//! instructions, and prints how often it allocated memory: `session-bench <operation>`. `cargo xtask bench
-//! --short` runs this for every operation; without arguments it prints their names.
+//! `session-bench <operation>` lets a session make or relay presses inside the function [`measured`], whose instructions
+//! callgrind counts, and prints the number of allocations. Without arguments it lists the operations. `cargo xtask
+//! bench --short` runs all of them.
 //!
-//! The counts include one comparison of states and one save, which a session does once a second. All allocations
-//! are theirs: the tests below show that the presses take none.
+//! Each run includes one comparison of states and one save, which a session does once a second. These two cause all the
+//! allocations: the tests below show that presses allocate nothing.
 
 use std::env;
 use std::process::ExitCode;

@@ -1,9 +1,7 @@
-//! The checks that a guest makes of its host's writes. It has nobody else to ask, so it believes
-//! whatever can be true; but a host can't bring the game into a state in which nobody can go on, nor
-//! write presses that no hands can make.
+//! A guest's checks of what its host writes. A guest has no second source, so it accepts everything that could be
+//! true. It rejects only states in which nobody could go on playing, and more presses than a person can make.
 //!
-//! Nobody can check whether what can be true *is* true. A signature would only prove who said it. See
-//! ADR 0017 and ADR 0023.
+//! A signature would not help here: it proves who wrote a value, not that the value is true. See ADR 0017 and ADR 0023.
 
 use protocol::delta::{Delta, RoundDelta};
 use protocol::id::PlayerId;

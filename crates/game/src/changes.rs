@@ -1,5 +1,5 @@
-//! The keys of the entries of the replicated state that changed. [`Changes`] holds keys without values:
-//! an entry that changes ten times before it is sent is sent once, with its latest value.
+//! [`Changes`] names the entries of the replicated state that have changed. It holds their keys and not their values,
+//! so an entry that changes ten times before it is sent is sent once, with its latest value.
 
 use protocol::id::{PlayerId, Replica};
 use protocol::stage::RoundId;

@@ -53,7 +53,7 @@ impl Config {
 pub enum Opening {
     /// The player makes the game and hosts it.
     Create,
-    /// The player follows a link to the game.
+    /// The player has opened an invitation to the game.
     Join,
 }
 

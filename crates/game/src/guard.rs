@@ -1,10 +1,10 @@
-//! Access control: who may write which part of the state. A host checks every delta of a guest with
-//! [`Guard::admit`] before it merges it. Entries that the guest may not write are left out, or the
-//! whole delta is refused; either way they do not reach the state.
+//! Access control: which player may write which part of the state. A host checks every delta of a guest with
+//! [`Guard::admit`] before it merges it. The guard drops the entries that the guest may not write, or refuses the whole
+//! delta.
 //!
-//! The host enters a newcomer as a member before it takes anything else from it. From then on the
-//! newcomer may bring only what proves itself: profiles, commitments, counts and seals. What a guest
-//! believes of its host is in [`belief`](crate::belief).
+//! The host makes a newcomer a member before it accepts anything else from it. After that the newcomer may send only
+//! entries that carry their own proof: profiles, commitments, counts and seals. The checks in the other direction are
+//! in [`belief`](crate::belief).
 
 use alloc::vec::Vec;
 use core::time::Duration;

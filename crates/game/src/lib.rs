@@ -1,7 +1,8 @@
-//! The rules of the game, the replicated state, and the session that keeps it, sans-IO: this crate
-//! has no clock, no randomness, no socket and no thread. A shell (the browser's driver, a bot, the
-//! simulation) gives a [`Session`] its [`Input`]s, each with the time at which it happened, and
-//! carries out its [`Output`]s until there are none:
+//! The rules of the game, its replicated state, and the session that keeps the players' copies of that state equal.
+//!
+//! The crate is sans-IO: it has no clock, randomness, socket or thread. The program around it is called its *shell*;
+//! the browser app, the bots and the simulation are shells. A shell gives a [`Session`] each [`Input`] with the time at
+//! which it happened, and then carries out the session's [`Output`]s until there are none:
 //!
 //! ```
 //! use game::{Config, Control, Input, Opening, Output, Session};
@@ -36,7 +37,7 @@
 //!
 //! `examples/two_players.rs` joins two sessions in memory and plays a round.
 //!
-//! # Where to read on
+//! # Contents
 //!
 //! - [`rules`]: how a round and a match are scored; [`party`]: the same by the Party rules.
 //! - [`GameState`]: the replicated state, a product of CRDTs; [`Changes`] names what a merge changed.

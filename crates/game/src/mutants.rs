@@ -1,5 +1,6 @@
-//! The names of the rules that `cargo xtask sim --mutants` breaks, to show that the checkers of the simulation find
-//! them. Nothing in this crate asks for them: that command edits a copy of it, by `xtask/src/sim/edits.rs`.
+//! The names of the rules that `cargo xtask sim --mutants` breaks on purpose, to show that the simulation's checkers
+//! notice. This crate never reads them. That command compiles an edited copy of it; `xtask/src/sim/edits.rs` has the
+//! edits.
 
 /// A rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

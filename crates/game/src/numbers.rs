@@ -1,5 +1,5 @@
-//! How fast the numbers of terms and matches rise. Both only ever rise, so somebody who may raise
-//! them at will could use them up, and then nobody could host or play any more.
+//! Limits how fast the numbers of terms and matches may rise. These numbers never fall. A peer that could raise them at
+//! will could reach the largest value, and then nobody could host or start a match any more.
 
 use protocol::time::Instant;
 

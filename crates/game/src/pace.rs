@@ -1,4 +1,4 @@
-//! How many presses hands can have made: the bound on everybody's counts.
+//! The most presses that a person can make in a given time. Higher counts are refused.
 
 use alloc::vec::Vec;
 use core::time::Duration;

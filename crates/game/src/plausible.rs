@@ -1,4 +1,4 @@
-//! Plausibility checks: the bounds on stages, seats and removals that no honest player exceeds.
+//! Plausibility checks. They reject stages, seats and removals with values that no honest player would write.
 
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;

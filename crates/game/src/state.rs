@@ -1,15 +1,13 @@
-//! The whole state of a game as one join-semilattice: a product of small CRDTs. Merging a delta is the only
-//! way in: for messages, for what a reload restores, and for this replica's own entries
-//! ([`Writer::entries`](crate::Writer::entries)).
+//! The replicated state of a game. It is one CRDT (a join-semilattice) that is composed of smaller ones. The only way
+//! to change it is to merge a delta, whether that comes from a peer, from a saved session or from this player's own
+//! presses ([`Writer::entries`](crate::Writer::entries)).
 //!
-//! Counts and seals prove themselves, and the state merges no others: nobody can write them for
-//! another player. Before a merge, the [`guard`](crate::guard) checks what a guest may write.
+//! Counts and seals carry proofs, and a merge skips those whose proof is false. So nobody can write them for another
+//! player. Before a merge, the [`guard`](crate::guard) checks what else a guest may write.
 //!
-//! Every collection has a bound, and the bounded state is still a join-semilattice: where a bound is
-//! reached, a total order of the keys decides which entries are kept, and not the order in which they
-//! arrive. Replicas that hear the same entries in different orders therefore hold the same state.
-//! The guard keeps the entries of players who are not members out, so that they never compete for a
-//! place.
+//! Every collection has a size limit. When one is full, the order of the keys decides which entries are kept, and not
+//! the order of arrival. So replicas that receive the same entries in different orders still hold the same state. The
+//! guard drops the entries of players who are not members, so that they never displace those of members.
 
 use alloc::vec::Vec;
 use core::cmp::Reverse;

@@ -1,5 +1,5 @@
-//! A token bucket: how often something may happen, with a burst (RFC 2697 calls the two numbers the
-//! committed information rate and the committed burst size).
+//! A token bucket, which limits how often something may happen and allows a burst. RFC 2697 calls its two numbers the
+//! committed information rate and the committed burst size.
 
 use protocol::time::Instant;
 

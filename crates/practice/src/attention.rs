@@ -1,7 +1,7 @@
-//! The attention with which a bot watches the traffic light of a final.
+//! How a bot reacts to the traffic light of a Party final.
 //!
-//! Like a person, it mostly stops while the light is amber, now and then notices the light too late, and takes a
-//! moment to go on. Some are more careless than others, whatever their pace.
+//! Like a person, a bot usually stops while the light is amber, sometimes notices it too late, and needs a moment to
+//! start again. Some bots are more careless than others, independently of their speed.
 
 use core::time::Duration;
 

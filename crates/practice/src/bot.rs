@@ -1,4 +1,4 @@
-//! A bot: a session like any other, whose keys an [`Opponent`] presses while a round runs.
+//! A bot is an ordinary session whose keys are pressed by an [`Opponent`] while a round runs.
 
 use core::time::Duration;
 

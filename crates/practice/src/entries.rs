@@ -1,5 +1,5 @@
-//! Entries of the replicated state as the player of a [test client](crate::clients) writes them, for
-//! tests that speak in its place.
+//! Builds entries of the replicated state with the signatures and proofs of a [test client](crate::clients), so that a
+//! test can send messages in that client's name.
 
 use core::time::Duration;
 

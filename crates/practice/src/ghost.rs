@@ -1,8 +1,6 @@
-//! A ghost: the presses of one round that a person has played, for a bot that plays it again. Packed into
-//! text it fits into a link, so that friends can play against each other at different times, and without
-//! a server.
-//!
-//! A bot gets one as an [`Opponent`](crate::Opponent).
+//! A ghost is a recording of one person's presses in one round, which a bot replays as an
+//! [`Opponent`](crate::Opponent). Its text form fits into a link, so friends can play against each other at different
+//! times and without a server.
 
 use core::time::Duration;
 

@@ -1,6 +1,5 @@
-//! Bots to practise against, and the network in memory that joins them with a player's session. The
-//! app plays a practice with it in one tab; the tests of the session and the fuzz targets join
-//! sessions with the same network.
+//! Bots to practise against, and an in-memory network that connects them with a player's session. The app uses them to
+//! run a practice game in one tab. The session's tests and the fuzz targets use the same network.
 //!
 //! The crate is sans-IO, as [`game`] is: time comes in as a value and randomness as a seed. Each bot
 //! is a [`game::Session`] that speaks the real protocol with the player's session. A player and
@@ -69,8 +68,8 @@
 //! [`Practice::adaptive`] makes the bots follow the player's pace, and in a [`Practice::duel`] a second person at
 //! the same device takes their place. A [`Ghost`] is a round that a person has played, which a bot plays again.
 //!
-//! Read on in [`Practice`] (the bots around a session), [`Clients`] (any number of sessions, for
-//! tests) and [`Loopback`] (the network that both of them use).
+//! The main types are [`Practice`] (the bots around a session), [`Clients`] (any number of sessions, for tests) and
+//! [`Loopback`] (the network that both use).
 
 mod attention;
 mod bot;

@@ -1,4 +1,4 @@
-//! The opponents in a practice, and the hands with which their bots press keys.
+//! The kinds of opponents in a practice game, and how each of them presses keys.
 
 use core::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The surroundings of a player's session in a practice: bots, and the network that joins them.
+//! A practice game: the bots around a player's session, and the network that connects them.
 
 use game::{Command, Direction, Input, Output};
 use proof::key::PublicKey;

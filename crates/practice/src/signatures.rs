@@ -1,4 +1,4 @@
-//! The answers of a shell to the commands about signatures, for sessions of one process.
+//! Answers a session's commands to sign and to verify, for sessions that run in one process.
 
 use game::{Command, Input};
 use proof::ideal;

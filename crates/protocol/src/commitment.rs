@@ -1,6 +1,6 @@
-//! The commitment of a replica before it counts in a round: the roots of three hash chains, of
-//! which it then shows one element after the other. An element proves a count, or a seal, to everybody
-//! who knows the commitment, whoever passes it on. See [`proof::chain`].
+//! Before a replica counts presses in a round, it signs a *commitment*: the roots of three hash chains. It then reveals
+//! the elements of these chains one by one. Anybody who has the commitment can check that an element proves a count or
+//! a seal (the end of a count), no matter who forwards it. See [`proof::chain`].
 
 use proof::chain::{ChainId, Element};
 use proof::hash::{Purpose, hash, truncated};

@@ -1,4 +1,4 @@
-//! Plain data in postcard's wire format, which messages and signed statements share.
+//! Encodes values in postcard's wire format, which both messages and signed statements use.
 
 use alloc::vec::Vec;
 

@@ -70,7 +70,7 @@ impl InviteCodes {
     }
 
     /// Proves to the other side of a handshake that this side knows the codes. The statement is the one
-    /// that this side signs, so the proof is worthless on every other link.
+    /// that this side signs, so the proof is worthless on every other invitation.
     #[must_use]
     pub fn prove(self, statement: Statement) -> InviteProof {
         InviteProof(self.0.map(|code| code.authenticate(statement)))
@@ -153,7 +153,7 @@ mod tests {
         codes.learn(second);
         assert_eq!(codes.present(), second);
         codes.learn(first);
-        assert_eq!(codes.present(), second, "an old link");
+        assert_eq!(codes.present(), second, "an old invitation");
     }
 
     #[test]

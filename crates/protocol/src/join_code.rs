@@ -1,7 +1,8 @@
 //! A game's join code of six characters, and the messages to and from the page that holds it.
 //!
-//! The code is derived from the game's link, and the host registers it as a signalling id. A [`Call`] travels to the
-//! host as the description of an `OFFER`, and a [`Reply`] comes back in an `ANSWER`, so any `PeerServer` passes them on.
+//! The code is derived from the game's invitation, and the host registers it as a signalling id. A [`Call`] travels to
+//! the host as the description of an `OFFER`, and a [`Reply`] comes back in an `ANSWER`, so any `PeerServer` passes
+//! them on.
 
 use alloc::format;
 use alloc::string::String;
@@ -44,7 +45,7 @@ pub struct ParseJoinCodeError;
 
 impl JoinCode {
     /// The code of a game. `attempt` rises while another game holds the code. Every player computes the same ones,
-    /// so a code outlasts a change of host, and ends when the link is replaced.
+    /// so a code outlasts a change of host, and ends when the invitation is replaced.
     #[must_use]
     pub fn of(invitation: Invitation, attempt: u8) -> Self {
         let bytes: [u8; 2 * LENGTH] = derive(b"code", invitation, &[attempt]);
@@ -100,9 +101,9 @@ impl FromStr for JoinCode {
     }
 }
 
-/// Draws the link of a new game from a source of random bits. None of the game's codes contains a rude group.
+/// Draws the invitation of a new game from a source of random bits. None of the game's codes contains a rude group.
 ///
-/// The link is drawn again, rather than the code, because pages of all versions must derive the same code from a link.
+/// It draws another invitation, and not another code, because pages of all versions must derive the same code from it.
 pub fn draw_invitation(mut random: impl FnMut() -> u64) -> Invitation {
     let game = GameId::from_random(random());
     let mut bits = random();
@@ -115,7 +116,7 @@ pub fn draw_invitation(mut random: impl FnMut() -> u64) -> Invitation {
     }
 }
 
-/// [Replaces](InviteCodes::replace) the link of a game by one whose codes contain no rude group.
+/// [Replaces](InviteCodes::replace) the invitation of a game by one whose codes contain no rude group.
 pub fn replace_link(codes: &mut InviteCodes, game: GameId, secret: &Secret) {
     let mut drawn = *codes;
     loop {
@@ -149,9 +150,9 @@ fn derive<const N: usize>(label: &[u8; 4], invitation: Invitation, more: &[u8]) 
 /// A message to the holder of a code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Call {
-    /// A newcomer asks for the link. It repeats this while it waits.
+    /// A newcomer asks for the invitation. It repeats this while it waits.
     Knock {
-        /// The public key of X25519 for which the link is to be encrypted.
+        /// The public key of X25519 for which the invitation is to be encrypted.
         key: [u8; 32],
         /// The name that the host sees.
         name: Name,
@@ -282,11 +283,11 @@ mod tests {
 
     #[test]
     fn no_new_or_replaced_link_has_a_rude_code() {
-        let is_rude = |link| {
-            let mut codes = JoinCode::candidates(link).map(|code| format!("{code}"));
+        let is_rude = |invitation| {
+            let mut codes = JoinCode::candidates(invitation).map(|code| format!("{code}"));
             codes.any(|code| ["KKK", "WTF", "FCK", "666", "88"].iter().any(|it| code.contains(it)))
         };
-        assert!((0..2_000).map(invitation).any(is_rude), "the seeds include rude links");
+        assert!((0..2_000).map(invitation).any(is_rude), "the seeds include rude invitations");
         for seed in 0..2_000 {
             let mut bits = [7, seed].into_iter();
             let first = draw_invitation(|| bits.next().unwrap());
@@ -296,7 +297,7 @@ mod tests {
             assert!(!is_rude(first) && !is_rude(second) && first != second, "seed {seed}");
             let mut expected = InviteCodes::new(first.code);
             expected.learn(second.code);
-            assert_eq!(codes, expected, "a discarded link displaces no former one");
+            assert_eq!(codes, expected, "a discarded invitation displaces no former one");
         }
     }
 
@@ -321,8 +322,8 @@ mod tests {
         for call in [knock, Call::Which] {
             assert_eq!(Call::decode(&call.encode()), Some(call));
         }
-        let link = Reply::Link { key: [1; 32], record: vec![0, 255, 16] };
-        for reply in [Reply::Wait, Reply::No, link, Reply::Here([9; 16])] {
+        let invitation = Reply::Link { key: [1; 32], record: vec![0, 255, 16] };
+        for reply in [Reply::Wait, Reply::No, invitation, Reply::Here([9; 16])] {
             let text = reply.encode();
             assert_eq!(Reply::decode(&text[..text.len() - 1]), None);
             assert_eq!(Reply::decode(&text), Some(reply));

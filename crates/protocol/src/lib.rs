@@ -1,6 +1,9 @@
-//! The wire formats of Seesaw: the binary messages between peers on data channels ([`peer`]), the
-//! JSON messages between a browser and the signalling server ([`signalling`]), what carries
-//! peers' messages through the server ([`relay`], [`transport`]), and the numbers that both ends must agree on ([`limits`]).
+//! The wire formats of Seesaw.
+//!
+//! - [`peer`] has the binary messages between players.
+//! - [`signalling`] has the JSON messages between a browser and the signalling server.
+//! - [`relay`] and [`transport`] have the frames that carry players' messages through the server.
+//! - [`limits`] has the numbers that both ends must agree on.
 //!
 //! This crate encodes and decodes messages and rejects invalid bytes. When a message is sent, and
 //! who may write what, is decided in the `game` crate.

@@ -1,6 +1,6 @@
-//! How players become members of a game, and cease to be. Each entry has the signature of the player who wanted
-//! it, so it can be checked whoever passes it on. A player's id is made of the game, so no signature counts in another
-//! game.
+//! The entries that add a player to a game or remove one. Each entry is signed by the player who asked for it, so
+//! anybody can check it, no matter who forwards it. A player's id depends on the game's id, so a signature from one
+//! game is not valid in another.
 
 use proof::hash::Purpose;
 use proof::key::{SignedBy, Statement};

@@ -1,10 +1,10 @@
-//! What two peers exchange so that one link can use the relay and a direct path in turn.
+//! The messages that let one link switch between the server's relay and a direct WebRTC path.
 //!
-//! - An [`Introduction`] is a line of the first offer and of its answer. If one of them lacks it, the link is
-//!   plain WebRTC, and nothing of this module is used.
-//! - A [`Packet`] travels on the control channel of a direct path, or in a [`Record`] through the relay. The live
-//!   channel of a direct path carries bare [messages](crate::peer).
-//! - A [`Note`] is from one end's transport to the other's, and unknown to the session.
+//! - An [`Introduction`] is an extra line in the first offer and in its answer. If either lacks it, the link is plain
+//!   WebRTC and uses nothing of this module.
+//! - A [`Packet`] travels on the control channel of a direct path, or inside a [`Record`] through the relay. The live
+//!   channel of a direct path carries [messages](crate::peer) without a packet around them.
+//! - A [`Note`] goes from one end's transport to the other's. The session never sees it.
 
 use alloc::format;
 use alloc::string::String;

@@ -1,8 +1,8 @@
-//! The encryption of what a link sends through the relay.
+//! Encrypts what a link sends through the relay.
 //!
-//! Each end makes a key pair of X25519 for the link, and names the public key in its session description. The
-//! session's handshake signs both descriptions, so a server that puts its own keys in between is found out before
-//! anything but the hellos is sent. Each direction has a key and a counter of its own.
+//! Each end makes an X25519 key pair for the link, and puts the public key into its session description. The session's
+//! handshake signs both descriptions. So a server that substitutes its own keys is detected before anything but the
+//! hellos has been sent. Each direction has its own key and counter.
 
 use alloc::vec::Vec;
 

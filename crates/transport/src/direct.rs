@@ -1,7 +1,8 @@
-//! The attempts of a link at a direct path, each with a peer connection of its own.
+//! A link's attempts to open a direct path. Each attempt has its own WebRTC peer connection.
 //!
-//! The first attempt's descriptions travel in the link's offer and answer, if WebRTC makes them in time. All others
-//! are notes on the link itself. Only the link's offerer begins an attempt, so the two ends never do it at once.
+//! The session descriptions of the first attempt travel in the link's offer and answer, if WebRTC produces them in
+//! time. All other descriptions travel as notes on the link itself. Only the end that offered the link starts an
+//! attempt, so the two ends never do so at once.
 
 use alloc::string::String;
 use alloc::vec::Vec;

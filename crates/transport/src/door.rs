@@ -2,10 +2,10 @@
 //!
 //! | who | type | what it does |
 //! | --- | --- | --- |
-//! | the host | [`Keeper`] | holds the code, and gives the link to those whom the host admits |
+//! | the host | [`Keeper`] | holds the code, and gives the invitation to those whom the host admits |
 //! | another player, or a display | [`Finder`] | learns which code the host holds, in order to show it |
 //! | any page in the game | [`Member`] | is a keeper or a finder, and keeps the code when it changes between them |
-//! | a newcomer | [`Knocker`] | asks for the link |
+//! | a newcomer | [`Knocker`] | asks for the invitation |
 //!
 //! Each of them uses its own signalling socket, which is separate from the session's.
 

@@ -1,5 +1,5 @@
-//! The second copies of live messages that took both paths. A session that got both would show a reaction twice, and
-//! charge the peer twice for it.
+//! Drops the second copy of a live message that was sent on both paths. A session that got both copies would show a
+//! reaction twice, and count it twice against the peer's rate limit.
 
 use alloc::collections::VecDeque;
 use core::hash::Hasher;

@@ -1,5 +1,5 @@
-//! Whether the peer of a link is heard, and on which path. The session's own pings ask, so a link that works
-//! sends nothing for this.
+//! Tracks whether the peer of a link answers, and on which path. It watches the session's own pings, so it adds no
+//! traffic to a link that works.
 
 use protocol::time::Instant;
 

@@ -1,4 +1,4 @@
-//! Carries the links of a [`game::Session`] through the server's relay or directly, sans-IO.
+//! Carries the links of a [`game::Session`] through the server's relay or over WebRTC. Like the session, it is sans-IO.
 //!
 //! A [`Transport`] stands between a session and its shell. The session sees one link with two channels. Beneath it,
 //! the link begins on the relay, moves to WebRTC when that opens, and returns to the relay when the direct path dies.

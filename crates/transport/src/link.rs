@@ -1,4 +1,4 @@
-//! A link whose ends both have the relay: which path each message takes.
+//! Chooses the path of each message on a link whose ends can both use the relay.
 //!
 //! | direct path | messages take |
 //! | --- | --- |

@@ -1,4 +1,4 @@
-//! What all parts of a transport share: the outputs, and what is known of the shell.
+//! The state that all parts of a transport share: the queue of outputs, and whether WebRTC works in this shell.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;

@@ -1,8 +1,8 @@
-//! The socket under the player's own address, which carries the frames of the relay.
+//! The WebSocket under the player's own address, which carries the relay's frames.
 //!
-//! After a change of network the socket is dead, and looks open. So it is probed when a peer falls silent. If the
-//! answer is late, a spare is opened under the same address, and takes over when the server has registered it. The
-//! session keeps one id for both, and learns nothing of the change.
+//! After a change of network, a socket is dead but still looks open. So the transport probes it when a peer falls
+//! silent. If the answer is late, the transport opens a spare socket under the same address, and switches to it when
+//! the server has registered it. The session uses one id for both sockets and does not notice the switch.
 
 use alloc::string::String;
 use core::time::Duration;

@@ -1,7 +1,7 @@
-//! The order of a link's items (control messages and notes), whichever path each takes.
+//! Keeps a link's control messages and notes, together called *items*, in order across both paths.
 //!
-//! Items are numbered, and kept until the peer has acknowledged them. Whenever a path comes into use, all that
-//! are kept are sent on it. So a receiver takes only the next item, and needs no buffer.
+//! The sender numbers the items and keeps them until the peer has acknowledged them. Whenever it starts to use a path,
+//! it sends all kept items on that path. So the receiver accepts only the next number, and needs no buffer.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;

@@ -1,4 +1,4 @@
-//! Checks that the checkers can fail: with a rule broken, some seed must end with a violation.
+//! Checks that the checkers can fail: for each rule that is broken on purpose, some seed must end with a violation.
 
 use std::ops::Range;
 

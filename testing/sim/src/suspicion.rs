@@ -1,5 +1,5 @@
-//! Compares values of the time after which guests suspect a silent host: how soon a dead host is replaced with
-//! each, and how often one that lives. `simulation::HostLosses` defines both.
+//! Compares several values of the time after which guests suspect a silent host. For each value it prints how soon a
+//! dead host is replaced, and how often a living one is. `simulation::HostLosses` defines both figures.
 
 use std::ops::Range;
 

@@ -1,15 +1,15 @@
-//! Byzantine players, and a signalling server that lies. Each player has a real session, with which it
-//! joins: first as a stranger, then as a guest, and as the host if it is its turn. Besides the messages
-//! of that session it sends messages that no honest player sends, and it damages or replaces some of the
-//! session's own. Together these are of every type.
+//! Byzantine (dishonest) players, and a signalling server that lies.
 //!
-//! They tell lies that honest sessions can recognise, so that every promise to honest players must
-//! hold. Among these are presses, seals and names of others that could be true, and are not. Lies that
-//! nothing can refute are left out (ADR 0017): a member that brings a removal or a stage of a parted
-//! group that never was. For the same reason the damage spares pushes, which may be believed; they
-//! are replaced by lies instead. There are two exceptions. A member claims the next term, which a host accepts
-//! unless it is the incumbent (ADR 0003). And guests of a new host can't tell whether its time is true, but once
-//! that host is gone their clocks must agree.
+//! Each such player joins with a real session, and hosts when its turn comes. It also sends messages that no honest
+//! player would send, and damages or replaces some of its session's messages. These lies cover every message type, and
+//! include plausible but false presses, seals and names of other players.
+//!
+//! Honest sessions can detect these lies, so every promise to honest players must still hold. Lies that nobody can
+//! detect are left out (ADR 0017), such as a removal or a stage from a parted group that never existed. For that reason
+//! a push is never damaged at random, since the result might be believed; it is replaced with a detectable lie.
+//!
+//! Two undetectable lies are told anyway. A member claims the next term, which any host but the incumbent accepts (ADR
+//! 0003). And a new host tells a false time; the guests' clocks must agree again once that host is gone.
 
 mod clock;
 mod lies;

@@ -1,6 +1,5 @@
-//! The checkers. They look at the [`Scene`] through a shared reference and return the first
-//! violation that they find. Each checker keeps its own memory of earlier looks, which no other
-//! part reads.
+//! The checkers read the [`Scene`] and return the first violation that they find. Each checker has private state, in
+//! which it remembers what it saw at earlier steps.
 
 mod agreement;
 mod clocks;

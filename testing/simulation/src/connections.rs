@@ -1,7 +1,6 @@
-//! Peer connections as browsers make them: descriptions and candidates that name the other end, two
-//! channels, and failures that are noticed late. Two things are simplified: a connection has one
-//! path, so that a restart of ICE finds no other, and a description says nothing but which end it
-//! belongs to.
+//! A model of WebRTC peer connections, with session descriptions, candidates, two channels, and failures that are
+//! noticed late. It simplifies two things. A connection has only one path, so an ICE restart finds no other. And a
+//! description contains only the id of its end.
 
 mod ends;
 

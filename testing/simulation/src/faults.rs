@@ -1,5 +1,4 @@
-//! The schedule of a run's faults: those that are still to strike, those whose effect lasts, and
-//! the time since when there are none.
+//! The schedule of a run's faults: which are still to come, which are active, and when the last one ended.
 
 use core::time::Duration;
 

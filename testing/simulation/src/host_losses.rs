@@ -1,6 +1,5 @@
-//! How soon a host that dies silently in a round is replaced, and how often one loses its place that is still
-//! there. A failure detector can only trade the one for the other: Chen, Toueg and Aguilera 2002, "On the
-//! quality of service of failure detectors".
+//! Measures how soon a dead host is replaced, and how often a living host is replaced by mistake. A failure detector
+//! can only trade one for the other (Chen, Toueg and Aguilera 2002, "On the quality of service of failure detectors").
 
 use core::time::Duration;
 

@@ -1,6 +1,6 @@
-//! A deterministic simulator of whole games: many [`game::Session`]s, each with its [`transport`], on a simulated network in
-//! virtual time, with the real [`broker`], with faults, and with checkers that hold every run to
-//! the game's promises.
+//! A deterministic simulator of whole games. It runs real [`game::Session`]s, [`transport`]s and the real [`broker`] on
+//! a simulated network in virtual time. It injects faults, and checks after every step that the game keeps its
+//! promises.
 //!
 //! A seed decides everything: the players, their lines and clocks, how fast their users press keys,
 //! and which faults strike when. Every run of a seed is the same, to the last byte, on every

@@ -1,4 +1,4 @@
-//! How the browser and the network of a player can reach other players.
+//! The ways in which a player's browser and network can reach other players.
 
 use game::Input;
 

@@ -1,4 +1,4 @@
-//! What never changes in a session.
+//! The game, the replica and the keys of a session, none of which ever change.
 
 use proof::key::{PublicKey, Secret};
 use protocol::id::{GameId, Replica};

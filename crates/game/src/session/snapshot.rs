@@ -1,5 +1,4 @@
-//! Makes the [`Snapshot`] and the statistics of a session: what there is to show at one instant. It only reads the
-//! owners.
+//! Builds the [`Snapshot`] and the statistics of a session from the state of its owners, without changing that state.
 
 use alloc::vec::Vec;
 use core::time::Duration;

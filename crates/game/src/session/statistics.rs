@@ -1,5 +1,5 @@
-//! The parts of a session that its snapshot leaves out: statistics for a bug report (links, round
-//! trips, the clock), and what it knows of who hosts, for tests that compare it with a model.
+//! What a session reports apart from its snapshot: statistics of links and of the clock for bug reports, and its view
+//! of the election, which tests compare with a model.
 
 use alloc::vec::Vec;
 use core::time::Duration;

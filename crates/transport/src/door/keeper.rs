@@ -142,19 +142,19 @@ impl Keeper {
         }
     }
 
-    /// Gives the link to one who waits, or refuses it.
+    /// Gives the invitation to one who waits, or refuses it.
     pub fn decide(&mut self, number: u32, admits: bool) {
         let waits = |knock: &&mut Knock| knock.number == number && knock.reply == Reply::Wait;
         let Some(knock) = self.knocks.iter_mut().find(waits) else { return };
-        let link = || {
+        let invitation = || {
             let pair = KeyPair::new(&self.secret, LinkId(number));
             let mut cipher = pair.agree(handshake::Side::Answerer, knock.key)?;
             let record = cipher.seal(format!("{}", self.invitation).as_bytes())?;
             Some(Reply::Link { key: pair.public(), record })
         };
-        knock.reply = admits.then(link).flatten().unwrap_or(Reply::No);
+        knock.reply = admits.then(invitation).flatten().unwrap_or(Reply::No);
         if self.policy == Policy::Closed {
-            // A former player knows the game's id, even if its link has been replaced. The session lets it back in.
+            // A former player knows the game's id, even after the invitation was replaced. The session admits it.
             let proof = join_code::proof(Invitation::public(self.invitation.game), &knock.caller);
             self.line.send(Kind::Answer, knock.caller.clone(), Reply::Here(proof).encode());
         }

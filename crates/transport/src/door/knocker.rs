@@ -30,7 +30,7 @@ pub enum Answer {
     NotYet,
     /// The host has heard it, and has not decided.
     Heard,
-    /// The host has given the link, or the code is that of a game whose link this browser has already.
+    /// The host has given the invitation, or the code is that of a game whose invitation this browser has already.
     Admitted(Invitation),
     /// The host says no.
     Refused,
@@ -49,7 +49,7 @@ pub struct Knocker {
     name: Name,
     secret: Secret,
     pair: KeyPair,
-    /// The link of the game that this browser has last played in.
+    /// The invitation of the game that this browser has last played in.
     former: Option<Invitation>,
     line: Line,
     /// Its own signalling id.
@@ -66,8 +66,9 @@ impl Knocker {
         Self::returning(now, code, name, None, secret)
     }
 
-    /// Knocks for somebody who has played in the game with the link `former`. If the code is that game's, the answer is
-    /// that link, even at a closed door. The host is not asked: its session knows its players by their keys.
+    /// Knocks for somebody who has played in the game with the invitation `former`. If the code is that game's, the
+    /// answer is that invitation, even at a closed door. The host is not asked: its session knows its players by their
+    /// keys.
     #[must_use]
     pub fn returning(
         now: Instant,
@@ -106,8 +107,8 @@ impl Knocker {
         if !self.line.is_open() {
             self.id = self.line.open_as_caller(now, &self.secret);
         }
-        let has_link = |link| JoinCode::candidates(link).any(|code| code == self.code);
-        let call = if self.former.is_some_and(has_link) {
+        let has_code = |invitation| JoinCode::candidates(invitation).any(|code| code == self.code);
+        let call = if self.former.is_some_and(has_code) {
             Call::Which
         } else {
             Call::Knock { key: self.pair.public(), name: self.name.clone() }
@@ -131,14 +132,14 @@ impl Knocker {
             // If the proof is that of another game, the next knock is a stranger's.
             (Kind::Answer, Some(Reply::Here(proof))) => {
                 let former = self.former.take()?;
-                let proves = |link| join_code::proof(link, &self.id) == proof;
+                let proves = |invitation| join_code::proof(invitation, &self.id) == proof;
                 let is_same_game = proves(former) || proves(Invitation::public(former.game));
                 is_same_game.then_some(Answer::Admitted(former))
             }
             (Kind::Answer, Some(Reply::Link { key, record })) => {
                 let mut cipher = self.pair.agree(handshake::Side::Offerer, key)?;
-                let link = cipher.open(&Record::decode(&record)?)?;
-                core::str::from_utf8(&link).ok()?.parse().ok().map(Answer::Admitted)
+                let invitation = cipher.open(&Record::decode(&record)?)?;
+                core::str::from_utf8(&invitation).ok()?.parse().ok().map(Answer::Admitted)
             }
             _ => None,
         }

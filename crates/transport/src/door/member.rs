@@ -28,7 +28,7 @@ pub struct Situation {
     pub is_in_round: bool,
 }
 
-/// Holds or finds the code of one link, as the page's situation requires.
+/// Holds or finds the code of one invitation, as the page's situation requires.
 #[derive(Debug)]
 pub struct Member {
     invitation: Invitation,
@@ -48,14 +48,14 @@ enum Part {
 
 impl Member {
     /// A page that does nothing until [`Self::follow`] is called. `remembered` is the code that it showed before a
-    /// reload; the code of another link is ignored.
+    /// reload; the code of another invitation is ignored.
     #[must_use]
     pub fn new(invitation: Invitation, remembered: Option<JoinCode>) -> Self {
         let known = JoinCode::candidates(invitation).find(|&code| Some(code) == remembered);
         Self { invitation, known, part: Part::Idle, must_close: false }
     }
 
-    /// The link whose code this is.
+    /// The invitation whose code this is.
     #[must_use]
     pub const fn invitation(&self) -> Invitation {
         self.invitation
