@@ -135,8 +135,9 @@ impl Checkers {
         self.refusals.check(scene, tab, event)
     }
 
-    /// Compares all clocks. To be called ten times a second.
-    pub(crate) fn clocks(&mut self, scene: &Scene) -> Result<(), Violation> {
+    /// Counts the terms, and compares all clocks. To be called ten times a second.
+    pub(crate) fn terms_and_clocks(&mut self, scene: &Scene) -> Result<(), Violation> {
+        agreement::check_succession(scene, self.steps.terms())?;
         self.clocks.check(scene, |tab| self.steps.host_known_since(tab))
     }
 
@@ -168,7 +169,7 @@ impl Checkers {
         scene: &Scene,
         healed_at: Moment,
     ) -> Result<Verdict, Violation> {
-        self.agreement.check(scene, healed_at, self.steps.terms())
+        self.agreement.check(scene, healed_at)
     }
 
     /// The checkers' share of the tally.

@@ -131,13 +131,6 @@ impl Plan {
             faults: vec![Fault { when, victim: Victim::Host, kind }],
         }
     }
-
-    /// Whether nothing can go wrong but that pages go away, and perhaps come back.
-    pub(crate) fn has_only_departures(&self) -> bool {
-        self.quality.loss_ppm == 0
-            && self.faults.iter().all(|fault| fault.kind.is_departure())
-            && !self.players.iter().any(|player| player.is_byzantine)
-    }
 }
 
 /// The paths between the players.

@@ -119,7 +119,7 @@ impl<'o> Simulation<'o> {
     fn check(&mut self) {
         self.schedule_faults_of_phase();
         self.world.scene_mut().note_removals();
-        self.world.check_clocks();
+        self.world.check_terms_and_clocks();
         let now = self.world.scene().env.now();
         if now.as_micros().is_multiple_of(1_000_000) {
             self.world.check_forgeries();

@@ -439,8 +439,8 @@ impl World<'_> {
 
 /// Periodic checks.
 impl World<'_> {
-    pub(crate) fn check_clocks(&mut self) {
-        let checked = self.checkers.clocks(&self.scene);
+    pub(crate) fn check_terms_and_clocks(&mut self) {
+        let checked = self.checkers.terms_and_clocks(&self.scene);
         self.fail_on(checked);
     }
 

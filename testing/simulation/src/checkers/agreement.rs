@@ -11,6 +11,7 @@ use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage};
 
 use crate::counts::covers;
+use crate::fault::FaultKind;
 use crate::ids::TabId;
 use crate::scene::Scene;
 use crate::tab::Tab;
@@ -97,14 +98,8 @@ impl AgreementChecker {
         self.contradicted
     }
 
-    /// Whether all honest players agree by now, and whether they must. `terms` is the number of
-    /// terms that have had a host.
-    pub(super) fn check(
-        &mut self,
-        scene: &Scene,
-        healed_at: Moment,
-        terms: u64,
-    ) -> Result<Verdict, Violation> {
+    /// Whether all honest players agree by now, and whether they must.
+    pub(super) fn check(&mut self, scene: &Scene, healed_at: Moment) -> Result<Verdict, Violation> {
         let now = scene.env.now();
         let healthy_for = now.since(healed_at);
         if healthy_for < AFTERMATH {
@@ -117,9 +112,7 @@ impl AgreementChecker {
                 self.agreement_ms = u64::try_from(healthy_for.as_millis()).unwrap_or(u64::MAX);
                 Ok(Verdict::NotYet)
             }
-            (Ok(()), Some(at)) if now.since(at) >= HOLDS => {
-                check_succession(scene, terms).map(|()| Verdict::Over)
-            }
+            (Ok(()), Some(at)) if now.since(at) >= HOLDS => Ok(Verdict::Over),
             (Ok(()), Some(_)) => Ok(Verdict::NotYet),
             (Err(Disagreement::Presence(..)), Some(at)) if now.since(at) < FIRST_ANSWER => {
                 self.agreed_at = None;
@@ -230,18 +223,26 @@ fn bound(scene: &Scene) -> Duration {
         + BOUND_PER_REMATCH * matches.saturating_sub(1)
 }
 
-/// If one page went away and nothing else went wrong, at most one player has taken its place, or
+/// `terms` is the number of terms that have had a host.
+///
+/// If one page went away and nothing else has gone wrong so far, at most one player has taken its place, or
 /// the page came back as the host again. If both happened, one of them took a further term when they
 /// met. Each host that hands over adds a term, and another if the page came back and the new host
 /// met it. If several pages go away within a moment, some players may have noticed only some of that,
 /// so that several may rightly claim.
-fn check_succession(scene: &Scene, terms: u64) -> Result<(), Violation> {
+pub(super) fn check_succession(scene: &Scene, terms: u64) -> Result<(), Violation> {
     let first_pages = scene.tabs.iter().filter(|tab| tab.lives() > 0).count() as u64;
     let gone: u64 = scene.env.tally.faults.values().sum();
     let back = scene.env.tally.pages - first_pages;
     let after_hand_overs = scene.env.tally.handed_over * (1 + back);
     let most = 1 + gone + 2 * back + after_hand_overs;
-    if scene.plan.has_only_departures() && gone == 1 && terms > most {
+    let has_left =
+        |kind: FaultKind| kind.is_departure() && scene.env.tally.faults.contains_key(kind.name());
+    let is_only_departure = gone == 1
+        && scene.plan.faults.iter().any(|fault| has_left(fault.kind))
+        && scene.plan.quality.loss_ppm == 0
+        && !scene.tabs.iter().any(Tab::is_byzantine);
+    if is_only_departure && terms > most {
         return Err(Violation::Usurped { terms, gone, back });
     }
     Ok(())
