@@ -238,7 +238,7 @@ impl Session {
             | Control::EndMatch
             | Control::CloseDoor(_)
             | Control::Settings(_) => {
-                self.play(|it, facts, out| it.handle_control(&control, facts, out))
+                self.play(|it, facts, out| it.handle_control(&control, facts, out));
             }
         }
     }

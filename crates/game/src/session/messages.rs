@@ -92,7 +92,7 @@ impl Session {
         let (state, out) = (self.replication.state(), &mut self.outbox);
         match message {
             Message::Hello(hello) => {
-                self.peers.receive_hello(link, &hello, &self.identity, state, out)?
+                self.peers.receive_hello(link, &hello, &self.identity, state, out)?;
             }
             Message::Proof { invitation, .. } => {
                 let code = self.membership.codes().present();
@@ -109,7 +109,7 @@ impl Session {
             Message::Suspect(term) => self.elect(Input::Suspect(link, term)),
             Message::HandOver => self.elect(Input::Asked),
             Message::Delta(mut delta) => {
-                self.receive_delta(Origin::unasked(link, Delivery::Control), &mut delta)?
+                self.receive_delta(Origin::unasked(link, Delivery::Control), &mut delta)?;
             }
             Message::Counts { stage, counts } => self.receive_counts(link, stage, &counts, &[])?,
             Message::Broadcast { stage, proved, unproved } => {

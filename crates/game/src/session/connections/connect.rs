@@ -1,6 +1,8 @@
 //! From a dial at an address to open channels: what the signalling server reports, and the exchange
 //! of offers, answers and candidates through it.
 
+use alloc::vec::Vec;
+
 use protocol::handshake::Side;
 use protocol::id::{Address, PlayerId};
 use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload};
@@ -35,7 +37,10 @@ impl Connections {
         }
         match self.signalling.handle_message(now, socket, envelope) {
             Notice::Nothing => None,
-            Notice::Registered => Some(Event::Beacon),
+            Notice::Registered { replaces } => {
+                self.give_up_offers(self.find_all(&|it| replaces && !it.is_answered()), out);
+                Some(Event::Beacon)
+            }
             // A session with links needs no server, so it goes on even if its address is taken.
             Notice::AddressTaken => {
                 self.links.values().all(Link::is_attempt).then_some(Event::Replaced)
@@ -152,7 +157,12 @@ impl Connections {
     /// Gives up the offers whose socket is gone, and that nobody has answered. They may never have reached the
     /// server, and would keep this player from dialling the same address again.
     pub(crate) fn close_lost_offers(&mut self, out: &mut Outbox) {
-        for id in self.find_all(&|it| !it.is_answered() && !self.signalling.knows(it.socket())) {
+        let lost = self.find_all(&|it| !it.is_answered() && !self.signalling.knows(it.socket()));
+        self.give_up_offers(lost, out);
+    }
+
+    fn give_up_offers(&mut self, links: Vec<LinkId>, out: &mut Outbox) {
+        for id in links {
             out.close(id);
             self.links.remove(&id);
             self.closed.push_back((id, Failure::OfferLost));

@@ -24,8 +24,9 @@ pub(super) const SIGN_OF_LIFE: &str = "dc_self";
 pub(crate) enum Notice {
     /// The session has nothing to do.
     Nothing,
-    /// The server has registered a new socket under the player's own address.
-    Registered,
+    /// The server has registered a new socket under the player's own address. If it `replaces` one that seemed
+    /// open, whatever was on its way on that one is lost.
+    Registered { replaces: bool },
     /// The server says that another client has registered this player's own address. It is asked for
     /// again after [`limits::TAKEN_RETRY`].
     AddressTaken,
@@ -252,8 +253,13 @@ impl Signalling {
         }
         match envelope.kind {
             Kind::Open => {
+                let replaces = self.is_open();
                 self.handle_open(now, id);
-                if self.own() == Some(id) { Notice::Registered } else { Notice::Nothing }
+                if self.own() == Some(id) {
+                    Notice::Registered { replaces }
+                } else {
+                    Notice::Nothing
+                }
             }
             Kind::IdTaken if !self.is_for_beacons(id) => self.handle_taken(now, id),
             Kind::IdTaken | Kind::Error => {

@@ -66,6 +66,14 @@ fn a_link_is_reported_once_with_how_far_it_had_come() {
 }
 
 #[test]
+fn an_offer_that_has_waited_for_the_first_socket_is_not_given_up() {
+    let mut owners = Owners::new(0, 1);
+    owners.connections.attempt(Side::Offerer, address(5), owners.now);
+    signal(&mut owners, Kind::Open, 9);
+    assert_eq!(owners.connections.poll_closed(), None);
+}
+
+#[test]
 fn each_member_has_an_allowance_of_offers_and_strangers_share_one() {
     let mut owners = Owners::new(0, 3);
     let mut answered =

@@ -131,6 +131,19 @@ fn a_successor_that_lost_the_beacons_with_its_socket_does_not_replace_a_living_h
     assert!(!script.session.is_host());
 }
 
+/// The transport replaces a socket that stalls, and the session sees only that it is registered once more.
+#[test]
+fn a_guest_whose_offers_were_lost_with_its_socket_dials_again_and_does_not_claim() {
+    let mut script = Script::guest(2, 4);
+    script.receive(script.link(0), Message::Claim(claim(term(2, 3))));
+    script.pass(limits::NEXT_HOST_ADDRESS_AFTER);
+    script.clear();
+    script.signal(SocketId(1), Kind::Open);
+    assert!(script.is_open(script.link(0)));
+    script.pass(limits::DISCOVERY_RETRY);
+    assert!(script.dialled.contains(&address(3)) && !script.session.is_host());
+}
+
 #[test]
 fn a_relayed_witness_counts_only_after_many_lost_pings_of_the_successor() {
     let mut script = Script::guest(1, 3).in_round();
