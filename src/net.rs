@@ -21,7 +21,7 @@ use litemap::LiteMap;
 use protocol::id::Address;
 use protocol::peer::Channel;
 
-pub(crate) use ice::{wants_relay, warm_up};
+pub(crate) use ice::warm_up;
 use link::{ClosingLink, Connection, Link};
 pub(crate) use offer::prepare as prepare_offer;
 pub(crate) use socket::Socket;

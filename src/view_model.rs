@@ -40,7 +40,7 @@ pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
 pub(crate) use movement::{Motion, Movement};
 pub(crate) use news::News;
 pub(crate) use page::Page;
-pub(crate) use pasted::Pasted;
+pub(crate) use pasted::{Pasted, has_relay_parameter};
 pub(crate) use place::{Gap, Place, TieBreak, place_of};
 pub(crate) use player::{
     all_left, has_won, keep_rows, on_podium, taken_colours, waited_for, winners,

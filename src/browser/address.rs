@@ -54,10 +54,32 @@ fn link(origin: Option<&str>, fragment: &str) -> String {
     format!("{origin}{}{fragment}", location.pathname().unwrap_or_default())
 }
 
+/// Whether the page's address has the parameter `relay`, which forbids direct connections.
+pub(crate) fn wants_relay() -> bool {
+    view_model::has_relay_parameter(&browser::window().location().href().unwrap_or_default())
+}
+
+/// `query`, with the parameter `relay` if the page's address has it anywhere or `is_wanted`. No change of the address may
+/// lose that parameter, or the player's IP address would be shown to others.
+fn keeping_relay(query: &str, is_wanted: bool) -> String {
+    if view_model::has_relay_parameter(query) || !(is_wanted || wants_relay()) {
+        query.to_owned()
+    } else if query.is_empty() {
+        "?relay".to_owned()
+    } else {
+        format!("{query}&relay")
+    }
+}
+
 /// Changes the page's address to that of a route, and adds an entry to the history.
 pub(crate) fn go(route: &Route) {
+    push(route, false);
+}
+
+fn push(route: &Route, wants_relay: bool) {
     let location = browser::window().location();
-    let page = location.pathname().unwrap_or_default() + &location.search().unwrap_or_default();
+    let query = keeping_relay(&location.search().unwrap_or_default(), wants_relay);
+    let page = location.pathname().unwrap_or_default() + &query;
     if let Ok(history) = browser::window().history() {
         // Some browsers refuse hundreds of changes in a minute. Then the page stays where it is.
         let _ =
@@ -71,11 +93,12 @@ pub(crate) fn follow(pasted: &Pasted) -> bool {
     let is_here =
         |site: &String| site.trim_end_matches('/').eq_ignore_ascii_case(here.trim_end_matches('/'));
     let Some(site) = pasted.site.as_ref().filter(|site| !is_here(site)) else {
-        go(&pasted.route);
+        push(&pasted.route, pasted.wants_relay);
         return true;
     };
-    // It throws for an address that is none, and the page stays.
-    let _ = browser::window().location().assign(&format!("{site}{}", pasted.route.to_fragment()));
+    let (query, fragment) = (keeping_relay("", pasted.wants_relay), pasted.route.to_fragment());
+    // It throws for an invalid address, and the page stays.
+    let _ = browser::window().location().assign(&format!("{site}{query}{fragment}"));
     false
 }
 
@@ -84,11 +107,8 @@ pub(crate) fn mend() {
     let window = browser::window();
     let encoded = Route::in_query(&window.location().search().unwrap_or_default());
     if let (Some(encoded), Route::Landing, Ok(history)) = (encoded, route(), window.history()) {
-        let _ = history.replace_state_with_url(
-            &JsValue::NULL,
-            "",
-            Some(&link(None, &encoded.to_fragment())),
-        );
+        let address = link(None, &(keeping_relay("", false) + &encoded.to_fragment()));
+        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
     }
 }
 

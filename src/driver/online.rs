@@ -8,9 +8,9 @@ use protocol::time::Instant;
 use transport::{Incoming, Output, Transport, WebRtc};
 
 use crate::browser::keys::KeyPair;
-use crate::browser::{self, clock};
+use crate::browser::{self, address, clock};
 use crate::memory::identity;
-use crate::net::{self, Network, Sink};
+use crate::net::{Network, Sink};
 use crate::view_model::Obstacle;
 
 /// Everything that a session needs to play with other browsers. The tab stores the session until it is closed.
@@ -93,7 +93,7 @@ impl Online {
         match (self.transport.has_relay()?, self.transport.webrtc()) {
             (true, _) => None,
             (false, WebRtc::Silent | WebRtc::Missing) => Some(Obstacle::NoWebRtc),
-            (false, WebRtc::Available) if net::wants_relay() => Some(Obstacle::RelayWanted),
+            (false, WebRtc::Available) if address::wants_relay() => Some(Obstacle::RelayWanted),
             (false, WebRtc::Available) => Some(Obstacle::NoRelay),
         }
     }

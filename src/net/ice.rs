@@ -11,6 +11,7 @@ use web_sys::{EventTarget, RtcPeerConnection};
 
 use super::call::{call, close, promise};
 use super::json::Reader;
+use crate::browser::address::wants_relay;
 use crate::browser::{fetch, meta, spawn, window};
 
 /// The file beside the page that holds an `RTCConfiguration`. Our server makes it, with credentials
@@ -54,17 +55,6 @@ fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
         Reflect::set(configuration, &POLICY.into(), &"relay".into())?;
     }
     Ok(())
-}
-
-/// Whether the page's address has the parameter `relay`.
-pub(crate) fn wants_relay() -> bool {
-    has_relay_parameter(&window().location().href().unwrap_or_default())
-}
-
-/// The parameter counts before the fragment and behind the link in it, since people append it to links.
-fn has_relay_parameter(address: &str) -> bool {
-    let mut parameters = address.split('#').flat_map(|part| part.split(['?', '&']).skip(1));
-    parameters.any(|it| it.split('=').next().is_some_and(|name| name.eq_ignore_ascii_case("relay")))
 }
 
 /// Fetches the configuration and applies it to a connection, which must not have a description of
@@ -117,20 +107,4 @@ pub(super) async fn is_relayed(connection: &RtcPeerConnection) -> Result<bool, J
         candidate.text("candidateType").as_deref() == Some("relay")
     };
     Ok(is_relay("localCandidateId") || is_relay("remoteCandidateId"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn relay_counts_wherever_the_address_has_it_as_a_parameter() {
-        for end in ["?relay#a", "?x=1&relay=1#a", "#a?relay", "?x=1#a?relay", "#a&relay", "?Relay"]
-        {
-            assert!(has_relay_parameter(&format!("https://a.example/{end}")), "{end}");
-        }
-        for end in ["relay", "#relay", "?relayed#a", "?x=relay"] {
-            assert!(!has_relay_parameter(&format!("https://relay/{end}")), "{end}");
-        }
-    }
 }

@@ -7,8 +7,8 @@ use core::cell::Cell;
 use gloo::timers::callback::Timeout;
 
 use super::call::{close, promise};
-use super::ice;
 use super::link::Connection;
+use crate::browser::address::wants_relay;
 
 /// How long an offer waits. A page on which nobody joins keeps no connection for longer.
 const LIFETIME_MS: u32 = 60_000;
@@ -32,13 +32,13 @@ pub(crate) fn prepare() {
     let Ok(mut connection) = Connection::new() else { return };
     connection.offer = Some(promise(&connection.peer, "createOffer", &[]));
     let lifetime = Timeout::new(LIFETIME_MS, discard);
-    WAITING.set(Some(Waiting { connection, is_relayed: ice::wants_relay(), _lifetime: lifetime }));
+    WAITING.set(Some(Waiting { connection, is_relayed: wants_relay(), _lifetime: lifetime }));
 }
 
 /// Takes the connection that waits, unless the player has asked for relays since it was made.
 pub(super) fn take() -> Option<Connection> {
     let Waiting { connection, is_relayed, .. } = WAITING.take()?;
-    if is_relayed == ice::wants_relay() {
+    if is_relayed == wants_relay() {
         return Some(connection);
     }
     close(&connection.peer);

@@ -9,6 +9,8 @@ pub(crate) struct Pasted {
     pub(crate) site: Option<String>,
     /// Where it leads. It is never the landing page.
     pub(crate) route: Route,
+    /// Whether the link has the parameter `relay`, which forbids direct connections.
+    pub(crate) wants_relay: bool,
 }
 
 impl Pasted {
@@ -24,7 +26,8 @@ impl Pasted {
             None => ("", &*text),
         };
         let route = Some(Route::from_fragment(fragment)).filter(|route| *route != Route::Landing);
-        Self { site: site(before), route: route.unwrap_or(Route::Wrong) }
+        let wants_relay = has_relay_parameter(&text);
+        Self { site: site(before), route: route.unwrap_or(Route::Wrong), wants_relay }
     }
 
     /// Reads what was entered as a name. `None` if it is a name, and no link in the wrong field. A name may look like
@@ -34,6 +37,14 @@ impl Pasted {
         let is_invitation = matches!(pasted.route, Route::Game(_) | Route::Display(_));
         (pasted.site.is_some() || (is_invitation && text.contains('#'))).then_some(pasted)
     }
+}
+
+/// Whether an address has the parameter `relay`. It counts before the fragment and behind the link in the fragment,
+/// because people append it to links. Other words may follow the address.
+pub(crate) fn has_relay_parameter(address: &str) -> bool {
+    let parameters = address.split('#').flat_map(|part| part.split(['?', '&']).skip(1));
+    let mut names = parameters.filter_map(|it| it.split(|c: char| !c.is_alphanumeric()).next());
+    names.any(|name| name.eq_ignore_ascii_case("relay"))
 }
 
 /// The last address in a text, which a redirecting one may precede.
@@ -93,10 +104,23 @@ mod tests {
             ("0123-4567-89AB-CDEF-GHJK-MNPQ".into(), None),
             (" 012345 6789ab\u{a0}cdefgh–jkmnpq\n".into(), None),
         ] {
-            let expected = Pasted { site: site.map(Into::into), route: route.clone() };
+            let site = site.map(Into::into);
+            let expected = Pasted { site, route: route.clone(), wants_relay: false };
             assert_eq!(Pasted::read(&text), expected, "{text}");
             let is_link = text.contains('/');
             assert_eq!(Pasted::in_place_of_name(&text), is_link.then_some(expected), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_pasted_link_keeps_its_wish_for_the_relay() {
+        let read = |end: &str| Pasted::read(&format!("https://relay/{}", end.replace('@', LINK)));
+        for end in ["?relay#@", "?x=1&relay=1#@", "#@?relay", "?x#@&Relay", "#@?relay. Come!"] {
+            assert!(read(end).wants_relay, "{end}");
+            assert_eq!(read(end).route, Route::Game(LINK.parse().unwrap()), "{end}");
+        }
+        for end in ["relay#@", "#relay", "?relayed#@", "?x=relay#@"] {
+            assert!(!read(end).wants_relay, "{end}");
         }
     }
 

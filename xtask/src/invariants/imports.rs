@@ -140,6 +140,7 @@ const ROWS: &[Row] = &[
     (
         "net",
         &[
+            "crate::browser::address::wants_relay",
             "crate::browser::fetch",
             "crate::browser::meta",
             "crate::browser::page_lifecycle",
