@@ -213,7 +213,7 @@ impl Crowd {
         while self.connecting.len() < most
             && let Some((number, identity)) = self.waiting.pop_front()
         {
-            let hosting = self.options.hosting.filter(|_| number == 0);
+            let hosting = if number == 0 { self.options.hosting } else { None };
             let opening = if hosting.is_some() { Opening::Create } else { Opening::Join };
             let (inputs, queue) = mpsc::channel(INPUT_QUEUE);
             let config = identity.config(self.address.invitation, opening);

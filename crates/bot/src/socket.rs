@@ -128,5 +128,8 @@ fn encode(envelope: &Envelope<Payload>) -> String {
 }
 
 fn decode(text: &str) -> Option<Envelope<Payload>> {
-    serde_json::from_str(text).ok().filter(|_| text.len() <= SIGNAL_BYTES)
+    if text.len() > SIGNAL_BYTES {
+        return None;
+    }
+    serde_json::from_str(text).ok()
 }

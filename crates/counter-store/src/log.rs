@@ -93,10 +93,10 @@ impl<F: StorageBackend> Log<F> {
             postcard::to_allocvec(rows).expect("a vector has room, and plain data no errors");
         body.extend_from_slice(mark(&self.start));
         let length = self.length + LENGTH_BYTES + size_of::<Hash>() + body.len();
-        let Some(body_length) = u32::try_from(body.len()).ok().filter(|_| length <= self.capacity)
-        else {
+        if length > self.capacity {
             return Ok(false);
-        };
+        }
+        let Ok(body_length) = u32::try_from(body.len()) else { return Ok(false) };
         let hash = following(&self.last, &body);
         let record = [&body_length.to_le_bytes(), &hash[..], &body].concat();
         self.file.write(self.length as u64, &record)?;

@@ -127,7 +127,7 @@ impl<F: Files> Store<F> {
         };
         let start = self.starts.next();
         // The database needs only a log that is durable already, or a crash would look like a loss.
-        let seal = log.as_ref().filter(|_| then == Then::Log).map(Log::seal);
+        let seal = if then == Then::Log { log.as_ref().map(Log::seal) } else { None };
         // In another order, a database that outgrows its cache reads and writes a page for each row. The sort is
         // stable, so the newest row of a key comes first and is kept.
         let newest_first = self.logged.iter().chain(rows).rev();

@@ -105,9 +105,12 @@ pub(crate) fn answer(
             continue;
         }
         let few = if theirs == 0 { FEW_IF_ALL_DIFFER } else { FEW };
-        let divided = range.parts().filter(|_| tree.within(range).nth(few).is_some());
+        let divided = if tree.within(range).nth(few).is_some() { range.parts() } else { None };
         parts.push(divided.map(|parts| parts.map(|part| tree.digest(part))));
-        for (id, _) in tree.within(range).take_while(|_| divided.is_none()) {
+        if divided.is_some() {
+            continue;
+        }
+        for (id, _) in tree.within(range) {
             let counter = counters.at(id);
             let its = (counter.name().clone(), counter.entries().iter().collect());
             bytes += bulk::size(&its);

@@ -60,8 +60,11 @@ pub(crate) fn filter(text: &str) -> Result<Targets, FilterError> {
 
 fn level(name: &str) -> Option<LevelFilter> {
     let name = name.trim();
+    if name.is_empty() {
+        return None;
+    }
     let other = OTHER_NAMES.iter().find(|(other, _)| other.eq_ignore_ascii_case(name));
-    other.map_or(name, |(_, ours)| ours).parse().ok().filter(|_| !name.is_empty())
+    other.map_or(name, |(_, ours)| ours).parse().ok()
 }
 
 /// Whether an event may have a secret: the NATS client traces all that it sends, also its login.

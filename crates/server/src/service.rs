@@ -294,10 +294,12 @@ impl Server {
 
     /// The fast path for requests that count. It can't serve connections with TLS.
     async fn fast_path(&self, counting: Option<Counting>) -> Option<FastPath> {
-        let counting = counting.filter(|_| !self.uses_tls())?;
+        if self.uses_tls() {
+            return None;
+        }
         let Config { path, origins, .. } = &self.config;
         let layers = |routes| headers::secure(origins.guard(routes), false);
-        Some(FastPath::new(counting, path, layers).await)
+        Some(FastPath::new(counting?, path, layers).await)
     }
 
     /// All routes of the public port.

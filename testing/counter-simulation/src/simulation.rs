@@ -197,8 +197,10 @@ fn mend(world: &mut World, repair: Repair) {
         Repair::Unite => world.network.part(0),
         Repair::Bus { is_noticed } => {
             world.network.set_bus_down(false);
-            for machine in (0..world.machines.len()).filter(|_| is_noticed) {
-                world.step(machine, Input::BusConnected);
+            if is_noticed {
+                for machine in 0..world.machines.len() {
+                    world.step(machine, Input::BusConnected);
+                }
             }
         }
         Repair::Disk { machine } => world.machines[machine].set_trouble(Trouble::None),

@@ -123,7 +123,8 @@ impl Words {
     /// Adds an option with its value.
     fn push(&mut self, option: &Arg, value: &OsStr) {
         let mut word = OsString::from(long(option));
-        match switch(value).filter(|_| is_switch(option)) {
+        let is_on = if is_switch(option) { switch(value) } else { None };
+        match is_on {
             Some(false) => return,
             Some(true) => {}
             None => word.extend([OsStr::new("="), &tidy(option, value)]),
@@ -242,8 +243,9 @@ fn unquoted<'a>(option: &Arg, value: &'a OsStr) -> &'a OsStr {
 
 /// The value in the spelling that the option's parser reads.
 fn tidy(option: &Arg, value: &OsStr) -> OsString {
-    let Some(text) = value.to_str().filter(|_| !is_existing_path(option, value)) else {
-        return value.to_owned();
+    let text = match value.to_str() {
+        Some(text) if !is_existing_path(option, value) => text,
+        _ => return value.to_owned(),
     };
     // A password may have a space, and a login without a scheme looks like one.
     let is_public = !option.is_hide_env_values_set();
