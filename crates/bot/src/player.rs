@@ -225,3 +225,34 @@ fn with_free_character(snapshot: &Snapshot) -> Option<Profile> {
     let mut colours = (1..COLOURS).map(|step| Colour::from(u8::from(me.colour) + step));
     Some(Profile::new(me.name.clone(), colours.find(|&colour| holder(colour).is_none())?))
 }
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+    use std::time::Duration;
+
+    use practice::Clients;
+
+    use super::*;
+
+    #[test]
+    fn bots_with_the_same_character_all_get_their_own() {
+        let mut clients = Clients::connected(6);
+        for client in 0..6 {
+            let name = "Twin".parse().unwrap();
+            clients.control(client, Control::Profile(Profile::new(name, Colour::from(3))));
+        }
+        clients.pass(Duration::from_secs(1));
+        for client in 0..6 {
+            let wish = with_free_character(&clients.snapshot(client));
+            assert_eq!(wish.is_some(), client > 0, "the first to come keeps its character");
+            if let Some(profile) = wish {
+                clients.control(client, Control::Profile(profile));
+                clients.pass(Duration::from_secs(1));
+            }
+        }
+        let players = clients.snapshot(0).players;
+        let colours: BTreeSet<u8> = players.iter().map(|player| player.colour.into()).collect();
+        assert_eq!(colours.len(), 6);
+    }
+}
