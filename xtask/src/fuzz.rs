@@ -57,9 +57,12 @@ pub(crate) struct Options {
     target: Option<String>,
 }
 
-/// A fuzz target: a test of this name in this program.
+/// A fuzz target, which is a test of a program.
 struct Target {
     program: PathBuf,
+    /// The test's name with its module, such as `decoders::peer_message`.
+    path: String,
+    /// The last part of the path.
     name: String,
 }
 
@@ -117,8 +120,12 @@ fn build(workspace: &Workspace, folder: &Path) -> Result<Vec<PathBuf>> {
 
 fn targets_of(program: &Path) -> Result<Vec<Target>> {
     let names = capture(command(program, "--list --format terse"))?;
-    let names = names.lines().filter_map(|line| line.strip_suffix(": test"));
-    Ok(names.map(|name| Target { program: program.to_owned(), name: name.to_owned() }).collect())
+    let target = |path: &str| Target {
+        program: program.to_owned(),
+        path: path.to_owned(),
+        name: path.rsplit("::").next().unwrap_or(path).to_owned(),
+    };
+    Ok(names.lines().filter_map(|line| line.strip_suffix(": test")).map(target).collect())
 }
 
 /// The command that fuzzes `target`. It keeps useful inputs in `corpus`, and the input of a crash
@@ -130,7 +137,7 @@ fn fuzzing(target: &Target, corpus: &Path, seconds: u32) -> Result<Command> {
          -len_control=0 -timeout={SLOW_SECONDS} -verbosity=0 -print_final_stats=1",
         target.name
     );
-    let line = format!("--exact {} --nocapture --test-threads 1", target.name);
+    let line = format!("--exact {} --nocapture --test-threads 1", target.path);
     let mut command = command(&target.program, &line);
     command.current_dir(corpus).env("BOLERO_LIBFUZZER_ARGS", arguments);
     Ok(command)

@@ -1,6 +1,7 @@
 //! Tests of a node's answers, its store, and its messages to other nodes.
 
 mod corrections;
+mod formats;
 mod gossip;
 mod hand_offs;
 mod on_demand;

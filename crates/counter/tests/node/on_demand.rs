@@ -194,7 +194,7 @@ fn nodes_with_other_patterns_fall_silent_too() {
     assert_eq!(value(&shells[1], "page-1"), None);
 }
 
-/// A node without patterns sends the bytes of version 0.1.0 (`tests/formats.rs`). That version reads no
+/// A node without patterns sends the bytes of version 0.1.0 (`formats.rs`). That version reads no
 /// others.
 #[test]
 fn a_node_that_knows_only_heartbeats_agrees_on_the_counters_that_both_have() {

@@ -4,7 +4,7 @@ mod realm;
 
 use proptest::prelude::*;
 
-use crate::realm::{Fault, Realm};
+use self::realm::{Fault, Realm};
 
 /// Ids and tokens are few, so that claims collide.
 const IDS: [&str; 3] = ["anna", "bert", "carl"];

@@ -5,7 +5,7 @@
 use loom::sync::Arc;
 use loom::thread;
 
-#[path = "../../../crates/crdt/src/concurrent/shard.rs"]
+#[path = "../../../../crates/crdt/src/concurrent/shard.rs"]
 mod shard;
 
 /// Loom's atomics, which the shard uses in place of the processor's.
