@@ -1,5 +1,5 @@
-//! Pages without a game, for `cargo xtask bench`: what the machine and its browsers take if pages
-//! exchange presses through the first one and draw them, and do nothing else.
+//! Pages without a game, as the baseline of `cargo xtask bench`. They only exchange presses over data channels and draw
+//! them, so they show what the machine and the browsers cost by themselves.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! The builds of the app that a measurement compares, as `cargo xtask bench` names them in the program's arguments.
+//! The builds of the app that a measurement compares. `cargo xtask bench --beside` passes them as arguments.
 
 use std::{env, path::PathBuf, rc::Rc};
 

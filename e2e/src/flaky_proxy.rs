@@ -1,5 +1,5 @@
-//! A TCP proxy between browsers and a server that can cut connections without a word, as a network
-//! does: each side takes its connection to be open until it notices by itself.
+//! A TCP proxy between browsers and a server that can drop connections silently, as a network does. Each side believes
+//! that its connection is open until its own timeout.
 
 use std::{
     net::{Ipv4Addr, SocketAddr},

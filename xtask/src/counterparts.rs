@@ -1,5 +1,5 @@
-//! Programs of other projects that tests and measurements run, from Debian's packages: the TURN server coturn,
-//! nats-server, nginx, pebble, Redis and the tools that build networks.
+//! Obtains the third-party servers and tools that tests and measurements run, from Debian's packages: coturn,
+//! nats-server, nginx, pebble, Redis and the tools that build test networks.
 
 use std::path::PathBuf;
 

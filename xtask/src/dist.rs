@@ -1,5 +1,5 @@
-//! Makes what is released for this machine's system: an archive, on Linux a Debian package, and their checksums.
-//! On Linux it also puts the server beside `deploy/Dockerfile`.
+//! Builds the release packages for this machine's system: an archive, on Linux a Debian package, and their checksums.
+//! On Linux it also copies the server beside `deploy/Dockerfile`.
 
 mod binaries;
 mod debian;

@@ -1,4 +1,4 @@
-//! Programs of the system: found, or installed from Debian's packages.
+//! Finds system programs on `PATH`, or installs them from Debian's packages.
 
 use std::{
     env,

@@ -1,4 +1,4 @@
-//! Waits for a condition of which no event tells, such as a port that another program opens.
+//! Polls for a condition that raises no event, such as another program opening a port.
 
 use std::{thread, time::Duration};
 

@@ -1,5 +1,5 @@
-//! Prints measured tables, and keeps them with the conditions that make them comparable: always in
-//! `target/bench/report.json`, and if it is asked for in the documents.
+//! Prints measured tables and stores them in `target/bench/report.json`, with the machine and the versions that they
+//! were measured on. With `--record` it writes them into the documents too.
 
 use std::{
     process::{Command, Stdio},

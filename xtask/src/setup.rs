@@ -1,4 +1,5 @@
-//! Installs what `cargo xtask test` needs, which that command also does by itself, and trunk for `trunk serve`.
+//! Installs the tools that `cargo xtask test` needs, and trunk for `trunk serve`. The test command would also install
+//! its tools by itself.
 
 use anyhow::Result;
 

@@ -1,5 +1,4 @@
-//! Builds and runs the program `sim` of the package of that name, which runs seeds of the
-//! simulation on all cores.
+//! Builds and runs the program `sim`, which runs many seeds of the simulation on all cores.
 
 mod edits;
 

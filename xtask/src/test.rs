@@ -1,6 +1,7 @@
-//! The test command: the usual checks and tests, all of them, or the [parts](Part) that are named. A new step is one
-//! line in one of the functions below, usually a call of [`Suite::cargo`]: its name, the products of earlier steps
-//! that it needs, and cargo's arguments.
+//! The test command. It runs the usual checks, all checks, or the named [parts](Part).
+//!
+//! To add a step, call [`Suite::cargo`] in one of the functions below. Its arguments are the step's name, the products
+//! of the earlier steps that it needs, and cargo's command line.
 
 mod background;
 mod compatibility;

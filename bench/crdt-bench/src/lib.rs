@@ -1,5 +1,5 @@
-//! The counterparts of `delta-crdt` in its benchmarks: the counter of crate `crdts`, and a pair of
-//! hash maps, which is no CRDT type but what a program would write by hand.
+//! The counters that the benchmarks compare with `delta-crdt`: that of the crate `crdts`, and a pair of hash maps, as a
+//! program without a CRDT library would have.
 
 use std::collections::HashMap;
 

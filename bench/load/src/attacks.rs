@@ -1,5 +1,5 @@
-//! The attacks of `cargo xtask bench abuse`. Each returns what it got, or an error if the server did not
-//! hold what it promises under this attack.
+//! The attacks of `cargo xtask bench abuse`. Each returns what it achieved, or an error if the server broke one of its
+//! promises.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! Says why a bot is not in the game, or no longer.
+//! The messages that explain why a bot could not join a game, or has left it.
 
 use game::Ending;
 

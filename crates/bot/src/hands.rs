@@ -1,5 +1,5 @@
-//! The hands of a bot: they press ← and → in turns, at a pace that varies around its mean as that of
-//! people does. In a final they watch the light as people do.
+//! Decides when a bot presses. It presses ← and → in turns at a pace that varies like a person's, and in a Party final
+//! it reacts to the traffic light.
 
 use core::time::Duration;
 

@@ -1,5 +1,4 @@
-//! One player: a session of the game, which this drives as the app's driver does, and hands that press
-//! keys.
+//! One bot: it drives a session of the game, as the app's driver does, and presses keys.
 
 use std::cell::RefCell;
 use std::mem::replace;

@@ -1,5 +1,5 @@
-//! Records the presses of all bots of this process, and when each of the others knew of them. All of them
-//! have one clock, so the delays need no estimate of a difference.
+//! Records when each bot of this process pressed, and when the other bots learned of it. All bots share one clock, so
+//! the delays are exact.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,8 +1,7 @@
-//! The token buckets, and how many clients each source has.
+//! Keeps a token bucket for each peer id and each source address, and counts the clients of each source.
 //!
-//! A bucket belongs to an id or to a source, not to a socket: a client that comes back finds the
-//! bucket that it left. Buckets without a client are kept until they are full, because a full bucket
-//! is a new one.
+//! A bucket outlives its socket, so a client can't refill it by reconnecting. A bucket without a client is dropped once
+//! it is full, because a new bucket would be the same.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Token buckets by key, of which only those that are not full take memory.
+//! A map of token buckets. A full bucket is not stored, so idle keys take no memory.
 
 use std::collections::BTreeMap;
 

@@ -2,8 +2,8 @@
 //! who gets an id that two clients want.
 //!
 //! Each node runs a [`Broker`](crate::Broker) for the clients that are connected to it, and a
-//! [`Cluster`] beside it. Nodes exchange [`NodeMessage`]s over a bus that may lose, delay and part
-//! them. The truth about an id is at the node that holds it; what other nodes know of it is a copy.
+//! [`Cluster`] beside it. Nodes exchange [`NodeMessage`]s over a bus that may lose or delay them, or
+//! be partitioned. The node that holds an id is the authority for it, and the other nodes keep copies.
 //!
 //! - **Claims.** A node that wants an id for a client asks all nodes that it hears. Each of them
 //!   grants the claim or denies it, and the claim succeeds when all have granted it. A node that
@@ -11,12 +11,11 @@
 //!   succeeds, because clients that can't connect are worse than an id that is held twice for a
 //!   moment. There is no lock server.
 //! - **One holder.** If two nodes hold or claim an id, both apply [`Holding::prevails_over`], which
-//!   gives the same answer on both: of two clients the one that came first, of two sockets of one
-//!   client (the tokens are equal) the newer one. The other node gives the id up.
+//!   gives the same answer on both: of two different clients, the earlier one wins; of two sockets of
+//!   the same client, the newer one. The other node gives the id up.
 //! - **Copies.** A node announces what it takes and gives up. Its heartbeat carries a [`Summary`] of
 //!   all that it holds; a node whose copy has another summary asks for the whole list. This repairs
-//!   lost announcements, tells a new node what there is, and joins the halves of a realm that was
-//!   parted.
+//!   lost announcements, informs new nodes, and heals partitions.
 //! - **Loss.** A node that was silent for [`NODE_TIMEOUT`] is lost, and the ids that
 //!   it held are free. Without the bus a node serves its own clients.
 

@@ -1,10 +1,10 @@
-//! How many join codes each source may still try.
+//! Limits how many join codes each source address may guess.
 //!
-//! A source pays once for each different guess, from a token bucket as in [`crate::rate_limiter`]. What it has paid
-//! for is remembered until its bucket is full again.
+//! Each guess takes a token from the source's bucket (see [`crate::rate_limiter`]). Repeating the same guess is free
+//! until the bucket is full again.
 //!
-//! Registering a code tells whether it is held, so registrations must be limited too. They have a bucket of their own:
-//! starting games never uses up the guesses with which people at the same address join one.
+//! An attempt to register a code also reveals whether it is in use, so registrations are limited too. They have a
+//! separate bucket, so that people who start games do not use up the guesses of others at the same address.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

@@ -1,5 +1,5 @@
-//! The bounds on what a client can make the signalling server keep or do, with the reason for each. A
-//! [`Config`](crate::Config) can have others.
+//! The default limits on what a client can make the signalling server store or do, with the reason for each. A
+//! [`Config`](crate::Config) can override them.
 
 use core::time::Duration;
 

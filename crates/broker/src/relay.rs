@@ -1,8 +1,9 @@
-//! The relay, sans-IO: where a binary [`Frame`] goes, and what its sender pays for it.
+//! The relay, sans-IO: finds the destination of each binary [`Frame`], and charges the frame to its sender's rate
+//! limits.
 //!
-//! A [`Relay`] stands beside a [`Broker`](crate::Broker), and follows its events. It serves the clients that have
-//! asked for it and hold a player's address, and only between players of one game. It keeps no frame: one whose
-//! destination is absent is dropped, and the two ends repair that.
+//! A [`Relay`] runs beside a [`Broker`](crate::Broker) and follows its events. It forwards frames only between players
+//! of the same game whose clients have asked for the relay. It queues nothing: a frame for an absent player is dropped,
+//! and the two players' transports recover from the loss.
 
 use std::collections::BTreeMap;
 

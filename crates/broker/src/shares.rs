@@ -1,4 +1,4 @@
-//! Accounts for the shares of all senders in a common store.
+//! Tracks how many bytes each sender occupies in a store that all senders share.
 
 use std::collections::BTreeMap;
 

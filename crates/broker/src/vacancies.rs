@@ -1,4 +1,5 @@
-//! The join codes that have lost their holder within the last [`CODE_MEMORY`].
+//! Remembers the join codes that were in use within the last [`CODE_MEMORY`]. Asking for such a code does not count as
+//! a wrong guess.
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};

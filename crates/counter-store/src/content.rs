@@ -1,4 +1,4 @@
-//! The rows of a store as of one moment.
+//! All rows that a store held at one moment.
 
 use std::collections::BTreeMap;
 

@@ -1,11 +1,11 @@
 //! The store of a node of the world counter: rows of a key and a value, in a
 //! [redb](https://docs.rs/redb) database with a log beside it.
 //!
-//! A commit is durable when [`Store::commit`] returns. A crash at any moment leaves either all of it or
-//! nothing. A commit goes to the log first, which takes one write and one sync; the same commit in redb
-//! takes several pages, two syncs and several times the processor time. The database takes the logged
-//! rows over when the log is full, when the owner of the store asks for it, after an error, and when the store
-//! is closed. The database knows whether it needs its log, so that a lost log is an error.
+//! A commit is durable when [`Store::commit`] returns. A crash at any moment leaves either all of it or nothing.
+//! A commit goes to the log first, which takes one write and one sync. In redb it would take several pages, two
+//! syncs and several times the processor time. A *checkpoint* moves the logged rows into the database. It happens
+//! when the log is full, when the store's owner asks for it, after an error, and when the store is closed. The
+//! database records whether it needs its log, so a lost log is reported as an error.
 //!
 //! The store does its I/O through [`Files`]. The server has the files of the operating system behind it.
 //! Tests and the simulation have [`Disk`], which loses its power between any two steps:

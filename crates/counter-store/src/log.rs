@@ -1,16 +1,15 @@
-//! The log beside the database. A commit is one record at its end.
+//! The write-ahead log beside the database. Each commit appends one record.
 //!
-//! Each record begins with a hash of itself and of the hash before it. The first record follows the
-//! *start*, a hash that the database contains and no other log ever had. The database gets a new start
-//! whenever it takes rows over, so a log is valid for one state of one store, and nothing has to be
-//! deleted.
+//! Each record begins with a hash of its content and of the previous hash. The first record follows the *start*, a
+//! unique hash that is stored in the database. The database gets a new start at each checkpoint. So a log is valid for
+//! only one state of one store, and old records never have to be erased.
 //!
-//! Each record ends with the *mark* of its log. A record is written when the one before it is durable, so
-//! after a crash one record at most is damaged, and no other comes after it. Where two marks follow the
-//! last whole record, it was not a crash that damaged the log.
+//! Each record ends with the *mark* of its log. A record is written only after the previous one is durable, so a crash
+//! can damage only the last record. If two marks follow the last intact record, something other than a crash has
+//! damaged the log.
 //!
-//! Behind the room for records the file has an *ending*, which is written once: a *seal* by which the
-//! database knows its log, and the version of the format. A file without one has the first version.
+//! The file ends with an *ending* that is written once. It holds the version of the format and a *seal*, by which the
+//! database recognises its log. A file without an ending has the first version.
 
 use std::io;
 

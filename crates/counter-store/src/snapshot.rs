@@ -1,7 +1,7 @@
-//! Reads a store without a lock and without a change, also while a server writes to it.
+//! Reads a store without locking or changing it, even while a server writes to it.
 //!
-//! Files that were all read while the database stayed the same are what a crash at that moment would
-//! have left. redb checks and repairs such a database, which it does here with a copy in memory.
+//! If the database did not change while its files were read, the copies equal what a crash at that moment would have
+//! left. redb can check and repair such a database, and here it does so in memory.
 
 use std::io;
 

@@ -1,4 +1,4 @@
-//! How old things are that are numbered in the order in which they were made.
+//! Tracks the age of items that have ascending sequence numbers, without a time stamp for each item.
 
 use core::time::Duration;
 use std::collections::VecDeque;

@@ -1,5 +1,5 @@
-//! The messages between nodes that have more counters than a heartbeat names. They are like those of
-//! [`wire`], under the next version, so that other nodes ignore them.
+//! The messages with which nodes synchronise more counters than fit into a heartbeat. They are encoded like those of
+//! [`wire`], but with the next version number, so that older nodes ignore them.
 
 use core::mem;
 

@@ -1,4 +1,4 @@
-//! The node's own time, which never goes back.
+//! The node's monotonic clock.
 
 use protocol::time::Instant;
 

@@ -1,5 +1,5 @@
-//! The requests whose answers wait for a commit. There is one commit at a time; what comes meanwhile
-//! is in the next.
+//! Group commit: holds back the answer to each request until its change is durable. One commit runs at a time, and
+//! requests that arrive meanwhile go into the next one.
 
 use core::mem;
 

@@ -1,5 +1,5 @@
-//! All counters of a node, and which of them wait for something. Only a start and a renewal go through
-//! all of them.
+//! All counters of a node, with lists of those that have pending work. Only start-up and a renewal of the node's id
+//! iterate over all counters.
 
 use core::mem;
 use core::ops::Bound;

@@ -1,4 +1,4 @@
-//! Why something was refused.
+//! The errors of this crate.
 
 use core::time::Duration;
 

@@ -1,7 +1,6 @@
-//! The messages with which a client hands a count over to a node, exactly once over a network that
-//! loses, repeats and reorders. [`HandoffCounter`] explains the algorithm; these are its views,
-//! without what the other side does not read. `docs/COUNTER.md` describes a client for engineers who
-//! write one.
+//! The messages with which a client hands a count over to a node exactly once, although the network may lose, repeat
+//! and reorder them. [`HandoffCounter`] explains the algorithm. Each message holds only the part of that counter's
+//! state that the receiver reads. `docs/COUNTER.md` says how to write a client.
 
 use crdt::{HandoffClocks, HandoffCounter, HandoffParts, HandoffView};
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,4 @@
-//! When the node tells others what, and which other nodes it hears.
+//! Decides when the node sends heartbeats and changed counts to the other nodes, and which nodes count as reachable.
 
 use std::collections::BTreeSet;
 

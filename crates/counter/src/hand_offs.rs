@@ -1,5 +1,5 @@
-//! A counter's end of hand-offs: what clients have handed over to this node, and what is reserved for
-//! those on their way.
+//! The node's side of the hand-offs of one counter: the counts that clients have handed over, and the slots that are
+//! reserved for hand-offs in progress.
 
 use core::convert::Infallible;
 use core::time::Duration;

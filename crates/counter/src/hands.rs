@@ -1,4 +1,4 @@
-//! How fast a client's hands are: what they could have pressed since its last hand-off.
+//! Limits a client's hand-off to the number of presses that a person could have made since the previous one.
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};

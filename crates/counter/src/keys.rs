@@ -1,4 +1,4 @@
-//! The idempotency keys of a counter, or of many. Who repeats a request under its key counts once.
+//! The idempotency keys of one or more counters. A request that is repeated with the same key counts once.
 
 use core::mem;
 use std::collections::{BTreeMap, BTreeSet};

@@ -42,20 +42,21 @@
 //!
 //! `docs/COUNTER.md` says it in full, with the limits:
 //!
-//! - What was answered is never lost while the node keeps its disk, and counts once. With a key, a
-//!   request may be repeated.
-//! - What other nodes and subscribers are told of this node's count is durable before.
+//! - An acknowledged increment counts once, and is never lost while the node keeps its disk. A request
+//!   with an idempotency key may be repeated.
+//! - The node tells other nodes and subscribers only of counts that are already durable.
 //! - Nodes that can reach each other have equal values within about a second.
 //! - A client that comes and goes leaves no trace. The state grows with the nodes that ever counted.
 //!
 //! # The parts
 //!
-//! [`Node`] coordinates. Each counter has what this node adds itself, staged until it is durable
-//! (`staged`, `keys`, `hand_offs`), and the durable counts of all nodes (`entries`). `counters` knows
-//! which of them have changed, so that no step takes longer with more of them. `commits` holds back the
-//! answers, and `corrections` sets and retires counters. `gossip` and `peers` keep the nodes equal, with
-//! `tree` and `walks` where counters are many. `rows`, [`wire`] and [`bulk`] define the bytes of the
-//! store and of the bus.
+//! - [`Node`] coordinates the other parts.
+//! - Each counter holds this node's own changes until they are durable (`staged`, `keys`, `hand_offs`), and the
+//!   durable counts of all nodes (`entries`).
+//! - `counters` tracks which counters have changed, so that no step gets slower with more counters.
+//! - `commits` holds back the answers, and `corrections` sets and retires counters.
+//! - `gossip` and `peers` synchronise the nodes. With many counters, they use `tree` and `walks`.
+//! - `rows`, [`wire`] and [`bulk`] define the formats of the store and of the bus.
 
 mod ages;
 pub mod bulk;

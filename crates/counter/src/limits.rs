@@ -1,5 +1,5 @@
-//! The bounds on everything that clients and other nodes can make grow. Each constant says why it
-//! has its value and what happens when the bound is reached.
+//! The limits on everything that clients and other nodes can make a node store. Each constant says why it has its value
+//! and what happens when the limit is reached.
 
 use core::time::Duration;
 

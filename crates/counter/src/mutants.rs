@@ -1,6 +1,6 @@
-//! The names of the rules that `cargo xtask sim --counter --mutants` breaks, to show that the checkers of the
-//! simulation find them. Nothing in this crate asks for them: that command edits a copy of it, by
-//! `xtask/src/sim/edits.rs`.
+//! The names of the rules that `cargo xtask sim --counter --mutants` breaks to show that the simulation's checkers
+//! notice. This crate does not use the names: that command applies the edits in `xtask/src/sim/edits.rs` to a copy of
+//! it.
 
 /// A rule that is broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

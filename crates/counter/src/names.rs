@@ -1,5 +1,4 @@
-//! The names of counters, and the keys under which increments may be repeated: short texts that come
-//! from outside.
+//! Counter names and idempotency keys. Both are short texts from outside, and are validated here.
 
 use core::borrow::Borrow;
 use core::fmt;

@@ -1,4 +1,4 @@
-//! What a node reports about its size.
+//! The statistics that a node reports, such as how many counters and keys it holds.
 
 /// Numbers for metrics.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

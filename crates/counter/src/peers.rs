@@ -1,4 +1,4 @@
-//! The other nodes, as far as they were heard.
+//! The other nodes from which this node has received messages.
 
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! A part of the node's own state, which nobody else may see before it is durable.
+//! A value of the node's own state whose changes stay invisible to others until they are durable.
 
 /// A value in three versions: as it was committed last, as the commit under way will leave it, and
 /// as it is with the changes since.

@@ -1,9 +1,9 @@
-//! Digests of ranges of counters, with which two nodes find the few that differ among many.
+//! A tree of digests, with which two nodes find the few counters that differ among many.
 //!
-//! The hash of its name gives each counter a *place* of 64 bits. A [`Range`] has the places that begin
-//! with the same hexadecimal digits, and sixteen parts. Its digest is the sum of those of its counters,
-//! so a change of one counter is one addition. This is range-based set reconciliation (Meyer, 2023)
-//! with fixed bounds. The hashes are part of the protocol.
+//! The hash of a counter's name is its *place*, a number of 64 bits. A [`Range`] holds the places that begin with the
+//! same hexadecimal digits, and divides into sixteen smaller ranges. The digest of a range is the sum of its counters'
+//! digests, so a changed counter costs one addition. This is range-based set reconciliation (Meyer, 2023) with fixed
+//! bounds. The hashes are part of the protocol.
 
 use core::ops::RangeInclusive;
 use std::collections::BTreeSet;

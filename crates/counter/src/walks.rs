@@ -1,6 +1,6 @@
-//! How a node fetches what it lacks of many counters. It *walks* down the tree of another node, into
-//! the ranges whose digests differ from its own. It walks one node at a time, so that nothing is
-//! fetched twice, and asks again only when it has an answer.
+//! Fetches the counts that a node lacks when there are many counters. The node *walks* down another node's tree of
+//! digests, into the ranges that differ from its own. It walks one other node at a time, so that nothing is fetched
+//! twice, and sends the next request only when the previous one is answered.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,4 @@
-//! The option `--completions SHELL` of the program, which prints a script and serves nothing.
+//! The option `--completions SHELL`, which prints a completion script for that shell and exits.
 
 use std::io::stdout;
 

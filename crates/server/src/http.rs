@@ -1,4 +1,4 @@
-//! HTTP and WebSockets, as all routes need them. [`port`] serves the connections.
+//! The HTTP and WebSocket code that all routes share. [`port`] accepts and serves the connections.
 
 pub(crate) mod base_path;
 pub(crate) mod etag;

@@ -1,4 +1,4 @@
-//! What helps browsers to a direct path: the list of ICE servers, and a STUN server.
+//! Helps browsers to connect directly: serves the list of ICE servers at `/ice`, and answers STUN requests.
 
 pub(crate) mod servers;
 pub(crate) mod stun;

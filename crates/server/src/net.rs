@@ -1,4 +1,5 @@
-//! Sockets and their clients: where the server listens, who connects, and how much each may have.
+//! Opens the listening sockets, finds each client's IP address, and limits the connections and requests of each
+//! address.
 
 pub(crate) mod addresses;
 pub(crate) mod client_stream;

@@ -1,4 +1,4 @@
-//! The app as a web site: its files, what the server writes into its page, and the routes for invitations.
+//! Serves the app's files, writes the server's settings into `index.html`, and answers the routes for invitations.
 
 mod assets;
 mod counter_script;

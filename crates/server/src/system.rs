@@ -1,4 +1,4 @@
-//! What the operating system provides besides the network: the time, files, and their limit.
+//! Reads the system's clock and the files that options name, and raises the limit of open files.
 
 pub(crate) mod clock;
 pub(crate) mod file_limit;

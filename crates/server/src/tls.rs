@@ -1,8 +1,7 @@
-//! TLS with the certificate of the operator, or with one that the server signs itself.
+//! TLS with the operator's certificate, or with a self-signed one.
 //!
-//! Browsers give a page its full powers (a secure context) only over TLS or at `localhost`. A
-//! certificate of its own therefore lets phones on a local network use a server there, after its
-//! owner has accepted the certificate once.
+//! Browsers offer some features only in a secure context, which means over TLS or at `localhost`. With a self-signed
+//! certificate, a phone on the local network gets these features after its owner has accepted the certificate once.
 
 pub(crate) mod pem_file;
 

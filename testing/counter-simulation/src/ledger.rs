@@ -1,5 +1,5 @@
-//! The clients' knowledge: for each node, the amounts that its count must contain, and those that
-//! it may.
+//! Records what the clients know: for each node, the amounts that its count must contain because they were
+//! acknowledged, and those that it may contain.
 
 use std::collections::BTreeMap;
 

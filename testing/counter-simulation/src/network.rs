@@ -1,4 +1,4 @@
-//! The bus between the nodes, and the lines of the clients.
+//! The simulated bus between the nodes, and the clients' connections.
 
 use core::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Everything that a seed decides before the first event.
+//! The plan of a run: all choices that are derived from the seed before the first event.
 
 use core::time::Duration;
 

@@ -1,4 +1,4 @@
-//! The events to come, in order of their time, and the present time: that of the last event.
+//! The queue of future events, ordered by time. The current time is that of the last event taken from it.
 
 use core::time::Duration;
 use std::collections::BTreeMap;

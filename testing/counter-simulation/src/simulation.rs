@@ -1,5 +1,5 @@
-//! The event loop of a run. Clients count while faults strike; then everything heals, the clients
-//! finish, the nodes must agree, and at last all clients are long gone.
+//! The event loop of a run. First, clients count while faults strike. Then all faults heal, the clients finish, and the
+//! nodes must agree. Finally enough time passes for the nodes to forget all clients.
 
 use core::time::Duration;
 

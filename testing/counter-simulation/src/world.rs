@@ -1,5 +1,5 @@
-//! The world: machines, clients and the network between them. It carries out what nodes and clients
-//! want, and hands them what happens.
+//! The simulated world: machines, clients and the network between them. It carries out the outputs of nodes and
+//! clients, and delivers their inputs.
 
 use core::time::Duration;
 
