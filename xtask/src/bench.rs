@@ -104,10 +104,12 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 
 impl Measurement {
     fn take(self, workspace: &Workspace, name: &str, options: &Options) -> Result<Vec<Table>> {
+        // The other measurements in browsers give the server so little work that it need not be optimised.
+        let server = if matches!(self, Self::Relay) { Build::Release } else { Build::Tested };
         let mut program = match self {
-            Self::Loading | Self::Latency | Self::Drawing => e2e::program(workspace, name)?,
+            Self::Loading | Self::Latency | Self::Drawing => e2e::program(workspace, name, server)?,
             Self::Show | Self::Frames | Self::Players | Self::Relay | Self::Memory => {
-                let mut program = e2e::program(workspace, name)?;
+                let mut program = e2e::program(workspace, name, server)?;
                 program.env("SEESAW_BOT", program::build(workspace, BOT, Build::Release)?);
                 program
             }

@@ -41,7 +41,7 @@ pub(crate) enum Build {
 /// It does not compile.
 pub(crate) fn build(
     workspace: &Workspace,
-    (package, program): Program,
+    (package, program): (&str, &str),
     build: Build,
 ) -> Result<PathBuf> {
     let alone = |options: &str| format!("{options} --package {package}");
