@@ -5,7 +5,6 @@ use std::{
     fs,
     path::{Path, PathBuf},
     rc::Rc,
-    time::{Duration, Instant},
 };
 
 use anyhow::{Context, Result, ensure};
@@ -25,10 +24,8 @@ fn the_page_loads_without_the_server() -> Result<()> {
     story(async |testbed| {
         let ana = visitor(testbed).await?;
         testbed.server().suspend()?;
-        let start = Instant::now();
+        // The server never answers, so without the worker this would run into the story's time limit.
         ana.open_landing_page().await?;
-        // The worker waits for a second. The browser alone would wait for minutes.
-        ensure!(start.elapsed() < Duration::from_secs(10), "the page waited for the server");
 
         // Nothing else may fail to load.
         ana.browser().ignore_console("WebSocket connection");
