@@ -3,6 +3,7 @@
 use core::time::Duration;
 
 use protocol::time::Instant;
+use web_sys::Performance;
 
 /// The greatest age of an event whose time stamp is used. A main thread is hardly ever busy for
 /// longer, and a time stamp from another clock (the wall clock, in old browsers) is off by decades.
@@ -26,8 +27,11 @@ pub(crate) fn now() -> Instant {
 /// Outside a browser's window.
 #[must_use]
 pub(crate) fn time_stamp() -> f64 {
-    let performance = crate::browser::window().performance();
-    performance.expect("every browser's window has a clock").now()
+    thread_local! {
+        // Looking it up takes longer than reading the time, which a round does many times in each frame.
+        static CLOCK: Performance = crate::browser::window().performance().expect("every window has a clock");
+    }
+    CLOCK.with(Performance::now)
 }
 
 /// The wall clock, in milliseconds since 1970. It may be stepped. It is used only for times that

@@ -13,6 +13,11 @@ const CONTROLS: &str = "a[href], button:not(.paddle), input";
 pub(super) fn steer(event: &KeyboardEvent) {
     let document = browser::document();
     let find = |selector| document.query_selector(selector).ok().flatten();
+    let page = find(".tv, [data-layout=landing], [data-layout=failure], [data-layout=connecting]");
+    let is_shortcut = event.alt_key() || event.ctrl_key() || event.meta_key() || event.shift_key();
+    if page.is_none() || is_shortcut {
+        return;
+    }
     let focused = find(":is(a, button, input):focus");
     // In a text field, ← and → move the caret until it is at an end.
     let field = find("input[type=text]:focus").map(JsCast::unchecked_into::<HtmlInputElement>);
@@ -30,13 +35,8 @@ pub(super) fn steer(event: &KeyboardEvent) {
         "ArrowRight" if is_at_end && !plays => (1.0, 0.0),
         _ => return,
     };
-    let is_shortcut = event.alt_key() || event.ctrl_key() || event.meta_key() || event.shift_key();
-    let page = find(".tv, [data-layout=landing], [data-layout=failure], [data-layout=connecting]");
     let Some(scope) = find("dialog[open]").or_else(|| find("body")) else { return };
-    if !is_shortcut
-        && page.is_some()
-        && let Some(next) = nearest(&scope, focused.as_ref(), direction)
-    {
+    if let Some(next) = nearest(&scope, focused.as_ref(), direction) {
         event.prevent_default();
         // It fails only for an element that can't have the focus.
         let _ = next.focus();
