@@ -28,6 +28,7 @@ use self::second_part::SecondPart;
 use crate::browser::focus::PageFocus;
 use crate::browser::{self, address, random, shortcuts};
 use crate::components::Preference;
+use crate::game_page::MatchPages;
 use crate::memory::identity::{self, Identity};
 use crate::memory::{person, preferences};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
@@ -45,6 +46,7 @@ enum Msg {
     Go(Route),
     /// The second part of the code is loaded, or can't be loaded now.
     SecondPart(SecondPart),
+    MatchPages(MatchPages),
     /// The lab's module can't be loaded.
     LabMissing,
     /// The person goes back into the game whose tab it has closed.
@@ -76,6 +78,7 @@ struct App {
     /// It exists while the content is [`Content::Join`].
     newcomer: Option<Newcomer>,
     second_part: SecondPart,
+    match_pages: MatchPages,
     /// The profile that the forms start with.
     suggestion: Profile,
     /// Whether the person has given its name for the code in the address.
@@ -98,9 +101,9 @@ impl Component for App {
         let content = Content::of_page(false);
         let link = ctx.link().clone();
         let second_part_due = if content == Content::Landing {
-            Some(Timeout::new(PAINT_FIRST_MS, move || load_second_part(&link)))
+            Some(Timeout::new(PAINT_FIRST_MS, move || load_later_parts(&link)))
         } else {
-            load_second_part(&link);
+            load_later_parts(&link);
             None
         };
         // A suggested name is kept, so that the person has the same one everywhere.
@@ -111,6 +114,7 @@ impl Component for App {
             key: address::route().key(),
             newcomer: newcomer(ctx, content),
             second_part: SecondPart::Coming,
+            match_pages: MatchPages::Coming,
             suggestion,
             is_named: false,
             statistics: false,
@@ -133,6 +137,7 @@ impl Component for App {
                 self.second_part = part;
                 self.prepare();
             }
+            Msg::MatchPages(pages) => self.match_pages = pages,
             Msg::LabMissing if self.content != Content::Lab => return false,
             Msg::LabMissing => self.content = Content::MissingLab,
             Msg::GameResumed(invitation) => {
@@ -208,9 +213,12 @@ impl App {
     fn follow_address(&mut self, ctx: &Context<Self>) -> bool {
         let content = Content::of_page(self.is_named);
         self.is_named &= matches!(content, Content::Knock { .. });
-        if content.is_game() && matches!(self.second_part, SecondPart::Missing) {
-            self.second_part = SecondPart::Coming;
-            load_second_part(ctx.link());
+        if content.is_game() && self.match_pages == MatchPages::Missing {
+            if matches!(self.second_part, SecondPart::Missing) {
+                self.second_part = SecondPart::Coming;
+            }
+            self.match_pages = MatchPages::Coming;
+            load_later_parts(ctx.link());
         }
         let key = address::route().key();
         let is_new = (self.content, &self.key) != (content, &key);
@@ -269,9 +277,18 @@ impl App {
     }
 }
 
-fn load_second_part(link: &Scope<App>) {
-    let on_end = link.callback(Msg::SecondPart);
-    browser::spawn(async move { on_end.emit(second_part::load().await) });
+/// Downloads the second part and then the third, unless they are there.
+fn load_later_parts(link: &Scope<App>) {
+    let link = link.clone();
+    browser::spawn(async move {
+        let second = second_part::load().await;
+        link.send_message(Msg::SecondPart(second));
+        let third = match second {
+            SecondPart::Loaded(_) => MatchPages::load().await,
+            SecondPart::Coming | SecondPart::Missing => MatchPages::Missing,
+        };
+        link.send_message(Msg::MatchPages(third));
+    });
 }
 
 fn newcomer(ctx: &Context<App>, content: Content) -> Option<Newcomer> {

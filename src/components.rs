@@ -45,7 +45,7 @@ use crate::text::Language;
 
 pub(crate) use chart::{match_chart, round_chart};
 pub(crate) use checkbox::Checkbox;
-pub(crate) use code_forms::{DisplayForm, StartForm};
+pub(crate) use code_forms::{StartForm, TvChoice, TvChoiceProps};
 pub(crate) use confetti::confetti;
 pub(crate) use crowd::Crowd;
 pub(crate) use facts::{awards, facts};
@@ -56,7 +56,7 @@ pub(crate) use mark::character;
 pub(crate) use name_form::NameForm;
 pub(crate) use paddles::Paddles;
 pub(crate) use pot::{Pot, pouring};
-pub(crate) use preferences::{Preference, Preferences, menu, sound_switch};
+pub(crate) use preferences::{Preference, Preferences, PreferencesProps, menu, sound_switch};
 pub(crate) use qr_code::QrCode;
 pub(crate) use reactions::{ReactionSheet, picture_of};
 pub(crate) use room::{GameCode, Room, use_room};

@@ -49,10 +49,10 @@ impl Player {
         self.landing().await
     }
 
-    /// Waits until the page has the second part of the app's code, which a game needs.
-    pub async fn wait_for_second_part(&self) -> Result<()> {
+    /// Waits until the page has all parts of the app's code. The pages of a match come last.
+    pub async fn wait_for_all_parts(&self) -> Result<()> {
         let has_arrived = "performance.getEntriesByType('resource')
-            .some(({ name, responseEnd }) => name.includes('/game-') && responseEnd > 0)";
+            .some(({ name, responseEnd }) => name.includes('/match-') && responseEnd > 0)";
         until_page(self, has_arrived).await
     }
 

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::browser::key_sets;
 use crate::memory::{person, preferences};
 use crate::pages::Landing;
-use crate::view_model::{Lesson, Pasted, Press, Trial};
+use crate::view_model::{Lesson, Press, Trial};
 
 /// The properties of [`Home`]. Those that it passes on are described at [`Landing`].
 #[derive(PartialEq, Properties)]
@@ -15,8 +15,7 @@ pub(super) struct HomeProps {
     pub(super) colour: Colour,
     pub(super) way_back: Html,
     pub(super) form: Html,
-    pub(super) on_screen: Callback<MouseEvent>,
-    pub(super) on_display: Callback<Pasted>,
+    pub(super) tv: Html,
     /// The visitor has pressed both sides.
     pub(super) on_play: Callback<()>,
 }
@@ -45,6 +44,6 @@ pub(super) fn Home(props: &HomeProps) -> Html {
     let trial = *trial.borrow();
     html! {
         <Landing {trial} colour={props.colour} {best} way_back={props.way_back.clone()} form={props.form.clone()}
-            {on_press} on_screen={&props.on_screen} on_display={&props.on_display} />
+            tv={props.tv.clone()} {on_press} />
     }
 }

@@ -1,8 +1,9 @@
-//! The second part of the app's code: the game page, and all that only a game needs, from the session
-//! to the results. The first part draws the pages before a game, and loads the second one meanwhile.
+//! The second part of the app's code: the session, the lobby, and what the first pages do not show at once, such as the
+//! content of their sheets. The first part draws the pages before a game, and downloads this one meanwhile. The pages
+//! of a match [follow](crate::game_page::MatchPages).
 //!
-//! `cargo xtask` cuts the WebAssembly at [`game_page`], with the feature `split`. Without that feature
-//! both parts are one file, as after a bare `trunk build`.
+//! `cargo xtask` cuts the WebAssembly at [`game_page`], with the feature `split`. Without that feature all parts are
+//! one file, as after a bare `trunk build`.
 
 #[cfg(not(feature = "split"))]
 use core::convert::Infallible as LoadError;
@@ -13,8 +14,11 @@ use wasm_split_helpers::SplitLoaderError as LoadError;
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 
+use super::update_notice::{UpdateNotice, UpdateNoticeProps};
+use crate::components::{Preferences, PreferencesProps, TvChoice, TvChoiceProps};
 use crate::driver::prepare;
 use crate::game_page::{GamePage, GamePageProps, KnockPage, KnockPageProps, WayBack, WayBackProps};
+use crate::text::words;
 
 /// The functions of the second part.
 #[derive(Clone, Copy)]
@@ -25,6 +29,12 @@ pub(super) struct GameCode {
     pub(super) knock: fn(Key, KnockPageProps) -> Html,
     /// Offers the way back into a game that goes on.
     pub(super) way_back: fn(WayBackProps) -> Html,
+    /// Draws the content of the menu outside of a game.
+    pub(super) preferences: fn(PreferencesProps) -> Html,
+    /// Draws the content of the landing page's sheet for a TV.
+    pub(super) tv_choice: fn(TvChoiceProps) -> Html,
+    /// Installs the service worker, and offers a newer version.
+    pub(super) update_notice: fn(UpdateNoticeProps) -> Html,
     /// Prepares the connection of a new player with this token to a game.
     pub(super) prepare: fn(GameId, String),
 }
@@ -39,6 +49,18 @@ pub(super) enum SecondPart {
     Missing,
 }
 
+impl SecondPart {
+    /// The content of a sheet, or the reason why it is not there.
+    pub(super) fn sheet(self, content: impl FnOnce(GameCode) -> Html) -> Html {
+        let reason = match self {
+            Self::Loaded(code) => return content(code),
+            Self::Coming => words().loading_game(),
+            Self::Missing => words().not_loaded().heading,
+        };
+        html! { <p class="hint">{ reason }</p> }
+    }
+}
+
 /// The functions of the second part. With the feature `split` the attribute makes this function
 /// asynchronous, and it first loads the second part.
 #[cfg_attr(feature = "split", wasm_split_helpers::wasm_split(game, fallible))]
@@ -47,6 +69,9 @@ fn game_page() -> Result<GameCode, LoadError> {
         draw: |key, props| html! { <GamePage {key} ..props /> },
         knock: |key, props| html! { <KnockPage {key} ..props /> },
         way_back: |props| html! { <WayBack ..props /> },
+        preferences: |props| html! { <Preferences ..props /> },
+        tv_choice: |props| html! { <TvChoice ..props /> },
+        update_notice: |props| html! { <UpdateNotice ..props /> },
         prepare,
     })
 }

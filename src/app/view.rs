@@ -9,11 +9,11 @@ use super::home::Home;
 use super::lab_page::LabPage;
 use super::newcomer::{Newcomer, OtherTab};
 use super::second_part::{GameCode, SecondPart};
-use super::update_notice::UpdateNotice;
+use super::update_notice::UpdateNoticeProps;
 use super::{App, Msg};
 use crate::browser::address;
-use crate::components::{NameForm, Preferences, StartForm, menu};
-use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
+use crate::components::{NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
+use crate::game_page::{GamePageProps, KnockPageProps, MatchPages, WayBackProps};
 use crate::memory::{last_game, person, preferences};
 use crate::pages::{Connecting, FailurePage, Join};
 use crate::text::{self, Language, Remedy, words};
@@ -25,17 +25,25 @@ impl App {
             (self.content, self.second_part),
             (Content::Game { .. }, SecondPart::Loaded(_))
         );
+        let preferences = PreferencesProps {
+            sounds: preferences::wants_sounds(),
+            extra_keys: preferences::wants_extra_keys(),
+            statistics: None,
+            on_choice: ctx.link().callback(Msg::PreferenceChosen),
+        };
+        let notice = UpdateNoticeProps {
+            may_download: self.match_pages != MatchPages::Coming,
+            is_display: matches!(self.content, Content::Game { is_display: true, .. }),
+        };
         html! {
             <ContextProvider<&'static Language> context={text::current_language()}>
                 { self.page(ctx) }
                 if !has_own_menu {
-                    { menu("outside of a game", html! {
-                        <Preferences sounds={preferences::wants_sounds()} extra_keys={preferences::wants_extra_keys()}
-                            on_choice={ctx.link().callback(Msg::PreferenceChosen)} />
-                    }) }
+                    { menu("outside of a game", self.second_part.sheet(|code| (code.preferences)(preferences))) }
                 }
-                <UpdateNotice may_download={!matches!(self.second_part, SecondPart::Coming)}
-                    is_display={matches!(self.content, Content::Game { is_display: true, .. })} />
+                if let SecondPart::Loaded(code) = self.second_part {
+                    { (code.update_notice)(notice) }
+                }
             </ContextProvider<&'static Language>>
         }
     }
@@ -76,6 +84,7 @@ impl App {
                     lobby: None,
                     is_display,
                     language: text::current_language(),
+                    match_pages: self.match_pages,
                     statistics: self.statistics,
                     on_leave,
                     on_identity_lost: link.callback(|()| Msg::AddressChanged),
@@ -110,9 +119,12 @@ impl App {
                 ..person::suggestion()
             })
         });
+        let tv = self
+            .second_part
+            .sheet(|code| (code.tv_choice)(TvChoiceProps { on_screen, on_link: on_join }));
         html! {
-            <Home colour={self.suggestion.colour} {way_back} {form} on_display={on_join}
-                {on_screen} on_play={link.callback(|()| Msg::Go(Route::Practice))} />
+            <Home colour={self.suggestion.colour} {way_back} {form} {tv}
+                on_play={link.callback(|()| Msg::Go(Route::Practice))} />
         }
     }
 

@@ -66,14 +66,17 @@ pub(crate) fn StartForm(props: &StartFormProps) -> Html {
 }
 
 #[derive(PartialEq, Properties)]
-pub(crate) struct DisplayFormProps {
+pub(crate) struct TvChoiceProps {
+    /// The person starts a game that this screen only shows.
+    pub(crate) on_screen: Callback<MouseEvent>,
     /// Gets the route to the display of the game that was entered.
     pub(crate) on_link: Callback<Pasted>,
 }
 
-/// A form that shows a game on this screen, with a key for each character of a code, for a remote control.
+/// The ways to show a game on this screen: to start one, or to enter the code of one. The form has a key for each
+/// character of a code, for a remote control.
 #[component]
-pub(crate) fn DisplayForm(DisplayFormProps { on_link }: &DisplayFormProps) -> Html {
+pub(crate) fn TvChoice(TvChoiceProps { on_screen, on_link }: &TvChoiceProps) -> Html {
     use_language();
     let field = use_node_ref();
     let edit = |letter: Option<char>| {
@@ -100,6 +103,9 @@ pub(crate) fn DisplayForm(DisplayFormProps { on_link }: &DisplayFormProps) -> Ht
     };
     html! {
         <>
+            <p class="hint">{ words().tv_sentence() }</p>
+            <button class="primary" onclick={on_screen}>{ words().start_on_tv() }</button>
+            <h3>{ words().tv_has_game() }</h3>
             <form class="code-form" novalidate=true {onsubmit}>
                 <CodeField field={field.clone()} placeholder={words().code_or_link()} />
                 <button>{ words().show_the_game() }</button>

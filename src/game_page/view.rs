@@ -9,18 +9,15 @@ use super::display::Unattended;
 use super::door::{self, Knock};
 use super::entry::{self, State};
 use super::playing::Playing;
-use super::sharing::{self, Challenge, Invite};
+use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
-use super::{GamePage, GamePageProps, Msg, WaitingLobby, notices};
+use super::{GamePage, GamePageProps, MatchPages, Msg, WaitingLobby, notices};
 use crate::browser::address;
 use crate::components::{
     AboveSheets, Checkbox, Lasting, NameForm, Preference, Preferences, Room, icon, menu,
 };
 use crate::memory::{person, preferences};
-use crate::pages::{
-    Connecting, Duel, FailurePage, GameMenu, Join, Lobby, Podium, Round, RoundResult, SoloResult,
-    Tv, Undecided, undecided_on_tv,
-};
+use crate::pages::{Connecting, FailurePage, GameMenu, Join, Lobby};
 use crate::text::{self, Failure, Remedy, words};
 use crate::view_model::{self, Company, Page};
 
@@ -158,12 +155,20 @@ impl GamePage {
 
     /// The page of a running session.
     fn page(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>, playing: &Playing) -> Html {
-        let (shown, records, driver) = (playing.shown(), playing.records(), playing.driver());
-        let reach = shown.reach();
-        let on_control = ctx.link().callback(Msg::Control);
-        match shown.page() {
-            // The player has left, and the landing page follows.
-            Page::Landing | Page::Lab | Page::Join => Html::default(),
+        let reach = playing.shown().reach();
+        if self.needs_match_pages(ctx) {
+            return match ctx.props().match_pages {
+                MatchPages::Loaded(code) => (code.draw)(self, ctx, snapshot, playing),
+                MatchPages::Coming => connecting(words().loading_game()),
+                MatchPages::Missing => page_of_failure(ctx, text::not_loaded()),
+            };
+        }
+        match playing.shown().page() {
+            Page::Lobby => html! {
+                <Lobby {snapshot} invitation={self.invite(snapshot)} sound_offer={sound_offer(ctx)}
+                    reaction_switch={reactions(ctx)} on_control={ctx.link().callback(Msg::Control)}
+                    on_press={playing.driver().on_press()} on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
+            },
             Page::Connecting if !self.surroundings.is_online => connecting(words().no_network()),
             Page::Connecting if snapshot.connection == Connection::HostAbsent => {
                 let on_cancel = ctx.props().on_leave.reform(|_| ());
@@ -177,58 +182,33 @@ impl GamePage {
                 ctx,
                 text::failure_of(snapshot.connection, self.surroundings.is_online, reach.obstacle),
             ),
-            _ if reach.is_undecided && ctx.props().is_display => undecided_on_tv(snapshot),
-            Page::Result | Page::Podium if reach.is_undecided => {
-                html! { <Undecided {snapshot} {on_control} /> }
-            }
-            _ if ctx.props().is_display => {
-                let link =
-                    sharing::game_link(snapshot.invitation, self.surroundings.origin.as_deref());
-                html! { <Tv {snapshot} race={shown.emphasis().race} {link} /> }
-            }
-            Page::Lobby | Page::Countdown | Page::Playing | Page::Tally
-                if shown.company() == Company::Partner =>
-            {
-                html! { <Duel {snapshot} on_press={driver.on_press_in_seats()} /> }
-            }
-            Page::Lobby => html! {
-                <Lobby {snapshot} invitation={self.invite(snapshot)} sound_offer={sound_offer(ctx)}
-                    reaction_switch={reactions(ctx)} {on_control} on_press={driver.on_press()}
-                    on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
-            },
-            Page::Countdown | Page::Playing | Page::Tally => {
-                html! { <Round {snapshot} emphasis={shown.emphasis()} on_press={driver.on_press()} /> }
-            }
-            Page::Result if shown.company() == Company::Bots => html! {
-                <SoloResult {snapshot} recording={records.recording().clone()} best={records.best()}
-                    challenge={self.challenge()} on_again={ctx.link().callback(|_| Msg::Entry(entry::Msg::Again))}
-                    friends_label={friends_label(ctx.props())}
-                    on_friends={ctx.props().on_start.reform(|_| person::suggestion())} />
-            },
-            Page::Result => html! {
-                <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}
-                    fouls={reach.penalty.fouls} reaction_switch={ctx.props().game.map(|_| reactions(ctx))}
-                    {on_control} />
-            },
-            Page::Podium => html! {
-                <Podium {snapshot} reaction_switch={ctx.props().game.map(|_| reactions(ctx))}
-                    challenge={self.challenge()} {on_control} />
-            },
+            // The player has left, and the landing page follows.
+            _ => Html::default(),
+        }
+    }
+
+    /// Whether the page to show is one of the [`MatchPages`].
+    fn needs_match_pages(&self, ctx: &Context<Self>) -> bool {
+        let Some(playing) = self.entry.playing() else { return false };
+        match playing.shown().page() {
+            Page::Landing | Page::Lab | Page::Join | Page::Connecting | Page::Failure => false,
+            Page::Lobby => ctx.props().is_display || playing.shown().company() == Company::Partner,
+            Page::Countdown | Page::Playing | Page::Tally | Page::Result | Page::Podium => true,
+        }
+    }
+
+    /// The page that is on the screen. It differs from that of the session while its code is not loaded.
+    pub(super) fn drawn_page(&self, ctx: &Context<Self>) -> Page {
+        match ctx.props().match_pages {
+            MatchPages::Coming if self.needs_match_pages(ctx) => Page::Connecting,
+            MatchPages::Missing if self.needs_match_pages(ctx) => Page::Failure,
+            _ => self.entry.page(),
         }
     }
 
     fn invite(&self, snapshot: &Snapshot) -> Html {
         let origin = self.surroundings.origin.clone();
         html! { <Invite invitation={snapshot.invitation} {origin} is_closed={snapshot.door_closed} /> }
-    }
-
-    /// The way to challenge a friend, if a round of this player is known.
-    fn challenge(&self) -> Html {
-        html! {
-            if let Some(packed) = self.entry.playing().and_then(Playing::challenge) {
-                <Challenge url={address::link_to_challenge(&packed, self.surroundings.origin.as_deref())} />
-            }
-        }
     }
 }
 
@@ -263,13 +243,13 @@ fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
 }
 
 /// The switch for the reactions of others.
-fn reactions(ctx: &Context<GamePage>) -> Html {
+pub(super) fn reactions(ctx: &Context<GamePage>) -> Html {
     let on_change = ctx.props().on_preference.reform(Preference::Reactions);
     html! { <Checkbox label={words().show_reactions()} checked={preferences::wants_reactions()} {on_change} /> }
 }
 
 /// The label of the way from a practice to a game with people.
-fn friends_label(props: &GamePageProps) -> &'static str {
+pub(super) fn friends_label(props: &GamePageProps) -> &'static str {
     if props.lobby.is_some() { words().back_to_lobby() } else { words().play_with_friends() }
 }
 

@@ -3,11 +3,9 @@
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{
-    DisplayForm, Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_language,
-};
+use crate::components::{Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_language};
 use crate::text::{self, words};
-use crate::view_model::{DUEL_LINK, LAB_LINK, Lesson, Mood, Page, Pasted, Press, Trial};
+use crate::view_model::{DUEL_LINK, LAB_LINK, Lesson, Mood, Page, Press, Trial};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct LandingProps {
@@ -21,11 +19,9 @@ pub(crate) struct LandingProps {
     pub(crate) way_back: Html,
     /// The form that starts or joins a game with others.
     pub(crate) form: Html,
+    /// The content of the sheet for a TV.
+    pub(crate) tv: Html,
     pub(crate) on_press: Callback<Press>,
-    /// The person starts a game that this screen only shows.
-    pub(crate) on_screen: Callback<MouseEvent>,
-    /// The person wants this screen to show a game that has begun.
-    pub(crate) on_display: Callback<Pasted>,
 }
 
 /// The page at an address without a game. `index.html` has a copy of it, which is shown until the app has arrived.
@@ -51,12 +47,7 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
                 { props.form.clone() }
                 <div class="links">
                     <a href={DUEL_LINK}>{ words().two_players() }</a>
-                    <Sheet name={words().tv()} button_class="quiet">
-                        <p class="hint">{ words().tv_sentence() }</p>
-                        <button class="primary" onclick={&props.on_screen}>{ words().start_on_tv() }</button>
-                        <h3>{ words().tv_has_game() }</h3>
-                        <DisplayForm on_link={&props.on_display} />
-                    </Sheet>
+                    <Sheet name={words().tv()} button_class="quiet">{ props.tv.clone() }</Sheet>
                     <a href={LAB_LINK}>{ words().how_it_works() }</a>
                 </div>
                 // `static/counter.js` fills this in where the server has a world counter.

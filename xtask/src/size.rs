@@ -27,8 +27,9 @@ const CODE: [&str; 6] = ["html", "css", "js", "wasm", "webmanifest", "woff2"];
 /// The only text file that is not the texts of a language.
 const ROBOTS: &str = "robots.txt";
 
-/// The beginnings of the names of code that only few players download.
-const OPTIONAL: [&str; 4] = ["ed25519", "lab", "counter-", "404"];
+/// The beginnings of the names of code that a lobby does not need. The app installs the service worker only when all of
+/// its parts have arrived.
+const OPTIONAL: [&str; 6] = ["match-", "sw.js", "ed25519", "lab", "counter-", "404"];
 
 /// The beginnings of the names of the files that the first page does not wait for, and the lobby has.
 const LOBBY: [&str; 3] = ["game-", "keys-", "fredoka-"];
@@ -40,9 +41,8 @@ enum Stage {
     FirstPage,
     /// After that, and before the lobby.
     Lobby,
-    /// Only if it is needed: the texts of a language by its readers, Ed25519 by browsers that do not offer
-    /// it, the script of the world counter from servers that have
-    /// one, the lab, and the page for wrong addresses.
+    /// Later, or only if it is needed: the pages of a match, the service worker, the texts of a language, Ed25519 for browsers that lack
+    /// it, the script of the world counter, the lab, and the page for wrong addresses.
     Optional,
 }
 

@@ -39,7 +39,7 @@ fn an_unreachable_server_is_explained() -> Result<()> {
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Desktop).await?;
         let landing = ana.open_landing_page().await?;
-        ana.wait_for_second_part().await?;
+        ana.wait_for_all_parts().await?;
         ana.browser().ignore_console("net::ERR_CONNECTION_REFUSED");
         // The service worker's script may not have been loaded yet.
         ana.browser().ignore_console("when fetching the script");
@@ -81,6 +81,22 @@ fn a_game_that_can_not_be_loaded_is_explained() -> Result<()> {
         ana.browser().script::<()>("sessionStorage.works = 'yes'", vec![]).await?;
         failure.click("Reload").await?;
         ana.lobby().await?.wait_for_players(&["Ana"]).await
+    })
+}
+
+#[test]
+fn a_lobby_works_without_the_pages_of_a_match_and_their_loss_is_explained() -> Result<()> {
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        lose_requests(&ana, "/match-").await?;
+        ana.start_game().await?;
+        ana.browser().click(Role::Button, "Play against bots meanwhile").await?;
+        let failure = ana.failure().await?;
+        failure.wait_for_heading("The game could not be loaded").await?;
+        ana.browser().script::<()>("sessionStorage.works = 'yes'", vec![]).await?;
+        failure.click("Reload").await?;
+        ana.browser().click(Role::Button, "Play against bots meanwhile").await?;
+        ana.round().await.map(drop)
     })
 }
 

@@ -137,12 +137,15 @@ impl Bundle<'_> {
         let (wasm, script) = self.files_of(name);
         let mut html = String::new();
         if split::is_possible(self.tools) {
-            let second = split::split(self.step, self.tools, &compiled, name, self.folder)?;
-            shrink::second_part(self.tools, &second)?;
-            let hashed = with_hash(&second)?;
-            split::add_loader(&script, &self.folder.join(&hashed))?;
-            // The service worker finds the file by this element. A browser does not load a script of this type.
-            html = format!("<script type=\"text/plain\" src=\"./{hashed}\"></script>\n");
+            let mut later = split::split(self.step, self.tools, &compiled, name, self.folder)?;
+            for module in &mut later {
+                shrink::later_part(self.tools, &module.file)?;
+                let hashed = with_hash(&module.file)?;
+                module.file.set_file_name(&hashed);
+                // The service worker finds the file by this element. A browser does not load a script of this type.
+                html += &format!("<script type=\"text/plain\" src=\"./{hashed}\"></script>\n");
+            }
+            split::add_loaders(&script, &later)?;
         } else {
             bindgen(&compiled, name).omit_default_module_path(true).generate(self.folder)?;
         }

@@ -65,11 +65,11 @@ pub(super) fn app(tools: &Toolbox, wasm: &Path, script: &Path) -> Result<()> {
     Ok(fs::write(script, renamed(&fs::read_to_string(script)?, &names)?)?)
 }
 
-/// Optimises the second part of the app.
+/// Optimises a module of the app's later parts.
 ///
 /// # Errors
 /// wasm-opt fails.
-pub(super) fn second_part(tools: &Toolbox, wasm: &Path) -> Result<()> {
+pub(super) fn later_part(tools: &Toolbox, wasm: &Path) -> Result<()> {
     optimise(tools, wasm, PASSES).map(drop)
 }
 

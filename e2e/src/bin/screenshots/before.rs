@@ -40,7 +40,7 @@ pub(crate) async fn without_a_server(testbed: &Testbed, gallery: &Gallery) -> Re
     // The service worker's script may not have been loaded yet.
     alone.browser().ignore_console("when fetching the script");
     let landing = alone.open_landing_page().await?;
-    alone.wait_for_second_part().await?;
+    alone.wait_for_all_parts().await?;
     testbed.server().kill()?;
     landing.start_game("Lonely").await?;
     alone.failure().await?;

@@ -1,0 +1,108 @@
+//! The third part of the app's code: the pages of a match, of a duel and of a TV.
+//!
+//! A lobby needs none of them, so the app downloads them after the second part. As with
+//! [that part](crate::app), only a build with the feature `split` has them in a file of their own.
+
+#[cfg(not(feature = "split"))]
+use core::convert::Infallible as LoadError;
+use core::mem::discriminant;
+use std::rc::Rc;
+
+use game::Snapshot;
+#[cfg(feature = "split")]
+use wasm_split_helpers::SplitLoaderError as LoadError;
+use yew::prelude::*;
+
+use super::playing::Playing;
+use super::view::{friends_label, reactions};
+use super::{GamePage, Msg, entry, sharing};
+use crate::browser::address;
+use crate::memory::person;
+use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
+use crate::view_model::{Company, Page};
+
+type Draw = fn(&GamePage, &Context<GamePage>, &Rc<Snapshot>, &Playing) -> Html;
+
+/// The state of the download.
+#[derive(Clone, Copy)]
+pub(crate) enum MatchPages {
+    Coming,
+    Loaded(Code),
+    /// The last attempt has failed.
+    Missing,
+}
+
+/// The function that draws the pages.
+#[derive(Clone, Copy)]
+pub(crate) struct Code {
+    pub(super) draw: Draw,
+}
+
+impl PartialEq for MatchPages {
+    fn eq(&self, other: &Self) -> bool {
+        discriminant(self) == discriminant(other)
+    }
+}
+
+impl MatchPages {
+    /// Downloads the pages, unless they are there. The second part must be loaded already.
+    pub(crate) async fn load() -> Self {
+        let loaded = code();
+        #[cfg(feature = "split")]
+        let loaded = loaded.await;
+        loaded.map_or(Self::Missing, Self::Loaded)
+    }
+}
+
+/// With the feature `split` the attribute makes this function asynchronous, and it first loads the third part.
+#[cfg_attr(feature = "split", wasm_split_helpers::wasm_split(pages, fallible))]
+fn code() -> Result<Code, LoadError> {
+    Ok(Code { draw })
+}
+
+fn draw(
+    game: &GamePage,
+    ctx: &Context<GamePage>,
+    snapshot: &Rc<Snapshot>,
+    playing: &Playing,
+) -> Html {
+    let (shown, records, driver) = (playing.shown(), playing.records(), playing.driver());
+    let (props, reach, origin) = (ctx.props(), shown.reach(), game.surroundings.origin.as_deref());
+    let on_control = ctx.link().callback(Msg::Control);
+    let reaction_switch = || props.game.map(|_| reactions(ctx));
+    // The way to challenge a friend, if a round of this player is known.
+    let challenge = || {
+        html! {
+            if let Some(packed) = playing.challenge() {
+                <sharing::Challenge url={address::link_to_challenge(&packed, origin)} />
+            }
+        }
+    };
+    match shown.page() {
+        _ if props.is_display && reach.is_undecided => undecided_on_tv(snapshot),
+        _ if props.is_display => html! {
+            <Tv {snapshot} race={shown.emphasis().race} link={sharing::game_link(snapshot.invitation, origin)} />
+        },
+        Page::Result | Page::Podium if reach.is_undecided => {
+            html! { <Undecided {snapshot} {on_control} /> }
+        }
+        Page::Result if shown.company() == Company::Bots => html! {
+            <SoloResult {snapshot} recording={records.recording().clone()} best={records.best()}
+                challenge={challenge()} on_again={ctx.link().callback(|_| Msg::Entry(entry::Msg::Again))}
+                friends_label={friends_label(props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
+        },
+        Page::Result => html! {
+            <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}
+                fouls={reach.penalty.fouls} reaction_switch={reaction_switch()} {on_control} />
+        },
+        Page::Podium => html! {
+            <Podium {snapshot} reaction_switch={reaction_switch()} challenge={challenge()} {on_control} />
+        },
+        _ if shown.company() == Company::Partner => {
+            html! { <Duel {snapshot} on_press={driver.on_press_in_seats()} /> }
+        }
+        _ => {
+            html! { <Round {snapshot} emphasis={shown.emphasis()} on_press={driver.on_press()} /> }
+        }
+    }
+}
