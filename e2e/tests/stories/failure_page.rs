@@ -209,7 +209,7 @@ fn a_browser_without_web_rtc_can_only_practise_where_there_is_no_relay() -> Resu
         failure.practise().await?;
         ana.round().await?;
         // After the practice a game with others is still impossible.
-        ana.browser().click_in_menu(Role::Button, "Start a real game").await?;
+        ana.browser().click_in_menu(Role::Button, "Play with friends").await?;
         ana.failure().await?.wait_for_heading("This browser can’t play with others").await
     })
 }

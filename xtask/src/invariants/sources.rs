@@ -23,7 +23,8 @@ struct Rule {
 const BROWSER_WORDS: &[&str] = &["gloo", "js_sys", "wasm_bindgen", "web_sys", "yew"];
 
 /// The parts of other WebAssembly modules, which the browser loads beside the app, that know the browser.
-const BROWSER_MODULES: [&str; 2] = ["crates/ed25519", "crates/lab/src/page"];
+const BROWSER_MODULES: [&str; 3] =
+    ["crates/ed25519", "crates/lab/src/page.rs", "crates/lab/src/page"];
 
 /// The lints that keep I/O out of the sans-IO crates.
 const LINT_WORDS: &[&str] = &["disallowed_methods", "disallowed_types"];
