@@ -67,6 +67,7 @@ const ROWS: &[Row] = &[
             "proof",
             "protocol",
             "transport::door",
+            "wasm_split_helpers",
             "yew::Callback",
             "yew::prelude",
         ],
