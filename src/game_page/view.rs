@@ -36,7 +36,9 @@ impl GamePage {
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
-                <p class="offline" role="status"><Lasting warning={is_offline.then(|| words().no_network())} /></p>
+                <p class={classes!("offline", props.is_display.then_some("on-tv"))} role="status">
+                    <Lasting warning={is_offline.then(|| words().no_network())} />
+                </p>
                 { self.question(ctx).unwrap_or_default() }
                 <ContextProvider<Rc<Room>> context={room}>
                     { self.content(ctx) }

@@ -41,6 +41,7 @@ pub(crate) fn Tv(TvProps { snapshot, race, link }: &TvProps) -> Html {
     let line = match page {
         Page::Playing if view_model::is_swapped(snapshot) => Some(words().sides_swapped().into()),
         Page::Playing => None,
+        Page::Lobby if !can_be_joined(snapshot) => None,
         _ => text::waiting_in_pause(snapshot),
     };
     html! {
@@ -89,10 +90,12 @@ fn lobby(snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
                         <GameCode />
                     }
                 </div>
-                if link.local {
-                    <p class="hint">{ words().local_hint() }</p>
-                } else if can_be_joined(snapshot) && !snapshot.door_closed {
-                    <QrCode url={link.url.clone()} />
+                if can_be_joined(snapshot) && !snapshot.door_closed {
+                    if link.local {
+                        <p class="hint">{ words().local_hint() }</p>
+                    } else {
+                        <QrCode url={link.url.clone()} />
+                    }
                 }
             </div>
             <Crowd {snapshot} />
