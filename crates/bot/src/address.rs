@@ -8,7 +8,7 @@ use protocol::signalling::KEY;
 use transport::WebRtc;
 use url::Url;
 
-/// The place of the signalling server's WebSocket, relative to the page of our own server.
+/// The path of the signalling WebSocket, relative to the page that our own server serves.
 const SIGNALLING: &str = "peerjs";
 
 /// A link that leads to no game.
@@ -69,14 +69,13 @@ impl GameAddress {
         Self { invitation, page, signalling, is_relay_only }
     }
 
-    /// The same game with another signalling server than that of the page: the URL of its WebSocket,
-    /// with its key.
+    /// The same game with a different signalling server. `signalling` is the URL of its WebSocket, including the key.
     #[must_use]
     pub fn with_signalling(self, signalling: Url) -> Self {
         Self { signalling, ..self }
     }
 
-    /// The same game, to which bots connect through the server's relay only. A link with `?relay` says that too.
+    /// The same game, but bots connect only through the server's relay. A link with `?relay` has the same effect.
     #[must_use]
     pub fn relay_only(self) -> Self {
         Self { is_relay_only: true, ..self }

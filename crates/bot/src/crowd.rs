@@ -30,12 +30,12 @@ use crate::report::RoundReport;
 use crate::route::local_ip;
 use crate::traffic::Meter;
 
-/// How long the final counts may take to reach every bot after the first one has shown the result, if the
-/// next round does not begin before. Replicas that differ compare their states each second.
+/// How long to wait for the final counts to reach every bot after the first bot shows the result. The next round ends
+/// the wait early. Replicas that differ compare their states each second.
 const SETTLING: Duration = Duration::from_secs(30);
 
-/// How many bots connect at the same time. Each has some seconds for it. In that time even a busy host
-/// can make this many connections.
+/// How many bots connect at the same time. Even a busy host can make this many connections within the few seconds that
+/// each bot has to connect.
 const CONNECTING: usize = 16;
 
 /// The number of bots, the pace of their presses, and when they leave.
@@ -43,7 +43,7 @@ const CONNECTING: usize = 16;
 pub struct Options {
     /// How many bots there are.
     pub players: NonZeroUsize,
-    /// How the first bot comes to the game; the others join it.
+    /// The match that the first bot hosts and the others join. `None` if all bots join an existing game.
     pub hosting: Option<Hosting>,
     /// The mean time between two presses of a bot.
     pub pause: Duration,
@@ -98,7 +98,7 @@ pub enum CrowdError {
     /// The server's name can't be resolved.
     #[error("the server is not found")]
     Server(#[source] io::Error),
-    /// No bot is left in the game, and none has left it by itself. This is the first one's reason.
+    /// No bot is left in the game, and the bots did not choose to leave. Holds the first bot's ending.
     #[error("{}", crate::endings::describe(*.0))]
     Ended(Ending),
     /// Nobody hosts the game.
@@ -162,16 +162,16 @@ struct Crowd {
     news: UnboundedReceiver<(usize, PlayerNews)>,
     /// The round that was last announced.
     started: Option<PlayerNews>,
-    /// When the round that is over is reported at the latest.
+    /// The deadline for reporting the finished round.
     settled_at: Option<Instant>,
     reported: u32,
     is_leaving: bool,
-    /// The first reason for which a bot is not in the game, while none has left by itself.
+    /// The first reason why a bot dropped out or could not join. Cleared when the bots choose to leave.
     error: Option<CrowdError>,
 }
 
 impl Crowd {
-    /// Starts all bots, or the host, which the others follow.
+    /// Starts the first bots. If a bot hosts, only the host starts now, and the others follow once it is in the game.
     fn new(address: GameAddress, ip: IpAddr, options: Options) -> Result<Self, CrowdError> {
         let identities =
             (0..options.players.get()).map(|number| Ok((number, Identity::new(number)?)));
@@ -181,7 +181,7 @@ impl Crowd {
         let names: Vec<String> = waiting.iter().map(|(_, identity)| name(identity)).collect();
         let ids = waiting.iter().map(|(_, identity)| identity.player(address.invitation.game));
         let recorder = Recorder::new(ids.zip(names.iter().cloned()));
-        // Each bot sends a few for each round.
+        // The channel can be unbounded: each bot sends only a few messages per round.
         let (reporter, news) = mpsc::unbounded_channel();
         let mut crowd = Self {
             options,
@@ -245,7 +245,7 @@ impl Crowd {
         }
     }
 
-    /// Waits for the next event; `None` when no bot is left and all news are told.
+    /// Waits for the next event. Returns `None` once no bot is left and all news has been delivered.
     async fn next(&mut self, mut leave: Pin<&mut impl Future<Output = ()>>) -> Option<Event> {
         let settled_at = self.settled_at;
         let settled = async { sleep_until(settled_at.unwrap_or_else(Instant::now)).await };
@@ -310,7 +310,7 @@ impl Crowd {
         }
     }
 
-    /// Reports the round that is over: when every bot knows all presses, or at last in any case.
+    /// Reports the finished round once every bot knows all presses, or at once if `is_last_chance` is set.
     fn report(&mut self, is_last_chance: bool, on_news: &mut impl FnMut(News)) {
         if is_last_chance {
             self.settled_at = None;

@@ -2,7 +2,7 @@
 
 use game::Ending;
 
-/// The reason in words that follow on a name.
+/// Describes an ending, in words that are printed after a bot's name.
 #[must_use]
 pub fn describe(ending: Ending) -> &'static str {
     match ending {

@@ -39,8 +39,8 @@ impl Hands {
         self.press_at
     }
 
-    /// The press that is due at `now`, with the round, and the time at which it was due. More may be due:
-    /// a process that is late does not slow the hands down.
+    /// Returns a press that is due at `now`, with its round and the time at which it was due. Call this until it
+    /// returns `None`: a process that runs late catches up on the missed presses.
     pub(crate) fn press(
         &mut self,
         session: &Session,

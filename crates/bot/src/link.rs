@@ -13,13 +13,13 @@ use transport::Incoming;
 
 use crate::peer::{Peer, PeerError, Polled};
 
-/// How long a link that is being closed may take to send what was given to it: as in the app.
+/// How long a closing link may take to flush its messages. The app uses the same timeout.
 const CLOSE_TIME: Duration = Duration::from_secs(1);
 
-/// Longer than any packet on a path with Ethernet's bound.
+/// The size of the receive buffer, which is larger than any packet within Ethernet's MTU.
 const PACKET_BYTES: usize = 2_048;
 
-/// A task for a link.
+/// A command for a link's task.
 pub(crate) enum LinkCommand {
     MakeOffer,
     MakeAnswer(Description),
@@ -28,8 +28,8 @@ pub(crate) enum LinkCommand {
     Send(Channel, Vec<u8>),
 }
 
-/// Makes a link with a socket at this address. It is closed when the sender of its commands is
-/// dropped, once everything sent on it has arrived. The task ends when the link is down.
+/// Creates a link with a UDP socket at `ip`. Dropping the returned sender closes the link, after its pending messages
+/// have arrived. The returned task ends when the link is down.
 pub(crate) fn open(
     id: LinkId,
     ip: IpAddr,
@@ -138,7 +138,7 @@ impl Link {
         }
     }
 
-    /// Sends what waits, and says goodbye.
+    /// Flushes the pending messages, and closes the connection.
     async fn close(mut self, packet: &mut [u8]) -> Result<(), LinkError> {
         while !self.peer.is_flushed() {
             let wake = self.drain().await?;
@@ -154,7 +154,7 @@ impl Link {
     }
 }
 
-/// Reports an input, as soon as the player has room for it. A player that has left takes none.
+/// Sends an input to the player, waiting for room in its queue. The input is dropped if the player has left.
 pub(crate) async fn report(inputs: &Sender<Incoming>, input: impl Into<Incoming>) {
     let _ = inputs.send(input.into()).await;
 }

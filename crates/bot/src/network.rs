@@ -18,7 +18,7 @@ use crate::socket::{self, Socket};
 /// All open sockets and links of a player.
 pub(crate) struct Network {
     address: Rc<GameAddress>,
-    /// This machine's address on the way to other players.
+    /// The local IP address at which other players reach this machine.
     ip: IpAddr,
     inputs: Sender<Incoming>,
     sockets: BTreeMap<SocketId, Socket>,
@@ -61,7 +61,7 @@ impl Network {
                 self.command(link, LinkCommand::Send(channel, bytes.into_vec()));
             }
             Command::Close { link } => self.forget(link),
-            // The player answers the former two, and nobody loads its page again.
+            // The player handles `Sign` and `Verify` itself. `Save` is not needed, because a bot never reloads.
             Command::Sign { .. } | Command::Verify { .. } | Command::Save(_) => {}
         }
     }
@@ -73,7 +73,7 @@ impl Network {
         }
     }
 
-    /// To be called before the transport handles an input: forgets what is closed.
+    /// Drops the link or socket that `incoming` reports as closed. Call this before the transport handles the input.
     pub(crate) fn before_input(&mut self, incoming: &Incoming) {
         let Incoming::Input(input) = incoming else { return };
         match input {

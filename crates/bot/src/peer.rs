@@ -1,7 +1,7 @@
 //! One WebRTC connection, sans-IO: [`str0m`] with the two data channels of a link, and with the
 //! session's inputs as its events.
 //!
-//! `str0m` asks for [`Peer::poll`] after every change until it says how long to wait.
+//! After every change, `str0m` requires calls to [`Peer::poll`] until it returns a time to wait for.
 
 use std::net::SocketAddr;
 use std::time::Instant;
@@ -15,8 +15,8 @@ use str0m::channel::{ChannelConfig, ChannelId, Reliability};
 use str0m::net::{Protocol, Receive, Transmit};
 use str0m::{Candidate, Event, Output, Rtc, RtcError};
 
-/// The bytes that may wait on the live channel before deltas are held back, and to which they must
-/// shrink before deltas are sent again: as in the app.
+/// The high and low water marks of the live channel's buffer, as in the app. Deltas are held back above the first, and
+/// sent again once the buffer has shrunk to the second.
 const CONGESTED_BYTES: usize = 16 * 1024;
 const DRAINED_BYTES: usize = 4 * 1024;
 
@@ -106,8 +106,8 @@ impl Peer {
         Ok(self.rtc.sdp_api().accept_answer(offer, answer)?)
     }
 
-    /// Takes a candidate of the other side. Browsers hide their addresses behind names that only the
-    /// local network resolves; those are left out, because the browser finds this side by itself.
+    /// Adds a remote candidate. Browsers hide their addresses behind names that only the local network resolves. Such
+    /// candidates are ignored, because the browser reaches this side by itself.
     pub(crate) fn take_candidate(&mut self, candidate: &str) {
         if let Ok(candidate) = Candidate::from_sdp_string(candidate) {
             self.rtc.add_remote_candidate(candidate);
@@ -215,7 +215,7 @@ impl Peer {
     }
 }
 
-/// The control channel and the live one, which both sides make by themselves: as in the app.
+/// The control channel and the live channel. As in the app, they are negotiated: each side creates both itself.
 fn configs() -> [ChannelConfig; 2] {
     [Channel::Control, Channel::Live].map(|channel| {
         let is_live = channel == Channel::Live;

@@ -20,7 +20,7 @@ use crate::network::Network;
 use crate::recorder::Recorder;
 use crate::traffic::Meter;
 
-/// How many inputs a player handles before it looks at the game and lets others do something.
+/// How many inputs a player handles before it takes a snapshot and lets other tasks run.
 const BATCH: usize = 64;
 
 /// News of a player for its crowd.
@@ -53,7 +53,7 @@ pub(crate) struct Player {
     pub(crate) clock: Clock,
     pub(crate) recorder: Rc<RefCell<Recorder>>,
     pub(crate) news: UnboundedSender<(usize, PlayerNews)>,
-    /// As the host: with how many players it starts a match. Without a number it waits until people are
+    /// If this bot hosts: the number of players at which it starts a match. With `None` it waits until people are
     /// ready.
     pub(crate) start_with: Option<usize>,
     /// Whether a person was ready to go on when the bot last looked.
@@ -91,7 +91,7 @@ impl Player {
     /// Waits for something to happen, and handles it with everything else that has happened.
     async fn wait(&mut self) {
         let wakes = [self.session.next_wake(), self.transport.next_wake(), self.hands.next_wake()];
-        // A session that wants no more ticks is over, which the next look shows.
+        // A session without a next wake has ended, which the next snapshot shows.
         let wake = wakes.into_iter().flatten().min().unwrap_or_else(|| self.clock.now());
         tokio::select! {
             Some(input) = self.inputs.recv() => {
@@ -156,7 +156,7 @@ impl Player {
         }
     }
 
-    /// Records what the player knows, and tells its crowd what is new.
+    /// Records the snapshot, and sends any news to the crowd.
     fn look(&mut self, now: Instant, snapshot: &Snapshot) {
         let traffic = self.meter.traffic();
         let has_result = self.recorder.borrow_mut().look(self.number, now, snapshot, traffic);
@@ -173,7 +173,7 @@ impl Player {
             _ if self.told.is_none() => PlayerNews::Joined,
             _ => return,
         };
-        // A result is news until it is reported: counts may arrive after it.
+        // A result is sent repeatedly until the round is reported, because counts may still arrive.
         if self.told.as_ref() != Some(&news) || news == PlayerNews::Result {
             if self.told.is_none() && news != PlayerNews::Joined {
                 self.tell(PlayerNews::Joined);
@@ -188,8 +188,8 @@ impl Player {
         let _ = self.news.send((self.number, news));
     }
 
-    /// A wish of the bot: to have a character of its own, as the host to start the match, and in a pause to go on as
-    /// soon as a person wants to.
+    /// The bot's next action, if any: switching to a free character, starting the match as the host, or getting ready
+    /// in a pause as soon as a person is ready.
     fn wish(&mut self, snapshot: &Snapshot) -> Option<Control> {
         if let Some(profile) = with_free_character(snapshot) {
             return Some(Control::Profile(profile));

@@ -23,20 +23,20 @@ pub(crate) struct Recorder {
 /// One round. Players are named by their numbers.
 struct Round {
     length: Duration,
-    /// From when on the players keep their presses to themselves. These presses count, and have no delays.
+    /// When the hidden presses begin. They count, but their delays are not measured.
     hidden_from: Option<Instant>,
     /// When each player has pressed.
     made: Vec<Vec<Instant>>,
-    /// How many presses of each player each of them has seen.
+    /// `seen[a][b]` is the number of presses by player `b` that player `a` has seen.
     seen: Vec<Vec<usize>>,
     delays: Delays,
     /// The final counts, as each player knows them.
     counted: Vec<Option<Vec<u64>>>,
     winners: Vec<String>,
-    /// Of each guest: its traffic with the host when the round began, and while it was played.
+    /// For each guest: its total traffic with the host when the round began, and (below) its traffic during the round.
     began: Vec<Option<HostTraffic>>,
     traffic: Vec<Option<HostTraffic>>,
-    /// The processor time of this process when the round began, and what it took.
+    /// The processor time of this process when the round began, and the processor time that the round took.
     processor: (Option<Duration>, Option<Duration>),
 }
 
@@ -60,8 +60,8 @@ impl Recorder {
         round.made[player].push(at);
     }
 
-    /// Compares what a player knows with what was pressed. `traffic` is its traffic with the host so far.
-    /// Returns whether it knows the result of a round that has no report yet.
+    /// Compares a player's snapshot with the recorded presses. `traffic` is the player's traffic with the host so far.
+    /// Returns whether the snapshot has the result of a round that is not reported yet.
     pub(crate) fn look(
         &mut self,
         player: usize,
@@ -102,7 +102,7 @@ impl Recorder {
         true
     }
 
-    /// The report of the first round, if it has a result, and if `are_final` accepts the number of
+    /// Removes the oldest round and returns its report, if the round has a result and `are_final` accepts the number of
     /// players who know all presses.
     pub(crate) fn take_report(&mut self, are_final: impl Fn(usize) -> bool) -> Option<RoundReport> {
         let (&id, round) = self.rounds.first_key_value()?;
@@ -131,7 +131,7 @@ impl Round {
         }
     }
 
-    /// `looking` knows of `count` presses of `pressing`.
+    /// Records that player `looking` has seen `count` presses of player `pressing`.
     fn see(&mut self, looking: usize, pressing: usize, count: u64, now: Instant) {
         let made = &self.made[pressing];
         let seen = &mut self.seen[looking][pressing];
@@ -176,7 +176,7 @@ impl Round {
     }
 
     fn report(self, id: RoundId, names: &[String]) -> RoundReport {
-        // A bot that was lost in the round knows of no press.
+        // A bot that dropped out during the round counts as having seen no presses.
         let played = self.counted.iter().zip(&self.made);
         let played: Vec<_> = played
             .filter(|(counted, made)| counted.is_some() || !made.is_empty())

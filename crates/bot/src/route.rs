@@ -7,12 +7,11 @@ use tokio::net::{UdpSocket, lookup_host};
 
 use crate::address::GameAddress;
 
-/// An address that belongs to nobody (RFC 5737). The way to it is the way to the internet.
+/// An address reserved for documentation (RFC 5737). The route to it is the route to the internet.
 const OUTSIDE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1)), 9);
 
-/// This machine's address on its way to the server. If the server runs on this machine, it is that on
-/// the way to the internet, since other players may be on other machines; without a network it is that
-/// of the loopback network.
+/// The local address of the route to the server. If the server runs on this machine, uses the route to the internet
+/// instead, since other players may be on other machines. Without a network, returns the loopback address.
 ///
 /// # Errors
 ///
@@ -24,7 +23,7 @@ pub(crate) async fn local_ip(address: &GameAddress) -> io::Result<IpAddr> {
     Ok(if ip.is_loopback() { towards(OUTSIDE).await.unwrap_or(ip) } else { ip })
 }
 
-/// This machine's address on its way to another one. Connecting a UDP socket sends nothing.
+/// The local address of the route to `other`. Connecting a UDP socket sends nothing.
 async fn towards(other: SocketAddr) -> io::Result<IpAddr> {
     let any: IpAddr = match other {
         SocketAddr::V4(_) => Ipv4Addr::UNSPECIFIED.into(),

@@ -42,7 +42,7 @@ impl Socket {
 
     fn send(&self, message: Message) {
         self.backlog.set(self.backlog.get() + message.len());
-        // A socket that has ended has reported that.
+        // Sending fails only if the socket has closed, which its task has already reported.
         let _ = self.messages.send(message);
     }
 }
@@ -69,8 +69,8 @@ pub(crate) fn open(
     (socket, run)
 }
 
-/// Passes messages on in both directions. Returns the input by which the session learns of the end, if
-/// it did not want it.
+/// Forwards messages in both directions. Returns the input that tells the session why the socket closed, or `None` if
+/// the session closed it.
 async fn run(
     id: SocketId,
     mut stream: Stream,

@@ -35,7 +35,7 @@ pub(crate) struct HostTraffic {
     pub(crate) received: Traffic,
 }
 
-/// Counts the traffic of a player with its host, over all links that led to one.
+/// Counts a player's traffic with its host, summed over every link that has led to a host.
 #[derive(Default)]
 pub(crate) struct Meter {
     host_link: Option<LinkId>,

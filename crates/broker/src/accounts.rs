@@ -50,10 +50,9 @@ impl Accounts {
         paid_at
     }
 
-    /// Charges a source for a request, unless it owes more than `credit` bytes. If it owes more, the
-    /// request must be refused, and the error is the time at which the debt is paid. A refused request
-    /// adds nothing to the debt, so that a flood of them does not lock the source's other clients out
-    /// for longer than it lasts.
+    /// Charges a source for a request, unless its debt exceeds `credit` bytes. In that case the request must be
+    /// refused, and the error is the time at which the debt is paid. A refused request adds no debt, so a flood of
+    /// requests locks out the source's other clients only while it lasts.
     pub(crate) fn admit(
         &mut self,
         now: Instant,
@@ -70,8 +69,8 @@ impl Accounts {
         Ok(())
     }
 
-    /// Charges a source if it can pay, and at most half of a bucket: each request takes something out of it
-    /// too. Otherwise returns when it can.
+    /// Charges a source if it can pay without going into debt; otherwise returns the time at which it can. The charge
+    /// is capped at half a bucket, because the request itself is charged too.
     pub(crate) fn buy(
         &mut self,
         now: Instant,
@@ -128,20 +127,20 @@ impl Accounts {
     }
 }
 
-/// Buckets that nobody uses at the moment, until they are full.
+/// Buckets that have no client. Each is kept until it is full again.
 ///
 /// Invariant: `buckets` and `order` hold the same keys and instants.
 #[derive(Debug)]
 struct Ledger<K> {
     buckets: BTreeMap<K, Bucket>,
-    /// The buckets by the instant at which they are looked at.
+    /// The keys, ordered by the time of their next check.
     order: BTreeSet<(Instant, K)>,
 }
 
 #[derive(Debug)]
 struct Bucket {
     limiter: RateLimiter,
-    /// When it is full, or sooner if it was charged here.
+    /// When to check the bucket: the time at which it is full, or earlier if it was charged while idle.
     look_at: Instant,
 }
 
@@ -163,8 +162,7 @@ impl<K: Clone + Ord> Ledger<K> {
         self.buckets.get_mut(key).map(|bucket| &mut bucket.limiter)
     }
 
-    /// Keeps a bucket, drops those that are full by now, and, where there are too many, the one
-    /// that is full soonest.
+    /// Stores a bucket and drops all full buckets. If there are still too many, drops the bucket that is full soonest.
     fn put(&mut self, now: Instant, key: K, limiter: RateLimiter) {
         self.take(&key);
         self.insert(key, limiter);

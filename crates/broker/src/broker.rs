@@ -22,8 +22,8 @@ use crate::message_queues::{MessageQueues, QueueFull, Route};
 use crate::registry::{Client, Registry};
 use crate::vacancies::Vacancies;
 
-/// How many bytes a source may owe and still connect a client. The request that opened the socket was
-/// charged a moment ago, and perhaps those of other clients too.
+/// How many bytes of debt a source may have and still connect a client. The HTTP request that opened the socket was
+/// charged a moment ago, and so perhaps were the requests of other clients.
 const CONNECT_CREDIT_BYTES: usize = 8 * limits::SIGNAL_CONNECT_BYTES;
 
 /// A signalling realm: its registered clients and the messages that are queued for absent peers.
@@ -90,8 +90,8 @@ impl<P> Broker<P> {
         }
     }
 
-    /// Renews the lease of a client for a frame that is charged elsewhere, such as one of the [relay](crate::relay).
-    /// `until` is the present time, or the end of the pause that the frame has led to.
+    /// Renews a client's lease for a frame that is charged elsewhere, such as a [relay](crate::relay) frame. `until` is
+    /// the current time, or the end of the pause that the frame caused.
     pub fn note_activity(&mut self, socket: SocketId, until: Instant) {
         if let Some(client) = self.registry.client_mut(socket) {
             client.last_seen = client.last_seen.max(until);
@@ -111,8 +111,8 @@ impl<P> Broker<P> {
         self.accounts.admit(now, source, charged_bytes(bytes), 0, &self.config)
     }
 
-    /// Charges a source for work that it asks for, if it can pay. Otherwise the work must not be done, and
-    /// the error is when the source can pay.
+    /// Charges a source in advance for work that it requests. If the source can't pay, the work must not be done, and
+    /// the error is the time at which it can pay.
     ///
     /// # Errors
     /// The source can't pay now. Nothing is charged.
@@ -120,7 +120,7 @@ impl<P> Broker<P> {
         self.accounts.buy(now, source, charged_bytes(bytes), &self.config)
     }
 
-    /// The next output, or `None` if there is none. To be called until then after each input.
+    /// The next output, if any. Call this after each input until it returns `None`.
     pub fn poll_output(&mut self) -> Option<Output<P>> {
         self.outputs.pop_front()
     }
@@ -165,8 +165,8 @@ impl<P> Broker<P> {
         }
     }
 
-    /// Whether a client may be registered. The checks and their order are `PeerServer`'s, except for
-    /// those of the source.
+    /// Checks whether a client may register. The checks and their order match `PeerServer`'s, apart from the limits on
+    /// the source.
     fn admit(
         &mut self,
         now: Instant,
@@ -324,7 +324,7 @@ impl<P> Broker<P> {
         self.queue(now, Route { src, dst }, source, message, bytes);
     }
 
-    /// Queues a message to an absent peer. One to a wrong join code expires at once: a person waits for the answer.
+    /// Queues a message to an absent peer. A message to a wrong join code expires at once, because a person is waiting.
     fn queue(
         &mut self,
         now: Instant,
@@ -344,8 +344,8 @@ impl<P> Broker<P> {
         }
     }
 
-    /// Notifies the sender of a message that a socket did not take. A `LEAVE` or `EXPIRE`, such as
-    /// this notification itself, needs none.
+    /// Notifies the sender of a message that could not be delivered. An undelivered `LEAVE` or `EXPIRE`, such as this
+    /// notification itself, is not reported.
     fn undelivered(
         &mut self,
         now: Instant,

@@ -21,15 +21,15 @@ impl<K: Ord> Budgets<K> {
         Self { rate, buckets: BTreeMap::new() }
     }
 
-    /// Takes `bytes` out of a bucket, even if it is in debt then. Returns when the debt is paid, which is not in
-    /// the future if there is none. The caller bounds the number of keys.
+    /// Takes `bytes` out of a bucket, even if that puts it in debt. Returns the time at which the debt is paid, which
+    /// is `now` or earlier if there is no debt. The caller must bound the number of keys.
     pub fn charge(&mut self, now: Instant, key: K, bytes: usize) -> Instant {
         let bucket = self.buckets.entry(key).or_insert(RateLimiter::new(now));
         bucket.charge(now, bytes, self.rate)
     }
 
-    /// Takes `bytes` out of a bucket if it has them, and returns whether it had. While
-    /// [`limits::SIGNAL_IDLE_BUCKETS`] are in use, a further key has nothing.
+    /// Takes `bytes` out of a bucket. Returns `false` and takes nothing if the bucket has too few, or if the key is new
+    /// and [`limits::SIGNAL_IDLE_BUCKETS`] buckets are in use.
     pub fn spend(&mut self, now: Instant, key: K, bytes: usize) -> bool {
         let known = self.buckets.get(&key).copied();
         let has_room = known.is_some() || self.buckets.len() < limits::SIGNAL_IDLE_BUCKETS;

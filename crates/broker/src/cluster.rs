@@ -84,7 +84,7 @@ pub enum ClusterInput<P> {
         /// The id.
         id: PeerId,
     },
-    /// A client of this node has a message for one of another node.
+    /// A client of this node has a message for a client of another node.
     Forward {
         /// The message, with its sender and its destination.
         message: Envelope<P>,
@@ -143,7 +143,7 @@ pub enum ClusterOutput<P> {
         /// The id.
         id: PeerId,
     },
-    /// A message from a client of another node to one of this node.
+    /// A message from a client of another node to a client of this node.
     Deliver {
         /// The message, with its sender and its destination.
         message: Envelope<P>,
@@ -170,8 +170,8 @@ pub struct Cluster<P> {
 }
 
 impl<P> Cluster<P> {
-    /// A node that holds nothing and knows no other. Its number must differ from those of all other
-    /// nodes, and from its own before a restart.
+    /// A node that holds no ids and knows no other nodes. `node` must differ from the number of every other node, and
+    /// from this node's number before a restart.
     #[must_use]
     pub fn new(node: NodeId) -> Self {
         Self {
@@ -208,7 +208,7 @@ impl<P> Cluster<P> {
         }
     }
 
-    /// The next output, or `None` if there is none. To be called until then after each input.
+    /// The next output, if any. Call this after each input until it returns `None`.
     pub fn poll_output(&mut self) -> Option<ClusterOutput<P>> {
         self.outputs.pop_front()
     }
@@ -277,7 +277,7 @@ impl<P> Cluster<P> {
         self.beat(now);
     }
 
-    /// Whether this node was connected too short a time ago to have heard all others.
+    /// Whether this node connected so recently that it may not have heard from all other nodes yet.
     fn is_joining(&self, now: Instant) -> bool {
         self.connected_at.is_some_and(|at| now < at + CLAIM_TIMEOUT)
     }
@@ -306,9 +306,9 @@ impl<P> Cluster<P> {
         self.claims.insert(claim);
     }
 
-    /// A claim has succeeded. If another node holds the id all the same, its objection may be lost. The
-    /// id is therefore removed from the copies: that node's copy then differs from its heartbeat, and
-    /// its list decides who keeps the id.
+    /// Completes a successful claim. If another node holds the id anyway, its denial may have been lost. So the id is
+    /// removed from the directory. The directory then differs from that node's heartbeat, which makes this node request
+    /// its list and resolve the conflict.
     fn win(&mut self, claim: Claim) {
         self.output(ClusterOutput::Admit { socket: claim.socket });
         let change = self.directory.forget(&claim.wanted.id);
@@ -379,8 +379,8 @@ impl<P> Cluster<P> {
         }
     }
 
-    /// Notes that a node is there. A node that was not heard before is answered with a heartbeat, so
-    /// that it hears this one at once. Returns false if it is one too many.
+    /// Records a message from a node. A new node is answered with a heartbeat, so that it learns of this node at once.
+    /// Returns `false` if the node is new and the limit `NODES` is reached.
     fn hear(&mut self, now: Instant, from: NodeId) -> bool {
         if self.directory.hear(now, from) {
             return true;
@@ -401,7 +401,7 @@ impl<P> Cluster<P> {
         }
     }
 
-    /// Asks a node for all that it holds if the copy differs.
+    /// Requests a node's full list of holdings if its summary differs from this node's copy.
     fn compare(&mut self, now: Instant, from: NodeId, summary: Summary) {
         if self.directory.wants_list(now, from, summary) {
             self.output(ClusterOutput::Send { to: from, message: NodeMessage::WantHoldings });

@@ -73,9 +73,9 @@ pub const fn charged_bytes(wire_bytes: usize) -> usize {
     wire_bytes.saturating_add(limits::SIGNAL_OVERHEAD_BYTES)
 }
 
-/// Whether an owner that holds `held` of the `total` bytes in a store of `capacity` may add `bytes`:
-/// if it then holds no more than a `divisor`th of the free space. An owner that holds nothing may
-/// add whatever fits.
+/// Whether an owner may add `bytes` to a shared store. The store has `capacity` bytes, of which `total` are in use and
+/// `held` belong to this owner. The owner may hold at most `1 / divisor` of the free space, except that an owner with
+/// nothing may add whatever fits.
 ///
 /// So one owner alone leaves `divisor / (divisor + 1)` of the store free, and each further one
 /// leaves as large a part of the rest: no owner can fill the store for the others. This is the

@@ -15,19 +15,19 @@ use sha2::{Digest, Sha256};
 use crate::ids::Source;
 use crate::limits::{CODE_GUESS_INTERVAL, CODE_GUESSES, GUESSING_SOURCES};
 
-/// A source has written to a join code that nobody holds, or has tried to register one. The nodes of a realm tell
-/// each other, so that the source has one budget at all of them.
+/// A source's message to a join code that nobody holds, or its attempt to register any join code. The nodes of a realm
+/// share their guesses, so that a source has one budget across all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Guess {
     source: Source,
-    /// Of a cryptographic hash, because a source that could make two guesses look equal would try one for free.
+    /// Part of a cryptographic hash, because a source that could make two guesses collide would get one for free.
     digest: u64,
     /// Older nodes do not send this field.
     #[serde(default)]
     is_registration: bool,
 }
 
-/// The source, and whether the account is that of its registrations.
+/// The source, and whether the account is for registrations rather than messages.
 type AccountKey = (Source, bool);
 
 impl Guess {
@@ -79,8 +79,8 @@ impl Guesses {
         account.is_some_and(|account| account.paid.contains(&guess.digest))
     }
 
-    /// Charges for a guess unless it is paid, and returns whether it did. Guesses that several nodes have allowed
-    /// at the same moment put the source into debt.
+    /// Charges for a guess, or returns `false` if it is already paid. The source can go into debt if several nodes
+    /// allow guesses at the same moment.
     pub(crate) fn charge(&mut self, now: Instant, guess: Guess) -> bool {
         if self.is_paid(now, guess) {
             return false;
@@ -99,7 +99,7 @@ impl Guesses {
         true
     }
 
-    /// Forgets the accounts whose buckets are full, and makes room for that of `key`.
+    /// Drops the accounts whose buckets are full, and makes room for the account `key`.
     fn forget(&mut self, now: Instant, key: AccountKey) {
         while let Some(&(full_at, first)) = self.order.first() {
             let is_crowded =

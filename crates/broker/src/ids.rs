@@ -22,14 +22,14 @@ impl fmt::Display for SocketId {
     }
 }
 
-/// Where clients connect from, as far as limits are concerned: an IPv4 address, or the first 64 bits
-/// of an IPv6 address, because a subscriber usually has as many addresses as differ in the rest.
+/// A client's address for the purpose of limits: an IPv4 address, or the first 64 bits of an IPv6 address, because a
+/// subscriber usually has a whole /64 network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Source(u128);
 
 impl From<IpAddr> for Source {
     fn from(address: IpAddr) -> Self {
-        // A socket for both versions reports IPv4 addresses as IPv6 addresses.
+        // A dual-stack socket reports IPv4 addresses as IPv6 addresses.
         match address.to_canonical() {
             IpAddr::V4(address) => Self(address.to_ipv6_mapped().to_bits()),
             IpAddr::V6(address) => Self(address.to_bits() & !u128::from(u64::MAX)),

@@ -22,10 +22,9 @@ pub struct ConnectParams {
     /// The client's secret. A client that presents the same id and token again resumes its
     /// registration on the new socket.
     pub token: String,
-    /// After how much silence the client wants to lose its id, if that is sooner than
-    /// [`Config::alive_timeout`](crate::Config::alive_timeout). `PeerServer` does not know this
-    /// parameter. A client that sends more often asks for it, so that its id is soon free when it
-    /// vanishes.
+    /// How long the client may be silent before it loses its id, if that is shorter than
+    /// [`Config::alive_timeout`](crate::Config::alive_timeout). A client that sends frequently asks for a short lease,
+    /// so that its id is freed soon after it vanishes. `PeerServer` does not have this parameter.
     pub lease: Option<Duration>,
 }
 
@@ -93,7 +92,7 @@ pub enum Input<P> {
         /// The socket.
         socket: SocketId,
     },
-    /// A message from a client of another node to one of this node. See [`crate::cluster`].
+    /// A message from a client of another node to a client of this node. See [`crate::cluster`].
     Forwarded {
         /// The message, with its sender and its destination.
         message: Envelope<P>,
@@ -150,10 +149,9 @@ pub enum Command<P> {
         socket: SocketId,
         /// The message.
         message: Envelope<P>,
-        /// The source whose share of the socket's outbox it takes: the sender's, or that of the
-        /// socket's own client for a message of the broker. The shell divides an outbox between
-        /// sources with [`admits_share`](crate::admits_share), so that a flood costs only those who
-        /// send it.
+        /// The source whose share of the socket's outbox the message uses: the sender's, or the recipient's if the
+        /// message is from the broker. The shell divides an outbox between sources with
+        /// [`admits_share`](crate::admits_share), so that a flood harms only its senders.
         charged_to: Source,
     },
     /// Pass a message to the node that holds the id of its destination.
@@ -217,8 +215,8 @@ pub enum ConnectRefusal {
     /// A client with another token has registered the id.
     #[error("ID is taken")]
     IdTaken,
-    /// The client's source has tried more join codes than [`limits::CODE_GUESSES`](crate::limits::CODE_GUESSES)
-    /// allows. This also ends the registration of a client that writes to one. `PeerServer` has no such limit.
+    /// The client's source has tried more join codes than [`limits::CODE_GUESSES`](crate::limits::CODE_GUESSES) allows.
+    /// A registered client that then writes to a code is unregistered too. `PeerServer` has no such limit.
     #[error("{TOO_MANY_CODES}")]
     TooManyCodes,
 }
@@ -317,7 +315,7 @@ pub enum Event {
     },
     /// A message was relayed from one client to another, which is connected to this node.
     Relayed,
-    /// A source has paid for a guess at a join code. A node passes it to
-    /// [`Broker::note_guess`](crate::Broker::note_guess) of all others.
+    /// A source was charged for a guess at a join code. The node sends the guess to all other nodes, which pass it to
+    /// [`Broker::note_guess`](crate::Broker::note_guess).
     Guessed(Guess),
 }

@@ -67,47 +67,47 @@ pub const SIGNAL_SOURCE_BURST_BYTES: usize = 16 * 1024 * 1024;
 /// beyond the burst: the heartbeats of [`SIGNAL_CLIENTS_PER_SOURCE`] are a ninth of it.
 pub const SIGNAL_SOURCE_BYTES_PER_SECOND: usize = 1024 * 1024;
 
-/// The charge to a source for a connection to the signalling realm: about the work of relaying as
-/// many bytes. The request that opens the socket is charged too. So a source can make some 4,700
-/// connections at once, and 290 a second after that.
+/// The charge to a source for each connection, which takes about as much work as relaying this many bytes. The request
+/// that opens the socket is charged too. So a source can make about 4,700 connections at once, and 290 a second after
+/// that.
 pub const SIGNAL_CONNECT_BYTES: usize = 2_300;
 
-/// How many token buckets the signalling server keeps for ids, and for sources, without a client.
-/// A bucket is dropped when it is full, and when there are more than this the one with the least
-/// debt is.
+/// How many token buckets the signalling server keeps for ids without a client, and how many for sources without a
+/// client. A bucket is dropped when it is full. At the limit, the bucket with the least debt is dropped.
 pub const SIGNAL_IDLE_BUCKETS: usize = 65_536;
 
 /// How many charged bytes the signalling server holds for a connected client that reads slowly. One
 /// source may take a third of it. Further messages are dropped, and their senders are notified.
 pub const SIGNAL_OUTBOX_BYTES: usize = 2 * QUEUED_SIGNAL_BYTES_PER_PEER;
 
-/// How many different wrong join codes one source may try at once: two for each pupil of a large class. All its further
-/// messages to codes are refused. The source may register as many codes, which are counted apart.
+/// How many different wrong join codes one source may try in a burst: two for each pupil of a large class. After that,
+/// all its messages to codes are refused. Registrations of codes have a separate budget of the same size.
 pub const CODE_GUESSES: usize = 80;
 
-/// After how long a source may try one more wrong code, and register one more. Both tell whether a code is held, so the
-/// source can test 5,400 codes a day. With a thousand games among 61 million codes, it finds one in eleven days.
+/// The interval at which a source regains one wrong guess and one registration. Both reveal whether a code is held, so
+/// a source can test 5,400 codes a day. With a thousand games among 61 million codes, it finds a game in eleven days.
 pub const CODE_GUESS_INTERVAL: Duration = Duration::from_secs(32);
 
-/// How many accounts of guesses or registrations are remembered, each in about 1 kB at most. With one more, the account
-/// that owes least is forgotten.
+/// How many accounts of guesses or registrations are kept, each of at most about 1 kB. At the limit, the account with
+/// the least debt is evicted.
 pub const GUESSING_SOURCES: usize = 65_536;
 
 /// For how long messages wait for a join code that has lost its holder. The host may be reloading its page, or another
 /// player may be taking over.
 pub const CODE_VACANCY: Duration = Duration::from_secs(60);
 
-/// For how long such a code does not count as a wrong guess. People, and their pages, ask for games that have ended.
+/// How long a join code that has lost its holder does not count as a wrong guess. People and their pages ask for games
+/// that have ended.
 pub const CODE_MEMORY: Duration = Duration::from_hours(6);
 
-/// How many such codes are remembered. With one more, the oldest is forgotten.
+/// How many join codes that have lost their holder are remembered. At the limit, the oldest is evicted.
 pub const VACANT_CODES: usize = 65_536;
 
 /// The charge for a frame of the relay beyond its own bytes, for the work that even an empty one takes.
 pub const RELAY_OVERHEAD_BYTES: usize = 128;
 
-/// How much one player may send through the relay. The host of a hundred needs half of the rate, and the burst is
-/// for the state that it gives each of them.
+/// How much one player may send through the relay. The host of a hundred players needs half of the rate; the burst
+/// covers sending the game's state to each of them.
 pub const RELAY_CLIENT_RATE: Rate = Rate { burst_bytes: 16 << 20, bytes_per_second: 2 << 20 };
 
 /// How much the players of one game may send through the relay, at one node. A hundred need little more than half

@@ -10,15 +10,14 @@ use crate::config::{Config, charged_bytes};
 use crate::ids::{PeerId, Source};
 use crate::shares::Shares;
 
-/// The messages of one source may take this part of what is free of the queue of one absent peer:
-/// a class behind one address may call one host that reloads.
+/// One source may use at most half of the free space in the queue of one absent peer. The share is large because a
+/// whole class behind one address may be calling a host that is reloading.
 const SOURCE_DIVISOR_PER_PEER: usize = 2;
 
-/// The messages of one source may take this part of what is free for all absent peers.
+/// One source may use at most an eighth of the free space of all queues.
 const SOURCE_DIVISOR: usize = 8;
 
-/// The messages of one sender may take this part of what is free for all absent peers. A sender is
-/// one client; its source may have many.
+/// One sender may use at most 1/32 of the free space of all queues. A sender is one client; a source may have many.
 const SENDER_DIVISOR: usize = 32;
 
 /// One queue of messages for each absent peer.
@@ -176,7 +175,7 @@ impl<P> MessageQueues<P> {
         Some(route)
     }
 
-    /// Gives back what messages of one sender took of the shares of all queues.
+    /// Releases the bytes of one sender's messages from the totals by source and by sender.
     fn give_back(&mut self, src: &PeerId, messages: &[QueuedMessage<P>]) {
         for queued in messages {
             self.by_source.remove(&queued.source, queued.bytes);

@@ -53,7 +53,7 @@ impl RateLimiter {
 /// How long a bucket takes to refill by `bytes`.
 pub(crate) fn refill_time(bytes: usize, rate: Rate) -> Duration {
     let per_second = rate.bytes_per_second.max(1) as u64;
-    // Only a configuration can ask for more than this product can hold.
+    // Only a configured value can be large enough to overflow this product.
     let micros = (bytes as u64).saturating_mul(1_000_000) / per_second;
     Duration::from_micros(micros)
 }

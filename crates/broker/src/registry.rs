@@ -29,8 +29,8 @@ pub(crate) struct Client {
 pub(crate) struct Registry {
     clients: BTreeMap<SocketId, Entry>,
     sockets: BTreeMap<PeerId, SocketId>,
-    /// When each client is checked for its timeout, the earliest first. This is not later than the
-    /// timeout, and does not change when the client sends something, which makes a message cheap.
+    /// When each client is next checked for a timeout, earliest first. A check is never later than the timeout. It is
+    /// not moved when the client sends something, which keeps messages cheap.
     checks: BTreeSet<(Instant, SocketId)>,
 }
 
@@ -104,8 +104,7 @@ impl Registry {
         self.checks.first().map(|(check, _)| *check)
     }
 
-    /// A client that has timed out, if there is one. Clients that were heard of since their last
-    /// check get a later one.
+    /// The socket of a client that has timed out, if any. A client that was active since its last check is rescheduled.
     pub(crate) fn timed_out(&mut self, now: Instant) -> Option<SocketId> {
         loop {
             let (check, socket) = *self.checks.first()?;

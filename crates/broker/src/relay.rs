@@ -21,7 +21,7 @@ use crate::io::Event;
 use crate::limits;
 use crate::rate_limiter::Rate;
 
-/// A link counts for this long after its last frame. An idle one has a ping every four seconds.
+/// A link is counted as active for this long after its last frame. An idle link has a ping every four seconds.
 const LINK_LIFETIME: Duration = Duration::from_secs(10);
 
 /// The most links that are counted.
@@ -111,7 +111,8 @@ pub struct Relay {
     client_budgets: Budgets<(GameId, PlayerId)>,
     game_budgets: Budgets<GameId>,
     source_budgets: Budgets<Source>,
-    /// When each link last carried a frame to its player with the higher id. So one node counts it.
+    /// When each link last carried a frame. Only frames to the player with the higher id are recorded, so that exactly
+    /// one node counts the link.
     links: BTreeMap<(GameId, PlayerId, PlayerId), Instant>,
 }
 
@@ -146,8 +147,8 @@ impl Relay {
         self.clients.remove(&socket);
     }
 
-    /// Whether a socket has asked for the relay. Its `OPEN` is then to be the
-    /// [announcement](protocol::relay::announcement).
+    /// Whether a socket has asked for the relay. If so, the shell must send the
+    /// [announcement](protocol::relay::announcement) as its `OPEN`.
     #[must_use]
     pub fn serves(&self, socket: SocketId) -> bool {
         self.clients.contains_key(&socket)
@@ -166,8 +167,8 @@ impl Relay {
         }
     }
 
-    /// Judges a frame that arrived on a socket, and charges its sender. The instant is until when the socket must not
-    /// be read, if it is in the future.
+    /// Decides what to do with a frame from `socket`, and charges its sender. If the returned instant is in the future,
+    /// the socket must not be read until then.
     pub fn receive(&mut self, now: Instant, socket: SocketId, bytes: &[u8]) -> (Verdict, Instant) {
         let Some(frame) = Frame::decode(bytes) else { return (Verdict::Invalid, now) };
         let Some(&Client { source, player: Some((game, sender)) }) = self.clients.get(&socket)

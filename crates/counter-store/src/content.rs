@@ -22,8 +22,8 @@ const NODE: TableDefinition<&[u8], &[u8]> = TableDefinition::new("node");
 /// The start of the log that continues the rows.
 const LOG: TableDefinition<(), Hash> = TableDefinition::new("log");
 
-/// The seal of the log that the database needs, under the start for which it does. A program that
-/// does not know this table changes the start, and so makes the row void.
+/// The seal of the log that the database needs, keyed by the current start. A program that does not know this table
+/// changes the start when it writes, which invalidates the row.
 const NEEDS: TableDefinition<Hash, Hash> = TableDefinition::new("needs");
 
 /// The rows of a database with its log.
@@ -32,11 +32,11 @@ pub(crate) struct Content {
     pub(crate) pairs: Vec<Pair>,
     /// The start of the log, which each transaction changes; `None` if the store is new.
     pub(crate) start: Option<Hash>,
-    /// Those that are in the log only.
+    /// The rows that are only in the log.
     pub(crate) logged: Logged,
     /// Whether the database needs a log that is not there.
     is_log_lost: bool,
-    /// Whether the database says when it needs its log, which those of version 0.1.0 do not.
+    /// Whether the database records when it needs its log. Databases of version 0.1.0 do not.
     pub(crate) knows_its_log: bool,
 }
 
@@ -85,7 +85,7 @@ impl Content {
         Ok(Self { pairs: pairs.into_iter().collect(), start, logged, is_log_lost, knows_its_log })
     }
 
-    /// The same if the log is whole.
+    /// Returns `self`, or an error if the log is lost or damaged.
     pub(crate) fn checked(self) -> Result<Self, StoreError> {
         if self.is_log_lost {
             Err(StoreError::LostLog(self.pairs))
@@ -102,8 +102,8 @@ fn version(transaction: &ReadTransaction) -> Result<u8, redb::Error> {
     Ok(table.get(())?.map_or(VERSION, |version| version.value()))
 }
 
-/// Writes rows to the database, and the start of the log that continues them. With a `seal`, the
-/// database needs the log that has it.
+/// Writes rows to the database, with the start of the log that continues them. If `seal` is set, the database also
+/// records that it needs the log with that seal.
 pub(crate) fn write<'a>(
     database: &Database,
     rows: impl Iterator<Item = (&'a Vec<u8>, &'a Option<Vec<u8>>)>,

@@ -11,7 +11,7 @@ use self::file::Contents;
 pub use self::file::DiskFile;
 use crate::files::{Files, Part};
 
-/// The number of a file. A new file gets a new one, also if its name is an old one.
+/// The number of a file. A new file gets a new number, even if it reuses a name.
 type FileId = u64;
 
 /// A disk that has the files of one store. Clones are the same disk.
@@ -57,10 +57,9 @@ impl Disk {
         state.last_step = Some(state.steps + steps);
     }
 
-    /// Switches the power on again. Each sector that was written and not synced has its old or its new
-    /// content or a mixture, each name that was not synced is there or not, and no file is open any more.
-    /// `choose` decides: it gets a number, and returns a smaller one. If it always returns zero, nothing
-    /// remains that was not synced.
+    /// Switches the power on again, and closes all files. Each unsynced sector keeps its old content, its new content
+    /// or a mixture, and each unsynced name may or may not exist. `choose(n)` makes these decisions by returning a
+    /// number below `n`. If it always returns zero, everything unsynced is lost.
     pub fn restart(&self, choose: &mut dyn FnMut(u64) -> u64) {
         let mut state = self.state();
         for part in [Part::Database, Part::NewDatabase, Part::Log] {
@@ -106,7 +105,7 @@ impl Disk {
         copy
     }
 
-    /// Nothing panics while it is locked.
+    /// Locks the state. Poisoning is ignored, because nothing panics while the lock is held.
     fn state(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -20,13 +20,13 @@ pub enum StoreError {
          one"
     )]
     Damaged(#[source] Box<redb::Error>),
-    /// The log is damaged, and not by a crash. These are the rows as of the last change before the damage.
+    /// Something other than a crash has damaged the log. Holds the rows as of the last change before the damage.
     #[error(
         "the store's log is damaged; an export has the changes before the damage, to be imported into a \
          new store"
     )]
     DamagedLog(Vec<Pair>),
-    /// The database needs its log, which is missing, emptied or another one. These are the rows of the
+    /// The database needs its log, but the log is missing, emptied or from another store. Holds the rows of the
     /// database alone.
     #[error(
         "the store's log (its name with `.log`) is missing, emptied or of another store, and had the \
@@ -50,7 +50,7 @@ pub enum StoreError {
     /// A server changed the files during each attempt to read them.
     #[error("a server changes the store faster than it can be read; try again")]
     Changing,
-    /// Another program wrote to it after an error, or another store has its name.
+    /// While the store was closed after an error, another program wrote to it or replaced it with another store.
     #[error("another program has written to the store; restart this server to go on with it")]
     Replaced,
     /// The operating system refuses to read or write.

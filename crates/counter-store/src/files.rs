@@ -47,7 +47,7 @@ pub trait Files: Debug {
     /// The operating system refuses, or there is no such file.
     fn remove(&self, part: Part) -> io::Result<()>;
 
-    /// Gives the new database its lasting name. A crash may undo that until the names are synced.
+    /// Renames the new database to its final name. A crash may undo the rename until the names are synced.
     ///
     /// # Errors
     /// The operating system refuses, or there is no new database.

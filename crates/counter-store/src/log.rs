@@ -18,7 +18,7 @@ use redb::StorageBackend;
 use redb::backends::InMemoryBackend;
 use sha2::{Digest, Sha256};
 
-/// The usual room for records. The database takes over some ten thousand small commits at once.
+/// The default space for records, in bytes. One checkpoint then covers about ten thousand small commits.
 pub const LOG_BYTES: usize = 1024 * 1024;
 
 /// The version of the format, which is the last byte of the file.
@@ -27,10 +27,10 @@ pub(crate) const VERSION: u8 = 1;
 /// What stands before the version.
 const NAME: &[u8] = b"seesaw counter log ";
 
-/// The length of a record's body as 32 bits, before its hash.
+/// The size of the field that precedes a record's hash and holds the length of its body.
 const LENGTH_BYTES: usize = 4;
 
-/// The length of a mark: the beginning of the start, which the records of no other log have.
+/// The length of a mark. A mark is a prefix of the start, so the records of no other log contain it.
 const MARK_BYTES: usize = 8;
 
 /// The hash of a record, or a start.
@@ -51,8 +51,8 @@ pub(crate) struct Log<F> {
 }
 
 impl<F: StorageBackend> Log<F> {
-    /// Begins an empty log after `start`, with a `seal` that no other file has. What the file contained
-    /// is void. It has its size from the beginning, because a sync is slower when a file grows.
+    /// Begins an empty log after `start`, with a `seal` that no other file has. The file's old content becomes invalid.
+    /// The file is preallocated, because a sync is slower when a file grows.
     pub(crate) fn begin(file: F, capacity: usize, start: Hash, seal: Hash) -> io::Result<Self> {
         let ending = ending(&seal);
         let length = (capacity + ending.len()) as u64;
@@ -64,7 +64,7 @@ impl<F: StorageBackend> Log<F> {
             file.write(capacity as u64, &ending)?;
             file.sync_data()
         };
-        // The database may need the room that a part of the log takes.
+        // On failure, truncate the file: the database may need the space that a partial log takes.
         prepare().inspect_err(|_| drop(file.set_len(0)))?;
         Ok(Self { file, capacity, seal, length: 0, start, last: start })
     }
@@ -78,7 +78,7 @@ impl<F: StorageBackend> Log<F> {
         self.seal
     }
 
-    /// Whether `file` is this log. Programs that rotate logs delete or empty files of such a name.
+    /// Whether `file` still holds this log. Log rotation tools delete or truncate files named `*.log`.
     pub(crate) fn is_in(&self, file: &F) -> bool {
         let expected = ending(&self.seal);
         let mut found = vec![0; expected.len()];
@@ -113,8 +113,8 @@ pub(crate) struct Logged {
     pub(crate) is_damaged: bool,
 }
 
-/// Reads all whole records that follow `start`. `log` is the content of the file. If it is written at the
-/// same time, it may look damaged.
+/// Reads all intact records that follow `start`. `log` is the content of the file, which may look damaged if it was
+/// read during a write.
 pub(crate) fn read(mut log: &[u8], start: Hash) -> Logged {
     let (mut rows, mut last) = (Vec::new(), start);
     while let Some((body, hash, rest)) = split_record(log)
@@ -144,7 +144,7 @@ pub(crate) fn version(log: &[u8]) -> u8 {
 /// reads the log.
 ///
 /// # Panics
-/// Something else is read than the records before the first damaged one.
+/// The records that are read are not exactly those before the first damaged record.
 pub fn check_damaged_log(values: &[Vec<u8>], damage: &[(u16, u8)]) {
     const CAPACITY: usize = 2_048;
     let mut starts = Starts::new(1);

@@ -17,8 +17,8 @@ use crate::pair::Pair;
 /// reading takes milliseconds.
 const ATTEMPTS: usize = 100;
 
-/// The rows of an existing store, after a check of the whole file. A server may have it open. It needs
-/// no permission to write, and changes no byte.
+/// Reads the rows of an existing store, after checking the whole file. A server may have the store open. This function
+/// writes nothing and needs no write permission.
 ///
 /// # Errors
 /// There is no store, it is damaged, or its files can't be read.
@@ -35,8 +35,8 @@ pub fn read(files: &impl Files) -> Result<Vec<Pair>, StoreError> {
     Err(StoreError::Changing)
 }
 
-/// Whether a store of version 0.1.0 was not closed, and has no log. Such a database does not say whether
-/// it needs one, but most likely it does.
+/// Whether the store is of version 0.1.0, was not closed cleanly, and has no log. Such a database does not record
+/// whether it needs a log, but it most likely does.
 #[must_use]
 pub fn may_lack_log(files: &impl Files) -> bool {
     let check = || {
@@ -65,7 +65,7 @@ fn attempt(files: &impl Files) -> Result<Option<Content>, StoreError> {
         return Ok(None);
     }
     let content = in_memory(&database, &log).map_err(|error| match error {
-        // Memory does not fail: the database refers to bytes that it does not have.
+        // Memory does not fail, so an I/O error means that the database refers to bytes beyond its end.
         StoreError::Io(error) => StoreError::Damaged(Box::new(redb::Error::Io(error))),
         error => error,
     })?;

@@ -14,21 +14,20 @@ use crate::pair::Pair;
 /// How much of the file redb keeps in memory, in bytes. The rows of 100,000 counters fit.
 const CACHE_BYTES: usize = 16 * 1024 * 1024;
 
-/// The store of a node, to which no other process can write meanwhile.
+/// The store of a node. No other process can write to it while it is open.
 #[derive(Debug)]
 pub struct Store<F: Files> {
     files: F,
     log_bytes: usize,
     starts: Starts,
-    /// `None` after an error of its own, until the next commit opens the file again. Other programs can open it
-    /// meanwhile.
+    /// `None` after a database error, until the next commit reopens the file. Other programs can open it meanwhile.
     database: Option<Database>,
-    /// The starts of which the database has one, unless another program has written to it: those of the last
-    /// transaction and of one that failed.
+    /// The starts of the last successful transaction and of the last attempted transaction. The database has one of
+    /// them, unless another program has written to it.
     own_starts: [Option<Hash>; 2],
     /// Whether the database could not be made yet, because the disk is full.
     is_new: bool,
-    /// `None` after an error, until the database has taken the logged rows over.
+    /// `None` after an error, until the next checkpoint.
     log: Option<Log<F::File>>,
     /// Whether the database says that it needs the log. Only then does the log take commits.
     needs_log: bool,
@@ -36,7 +35,7 @@ pub struct Store<F: Files> {
     logged: Vec<Row>,
 }
 
-/// What follows when the database has taken the logged rows over.
+/// Whether the database needs the log for further commits after a checkpoint, or is complete without it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Then {
     Log,
@@ -48,8 +47,8 @@ impl<F: Files> Store<F> {
     /// was never used before. `log_bytes` is the size of the log, usually [`LOG_BYTES`](crate::LOG_BYTES).
     ///
     /// # Errors
-    /// Another process has the store open, it is damaged or newer, its log is lost, or its files can't be read and written. A full disk
-    /// is an error of the next [`Store::commit`].
+    /// Another process has the store open, the store is damaged or has a newer format, its log is lost, or its files
+    /// can't be read and written. A full disk is reported by the next [`Store::commit`] instead.
     pub fn open(files: F, run: u128, log_bytes: usize) -> Result<(Self, Vec<Pair>), StoreError> {
         let database = match files.open(Part::Database)? {
             Some(file) => Some(builder().create_with_backend(file)?),
@@ -107,8 +106,7 @@ impl<F: Files> Store<F> {
         self.take_over(&[], Then::Log)
     }
 
-    /// Moves the logged rows to the database, which is then whole without its log. The next commit
-    /// takes longer.
+    /// Moves the logged rows to the database, which is then complete without its log. The next commit takes longer.
     ///
     /// # Errors
     /// A file can't be written. The rows stay in the log.
@@ -126,10 +124,10 @@ impl<F: Files> Store<F> {
             None => self.reopen()?,
         };
         let start = self.starts.next();
-        // The database needs only a log that is durable already, or a crash would look like a loss.
+        // The database may depend only on a log that is already durable, or a crash would look like a lost log.
         let seal = if then == Then::Log { log.as_ref().map(Log::seal) } else { None };
-        // In another order, a database that outgrows its cache reads and writes a page for each row. The sort is
-        // stable, so the newest row of a key comes first and is kept.
+        // Write in key order: otherwise a database that outgrows its cache reads and writes a page for each row. The
+        // sort is stable, so the newest row of a key comes first and is kept.
         let newest_first = self.logged.iter().chain(rows).rev();
         let mut all: Vec<_> = newest_first.map(|(key, value)| (key, value)).collect();
         all.sort_by_cached_key(|(key, _)| (beginning(key), key.as_slice()));
@@ -145,8 +143,8 @@ impl<F: Files> Store<F> {
         Ok(())
     }
 
-    /// Opens the database again, as redb demands after an error. The transaction that failed may be in it.
-    /// Then it has the logged rows, and they must not be written over those of the transaction.
+    /// Reopens the database, as redb requires after an error. The failed transaction may have been stored after all. In
+    /// that case the database already has the logged rows, and they must not overwrite the transaction's newer rows.
     fn reopen(&mut self) -> Result<Database, StoreError> {
         let database = if self.is_new && self.files.open(Part::Database)?.is_none() {
             create(&self.files)?
@@ -172,7 +170,7 @@ impl<F: Files> Store<F> {
 }
 
 impl<F: Files> Drop for Store<F> {
-    /// Leaves one file. If that fails, the log is read at the next start.
+    /// Makes a checkpoint and deletes the log. If the checkpoint fails, the log is read at the next start.
     fn drop(&mut self) {
         if self.rest().is_ok() {
             self.log = None;
@@ -186,7 +184,7 @@ fn beginning(key: &[u8]) -> u128 {
     u128::from_be_bytes(core::array::from_fn(|at| key.get(at).copied().unwrap_or(0)))
 }
 
-/// `None` if there was no room on the disk, or no more than its user may have.
+/// Turns the error of a full disk or an exceeded quota into `None`.
 fn unless_full<T>(result: Result<T, StoreError>) -> Result<Option<T>, StoreError> {
     use io::ErrorKind::{QuotaExceeded, StorageFull};
     match result {
@@ -199,15 +197,15 @@ fn unless_full<T>(result: Result<T, StoreError>) -> Result<Option<T>, StoreError
 
 fn builder() -> Builder {
     let mut builder = Database::builder();
-    // One process writes. The back-ups of earlier versions read meanwhile, with a lock of this mode.
+    // Only one process writes. Earlier versions take a lock of this mode to read a back-up at the same time.
     builder.set_cache_size(CACHE_BYTES).set_concurrency_mode(ConcurrencyMode::SingleWriter);
     // A flipped bit would become a count that all nodes keep for ever.
     builder.set_check_integrity_on_open(true);
     builder
 }
 
-/// Makes a database. It gets its name when it is whole, because redb can't open one whose creation a
-/// crash has interrupted.
+/// Creates a database under a temporary name, and renames it when it is complete. redb can't open a database whose
+/// creation was interrupted by a crash.
 fn create(files: &impl Files) -> Result<Database, StoreError> {
     let file = files.create(Part::NewDatabase)?;
     file.set_len(0)?;

@@ -5,25 +5,25 @@ use std::collections::VecDeque;
 
 use protocol::time::Instant;
 
-/// Remembers from time to time which number was next, in place of a time for each thing.
+/// Records the next sequence number at intervals, instead of a time stamp for each item.
 ///
-/// After a restart, whatever was restored begins a new life: it is kept for longer, never for less.
-/// So no time is stored, and a clock that is wrong or was changed does no harm.
+/// After a restart, restored items start again at age zero, so they are kept longer, never shorter. No time is stored,
+/// and a clock that is wrong or was changed does no harm.
 #[derive(Debug)]
 pub(crate) struct Ages {
-    /// The least time between two marks, which is how much longer than its age a thing may stay.
+    /// The minimum time between two marks. An item may be kept this much longer than its maximum age.
     interval: Duration,
     /// Times, each with the next free number at that time. Both rise.
     marks: VecDeque<(Instant, u64)>,
 }
 
 impl Ages {
-    /// `next` is the number of the next thing.
+    /// `next` is the sequence number of the next item.
     pub(crate) fn new(interval: Duration, now: Instant, next: u64) -> Self {
         Self { interval, marks: VecDeque::from([(now, next)]) }
     }
 
-    /// To be called from time to time. `next` is the number of the next thing.
+    /// Adds a mark if one is due. Call it periodically, with the sequence number of the next item.
     pub(crate) fn note(&mut self, now: Instant, next: u64) {
         let last = self.marks.back();
         let is_due = last.is_none_or(|(at, known)| *at + self.interval <= now && *known < next);
@@ -32,13 +32,13 @@ impl Ages {
         }
     }
 
-    /// All things with a lower number are at least as old as `age`.
+    /// Returns a sequence number below which all items are at least `age` old.
     pub(crate) fn reached(&self, now: Instant, age: Duration) -> u64 {
         let old = self.marks.partition_point(|(at, _)| *at + age <= now);
         old.checked_sub(1).and_then(|last| self.marks.get(last)).map_or(0, |(_, next)| *next)
     }
 
-    /// Forgets the marks that only tell of ages above `age`.
+    /// Drops the marks that are needed only for ages above `age`.
     pub(crate) fn forget(&mut self, now: Instant, age: Duration) {
         while self.marks.get(1).is_some_and(|(at, _)| *at + age <= now) {
             self.marks.pop_front();

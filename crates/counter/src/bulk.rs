@@ -32,14 +32,14 @@ pub type Counts = (CounterName, Vec<Entry>);
 /// A message about many counters.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Bulk {
-    /// Comes with each heartbeat. A node whose own digest differs asks.
+    /// Sent with each heartbeat. A node whose own digest differs responds with `Ask`.
     Summary {
         /// The digest of all counters.
         digest: u64,
     },
     /// Counts that have changed, or that a node has asked for.
     Counts(Vec<Counts>),
-    /// Asks one node what it has in some ranges.
+    /// Requests one node's counts in some ranges.
     Ask {
         /// The node that is asked.
         to: Incarnation,
@@ -48,14 +48,14 @@ pub enum Bulk {
         /// The ranges, each with the digest that the sender has.
         ranges: Vec<(Range, u64)>,
     },
-    /// Follows the counts of those ranges that differ and have few counters.
+    /// The response to `Ask`. It follows the `Counts` of the ranges that differ and have few counters.
     Answer {
         /// The node that asked.
         to: Incarnation,
-        /// The number of the question.
+        /// The number of the request.
         request: u64,
-        /// For the first ranges, or for all: the digests of its parts if it differs and has many
-        /// counters.
+        /// One element for each answered range: the digests of its parts if the range differs and has many counters.
+        /// The response may cover only the first ranges of the request.
         parts: Vec<Option<[u64; PARTS]>>,
     },
 }
@@ -69,7 +69,7 @@ pub fn encode(from: Incarnation, message: &Bulk) -> Vec<u8> {
 /// Reads a message and its sender.
 ///
 /// # Errors
-/// The bytes are too many, of another version, or no message.
+/// The message is too long, has another version, or is malformed.
 pub fn decode(bytes: &[u8]) -> Result<(Incarnation, Bulk), DecodeError> {
     wire::decode_as(VERSION, bytes)
 }
@@ -88,7 +88,7 @@ pub(crate) fn size((name, entries): &Counts) -> usize {
     name.as_str().len() + 4 + ENTRY_BYTES * entries.len()
 }
 
-/// As many messages as these counts need.
+/// Packs the counts into as many messages as they need.
 pub(crate) fn packed(all: Vec<Counts>) -> Vec<Bulk> {
     let (mut messages, mut last, mut bytes) = (Vec::new(), Vec::new(), HEAD_BYTES);
     for counts in all {

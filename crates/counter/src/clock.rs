@@ -2,8 +2,8 @@
 
 use protocol::time::Instant;
 
-/// Goes on with the shell's clock. If that one is set back, this one stands still for a moment and
-/// goes on from where it was.
+/// Follows the shell's clock, but never runs backwards. If the shell's clock is set back, this clock ignores the jump
+/// and continues from where it was.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Clock {
     told: Instant,
@@ -25,7 +25,7 @@ impl Clock {
         self.now
     }
 
-    /// The reading of the shell's clock at this time.
+    /// Converts a time of this clock to the shell's clock.
     pub(crate) fn told_at(&self, time: Instant) -> Instant {
         self.told + time.saturating_since(self.now)
     }

@@ -53,7 +53,7 @@ impl Commits {
         self.in_flight = Some(mem::take(&mut self.waiting));
     }
 
-    /// The requests that wait, if there is nothing to write for them.
+    /// Takes the waiting requests without a commit, for example because they changed nothing.
     pub(crate) fn take_waiting(&mut self) -> Vec<Accepted> {
         mem::take(&mut self.waiting)
     }

@@ -6,7 +6,7 @@ use crate::names::{CounterName, NamePattern, SoftwareVersion};
 /// The settings of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// The counters of this node. The counts of others stay in the store, and are not shown.
+    /// The counters of this node. Counts of other counters stay in the store, but are not shown.
     pub counters: Vec<CounterName>,
     /// The most that one request may add.
     pub largest_amount: u64,
@@ -22,13 +22,13 @@ impl Config {
     }
 }
 
-/// The counters that come into being when they are first counted on.
+/// The settings for counters that are created on first use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OnDemand {
     /// The names that are allowed besides those of [`Config::counters`].
     pub patterns: Vec<NamePattern>,
-    /// A node that has this many counters, besides retired ones, makes no other for a client. It still takes
-    /// those of other nodes, up to [`ALL_COUNTERS`](crate::limits::ALL_COUNTERS).
+    /// Clients can't create a counter once the node has this many, not counting retired ones. The node still accepts
+    /// counters from other nodes, up to [`ALL_COUNTERS`](crate::limits::ALL_COUNTERS).
     pub most: usize,
 }
 

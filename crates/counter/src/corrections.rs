@@ -1,8 +1,8 @@
 //! The changes with which the owner sets or retires a counter.
 //!
-//! Counts only grow, so a correction adds what is missing to P or to N. It is kept in an entry like that
-//! of a node, under an id that all nodes share. Nodes join that entry by maximum like any other. So the
-//! same correction at two nodes counts once, and a node that knows no corrections shows the same value.
+//! Counts only grow, so a correction adds the difference to P or to N. A correction is stored like a node's entry,
+//! under an id that all nodes share, and is joined by maximum like any other entry. So the same correction made at two
+//! nodes counts once, and a node without support for corrections shows the same value.
 
 use crate::entries::{Entries, Entry};
 use crate::ids::Incarnation;
@@ -32,8 +32,8 @@ impl Correction {
         !matches!(self, Self::Set(0) | Self::Retire)
     }
 
-    /// The entry that corrects a counter with these `entries`, or `None` if it is correct. `sum` is their
-    /// sum together with the counts that the same commit writes.
+    /// The entry that applies this correction to a counter with `entries`, or `None` if no change is needed. `sum` is
+    /// the sum of the entries and of the counts that the same commit writes.
     pub(crate) fn entry(self, entries: &Entries, sum: Value) -> Option<Entry> {
         let (id, value) = match self {
             Self::Set(target) => {

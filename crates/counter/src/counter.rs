@@ -21,15 +21,15 @@ use crate::value::Value;
 pub(crate) struct Counter {
     name: CounterName,
     node: Incarnation,
-    /// The amount that requests have added here. The hand-offs of clients are apart from it, so
-    /// that a commit without hand-offs does not write the slots.
+    /// The amount that requests have added at this node. Hand-offs are kept separately, so that a commit without
+    /// hand-offs does not write the slots.
     direct: Staged<Value>,
     /// `None` until a client asks for a slot. They take more memory than all the rest.
     hand_offs: Option<Box<HandOffs>>,
     entries: Entries,
-    /// This node's own count, as the other nodes were told it.
+    /// This node's own count, as last announced to the other nodes.
     told_own: Value,
-    /// The value, as subscribers were told it.
+    /// The value, as last announced to subscribers.
     told_value: Value,
 }
 
@@ -44,7 +44,7 @@ pub(crate) struct News {
 }
 
 impl Counter {
-    /// A counter of which others know what it contains. Its keys are kept elsewhere.
+    /// Restores a counter, and treats its content as already announced. Idempotency keys are kept elsewhere.
     pub(crate) fn new(
         now: Instant,
         name: CounterName,
@@ -72,7 +72,7 @@ impl Counter {
         &self.name
     }
 
-    /// The sum of what all nodes have counted, as far as this one knows. Its own part is durable.
+    /// The sum of the counts of all nodes, as far as this node knows them. Its own count is included once durable.
     pub(crate) const fn value(&self) -> Value {
         self.entries.sum()
     }
@@ -81,7 +81,7 @@ impl Counter {
         &self.entries
     }
 
-    /// The entries that another node has if it has missed nothing.
+    /// The entries that another node has if it has received every announcement.
     pub(crate) fn told(&self) -> impl Iterator<Item = Entry> {
         self.entries.with((self.node, self.told_own))
     }
@@ -122,7 +122,7 @@ impl Counter {
         Ok(answer)
     }
 
-    /// The entry that carries out a correction after all that is counted so far, or `None` if none is needed.
+    /// The entry that applies `correction` on top of all counts so far, or `None` if no change is needed.
     pub(crate) fn correcting(&self, correction: Correction) -> Option<Entry> {
         let handed = self.hand_offs.as_deref().map(HandOffs::amount).unwrap_or_default();
         let own = self.direct.working().checked_add(handed)?;
@@ -132,8 +132,8 @@ impl Counter {
         correction.entry(&self.entries, Value { p, n })
     }
 
-    /// Ends the commit of a correcting entry. If it has failed, the next one writes the former entry, because
-    /// the store may contain the new one after all.
+    /// Finishes the commit of a correction's entry. After a failed commit, the next commit rewrites the previous entry,
+    /// because the store may contain the new entry after all.
     pub(crate) fn finish_correction(&mut self, entry: Entry, is_durable: bool) {
         if is_durable {
             self.entries.raise(entry);
@@ -147,12 +147,12 @@ impl Counter {
         self.entries.learn(entry)
     }
 
-    /// Whether another node knows more of this node's own count than the node itself.
+    /// Whether a received entry has a higher count for this node than the node itself has.
     pub(crate) fn is_outdated_by(&self, (node, value): Entry) -> bool {
         node == self.node && !value.is_within(self.own())
     }
 
-    /// What others must be told. They are taken to know it from now on.
+    /// Returns the changes since the last announcement, and marks them as announced.
     pub(crate) fn announce(&mut self) -> News {
         let (own, value) = (self.own(), self.value());
         let news = News {
@@ -206,8 +206,8 @@ impl Counter {
         self.entries.roll_back();
     }
 
-    /// Goes on counting as another node. What the former one has counted becomes an entry like those
-    /// of other nodes. To be called when nothing waits for a commit.
+    /// Continues under the id `node`. The count of the old id becomes an entry like those of other nodes. Call this
+    /// only when no change is waiting for a commit.
     pub(crate) fn renew(&mut self, now: Instant, node: Incarnation) {
         self.entries.save(self.node);
         self.node = node;

@@ -29,24 +29,24 @@ pub(crate) struct Counters {
     /// The named counters come first.
     all: Vec<Counter>,
     by_name: BTreeMap<CounterName, Id>,
-    /// The last counter at each place. Comparing numbers is several times faster than comparing names, each of
-    /// which is a miss of the processor's cache.
+    /// The counter added last at each place (the hash of a name). Comparing numbers is several times faster than
+    /// comparing names, because reading a name is a cache miss.
     by_place: BTreeMap<u64, Id>,
     /// How many counters the configuration names.
     configured: usize,
     /// How many counters are named in heartbeats.
     named: usize,
-    /// From this number of counters on, clients make no other.
+    /// Clients can't create a counter once there are this many.
     most: usize,
     /// The counters that do not count towards `most`.
     retired: BTreeSet<Id>,
-    /// The digests of all counters of each [`Kind`], if there may be others than the named ones.
+    /// A digest tree for each [`Kind`]. `None` if heartbeats name every counter that this node can have.
     trees: Option<[Tree; 2]>,
-    /// The keys of each named counter, and then those of all others.
+    /// The idempotency keys: one set for each named counter, then one set that all other counters share.
     keys: Vec<Keys>,
     /// The counters that may have something to write.
     changed: BTreeSet<Id>,
-    /// Those that the commit under way writes.
+    /// The counters that the commit in progress writes.
     in_flight: BTreeSet<Id>,
     /// The corrections for the next commit.
     corrections: BTreeMap<Id, Correction>,
@@ -56,22 +56,22 @@ pub(crate) struct Counters {
     news: BTreeSet<Id>,
     /// The counters that may have slots.
     reserving: BTreeSet<Id>,
-    /// The slots of the counters that are not named. It may be too high until the next expiry.
+    /// The total number of slots of counters that are not named. It may be too high until the next expiry.
     shared_slots: usize,
     entries: usize,
 }
 
-/// What became of the counts that another node has told.
+/// The result of merging counts from another node.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Learned {
-    /// How many there was no room for.
+    /// How many counts were dropped for lack of room.
     pub(crate) ignored: u64,
     /// Whether the other node knows more of this node's own count than the node itself.
     pub(crate) is_outdated: bool,
 }
 
 impl Counters {
-    /// The `configured` counters and all that are `saved`. With `most`, clients can make others.
+    /// Restores the `configured` and the `saved` counters. If `most` is set, clients can create more, up to that limit.
     pub(crate) fn new(
         now: Instant,
         node: Incarnation,
@@ -129,10 +129,10 @@ impl Counters {
         self.all.len() - self.retired.len()
     }
 
-    /// Whether counting on this name takes room for another counter.
+    /// Whether counting on this name would create a counter or bring back a retired one.
     ///
     /// # Errors
-    /// It does, and there is none.
+    /// The name needs a new counter, and the limit is reached.
     pub(crate) fn is_new(&self, name: &CounterName) -> Result<bool, Refusal> {
         self.takes_room(self.id(name))
     }
@@ -159,13 +159,13 @@ impl Counters {
         self.trees.as_ref().map(|trees| &trees[kind as usize])
     }
 
-    /// Whether this node keeps what others tell it of a counter. A node with a tree keeps all, so
-    /// that its tree can equal those of nodes with other patterns.
+    /// Whether this node stores counts that it receives for this counter. A node with a tree stores all of them, so
+    /// that its tree can equal the trees of nodes with other patterns.
     pub(crate) fn keeps(&self, name: &CounterName) -> bool {
         self.trees.is_some() || self.by_name.contains_key(name)
     }
 
-    /// The numbers, but for those that the counters do not know.
+    /// The statistics of the counters. The other fields are zero.
     pub(crate) fn numbers(&self) -> Numbers {
         Numbers {
             entries: self.entries,
@@ -205,10 +205,10 @@ impl Counters {
         Ok(id)
     }
 
-    /// Has the next commit make these corrections.
+    /// Queues these corrections for the next commit.
     ///
     /// # Errors
-    /// There is no room for the counters that they make, and nothing has changed.
+    /// The corrections would create more counters than there is room for. Nothing has changed.
     pub(crate) fn correct(
         &mut self,
         now: Instant,
@@ -277,7 +277,7 @@ impl Counters {
         Ok(answer)
     }
 
-    /// Joins counts that another node has told.
+    /// Merges counts received from another node.
     pub(crate) fn learn(&mut self, now: Instant, name: CounterName, entries: &[Entry]) -> Learned {
         let is_empty = entries.iter().all(|(_, value)| *value == Value::default());
         let id = match self.id(&name) {
@@ -307,7 +307,7 @@ impl Counters {
         !self.news.is_empty()
     }
 
-    /// What others must be told, each with whether heartbeats name its counter.
+    /// Takes the pending announcements. The flag says whether heartbeats name the counter.
     pub(crate) fn announce(&mut self) -> Vec<(News, bool)> {
         let ids = mem::take(&mut self.news);
         let announce = |id: Id| {
@@ -320,7 +320,7 @@ impl Counters {
         ids.into_iter().map(announce).collect()
     }
 
-    /// Forgets what has reached its age.
+    /// Expires old idempotency keys and slots.
     pub(crate) fn expire(&mut self, now: Instant) {
         self.keys.iter_mut().for_each(|keys| keys.expire(now));
         let is_crowded = mem::take(&mut self.shared_slots) >= SHARED_SLOTS;
@@ -400,7 +400,7 @@ impl Counters {
         }
     }
 
-    /// Goes on counting as another node. To be called when nothing waits for a commit.
+    /// Continues under the id `node`. Call this only when no change is waiting for a commit.
     pub(crate) fn renew(&mut self, now: Instant, node: Incarnation) {
         self.roll_back();
         self.node = node;
@@ -463,13 +463,13 @@ impl Counters {
         id
     }
 
-    /// Where the keys of a counter are, also of one that does not exist yet.
+    /// The index into `keys` for a counter. `None` stands for a counter that does not exist yet.
     fn keys_of(&self, id: Option<Id>) -> usize {
         id.map_or(self.named, |id| id.min(self.named))
     }
 
-    /// Puts a counter into the tree as others should know it. A count that is not announced yet is
-    /// left out, or the trees of busy nodes would never be equal.
+    /// Updates the counter's retirement and its digest in the tree. The digest leaves out counts that are not announced
+    /// yet; otherwise the trees of busy nodes would never be equal.
     fn refresh(&mut self, id: Id) {
         self.note_retirement(id);
         if let Some(trees) = &mut self.trees {

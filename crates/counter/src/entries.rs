@@ -18,7 +18,7 @@ pub(crate) struct Entries {
     sum: Value,
     /// Entries of other nodes that are not in the store yet.
     changed: BTreeSet<Incarnation>,
-    /// Those that the commit under way writes.
+    /// The entries that the commit in progress writes.
     in_flight: BTreeSet<Incarnation>,
 }
 
@@ -28,7 +28,7 @@ impl Entries {
         self.sum
     }
 
-    /// The entries, with `own` in place of the count that they have of that node.
+    /// The entries, with `own` replacing the entry of the same node.
     pub(crate) fn with(&self, own: Entry) -> impl Iterator<Item = Entry> {
         let others = self.iter().filter(move |(node, _)| *node != own.0);
         others.chain([own].into_iter().filter(|(_, value)| *value != Value::default()))
@@ -53,7 +53,7 @@ impl Entries {
         is_raised
     }
 
-    /// Joins an entry that another node has told. Returns false if there is no room for it.
+    /// Joins an entry received from another node. Returns `false` if there is no room for it.
     pub(crate) fn learn(&mut self, (node, value): Entry) -> bool {
         let held = self.value(node);
         if held == Value::default() && self.len() >= INCARNATIONS {
@@ -106,12 +106,12 @@ impl Entries {
         self.in_flight.clear();
     }
 
-    /// The commit failed. What other nodes have told stays true.
+    /// The commit failed. Entries from other nodes are still valid, so the next commit writes them.
     pub(crate) fn roll_back(&mut self) {
         self.changed.append(&mut self.in_flight);
     }
 
-    /// Has the entry written with the next commit.
+    /// Marks the entry of `node` to be written by the next commit.
     pub(crate) fn save(&mut self, node: Incarnation) {
         self.changed.insert(node);
     }

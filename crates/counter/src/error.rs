@@ -41,25 +41,25 @@ pub enum Refusal {
     /// The amount exceeds what one request may add.
     #[error("one request may add {most} at most")]
     TooMuch {
-        /// The most.
+        /// The largest amount allowed.
         most: u64,
     },
     /// The idempotency key was used with another amount or direction.
     #[error("the idempotency key was used for another change")]
     KeyReused,
-    /// Hands can't press so fast. The same hand-off is accepted later.
+    /// The client hands over more presses than a person could have made. The same hand-off is accepted later.
     #[error("the client hands over more than hands can press")]
     TooFast {
         /// After this time it is accepted.
         retry_after: Duration,
     },
-    /// The node remembers as many keys as it can. Later there is room again.
+    /// The node has reached its limit of idempotency keys. A later retry can succeed.
     #[error("the node is busy; try again later")]
     Busy,
     /// The view has more tokens than a client may hold.
     #[error("the view has more than {most} tokens")]
     TooManyTokens {
-        /// The most.
+        /// The most tokens allowed.
         most: usize,
     },
     /// The id of the client is that of the node.
@@ -68,20 +68,19 @@ pub enum Refusal {
     /// The counter has reached the maximum of 64 bits.
     #[error("the counter can't count further")]
     Overflow,
-    /// The store did not keep the change, for example because the disk is full. The change is not
-    /// counted, unless the store kept it after all and the node restarts before its next commit. A
-    /// request with a key, and a hand-off, can be repeated without a doubt.
+    /// The commit failed, for example because the disk is full. The change is not counted, unless the store kept it
+    /// after all and the node restarts before its next commit. It is safe to retry a hand-off, or a request with an
+    /// idempotency key.
     #[error("the change could not be stored")]
     NotStored,
-    /// Another node knows more of this node's own count than the node itself. Its store is an old
-    /// copy, or another node uses a copy. It must begin a new incarnation; until then it counts
-    /// nothing.
+    /// Another node has a higher count for this node than the node itself. Either this node's store is an old copy, or
+    /// another node uses a copy of it. The node counts nothing until it begins a new incarnation.
     #[error("the store of this node is an old copy")]
     OldStore,
     /// The name is allowed, but there is no room for another counter.
     #[error("no counter can be made: this node has its limit of {most}")]
     TooManyCounters {
-        /// The most.
+        /// The limit on the number of counters.
         most: usize,
     },
 }
@@ -100,7 +99,7 @@ pub enum RestoreError {
         /// The format of this program.
         expected: u8,
     },
-    /// There are rows, but none says whose they are.
+    /// The store has rows, but not the row with the id of its node.
     #[error("the store does not say which node it belongs to")]
     NoIncarnation,
     /// The value of a row can't be read.
@@ -121,7 +120,7 @@ pub enum DecodeError {
     /// The message is of another version of the protocol.
     #[error("the message has version {0}")]
     Version(u8),
-    /// The bytes are no message, or there are more of them.
+    /// The message can't be decoded, or has trailing bytes.
     #[error("the bytes are no message")]
     Malformed,
 }

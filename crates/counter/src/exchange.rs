@@ -23,7 +23,7 @@ pub struct ClientView {
     /// The amount that the client has counted and not moved into a token yet. If it is not zero,
     /// the node reserves a slot.
     pub amount: Value,
-    /// The amounts on their way, to this and to other nodes. This node passes those for others on.
+    /// The amounts in transit to any node. The receiving node forwards the tokens that are for other nodes.
     pub tokens: Vec<Token>,
 }
 
@@ -43,7 +43,7 @@ pub struct Token {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Slot {
-    /// The client's clock when it asked. The client answers only if it is still the same.
+    /// The client's clock when it requested the slot. The client answers only if its clock has not changed since.
     pub clock: u64,
     /// The number of the slot.
     pub number: u64,
@@ -55,15 +55,15 @@ pub struct Slot {
 pub struct NodeView {
     /// The node.
     pub node: Incarnation,
-    /// The number of the node's next slot. The client drops a token for this node whose slot has a
-    /// smaller number and is not the slot below: its amount is counted.
+    /// The number of the node's next slot. A token for this node has been counted if its slot has a smaller number and
+    /// is not `slot`. The client then drops the token.
     pub next_slot: u64,
     /// The slot that waits for an answer of this client, if there is one.
     pub slot: Option<Slot>,
 }
 
 impl ClientView {
-    /// The message of a client with this end, to any node.
+    /// The message that a client in state `end` sends to any node.
     #[must_use]
     pub fn of(end: &HandOffCounter) -> Self {
         // A view for any counter of tier 0 has all tokens.
@@ -81,8 +81,8 @@ impl ClientView {
         }
     }
 
-    /// The presses that are counted at most when a node takes this view. It passes the tokens for other
-    /// nodes on to them. No node takes a token with more than [`HAND_OFF`].
+    /// An upper bound on the presses that this view adds, including tokens that are forwarded to other nodes. No node
+    /// accepts a token with more than [`HAND_OFF`].
     #[must_use]
     pub fn presses(&self) -> u64 {
         let presses =
@@ -112,7 +112,7 @@ impl ClientView {
 }
 
 impl NodeView {
-    /// The answer of a node with this end to a client.
+    /// The answer that a node in state `end` sends to `client`.
     pub(crate) fn of(end: &HandOffCounter, client: ClientId) -> Self {
         let clocks = end.slot(&client.0);
         let slot = clocks.map(|clocks| Slot { clock: clocks.source, number: clocks.destination });

@@ -29,9 +29,9 @@ pub(crate) struct Gossip {
 /// The news of the counters, for nodes and for subscribers.
 #[derive(Debug, Default)]
 pub(crate) struct Announcement {
-    /// Of the counters that some node names in its heartbeats.
+    /// Changes of the counters that some node names in its heartbeats.
     pub(crate) deltas: Vec<Message>,
-    /// Of all others.
+    /// Changes of all other counters.
     pub(crate) bulk: Vec<(Kind, Bulk)>,
     pub(crate) changes: Vec<(CounterName, Value)>,
 }
@@ -52,15 +52,15 @@ impl Gossip {
         self.has_bus
     }
 
-    /// The bus is there, and may have lost messages. The next heartbeat comes soon: others see by its
-    /// digests what this node lacks, and tell it.
+    /// The bus has connected, and may have lost messages. Sends the next heartbeat early, so that other nodes see from
+    /// its digests which counts this node lacks.
     pub(crate) fn connect(&mut self, now: Instant) {
         self.has_bus = true;
         self.hasten_heartbeat(now);
     }
 
-    /// Has the next heartbeat come at once, or a tenth of a second after the last one: a bus that
-    /// drops messages again and again must not get more of them for it.
+    /// Schedules the next heartbeat for now, but at least a tenth of a second after the previous heartbeat. Otherwise a
+    /// bus that keeps dropping messages would be sent even more.
     pub(crate) fn hasten_heartbeat(&mut self, now: Instant) {
         let soon = now.max(self.last_heartbeat + ANNOUNCEMENT_INTERVAL);
         self.next_heartbeat = self.next_heartbeat.min(soon);
@@ -125,8 +125,7 @@ impl Gossip {
         announcement
     }
 
-    /// Notes that a node was heard. One that is new is answered with a heartbeat, so that it soon hears
-    /// this node.
+    /// Records a message from `node`. A new node triggers an early heartbeat, so that it soon learns of this node.
     pub(crate) fn hear(&mut self, now: Instant, node: Incarnation) {
         if self.peers.hear(now, node) {
             self.hasten_heartbeat(now);
@@ -166,8 +165,8 @@ impl Gossip {
         pulls
     }
 
-    /// This node has all that the tree of another had at the time `equal`, or it has found that they
-    /// differ.
+    /// Records a comparison of trees. `equal` is a time up to which this node has all counts of the other node's tree,
+    /// or `None` if the trees still differ.
     pub(crate) fn compare_trees(&mut self, from: Incarnation, kind: Kind, equal: Option<Instant>) {
         self.peers.compare_trees(from, kind, equal);
     }

@@ -21,10 +21,10 @@ pub(crate) struct HandOffs {
     ages: Ages,
 }
 
-/// The end of a node to which nobody has handed anything over.
+/// The initial hand-off state of a node.
 pub(crate) fn new_end(node: Incarnation) -> HandOffCounter {
-    // A node carries no tokens for others: it passes them on at once, and the client keeps them until
-    // they have arrived.
+    // A node stores no tokens for other nodes. It forwards them at once, and the client keeps them until they have
+    // arrived.
     HandOffCounter::new(node.0, 0).with_limits(SLOTS, 0)
 }
 
@@ -34,12 +34,12 @@ impl HandOffs {
         Self { end: Staged::new(end), ages }
     }
 
-    /// All that was ever handed over to this node, with what is not durable yet.
+    /// The total handed over to this node, including amounts that are not durable yet.
     pub(crate) fn amount(&self) -> Value {
         (*self.end.working().own()).into()
     }
 
-    /// The part of it that is durable.
+    /// The durable part of `amount`.
     pub(crate) fn committed_amount(&self) -> Value {
         (*self.end.committed().own()).into()
     }
@@ -64,7 +64,7 @@ impl HandOffs {
         if view.tokens.len() > TOKENS {
             return Err(Refusal::TooManyTokens { most: TOKENS });
         }
-        // The client would move this into a token, which would then be refused for ever.
+        // Check the pending amount too: the client would move it into a token, which would be refused for ever.
         hands.judge(now, view.client, view.amount)?;
         let brought = self.brought_by(view);
         let busy_until = hands.judge(now, view.client, brought)?;
@@ -85,7 +85,7 @@ impl HandOffs {
     fn brought_by(&self, view: &ClientView) -> Value {
         let end = self.end.working();
         let slot = NodeView::of(end, view.client).slot;
-        // Of two tokens for one node, the merge takes the later one too.
+        // If the view has two tokens for one node, use the later token, as the merge does.
         let token = view.tokens.iter().rfind(|token| token.node.0 == *end.id());
         let token = token.filter(|token| Some(token.slot) == slot);
         token.map_or_else(Value::default, |token| token.amount)
@@ -100,7 +100,7 @@ impl HandOffs {
         })
     }
 
-    /// If all slots are taken, gives up those whose clients have had their time.
+    /// If all slots are taken, expires those that have reached `LEAST_AGE`.
     fn make_room(&mut self, now: Instant) {
         self.ages.note(now, self.end.working().next_slot());
         if self.slots() >= SLOTS {
@@ -119,7 +119,7 @@ impl HandOffs {
         let Ok(()) = self.end.change(|end| Ok::<_, Infallible>(end.expire_slots(number) > 0));
     }
 
-    /// Begins anew with another end.
+    /// Replaces the hand-off state with `end`.
     pub(crate) fn renew(&mut self, now: Instant, end: HandOffCounter) {
         self.ages = Ages::new(LEAST_AGE, now, end.next_slot());
         self.end.renew(end);

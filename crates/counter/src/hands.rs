@@ -11,12 +11,11 @@ use crate::ids::ClientId;
 use crate::limits::{HAND_OFF, HANDS};
 use crate::value::Value;
 
-/// The clients whose hands are still busy with what they have brought, at the fastest human pace. One
-/// that brings little and comes seldom is forgotten after seconds, and none stays for longer than an
-/// hour.
+/// A rate limit for each client. After a hand-off, a client is *busy* for as long as the fastest person would need for
+/// those presses. A client with rare, small hand-offs is forgotten within seconds, and every client within an hour.
 ///
-/// New ids cost a client nothing, so this bounds a client that is honest about its id. The server
-/// bounds what comes from one address.
+/// New ids cost a client nothing, so this limits only clients that keep their id. The server has a separate limit for
+/// each address.
 #[derive(Debug, Default)]
 pub(crate) struct Hands {
     busy_until: BTreeMap<ClientId, Instant>,
@@ -24,11 +23,11 @@ pub(crate) struct Hands {
 }
 
 impl Hands {
-    /// Until when the client's hands are busy if it brings `amount` now.
+    /// The time until which the client would be busy if it handed over `amount` now.
     ///
     /// # Errors
-    /// [`Refusal::TooMuch`] if it brings too much for one hand-off, and [`Refusal::TooFast`] if it
-    /// brings more than its hands could press.
+    /// [`Refusal::TooMuch`] if `amount` is too large for one hand-off, and [`Refusal::TooFast`] if it exceeds the
+    /// client's rate limit.
     pub(crate) fn judge(
         &self,
         now: Instant,
@@ -47,7 +46,7 @@ impl Hands {
         }
     }
 
-    /// The client has brought an amount, and its hands are busy until `end`.
+    /// Records that a hand-off keeps the client busy until `end`.
     pub(crate) fn occupy(&mut self, client: ClientId, end: Instant) {
         if let Some(former) = self.busy_until.insert(client, end) {
             self.by_end.remove(&(former, client));
@@ -58,7 +57,7 @@ impl Hands {
         }
     }
 
-    /// Forgets the clients whose hands are free.
+    /// Forgets the clients that are no longer busy.
     pub(crate) fn expire(&mut self, now: Instant) {
         while self.by_end.first().is_some_and(|(end, _)| *end <= now) {
             self.forget_first();

@@ -28,7 +28,7 @@ macro_rules! random_id {
             }
         }
 
-        /// A text in formats for people, such as JSON, and 16 bytes in others.
+        /// A string in human-readable formats such as JSON, and 16 bytes in binary formats.
         impl Serialize for $name {
             fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
                 if serializer.is_human_readable() {
@@ -53,19 +53,18 @@ macro_rules! random_id {
 }
 
 random_id! {
-    /// The id of a node and its store: 128 random bits, drawn when the store was made. A node that
-    /// has lost its store begins another incarnation, so that it never lowers what others know of
-    /// the former one.
+    /// The id of a node and its store: 128 random bits, drawn when the store is created. A node that has lost its store
+    /// begins a new incarnation, so that it never lowers the counts that other nodes have for its old id.
     Incarnation
 }
 
 random_id! {
-    /// The id of a client that hands counts over: 128 random bits. A client that can't prove that
-    /// its saved state is its last draws a new one.
+    /// The id of a client that hands counts over: 128 random bits. A client draws a new id if it can't prove that its
+    /// saved state is the latest.
     ClientId
 }
 
-/// The number that the shell gives a request. The answer has the same.
+/// The number that the shell gives a request. The answer carries the same number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RequestId(pub u64);
 

@@ -21,7 +21,7 @@ pub enum Input {
         amount: u64,
         /// Whether to increment or to decrement.
         direction: Direction,
-        /// If the client may repeat the request: the key that both have.
+        /// The idempotency key, if the client may retry. A retry has the same key.
         key: Option<IdempotencyKey>,
     },
     /// A client hands over what it has counted by itself.
@@ -44,8 +44,7 @@ pub enum Input {
     Committed,
     /// The commit failed, and nothing of it is in the store as far as the store knows.
     CommitFailed,
-    /// Go on as another node, whose id was never used before: the answer to
-    /// [`Output::StoreIsOld`].
+    /// Continue under a new id that was never used before. This is the response to [`Output::StoreIsOld`].
     Renew {
         /// The new id: 128 random bits.
         incarnation: Incarnation,
@@ -57,8 +56,8 @@ pub enum Input {
 /// An action that the shell must take.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
-    /// Write all of this to the store, or nothing, and make it durable. The shell reports
-    /// [`Input::Committed`] or [`Input::CommitFailed`]. There is no other commit before that.
+    /// Write these rows to the store atomically and durably, then report [`Input::Committed`] or
+    /// [`Input::CommitFailed`]. The node begins no other commit until then.
     Commit {
         /// The keys with their new values; `None` deletes a row.
         writes: Vec<Row>,
@@ -93,7 +92,7 @@ pub type Row = (Vec<u8>, Option<Vec<u8>>);
 /// The answer to a request. Whatever it says is durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// The amount is counted. This is the counter's value with it.
+    /// The amount is counted. This is the counter's value, including the amount.
     Counted(Value),
     /// The answer that the client needs for the next step of its hand-off.
     HandOff(NodeView),

@@ -12,8 +12,7 @@ use crate::limits::{KEY_AGE, KEYS, LEAST_AGE};
 use crate::names::{CounterName, IdempotencyKey};
 use crate::value::Value;
 
-/// The most keys that are forgotten at once, so that no commit becomes long for it. A later one goes
-/// on.
+/// The most keys that expire at once, so that the commit that deletes them stays short. The rest expire later.
 const FORGOTTEN_AT_ONCE: usize = 10_000;
 
 /// A key, and the counter that it was used at.
@@ -31,16 +30,16 @@ pub(crate) struct Used {
 #[derive(Debug)]
 pub(crate) struct Keys {
     used: BTreeMap<Key, Used>,
-    /// Keys of several counters may have one number, if they were not kept together before.
+    /// The keys by age. Keys of different counters can share a number if they were in separate sets before a restart.
     by_number: BTreeSet<(u64, Key)>,
-    /// Whether a key was restored that is in quotes, which earlier versions took for a part of it.
+    /// Whether any restored key is in quotes. Earlier versions stored the quotes as part of the key.
     has_quoted: bool,
     /// The number of the next key.
     next: u64,
     ages: Ages,
     /// Keys whose rows must be written or deleted.
     changed: BTreeSet<Key>,
-    /// Those that the commit under way writes or deletes.
+    /// The keys that the commit in progress writes or deletes.
     in_flight: BTreeSet<Key>,
 }
 
@@ -67,7 +66,7 @@ impl Keys {
     /// Whether the key was used for this amount before.
     ///
     /// # Errors
-    /// It was used for another one.
+    /// The key was used for a different amount.
     pub(crate) fn is_repeated(&self, key: &Key, amount: Value) -> Result<bool, Refusal> {
         let quoted = || self.used.get(&(key.0.clone(), format!("\"{}\"", key.1).parse().ok()?));
         match self.used.get(key).or_else(|| self.has_quoted.then(quoted).flatten()) {
@@ -134,8 +133,8 @@ impl Keys {
         self.in_flight.clear();
     }
 
-    /// The commit failed: forgets the keys of it and of the requests since, which are all refused.
-    /// The next commit deletes their rows, because the store may contain them after all.
+    /// The commit failed: forgets the keys of its requests and of all later requests, which are all refused. The next
+    /// commit deletes their rows, because the store may contain them after all.
     pub(crate) fn roll_back(&mut self) {
         self.changed.append(&mut self.in_flight);
         for key in &self.changed {

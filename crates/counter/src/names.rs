@@ -72,7 +72,7 @@ short_text! {
 }
 
 short_text! {
-    /// The names that are like this text, in which each `*` stands for any characters, or none.
+    /// A pattern for counter names, in which each `*` matches zero or more characters.
     NamePattern, InvalidPattern, is_pattern, from_str
 }
 
@@ -108,7 +108,7 @@ impl CounterName {
 }
 
 impl NamePattern {
-    /// Whether the name is one of these.
+    /// Whether `name` matches this pattern.
     #[must_use]
     pub fn matches(&self, name: &CounterName) -> bool {
         let mut parts = self.0.split('*');

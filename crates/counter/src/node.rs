@@ -44,9 +44,9 @@ pub struct Node {
     gossip: Gossip,
     /// One for each [`Kind`].
     walks: [Walks; 2],
-    /// Whether there is something to write for which nobody waits.
+    /// Whether there are changes to write that no request waits for.
     is_save_due: bool,
-    /// After a failed commit, such a write is not tried again before this time.
+    /// After a failed commit, those changes are not retried before this time.
     next_save: Instant,
     store: Store,
     /// How many messages and entries of other nodes were ignored.
@@ -54,19 +54,19 @@ pub struct Node {
     outputs: VecDeque<Output>,
 }
 
-/// Whether the store has all that this node ever told others.
+/// Whether the store contains every count that this node has announced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Store {
     Current,
-    /// It has not, and the node may count no further.
+    /// The store lacks announced counts, so the node must stop counting.
     Old,
-    /// The node goes on as another one as soon as no commit is under way.
+    /// The node switches to this id as soon as no commit is in progress.
     Renewing(Incarnation),
 }
 
 impl Node {
-    /// A node with all rows of its store, in any order. If there are none, the node begins as
-    /// `fresh`: 128 random bits that were never used before.
+    /// Restores a node from all rows of its store, in any order. If there are no rows, the node takes the id `fresh`:
+    /// 128 random bits that were never used before.
     ///
     /// # Errors
     /// The rows can't be read. The node must not start with a part of them, or it would lose counts.
@@ -140,8 +140,8 @@ impl Node {
         self.speak();
     }
 
-    /// Sets and retires counters for their owner, all of them in one commit or none. The request is answered
-    /// with a count of zero. A counter that the store has may be retired even if its name is not allowed.
+    /// Applies the owner's corrections atomically, in one commit. The request is answered with a count of zero. A
+    /// counter that is in the store may be retired even if its name is not allowed.
     pub fn correct(
         &mut self,
         now: Instant,
@@ -162,8 +162,8 @@ impl Node {
         self.accept(request, accepted.map(|()| Reply::Corrected));
     }
 
-    /// The next output, or `None` if there is none. To be called until then after each input, or
-    /// after all inputs that are waiting: those share one commit.
+    /// The next output, if any. Call this until it returns `None`, after each input or after a batch of inputs. The
+    /// inputs of a batch share one commit.
     pub fn poll_output(&mut self) -> Option<Output> {
         if self.outputs.is_empty() {
             self.commit();
@@ -193,27 +193,27 @@ impl Node {
     /// Whether counting on this name would make a counter, or bring a retired one back.
     ///
     /// # Errors
-    /// It would, but there is no room for one.
+    /// The name needs a new counter, and the limit is reached.
     pub fn is_new(&self, counter: &CounterName) -> Result<bool, Refusal> {
         self.counters.is_new(counter)
     }
 
-    /// How many counters this node keeps besides the retired ones, also those that it does not show.
+    /// The number of counters that are not retired, including those that this node does not show.
     #[must_use]
     pub fn counter_count(&self) -> usize {
         self.counters.len()
     }
 
-    /// The value of a counter, or `None` if its name is not allowed. It is zero until somebody counts.
-    /// What this node has counted itself is durable here.
+    /// The value of a counter, or `None` if its name is not allowed. The value is zero until somebody counts. This
+    /// node's own counts are included only once they are durable.
     #[must_use]
     pub fn value(&self, counter: &CounterName) -> Option<Value> {
         self.allows(counter)
             .then(|| self.counters.find(counter).map(Counter::value).unwrap_or_default())
     }
 
-    /// The counters whose names begin with `prefix` and come after `after`, in the order of their bytes.
-    /// Of the names that a pattern allows, these are the ones that have a count and are not retired.
+    /// The counters whose names begin with `prefix` and come after `after`, in byte order. A counter that only a
+    /// pattern allows is listed only if it has a count and is not retired.
     pub fn values<'a>(
         &'a self,
         prefix: &'a str,
@@ -229,7 +229,7 @@ impl Node {
         all.filter(is_listed).map(|counter| (counter.name(), counter.value()))
     }
 
-    /// The counts of all nodes that are in the value of a counter, in order.
+    /// The entries, one for each node, that add up to a counter's value, in order.
     pub fn entries(&self, counter: &CounterName) -> impl Iterator<Item = Entry> {
         let counter = if self.allows(counter) { self.counters.find(counter) } else { None };
         counter.into_iter().flat_map(|counter| counter.entries().iter())
@@ -279,8 +279,8 @@ impl Node {
         if self.allows(name) { Ok(()) } else { Err(Refusal::UnknownCounter) }
     }
 
-    /// Sends a client's tokens for other nodes to them, if they were heard. The client keeps its
-    /// tokens until it meets those nodes, so nothing is lost with the message.
+    /// Forwards the client's tokens for other nodes, if those nodes are known. The client keeps each token until it
+    /// reaches that node itself, so losing the message loses no count.
     fn pass_on(&mut self, counter: &CounterName, view: &ClientView) {
         let here = self.incarnation();
         for token in view.tokens.iter().filter(|token| token.node != here) {
@@ -323,7 +323,7 @@ impl Node {
         writes.extend(self.incarnation.stage().map(|node| rows::owner(*node)));
         self.counters.stage(&mut writes);
         if writes.is_empty() {
-            // Repeated requests, whose changes are durable.
+            // Nothing to write: these requests are retries whose changes are already durable.
             for accepted in self.commits.take_waiting() {
                 self.answer(accepted);
             }
@@ -335,8 +335,8 @@ impl Node {
 
     /// The store has reported the end of a commit.
     fn finish_commit(&mut self, is_durable: bool) {
-        // An amount that was counted on top of an old copy may be hidden below a greater count that
-        // others know, so it is not acknowledged.
+        // An amount counted on top of an old copy of the store may be masked by a higher count that other nodes have,
+        // so it is not acknowledged.
         if is_durable && self.store == Store::Current {
             let Some(answered) = self.commits.succeed() else { return };
             self.incarnation.commit();
@@ -396,8 +396,8 @@ impl Node {
                 }
                 self.learn(counter, &entries);
             }
-            // A client that is refused is told when it comes here itself. Nobody else is at fault: the sender
-            // passes on what any client claims.
+            // A refusal is dropped here; the client gets it when it contacts this node directly. The sender is not at
+            // fault, because it forwards whatever a client claims.
             Message::HandOff { to, counter, view } if to == here => {
                 let may_count =
                     self.store == Store::Current && self.counters.find(&counter).is_some();
@@ -435,7 +435,7 @@ impl Node {
         }
     }
 
-    /// Joins counts that another node has told.
+    /// Merges counts received from another node.
     fn learn(&mut self, counter: CounterName, entries: &[Entry]) {
         let Learned { ignored, is_outdated } =
             self.counters.learn(self.clock.now(), counter, entries);
@@ -446,7 +446,7 @@ impl Node {
         }
     }
 
-    /// Goes on as another node, if that is wanted and possible.
+    /// Switches to the new id if a renewal is pending and no commit is in progress.
     fn renew(&mut self) {
         let Store::Renewing(incarnation) = self.store else { return };
         if !self.commits.is_idle() {
@@ -461,7 +461,7 @@ impl Node {
         self.is_save_due = true;
     }
 
-    /// Says what is due.
+    /// Sends the heartbeat, requests and announcements that are due.
     fn speak(&mut self) {
         let now = self.clock.now();
         if let Some(heartbeat) = self.gossip.take_heartbeat(now, &self.counters) {
@@ -494,13 +494,13 @@ impl Node {
         }
     }
 
-    /// Forgets what has reached its age, and has the store updated.
+    /// Expires old state, and schedules a commit if there are changes to write.
     fn clean_up(&mut self) {
         self.hands.expire(self.clock.now());
         self.gossip.forget_silent(self.clock.now());
         self.counters.expire(self.clock.now());
-        // A walk brings counters in the order of their hashes, so a store that is sorted by name would rewrite most
-        // of its pages for each part. The other node has them meanwhile.
+        // A walk fetches counters in hash order, so a store that is sorted by name would rewrite most of its pages for
+        // each batch. The write can wait, because the other node still has the counts.
         let may_write = !self.walks.iter().any(Walks::has_far_to_go);
         let is_changed = self.incarnation.is_changed() || (may_write && self.counters.is_changed());
         self.is_save_due |= is_changed && self.clock.now() >= self.next_save;

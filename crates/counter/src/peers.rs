@@ -18,8 +18,8 @@ pub struct NodeStatus {
     pub version: SoftwareVersion,
     /// How long ago it was heard.
     pub silent_for: Duration,
-    /// For how long this node can't say that it knows all that the other one does. That is about a
-    /// second while others count, and grows when messages do not arrive.
+    /// The time since this node last knew that it had all counts of the other node. It is about a second while other
+    /// nodes count, and grows when messages do not arrive.
     pub lag: Duration,
 }
 
@@ -27,15 +27,15 @@ pub struct NodeStatus {
 struct Peer {
     version: SoftwareVersion,
     heard: Instant,
-    /// When this node knew all that the other did.
+    /// The last time at which this node had all of the peer's counts of named counters.
     equal: Instant,
     /// When the pulls of `pulled` were sent.
     pulled_at: Instant,
-    /// The counters that the other was asked for, and has not answered.
+    /// The counters for which the peer has not answered a pull yet.
     pulled: BTreeSet<CounterName>,
-    /// The counters that its last heartbeat named. It may understand nothing about others.
+    /// The counters that the peer's last heartbeat named. The peer may not understand messages about other counters.
     named: BTreeSet<CounterName>,
-    /// When this node knew all of the other's tree for each [`Kind`], if both have one.
+    /// For each [`Kind`], the last time at which this node had all of the peer's tree. `None` unless both have a tree.
     tree_equal: [Option<Instant>; 2],
 }
 
@@ -43,7 +43,7 @@ struct Peer {
 pub(crate) struct Peers(BTreeMap<Incarnation, Peer>);
 
 impl Peers {
-    /// Notes that a node is there. Returns whether it was not heard before.
+    /// Records a message from `node`. Returns `true` if the node is new.
     pub(crate) fn hear(&mut self, now: Instant, node: Incarnation) -> bool {
         if let Some(peer) = self.0.get_mut(&node) {
             peer.heard = now;
@@ -64,8 +64,7 @@ impl Peers {
         self.0.contains_key(&node)
     }
 
-    /// A node has told its digests. `different` are the counters of which it has other entries, and which
-    /// it is asked for now.
+    /// Records a node's heartbeat. `different` holds the counters whose digests differ, which are being pulled now.
     pub(crate) fn compare(
         &mut self,
         now: Instant,
@@ -88,8 +87,8 @@ impl Peers {
         self.0.values().any(|peer| peer.named.contains(counter))
     }
 
-    /// This node has all that the tree of another had at the time `equal`, or it has found that they
-    /// differ.
+    /// Records a comparison of trees. `equal` is a time up to which this node has all counts of the other node's tree,
+    /// or `None` if the trees still differ.
     pub(crate) fn compare_trees(&mut self, node: Incarnation, kind: Kind, equal: Option<Instant>) {
         if let Some(peer) = self.0.get_mut(&node) {
             let known = &mut peer.tree_equal[kind as usize];

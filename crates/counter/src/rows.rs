@@ -1,8 +1,8 @@
 //! The content of the store: pairs of a key and a value.
 //!
-//! A key is a byte for the kind of the row, the name of the counter, a zero, and what tells the rows
-//! of a counter apart. Values are in [postcard]'s wire format. [`FORMAT`] rises with every change
-//! that an older program would misread.
+//! A key consists of a byte for the kind of row, the counter's name, a zero byte, and a suffix that distinguishes the
+//! counter's rows. Values are in [postcard]'s wire format. [`FORMAT`] rises with every change that an older program
+//! would misread.
 //!
 //! [postcard]: https://postcard.jamesmunns.com/wire-format
 
@@ -52,7 +52,7 @@ pub(crate) fn entry(counter: &CounterName, (node, value): Entry) -> Row {
     write(key(ENTRY, counter, &node.0.to_be_bytes()), &value)
 }
 
-/// An idempotency key; its row is deleted without a use.
+/// The row of an idempotency key. The row is deleted if `used` is `None`.
 pub(crate) fn idempotency((counter, text): &Key, used: Option<&Used>) -> Row {
     let key = key(KEY, counter, text.as_str().as_bytes());
     match used {
@@ -139,7 +139,7 @@ impl Saved {
     }
 }
 
-/// The names of the counters that a store has rows of, in order, also if they are not configured.
+/// The names of all counters in a store, in order, including those that are not configured.
 ///
 /// # Errors
 /// The rows can't be read.
@@ -156,7 +156,7 @@ fn read_owner(value: &[u8]) -> Result<Incarnation, RestoreError> {
     read(node).ok_or_else(damaged)
 }
 
-/// Reads a value that has nothing behind it.
+/// Decodes a value. Returns `None` if it is malformed or has trailing bytes.
 fn read<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
     postcard::take_from_bytes(bytes)
         .ok()

@@ -30,7 +30,7 @@ impl<T: Clone> Staged<T> {
     /// Changes the working value. `change` returns whether it changed something.
     ///
     /// # Errors
-    /// That of `change`, which must then have changed nothing.
+    /// Returns the error of `change`, which must leave the value unchanged when it fails.
     pub(crate) fn change<E>(
         &mut self,
         change: impl FnOnce(&mut T) -> Result<bool, E>,

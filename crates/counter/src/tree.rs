@@ -20,7 +20,7 @@ pub(crate) const PARTS: usize = 16;
 /// The bits of a place that choose a part.
 const PART_BITS: u32 = PARTS.ilog2();
 
-/// The digests of the ranges of this many digits are kept. With 100,000 counters, one of them has 25.
+/// The digests of ranges with this many digits are cached. With 100,000 counters, each such range holds about 25.
 const KEPT_DIGITS: u8 = 3;
 
 /// The bits of a place behind those digits.
@@ -29,7 +29,7 @@ const LOWER_BITS: u32 = u64::BITS - PART_BITS * KEPT_DIGITS as u32;
 /// The places that begin with the same hexadecimal digits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Range {
-    /// How many digits; none for all places.
+    /// The number of leading digits that the places share. Zero means the range of all places.
     pub digits: u8,
     /// The first place.
     pub first: u64,

@@ -85,7 +85,7 @@ impl fmt::Display for Value {
     }
 }
 
-/// Counts as decimal texts in formats for people, since JavaScript's numbers are exact only up to 2⁵³.
+/// Serializes counts as decimal strings in human-readable formats, since JavaScript's numbers are exact only up to 2⁵³.
 mod decimal {
     use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 

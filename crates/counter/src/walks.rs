@@ -12,10 +12,10 @@ use crate::ids::Incarnation;
 use crate::limits::{ANSWER_BYTES, ANSWER_TIMEOUT, ASKED_RANGES, NODES};
 use crate::tree::{PARTS, Range, Tree};
 
-/// A range with at most this many counters is sent, which takes about as many bytes as its parts.
+/// A range with at most this many counters is sent whole. That takes about as many bytes as the digests of its parts.
 const FEW: usize = 2;
 
-/// The same for a range in which the asking node has nothing, so that all of them differ.
+/// The same threshold for a range in which the requester has no counters, so that every counter differs.
 const FEW_IF_ALL_DIFFER: usize = 128;
 
 #[derive(Debug, Default)]
@@ -23,7 +23,7 @@ pub(crate) struct Walks {
     /// The nodes whose summaries differed, in the order of their turns.
     wanted: VecDeque<Incarnation>,
     walk: Option<Walk>,
-    /// The number of the last question.
+    /// The number of the last request.
     request: u64,
 }
 
@@ -34,24 +34,24 @@ struct Walk {
     asked_at: Instant,
     /// The ranges that wait for an answer.
     asked: Vec<Range>,
-    /// The ranges to ask for. The deepest are asked first, so that these stay few.
+    /// The ranges still to request. The deepest go first, which keeps this list short.
     pending: Vec<Range>,
 }
 
 impl Walks {
-    /// The summary of a node differs.
+    /// Queues a walk of `node`, whose summary differs.
     pub(crate) fn want(&mut self, node: Incarnation) {
         if !self.wanted.contains(&node) && self.wanted.len() < NODES {
             self.wanted.push_back(node);
         }
     }
 
-    /// Whether more ranges differ than one question takes, so that many counts are still to come.
+    /// Whether more ranges differ than fit into one request, so that many counts are still to come.
     pub(crate) fn has_far_to_go(&self) -> bool {
         self.walk.as_ref().is_some_and(|walk| !walk.pending.is_empty())
     }
 
-    /// The next question, unless an answer is awaited.
+    /// The next request, unless a response is outstanding.
     pub(crate) fn ask(&mut self, now: Instant, tree: &Tree) -> Option<Bulk> {
         self.walk.take_if(|walk| now >= walk.asked_at + ANSWER_TIMEOUT);
         if self.walk.is_none() {
@@ -66,8 +66,8 @@ impl Walks {
         Some(Bulk::Ask { to: walk.node, request: self.request, ranges })
     }
 
-    /// Takes an answer. If it ends the walk, returns when that began: this node has all that the other
-    /// one had then.
+    /// Handles a response. If it completes the walk, returns the time at which the walk began. This node now has all
+    /// counts that the other node had at that time.
     pub(crate) fn take_answer(
         &mut self,
         (from, request): (Incarnation, u64),
@@ -88,7 +88,7 @@ impl Walks {
     }
 }
 
-/// The messages that answer the question of the node `to`.
+/// The messages that answer a request from the node `to`.
 pub(crate) fn answer(
     (to, request): (Incarnation, u64),
     ranges: &[(Range, u64)],

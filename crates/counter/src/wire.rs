@@ -32,7 +32,7 @@ pub struct Envelope {
 /// A message between nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Message {
-    /// The sender is there. Comes once a second, and when the sender meets somebody.
+    /// Shows that the sender is alive. Sent once a second, and when the sender discovers a new node.
     Heartbeat {
         /// The version of its program.
         version: SoftwareVersion,
@@ -52,7 +52,7 @@ pub enum Message {
         to: Incarnation,
         /// The counter.
         counter: CounterName,
-        /// All entries of the sender, which are news to others too.
+        /// All entries of the sender. Every node that receives the pull merges them.
         known: Vec<Entry>,
     },
     /// The answer to a pull.
@@ -61,7 +61,7 @@ pub enum Message {
         to: Incarnation,
         /// The counter.
         counter: CounterName,
-        /// The entries that it lacks. There may be none.
+        /// The entries that the requester lacks. There may be none.
         entries: Vec<Entry>,
     },
     /// A client has reached the sender with a token for another node.
@@ -89,7 +89,7 @@ pub(crate) fn encode_as(version: u8, message: &impl Serialize) -> Vec<u8> {
 /// Reads a message.
 ///
 /// # Errors
-/// The bytes are too many, of another version, or no message.
+/// The message is too long, has another version, or is malformed.
 pub fn decode(bytes: &[u8]) -> Result<Envelope, DecodeError> {
     decode_as(VERSION, bytes)
 }

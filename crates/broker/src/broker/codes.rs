@@ -1,7 +1,7 @@
 //! The broker's rules for join codes: ids that begin with [`CODE_PREFIX`], and are short enough to be guessed.
 //!
-//! Whatever tells a client if a code is held needs a guess to be left for its source. Without one, right and wrong
-//! codes are refused alike. A code that was held lately is no wrong guess.
+//! A request that reveals whether a code is held is allowed only while its source has guesses left. After that, right
+//! and wrong codes are refused alike. A code that was held recently does not count as a wrong guess.
 
 use protocol::signalling::CODE_PREFIX;
 use protocol::time::Instant;
@@ -18,9 +18,9 @@ pub(super) fn is_code(id: &str) -> bool {
 }
 
 impl<P> Broker<P> {
-    /// Charges a source for the attempt to register an id, if that is a join code. The broker does this itself for
-    /// each client that connects. A node calls it before it [claims](Self::id_to_claim) the id too, because the
-    /// answer to a claim tells whether the code is held. The same code and token are charged once.
+    /// Charges a source one guess if the id that it tries to register is a join code. The broker calls this for each
+    /// client that connects. A node also calls it before it [claims](Self::id_to_claim) the id, because the answer to a
+    /// claim reveals whether the code is held. The same code and token are charged only once.
     ///
     /// # Errors
     /// The source has no guess left, and the client must be refused.
@@ -33,7 +33,7 @@ impl<P> Broker<P> {
         if !is_code(id) {
             return Ok(());
         }
-        // With the token, so that a host's code is not free for others at its address.
+        // The guess includes the token, so that others at the host's address can't try the host's code for free.
         let guess = Guess::new(source, id, token);
         if !self.guesses.is_paid(now, guess) && !self.guesses.can_pay(now, guess) {
             return Err(ConnectRefusal::TooManyCodes);
@@ -57,14 +57,14 @@ impl<P> Broker<P> {
         can_pay
     }
 
-    /// Whether no client of any node holds a code, or has held it lately.
+    /// Whether the code is not held at any node, and was not held recently.
     fn is_wrong_code(&self, now: Instant, code: &str) -> bool {
         self.registry.socket_of(code).is_none()
             && !self.remote.contains(code)
             && !self.vacancies.began_within(now, code, CODE_MEMORY)
     }
 
-    /// Whether a message may wait for an absent id. It waits for a code only while the next holder is expected.
+    /// Whether a message to an absent id may be queued. For a join code, only while its next holder is expected.
     pub(super) fn is_expected(&self, now: Instant, id: &str) -> bool {
         !is_code(id) || self.vacancies.began_within(now, id, CODE_VACANCY)
     }

@@ -24,8 +24,8 @@ impl<P> Broker<P> {
         self.remote.iter()
     }
 
-    /// Sends a message on the socket of the client `to`, in the share of `source` or else of that
-    /// client. Gives the message back if this node has no such client.
+    /// Sends a message to the client `to`. The message counts against the outbox share of `source`, or of the client's
+    /// own source if `source` is `None`. Returns the message if this node has no such client.
     pub(super) fn send_to(
         &mut self,
         to: &str,
@@ -51,7 +51,7 @@ impl<P> Broker<P> {
     ) {
         let to = message.dst.clone().unwrap_or_default();
         let Some(message) = self.send_to(&to, message, source) else {
-            // Without a source it is a notification of the other node.
+            // A message without a source is a notification from the other node's broker.
             if source.is_some() {
                 self.event(Event::Relayed);
             }
@@ -72,7 +72,7 @@ impl<P> Broker<P> {
         self.remote.insert(id);
     }
 
-    /// A client of another node has an id of this node now.
+    /// Disconnects the client with this id, because a client of another node now holds the id.
     pub(super) fn evict(&mut self, now: Instant, id: &PeerId, same_client: bool) {
         let Some((socket, client)) = self.registry.client_with_id(id.as_str()) else {
             return;

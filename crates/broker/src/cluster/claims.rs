@@ -13,7 +13,7 @@ use crate::ids::{PeerId, SocketId};
 pub(super) struct Claim {
     pub(super) socket: SocketId,
     pub(super) wanted: Holding,
-    /// When it is decided without the missing answers.
+    /// When the claim succeeds even if answers are missing.
     pub(super) deadline: Instant,
     /// The nodes whose answers are missing.
     pub(super) waiting: BTreeSet<NodeId>,
@@ -62,8 +62,8 @@ impl Claims {
         self.remove(sequence)
     }
 
-    /// Notes a node's consent; returns the claim if no answer is missing any more. While the node
-    /// is joining it may not know all others, and waits for the deadline.
+    /// Records a node's grant, and returns the claim if all nodes have now granted it. While this node is joining, it
+    /// may not know all other nodes, so the claim waits for its deadline.
     pub(super) fn grant(
         &mut self,
         claimed: ClaimStamp,

@@ -9,8 +9,8 @@ use super::holding::{ClaimStamp, Holding, Summary, TokenDigest};
 use super::node_id::NodeId;
 use crate::ids::PeerId;
 
-/// The most ids of other nodes that a node remembers, which bounds its memory to some 200 MB.
-/// Clients of this node do not reach those beyond.
+/// The most ids of other nodes that a node remembers, which bounds its memory to about 200 MB. Clients of this node
+/// can't reach ids beyond the limit.
 const REMOTE_IDS: usize = 1_000_000;
 
 /// A change of the set of ids that other nodes hold.
@@ -57,8 +57,7 @@ impl Directory {
         self.ids.len()
     }
 
-    /// The node that holds an id, and the digest of its client's token; the last one that said so,
-    /// if two do.
+    /// The node that holds an id, and the digest of its client's token. If two nodes do, the later to announce it.
     pub(super) fn holder(&self, id: &str) -> Option<(NodeId, TokenDigest)> {
         self.ids.get(id)?.last().map(|entry| (entry.node, entry.token))
     }
@@ -96,9 +95,9 @@ impl Directory {
         vanished
     }
 
-    /// Whether to ask a node for its list: the summary in its heartbeat is not that of the copy,
-    /// and it was not asked within [`NODE_TIMEOUT`]. Each of its announcements comes before the heartbeat
-    /// that counts it, so a difference means that some were lost.
+    /// Whether to request a node's list: its heartbeat's summary differs from the copy's, and no request was sent
+    /// within [`NODE_TIMEOUT`]. A node sends each announcement before the heartbeat that includes it, so a difference
+    /// means that announcements were lost.
     pub(super) fn wants_list(&mut self, now: Instant, node: NodeId, theirs: Summary) -> bool {
         let Some(node) = self.nodes.get_mut(&node) else {
             return false;
@@ -173,7 +172,7 @@ impl Directory {
         is_new.then_some(Change::Appeared(id))
     }
 
-    /// Notes that a node gave up an id that it claimed at that moment.
+    /// Records that a node released an id. Only the holding with the stamp `claimed` is removed.
     pub(super) fn remove(
         &mut self,
         node: NodeId,

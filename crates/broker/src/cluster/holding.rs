@@ -1,17 +1,16 @@
-//! A holding: a node holds an id for the client with a token, since a moment.
+//! A holding: the record that a node holds an id, for which client's token, and since when.
 
 use serde::{Deserialize, Serialize};
 
 use super::node_id::NodeId;
 use crate::ids::PeerId;
 
-/// The start of a hash of a client's token. Nodes compare tokens without telling each other the
-/// tokens.
+/// A prefix of the hash of a client's token. It lets nodes compare tokens without revealing them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct TokenDigest(pub [u8; 16]);
 
-/// When an id was claimed. Earlier claims come first; the clocks of nodes need not agree, and the
-/// node and its count make each stamp unique.
+/// When an id was claimed. Earlier claims sort first. The clocks of nodes need not agree; `node` and `sequence` make
+/// each stamp unique.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ClaimStamp {
     /// Microseconds since 1970 by the node's clock.
@@ -34,12 +33,12 @@ pub struct Holding {
 }
 
 impl Holding {
-    /// Decides which of two holdings of one id stays: of two clients the one that came first, of
-    /// two sockets of one client the newer. For two different holdings exactly one prevails,
-    /// whichever node asks.
+    /// Whether this holding wins against another holding of the same id. Between two clients, the earlier claim wins;
+    /// between two sockets of one client, the newer socket wins. Of two different holdings exactly one wins, whichever
+    /// node asks.
     ///
-    /// Of three holdings, two of one client and one of another in between, each may prevail over the
-    /// next. All nodes may then give the id up, and the clients claim it again.
+    /// Three holdings can form a cycle if another client's claim falls between two claims of one client. All nodes may
+    /// then release the id, and the clients claim it again.
     #[must_use]
     pub fn prevails_over(&self, other: &Self) -> bool {
         if self.token == other.token {

@@ -84,7 +84,7 @@ impl Contents {
     }
 }
 
-/// One of the former values or the present one. Zero chooses the oldest.
+/// Chooses one of the `former` values or the `present` value. A choice of zero gives the oldest.
 fn pick<T: Copy>(former: &[T], present: T, choose: &mut dyn FnMut(usize) -> usize) -> T {
     former.get(choose(former.len() + 1)).copied().unwrap_or(present)
 }
@@ -105,7 +105,7 @@ fn tear(former: &[Sector], present: Sector, choose: &mut dyn FnMut(usize) -> usi
 pub struct DiskFile {
     pub(super) disk: Disk,
     pub(super) file: FileId,
-    /// The disk's life in which it was opened.
+    /// The disk's `life` (its number of restarts) when the file was opened.
     pub(super) life: u64,
 }
 
@@ -119,8 +119,8 @@ impl DiskFile {
         act(&mut state)
     }
 
-    /// Takes a step that changes the contents up to `end`. It does so even if the disk reports an
-    /// error other than that it is full.
+    /// Takes a step that changes the contents up to offset `end`. The change is applied even if the step fails, unless
+    /// the disk is full.
     fn change(&self, end: usize, change: impl FnOnce(&mut Contents)) -> io::Result<()> {
         self.with(|state| {
             let is_longer = end > state.contents(self.file)?.bytes.len();
