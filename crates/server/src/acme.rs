@@ -1,8 +1,8 @@
 //! A public server under a domain name, which obtains and renews its own certificate by ACME (RFC 8555).
 //!
-//! The server proves that the name is its own on its port for plain HTTP (the challenge `http-01`). All other
-//! requests there are redirected to TLS. While the authority can't be reached, the server goes on with the
-//! certificate that it has, and tries again.
+//! The server proves control of the name on its plain HTTP port (the `http-01` challenge), and redirects all other
+//! requests on that port to TLS. While the certificate authority is unreachable, the server keeps its current
+//! certificate and retries.
 
 mod authority;
 mod certificate;
@@ -39,9 +39,9 @@ pub struct AcmeConfig {
     pub domain: Domain,
     /// The authority's directory. Using an authority accepts its terms of service.
     pub directory: Uri,
-    /// A file in PEM with the roots by which the authority's own TLS is trusted; `None` for those of Mozilla.
+    /// A PEM file with the root certificates that verify the authority's own TLS; `None` for Mozilla's roots.
     pub roots: Option<PathBuf>,
-    /// The address to which the authority may write.
+    /// The contact email address for the authority.
     pub email: Option<String>,
     /// The folder that keeps the account's key and the certificate. It is created if there is none.
     pub state: PathBuf,
@@ -84,7 +84,7 @@ pub enum AcmeError {
     Key(#[from] rcgen::Error),
 }
 
-/// What a server under a domain name runs besides its port with TLS.
+/// What a server with a domain name runs in addition to its TLS port.
 pub(crate) struct Acme {
     /// The port for plain HTTP.
     pub(crate) listener: TcpListener,
@@ -93,7 +93,7 @@ pub(crate) struct Acme {
 }
 
 impl Acme {
-    /// Opens the port for plain HTTP and the state. The result's TLS has the stored certificate, if there is one.
+    /// Opens the plain HTTP port and the state folder. The returned `Tls` serves the stored certificate, if any.
     pub(crate) fn open(
         config: &AcmeConfig,
         address: Option<IpAddr>,

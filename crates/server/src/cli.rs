@@ -177,10 +177,10 @@ impl Cli {
         self.counter.access()
     }
 
-    /// Reads a command line, which begins with the name of the program, and the variables of the
-    /// environment. Unlike [`Parser::parse`], it accepts all equal spellings of a value, takes an
-    /// empty variable for none, and prints no secret. `command` is that of this type, to which a program
-    /// may have added options. Returns their matches too, and warnings for the log.
+    /// Parses the command line, which begins with the program's name, and the environment variables. Unlike
+    /// [`Parser::parse`], this accepts all equivalent spellings of a value, treats an empty variable as unset, and
+    /// prints no secret. `command` is the clap command of `Cli`, to which the caller may have added options. Also
+    /// returns the matches for those options, and warnings to log.
     ///
     /// # Errors
     ///
@@ -195,7 +195,7 @@ impl Cli {
         let matches = without_variables(command.clone()).try_get_matches_from(&words.words);
         let matches = match matches {
             Ok(matches) => matches,
-            // The help names the variables.
+            // Parse again with the original command, so that the help lists the environment variables.
             Err(help) if help.kind() == ErrorKind::DisplayHelp => {
                 return Err(command
                     .clone()
@@ -245,7 +245,7 @@ fn drain_delay(text: &str) -> Result<Duration, String> {
     }
 }
 
-/// Parses an address of this machine, or a name for one. Of several addresses one of IPv4 is taken.
+/// Parses an IP address or resolves a host name. If the name has several addresses, IPv4 is preferred.
 fn host(text: &str) -> Result<IpAddr, &'static str> {
     let bare = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(text);
     if let Ok(address) = bare.parse() {
@@ -261,7 +261,7 @@ fn host(text: &str) -> Result<IpAddr, &'static str> {
     found.ok_or("it is no IP address, and no name that this machine can look up")
 }
 
-/// Parses an address with a port. A port after a colon alone is one of all addresses.
+/// Parses `ADDR:PORT`. `:PORT` alone means all IPv4 addresses.
 fn host_and_port(text: &str) -> Result<SocketAddr, &'static str> {
     if let Ok(address) = text.parse() {
         return Ok(address);
@@ -271,7 +271,7 @@ fn host_and_port(text: &str) -> Result<SocketAddr, &'static str> {
     Ok(SocketAddr::new(address, port.parse().map_err(|_| "the port is no number up to 65535")?))
 }
 
-/// Parses a limit. Elsewhere 0 often means none; here it would refuse everybody.
+/// Parses a limit. Rejects 0, which often means "unlimited" elsewhere but would refuse everybody here.
 fn limit(text: &str) -> Result<usize, &'static str> {
     match text.parse() {
         Ok(0) => Err("0 would refuse everybody; for no limit give a large number"),

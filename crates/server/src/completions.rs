@@ -7,14 +7,14 @@ use clap_complete::Shell;
 
 const OPTION: &str = "completions";
 
-/// `command` with the option.
+/// Adds `--completions` to `command`.
 pub(crate) fn with_option(command: Command) -> Command {
     let option = Arg::new(OPTION).long(OPTION).value_name("SHELL").help_heading(None);
     let help = "Print the script by which a shell completes these options";
     command.arg(option.value_parser(value_parser!(Shell)).help(help))
 }
 
-/// Prints the script if it is asked for, and says whether it was.
+/// Prints the script if `--completions` was given. Returns whether it was given.
 pub(crate) fn print_if_asked(command: &mut Command, matches: &ArgMatches) -> bool {
     let name = command.get_name().to_owned();
     let shell = matches.get_one::<Shell>(OPTION);

@@ -37,7 +37,7 @@ pub struct Config {
     pub dist: Option<PathBuf>,
     /// The URL at which players open the game, for link previews; `None` if it is not known.
     pub public_url: Option<PublicUrl>,
-    /// The address of the signalling server that the page uses, if it is not this one with the usual key.
+    /// The signalling URL for the page; `None` for this server with the default key.
     pub signalling: Option<SignallingUrl>,
     /// The ICE servers.
     pub ice: IceConfig,
@@ -62,20 +62,20 @@ pub struct Config {
     /// Whether a page that is opened on this machine learns the machine's addresses on the local
     /// network, at `/invite.json`. Not behind a proxy: its clients may look like this machine.
     pub lan: bool,
-    /// Where the metrics are served, on a port of their own; `None` for nowhere.
+    /// The separate address and port for the metrics; `None` to serve no metrics.
     pub metrics: Option<SocketAddr>,
     /// How to reach the other nodes of the realm; `None` if this is the only one.
     pub nats: Option<NatsConfig>,
-    /// The login at NATS, besides what its addresses contain.
+    /// The NATS login settings, apart from any credentials in the servers' URLs.
     pub nats_login: NatsLogin,
     /// The world counter; `None` for a server without one.
     pub counter: Option<CounterConfig>,
-    /// The counters that come into being when they are first counted on.
+    /// The counters that are created when they are first counted on.
     pub on_demand: OnDemand,
-    /// How many of them one source address may make in an hour.
+    /// How many on-demand counters one source address may create in an hour.
     pub new_counters_per_address: usize,
-    /// How long the server goes on after it was told to stop, while `/readyz` says that it stops, so
-    /// that a load balancer notices.
+    /// How long the server keeps serving after it is told to stop. `/readyz` fails meanwhile, so that a load balancer
+    /// notices.
     pub drain_delay: Duration,
     /// The limits and timeouts of the signalling realm.
     pub realm: broker::Config,
@@ -92,10 +92,10 @@ pub struct Config {
     /// first byte, so idle connections are closed; a browser opens a new one when it needs it. For trusted
     /// proxies it is 620 s.
     pub head_timeout: Duration,
-    /// How long a connection serves requests one after the other. The next response then says that it is
-    /// the last one, and a stream of events ends.
+    /// How long a connection is kept alive for further requests. After that, the next response has `Connection: close`.
+    /// A stream of events ends after this time too.
     pub connection_lifetime: Duration,
-    /// How long a client may leave what is written to it unread.
+    /// How long a write may block because the client does not read.
     pub write_timeout: Duration,
 }
 

@@ -53,8 +53,8 @@ use crate::http::health::Readiness;
 use crate::nats::client::NatsConfig;
 use crate::nats::login::NatsLogin;
 
-/// How many counters one address may make in an hour, unless the operator says otherwise. A visitor
-/// makes one for each page that nobody has seen before.
+/// The default limit on the counters that one address may create in an hour. A visitor creates a counter for each page
+/// that nobody has visited before.
 pub(crate) const ADDRESS_COUNTERS: usize = 1_000;
 
 /// The world counter's settings.
@@ -67,7 +67,7 @@ pub struct CounterConfig {
 }
 
 impl CounterConfig {
-    /// Whether there is the counter in which the app counts (`static/counter.js`).
+    /// Whether the names include `world`, the counter that the app uses (`static/counter.js`).
     pub(crate) fn has_world(&self) -> bool {
         self.names.iter().any(|name| name.as_str() == "world")
     }
@@ -100,8 +100,8 @@ impl Opened {
         Ok(Self { worker, counter, messages })
     }
 
-    /// Runs the counter until `stop` is cancelled, with the other nodes if there is a bus. `tasks`
-    /// wait until the store is closed.
+    /// Runs the counter until `stop` is cancelled, and syncs with the other nodes if `bus` is given. Waiting for
+    /// `tasks` includes waiting for the store to close.
     pub(crate) fn start(
         self,
         path: &BasePath,

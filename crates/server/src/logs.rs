@@ -1,5 +1,5 @@
-//! The log: one line for each event on standard error, with control characters escaped. What clients
-//! send may appear in a line, so without that a client could forge lines.
+//! The log: one line for each event on standard error, with control characters escaped. A line may contain a client's
+//! input, so without escaping a client could forge lines.
 
 use std::io::{self, IsTerminal, Stderr, Write, stderr};
 
@@ -9,8 +9,8 @@ use tracing_subscriber::fmt::layer;
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
 
-/// The NATS client logs each attempt to connect, twice a second. [`crate::nats::client`] logs what matters of it. A
-/// filter that names the client comes later and counts.
+/// Silences the NATS client, which logs each attempt to connect, twice a second. [`crate::nats::client`] logs the
+/// important events instead. The operator's filter is applied later and can override this.
 const QUIET: &str = "async_nats=off";
 
 /// The level of the log if none is given.
@@ -29,7 +29,7 @@ const OTHER_NAMES: [(&str, &str); 9] = [
     ("silent", "off"),
 ];
 
-/// The packages that write to the log. One of them alone, without a level, logs everything.
+/// The crates that write to the log. A filter item that names one of them without a level enables all its events.
 const PARTS: [&str; 8] =
     ["async_nats", "axum", "broker", "hyper", "rustls", "seesaw_server", "server", "tower_http"];
 
@@ -67,7 +67,7 @@ fn level(name: &str) -> Option<LevelFilter> {
     other.map_or(name, |(_, ours)| ours).parse().ok()
 }
 
-/// Whether an event may have a secret: the NATS client traces all that it sends, also its login.
+/// Whether an event may contain a secret: the NATS client traces everything that it sends, including its login.
 fn may_be_secret(event: &Metadata<'_>) -> bool {
     *event.level() == Level::TRACE && event.target().starts_with("async_nats")
 }
@@ -98,8 +98,8 @@ impl Write for EscapingWriter<Stderr> {
     }
 }
 
-/// The event with its control characters written as `\u{a}`; the escape character that begins a
-/// colour, and the line feed at the end stay.
+/// Escapes the control characters of an event in the form `\u{a}`. The escape character, which begins a colour code,
+/// and the final line feed are kept.
 fn escape(event: &[u8]) -> Vec<u8> {
     let text = String::from_utf8_lossy(event);
     let line = text.strip_suffix('\n').unwrap_or(&text);

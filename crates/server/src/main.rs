@@ -62,15 +62,15 @@ async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
     if let Err(error) = announce::announce(&mut out, &server, with_qr) {
         warn!(%error, "can't print the address");
     }
-    // A server that somebody has started by hand ends with its terminal.
+    // A server that was started from a terminal keeps the default SIGHUP action, and exits with the terminal.
     if !stdin().is_terminal() {
         reload_at_hangup(server.reload())?;
     }
     Ok(server.run(shutdown_signal()?).await?)
 }
 
-/// Whether the program runs as it was installed, with no argument and none of its variables. Then a person has
-/// started it, wherever its output goes.
+/// Whether the program was started without arguments and without `SEESAW_` variables. If so, a person has started it,
+/// even if its output is not a terminal.
 fn has_no_options() -> bool {
     let mut variables = env::vars_os().map(|(name, _)| name);
     env::args_os().len() == 1

@@ -31,8 +31,8 @@ const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=
 /// The media type of the classic format.
 const CLASSIC: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// The released name of `seesaw_gossip_ignored`. Prometheus' linter forbids a counter the word `counter` in its name,
-/// so the classic format, which it reads, gives this one no type.
+/// The name under which `seesaw_gossip_ignored` was released. Prometheus' linter reads the classic format and forbids
+/// the word `counter` in a counter's name, so that format declares this metric as `untyped`.
 const DEPRECATED: &str = "seesaw_counter_ignored";
 
 /// Where the values come from.
@@ -81,8 +81,8 @@ async fn serve(
     }
 }
 
-/// The same samples in the classic format. It has no units, no end mark and no type `info`, and its
-/// comments have the whole name of a sample.
+/// Converts OpenMetrics text to the classic format. That format has no units, no `# EOF` and no type `info`, and its
+/// `HELP` and `TYPE` lines use a sample's full name, including the suffix.
 fn classic(open_metrics: &str) -> String {
     let (mut text, mut help) = (String::new(), "");
     for line in open_metrics.lines() {
@@ -218,8 +218,8 @@ fn describe_counter(registry: &mut Registry, status: &Status, counter: &WorldCou
     registry.register("seesaw_counted", "What the world has counted", counted);
 }
 
-/// Adds what the operating system knows about this process, under the names that Prometheus'
-/// clients use. Only Linux tells it in files.
+/// Adds the process metrics, under the names that Prometheus' client libraries use. They are read from `/proc`, so only
+/// Linux has them.
 fn describe_process(registry: &mut Registry) {
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     if let Some(bytes) = resident_bytes(&status) {
@@ -231,7 +231,7 @@ fn describe_process(registry: &mut Registry) {
     }
 }
 
-/// The resident memory in the text of `/proc/self/status`. Other files count in pages, whose size differs
+/// Parses the resident memory from `/proc/self/status`. Other files in `/proc` give it in pages, whose size differs
 /// between machines.
 fn resident_bytes(status: &str) -> Option<i64> {
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;

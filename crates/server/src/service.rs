@@ -134,7 +134,7 @@ impl Server {
         Ok(Self { config, listener, address, metrics, stun, tls, acme, tally, counter, access })
     }
 
-    /// Gives the world counter its public tallies and its owner.
+    /// Sets the world counter's public tallies and its owner's secret.
     #[must_use]
     pub fn with_counter_access(self, access: CounterAccess) -> Self {
         Self { access, ..self }
@@ -176,7 +176,7 @@ impl Server {
         &self.config.path
     }
 
-    /// Reloads this server's certificate, while it runs.
+    /// Returns a handle that reloads the certificate while the server runs.
     #[must_use]
     pub fn reload(&self) -> Reload {
         Reload(self.tls.clone())
@@ -216,7 +216,7 @@ impl Server {
             let (realm, tally, counter) = (Arc::clone(&realm), self.tally(), counter.clone());
             let router = metrics::routes(Sources { realm, tally, counter });
             let router = router.merge(health::routes(readiness.clone()));
-            // It has permits of its own, or a probe would fail while somebody floods the public port.
+            // This port has its own permits, so that probes succeed while the public port is flooded.
             tasks.spawn(self.port(router, &stopping, &tasks).serve(listener));
         }
         self.start_acme(&stopping, &tasks);
@@ -239,7 +239,7 @@ impl Server {
 
         let outcome = tokio::select! {
             () = stop => Ok(()),
-            // It ends by itself only after a panic.
+            // The realm's task ends by itself only after a panic.
             _ = &mut realm_task => Err(RealmFailed),
         };
         readiness.stop();
@@ -264,8 +264,8 @@ impl Server {
         }
     }
 
-    /// A port without TLS, whose requests are free. A panic in a handler ends its request
-    /// with a 500, and nothing else.
+    /// A port without TLS and without a rate limit on requests. A panic in a handler fails only that request, with a
+    /// 500.
     fn port(&self, router: Router, stop: &CancellationToken, tasks: &TaskTracker) -> Port {
         let config = &self.config;
         let max_connections = config.max_connections.unwrap_or_else(file_limit::max_connections);
@@ -334,8 +334,8 @@ impl Server {
             .fallback_service(get(files::serve).with_state(site(config)));
         // The health checks are at the root too, where a balancer looks for them.
         let router = config.path.mount(app).merge(health::routes(readiness.clone()));
-        // A certificate that no authority signed is for a local network, where other services of
-        // the same host name may have no TLS.
+        // No HSTS with a self-signed certificate: it is for a local network, where other services under the same host
+        // name may have no TLS.
         let hsts = config.acme.is_some() || matches!(config.tls, Some(CertificateSource::Files(_)));
         headers::secure(router, hsts)
     }
@@ -353,7 +353,7 @@ fn site(config: &Config) -> Site {
     }
 }
 
-/// The TLS of the server that listens at `address`. A domain becomes the public URL, unless there is one.
+/// Sets up TLS for the server at `address`. The ACME domain becomes the public URL if none is configured.
 fn open_tls(
     config: &mut Config,
     address: SocketAddr,

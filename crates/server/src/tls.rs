@@ -34,8 +34,8 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 pub enum CertificateSource {
     /// From files of the operator.
     Files(CertificateFiles),
-    /// Made and signed by the server. The files, if they are given, keep it, so that its users need
-    /// not accept another one after each start.
+    /// Generated and signed by the server. If files are given, the certificate is stored in them, so that users need
+    /// not accept a new certificate after each start.
     SelfSigned(Option<CertificateFiles>),
 }
 
@@ -49,7 +49,7 @@ pub(crate) struct Tls {
 /// The certificate for new connections. A reload replaces it; connections that are open keep theirs.
 #[derive(Debug)]
 struct Certificate {
-    /// `None` if it comes from an authority.
+    /// `None` if the certificate is obtained by ACME.
     source: Option<CertificateSource>,
     current: RwLock<Option<Arc<CertifiedKey>>>,
 }
@@ -61,8 +61,7 @@ impl ResolvesServerCert for Certificate {
 }
 
 impl Tls {
-    /// Loads or makes the certificate. A certificate that is made names `addresses` and
-    /// `localhost`.
+    /// Loads or generates the certificate. A generated certificate is valid for `addresses` and `localhost`.
     pub(crate) fn new(
         source: CertificateSource,
         addresses: &[IpAddr],
@@ -74,7 +73,7 @@ impl Tls {
             let (certificate, key) = self_sign(addresses)?;
             write(&files.key, &key)?;
             if let Err(error) = write(&files.certificate, &certificate) {
-                // A key alone would be taken for the operator's.
+                // Remove the key, or the next start would mistake it for the operator's.
                 let _ = std::fs::remove_file(&files.key);
                 return Err(error);
             }
@@ -117,8 +116,8 @@ impl Tls {
         Ok(Self { acceptor: TlsAcceptor::from(Arc::new(config)), certificate })
     }
 
-    /// Reads the certificate's files again. Returns whether there are any. After an error the present certificate
-    /// stays in use.
+    /// Reloads the certificate from its files. Returns `false` if it does not come from files. After an error the
+    /// current certificate stays in use.
     pub(crate) fn reload(&self) -> Result<bool, CertificateError> {
         let Some(CertificateSource::Files(files) | CertificateSource::SelfSigned(Some(files))) =
             &self.certificate.source
@@ -129,8 +128,8 @@ impl Tls {
         Ok(true)
     }
 
-    /// Performs the handshake on a new connection. A browser that speaks plain HTTP is led to the same address
-    /// with TLS, and the connection ends: browsers do so when somebody types an address without a scheme.
+    /// Performs the handshake on a new connection. A client that speaks plain HTTP is sent to the same address over
+    /// TLS, and the connection ends. Browsers use plain HTTP when somebody types an address without a scheme.
     pub(crate) async fn accept(&self, mut stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
         let accepted = async {
             let mut first = [0];

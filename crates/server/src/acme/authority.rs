@@ -28,7 +28,7 @@ use crate::tls::pem_file;
 /// How the state of an order is polled. An authority usually validates and issues within seconds.
 const POLLING: RetryPolicy = RetryPolicy::new().timeout(Duration::from_secs(120));
 
-/// What the head of a response says about a failure. `instant-acme` reports only the body.
+/// The status and `Retry-After` header of a response. On failure `instant-acme` reports only the body.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ResponseHead {
     pub(super) status: StatusCode,
@@ -74,7 +74,7 @@ impl Authority {
         Ok(key + &order.poll_certificate(&POLLING).await?)
     }
 
-    /// The account of our key, which the authority opens if it has none.
+    /// Fetches the account for our key. The authority creates the account if it does not exist.
     async fn account(&self) -> Result<Account, Error> {
         let key = Key::from_pkcs8_der(self.account_key.clone_key())?;
         let key = (key, self.account_key.clone_key().into());
@@ -86,7 +86,8 @@ impl Authority {
         Ok(account)
     }
 
-    /// Has the answers ready, and asks the authority to fetch them. It may remember an earlier answer.
+    /// Publishes the answer to each pending challenge and asks the authority to fetch it. An authorization that the
+    /// authority has validated before is skipped.
     async fn take_challenges(&self, order: &mut Order) -> Result<(), Error> {
         let mut authorizations = order.authorizations();
         while let Some(mut authorization) = authorizations.next().await.transpose()? {
@@ -101,7 +102,7 @@ impl Authority {
     }
 }
 
-/// What the authority says about the failed challenge of an order.
+/// The error that the authority reports for the order's failed challenge.
 async fn reason_for_refusal(order: &mut Order) -> Error {
     let mut authorizations = order.authorizations();
     while let Some(Ok(mut authorization)) = authorizations.next().await {
@@ -113,7 +114,7 @@ async fn reason_for_refusal(order: &mut Order) -> Error {
     Error::Str("a reason why the order is invalid")
 }
 
-/// The roots in a file, or else those of Mozilla. They are in the binary, because a container has no others.
+/// The root certificates in `file`, or else Mozilla's, which are compiled in because a container has no others.
 fn roots(file: Option<&Path>) -> Result<RootCertStore, AcmeError> {
     let Some(path) = file else {
         return Ok(RootCertStore { roots: webpki_roots::TLS_SERVER_ROOTS.to_vec() });
@@ -125,7 +126,7 @@ fn roots(file: Option<&Path>) -> Result<RootCertStore, AcmeError> {
     Ok(roots)
 }
 
-/// A client for HTTP/1.1 over TLS. That of `instant-acme` would add HTTP/2 to the binary.
+/// A client for HTTP/1.1 over TLS. The client of `instant-acme` would add HTTP/2 to the binary.
 #[derive(Clone)]
 struct Https {
     client: Client<HttpsConnector<HttpConnector>, BodyWrapper<Bytes>>,

@@ -27,7 +27,7 @@ pub(super) enum UnusableCertificate {
 }
 
 impl Issued {
-    /// Reads a key, its certificate, and those of the authorities between it and the root.
+    /// Parses a private key, its certificate and the intermediate certificates.
     pub(super) fn from_pem(pem: &[u8]) -> Result<Self, UnusableCertificate> {
         let chain: Vec<_> = CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>()?;
         let own = chain.first().ok_or(pem::Error::NoItemsFound)?;

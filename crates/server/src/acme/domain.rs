@@ -9,11 +9,11 @@ use tokio_rustls::rustls::pki_types::DnsName;
 use crate::http::base_path::BasePath;
 use crate::http::public_url::PublicUrl;
 
-/// The port that an address with `https` need not name.
+/// The default port of `https`, which a URL may omit.
 const HTTPS_PORT: u16 = 443;
 
-/// A domain name in lower case, such as `games.example`. It is parsed from what a browser shows too, such as
-/// `https://Games.example/`.
+/// A domain name in lower case, such as `games.example`. Parsing also accepts the form in a browser's address bar, such
+/// as `https://Games.example/`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Domain(String);
 

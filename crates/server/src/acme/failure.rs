@@ -24,7 +24,7 @@ pub(super) enum OrderError {
     AlreadyDue,
 }
 
-/// A kind of failure. Each has its own advice, which [`Display`] writes, and its own pause.
+/// A kind of failure. Each kind has its own retry delay, and its own advice, which [`Display`] writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Failure {
     Unreached,
@@ -38,7 +38,7 @@ pub(super) enum Failure {
 }
 
 impl Failure {
-    /// The kind of an error. `status` is that of the authority's last response.
+    /// Classifies `error`. `status` is the HTTP status of the authority's last response.
     pub(super) fn of(error: &OrderError, status: Option<StatusCode>) -> Self {
         let is_overloaded = status == Some(StatusCode::TOO_MANY_REQUESTS);
         let is_broken = status.is_some_and(|status| status.is_server_error());
@@ -58,7 +58,7 @@ impl Failure {
         }
     }
 
-    /// The types are those of RFC 8555 section 6.7.
+    /// Classifies a problem document by its error type (RFC 8555 section 6.7).
     fn of_problem(problem: &Problem) -> Option<Self> {
         match problem.r#type.as_deref()?.strip_prefix("urn:ietf:params:acme:error:")? {
             "rateLimited" => Some(Self::RateLimited),

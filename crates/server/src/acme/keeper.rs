@@ -1,4 +1,4 @@
-//! Keeps a valid certificate in the server's TLS: the stored one at first, and a new one whenever it is due.
+//! Keeps the server's certificate valid: serves the stored certificate at first, and renews it whenever it is due.
 
 use std::error::Error;
 use std::time::{Duration, SystemTime};
@@ -16,10 +16,10 @@ use super::schedule::{self, Pauses};
 use super::store::Store;
 use crate::tls::Tls;
 
-/// How long an order may take, with an authority that accepts a connection and then says nothing.
+/// The timeout of an order, in case the authority accepts a connection and never responds.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// How often the calendar is read while nothing is due. Timers stand still while a machine is suspended.
+/// How often the wall clock is checked while waiting for a renewal. Timers stop while a machine is suspended.
 const CALENDAR_INTERVAL: Duration = Duration::from_secs(600);
 
 /// The task that obtains and renews the certificate.

@@ -12,7 +12,7 @@ use axum::routing::get;
 use crate::http::public_url::PublicUrl;
 use crate::tls::Tls;
 
-/// The response while a redirect would lead to a failed handshake.
+/// The response until there is a certificate: a redirect would only end in a failed TLS handshake.
 const NO_CERTIFICATE: &str = "The server has no certificate yet. Its log says why.\n";
 
 /// The token of the latest challenge, and its answer. An order has one name, and so one challenge.
@@ -43,7 +43,7 @@ async fn answer(State(challenges): State<Arc<Challenges>>, Path(token): Path<Str
     challenges.answer(&token).ok_or(StatusCode::NOT_FOUND).into_response()
 }
 
-/// Leads to the same path at the configured origin, whatever host the request names.
+/// Redirects to the same path at the configured origin, whatever host the request names.
 fn redirect(tls: &Tls, origin: &str, uri: &Uri) -> Response {
     if !tls.has_certificate() {
         return (StatusCode::SERVICE_UNAVAILABLE, NO_CERTIFICATE).into_response();

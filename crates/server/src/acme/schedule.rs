@@ -26,7 +26,7 @@ pub(super) fn retry_after(text: &str, now: SystemTime) -> Option<Duration> {
     Some(pause.min(LONGEST_RETRY_AFTER))
 }
 
-/// How often each kind of failure has occurred since the last certificate.
+/// The retry backoff: counts the failures of each kind since the last certificate was issued.
 #[derive(Default)]
 pub(super) struct Pauses(BTreeMap<Failure, u32>);
 
@@ -39,9 +39,9 @@ impl Pauses {
             Failure::Unreached => 1,
             Failure::Unavailable | Failure::RateLimited if retry_after.is_some() => 1,
             Failure::Untrusted | Failure::Unavailable => 10,
-            // The authority counts such attempts.
+            // These attempts count against the authority's rate limits.
             Failure::UnknownName | Failure::Unvalidated | Failure::Unusable => 60,
-            // Time or the operator must mend these.
+            // Only waiting or the operator can fix these.
             Failure::RateLimited | Failure::Rejected => LONGEST_PAUSE.as_secs(),
         });
         let earlier = self.0.entry(failure).or_default();

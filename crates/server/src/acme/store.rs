@@ -20,8 +20,8 @@ pub(super) struct Store {
 }
 
 impl Store {
-    /// Creates the folder if there is none, and checks that a certificate could be kept in it. Otherwise each
-    /// start would ask for a new one, until the authority refuses.
+    /// Creates the folder if necessary, and checks that it is writable. Without that check, every start would order a
+    /// new certificate until the authority refused.
     pub(super) fn open(config: &AcmeConfig) -> Result<Self, AcmeError> {
         let authority = config.directory.to_string().replace("https://", "");
         let authority = authority.replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-");

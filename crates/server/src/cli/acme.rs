@@ -56,7 +56,7 @@ impl AcmeOptions {
     }
 }
 
-/// For a user without a home it is in the working directory.
+/// systemd's state directory, or else `seesaw` in the user's data folder or, without a home, in the working directory.
 fn default_state() -> PathBuf {
     let of_unit = env::var_os("STATE_DIRECTORY").and_then(|list| env::split_paths(&list).next());
     let of_user = || choose_base_strategy().map(|user| user.data_dir()).unwrap_or_default();

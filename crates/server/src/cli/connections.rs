@@ -14,7 +14,7 @@ use crate::tls::{CertificateFiles, CertificateSource};
 /// The proxies that `--proxied` trusts if `--trust-proxy` names none: those on this machine.
 const THIS_MACHINE: [&str; 2] = ["127.0.0.0/8", "::1/128"];
 
-/// The bits before an address of IPv4 that is mapped into IPv6.
+/// The prefix length of IPv4-mapped IPv6 addresses (`::ffff:0:0/96`).
 const MAPPED_BITS: u8 = 96;
 
 /// TLS.
@@ -92,12 +92,12 @@ impl ProxyOptions {
     }
 }
 
-/// Parses a network, or an address as the network that holds it alone.
+/// Parses a network in CIDR notation. A bare address becomes a network of one address.
 fn network(text: &str) -> Result<IpNet, String> {
     let alone = || text.parse::<IpAddr>().map(IpNet::from);
     let network = text.parse::<IpNet>().or_else(|_| alone());
     let network = network.map_err(|_| "it is no IP address and no network such as 10.0.0.0/8")?;
-    // Clients of IPv4 are compared by their own addresses, not by those that are mapped into IPv6.
+    // IPv4 clients are matched by their plain addresses, so an IPv4-mapped network is converted to IPv4.
     let address = network.addr().to_canonical();
     match network.prefix_len().checked_sub(MAPPED_BITS) {
         Some(bits) if address.is_ipv4() => Ok(IpNet::new_assert(address, bits)),

@@ -60,7 +60,7 @@ impl CounterOptions {
     pub(super) fn config(&self) -> Option<CounterConfig> {
         let store = self.store.clone().filter(|store| !store.as_os_str().is_empty())?;
         let (mut names, patterns) = self.split();
-        // The game counts wherever its counter is allowed.
+        // If a pattern allows `world`, list it by name too, so that the game counts in it.
         let world = world();
         if !names.contains(&world) && patterns.iter().any(|pattern| pattern.matches(&world)) {
             names.push(world);
@@ -77,7 +77,7 @@ impl CounterOptions {
         CounterAccess { tallies: self.public_tallies.clone(), secret }
     }
 
-    /// What the operator may not expect of these options.
+    /// A warning if these options have an effect that the operator may not expect.
     pub(super) fn warning(&self) -> Option<&'static str> {
         if self.config().is_some() {
             return self.access().is_tally(&world()).then_some(

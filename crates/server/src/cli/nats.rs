@@ -74,7 +74,7 @@ impl NatsOptions {
         NatsLogin { secret: secret.next().cloned(), authorities }
     }
 
-    /// What the operator may not expect of these options.
+    /// A warning if these options have an effect that the operator may not expect.
     pub(super) fn warning(&self) -> Option<&'static str> {
         let given = self.login().secret;
         if self.nats.is_empty() {
@@ -107,7 +107,7 @@ fn server(text: &str) -> Result<Server, &'static str> {
     Ok(Server(server))
 }
 
-/// Other characters have a meaning in NATS's subjects.
+/// Parses a realm name. Only a few characters are allowed, because others have a meaning in NATS subjects.
 fn realm_name(text: &str) -> Result<String, &'static str> {
     let allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
     match text {

@@ -100,7 +100,7 @@ impl RealmOptions {
         AllowedOrigins::only(self.cors_origin.iter().flatten().cloned().chain(own).collect())
     }
 
-    /// The address at which pages present a key that is not the usual one.
+    /// The signalling URL that passes a custom `--key` to pages. `None` with the default key.
     pub(super) fn signalling(&self) -> Option<SignallingUrl> {
         let url = || address_with(&self.key).expect("the key was parsed");
         (self.key != KEY).then(url)
@@ -133,7 +133,7 @@ fn origin(text: &str) -> Result<Option<Origin>, OriginError> {
     (text != "*").then(|| text.parse()).transpose()
 }
 
-/// Parses a key, which pages must be able to name in an address.
+/// Parses a key, which must be valid in a signalling URL.
 fn key(text: &str) -> Result<String, SignallingUrlError> {
     address_with(text).map(|_| text.to_owned())
 }
@@ -143,7 +143,7 @@ fn address_with(key: &str) -> Result<SignallingUrl, SignallingUrlError> {
     format!("peerjs?key={key}").parse()
 }
 
-/// Less than one heartbeat and some slack would drop healthy clients.
+/// Parses `--alive-timeout`. A timeout below one heartbeat interval plus some slack would drop healthy clients.
 fn alive_timeout(text: &str) -> Result<Duration, String> {
     let shortest = SIGNAL_HEARTBEAT + Duration::from_secs(1);
     match duration(text)? {

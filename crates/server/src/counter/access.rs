@@ -10,11 +10,11 @@ use sha2::{Digest, Sha256};
 
 use super::problem::Problem;
 
-/// The shortest secret, in characters. An address may make a thousand requests a second, so a word won't do.
+/// The minimum length of the secret. An address can try a thousand guesses a second, so a single word is too weak.
 const SECRET_CHARACTERS: usize = 16;
 
-/// Which counters are public tallies, and the secret of the owner. By default there are neither. It comes
-/// from [`Cli::counter_access`](crate::cli::Cli::counter_access).
+/// The public tallies and the owner's secret; by default there are neither. Built by
+/// [`Cli::counter_access`](crate::cli::Cli::counter_access).
 #[derive(Clone, Debug, Default)]
 pub struct CounterAccess {
     pub(crate) tallies: Vec<Names>,
@@ -40,7 +40,7 @@ impl CounterAccess {
         }
     }
 
-    /// Refuses amounts that only the owner may add to this counter.
+    /// Refuses anything but adding one to a public tally, unless the request has the owner's secret.
     pub(super) fn check_amounts(
         &self,
         name: &CounterName,

@@ -100,7 +100,7 @@ impl CounterCommand {
                     }
                     read => read?,
                 };
-                // A back-up that can't be imported is none.
+                // Refuse to write a back-up that could not be imported.
                 stored_counters(&pairs)?;
                 output.write_all(encode(&pairs).as_bytes())?;
             }
@@ -118,8 +118,8 @@ impl CounterCommand {
     }
 }
 
-/// Makes a store with the rows of a back-up. Its node is a new one: the former node may have counted
-/// more since, which other nodes know, and may still run.
+/// Creates a store from the rows of a back-up. The node gets a new incarnation, because the original node may still be
+/// running, and other nodes may know counts that it made after the back-up.
 fn import(path: &Path, pairs: Vec<Pair>) -> Result<(), BackupError> {
     if path.exists() {
         return Err(BackupError::NotNew(path.to_owned()));
@@ -129,7 +129,7 @@ fn import(path: &Path, pairs: Vec<Pair>) -> Result<(), BackupError> {
     Ok(store.commit(rows).map_err(UnusableStore::at(path))?)
 }
 
-/// The rows, followed by the changes with which their node becomes another one.
+/// Returns the rows, followed by the writes that give their node a new incarnation.
 fn renewed(pairs: Vec<Pair>) -> Result<Vec<Row>, RestoreError> {
     let mut rows: Vec<Row> =
         pairs.iter().map(|(key, value)| (key.clone(), Some(value.clone()))).collect();
@@ -179,8 +179,8 @@ fn encode(pairs: &[Pair]) -> String {
     text + &hash + "\n"
 }
 
-/// The rows of a back-up. The hash is that of the text as it was written, so line ends, the encoding
-/// and white space may have changed on its way.
+/// Parses a back-up into rows. The hash is checked against the re-encoded rows, so changes to line endings, text
+/// encoding and white space in transit do no harm.
 fn decode(bytes: &[u8]) -> Result<Vec<Pair>, BackupError> {
     let text = text_file::decode(bytes).ok_or(BackupError::NoHeading)?;
     let mut lines = text.split(['\r', '\n']).map(str::trim).filter(|line| !line.is_empty());
@@ -200,12 +200,12 @@ fn decode(bytes: &[u8]) -> Result<Vec<Pair>, BackupError> {
     if is_whole { Ok(pairs) } else { Err(BackupError::NoBackup) }
 }
 
-/// For fuzzers: reads a back-up of `pairs` in which the bytes that `damage` names are overwritten,
-/// and makes a node of them.
+/// For fuzzers: encodes `pairs` as a back-up, overwrites the bytes given by `damage`, and decodes the result. Also
+/// restores a node from `pairs`.
 ///
 /// # Panics
 ///
-/// If other rows are read than were written.
+/// If the decoded rows differ from the encoded rows.
 pub fn check_import(pairs: &[Pair], damage: &[(u16, u8)]) {
     // No row has an empty key.
     let pairs: Vec<_> = pairs.iter().filter(|(key, _)| !key.is_empty()).cloned().collect();

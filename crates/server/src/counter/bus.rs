@@ -1,9 +1,9 @@
 //! Carries the messages between the nodes of the counter over [NATS](https://nats.io), core publish
 //! and subscribe.
 //!
-//! NATS loses messages without a sign: those that were published while a subscriber connected again,
-//! and those that a slow one had no room for. The truth is in the nodes' stores. So the node is told
-//! of each new connection and of each lag, and compares itself with the others.
+//! NATS drops messages silently while a subscriber reconnects, and when a slow subscriber's buffer is full. The nodes'
+//! stores are the source of truth. So the node is notified of each new connection and each overflow, and then compares
+//! its state with the other nodes.
 
 use std::sync::Arc;
 
@@ -54,8 +54,8 @@ pub(crate) async fn serve(
     }
 }
 
-/// Passes on what arrives. While the node is busy, messages wait in the subscription, which reports
-/// when it has no more room.
+/// Forwards incoming messages to the node. While the node is busy, the subscription buffers them, and reports an
+/// overflow through `doubtful`.
 async fn receive(mut messages: Subscriber, counter: &WorldCounter, doubtful: &Notify) {
     loop {
         let input = tokio::select! {

@@ -1,5 +1,5 @@
-//! What a request that counts asks for: an amount, and a key with which it may be repeated. Anything
-//! else that it says is refused, because it would be ignored.
+//! Parses a request to count: an amount and an optional idempotency key. Any other parameter is refused rather than
+//! silently ignored.
 
 use std::fmt;
 
@@ -13,7 +13,7 @@ use super::limits::LARGEST_VALUE;
 use super::problem::Problem;
 use crate::system::text_file;
 
-/// The header with which a client names a request that it may repeat, and its older name.
+/// The header that carries the idempotency key, and its older name.
 const KEY_HEADERS: [HeaderName; 2] =
     [HeaderName::from_static("idempotency-key"), HeaderName::from_static("x-idempotency-key")];
 
@@ -26,8 +26,8 @@ pub(crate) struct Change {
 }
 
 impl Change {
-    /// The amount may be in the query, or in a body that is a form or JSON. The body's media type is
-    /// not read, because `curl -d` and `fetch` send JSON under others.
+    /// The amount may be in the query, or in a form or JSON body. `Content-Type` is ignored, because `curl -d` and
+    /// `fetch` label JSON with other media types.
     pub(crate) fn read(
         query: Option<&str>,
         headers: &HeaderMap,
@@ -46,7 +46,7 @@ impl Change {
     }
 }
 
-/// The value that the owner gives a counter. It may be where an amount may be, or the whole body.
+/// Reads the value that the owner sets: from the parameter `value` in the query or the body, or from the whole body.
 pub(super) fn read_value(query: Option<&str>, body: &[u8]) -> Result<i64, Problem> {
     let parse = |text: &str| {
         let number = text.strip_suffix(".0").unwrap_or(text).parse().ok();
@@ -94,7 +94,7 @@ fn for_each_parameter(
     Ok(())
 }
 
-/// Notes a value that may be given several times if it is the same each time.
+/// Stores `new` in `known`. A parameter may be repeated, but only with the same value.
 fn agree<T: PartialEq>(known: &mut Option<T>, new: T, name: &'static str) -> Result<(), Problem> {
     if known.as_ref().is_some_and(|known| *known != new) {
         return Err(Problem::Twice(name));
@@ -104,7 +104,7 @@ fn agree<T: PartialEq>(known: &mut Option<T>, new: T, name: &'static str) -> Res
 }
 
 fn parse_amount(text: &str) -> Result<u64, Problem> {
-    // Some languages write every number of JSON with a point.
+    // Some languages write every JSON number with a decimal point.
     let text = text.strip_suffix(".0").unwrap_or(text);
     let digits = text.bytes().all(|byte| byte.is_ascii_digit());
     text.parse().ok().filter(|amount| digits && *amount > 0).ok_or(Problem::Amount)
@@ -127,7 +127,7 @@ fn parse_key(value: &HeaderValue) -> Option<IdempotencyKey> {
     key.parse().ok()
 }
 
-/// The members of an object, also those of one name, of which a map would keep only the last.
+/// The members of a JSON object, including duplicate names. A map would keep only the last duplicate.
 struct Members(Vec<(String, Value)>);
 
 impl<'de> Deserialize<'de> for Members {

@@ -1,12 +1,12 @@
-//! When the counts move from the store's log into its database, so that a lost log costs seconds.
+//! Schedules checkpoints, which move counts from the store's log to its database, so a lost log loses only seconds.
 
 use std::time::{Duration, Instant};
 
 /// After this time without a commit the store is put to rest.
 const QUIET: Duration = Duration::from_secs(1);
 
-/// How long a commit stays in the log alone while others follow it. Each move stops the counter for
-/// a moment, and takes each row once, however often it has changed.
+/// The longest time between checkpoints while commits keep coming. A checkpoint blocks the counter briefly, and writes
+/// each changed row once, however often the row has changed.
 const LONGEST: Duration = Duration::from_secs(4);
 
 /// What the store should do.
@@ -16,7 +16,7 @@ pub(super) enum Due {
     Rest,
 }
 
-/// The times of the first commit since the last move, and of the last commit.
+/// The times of the first commit since the last checkpoint, and of the latest commit.
 #[derive(Debug, Default)]
 pub(super) struct Checkpoints(Option<(Instant, Instant)>);
 
@@ -25,7 +25,7 @@ impl Checkpoints {
         self.0.get_or_insert((now, now)).1 = now;
     }
 
-    /// To be asked once a second at least.
+    /// Returns the action that is due, if any. Call this at least once a second.
     pub(super) fn take_due(&mut self, now: Instant) -> Option<Due> {
         let (first, last) = self.0?;
         if now >= last + QUIET {

@@ -1,5 +1,5 @@
-//! Divides the connections of a port without TLS: those that count go to the counter's thread and its fast
-//! path, and all others to the router.
+//! Dispatches the connections of a port without TLS. Connections that increment or decrement go to the fast path on the
+//! counter's thread, and all others go to the router.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -27,7 +27,7 @@ pub(crate) async fn serve_port(
     .await;
 }
 
-/// Serves a connection. As long as its requests count, the counter's thread does.
+/// Serves one connection: on the counter's thread as long as its requests take the fast path, then by the router.
 async fn serve_one(
     port: Arc<Port>,
     (stream, client, permit): (TcpStream, SocketAddr, Permit),

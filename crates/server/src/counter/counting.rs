@@ -1,5 +1,5 @@
-//! Counts what a request asks for, within what its source may count. The rules are here for all ways
-//! on which requests arrive.
+//! Applies requests to the counter, within the rate limits of their source. The router and the fast path share these
+//! rules.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -25,7 +25,7 @@ use crate::signalling::realm::Realm;
 /// one address can add what a thousand players press, 25 times a second each.
 const PRESS_BYTES: u64 = 40;
 
-/// The most that one request may add: what its source may do at once is four times as much.
+/// The largest amount that one request may add. The burst allowance of a source is four times as large.
 pub(super) const LARGEST_AMOUNT: u64 = 100_000;
 
 /// The additional charge for an idempotency key, in presses. A counter remembers
@@ -33,35 +33,35 @@ pub(super) const LARGEST_AMOUNT: u64 = 100_000;
 /// `--address-rate`, one address can use half of them.
 const KEY_PRESSES: u64 = 600;
 
-/// How many hand-offs one address may begin within [`LEAST_AGE`]. A counter keeps the slots of those that
-/// are broken off for up to twice that time, so one address can take half of them.
+/// How many hand-offs one address may begin within [`LEAST_AGE`]. A counter keeps the slot of an abandoned hand-off for
+/// up to twice that time, so one address can occupy half of all slots.
 const SLOTS_OF_ADDRESS: usize = SLOTS / 4;
 
-/// How many hand-offs are remembered with their address, which takes some 10 MB. Further ones are not
-/// limited: they come from so many addresses that no limit for one of them would help.
+/// How many hand-offs are tracked by address, which takes about 10 MB. Further hand-offs are not limited: they come
+/// from so many addresses that a per-address limit would not help.
 const REMEMBERED_SLOTS: usize = 8 * SLOTS;
 
-/// How many counters all connections, and those of one address, may follow besides the first one of
-/// each. One takes up to a kilobyte.
+/// Limits on followed counters, not counting the first of each connection: in total, and per address. Each followed
+/// counter takes up to a kilobyte.
 const FURTHER_NAMES: usize = 250_000;
 const FURTHER_NAMES_OF_ADDRESS: usize = 10_000;
 
-/// The counter, and whom it charges. Clones share it.
+/// The counter together with its access rules and rate limits. Clones share the state.
 #[derive(Clone, Debug)]
 pub(crate) struct Counting {
     pub(super) counter: WorldCounter,
     pub(super) access: Arc<CounterAccess>,
     realm: Arc<Realm>,
-    /// Those who follow a counter. Connections of a proxy have no limit for each client.
+    /// One permit per subscriber. The port's per-address limit does not cover clients behind a proxy.
     subscribers: Arc<Permits>,
     further_names: Arc<Permits>,
     new_names: Arc<Mutex<NewNames>>,
-    /// Those who have begun a hand-off within [`LEAST_AGE`].
+    /// One permit per hand-off that began within the last [`LEAST_AGE`].
     slots: Arc<Permits>,
 }
 
 impl Counting {
-    /// One address may follow counters on `connections` at once, and make `new_counters` in an hour.
+    /// One address may have `connections` subscriptions at once, and create `new_counters` counters in an hour.
     pub(crate) fn new(
         counter: WorldCounter,
         realm: Arc<Realm>,
@@ -85,13 +85,13 @@ impl Counting {
         }
     }
 
-    /// The name of a counter that the configuration allows.
+    /// Parses a counter's name, and checks that the configuration allows it.
     pub(crate) fn name(&self, text: &str) -> Result<CounterName, Problem> {
         let name = CounterName::from_text(text).map_err(|_| Problem::unknown(text))?;
         if self.counter.node().allows(&name) { Ok(name) } else { Err(Problem::unknown(text)) }
     }
 
-    /// Lets a source count on a name. It may make only some counters.
+    /// If `name` is a new counter, charges its creation to the hourly limit of `source`.
     pub(super) fn admit_name(&self, source: Source, name: &CounterName) -> Result<(), Problem> {
         if !self.counter.node().is_new(name).map_err(Problem::Refused)? {
             return Ok(());
@@ -103,7 +103,7 @@ impl Counting {
         })
     }
 
-    /// Charges a source for `presses`, if it can pay.
+    /// Charges `presses` to the rate limit of `source`. Fails if its allowance does not cover them.
     pub(super) fn charge(&self, source: Source, presses: u64) -> Result<(), Problem> {
         let bytes = presses.saturating_mul(PRESS_BYTES);
         let bytes = usize::try_from(bytes).unwrap_or(usize::MAX);
@@ -115,7 +115,7 @@ impl Counting {
         self.realm.charge(source, charged_bytes(0) * frames).err().unwrap_or_default()
     }
 
-    /// The right to follow some counters on one connection, for as long as the client does.
+    /// Acquires the permits to follow `names` counters on one connection. Hold them until the client leaves.
     pub(super) fn admit_subscriber(
         &self,
         source: Source,
@@ -175,7 +175,7 @@ impl Counting {
         headers: &HeaderMap,
     ) -> Result<String, Problem> {
         self.access.check_amounts(&counter, [Value::of(direction, amount)], headers)?;
-        // A source is not charged for what nobody may add: it would have to wait for years.
+        // Check this before charging: for a huge amount, the source would be told to wait for years.
         if amount > LARGEST_AMOUNT {
             return Err(Problem::Refused(Refusal::TooMuch { most: LARGEST_AMOUNT }));
         }

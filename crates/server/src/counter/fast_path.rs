@@ -1,9 +1,9 @@
-//! Answers plain requests that count, without the router and without the HTTP library's work for
-//! everything that such requests do not use.
+//! Answers plain increment and decrement requests directly. This skips the router, and the HTTP library's overhead for
+//! features that such requests do not use.
 //!
-//! A request is plain if all of its head arrives at once, it has no body, and none of its headers asks
-//! for something. It is counted by the same [`Counting`] as elsewhere. A request that is not plain goes to
-//! the ordinary routes, and so does the rest of its connection.
+//! A request is plain if its whole head arrives at once, it has no body, and no header needs special handling. The same
+//! [`Counting`] counts it as on the ordinary routes. Any other request goes to the ordinary routes, and so does the
+//! rest of its connection.
 
 use std::fmt::Write as _;
 use std::net::SocketAddr;
@@ -35,7 +35,7 @@ const REQUEST_BYTES: usize = 1_024;
 /// The most headers of a plain request.
 const HEADERS: usize = 32;
 
-/// Headers that ask for something, and the value with which they do not, if there is one.
+/// Headers that need special handling, each with the one value, if any, that the fast path accepts.
 const ASKING: [(&str, Option<&str>); 6] = [
     ("connection", Some("keep-alive")),
     ("content-length", Some("0")),
@@ -46,36 +46,36 @@ const ASKING: [(&str, Option<&str>); 6] = [
     ("upgrade", None),
 ];
 
-/// Headers that no rule for counting reads. Most requests have no others.
+/// Headers that `Counting` never reads, so they are not copied. Most requests have no others.
 const UNREAD: [&str; 5] =
     ["accept", "accept-encoding", "accept-language", "content-type", "user-agent"];
 
-/// Serves connections that count.
+/// Serves connections that send plain requests.
 #[derive(Debug)]
 pub(crate) struct FastPath {
     counting: Counting,
-    /// How the paths of all counters begin.
+    /// The path prefix of all counters.
     counters: String,
-    /// The headers of a response, as the ordinary routes have them.
+    /// The response headers that the ordinary routes would send, already formatted.
     headers: String,
-    /// The date and `headers` as of this second, which all responses have.
+    /// A cache of the `Date` header followed by `headers`, with the Unix second for which it is valid.
     head: Mutex<(u64, String)>,
 }
 
 /// A plain request.
 #[derive(Debug)]
 struct Plain<'a> {
-    /// How many bytes it has.
+    /// The length of the request in bytes.
     length: usize,
     name: &'a str,
     direction: Direction,
     query: Option<&'a str>,
-    /// Those that a rule may read.
+    /// The headers that `Counting` may read.
     headers: HeaderMap,
 }
 
 impl FastPath {
-    /// `layers` add to a router what they add to the ordinary routes.
+    /// `layers` must apply the middleware of the ordinary routes. It is run once to record their response headers.
     pub(crate) async fn new(
         counting: Counting,
         path: &BasePath,
@@ -89,8 +89,8 @@ impl FastPath {
         Self { counting, counters, headers, head: Mutex::default() }
     }
 
-    /// Answers requests until one comes for the ordinary routes. Returns what was read of that, or
-    /// `None` if the connection has ended. The ordinary routes count the connection's lifetime anew.
+    /// Answers requests until one needs the ordinary routes, and returns the bytes already read from that request on.
+    /// Returns `None` if the connection has ended. The ordinary routes restart the connection's lifetime.
     pub(crate) async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         mut stream: S,
@@ -99,7 +99,7 @@ impl FastPath {
     ) -> Option<Vec<u8>> {
         let end = Instant::now() + port.lifetime;
         let head_timeout = port.head_timeout(client);
-        // One timer serves all requests. Whenever it ends, it is set for the request that is awaited then.
+        // All requests share one timer. When it fires early, it is reset to the deadline of the current request.
         let mut timer = pin!(sleep(head_timeout));
         let mut stopped = pin!(port.stop.cancelled());
         let mut unread = Vec::with_capacity(REQUEST_BYTES);
@@ -145,7 +145,7 @@ impl FastPath {
         self.counting.add(source, name, change, plain.direction, &plain.headers).await
     }
 
-    /// Writes the response into `response`. After the last one the connection is closed.
+    /// Formats the response into `response`. `is_last` adds `Connection: close`.
     fn respond(&self, response: &mut String, counted: &Result<String, Problem>, is_last: bool) {
         response.clear();
         let refusal;
@@ -182,8 +182,8 @@ impl FastPath {
 }
 
 impl<'a> Plain<'a> {
-    /// The first request of these bytes, if it is plain and counts. The paths of all counters begin
-    /// with `counters`.
+    /// Parses the first request in `bytes`, if it is a plain increment or decrement. `counters` is the path prefix of
+    /// all counters.
     fn parse(bytes: &'a [u8], counters: &str) -> Option<Self> {
         let mut parsed = [httparse::EMPTY_HEADER; HEADERS];
         let mut request = httparse::Request::new(&mut parsed);
@@ -207,7 +207,7 @@ impl<'a> Plain<'a> {
     }
 }
 
-/// The headers that a rule may read, unless one asks for something or the host is not named once.
+/// The headers that `Counting` may read. `None` if one needs special handling, or `Host` is not one valid value.
 fn plain_headers(parsed: &[httparse::Header<'_>]) -> Option<HeaderMap> {
     let (mut headers, mut hosts) = (HeaderMap::new(), 0);
     for httparse::Header { name, value } in parsed {
@@ -229,7 +229,7 @@ fn is_simple(part: &str) -> bool {
     part.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"=&-_.".contains(&byte))
 }
 
-/// The response of the ordinary routes to a source that has sent too much. It has no body.
+/// The response that the ordinary routes give to a rate-limited source. It has no body.
 async fn refusal(port: &Port, wait: Duration) -> String {
     let request = Request::post("/").body(Body::empty()).expect("a valid request");
     let response = port.refuse(request, wait).await;
@@ -237,7 +237,7 @@ async fn refusal(port: &Port, wait: Duration) -> String {
     format!("HTTP/1.1 {status}\r\n{}date: {date}\r\ncontent-length: 0\r\n\r\n", lines(response))
 }
 
-/// The headers of a response but for its length, as they are sent.
+/// Formats the headers of a response for the wire, without `Content-Length`.
 fn lines(mut response: Response) -> String {
     response.headers_mut().remove(header::CONTENT_LENGTH);
     let mut lines = String::new();
@@ -248,12 +248,12 @@ fn lines(mut response: Response) -> String {
     lines
 }
 
-/// For fuzzers: reads the first request of any bytes.
+/// For fuzzers: parses the first request in arbitrary bytes.
 ///
 /// # Panics
 ///
-/// If a request is taken for plain that is incomplete, may have a body, or has another target for the
-/// ordinary routes.
+/// If a request is accepted as plain although it is incomplete, may have a body, or has a target that the ordinary
+/// routes would parse differently.
 pub fn check_plain_request(bytes: &[u8]) {
     let Some(plain) = Plain::parse(bytes, "/counters/") else { return };
     assert!(Plain::parse(&bytes[..plain.length - 1], "/counters/").is_none());

@@ -1,4 +1,4 @@
-//! The counters that somebody follows, each with its newest update. Others cost nothing here.
+//! The latest update of each counter that has subscribers. Counters without subscribers cost nothing here.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use super::live::Update;
 use super::value::value_json;
 
-/// The longest silence towards subscribers. Proxies close a connection after a minute.
+/// The keep-alive interval for subscribers. Proxies close an idle connection after a minute.
 const SILENCE: Duration = Duration::from_secs(20);
 
 #[derive(Debug, Default)]
@@ -26,7 +26,7 @@ struct Followed {
 }
 
 impl Followers {
-    /// The updates of a counter that has `value` now; `None` if the counter has stopped.
+    /// Subscribes to the counter `name`, whose current value is `value`. `None` after `close`.
     pub(super) fn follow(
         &mut self,
         name: &CounterName,
@@ -40,7 +40,7 @@ impl Followers {
             .then(|| self.followed.entry(name.clone()).or_insert_with(new).updates.subscribe())
     }
 
-    /// Tells the followers of a counter its `value`, which is asked for only if there are any.
+    /// Sends the new value to the counter's subscribers. `value` is called only if the counter is followed.
     pub(super) fn publish(&mut self, name: &CounterName, value: impl FnOnce() -> Value) {
         if let Some(followed) = self.followed.get_mut(name) {
             followed.updates.send_replace(update(name, value()));
@@ -48,7 +48,7 @@ impl Followers {
         }
     }
 
-    /// Forgets the counters that nobody follows any more, and repeats the values that are old.
+    /// Removes counters without subscribers, and resends each value that has not been sent for `SILENCE`.
     pub(super) fn sweep(&mut self) {
         let now = Instant::now();
         self.followed.retain(|_, followed| {

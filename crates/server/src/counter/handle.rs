@@ -1,5 +1,4 @@
-//! The part of the counter that the handlers of requests use: its values, and a way to reach
-//! the [`Worker`](super::Worker).
+//! The handle through which request handlers read the counter's values and send jobs to the [`Worker`](super::Worker).
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -25,7 +24,7 @@ pub(crate) enum Job {
     Correct(RequestId, BTreeMap<CounterName, Correction>),
 }
 
-/// A job for the node, and whom to answer if it is a request.
+/// A job for the node, with a reply channel if the job is a request.
 #[derive(Debug)]
 pub(crate) struct Work {
     pub(crate) job: Job,
@@ -50,26 +49,25 @@ struct Shared {
 #[derive(Clone, Debug)]
 pub(crate) struct Status {
     pub(crate) incarnation: Incarnation,
-    /// How many counters the node keeps, besides retired ones.
+    /// How many counters the node keeps, excluding retired ones.
     pub(crate) counters: usize,
     /// The other nodes, as of `noted`.
     pub(crate) nodes: Vec<NodeStatus>,
     pub(crate) numbers: Numbers,
     pub(crate) is_ready: bool,
-    /// When all this was noted.
+    /// When this snapshot was taken.
     pub(crate) noted: Instant,
 }
 
 impl WorldCounter {
-    /// `names` are those of the configuration.
+    /// `names` are the counters that the configuration lists by name.
     pub(crate) fn new(inbox: mpsc::Sender<Work>, node: Node, names: Vec<CounterName>) -> Self {
         let (status, node) = (Mutex::new(Status::of(&node)), Mutex::new(node));
         let (next_request, followers) = (AtomicU64::new(0), Mutex::default());
         Self(Arc::new(Shared { inbox, next_request, names, node, followers, status }))
     }
 
-    /// Sends the node a request, and waits until the answer is durable. `None` if the server stops
-    /// before.
+    /// Sends a request to the node, and waits until the answer is durable. `None` if the server stops first.
     pub(crate) async fn request(&self, input: impl FnOnce(RequestId) -> Input) -> Option<Reply> {
         self.submit(|id| Job::Input(input(id))).await
     }
@@ -87,12 +85,12 @@ impl WorldCounter {
         answer.await.ok()
     }
 
-    /// Tells the node what came from the bus. False if the counter has stopped.
+    /// Passes an input from the bus to the node. Returns `false` if the counter has stopped.
     pub(crate) async fn tell(&self, input: Input) -> bool {
         self.0.inbox.send(Work { job: Job::Input(input), reply: None }).await.is_ok()
     }
 
-    /// The names of the configuration, without those that only a pattern allows.
+    /// The counters that the configuration lists by name. Counters that only match a pattern are not included.
     pub(crate) fn names(&self) -> &[CounterName] {
         &self.0.names
     }
@@ -104,13 +102,13 @@ impl WorldCounter {
 
     /// The updates of a counter; `None` if the server stops.
     pub(super) fn subscribe(&self, name: &CounterName) -> Option<watch::Receiver<Update>> {
-        // The value is read within the lock, so that no change is published between the two.
+        // Read the value under the followers' lock, so that no update is missed between reading and subscribing.
         let mut followers = self.followers();
         followers.follow(name, self.value(name))
     }
 
-    /// The node, which only the worker changes. It shows only what is durable, and is not locked during a
-    /// commit. Whoever has it must not lock anything else.
+    /// Locks the node, which only the worker changes. The node exposes only durable values, and is not locked during a
+    /// commit. Do not take another lock while holding this guard.
     pub(super) fn node(&self) -> MutexGuard<'_, Node> {
         locked(&self.0.node)
     }
@@ -138,7 +136,7 @@ impl Status {
     }
 }
 
-/// After a panic of the worker the last values can still be read.
+/// Ignores poisoning, so that the last values stay readable after the worker panics.
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

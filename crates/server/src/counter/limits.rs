@@ -1,12 +1,12 @@
 //! The bounds of one request to the counter.
 
-/// The longest body, in bytes. A client that hands over has eight tokens of some 200 bytes each.
+/// The longest body, in bytes. A hand-off request holds up to eight tokens of about 200 bytes each.
 pub(super) const BODY_BYTES: usize = 4_096;
 
 /// The most counters that one request names. A head of 16 kB has room for them.
 pub(super) const NAMES: usize = 100;
 
-/// The usual and the greatest number of counters on one page of a list. The latter is some 100 kB.
+/// The default and the maximum number of counters on one page of a list. The largest page is about 100 kB.
 pub(super) const USUAL_PAGE: usize = 100;
 pub(super) const LONGEST_PAGE: usize = 1_000;
 

@@ -1,8 +1,8 @@
 //! Sends the values of counters to subscribers whenever they change, over a WebSocket or as server-sent
 //! events.
 //!
-//! All subscribers share the bytes of an update. One that reads slowly misses updates and then gets
-//! the newest, so nothing waits in a queue for it.
+//! All subscribers share the bytes of an update. A slow subscriber skips updates and then gets the newest, so no
+//! subscriber needs a queue.
 
 use std::convert::Infallible;
 use std::io;
@@ -19,14 +19,14 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use crate::http::websocket::{CloseFrame, Decoder, Incoming, Outgoing, finish};
 use crate::net::permits::Permit;
 
-/// The most bytes of a subscriber that wait to be handled. A subscriber has nothing to say: it sends
-/// only control frames, which have at most 139 bytes.
+/// The most unprocessed bytes that are buffered from a subscriber. A subscriber sends only control frames, which have
+/// at most 139 bytes.
 const UNREAD_BYTES: usize = 512;
 
 /// How long a browser waits until it subscribes again after the stream has ended, in milliseconds.
 const RETRY_MS: u32 = 2_000;
 
-/// A value in the forms in which it is sent.
+/// A counter's value, encoded both as a server-sent event and as a WebSocket frame.
 #[derive(Clone, Debug)]
 pub(crate) struct Update {
     event: Bytes,
@@ -47,7 +47,7 @@ impl Update {
 pub(crate) struct Updates(SelectAll<BoxStream<'static, Update>>);
 
 impl Updates {
-    /// The permits are kept as long as the updates.
+    /// Each permit is held as long as its stream of updates lives.
     pub(crate) fn new(
         counters: impl IntoIterator<Item = (watch::Receiver<Update>, Permit)>,
     ) -> Self {
@@ -75,15 +75,15 @@ pub(crate) fn events(Updates(updates): Updates, end: Instant) -> Response {
         (header::CACHE_CONTROL, "no-store"),
         // Another stream after this one would outlast the connection.
         (header::CONNECTION, "close"),
-        // Asks nginx not to hold events back.
+        // Asks nginx not to buffer the events.
         (header::HeaderName::from_static("x-accel-buffering"), "no"),
     ];
     (headers, Body::from_stream(events)).into_response()
 }
 
-/// Sends the updates over a WebSocket, until the client leaves or the counter
-/// stops. `unread` is what arrived after the handshake. `charge` charges the client for a number of
-/// frames, and returns how long nothing more is read of a client that sends too many.
+/// Sends the updates over a WebSocket until the client leaves or the counter stops. `unread` holds the bytes that
+/// arrived after the handshake. `charge` charges a number of received frames to the client's rate limit, and returns
+/// how long to pause reading.
 pub(crate) async fn socket<S: AsyncRead + AsyncWrite + Unpin>(
     mut stream: S,
     unread: Vec<u8>,
@@ -135,8 +135,8 @@ struct Client {
 }
 
 impl Client {
-    /// Handles what has arrived. Returns how many frames that was, and the answers to its pings, or how to close
-    /// the socket.
+    /// Decodes the buffered frames. Returns their number and the pongs to send. An error means that the socket must be
+    /// closed, and holds the closing frame's code and reason, if any.
     fn answers(&mut self) -> Result<(usize, Vec<u8>), Option<CloseFrame>> {
         let (mut frames, mut pongs) = (0, Vec::new());
         let mut handled = 0;

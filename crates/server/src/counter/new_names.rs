@@ -7,10 +7,10 @@ use std::time::Duration;
 use broker::Source;
 use tokio::time::Instant;
 
-/// The time after which all addresses begin anew.
+/// The interval at which the counts of all addresses are reset.
 const PERIOD: Duration = Duration::from_hours(1);
 
-/// The most addresses that make counters in one period, which take some 5 MB. Further ones wait.
+/// How many addresses are tracked per period, which takes about 5 MB. Further addresses wait for the next period.
 const ADDRESSES: usize = 100_000;
 
 #[derive(Debug)]
@@ -26,7 +26,7 @@ impl NewNames {
         Self { most, made: HashMap::new(), end: Instant::now() + PERIOD }
     }
 
-    /// Notes that a source makes a counter. The error is how long it has to wait, and its limit.
+    /// Records that `source` creates a counter. If it may not, the error holds the time to wait and the limit.
     pub(super) fn take(&mut self, source: Source) -> Result<(), (Duration, usize)> {
         let now = Instant::now();
         if now >= self.end {

@@ -1,4 +1,4 @@
-//! Why a request to the counter fails, as the response says it.
+//! The errors of requests to the counter, and their HTTP responses.
 
 use std::time::Duration;
 
@@ -10,10 +10,10 @@ use serde_json::json;
 use super::limits::{LONGEST_PAGE, NAMES};
 use crate::http::json::JSON;
 
-/// When a client may try again if something is busy or taken.
+/// The retry delay for a client when the server is busy or a limit on subscriptions is reached.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// How many characters of an unknown parameter an error repeats.
+/// How many characters of an unknown parameter's name an error quotes.
 const QUOTED_CHARACTERS: usize = 40;
 
 /// Why a request fails. The texts are for the client's engineer.

@@ -1,12 +1,12 @@
-//! When a store that has failed is tried again. Each attempt opens the database and checks all of it, which
-//! takes some 2 µs for each counter. A server with a full disk would otherwise do little else.
+//! The delay before a failed store is retried. Each attempt opens the database and checks all of it, which takes about
+//! 2 µs per counter. Without a delay, a server with a full disk would do little else.
 
 use std::time::{Duration, Instant};
 
-/// The pause is a second for each this many counters, so the attempts take about a hundredth of a core.
+/// The pause lasts one second per this many counters, so retries use about 1% of a core.
 const COUNTERS_PER_SECOND: usize = 5_000;
 
-/// How many more bytes must be free on the disk to end the pause at once.
+/// The pause ends early once the free disk space has grown by this many bytes.
 const MORE_ROOM: u64 = 1024 * 1024;
 
 /// The pause after a failed commit.

@@ -28,13 +28,13 @@ use crate::http::json::JSON;
 use crate::http::upgrade;
 use crate::system::text_file;
 
-/// How many bytes the operating system keeps for a subscriber that reads slowly: some 50 updates.
+/// The size of a subscriber's kernel send buffer: about 50 updates.
 const SEND_BUFFER_BYTES: usize = 4_096;
 
-/// The description of these routes for programs.
+/// The OpenAPI description of these routes.
 const OPENAPI: &str = include_str!("openapi.json");
 
-/// The script for other pages, inside a function, and its headers: any site may load it.
+/// The script that other pages embed, wrapped in a function. Its headers allow any site to load it.
 const EMBED: &str = concat!("(() => {'use strict';", include_str!("embed.js"), "})();\n");
 const EMBED_HEADERS: [(HeaderName, &str); 3] = [
     (header::CONTENT_TYPE, "text/javascript; charset=utf-8"),
@@ -42,8 +42,8 @@ const EMBED_HEADERS: [(HeaderName, &str); 3] = [
     (HeaderName::from_static("cross-origin-resource-policy"), "cross-origin"),
 ];
 
-/// The charge for each counter that a request follows, in presses: about as much as for a request. A
-/// counter stays among the followed ones for a second after its last subscriber.
+/// The charge, in presses, for each counter that a request subscribes to: about the cost of one request. A counter
+/// stays in `Followers` for up to a second after its last subscriber leaves.
 const FOLLOW_PRESSES: u64 = 25;
 
 #[derive(Clone)]
@@ -63,7 +63,7 @@ impl CounterState {
     }
 }
 
-/// The counter that the path names, or else the parameter `name`, or else the first of the configuration.
+/// The counter named in the path, or else by the query parameter `name`, or else the first configured counter.
 struct Name(CounterName);
 
 impl FromRequestParts<CounterState> for Name {
@@ -82,7 +82,7 @@ impl FromRequestParts<CounterState> for Name {
     }
 }
 
-/// The routes, with the time that a body may take and that a stream of events lasts.
+/// The counter's routes. `body_timeout` limits reading a request body; `stream_lifetime` limits a stream of events.
 pub(crate) fn routes(
     counting: Counting,
     tasks: TaskTracker,
@@ -119,7 +119,7 @@ async fn read(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let value = state.counting.counter.value(&name);
-    // Weak, because the ages of the nodes are not in it.
+    // A weak ETag, because it does not cover the nodes' ages in the body.
     let etag = format!("W/\"{}-{}\"", value.p, value.n);
     let caching = [(header::ETAG, &*etag), (header::CACHE_CONTROL, "no-cache")];
     if is_known(&headers, &etag) {
@@ -174,7 +174,7 @@ async fn hand_off(
     }
 }
 
-/// Several counters: those that are named, or a page of those with a prefix.
+/// Responds with several counters: either the named ones, or one page of those whose names have a prefix.
 async fn list(
     State(CounterState { counting, .. }): State<CounterState>,
     Extension(source): Extension<Source>,
@@ -255,7 +255,7 @@ fn follow(
     Ok(upgrade::accept(&mut request, SEND_BUFFER_BYTES, &tasks, serve))
 }
 
-/// This node, and the others that it has heard.
+/// Responds with this node and the other nodes that it has heard from.
 async fn nodes(State(state): State<CounterState>) -> Response {
     let status = state.counting.counter.status().clone();
     let age = status.noted.elapsed();

@@ -1,4 +1,4 @@
-//! Which counters a request for several of them means.
+//! Parses the query that selects several counters.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -11,12 +11,12 @@ const KNOWN: &str = "`names` or `name` alone, or `prefix`, `after` and `limit`";
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Selection {
-    /// These, each once, in the order of the request.
+    /// The names from the parameter `names`, without duplicates, in request order.
     Names(Vec<String>),
-    /// The same from the parameter `name`, which is repeated for each. A name may contain a comma, and one that
-    /// is refused does not keep the others from being read.
+    /// Like `Names`, but from repeated `name` parameters. A name may contain a comma, and a refused name does not
+    /// prevent reading the others.
     Each(Vec<String>),
-    /// Up to `limit` of those whose names begin with `prefix` and come after `after`.
+    /// Up to `limit` counters whose names begin with `prefix` and sort after `after`.
     Page { prefix: String, after: String, limit: usize },
 }
 

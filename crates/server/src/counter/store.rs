@@ -27,7 +27,7 @@ pub struct UnusableStore {
 }
 
 impl UnusableStore {
-    /// For errors of the store at `path`.
+    /// Returns a closure for `map_err` that attaches `path` to a store error.
     pub(crate) fn at(path: &Path) -> impl FnOnce(StoreError) -> Self {
         let path = path.to_owned();
         |source| Self { path, source }
@@ -51,7 +51,7 @@ pub(crate) fn open(path: &Path, log_bytes: usize) -> Result<(DiskStore, Vec<Pair
     Store::open(files, Uuid::new_v4().as_u128(), log_bytes).map_err(UnusableStore::at(path))
 }
 
-/// What may be missing in a store that can be used.
+/// A warning if the store is usable but may have lost its last counts.
 pub(crate) fn doubt(path: &Path) -> Option<&'static str> {
     counter_store::may_lack_log(&StoreFiles::at(path)).then_some(
         "the store was not closed, and its log (its name with `.log`) is missing or empty, so its last \
@@ -65,7 +65,7 @@ pub(super) fn room(path: &Path) -> u64 {
     rustix::fs::statvfs(path).map_or(0, |disk| disk.f_bfree.saturating_mul(disk.f_frsize))
 }
 
-/// Only Unix is asked for the free bytes.
+/// Free disk space is measured only on Unix.
 #[cfg(not(unix))]
 pub(super) fn room(_: &Path) -> u64 {
     0
@@ -76,7 +76,7 @@ pub(crate) fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
     counter_store::read(&StoreFiles::at(path)).map_err(UnusableStore::at(path))
 }
 
-/// The files of a store. The names of the others begin like that of the database.
+/// The files of a store. Each further file is named after the database, with a suffix.
 #[derive(Debug)]
 pub(crate) struct StoreFiles {
     database: PathBuf,
@@ -84,7 +84,7 @@ pub(crate) struct StoreFiles {
 }
 
 impl StoreFiles {
-    /// The files of the store that `path` is or leads to, so that all of its names mean the same log.
+    /// The files of the store at `path`. Symbolic links are followed, so that every path to a store uses the same log.
     fn at(path: &Path) -> Self {
         let target = |link: &PathBuf| Some(link.parent()?.join(link.read_link().ok()?));
         let database = successors(Some(path.to_owned()), target).take(LINKS).last();

@@ -11,13 +11,13 @@ use super::limits::LARGEST_VALUE;
 use super::problem::Problem;
 use crate::system::text_file;
 
-/// The headings of the two columns, without case, spaces and punctuation. Of several the first one here counts.
+/// The recognized headings of the two columns, ignoring case, spaces and punctuation. Earlier entries take priority.
 const NAME_HEADINGS: [&str; 8] =
     ["name", "counter", "path", "pagepath", "pagepathandscreenclass", "url", "pageurl", "page"];
 const COUNT_HEADINGS: [&str; 7] =
     ["count", "value", "views", "pageviews", "hits", "visits", "visitors"];
 
-/// The characters that separate cells. Where several fit, the last one counts: a comma may be in a number.
+/// The candidate cell delimiters. On a tie the later one wins, because a comma may be part of a number.
 const DELIMITERS: [u8; 4] = *b",|;\t";
 
 /// The characters that group the digits of a number.
@@ -34,11 +34,11 @@ struct Row {
 struct Columns {
     name: usize,
     count: usize,
-    /// How many there are.
+    /// The number of columns.
     width: usize,
 }
 
-/// The corrections that a table asks for. `allowed` turns a text into a name that the server allows.
+/// Parses a table into corrections. `allowed` parses a counter's name, and fails if the server does not allow it.
 pub(super) fn read(
     bytes: &[u8],
     allowed: impl Fn(&str) -> Result<CounterName, Problem>,
@@ -62,7 +62,7 @@ pub(super) fn read(
         let (cell, correction) = row.read(columns).map_err(at_line)?;
         let name = name_of(cell).map_err(|problem| at_line(problem.to_string()))?;
         let is_first = spellings.insert(cell.to_owned());
-        // Other services count `/a` and `/a/` apart.
+        // Other services count `/a` and `/a/` separately, so different spellings of one name are summed.
         let sum = match (corrections.get(&name), correction) {
             (None, _) => Some(correction),
             (Some(Correction::Set(held)), Correction::Set(more)) if is_first => {
@@ -79,11 +79,11 @@ pub(super) fn read(
 fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = Row> {
     let mut reader = ReaderBuilder::new();
     reader.has_headers(false).flexible(true).delimiter(delimiter);
-    // Text in memory has no errors of input or of encoding.
+    // Reading a `str` in memory can't fail with an I/O or encoding error.
     let records = reader.from_reader(text.as_bytes()).into_records().map_while(Result::ok);
     records.filter_map(|record| {
         let (line, start) = record.position().map(|it| (it.line(), it.byte()))?;
-        // The position is that of the empty lines before the record.
+        // The reported position is before any empty lines that precede the record.
         let empty = text.bytes().skip(start.try_into().ok()?).take_while(|it| *it == b'\n').count();
         let mut cells: Vec<_> = record.iter().map(|cell| cell.trim().to_owned()).collect();
         cells.truncate(cells.iter().rposition(|cell| !cell.is_empty())? + 1);
@@ -105,8 +105,8 @@ impl Row {
         Some(Columns { name: find(&NAME_HEADINGS)?, count: find(&COUNT_HEADINGS)?, width })
     }
 
-    /// The columns of a table without known headings that begins with this row. `None` if the row is a
-    /// title, or has other headings.
+    /// Infers the columns from this row, taken as the first of a table without recognized headings. `None` if the row
+    /// is a title or has unknown headings.
     fn as_first(&self, is_name: impl Fn(&str) -> bool) -> Result<Option<Columns>, String> {
         let cells = &self.cells;
         let filled: Vec<_> = (0..cells.len()).filter(|at| !cells[*at].is_empty()).collect();
@@ -124,7 +124,7 @@ impl Row {
         Ok(Some(Columns { name, count, width: cells.len() }))
     }
 
-    /// The cell with the name, and what to do to its counter.
+    /// Returns the row's name cell and the correction for that counter.
     fn read(&self, Columns { name, count, width }: Columns) -> Result<(&str, Correction), String> {
         if self.cells.len() > width {
             return Err("the row has more cells than the first; put quotes around a name or a \
@@ -141,8 +141,8 @@ impl Row {
     }
 }
 
-/// Reads a count. It is a whole number, so three digits after a separator are thousands, and one or two are
-/// decimals, which must be zero.
+/// Parses a count or `retire`. Counts are whole numbers, so a separator before three digits groups thousands. A
+/// separator before one or two final digits starts decimals, which must be zero.
 fn correction(cell: &str) -> Option<Correction> {
     if cell.eq_ignore_ascii_case("retire") {
         return Some(Correction::Retire);
@@ -166,7 +166,7 @@ fn correction(cell: &str) -> Option<Correction> {
     (is_grouped && (0..=LARGEST_VALUE).contains(&number)).then(|| Correction::Set(sign * number))
 }
 
-/// The name under which `<seesaw-counter>` counts the visits of a page, if the text is its path or its URL.
+/// If `text` is a page's path or URL, returns the counter name that `<seesaw-counter>` uses for the page's visits.
 /// `pageName` in `embed.js` follows the same rule.
 fn page_name(text: &str) -> Option<String> {
     let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"));

@@ -1,10 +1,9 @@
-//! The thread of the counter, which also serves the connections that count.
+//! The counter's thread, which runs the worker and also serves the fast path's connections.
 //!
-//! A request that counts would otherwise go to another thread and back, which takes longer than the
-//! counting itself. Here the requests of a turn arrive, share a commit and are answered without a
-//! change of threads.
+//! Otherwise each increment would cross to another thread and back, which takes longer than the counting itself. Here
+//! the requests of one turn are read, committed together and answered without a thread switch.
 //!
-//! The thread stands still during a commit. So it serves a connection only while all requests count.
+//! The thread blocks during a commit, so it keeps a connection only while all its requests take the fast path.
 
 use std::sync::Arc;
 use std::thread;
@@ -19,18 +18,18 @@ use crate::http::base_path::BasePath;
 /// connections that begin at once waits for a second.
 const NEW_INTERVAL: u32 = 1;
 
-/// Connections are moved to the thread with this.
+/// A handle for moving connections to the counter's thread.
 #[derive(Clone, Debug)]
 pub(crate) struct CounterThread {
     runtime: Handle,
     tasks: TaskTracker,
-    /// How the first request of a connection begins if it counts.
+    /// The prefix of a request line that may be for the fast path.
     beginning: Arc<str>,
 }
 
 impl CounterThread {
-    /// Starts the thread with `work`. It ends when all of the server's `tasks` have ended. `path` is that
-    /// of the server. `on_panic` is called if `work` panics.
+    /// Starts the thread and runs `work` on it. The thread ends when all of the server's `tasks` have ended. `path` is
+    /// the server's base path. `on_panic` is called if `work` panics.
     pub(crate) fn start(
         path: &BasePath,
         tasks: TaskTracker,
@@ -43,7 +42,7 @@ impl CounterThread {
         let beginning = format!("POST {}counters/", path.as_str()).into();
         let this = Self { runtime: runtime.handle().clone(), tasks: tasks.clone(), beginning };
         let run = move || {
-            // A task of its own, because the future of `block_on` is woken by a system call.
+            // Spawn the work as a task, because waking the future of `block_on` costs a system call.
             let work = runtime.spawn(work);
             runtime.block_on(async {
                 if work.await.is_err() {
@@ -57,15 +56,15 @@ impl CounterThread {
         this
     }
 
-    /// Whether the first request of a connection counts. Waits until it arrives, and leaves it there.
+    /// Whether the connection's first request is a `POST` to a counter. Waits for the request without consuming it.
     pub(crate) async fn is_wanted(&self, stream: &TcpStream) -> bool {
         let mut beginning = vec![0; self.beginning.len()];
         let peeked = stream.peek(&mut beginning).await;
         peeked.is_ok() && beginning == self.beginning.as_bytes()
     }
 
-    /// Serves a connection on the thread with `count`, until that returns what it has read of another
-    /// request. The runtime of the caller serves the rest of the connection with `others`.
+    /// Serves a connection with `count` on the counter's thread. If `count` returns the stream and its unhandled bytes,
+    /// `others` serves the rest of the connection on the caller's runtime.
     pub(crate) fn serve<C, O>(
         &self,
         stream: TcpStream,
@@ -90,7 +89,7 @@ impl CounterThread {
     }
 }
 
-/// Moves a connection to the present runtime: each has its own list of sockets to watch.
+/// Registers a connection with the current runtime. Each runtime polls only its own sockets.
 fn adopt(stream: TcpStream) -> Option<TcpStream> {
     stream.into_std().and_then(TcpStream::from_std).ok()
 }

@@ -1,8 +1,7 @@
 //! The task that owns the counter's node and its store.
 //!
-//! It works in turns. In a turn it takes everything that waits, lets the node handle it, makes all
-//! changes durable with one commit, and answers. So the number of commits does not rise with the
-//! number of clients.
+//! The worker runs in turns. In each turn it takes all queued jobs, passes them to the node, makes all changes durable
+//! with one commit, and answers. So the number of commits does not grow with the number of clients.
 
 use std::collections::HashMap;
 use std::mem::{self, Discriminant};
@@ -30,21 +29,21 @@ use super::{CounterConfig, CounterError};
 use crate::http::health::Readiness;
 use crate::system::clock::Clock;
 
-/// How many inputs wait at most. Handlers wait for room, and so does the connection to NATS.
+/// The capacity of the input queue. When it is full, request handlers and the NATS connection wait.
 const INBOX: usize = 4_096;
 
-/// How many messages wait at most until NATS takes them. With one more it is dropped, and the nodes'
-/// next comparison repairs what is missing.
+/// The capacity of the queue to NATS. When it is full, new messages are dropped, and the nodes' next comparison repairs
+/// the loss.
 const OUTBOX: usize = 1_024;
 
-/// How often the other nodes and the numbers are noted for those who ask.
+/// How often the `Status` snapshot is refreshed.
 const STATUS_INTERVAL: Duration = Duration::from_millis(100);
 
-/// How often the followed counters are gone through.
+/// How often `Followers::sweep` runs.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The log of a node with many counters. It has room for the commits between two checkpoints: a log
-/// that is full sooner would have the database write all of its pages several times a second.
+/// The log size for a node with many counters. The log holds all commits between two checkpoints. If it filled up
+/// sooner, the database would rewrite all of its pages several times a second.
 const LARGE_LOG_BYTES: usize = 8 * LOG_BYTES;
 
 /// The node with all that it needs to run.
@@ -54,12 +53,12 @@ pub(crate) struct Worker {
     checkpoints: Checkpoints,
     /// The file of the store.
     path: PathBuf,
-    /// Why the last commit failed, if it did, so that the log tells each reason once, and the pause after it.
+    /// If the last commit failed: the kind of error, kept to avoid logging it repeatedly, and the retry pause.
     failure: Option<(Discriminant<StoreError>, Pause)>,
-    /// Whether nothing is counted, as far as `/readyz` knows.
+    /// Whether `/readyz` was last told that the counter can't count.
     has_failed: bool,
     inbox: mpsc::Receiver<Work>,
-    /// Whom to answer.
+    /// The reply channels of pending requests, by request id.
     waiting: HashMap<u64, oneshot::Sender<Reply>>,
     bus: mpsc::Sender<Vec<u8>>,
     swept: Instant,
@@ -73,8 +72,8 @@ impl Drop for Worker {
 }
 
 impl Worker {
-    /// Opens the store and restores the node. Returns the counter for the handlers too, and the
-    /// messages for the other nodes.
+    /// Opens the store and restores the node. Also returns the handle for request handlers, and the receiver of
+    /// messages to publish to other nodes.
     pub(crate) fn open(
         config: &CounterConfig,
         on_demand: &OnDemand,
@@ -110,7 +109,7 @@ impl Worker {
     pub(crate) async fn run(mut self, readiness: Readiness, stop: CancellationToken) {
         info!(node = %self.counter.status().incarnation, "the counter runs");
         let mut work = Vec::new();
-        // It is kept from turn to turn, because a new timer wakes the thread by a system call.
+        // The timer is reused across turns, because a new timer wakes the thread with a system call.
         let mut timer = pin!(sleep_until(Instant::now()));
         loop {
             let wake = self.clock.tokio_instant(self.counter.node().next_wake());
@@ -135,7 +134,7 @@ impl Worker {
             }
             let answers = self.carry_out();
             self.note_status(&readiness);
-            // Answers leave after everything is noted, so that a client reads what it has written.
+            // Send the answers after updating the status, so that a client reads its own writes.
             for (sender, result) in answers {
                 // The client may have left.
                 let _ = sender.send(result);
@@ -148,7 +147,7 @@ impl Worker {
     /// Moves the logged counts into the database, if it is time.
     async fn checkpoint(&mut self) {
         let Some(due) = self.checkpoints.take_due(std::time::Instant::now()) else { return };
-        // The answers leave first.
+        // Let the connections send their answers before the checkpoint blocks the thread.
         yield_now().await;
         let moved = match due {
             Due::Checkpoint => self.store.checkpoint(),
@@ -162,8 +161,8 @@ impl Worker {
         }
     }
 
-    /// Takes what arrives while other tasks of this thread run, until nothing does. A commit takes as long
-    /// as many requests, so it is worth while to have those in it that have just reached the server.
+    /// Yields to the thread's other tasks and collects their jobs, until no more arrive. A commit costs as much as many
+    /// requests, so it pays to include the requests that have just reached the server.
     async fn gather(&mut self, work: &mut Vec<Work>) {
         let mut known = 0;
         while (known + 1..INBOX).contains(&work.len()) {
@@ -175,7 +174,7 @@ impl Worker {
         }
     }
 
-    /// Carries out what the node wants, and returns its answers.
+    /// Executes the node's outputs, and returns the answers to send.
     fn carry_out(&mut self) -> Vec<(oneshot::Sender<Reply>, Reply)> {
         let mut answers = Vec::new();
         while let Some(output) = self.next_output() {
@@ -187,9 +186,9 @@ impl Worker {
                 Output::Answer { request: RequestId(id), result } => {
                     answers.extend(self.waiting.remove(&id).map(|sender| (sender, result)));
                 }
-                // Without room, the next comparison repairs what is missing.
+                // If the queue is full, the message is dropped, and the next comparison repairs the loss.
                 Output::Publish { bytes } => drop(self.bus.try_send(bytes)),
-                // The present value, which a new subscriber may have seen already.
+                // Publish the current value, which a new subscriber may have seen already.
                 Output::Changed { counter, .. } => {
                     self.counter.followers().publish(&counter, || self.counter.value(&counter));
                 }
@@ -203,7 +202,7 @@ impl Worker {
         answers
     }
 
-    /// Writes to the store, unless it has failed a short time ago. Returns the result for the node.
+    /// Commits `writes`, or fails at once during the pause after a failure. Returns the outcome for the node.
     fn commit(&mut self, writes: Vec<Row>) -> Input {
         let now = std::time::Instant::now;
         if self.failure.is_some_and(|(_, pause)| !pause.is_over(now(), store::room(&self.path))) {
@@ -231,7 +230,7 @@ impl Worker {
         self.counter.node().poll_output()
     }
 
-    /// Notes what changes without requests, if it was not noted a moment ago.
+    /// Reports changes of readiness, and refreshes the `Status` snapshot if it is stale.
     fn note_status(&mut self, readiness: &Readiness) {
         let is_ready = self.counter.node().is_ready();
         if is_ready == self.has_failed {

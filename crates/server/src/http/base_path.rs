@@ -56,8 +56,8 @@ impl BasePath {
         &self.0
     }
 
-    /// The routes below this path. The path without its last slash leads to the one with it, since
-    /// the page refers to its files relatively.
+    /// Nests `routes` under this path. The path without its trailing slash redirects to the path with it, because the
+    /// page uses relative URLs for its files.
     pub(crate) fn mount(&self, routes: Router) -> Router {
         let Some(bare) = self.0.strip_suffix('/').filter(|bare| !bare.is_empty()) else {
             return routes;

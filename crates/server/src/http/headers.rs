@@ -6,8 +6,7 @@ use axum::http::{HeaderName, HeaderValue, header};
 use axum::response::Response;
 use tower::util::MapResponseLayer;
 
-/// The interfaces of the browser that the app does not use, and that nothing which is injected into
-/// it shall use.
+/// Disables the browser APIs that the app does not use, so that injected code can't use them either.
 const PERMISSIONS: &str = "camera=(), microphone=(), geolocation=(), payment=(), usb=(), serial=(), \
                            hid=(), midi=(), display-capture=()";
 
@@ -20,8 +19,8 @@ const HEADERS: [(HeaderName, &str); 5] = [
     (header::REFERRER_POLICY, "no-referrer"),
     // Pages of other sites that open this one get no reference to it, and the reverse.
     (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
-    // Other sites can't embed the files. Signalling responses are fetched with CORS, which this
-    // header does not concern.
+    // Other sites can't embed the files. Signalling responses are fetched with CORS, to which this header does not
+    // apply.
     (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
     (HeaderName::from_static("permissions-policy"), PERMISSIONS),
 ];
@@ -31,7 +30,7 @@ const HEADERS: [(HeaderName, &str); 5] = [
 pub(crate) fn secure(router: Router, hsts: bool) -> Router {
     let hsts = hsts.then_some((header::STRICT_TRANSPORT_SECURITY, HSTS));
     let headers: Vec<_> = HEADERS.into_iter().chain(hsts).collect();
-    // One layer for all: each costs every request some allocations.
+    // One layer sets all headers, because each layer costs a few allocations per request.
     router.layer(MapResponseLayer::new(move |mut response: Response| {
         for (name, value) in &headers {
             let value = HeaderValue::from_static(value);

@@ -1,10 +1,9 @@
 //! `/healthz` and `/readyz`, for service managers and load balancers.
 //!
-//! `/healthz` says that the process serves requests. `/readyz` says whether new clients should be
-//! sent here: not while the server stops, not while the world counter can't store anything, and not
-//! while the server has lost the other nodes of its realm.
-//! `/readyz?local` is for balancers. It says only whether the server stops: players meet in games while
-//! all nodes have lost each other, and while nothing is counted.
+//! `/healthz` reports that the process serves requests. `/readyz` reports whether new clients should be sent here. It
+//! fails while the server is stopping, while the world counter can't store anything, and while the server has lost the
+//! other nodes of its realm. `/readyz?local` is for load balancers, and fails only while the server is stopping:
+//! players can still meet when the nodes have lost each other or the counter is down.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -46,7 +45,7 @@ impl Readiness {
         self.0.not_counting.store(!counting, Ordering::Relaxed);
     }
 
-    /// Why the server is not ready, if it is not. `local` leaves out what concerns no game of this node.
+    /// Why the server is not ready, if it is not. With `local`, only stopping counts: the rest affects no local game.
     fn obstacle(&self, local: bool) -> Option<&'static str> {
         if self.0.stopping.load(Ordering::Relaxed) {
             Some("stopping\n")
@@ -82,7 +81,7 @@ async fn ready(State(readiness): State<Readiness>, RawQuery(query): RawQuery) ->
     }
 }
 
-/// Whether a query has `local`, alone or with a value that does not say no.
+/// Whether the query has the parameter `local`, with any value except `0`, `false` or `no`.
 fn is_local(query: &str) -> bool {
     let is_no = |value: &str| ["0", "false", "no"].iter().any(|no| value.eq_ignore_ascii_case(no));
     form_urlencoded::parse(query.as_bytes()).any(|(name, value)| name == "local" && !is_no(&value))

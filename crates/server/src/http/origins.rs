@@ -38,8 +38,8 @@ pub struct OriginError;
 impl FromStr for Origin {
     type Err = OriginError;
 
-    /// Equal spellings are one origin: letter case, a usual port, a slash at the end, and a host in
-    /// Unicode or in Punycode.
+    /// Normalizes equivalent spellings: letter case, a default port, a trailing slash, and a host in Unicode or in
+    /// Punycode.
     fn from_str(text: &str) -> Result<Self, OriginError> {
         let url = Url::parse(text).map_err(|_| OriginError)?;
         let host = url.host_str().filter(|host| !host.contains('*')).ok_or(OriginError)?;
@@ -101,7 +101,7 @@ async fn refuse_others(origins: &AllowedOrigins, request: Request, next: Next) -
     next.run(request).await
 }
 
-/// Whether the page came from this server: its origin's host is the one that the request names.
+/// Whether the page came from this server, that is, whether the host of `origin` matches the `Host` header.
 fn is_own(origin: &HeaderValue, headers: &HeaderMap) -> bool {
     let host = headers.get(header::HOST).map(HeaderValue::as_bytes);
     let origin = origin.as_bytes();

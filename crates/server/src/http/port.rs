@@ -1,6 +1,6 @@
-//! Accepts TCP connections and serves HTTP/1.1 on them, over TLS if there is a certificate. It limits
-//! how many are open at once, in all and from each source, how long and how large the head of a request
-//! may be, and how long a response may stay unread.
+//! Accepts TCP connections and serves HTTP/1.1 on them, over TLS if there is a certificate. Limits the number of open
+//! connections (in total and per source), the size of a request head and the time to send it, and the time for which a
+//! response may stay unread.
 //!
 //! Handlers find three extensions in each request: the connection's [`Permit`], its address
 //! ([`ConnectInfo`]), and the [`Source`] of the client, which may be behind a proxy.
@@ -40,26 +40,25 @@ use crate::tls::Tls;
 /// How long to wait after an error such as too many open files before accepting again.
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_secs(1);
 
-/// How long a connection may take for its last responses after its lifetime. The longest is a stream of
-/// events, which lasts as long as the lifetime.
+/// The grace period for a connection's last responses after its lifetime ends. The longest response is a stream of
+/// events, which lasts one more lifetime.
 const LAST_RESPONSES_TIMEOUT: Duration = Duration::from_secs(240);
 
-/// How long a trusted proxy may keep a connection that it does not use. The proxy must close it first,
-/// because a request that is sent while the server closes it fails. Google's load balancers wait for
-/// 600 s, and others not as long.
+/// The idle timeout for connections of a trusted proxy. The proxy must close first, because a request fails if it is
+/// sent while the server closes the connection. Google's load balancers wait for 600 s, and others for less.
 const PROXY_IDLE_TIMEOUT: Duration = Duration::from_secs(620);
 
-/// The bytes that a request is charged, in proportion to its work.
+/// The cost of a request for the rate limit, in bytes, chosen in proportion to its work.
 const REQUEST_BYTES: usize = 1_000;
 
-/// The bytes that a TLS handshake is charged. Those of one source can then take a third of a core if the key is
-/// of RSA, and less with others.
+/// The cost of a TLS handshake for the rate limit, in bytes. One source's handshakes can then use a third of a core
+/// with an RSA key, and less with other keys.
 const HANDSHAKE_BYTES: usize = 5_000;
 
 /// The longest head of a request, in bytes. A longer one is refused.
 const HEAD_BYTES: usize = 16 * 1024;
 
-/// Charges a source some bytes. The error is how long a source that sent too much has to wait.
+/// Charges bytes to a source's rate limit. The error is how long a source over its limit has to wait.
 pub(crate) type Charge = Box<dyn Fn(Source, usize) -> Result<(), Duration> + Send + Sync>;
 
 /// The services and the limits of the connections to one port.
@@ -67,16 +66,16 @@ pub(crate) struct Port {
     pub(crate) router: Router,
     pub(crate) tls: Option<Tls>,
     pub(crate) permits: Arc<Permits>,
-    /// The limit of one source does not hold for these.
+    /// The trusted proxies, which are exempt from the per-source connection limit.
     pub(crate) proxies: TrustedProxies,
-    /// Each request is charged to its source with this.
+    /// Charges each request to its source's rate limit.
     pub(crate) charge: Charge,
-    /// Responds to the requests of a source that sent too much, in a way that pages of other sites can
-    /// read.
+    /// Responds to the requests of a rate-limited source, with CORS headers so that pages of other sites can read the
+    /// response.
     pub(crate) refused: Router,
-    /// How long a client may take to send the head of a request, or to begin with it.
+    /// The timeout for a request head, including the wait for its first byte.
     pub(crate) head_timeout: Duration,
-    /// How long a connection serves requests one after the other.
+    /// How long a connection is kept alive for further requests.
     pub(crate) lifetime: Duration,
     pub(crate) write_timeout: Duration,
     pub(crate) tally: Arc<Tally>,
@@ -121,7 +120,7 @@ impl Port {
         port.stop.run_until_cancelled(accepting).await;
     }
 
-    /// Serves the requests of a connection by the router. `unread` was read of it before.
+    /// Serves a connection's requests with the router. `unread` holds the bytes already read from `stream`.
     pub(crate) async fn serve_requests(
         self: Arc<Self>,
         stream: TcpStream,
@@ -136,8 +135,8 @@ impl Port {
         let answer = service_fn(async |request: Request<Incoming>| {
             let mut response = self.respond(request.map(Body::new), client, &permit).await;
             if Instant::now() >= end {
-                // The client learns it before it sends another request, which would be lost. The response to
-                // an upgrade has this header already.
+                // Announce the close, so that the client does not send another request, which would be lost. The
+                // response to an upgrade already has a `Connection` header.
                 let close = HeaderValue::from_static("close");
                 response.headers_mut().entry(header::CONNECTION).or_insert(close);
             }
@@ -166,8 +165,8 @@ impl Port {
         }
     }
 
-    /// Accepts TLS, if the server has a certificate; `None` if that fails, or if the client's source has sent
-    /// too much.
+    /// Performs the TLS handshake if the port uses TLS. `None` if the handshake fails, or if the client's source is
+    /// rate-limited.
     async fn handshake(
         &self,
         stream: TcpStream,
@@ -206,7 +205,7 @@ impl Port {
         response
     }
 
-    /// The last response to a source that has sent too much, and has to wait.
+    /// The response to a rate-limited source. It has `Retry-After` and closes the connection.
     pub(crate) async fn refuse(&self, request: Request<Body>, wait: Duration) -> Response {
         let Ok(mut response) = self.refused.clone().oneshot(request).await;
         let headers = response.headers_mut();
@@ -220,7 +219,7 @@ impl Port {
         (self.charge)(source, REQUEST_BYTES)
     }
 
-    /// How long the client may take to send the head of a request, or to begin with it.
+    /// The timeout for this client's request head, including the wait for its first byte.
     pub(crate) fn head_timeout(&self, client: SocketAddr) -> Duration {
         if self.proxies.trusts(client.ip()) { PROXY_IDLE_TIMEOUT } else { self.head_timeout }
     }

@@ -12,8 +12,8 @@ use crate::http::origins::Origin;
 /// How the built page refers to its preview picture.
 const RELATIVE_PREVIEW: &str = r#"content="preview.png""#;
 
-/// Adds the last slash to the page's address, before the page refers to any file. A proxy that removes
-/// `/game` sends the same request for `/game` and for `/game/`, so the server can't redirect.
+/// A script that adds the trailing slash to the page's URL before the page loads any file. A proxy that strips `/game`
+/// sends the same request for `/game` and for `/game/`, so the server can't redirect.
 const ADD_SLASH: &str = r#"<script>/\/(index\.html)?$/.test(location.pathname)||history.replaceState(null,"",location.pathname+"/"+location.search+location.hash)</script>"#;
 
 /// The characters that are allowed besides ASCII letters and digits. Other characters of a URL have
@@ -67,14 +67,14 @@ impl PublicUrl {
         self.split().0.to_ascii_lowercase().parse().ok()
     }
 
-    /// The scheme with the host, and the path.
+    /// Splits the URL into its origin and its path.
     pub(crate) fn split(&self) -> (&str, &str) {
         let path = self.0.match_indices('/').nth(2);
         self.0.split_at(path.expect("parsing has put a slash behind the host").0)
     }
 
-    /// The page as it is served at this URL: with the absolute URL of its preview picture, and able to start
-    /// from a folder's address that lacks the last slash.
+    /// Adapts the page to this URL: makes the preview picture's URL absolute and, below the root, adds the script that
+    /// supplies a missing trailing slash.
     pub(crate) fn in_page(&self, page: &str) -> String {
         let page = page.replace(RELATIVE_PREVIEW, &format!(r#"content="{}preview.png""#, self.0));
         if self.split().1 == "/" {

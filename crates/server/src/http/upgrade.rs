@@ -24,9 +24,9 @@ const VERSION: &str = "13";
 /// The length of a client's key before it is encoded, in bytes.
 const KEY_BYTES: usize = 16;
 
-/// Accepts the WebSocket that a request asks for, and has a task serve it with `serve`, which also gets
-/// what the client has sent after its request. The operating system keeps `send_buffer` bytes for a client
-/// that reads slowly. A request that is not a correct handshake gets a response that says so.
+/// Accepts a WebSocket handshake and spawns `serve`, which gets the stream and any bytes that the client sent after its
+/// request. `send_buffer` is the size of the kernel's send buffer, in bytes. An invalid handshake gets an error
+/// response that gives the reason.
 pub(crate) fn accept<F: Future<Output = ()> + Send + 'static>(
     request: &mut Request,
     send_buffer: usize,
@@ -41,7 +41,7 @@ pub(crate) fn accept<F: Future<Output = ()> + Send + 'static>(
         }
     };
     let upgrading = hyper::upgrade::on(&mut *request);
-    // The connection counts as long as its WebSocket is open.
+    // Hold the connection's permit for as long as the WebSocket is open.
     let permit = request.extensions().get::<Arc<Permit>>().cloned();
     tasks.spawn(async move {
         if let Some((stream, unread)) = upgraded(upgrading, send_buffer).await {
@@ -77,7 +77,7 @@ fn handshake(request: &Request) -> Result<Response, (StatusCode, &'static str)> 
     Ok((StatusCode::SWITCHING_PROTOCOLS, accepted).into_response())
 }
 
-/// The connection after the response, and what the client has sent after its request. `None` if the
+/// Waits for the upgrade. Returns the stream and any bytes that the client sent after its request, or `None` if the
 /// connection is lost.
 async fn upgraded(upgrading: OnUpgrade, send_buffer: usize) -> Option<(Stream, Vec<u8>)> {
     let upgraded = upgrading.await;
@@ -98,13 +98,13 @@ async fn upgraded(upgrading: OnUpgrade, send_buffer: usize) -> Option<(Stream, V
     Some((stream, read_buf.to_vec()))
 }
 
-/// Whether a request asks for a WebSocket, rightly or not. An offer of another protocol, such as
+/// Whether a request asks for a WebSocket, even with an invalid handshake. An upgrade to another protocol, such as
 /// `h2c`, is ignored (RFC 9110 section 7.8).
 pub(crate) fn is_wanted(headers: &HeaderMap) -> bool {
     lists(headers, &header::UPGRADE, "websocket")
 }
 
-/// Whether a header that is a list has this item, in any of its lines.
+/// Whether any line of the list-valued header `name` contains `item`, ignoring case.
 fn lists(headers: &HeaderMap, name: &HeaderName, item: &str) -> bool {
     let lines = headers.get_all(name).iter().filter_map(|line| line.to_str().ok());
     lines.flat_map(|line| line.split([',', ' ', '\t'])).any(|it| it.eq_ignore_ascii_case(item))

@@ -1,9 +1,9 @@
 //! The frames of a WebSocket (RFC 6455), as the server reads and writes them.
 //!
-//! Tungstenite parses and writes the headers. Its own connections are not used, for two reasons: each
-//! keeps a read buffer, which is most of what an idle client costs, and it hides frames from
-//! its caller, so that pings and empty continuations could not be charged. Here all sockets of a
-//! thread read into one buffer, and a [`Decoder`] keeps only what is incomplete.
+//! Tungstenite parses and writes the frame headers, but its connection type is not used, for two reasons. Each
+//! connection keeps a read buffer, which is most of what an idle client costs. And a connection hides frames from its
+//! caller, so pings and empty continuations could not be charged to the rate limit. Here all sockets of a thread read
+//! into one buffer, and a [`Decoder`] keeps only an incomplete message.
 
 use std::borrow::Cow;
 use std::io::Cursor;
@@ -31,10 +31,9 @@ const MAX_HEADER_BYTES: usize = 10;
 /// The kind of the first frame in the input.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Incoming {
-    /// The last frame of a message, with the whole message. Text and binary messages are not told
-    /// apart.
+    /// The last frame of a message, with the whole message. Text and binary messages are not distinguished.
     Message(Vec<u8>),
-    /// A part of a message that is to be continued.
+    /// A fragment of a message, other than the last.
     Part,
     /// A ping with its payload, which the pong repeats.
     Ping(Vec<u8>),
@@ -54,16 +53,16 @@ const TOO_LONG: CloseFrame = CloseFrame::new(1009, "message too long");
 /// The reason of a closing frame is no text.
 const NOT_TEXT: CloseFrame = CloseFrame::new(1007, "not a text in UTF-8");
 
-/// Collects the parts of a message.
+/// Decodes frames and reassembles fragmented messages.
 #[derive(Debug, Default)]
 pub(crate) struct Decoder {
-    /// The parts so far, if a message is to be continued.
+    /// The fragments received so far, while a message is incomplete.
     parts: Option<Vec<u8>>,
 }
 
 impl Decoder {
-    /// Decodes the first frame of `input`, and returns how many bytes it takes; `None` if it is
-    /// incomplete. The error is the frame with which the socket is to be closed.
+    /// Decodes the first frame of `input`. Returns the frame and its length in bytes, or `None` if it is incomplete.
+    /// The error is the frame with which to close the socket.
     pub(crate) fn decode(&mut self, input: &[u8]) -> Result<Option<(Incoming, usize)>, CloseFrame> {
         let mut cursor = Cursor::new(input);
         let header = FrameHeader::parse(&mut cursor).map_err(|_| PROTOCOL_ERROR)?;
@@ -152,21 +151,21 @@ fn unmasked(mut before: Vec<u8>, masked: &[u8], mask: [u8; 4]) -> Vec<u8> {
     before
 }
 
-/// Writes the last bytes, which end with a closing frame, and waits until the client has closed its side.
-/// A connection that is closed with unread bytes is reset, and the client might then not see the frame.
+/// Writes `last`, which ends with a closing frame, and waits until the client has closed its side. Closing a connection
+/// with unread bytes resets it, and the client might then miss the frame.
 pub(crate) async fn finish<S: AsyncRead + AsyncWrite + Unpin>(mut stream: S, last: &Outgoing) {
     let write = async {
         stream.write_all(last.bytes()).await?;
         stream.shutdown().await
     };
     if matches!(timeout(CLOSE_TIMEOUT, write).await, Ok(Ok(()))) {
-        // When the server stops, every socket has such a buffer.
+        // Keep the buffer small: at shutdown, all sockets allocate one at the same time.
         let mut unread = BufReader::with_capacity(512, stream.take(DRAIN_BYTES));
         let _ = timeout(CLOSE_TIMEOUT, copy_buf(&mut unread, &mut sink())).await;
     }
 }
 
-/// A frame as it is written.
+/// An encoded frame, ready to be written.
 #[derive(Clone, Debug)]
 pub(crate) struct Outgoing {
     /// The frame, after some unused bytes.
@@ -188,8 +187,7 @@ impl CloseFrame {
 }
 
 impl Outgoing {
-    /// A text message, which `write` appends to the buffer that it gets. `capacity` is its expected
-    /// length.
+    /// A text message. `write` appends the payload to the given buffer, and `capacity` is its expected length.
     pub(crate) fn text(capacity: usize, write: impl FnOnce(&mut Vec<u8>)) -> Self {
         Self::frame(OpCode::Data(Data::Text), capacity, write)
     }
@@ -234,7 +232,7 @@ impl Outgoing {
         &self.buffer[self.start..]
     }
 
-    /// Leaves out the first bytes, which are written.
+    /// Skips the first `bytes` bytes, which have been written.
     pub(crate) fn advance(&mut self, bytes: usize) {
         self.start += bytes;
     }
@@ -249,9 +247,9 @@ impl Outgoing {
 ///
 /// # Panics
 ///
-/// If more than the longest message is kept, or the frames depend on how the bytes arrive.
+/// If the decoder would buffer more than the longest message, or the frames depend on how the bytes are split.
 pub fn check_frames(bytes: &[u8], piece: usize) {
-    /// A header has the mask too.
+    /// The last 4 bytes are for the mask in a client's header.
     const LONGEST: usize = limits::SIGNAL_BYTES + CONTROL_BYTES + MAX_HEADER_BYTES + 4;
     let decode = |piece: usize| {
         let (mut decoder, mut unread, mut frames) = (Decoder::default(), Vec::new(), Vec::new());

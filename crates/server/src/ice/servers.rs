@@ -31,18 +31,18 @@ use crate::ice::stun;
 use crate::ice::turn_secret::TurnSecret;
 use crate::ice::url::{StunUrl, TurnUrl};
 
-/// The longest time for which a browser may reuse a response. After a change of the servers or of
-/// the secret, pages that stay open have the new ones that soon.
+/// The longest time for which a browser may cache a response. Open pages pick up a change of the servers or of the
+/// secret within this time.
 const REUSE: Duration = Duration::from_secs(300);
 
 /// The query parameter with which a page asks to connect through relays only.
 const RELAY_PARAMETER: &str = "relay";
 
-/// The ICE servers that the app is told of. By default that is this server's own STUN alone, so that
-/// no third party learns the players' addresses.
+/// The ICE servers that the app is given. The default is only this server's own STUN, so that no third party learns the
+/// players' addresses.
 #[derive(Clone, Debug)]
 pub struct IceConfig {
-    /// The servers that tell a browser its public address, in place of this one.
+    /// External STUN servers, which replace the built-in one. They tell a browser its public address.
     pub stun: Vec<StunUrl>,
     /// The servers that relay between browsers, all with the same secret.
     pub turn: Vec<TurnUrl>,
@@ -72,13 +72,13 @@ impl Default for IceConfig {
     }
 }
 
-/// All that the response is made of.
+/// The settings from which the `/ice` response is built.
 #[derive(Debug)]
 pub(crate) struct Servers {
     config: IceConfig,
     /// Where this server answers STUN.
     own_stun: Option<SocketAddr>,
-    /// The host of the public URL. Without one it is that of the request.
+    /// The host of the public URL. If `None`, the request's `Host` header is used.
     public_host: Option<String>,
 }
 
@@ -93,7 +93,8 @@ impl Servers {
         Self { config, own_stun, public_host }
     }
 
-    /// This server's STUN for the page that has sent a request, unless the operator has named another.
+    /// The URL of our own STUN server for the requesting page. `None` if the operator has configured other STUN
+    /// servers, or if ours is off or unreachable for the page.
     fn own_stun_for(&self, headers: &HeaderMap) -> Option<StunUrl> {
         let asked =
             headers.get(header::HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());

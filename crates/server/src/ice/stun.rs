@@ -1,10 +1,10 @@
 //! A STUN server (RFC 8489) that answers binding requests over UDP, and nothing else. A browser learns its public
 //! address from it, so that two homes connect directly without a third party.
 //!
-//! Anybody can forge the sender of a UDP packet. So an answer holds only the address, and each address gets few.
+//! Anybody can forge the sender of a UDP packet. So a response holds only the address, and responses are rate-limited.
 //!
-//! An answer leaves from the address that was asked (section 6.3.1.2), or the client's router would drop it. On a
-//! machine with several addresses that takes a control message, which `quinn-udp` writes for each platform.
+//! A response must come from the address that received the request (section 6.3.1.2), or the client's router drops it.
+//! On a machine with several addresses that needs a control message, which `quinn-udp` writes for each platform.
 
 use std::io::{self, IoSliceMut};
 use std::net::{IpAddr, SocketAddr};
@@ -23,14 +23,14 @@ use tracing::warn;
 
 use crate::system::clock::Clock;
 
-/// How many requests of one source are answered at once, and each second after that. A hundred players behind one
-/// address make three hundred connections, and each asks again every ten seconds.
+/// The rate limit of one source, counted in responses rather than bytes. A hundred players behind one address make
+/// three hundred connections, and each connection repeats its request every ten seconds.
 const ANSWERS: Rate = Rate { burst_bytes: 1_000, bytes_per_second: 100 };
 
-/// Longer than a binding request of any browser. The rest of a longer packet is cut off, so it is no request.
+/// Longer than any browser's binding request. A longer packet is truncated, and then fails to parse.
 const REQUEST_BYTES: usize = 548;
 
-/// How often the sources are forgotten that have all their answers left.
+/// How often the sources whose allowance is full again are forgotten.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Where the server answers STUN.
@@ -54,7 +54,7 @@ pub(crate) struct Stun {
 }
 
 impl Stun {
-    /// Binds the socket of a server whose HTTP is at `http`. The game plays without, so an error is only logged.
+    /// Binds the socket; `http` is the HTTP address. An error is only logged, because the game works without STUN.
     pub(crate) fn bind(listen: StunListen, http: SocketAddr) -> Option<Self> {
         let address = match listen {
             StunListen::BesideHttp => http,
@@ -117,13 +117,13 @@ impl Stun {
 
     fn send(&self, contents: &[u8], src_ip: Option<IpAddr>, destination: SocketAddr) {
         let packet = Transmit { destination, ecn: None, contents, segment_size: None, src_ip };
-        // A lost answer is asked for again.
+        // If the response is lost, the client retries.
         let _ = self.state.try_send((&self.socket).into(), &packet);
     }
 }
 
-/// The address that a page names for the STUN server that is bound to `bound`. `host` is that of the page. `None` if
-/// its browser can't reach the socket.
+/// The URL by which a page at `host` reaches our STUN server, which is bound to `bound`. `None` if the server listens
+/// only on loopback and the page is on another machine.
 pub(crate) fn url(bound: SocketAddr, host: &str) -> Option<String> {
     let address = host.trim_matches(['[', ']']).parse::<IpAddr>();
     let is_local = host == "localhost" || address.is_ok_and(|address| address.is_loopback());
@@ -136,7 +136,7 @@ fn answer(packet: &[u8], sender: SocketAddr) -> Option<Vec<u8>> {
     if !request.has_class(MessageClass::Request) || !request.has_method(BINDING) {
         return None;
     }
-    // A socket for both versions reports IPv4 addresses as IPv6 addresses.
+    // A dual-stack socket reports IPv4 addresses as IPv4-mapped IPv6 addresses.
     let sender = SocketAddr::new(sender.ip().to_canonical(), sender.port());
     let mut answer = Message::builder_success(&request, MessageWriteVec::new());
     answer.add_attribute(&XorMappedAddress::new(sender, request.transaction_id())).ok()?;

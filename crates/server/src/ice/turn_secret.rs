@@ -22,7 +22,7 @@ pub enum TurnSecretError {
     /// It has more than one line, or a character that can't be seen.
     #[error("the secret has several lines or an invisible character; give the secret alone")]
     Invisible,
-    /// It is the line of coturn's configuration.
+    /// The text is the whole line from coturn's configuration, not only the value.
     #[error("the secret begins with `static-auth-secret=`; give only what follows")]
     Setting,
     /// The file can't be read as text.

@@ -20,7 +20,7 @@ pub struct TurnUrl(String);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[non_exhaustive]
 pub enum IceUrlError {
-    /// It has another scheme than this kind of server.
+    /// The scheme does not match this kind of server.
     #[error("it must begin with {0}: or {0}s:")]
     Scheme(&'static str),
     /// The host is missing, or not a name or an address.
@@ -29,7 +29,7 @@ pub enum IceUrlError {
     /// The port is not a number from 1 to 65535.
     #[error("the port must be a number from 1 to 65535")]
     Port,
-    /// The query is not `transport=udp` or `transport=tcp`, or the server has no such query.
+    /// A TURN URL has a query other than `transport=udp` or `transport=tcp`, or a STUN URL has any query.
     #[error("only a TURN server has a query, ?transport=udp or ?transport=tcp")]
     Query,
 }
@@ -73,7 +73,7 @@ impl fmt::Display for TurnUrl {
     }
 }
 
-/// The part after the scheme or its variant over TLS.
+/// Strips `scheme:` or its TLS variant, such as `turns:`, from the start of `text`.
 fn after_scheme<'a>(text: &'a str, scheme: &'static str) -> Result<&'a str, IceUrlError> {
     let rest = text.strip_prefix(scheme).ok_or(IceUrlError::Scheme(scheme))?;
     rest.strip_prefix('s').unwrap_or(rest).strip_prefix(':').ok_or(IceUrlError::Scheme(scheme))

@@ -16,7 +16,7 @@ use super::login::{NatsLogin, without_login};
 /// How long NATS may take to accept a connection, and the time between two pings.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// How long one message may take to be handed to the client, which waits while it reconnects.
+/// The timeout for handing a message to the NATS client, which blocks while it reconnects.
 const PUBLISH_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The longest pause between two attempts to reconnect.
@@ -27,7 +27,7 @@ const RECONNECT_DELAY: Duration = Duration::from_millis(500);
 pub struct NatsConfig {
     /// The NATS servers, such as `nats://localhost:4222`; one of them is used.
     pub servers: Vec<ServerAddr>,
-    /// The realm's name, with which its subjects begin. Nodes with the same name form one realm.
+    /// The realm's name, which is the prefix of its NATS subjects. Nodes with the same name form one realm.
     pub realm: String,
 }
 
@@ -41,8 +41,8 @@ impl fmt::Debug for NatsConfig {
     }
 }
 
-/// Connects, and goes on trying for ever. `on_event` learns each event of the connection. `None`, with
-/// the reason in the log, if the configuration can't be used.
+/// Connects to NATS, and retries for ever. `on_event` is called for each event of the connection. Logs the reason and
+/// returns `None` if the configuration is unusable.
 pub(crate) async fn connect(
     config: &NatsConfig,
     login: &NatsLogin,
@@ -62,7 +62,7 @@ pub(crate) async fn connect(
             let attempt = u32::try_from(attempt).unwrap_or(u32::MAX);
             RECONNECT_DELAY.min(Duration::from_millis(20).saturating_mul(attempt))
         })
-        // Only here does the client tell why an attempt has failed. It goes on choosing the server itself.
+        // Only this callback learns why an attempt failed. Returning `None` leaves the choice of server to the client.
         .reconnect_to_server_callback(move |servers, _| {
             log_failures(&servers, &failures);
             async { None }
@@ -77,13 +77,14 @@ pub(crate) async fn connect(
     connected.inspect_err(|error| warn!(%error, "NATS can't be used; this node stays alone")).ok()
 }
 
-/// The problems that have been logged since the last connection was made. The client tries to connect twice a second,
-/// and a message without permission is an error each time.
+/// The problems logged since the last successful connection, kept so that each is logged once. The client retries twice
+/// a second, and every message that lacks permission causes an error.
 #[derive(Default)]
 struct Problems(Mutex<BTreeSet<String>>);
 
 impl Problems {
-    /// Whether a problem is still to be logged. Digits do not count: the error of an expired certificate has the time.
+    /// Records a problem and returns whether it is new. Digits are ignored, because the error for an expired
+    /// certificate contains the current time.
     fn is_new(&self, server: &str, error: &str) -> bool {
         let error = error.replace(|letter: char| letter.is_ascii_digit(), "");
         self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(format!("{server} {error}"))
@@ -121,7 +122,7 @@ fn log(event: &Event, servers: &str, problems: &Problems) {
             info!("connected to NATS");
         }
         Event::Disconnected => warn!("NATS is lost"),
-        // The event has only the kind of an error. All other kinds are logged with their cause, by `log_failures`.
+        // This event has only the kind of error. `log_failures` logs all kinds except DNS errors, with their cause.
         Event::ClientError(ClientError::Other(kind))
             if *kind == ConnectErrorKind::Dns.to_string() =>
         {
@@ -136,7 +137,7 @@ fn log(event: &Event, servers: &str, problems: &Problems) {
     }
 }
 
-/// Publishes a message, unless the client does not take it in time.
+/// Publishes a message, or drops it if the client does not accept it within `PUBLISH_TIMEOUT`.
 pub(crate) async fn publish(client: &Client, subject: String, payload: Vec<u8>) {
     let published = timeout(PUBLISH_TIMEOUT, client.publish(subject, payload.into())).await;
     if !matches!(published, Ok(Ok(()))) {

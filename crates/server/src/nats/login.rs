@@ -1,5 +1,5 @@
-//! How this node proves itself to NATS, and which NATS it trusts. Nothing here shows a secret in
-//! debug output or in an error.
+//! How this node authenticates to NATS, and which certificates of NATS it trusts. Nothing here shows a secret in debug
+//! output or in an error.
 
 use std::path::Path;
 use std::{fmt, io};
@@ -15,13 +15,13 @@ use crate::system::text_file;
 /// The length of the seed of an nkey, which begins with `SU` if it is a user's.
 const SEED_CHARACTERS: usize = 58;
 
-/// The login at NATS, besides what the servers' addresses contain.
+/// The NATS login settings, apart from any credentials in the servers' URLs.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct NatsLogin {
-    /// What proves this node. It takes the place of a login in the addresses.
+    /// This node's credentials. They override any credentials in the servers' URLs.
     pub secret: Option<NatsSecret>,
-    /// The authorities of NATS's certificate, in place of the system's. With any, TLS is required.
+    /// Root certificates for verifying NATS, which replace the system's. If there are any, TLS is required.
     pub authorities: Vec<CertificateDer<'static>>,
 }
 
@@ -86,7 +86,7 @@ impl NatsSecret {
         Ok(Self(Kind::Credentials(credentials)))
     }
 
-    /// The login of an address: a user with a password, or a token alone.
+    /// The credentials in a server's URL, if any: a user with a password, or a token alone.
     pub(crate) fn of(server: &ServerAddr) -> Option<Self> {
         let decoded = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
         let user = server.username().map(decoded);
@@ -104,8 +104,8 @@ impl fmt::Debug for NatsSecret {
 }
 
 impl NatsLogin {
-    /// Adds the login to the client's options. All servers get the same, so that none is spoken to
-    /// in the clear if one of them is meant to have TLS.
+    /// Adds the login to the client's options. All servers get the same settings, so that the login is never sent in
+    /// the clear if any server is meant to use TLS.
     pub(crate) fn apply(&self, options: ConnectOptions, servers: &[ServerAddr]) -> ConnectOptions {
         let secret = self.secret.clone().or_else(|| servers.iter().find_map(NatsSecret::of));
         let is_secure = |server: &ServerAddr| match server.scheme() {
@@ -146,7 +146,7 @@ pub(crate) fn without_login(server: &ServerAddr) -> ServerAddr {
     ServerAddr::from_url(url).expect("the scheme is the same")
 }
 
-/// The first word of a text that is the seed of a user. The client checks its checksum.
+/// Finds the first word in `text` that is a user's nkey seed. The NATS client verifies the checksum.
 fn seed(text: &str) -> Result<&str, NatsSecretError> {
     let is_seed = |word: &&str| {
         word.len() == SEED_CHARACTERS

@@ -1,5 +1,5 @@
-//! The stream of a client's connection. It differs from a plain one in two ways: what was read of it
-//! before is read again, and writing fails when the client has read nothing for some time.
+//! The stream of a client's connection. It differs from a plain stream in two ways: it first replays bytes that were
+//! read earlier, and a write times out if the client stops reading.
 
 use std::io;
 use std::pin::Pin;

@@ -53,8 +53,8 @@ pub enum BindError {
     },
 }
 
-/// Listens on an address, or on all addresses of this machine. Returns the address that the socket
-/// is bound to as well. An error names the option for the address or the one for the port.
+/// Listens on `address`, or on all addresses of this machine if it is `None`. Also returns the bound address.
+/// `for_address` and `for_port` are the command-line options that an error tells the operator to change.
 pub(crate) fn listen(
     address: Option<IpAddr>,
     port: u16,

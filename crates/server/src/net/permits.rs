@@ -1,5 +1,5 @@
-//! Permits for what clients may have a limited number of, in all and from each source: connections, and
-//! the subscriptions and hand-offs of the world counter.
+//! Permits that limit a resource both in total and per source. They are used for connections, and for the subscriptions
+//! and hand-offs of the world counter.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -21,11 +21,11 @@ pub(crate) struct Permits {
 #[derive(Debug, Default)]
 struct Held {
     total: usize,
-    /// Sources without a permit are not in it.
+    /// Sources without a permit have no entry.
     by_source: HashMap<Source, usize>,
 }
 
-/// The right to one connection, or to whatever it was given out for. It is given back when it is dropped.
+/// The right to one connection or other limited resource. Dropping the permit releases it.
 #[derive(Debug)]
 pub(crate) struct Permit {
     permits: Arc<Permits>,
@@ -37,7 +37,7 @@ impl Permits {
         Arc::new(Self { most, most_of_source, held: Mutex::default() })
     }
 
-    /// One more permit for `source`; `None` for a proxy, whose connections are those of many clients.
+    /// Acquires a permit. Pass `None` for a proxy: it serves many clients, so only the total limit applies.
     pub(crate) fn acquire(self: &Arc<Self>, source: Option<Source>) -> Result<Permit, Refusal> {
         let mut held = self.lock();
         if held.total >= self.most {

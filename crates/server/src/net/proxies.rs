@@ -41,9 +41,9 @@ impl TrustedProxies {
 
     /// The client's address, given the address of the TCP connection and the request's headers.
     ///
-    /// The header is read from its end, because each proxy appends: the first address from there
-    /// that is not a trusted proxy's is the client's. What stands before it is the client's own
-    /// claim. An entry that is not an address ends the search at the last proxy that is known.
+    /// The header is read from right to left, because each proxy appends. The first address that is not a trusted proxy
+    /// is the client's. Entries further left are only the client's own claims. An entry that is not an address ends the
+    /// search, and the last trusted proxy's address is returned.
     #[must_use]
     pub fn client_address(&self, connection: IpAddr, headers: &HeaderMap) -> IpAddr {
         // A dual-stack socket reports IPv4 addresses as IPv4-mapped IPv6 addresses.
@@ -63,8 +63,8 @@ impl TrustedProxies {
         address
     }
 
-    /// The source that a request is charged to. The log says once if it may be that of a proxy that should be
-    /// trusted.
+    /// The source that a request is charged to. Logs a warning, once, if an untrusted peer sends the client address
+    /// header: that peer may be a proxy that the operator should trust.
     pub(crate) fn source(&self, connection: SocketAddr, headers: &HeaderMap) -> Source {
         static UNTRUSTED: Once = Once::new();
         if headers.contains_key(&self.header) && !self.trusts(connection.ip()) {
@@ -83,7 +83,7 @@ impl TrustedProxies {
     }
 }
 
-/// Whether a request carries the mark of any proxy.
+/// Whether a request has any header that proxies add.
 pub(crate) fn is_proxied(headers: &HeaderMap<HeaderValue>) -> bool {
     ADDED_BY_PROXIES.iter().any(|name| headers.contains_key(*name))
 }

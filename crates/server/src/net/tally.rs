@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use tracing::info;
 
-/// Why something of a client was refused or dropped. [`Refusal::ALL`] lists all of them.
+/// Why a client's connection, request or message was refused or dropped. [`Refusal::ALL`] lists all reasons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Refusal {
@@ -104,8 +104,8 @@ impl Tally {
         }
     }
 
-    /// The reasons for which something was refused since the last call with the same `logged`, and
-    /// how often. Empty if there is none.
+    /// Formats the count of each kind of refusal since the last call with the same `logged`, and updates `logged`.
+    /// Empty if nothing was refused.
     fn refused_since(&self, logged: &mut [u64; Refusal::ALL.len()]) -> String {
         let mut text = Vec::new();
         for (refusal, logged) in Refusal::ALL.into_iter().zip(logged) {

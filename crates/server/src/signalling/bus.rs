@@ -1,11 +1,10 @@
 //! Carries the messages between the nodes of a realm over [NATS](https://nats.io), core publish and
 //! subscribe.
 //!
-//! Every node subscribes to the realm's subject, to one of its own, to one for the frames of its relay, and to one
-//! for guesses at join codes, which nodes of version 0.1.0 can't read. NATS promises little: a
-//! message is lost if its receiver is not connected, and a publisher does not learn it. Whether
-//! this node is connected is therefore measured: it sends itself a probe at every interval, and
-//! is connected while the probes arrive. All else follows from the messages ([`broker::cluster`]).
+//! Every node subscribes to four subjects: the realm's, its own, one for its relay frames, and one for guesses at join
+//! codes, which nodes of version 0.1.0 can't read. NATS does not guarantee delivery: a message is lost if its receiver
+//! is not connected, and the publisher is not told. So a node sends itself a probe at every interval, and counts as
+//! connected while the probes arrive. All other state follows from the messages ([`broker::cluster`]).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -74,7 +73,7 @@ pub(crate) async fn serve(
     };
     let bus = Bus { client, name: config.realm, node, realm, readiness, heard: None };
     let subscribed = async {
-        // In this order: when a probe arrives, all subscriptions are in use.
+        // The probes' subject comes last, so that a received probe proves that all subscriptions are active.
         let relay = bus.client.subscribe(bus.relay_subject(node)).await?;
         let guesses = bus.client.subscribe(bus.guess_subject()).await?;
         let all = bus.client.subscribe(bus.subject(None)).await?;
@@ -127,11 +126,11 @@ impl Bus {
                 _ = probes.tick() => self.probe().await,
             }
         }
-        // The realm has left; its last message is on its way.
+        // The realm has left the cluster. Flush its last message.
         let _ = timeout(LAST_FLUSH, self.client.flush()).await;
     }
 
-    /// Sends a probe, unless too many were lost.
+    /// Marks the node as disconnected if the probes have timed out, and sends the next probe.
     async fn probe(&mut self) {
         if self.heard.is_some_and(|at| at.elapsed() > PROBE_TIMEOUT) {
             warn!("NATS does not respond");
@@ -195,7 +194,7 @@ impl Bus {
         format!("{}.relay.{node}", self.name)
     }
 
-    /// The subject that a node listens to, or the one of all nodes.
+    /// The subject of the node `to`, or the broadcast subject for `None`.
     fn subject(&self, to: Option<NodeId>) -> String {
         match to {
             Some(node) => format!("{}.node.{node}", self.name),

@@ -1,9 +1,9 @@
 //! The outbox of one signalling socket: the frames that wait to be written, bounded in bytes.
 //!
-//! The realm puts messages in; the socket's task takes them out. The outbox is divided between the
-//! sources that the messages are charged to ([`broker::admits_share`]), and the sources take turns, so
-//! that a flood neither displaces nor delays the messages of others. All outboxes together have a limit
-//! too, which the sources share in the same way. A live frame of the relay is dropped when it has waited too long.
+//! The realm queues messages, and the socket's task takes them out. Each source that messages are charged to gets a
+//! share of the outbox ([`broker::admits_share`]), and the sources are served round-robin. So a flood neither displaces
+//! nor delays the messages of others. All outboxes together have a limit too, which the sources share in the same way.
+//! A live frame of the relay is dropped when it has waited too long.
 
 use std::collections::VecDeque;
 use std::mem;
@@ -17,24 +17,23 @@ use tokio::time::Instant as Deadline;
 
 use crate::http::websocket::{CloseFrame, Outgoing};
 
-/// The messages of one source may take this part of what is free of an outbox: a class behind one
-/// address may call one host that reads slowly.
+/// One source may use an outbox's free space divided by this number. The share is large because a school class behind
+/// one address may call one host that reads slowly.
 const SOURCE_DIVISOR: usize = 2;
 
 /// How many charged bytes all outboxes may hold together. One source may take a ninth of it, which is
 /// more than it may send at once.
 const TOTAL_BYTES: usize = 256 * 1024 * 1024;
 
-/// The messages of one source may take this part of what is free of all outboxes.
+/// One source may use the free space of all outboxes divided by this number.
 const SOURCE_DIVISOR_OF_TOTAL: usize = 8;
 
-/// The charged bytes that fit into an outbox whatever the others hold. Clients that read therefore get their
-/// messages while others of their address do not read. The operating system keeps as much for each
-/// socket.
+/// The charged bytes that an outbox may hold regardless of the total limit. So a client that reads still gets its
+/// messages while other clients at its address do not read. Each socket's kernel send buffer has the same size.
 const OWN_BYTES: usize = 64 * 1024;
 
-/// A message that may expire is not queued behind this many charged bytes: what a hundred guests send their host in a
-/// quarter of a second. So the messages that must arrive find room.
+/// A message that can expire is dropped if this many charged bytes are already queued, which leaves room for messages
+/// that must arrive. A hundred guests send their host this much in a quarter of a second.
 const BACKLOG_BYTES: usize = 512 * 1024;
 
 /// About how many bytes are written at once: enough to spare system calls, and few enough that the
@@ -84,14 +83,14 @@ struct State {
     answer: Option<Outgoing>,
     /// The closing frame, if the server closes the socket. It is written after all messages.
     closing: Option<Outgoing>,
-    /// The socket's task, if it waits.
+    /// The waker of the socket's task, if the task is waiting.
     waker: Option<Waker>,
 }
 
 #[derive(Debug)]
 struct Lane {
     source: Source,
-    /// Each with the time at which it expires, if it does.
+    /// The queued messages, each with its deadline if it can expire.
     messages: VecDeque<(Outgoing, Option<Deadline>)>,
     /// Charged bytes.
     bytes: usize,
@@ -99,10 +98,10 @@ struct Lane {
 
 /// Messages that were taken out of a lane.
 struct Batch {
-    /// Those that have not expired.
+    /// The messages that have not expired, concatenated.
     frames: Option<Outgoing>,
     source: Source,
-    /// The charged bytes of all of them.
+    /// The charged bytes of all messages taken, including expired ones.
     bytes: usize,
     expired: u64,
 }
@@ -127,13 +126,13 @@ pub(crate) enum Next {
 pub(crate) struct Full;
 
 impl Outbox {
-    /// An empty outbox, one of those whose bytes are in `unwritten`.
+    /// An empty outbox, whose bytes count towards the total in `unwritten`.
     pub(crate) fn new(unwritten: Arc<Unwritten>) -> Self {
         Self { unwritten, state: Mutex::default(), paused_until_us: AtomicU64::new(0) }
     }
 
-    /// Queues a message that is charged to `source`, if it fits. `capacity` is that of the whole
-    /// outbox, in charged bytes. A socket that is being closed takes nothing more.
+    /// Queues a message that is charged to `source`, if it fits. `capacity` is the size of the whole outbox, in charged
+    /// bytes. A socket that is closing accepts no more messages.
     pub(crate) fn send(
         &self,
         message: Outgoing,
@@ -143,7 +142,7 @@ impl Outbox {
         self.send_until(message, None, source, capacity)
     }
 
-    /// As [`Self::send`]. The message is dropped if it still waits when it expires.
+    /// Like [`Self::send`], but the message is dropped if it is still queued at `expires_at`.
     pub(crate) fn send_until(
         &self,
         message: Outgoing,
@@ -231,20 +230,20 @@ impl Outbox {
         self.paused_until_us.load(Ordering::Relaxed) != 0
     }
 
-    /// Until when the task must not read, if it was asked since the last call.
+    /// Takes the pending pause, if any: the time until which the task must not read.
     pub(crate) fn take_pause(&self) -> Option<Instant> {
         let taken = self.is_paused().then(|| self.paused_until_us.swap(0, Ordering::Relaxed));
         taken.map(Instant::from_micros)
     }
 
-    /// The state is whole after each statement, so a panic elsewhere does not spoil it.
+    /// Ignores poisoning: the state is consistent after each statement, so a panic can't corrupt it.
     fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Drop for Outbox {
-    /// Gives back what the messages took that nobody will write.
+    /// Subtracts the messages that will never be written from the total of all outboxes.
     fn drop(&mut self) {
         for lane in &self.lock().lanes {
             self.unwritten.lock().remove(&lane.source, lane.bytes);

@@ -41,17 +41,17 @@ pub(crate) type RawPayload = Box<RawValue>;
 /// How often timeouts are looked for. One sweep serves all clients, so that none needs a timer.
 const SWEEP_INTERVAL: Duration = Duration::from_millis(100);
 
-/// How many sweeps pass between two of the relay: those of a second.
+/// The number of sweeps between two sweeps of the relay: one second.
 const RELAY_SWEEPS: u64 = 10;
 
-/// How many sweeps pass between two lines of the log about refusals: those of ten seconds.
+/// The number of sweeps between two log lines about refusals: ten seconds.
 const LOG_SWEEPS: u64 = 100;
 
-/// The clients of a server that stops are asked to come back within this time, in milliseconds.
-/// PeerJS and browsers know nothing of it; programs that read it come back evenly.
+/// At shutdown, each client is asked to reconnect after a random delay below this, in milliseconds. PeerJS and browsers
+/// ignore the hint; programs that honour it spread their reconnections evenly.
 const RETURN_WITHIN_MS: u32 = 5_000;
 
-/// The code of a server that restarts (RFC 6455 section 7.4.2, IANA's registry).
+/// The close code "service restart" (RFC 6455 section 7.4.2, IANA's registry).
 const RESTART: u16 = 1012;
 
 /// About the length of a message without its payload, in bytes.
@@ -84,7 +84,7 @@ pub(crate) struct RealmStatus {
 
 #[derive(Debug)]
 struct State {
-    /// When the state was locked.
+    /// The time at which the lock was last taken.
     now: Instant,
     broker: Broker<RawPayload>,
     /// One for each socket that the broker may still name in a command.
@@ -123,8 +123,8 @@ impl Realm {
         }
     }
 
-    /// Looks for timeouts until `stop` is cancelled, and then closes all sockets. Ends before if the
-    /// realm is lost, because a task panicked while it changed it.
+    /// Checks for timeouts until `stop` is cancelled, and then closes all sockets. Stops early if the lock is poisoned,
+    /// because a task panicked while changing the realm.
     pub(crate) async fn run(&self, stop: CancellationToken) {
         let sweep = async {
             let mut ticks = tokio::time::interval(SWEEP_INTERVAL);
@@ -207,13 +207,13 @@ impl Realm {
         state.input(Input::Closed { socket });
     }
 
-    /// Charges a source for a request, unless it is in debt. The error is how long it has to wait.
+    /// Charges a request to the rate limit of `source`, unless the source is in debt. The error is the time to wait.
     pub(crate) fn charge(&self, source: Source, bytes: usize) -> Result<(), Duration> {
         self.pay(|broker, now| broker.charge_source(now, source, bytes))
     }
 
-    /// Charges a source for work that it asks for, if it can pay. The error is how long it has to wait
-    /// until it can.
+    /// Charges requested work to `source`, only if its allowance covers the cost. The error is the time until the
+    /// allowance does.
     pub(crate) fn sell_work(&self, source: Source, bytes: usize) -> Result<(), Duration> {
         self.pay(|broker, now| broker.sell_work(now, source, bytes))
     }
@@ -235,7 +235,7 @@ impl Realm {
         self.tally.count_refused(refusal);
     }
 
-    /// The registered ids of all nodes, in ascending order. Join codes are left out: they admit to a game.
+    /// The registered ids of all nodes, in ascending order. Join codes are left out: they give access to a game.
     pub(crate) fn peer_ids(&self) -> Vec<String> {
         let state = self.lock();
         let ids = state.broker.peer_ids().chain(state.broker.remote_ids());
@@ -255,13 +255,13 @@ impl Realm {
         }
     }
 
-    /// The moment on tokio's clock at which it is `at` here.
+    /// Converts a time on the realm's clock to tokio's clock.
     pub(crate) fn tokio_instant(&self, at: Instant) -> tokio::time::Instant {
         self.clock.tokio_instant(at)
     }
 
-    /// After a panic the server stops, and still closes its sockets. The clock is read under the lock, so
-    /// that the time never goes back for the broker.
+    /// Ignores poisoning, so that the server can still close its sockets when it stops after a panic. The clock is read
+    /// under the lock, so that the broker never sees time go backwards.
     fn lock(&self) -> MutexGuard<'_, State> {
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
         state.now = self.clock.now();
@@ -382,8 +382,8 @@ impl State {
     }
 }
 
-/// The frame that tells a client when to come back: a moment of its own within
-/// [`RETURN_WITHIN_MS`], so that not all come at once. Browsers pass code and reason to the page.
+/// The closing frame that tells a client when to reconnect: after a random delay below [`RETURN_WITHIN_MS`], so that
+/// clients do not all return at once. Browsers pass the code and the reason to the page.
 fn restart_frame() -> CloseFrame {
     // The id's first bytes are random.
     let random = u32::from_be_bytes(*Uuid::new_v4().as_bytes().first_chunk().expect("16 bytes"));

@@ -19,8 +19,8 @@ use crate::http::upgrade;
 use crate::net::client_stream::Stream;
 use crate::signalling::realm::Realm;
 
-/// How many bytes the operating system keeps for a signalling socket whose client reads slowly.
-/// The messages of a flood would be sent from there before all others, so it is small.
+/// The size of a signalling socket's kernel send buffer. It is small because a flood that is buffered there would be
+/// sent before all other messages.
 const SEND_BUFFER_BYTES: usize = 64 * 1024;
 
 /// The state that the handlers share.
@@ -60,12 +60,12 @@ async fn open_socket(
     })
 }
 
-/// Lets frames for a slow client wait in its outbox, where live ones expire, and not in the operating system. Where
-/// that can't be set, they expire once the send buffer is full.
+/// Limits the unsent bytes in the kernel, so that a slow client's frames wait in its outbox, where live frames can
+/// expire. On systems without this socket option, frames start to expire only once the send buffer is full.
 fn keep_unsent_short(stream: &Stream) {
     #[cfg(target_os = "linux")]
     {
-        /// About a second of what a guest gets.
+        /// About one second of the traffic that a guest receives.
         const UNSENT_BYTES: u32 = 8 * 1024;
         let socket = match stream.stream() {
             tokio_util::either::Either::Left(stream) => stream,

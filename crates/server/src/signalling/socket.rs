@@ -36,22 +36,22 @@ enum Ending {
     Close(Outgoing),
 }
 
-/// A socket and what it has read and written incompletely.
+/// A socket with its partly read and partly written data.
 struct Socket<S> {
     stream: S,
     id: SocketId,
     realm: Arc<Realm>,
     outbox: Arc<Outbox>,
     decoder: Decoder,
-    /// Bytes that are read and not handled: an incomplete frame, or whatever came before a pause.
+    /// Bytes that were read but not handled yet: an incomplete frame, or frames that arrived before a pause.
     unread: Vec<u8>,
     unwritten: Option<Outgoing>,
-    /// Ends when the socket may be read again.
+    /// A timer that fires when the socket may be read again.
     pause: Option<Pin<Box<Sleep>>>,
 }
 
-/// Serves a socket until either side closes it. `unread` is what arrived after the handshake. With the
-/// parameters goes whether the client asks for the relay.
+/// Serves a socket until either side closes it. `unread` holds the bytes that arrived after the handshake. The `bool`
+/// in `params` says whether the client asks for the relay.
 pub(crate) async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
     stream: S,
     unread: Vec<u8>,
@@ -118,7 +118,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
         }
     }
 
-    /// Handles bytes that were just read. None are read at the end of the stream.
+    /// Handles bytes that were just read. An empty slice means the end of the stream.
     fn handle_read(&mut self, bytes: &[u8]) -> Option<Ending> {
         if bytes.is_empty() {
             return Some(Ending::Lost);
@@ -189,7 +189,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Socket<S> {
         Ok(())
     }
 
-    /// The client has sent something that is not of the protocol.
+    /// Reports a protocol violation by the client, and returns the ending that closes the socket with `frame`.
     fn refused(&self, frame: &CloseFrame) -> Ending {
         self.realm.invalid(self.id, frame);
         Ending::Close(Outgoing::close(Some(frame)))

@@ -1,13 +1,13 @@
-//! The game's page with the world counter.
+//! Enables the world counter's script in the game's page.
 
-/// The script of the world counter, as the page has it: a text that no browser runs.
+/// Identifies the world counter's script element. In the built page its type is `text/plain`, so it does not run.
 const ID: &str = r#"id="counter""#;
 
-/// The attribute that keeps browsers from running the script, up to its value.
+/// The start of the `type` attribute, whose value keeps browsers from running the script.
 const TYPE: &str = r#"type=""#;
 
-/// The page with the script of the world counter, which browsers run after they have read the page.
-/// The page comes from our own build, so the element has one form.
+/// Enables the world counter's script by changing its type to `module`, so browsers run it after parsing the page. The
+/// page comes from our own build, so the element's form is known.
 pub(crate) fn with_counter(page: &str) -> String {
     let Some((before, after)) = page.split_once(ID) else { return page.to_owned() };
     let start = before.rfind('<').unwrap_or_default();

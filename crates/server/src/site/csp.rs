@@ -7,7 +7,7 @@ use sha2::{Digest, Sha256};
 use crate::site::frame_ancestor::{self, FrameAncestor};
 use crate::site::signalling_url::origin_in_page;
 
-/// How the user agents of Chromium 94 to 96 name their versions. Televisions differ in the word before it.
+/// The version prefixes of Chromium 94 to 96 in a user agent. The product name before them varies between TVs.
 const OLD_CHROMIUM: [&str; 3] = ["94.0.4606.", "95.0.4638.", "96.0.4664."];
 
 /// The narrowest permission with which a browser runs WebAssembly.
@@ -15,13 +15,13 @@ const OLD_CHROMIUM: [&str; 3] = ["94.0.4606.", "95.0.4638.", "96.0.4664."];
 pub(crate) enum Eval {
     /// For WebAssembly alone.
     Wasm,
-    /// For JavaScript in strings too. Chromium before 97 knows no other.
+    /// Also allows `eval` of JavaScript. Chromium before 97 has no narrower permission.
     Any,
 }
 
 impl Eval {
-    /// The permission for the browser with this `User-Agent`. Scripts of other sites can't choose that header of a
-    /// page, so they can't weaken the policy of a newer browser.
+    /// The permission for the browser with this `User-Agent`. Scripts of other sites can't set that header on the
+    /// request for a page, so they can't weaken the policy of a newer browser.
     pub(crate) fn for_user_agent(user_agent: &str) -> Self {
         let is_old = |word: &str| OLD_CHROMIUM.iter().any(|version| word.starts_with(version));
         if user_agent.split([' ', '/']).any(is_old) { Self::Any } else { Self::Wasm }

@@ -30,7 +30,7 @@ const PAGE: &str = "index.html";
 /// The page for addresses at which there is nothing.
 const NO_SUCH_PAGE: &str = "404.html";
 
-/// How [`NO_SUCH_PAGE`] refers to the game. In an address below the game's path that leads nowhere.
+/// The link to the game in [`NO_SUCH_PAGE`]. It is replaced when served, because it would break at a nested path.
 const RELATIVE_HOME: &str = r#"href="./""#;
 
 /// The picture in link previews, which pages of other sites show.
@@ -88,7 +88,7 @@ impl Site {
         String::from_utf8_lossy(&bytes).into_owned()
     }
 
-    /// The page with what is configured; `None` if there is no page.
+    /// The page with the server's settings written into it; `None` if there is no page.
     async fn page(&self) -> Option<String> {
         let built = self.assets.load(PAGE).await?;
         let mut page = String::from_utf8_lossy(&built.bytes).into_owned();
@@ -151,8 +151,8 @@ pub(crate) async fn serve(State(site): State<Site>, uri: Uri, headers: HeaderMap
     response
 }
 
-/// A file in the browser's preferred encoding, as it is stored; only a page that was
-/// changed is encoded anew.
+/// Loads a file in the browser's preferred encoding. Files are served as they are stored; only a page that the server
+/// has modified is compressed on the fly.
 async fn load_encoded(site: &Site, path: &str, headers: &HeaderMap) -> Option<(Encoding, Asset)> {
     let accept: Vec<_> = headers
         .get_all(header::ACCEPT_ENCODING)
@@ -163,8 +163,8 @@ async fn load_encoded(site: &Site, path: &str, headers: &HeaderMap) -> Option<(E
     if path == PAGE && !site.serves_page_as_built() {
         return Some(encode(site.page().await?, &preferred));
     }
-    // A binary with the feature `packed` has its WebAssembly compressed only. All browsers accept gzip, also
-    // those whose proxy removes the header.
+    // With the feature `packed`, the WebAssembly is embedded only in compressed form, so fall back to gzip. All
+    // browsers accept gzip, even if a proxy has removed `Accept-Encoding`.
     for encoding in preferred.into_iter().chain([Encoding::Gzip]) {
         if let Some(asset) = site.assets.load(&format!("{path}{}", encoding.suffix())).await {
             return Some((encoding, asset));
@@ -202,8 +202,8 @@ fn full_response(path: &str, encoding: Encoding, asset: &Asset) -> Response {
     response
 }
 
-/// The response to a path without a file. A person gets a page with a way to the game, a program a
-/// line.
+/// The response to a path without a file: a page with a link to the game if the client accepts HTML, or else one line
+/// of text.
 async fn not_found(site: &Site, path: &str, headers: &HeaderMap) -> Response {
     if path == PAGE {
         return (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response();

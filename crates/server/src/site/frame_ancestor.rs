@@ -9,7 +9,7 @@ use url::Host;
 const NOBODY: &str = "'none'";
 
 /// Pages that may embed the game: `https://blog.example`, `https://*.example.org`, `http://localhost:*`, `self`, `*`
-/// for all, or `none`. A host without a scheme has that of the game.
+/// for all, or `none`. A host without a scheme takes the game's scheme.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FrameAncestor(String);
 
@@ -23,10 +23,10 @@ pub enum FrameAncestorError {
     /// Its host is an address of IPv6.
     #[error("browsers accept no IPv6 address here: use a name")]
     Ipv6,
-    /// Its port is no port.
+    /// The port is neither `*` nor a valid port number.
     #[error("the port is neither `*` nor a number up to 65535")]
     Port,
-    /// It is nothing that names a site.
+    /// The text is neither a site nor a keyword.
     #[error(
         "expected a site such as https://blog.example or https://*.example.org, or one of self, none and *"
     )]
@@ -49,7 +49,7 @@ impl fmt::Display for FrameAncestor {
 impl FromStr for FrameAncestor {
     type Err = FrameAncestorError;
 
-    /// Equal spellings are one source: letter case, quotes, a slash at the end, and a host in Unicode or in Punycode.
+    /// Normalizes equivalent spellings: letter case, quotes, a trailing slash, and a host in Unicode or in Punycode.
     fn from_str(text: &str) -> Result<Self, FrameAncestorError> {
         let text = text.trim_matches(['\'', '"']).to_lowercase();
         Ok(Self(match text.as_str() {
@@ -58,7 +58,7 @@ impl FromStr for FrameAncestor {
             "*" | "http:" | "https:" => text,
             _ => match text.split_once("://") {
                 Some((scheme, rest)) if is_scheme(scheme) => format!("{scheme}://{}", site(rest)?),
-                // Another word is more likely meant as a keyword than as a host.
+                // A word without a dot or colon is more likely a mistaken keyword than a host.
                 None if text.contains(['.', ':']) || text == "localhost" => site(&text)?,
                 _ => return Err(FrameAncestorError::Unknown),
             },
@@ -80,7 +80,7 @@ fn is_plain(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-.".contains(&byte))
 }
 
-/// A host with its port, as a policy has them.
+/// Normalizes a host and its optional port to the form that a policy uses.
 fn site(text: &str) -> Result<String, FrameAncestorError> {
     let text = text.strip_suffix('/').unwrap_or(text);
     if text.contains(['/', '?', '#', '@']) {

@@ -1,11 +1,10 @@
 //! `/invite.json`: the origins at which other machines reach this server. A page that was opened at
 //! `localhost` needs them to show a link that works on other machines.
 //!
-//! With a public URL, such as that of a tunnel, the answer is that one. The addresses on the local network are
-//! private. The server tells them only if the operator asked for it (`--lan`), and then only to pages on this
-//! machine. Pages elsewhere already know an address that works. Without the option nobody gets
-//! them: a proxy on this machine has a loopback address, may name a loopback host, and need not
-//! leave any mark in the request, so a request does not show that it came through one.
+//! If a public URL is configured, such as a tunnel's, the response holds only that. Addresses on the local network are
+//! private: the server reveals them only with `--lan`, and only to pages on this machine. Pages elsewhere already know
+//! an address that works. The option is needed because the server can't tell whether a request came through a proxy: a
+//! proxy on this machine has a loopback address, may send a loopback `Host`, and need not add any header.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -22,9 +21,9 @@ use crate::net::proxies::is_proxied;
 /// The facts about the server that the handler needs.
 #[derive(Clone, Debug)]
 pub(crate) struct Invitation {
-    /// What the page puts before its own path to get the public URL.
+    /// The public URL without the base path. The page appends its own path to it.
     public: Option<String>,
-    /// Whether the origins on the local network may be told at all.
+    /// Whether the origins on the local network may be revealed at all.
     lan: bool,
     /// `http` or `https`.
     scheme: &'static str,

@@ -30,7 +30,7 @@ const QUIET_MODULES: usize = 4;
 /// than a game. Shared caches may not, because the text identifies the game.
 const CACHE_CONTROL: &str = "private, max-age=86400, immutable";
 
-/// Responds with the picture, with 400 and the reason, or with 429 if the source can't pay for the work.
+/// Responds with the picture, with 400 and the reason, or with 429 if the work exceeds the source's rate limit.
 pub(crate) async fn serve(
     State(realm): State<Arc<Realm>>,
     Extension(source): Extension<Source>,

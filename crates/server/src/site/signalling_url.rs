@@ -13,7 +13,7 @@ const META: &str = r#"<meta name="seesaw-signalling" content=""#;
 /// no use here or a meaning in HTML.
 const ALLOWED_PUNCTUATION: &str = "-._~:/[]%?=";
 
-/// The schemes of an absolute address, and the scheme of its WebSocket.
+/// The schemes that an absolute address may have, each with the corresponding WebSocket scheme.
 const SCHEMES: [(&str, &str); 4] =
     [("wss://", "wss"), ("https://", "wss"), ("ws://", "ws"), ("http://", "ws")];
 
@@ -67,7 +67,7 @@ impl SignallingUrl {
     }
 }
 
-/// The page with the mark that forbids direct paths. `/ice` says so too, but a proxy may answer in its place.
+/// Adds the `meta` element that forbids direct paths. `/ice` forbids them too, but a proxy may answer `/ice` itself.
 pub(crate) fn with_relay_only(page: &str) -> String {
     page.replacen(META, &format!(r#"<meta name="seesaw-relay-only" content="" />{META}"#), 1)
 }
@@ -87,7 +87,7 @@ fn origin(address: &str) -> Option<String> {
     Some(format!("{scheme}://{host}"))
 }
 
-/// The page before the address in its `meta` element, the address, and the rest.
+/// Splits the page into the text before the `meta` element's address, the address, and the text after it.
 fn split(page: &str) -> Option<(&str, &str, &str)> {
     let start = page.find(META)? + META.len();
     let (before, rest) = page.split_at(start);

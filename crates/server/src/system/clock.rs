@@ -1,4 +1,4 @@
-//! The time that the sans-IO crates are told.
+//! The clock that supplies the time to the sans-IO crates.
 
 use protocol::time::Instant;
 

@@ -7,8 +7,8 @@ const RESERVED: u64 = 100;
 /// The number of connections where no limit is known.
 const UNKNOWN: u64 = 10_000;
 
-/// Raises the process's limit of open files as far as it may itself, and returns the limit; `None`
-/// where the operating system has none.
+/// Raises the process's soft limit of open files to the hard limit, and returns the resulting limit; `None` where the
+/// operating system has none.
 pub fn raise_file_limit() -> Option<u64> {
     #[cfg(unix)]
     {

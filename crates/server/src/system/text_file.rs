@@ -5,11 +5,11 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-/// The longest file with a secret or with certificates, in bytes. A bundle of all public
-/// authorities has a quarter of it.
+/// The size limit for a file with a secret or with certificates, in bytes. A bundle of all public authorities is a
+/// quarter of this size.
 const FILE_BYTES: u64 = 1024 * 1024;
 
-/// The byte order mark as a character. Files that were joined have it in the middle too.
+/// The byte order mark as a character. Concatenated files have it in the middle too.
 const MARK: char = '\u{feff}';
 
 /// The text of a small file.

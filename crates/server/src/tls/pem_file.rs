@@ -1,5 +1,5 @@
-//! Reads certificates and private keys in PEM (RFC 7468), also as editors and copy and paste leave
-//! them, and says what is wrong with a file that can't be used.
+//! Reads certificates and private keys in PEM (RFC 7468), tolerating the changes that editors and copy and paste make.
+//! The errors say what is wrong with an unusable file.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -15,7 +15,7 @@ use crate::system::text_file;
 /// The files of a certificate, in PEM.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CertificateFiles {
-    /// The certificate, followed by those of the authorities between it and the root.
+    /// The certificate, followed by any intermediate certificates.
     pub certificate: PathBuf,
     /// The certificate's private key.
     pub key: PathBuf,
@@ -87,7 +87,7 @@ pub enum PemFault {
     /// The file for the certificate has a key alone, or the reverse.
     #[error("it holds a key where a certificate is needed, or the reverse; are the files swapped?")]
     Swapped,
-    /// The file has what is sent to an authority.
+    /// The file holds a certificate signing request.
     #[error(
         "it holds a certificate request, not the certificate that the authority returns for it"
     )]
@@ -100,7 +100,7 @@ pub enum PemFault {
         "the key is damaged, or is none of RSA (2,048 to 4,096 bits), P-256, P-384 and Ed25519"
     )]
     KeyKind,
-    /// The certificate of the key is there, but behind another one.
+    /// The certificate that matches the key is in the file, but is not the first.
     #[error("the certificates are in the wrong order; the server's own must be the first")]
     Order,
 }
@@ -163,8 +163,8 @@ fn at(path: &Path, source: PemFault) -> CertificateError {
     CertificateError::Content { path: path.to_owned(), source }
 }
 
-/// The sections of a text in their strict form. White space means nothing in them, and neither does
-/// a line end that is spelled out as in JSON.
+/// Rewrites the PEM sections of `text` in their strict form. Drops white space, and line ends that are escaped as in
+/// JSON (`\n`, `\r`).
 fn tidy(text: &str) -> Result<String, PemFault> {
     let text = text.replace("\\r", " ").replace("\\n", " ");
     let mut tidy = String::new();

@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 use super::{RawPayload, Realm, State, expected_bytes};
 
-/// What this node tells others.
+/// A message from this node to other nodes.
 #[derive(Debug)]
 pub(crate) enum Outbound {
     /// A message, and the node that it is for. `None` stands for all nodes.
@@ -34,25 +34,25 @@ pub(crate) type ParcelOutgoing = (NodeId, Parcel, Option<Instant>);
 pub(crate) struct NodeStatistics {
     /// Whether the bus between the nodes is connected.
     pub(crate) connected: bool,
-    /// The other nodes that are heard.
+    /// How many other nodes this node hears from.
     pub(crate) nodes: usize,
-    /// The ids that they hold.
+    /// How many ids the other nodes hold.
     pub(crate) remote_ids: usize,
     /// Messages of clients that were sent to other nodes.
     pub(crate) forwarded: u64,
     /// Messages of clients that came from other nodes.
     pub(crate) delivered: u64,
-    /// Messages between nodes that were dropped because too many waited for the bus.
+    /// Messages to other nodes that were dropped because the queue to the bus was full.
     pub(crate) dropped: u64,
 }
 
-/// A node among others.
+/// The state of this node as a member of a cluster.
 #[derive(Debug)]
 pub(super) struct Nodes {
     cluster: Cluster<RawPayload>,
     claiming: BTreeMap<SocketId, Claiming>,
     outgoing: mpsc::Sender<Outbound>,
-    /// Apart from the other messages, so that the relay can't crowd them out.
+    /// A separate queue for relay frames, so that they can't crowd out the other messages.
     parcels: mpsc::Sender<ParcelOutgoing>,
     statistics: NodeStatistics,
 }
@@ -62,12 +62,12 @@ pub(super) struct Nodes {
 struct Claiming {
     source: Source,
     params: ConnectParams,
-    /// The messages that it sent already, with their lengths; at most [`QUEUED_SIGNALS`] messages.
+    /// The messages that the client has sent meanwhile, with their lengths; at most [`QUEUED_SIGNALS`].
     early: Vec<(Envelope<RawPayload>, usize)>,
 }
 
 impl Realm {
-    /// Makes the realm a node among others. Messages for them go to `outgoing`, and frames to `parcels`.
+    /// Joins the realm to a cluster. Messages for other nodes go to `outgoing`, and relay frames to `parcels`.
     pub(crate) fn join(
         &self,
         cluster: Cluster<RawPayload>,
@@ -78,7 +78,7 @@ impl Realm {
         self.lock().nodes = Some(Nodes { cluster, claiming, outgoing, parcels, statistics });
     }
 
-    /// The bus between the nodes is connected, or it is lost.
+    /// Reports that the bus between the nodes has connected or disconnected.
     pub(crate) fn set_connected(&self, connected: bool) {
         let input = if connected { ClusterInput::Connected } else { ClusterInput::Disconnected };
         self.lock().cluster_input(input);
@@ -126,7 +126,7 @@ impl State {
             SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_micros();
         let unix_micros = u64::try_from(unix_micros).unwrap_or(u64::MAX);
         self.cluster_input(ClusterInput::Claim { socket, id, token, unix_micros });
-        // The broker reports what it has charged for the code.
+        // Drain the broker's outputs, which report what `admit_code` has charged for the join code.
         self.input(Input::Tick);
     }
 
@@ -147,7 +147,7 @@ impl State {
         }
     }
 
-    /// A socket is closed, whose client may be waiting for its id.
+    /// Cancels the pending claim, if any, of a socket that has closed.
     pub(super) fn forget_claim(&mut self, socket: SocketId) {
         if let Some(nodes) = &mut self.nodes
             && nodes.claiming.remove(&socket).is_some()
@@ -162,7 +162,7 @@ impl State {
         self.cluster_input(ClusterInput::Tick);
     }
 
-    /// An id of this node is free.
+    /// Tells the cluster that this node no longer holds `id`.
     pub(super) fn release(&mut self, id: PeerId) {
         self.cluster_input(ClusterInput::Release { id });
     }
@@ -180,8 +180,8 @@ impl State {
         self.cluster_input(ClusterInput::Forward { message, source });
     }
 
-    /// Passes a frame on to the node of its destination. Returns whether there was room for it, or `None` if no such
-    /// node is reached.
+    /// Queues a relay frame for the node of its destination. Returns `Some(false)` if the queue is full, and `None` if
+    /// no reachable node holds the destination.
     pub(super) fn forward_parcel(
         &self,
         parcel: Parcel,
@@ -192,7 +192,7 @@ impl State {
         Some(nodes.parcels.try_send((nodes.cluster.node_of(&id)?, parcel, expires_at)).is_ok())
     }
 
-    /// Says goodbye to the other nodes. After the message the channel to them is closed.
+    /// Announces to the other nodes that this node leaves, and then closes the channel to the bus.
     pub(super) fn leave_nodes(&mut self) {
         self.cluster_input(ClusterInput::Stop);
         self.nodes = None;
@@ -264,7 +264,7 @@ impl State {
     }
 }
 
-/// Other nodes see this instead of the token.
+/// The hash of a client's token. Other nodes see only the hash.
 fn digest(token: &str) -> TokenDigest {
     let hash = Sha256::digest(token);
     TokenDigest(*hash.first_chunk().expect("a SHA-256 has 32 bytes"))

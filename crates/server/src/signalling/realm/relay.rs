@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use super::{Realm, State};
 use crate::http::websocket::{CloseFrame, Outgoing};
 
-/// How long a live frame may wait for its socket, or for the bus between the nodes. The next press has newer counts.
+/// How long a live frame may be queued for its socket or for the bus. The next press carries newer counts anyway.
 const LIVE_LIFETIME: Duration = Duration::from_millis(250);
 
 /// What the relay has done since the server started.
@@ -20,13 +20,13 @@ pub(crate) struct RelayStatistics {
     pub(crate) links: usize,
     /// Frames that were queued for a socket of this node.
     pub(crate) frames: u64,
-    /// Their bytes.
+    /// The total size of those frames, in bytes.
     pub(crate) bytes: u64,
     /// Live frames beyond their sender's limits.
     pub(crate) over_limit: u64,
-    /// Frames whose destination was not there.
+    /// Frames whose destination was not connected.
     pub(crate) absent: u64,
-    /// Frames that found no room, and live ones that waited too long.
+    /// Frames dropped because a queue was full, and live frames that expired in a queue.
     pub(crate) late: u64,
 }
 
@@ -45,8 +45,8 @@ impl Realm {
         self
     }
 
-    /// Takes a message that arrived on a socket, if it is meant for the relay. Returns whether it is. The error is the
-    /// frame with which the socket is to be closed.
+    /// Handles `message` if it is meant for the relay, and returns whether it was. The error is the frame with which to
+    /// close the socket.
     pub(crate) fn relay(&self, socket: SocketId, message: &[u8]) -> Result<bool, CloseFrame> {
         if Frame::is_meant(message) { self.lock().relay(socket, message) } else { Ok(false) }
     }
@@ -87,7 +87,8 @@ impl State {
         }
         match (verdict, outbox) {
             (Verdict::Echo, Some(outbox)) => {
-                // A client whose outbox is full learns the same from the missing answer.
+                // If the outbox is full, drop the echo: the missing answer tells the client that its path does not
+                // work.
                 let _ = outbox.send(Outgoing::binary(message), source, self.outbox_bytes);
             }
             (Verdict::Pass(parcel), _) => self.pass(parcel),
@@ -112,7 +113,7 @@ impl State {
         }
     }
 
-    /// Returns whether the destination is at this node.
+    /// Queues the frame for its destination's socket. Returns `false` if the destination is not at this node.
     fn deliver(&mut self, parcel: &Parcel) -> bool {
         let Some(Relaying { relay, statistics }) = &mut self.relaying else { return false };
         let socket = relay.deliver(self.now, parcel);
