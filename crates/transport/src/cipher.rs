@@ -23,7 +23,7 @@ pub(crate) struct KeyPair {
 }
 
 impl KeyPair {
-    /// `secret` is new for each page, and a page never uses the id of a link again.
+    /// Derives the key pair of a link. It is unique: each page has a new `secret`, and never reuses a link id.
     pub(crate) fn new(secret: &Secret, link: LinkId) -> Self {
         let private = hash(Purpose::Relay, &[b"pair", &secret.0, &link.0.to_be_bytes()]);
         Self { private: Secret(private), public: x25519(private, X25519_BASEPOINT_BYTES) }
@@ -33,13 +33,13 @@ impl KeyPair {
         self.public
     }
 
-    /// The route of the link, if this is its offerer.
+    /// The link's route. Only valid for the offerer's key pair.
     pub(crate) fn route(&self) -> Route {
         truncated(self.public)
     }
 
-    /// The cipher of this `side`. `None` if the peer's key is one that makes the shared secret public
-    /// (RFC 7748 section 6.1).
+    /// Derives the cipher for `side` from the peer's public key. `None` if that key would make the shared secret
+    /// predictable (RFC 7748 section 6.1).
     pub(crate) fn agree(&self, side: Side, peers: [u8; 32]) -> Option<Cipher> {
         let shared = Some(x25519(self.private.0, peers)).filter(|shared| *shared != [0; 32])?;
         let (offerers, answerers) =
@@ -70,14 +70,14 @@ impl Cipher {
         self.route
     }
 
-    /// The record with a packet. `None` once all numbers are used, after months: the link then falls silent.
+    /// Encrypts a packet into a record. `None` once record numbers run out, after months: the link then falls silent.
     pub(crate) fn seal(&mut self, packet: &[u8]) -> Option<Vec<u8>> {
         self.sent = self.sent.checked_add(1)?;
         let sealed = aead(&self.sending).encrypt(&nonce(self.sent), packet).ok()?;
         Some(Record { route: self.route, number: self.sent, sealed: &sealed }.encode())
     }
 
-    /// The packet in a record. `None` if the record was changed, or is not later than all that were opened.
+    /// Decrypts a record. `None` if it was tampered with, or its number is not above that of the last record opened.
     pub(crate) fn open(&mut self, record: &Record<'_>) -> Option<Vec<u8>> {
         if record.number <= self.received {
             return None;

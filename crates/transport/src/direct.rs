@@ -44,14 +44,14 @@ struct Connection {
     id: LinkId,
     is_open: bool,
     candidates: Candidates,
-    /// How many candidates the peer has sent; `None` before its description.
+    /// How many candidates the peer has sent; `None` until the peer's description arrives.
     peers_candidates: Option<usize>,
 }
 
-/// The way of this end's candidates, which is that of its description.
+/// How this end's candidates reach the peer: by the same path as its description.
 #[derive(Debug)]
 enum Candidates {
-    /// They wait for the description.
+    /// Buffered until the description is sent.
     Held(Vec<Candidate>),
     Signalled,
     Noted,
@@ -105,8 +105,8 @@ impl Direct {
         });
     }
 
-    /// Returns the id of the attempt's connection, unless the shell makes none. The first has that of the link, which
-    /// is plain WebRTC if the peer knows no relay.
+    /// Starts an attempt and returns its connection id, or `None` if the shell has no WebRTC. The first attempt reuses
+    /// the link's id, so that the link can fall back to plain WebRTC if the peer does not support the relay.
     fn begin(&mut self, now: Instant, attempt: u32, shell: &mut Shell) -> Option<LinkId> {
         if shell.webrtc == WebRtc::Missing {
             return None;
@@ -131,7 +131,7 @@ impl Direct {
         }
     }
 
-    /// Ends this attempt, if it is the present one, and plans the next.
+    /// Ends `attempt` if it is the current one, and schedules the next.
     pub(crate) fn end(&mut self, now: Instant, attempt: u32, shell: &mut Shell) {
         let Some(was_open) = self.connection_of(attempt).map(|it| it.is_open) else { return };
         self.close(shell);
@@ -143,7 +143,7 @@ impl Direct {
         self.plan(now + pause);
     }
 
-    /// The network may have changed, so earlier failures prove nothing.
+    /// Resets the backoff. The network may have changed, so earlier failures prove nothing.
     pub(crate) fn retry_soon(&mut self, now: Instant) {
         self.failures = 0;
         if self.connection.is_none() {
@@ -172,12 +172,12 @@ impl Direct {
         }
     }
 
-    /// The attempt's time counts from now: the peer may have answered late.
+    /// Restarts the attempt's timeout, because the peer may have answered late.
     pub(crate) const fn restart_timeout(&mut self, now: Instant) {
         self.began_at = now;
     }
 
-    /// Does what is due.
+    /// Gives up an attempt that has timed out, or starts the next attempt if it is due.
     pub(crate) fn advance(&mut self, now: Instant, shell: &mut Shell) {
         if self.next_wake().is_none_or(|at| now < at) {
             return;
@@ -213,19 +213,19 @@ impl Direct {
         self.connection.as_ref().is_some_and(|it| matches!(it.candidates, Candidates::Signalled))
     }
 
-    /// Both channels are open.
+    /// Records that both channels are open.
     pub(crate) fn open(&mut self) {
         if let Some(connection) = &mut self.connection {
             connection.is_open = true;
         }
     }
 
-    /// This end's description is in the link's offer or answer.
+    /// Records that this end's description went into the link's offer or answer, and sends the buffered candidates.
     pub(crate) fn signal_description(&mut self, shell: &mut Shell) {
         self.release_candidates(Candidates::Signalled, shell);
     }
 
-    /// This end's description is ready, and too late for the link's offer or answer.
+    /// Sends this end's description as a note, because it came too late for the link's offer or answer.
     pub(crate) fn note_description(&mut self, sdp: String, shell: &mut Shell) {
         self.notes.push(Note::Description { attempt: self.attempt, sdp });
         self.release_candidates(Candidates::Noted, shell);

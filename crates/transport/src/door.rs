@@ -25,7 +25,7 @@ pub use keeper::{Keeper, Policy};
 pub use knocker::{Answer, Knocker};
 pub use member::{Member, Situation};
 
-/// Something that happened outside.
+/// An input from the shell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "it is moved once, to a side of the door")]
 pub enum Heard {
@@ -33,7 +33,7 @@ pub enum Heard {
     Signal(Envelope<Payload>),
     /// That socket is closed.
     Closed,
-    /// Time has passed, as [`Side::next_wake`] asked for.
+    /// The time that [`Side::next_wake`] asked for has come.
     Tick,
 }
 
@@ -41,11 +41,11 @@ pub enum Heard {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "it is moved once, to the shell")]
 pub enum Action {
-    /// Open a signalling socket in place of the one before.
+    /// Open a signalling socket, replacing the previous one.
     Open {
-        /// The id to hold.
+        /// The signalling id to register.
         id: String,
-        /// The secret by which the server knows the holder again.
+        /// The secret by which the server recognises the id's holder on a reconnect.
         token: String,
     },
     /// Send a message, as soon as the socket is open.
@@ -56,7 +56,7 @@ pub enum Action {
 
 /// One side of the door, as its shell sees it.
 pub trait Side {
-    /// Takes what has happened.
+    /// Handles an input from the shell.
     fn handle_input(&mut self, now: Instant, heard: Heard);
 
     /// The next thing to do.

@@ -18,8 +18,8 @@ pub(crate) enum Path {
 pub(crate) struct Echoes(VecDeque<(u64, Path)>);
 
 impl Echoes {
-    /// Whether a message has come before by the other path. Each message has one such copy at most, so one that is
-    /// sent twice still arrives twice.
+    /// Whether the same message has already arrived by the other path. Each arrival cancels at most one copy, so a
+    /// message that the peer really sends twice is delivered twice.
     pub(crate) fn is_echo(&mut self, path: Path, message: &[u8]) -> bool {
         let mut hasher = fnv::FnvHasher::default();
         hasher.write(message);

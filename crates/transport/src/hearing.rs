@@ -10,11 +10,11 @@ use crate::limits;
 enum DirectPath {
     #[default]
     Heard,
-    /// A ping was sent then, and nothing was heard since.
+    /// A ping was sent at this time, and nothing has been heard since.
     Asked(Instant),
     /// The answer is overdue.
     Doubted,
-    /// The same, and since then the peer has been heard through the relay.
+    /// The answer is overdue, but the peer was heard through the relay at this time.
     Outdone(Instant),
 }
 
@@ -22,14 +22,14 @@ enum DirectPath {
 #[derive(Debug, Default)]
 pub(crate) struct Hearing {
     direct: DirectPath,
-    /// When a ping was sent, after which nothing was heard on any path.
+    /// When the oldest ping was sent since the peer was last heard on any path.
     asked_at: Option<Instant>,
-    /// Until then the peer wants its messages through the relay too.
+    /// Until this time, the peer wants its messages through the relay too.
     peer_needs_relay_until: Instant,
 }
 
 impl Hearing {
-    /// A ping is sent, on the direct path too if that `is_open`.
+    /// Records that a ping was sent. `is_open` says whether it also took the direct path.
     pub(crate) fn record_ping(&mut self, now: Instant, is_open: bool) {
         self.asked_at.get_or_insert(now);
         if is_open && self.direct == DirectPath::Heard {
@@ -52,12 +52,12 @@ impl Hearing {
         }
     }
 
-    /// There is no open direct path any more.
+    /// Resets the state of the direct path after that path has closed.
     pub(crate) const fn forget_direct(&mut self) {
         self.direct = DirectPath::Heard;
     }
 
-    /// Lets the time pass. Returns whether the direct path is dead.
+    /// Applies the timeouts that are due. Returns whether the direct path is dead.
     pub(crate) fn advance(&mut self, now: Instant) -> bool {
         let is_due = self.direct_due().is_some_and(|at| at <= now);
         if is_due && matches!(self.direct, DirectPath::Asked(_)) {
@@ -67,7 +67,7 @@ impl Hearing {
         is_due
     }
 
-    /// Whether an answer is overdue on all paths. That is true once for each ping.
+    /// Whether an answer is overdue on all paths. Returns `true` at most once for each ping.
     pub(crate) fn take_silence(&mut self, now: Instant) -> bool {
         self.asked_at.take_if(|at| *at + limits::PROBE_AFTER <= now).is_some()
     }
@@ -77,7 +77,7 @@ impl Hearing {
         matches!(self.direct, DirectPath::Doubted | DirectPath::Outdone(_))
     }
 
-    /// Whether either end doubts it.
+    /// Whether either end doubts the direct path.
     pub(crate) fn wants_both_paths(&self, now: Instant) -> bool {
         self.doubts() || now < self.peer_needs_relay_until
     }

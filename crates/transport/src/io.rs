@@ -9,7 +9,7 @@ use protocol::peer::Channel;
 #[derive(Clone, Debug, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "it is moved once, to the transport")]
 pub enum Incoming {
-    /// Anything that a shell reports to a session. Its links are the shell's peer connections.
+    /// Any input that a shell reports to a session. Its link ids name the shell's peer connections.
     Input(Input),
     /// A binary message arrived on a signalling socket.
     Frame {
@@ -31,28 +31,28 @@ impl From<Input> for Incoming {
 pub enum Output {
     /// Hand this to the session.
     Input(Input),
-    /// Carry this out. Its links are peer connections, whose messages may be as long as
+    /// Carry this out. Its link ids name peer connections, whose messages may be as long as
     /// [`PACKET_BYTES`](protocol::transport::PACKET_BYTES).
     Command(Command),
     /// Send a binary message on a signalling socket.
     Frame {
         /// The socket, which is open.
         socket: SocketId,
-        /// A frame of the live channel is to be dropped while more than
-        /// [`SOCKET_BACKLOG_BYTES`](crate::limits::SOCKET_BACKLOG_BYTES) wait on the socket.
+        /// The shell must drop a frame of the live channel while the socket's send buffer holds more than
+        /// [`SOCKET_BACKLOG_BYTES`](crate::limits::SOCKET_BACKLOG_BYTES).
         channel: Channel,
         /// The message.
         bytes: Vec<u8>,
     },
 }
 
-/// Whether a shell makes peer connections.
+/// Whether WebRTC works in a shell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WebRtc {
-    /// It does, as far as is known.
+    /// WebRTC works, as far as is known.
     Available,
-    /// It was asked for a description, and has made none since. Links do not wait for it.
+    /// WebRTC was asked for a description and has produced none since. Links do not wait for it.
     Silent,
-    /// It does not.
+    /// The shell has no WebRTC.
     Missing,
 }

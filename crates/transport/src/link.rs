@@ -24,7 +24,7 @@ use crate::limits;
 use crate::shell::Shell;
 use crate::stream::Stream;
 
-/// No ping is longer, so longer messages are not decoded.
+/// The maximum length of a ping. Longer messages need not be decoded to look for one.
 const PING_BYTES: usize = 12;
 
 /// What a link needs to act.
@@ -55,7 +55,7 @@ pub(crate) struct Link {
     is_over: bool,
 }
 
-/// The pace at which items are asked for and sent again through the relay.
+/// Rate limits for retransmissions through the relay, and for requests for them.
 #[derive(Debug, Default)]
 struct Resends {
     is_wanted: bool,
@@ -63,7 +63,7 @@ struct Resends {
     ask_from: Instant,
 }
 
-/// Whether too many bytes wait on the direct path, and whether the session holds its deltas back for that.
+/// Whether the direct path is congested, and whether the session was told so and therefore holds back its deltas.
 #[derive(Debug, Default)]
 struct Congestion {
     of_direct: bool,
@@ -161,7 +161,7 @@ impl Link {
         }
     }
 
-    /// Takes a record from the relay. One that is not the peer's next changes nothing.
+    /// Handles a record from the relay. A forged, repeated or outdated record is ignored.
     pub(crate) fn handle_record(&mut self, record: &Record<'_>, cx: &mut Context<'_>) {
         let packet = self.cipher.open(record);
         let Some(header) = packet.and_then(|packet| self.receive(&packet, cx)) else { return };
@@ -170,13 +170,13 @@ impl Link {
             self.report_path(true, cx.shell);
         }
         self.resends.is_wanted |= header.wants_resend;
-        // The relay keeps the order, so what was sent before this packet and is missing is lost.
+        // The relay preserves order, so any earlier item that is still missing has been lost.
         if header.sent > self.stream.received() && self.resends.ask_from <= cx.now {
             self.ask_for_resend(cx);
         }
     }
 
-    /// The relay has another socket of this player. What was on its way on the old one is lost.
+    /// Handles the replacement of this player's socket to the relay. Anything in flight on the old socket is lost.
     pub(crate) fn handle_new_socket(&mut self, cx: &mut Context<'_>) {
         self.direct.change_network(cx.now);
         if self.is_relaying {
@@ -192,7 +192,7 @@ impl Link {
         }
     }
 
-    /// Handles a packet from either path, and returns its header. Bytes that are none end the link.
+    /// Handles a packet from either path, and returns its header. A malformed packet ends the link.
     fn receive(&mut self, bytes: &[u8], cx: &mut Context<'_>) -> Option<Header> {
         let packet = Packet::decode(bytes);
         self.is_over |= packet.is_none();
@@ -211,7 +211,7 @@ impl Link {
         Some(header)
     }
 
-    /// A note of a later version is ignored.
+    /// Handles a note. Unknown notes, which a later version may send, are ignored.
     fn receive_note(&mut self, body: &[u8], cx: &mut Context<'_>) {
         match Note::decode(body) {
             Some(Note::Close) => self.is_over = true,
@@ -265,7 +265,7 @@ impl Link {
         [self.hearing.next_wake(), self.direct.next_wake(), resend].into_iter().flatten().min()
     }
 
-    /// Finds out whether messages take the relay. When they begin to, what the direct path may have lost comes first.
+    /// Decides whether messages take the relay. On a switch to the relay, unacknowledged items are resent first.
     fn choose_paths(&mut self, cx: &mut Context<'_>) {
         if !self.direct.is_open() {
             self.hearing.forget_direct();
@@ -357,7 +357,7 @@ impl Link {
     }
 }
 
-/// Without a socket the packet is lost, as it may be on its way.
+/// Sends a packet through the relay. Without a socket the packet is dropped, like one that is lost in transit.
 fn relay(peer: PlayerId, cipher: &mut Cipher, packet: &Packet<'_>, cx: &mut Context<'_>) {
     let Some(socket) = cx.relay else { return };
     let Some(record) = cipher.seal(&packet.encode()) else { return };

@@ -24,7 +24,7 @@ pub(crate) struct Opening {
     me: PlayerId,
     keys: KeyPair,
     peer: Option<Introduction>,
-    /// Until this end has introduced itself: when it does so even without WebRTC's description.
+    /// The deadline for introducing this end even without WebRTC's description. `None` once it is introduced.
     describe_at: Option<Instant>,
     direct: Direct,
     /// Records that have overtaken the answer.
@@ -46,7 +46,7 @@ impl Opening {
         opening
     }
 
-    /// This end answers an offer, of which `sdp` is WebRTC's part.
+    /// Answers an offer. `sdp` is the WebRTC description in that offer.
     pub(crate) fn answer(
         now: Instant,
         id: LinkId,
@@ -102,7 +102,7 @@ impl Opening {
         }
     }
 
-    /// Keeps a record, if it is for this link. Returns whether it is.
+    /// Returns whether a record belongs to this link, and if so buffers it while there is room.
     pub(crate) fn keep(&mut self, route: Route, record: &[u8]) -> bool {
         let is_ours = self.side == Side::Offerer && route == self.keys.route();
         if is_ours && self.early.len() < limits::EARLY_RECORDS {
@@ -128,7 +128,7 @@ impl Opening {
         self.direct.connection()
     }
 
-    /// Whether a peer that knows no relay can answer: it has got WebRTC's offer.
+    /// Whether the offer included WebRTC's description, so that a peer without relay support can answer.
     pub(crate) fn can_be_plain(&self) -> bool {
         self.direct.is_signalled()
     }
@@ -142,7 +142,7 @@ impl Opening {
         self.peer.is_some() && self.describe_at.is_none()
     }
 
-    /// The link of a complete opening, and the records that waited for it. `None` if the peer's key is of no use.
+    /// Turns a complete opening into its link and the buffered records. `None` if the peer's key is invalid.
     pub(crate) fn finish(
         mut self,
         now: Instant,

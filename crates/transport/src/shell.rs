@@ -8,13 +8,13 @@ use protocol::peer::Channel;
 
 use crate::io::{Output, WebRtc};
 
-/// The first id of the sockets and peer connections that no session has asked for. A session counts from 1.
+/// Ids from here on name sockets and peer connections that the transport opens itself. A session counts from 1.
 const FIRST_OWN_ID: u32 = 1 << 31;
 
 /// The shell, as a transport sees it.
 #[derive(Debug)]
 pub(crate) struct Shell {
-    /// The shell takes all outputs after each call, so these are those of one call.
+    /// The outputs of one call: the shell drains the queue after each call.
     outputs: VecDeque<Output>,
     next_id: u32,
     pub(crate) webrtc: WebRtc,
@@ -25,7 +25,7 @@ impl Shell {
         Self { outputs: VecDeque::new(), next_id: FIRST_OWN_ID, webrtc }
     }
 
-    /// Whether an id is of a socket or a peer connection that no session has asked for.
+    /// Whether the transport, rather than the session, chose this id of a socket or peer connection.
     pub(crate) const fn is_own_id(id: u32) -> bool {
         id >= FIRST_OWN_ID
     }

@@ -20,15 +20,15 @@ use crate::shell::Shell;
 /// The player's own socket.
 #[derive(Debug)]
 pub(crate) struct Socket {
-    /// The id by which the session knows it.
+    /// The id by which the session knows the socket.
     name: SocketId,
-    /// The id by which the shell knows it; `None` if it was closed while a spare is being opened.
+    /// The id by which the shell knows the socket; `None` if it closed while a spare is still opening.
     current: Option<SocketId>,
     address: Address,
     token: String,
-    /// Whether the server has registered it, with the relay.
+    /// Whether the server has registered the socket and announced a relay.
     has_relay: bool,
-    /// When a probe was sent that has not come back.
+    /// When the unanswered probe was sent, if there is one.
     probed_at: Option<Instant>,
     /// The round trip of the last probe. Until one has come back, silence proves nothing: a proxy may drop
     /// binary messages.
@@ -36,7 +36,7 @@ pub(crate) struct Socket {
     heard_at: Instant,
     /// The socket that is to take over, and when it was asked for.
     spare: Option<(SocketId, Instant)>,
-    /// Whether a spare was opened beside the present socket. Even one that was given up may have reached the server.
+    /// Whether a spare was opened beside the current socket. Even an abandoned spare may have reached the server.
     had_spare: bool,
 }
 
@@ -95,7 +95,7 @@ impl Socket {
         }
     }
 
-    /// A signalling message arrived on a socket that this one has or had. An `OPEN` says whether there is a relay.
+    /// Handles a signalling message from a current, spare or former socket. `has_relay` counts only for an `OPEN`.
     pub(crate) fn handle_message(
         &mut self,
         now: Instant,
@@ -109,7 +109,7 @@ impl Socket {
         } else if self.current != Some(socket) {
             return Change::Nothing;
         } else if self.had_spare && envelope.kind == Kind::IdTaken {
-            // The spare has taken it.
+            // Our own spare has taken the id.
             return self.handle_closed(socket, shell);
         }
         self.heard_at = now;
@@ -123,7 +123,7 @@ impl Socket {
         Change::Opened
     }
 
-    /// A socket that this one has or had is closed.
+    /// Handles the closing of a current, spare or former socket.
     pub(crate) fn handle_closed(&mut self, socket: SocketId, shell: &mut Shell) -> Change {
         let was_silent = self.is_silent();
         let was_spare = self.spare.take_if(|(spare, _)| *spare == socket).is_some();
@@ -153,7 +153,7 @@ impl Socket {
         true
     }
 
-    /// There is a reason to doubt the socket. It is probed, unless it was heard a moment ago.
+    /// Probes the socket because it may be dead, unless something arrived on it a moment ago.
     pub(crate) fn doubt(&mut self, now: Instant, shell: &mut Shell) {
         let is_quiet = self.heard_at + limits::PROBE_AFTER <= now;
         if is_quiet && self.spare.is_none() && self.round_trip.is_some() && !self.awaits_probe() {
@@ -161,7 +161,7 @@ impl Socket {
         }
     }
 
-    /// Does what is due.
+    /// Opens a spare if a probe is overdue, or gives up a spare that has timed out.
     pub(crate) fn advance(&mut self, now: Instant, shell: &mut Shell) -> Change {
         if self.next_wake().is_none_or(|at| now < at) {
             return Change::Nothing;

@@ -26,7 +26,7 @@ pub(crate) struct Stream {
     unacknowledged_bytes: usize,
     sent: u64,
     received: u64,
-    /// The bytes that were received since the peer was last told.
+    /// The bytes received since the last acknowledgement was sent.
     unreported_bytes: usize,
 }
 
@@ -38,14 +38,14 @@ impl Stream {
         self.unacknowledged.push_back(Item { number: self.sent, content, body: body.to_vec() });
     }
 
-    /// The peer has received this many items.
+    /// Drops the first `count` items of the stream, which the peer has acknowledged.
     pub(crate) fn acknowledge(&mut self, count: u64) {
         while let Some(item) = self.unacknowledged.pop_front_if(|item| item.number <= count) {
             self.unacknowledged_bytes -= charge(&item.body);
         }
     }
 
-    /// An item of the peer arrived. Returns whether it is the next one, and so is to be handled.
+    /// Accepts an item from the peer if it is the next in order. Returns whether the caller should handle it.
     pub(crate) fn accept(&mut self, number: u64, body: &[u8]) -> bool {
         let is_next = number == self.received + 1;
         if is_next {
@@ -55,12 +55,12 @@ impl Stream {
         is_next
     }
 
-    /// The peer is told how many items were received.
+    /// Records that an acknowledgement was sent.
     pub(crate) const fn record_report(&mut self) {
         self.unreported_bytes = 0;
     }
 
-    /// Whether the peer must be told now.
+    /// Whether an acknowledgement must be sent now.
     pub(crate) const fn owes_report(&self) -> bool {
         self.unreported_bytes >= limits::ACKNOWLEDGE_BYTES
     }

@@ -25,7 +25,7 @@ use crate::socket::{Change, Socket};
 pub struct Transport {
     me: PlayerId,
     secret: Secret,
-    /// Whether the server had a relay when it last registered a socket; `None` before it has.
+    /// Whether the server announced a relay when it last registered a socket; `None` before the first time.
     has_relay: Option<bool>,
     socket: Option<Socket>,
     /// The session bounds their number.
@@ -36,9 +36,9 @@ pub struct Transport {
 /// How a link of the session is carried.
 #[derive(Debug)]
 enum Carrier {
-    /// By the peer connection with the link's id, and nothing else.
+    /// Only by the peer connection that has the link's id, without the relay.
     Plain {
-        /// Until its description is made: when WebRTC counts as silent.
+        /// While the link's description is awaited: the deadline after which WebRTC counts as silent.
         awaited_until: Option<Instant>,
     },
     Opening(Box<Opening>),
@@ -93,8 +93,7 @@ impl Transport {
         }
     }
 
-    /// Takes in what happened at `now`. What does not concern the network passes through to the session, and so
-    /// does a tick.
+    /// Handles an input from the shell. Ticks, and inputs that do not concern the network, pass through to the session.
     pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
         let input = match incoming {
             Incoming::Input(input) => input,
@@ -103,7 +102,7 @@ impl Transport {
         match input {
             Input::Signalled { socket, envelope } => self.handle_message(now, socket, envelope),
             Input::SocketClosed { socket } => self.handle_closed(now, socket),
-            // PeerJS sends no candidate that marks the end, and ICE does without it.
+            // An empty candidate marks the end of gathering. PeerJS does not send it, and ICE does not need it.
             Input::Gathered { candidate, .. } if candidate.candidate.is_empty() => {}
             Input::Described { link, .. }
             | Input::Gathered { link, .. }
@@ -142,7 +141,7 @@ impl Transport {
         matches!(self.links.get(&link), Some(Carrier::Open(link)) if link.is_relayed(now))
     }
 
-    /// The session's links, each with the player at its other end if that has introduced itself.
+    /// The session's links, each with its peer's id once both ends have introduced themselves.
     pub fn links(&self) -> impl Iterator<Item = (LinkId, Option<PlayerId>)> {
         self.links.iter().map(|(&id, carrier)| match carrier {
             Carrier::Open(link) => (id, Some(link.peer())),
@@ -150,7 +149,7 @@ impl Transport {
         })
     }
 
-    /// The shell's peer connection that a link has now.
+    /// The id of the peer connection that a link currently uses.
     #[must_use]
     pub fn connection(&self, link: LinkId) -> Option<LinkId> {
         self.links.get(&link)?.connection(link)
@@ -215,7 +214,7 @@ impl Transport {
             (Carrier::Open(link), Command::Send { channel, bytes, .. }) => {
                 link.send(channel, bytes, &mut Context { now, relay, shell });
             }
-            // The session restarts ICE on a silent link. This one finds its paths by itself.
+            // Ignore the session's ICE restarts on a silent link: a link with the relay finds new paths by itself.
             _ => {}
         }
         self.settle(now, id);
@@ -234,7 +233,7 @@ impl Transport {
         }
     }
 
-    /// The shell reports something about a peer connection. One that was given up is ignored.
+    /// Routes an input about a peer connection to its link. Inputs about abandoned connections are ignored.
     fn handle_connection(&mut self, now: Instant, connection: LinkId, input: Input) {
         if matches!(input, Input::Described { .. }) {
             self.shell.webrtc = WebRtc::Available;
@@ -307,7 +306,7 @@ impl Transport {
         }
     }
 
-    /// Both ends have introduced themselves.
+    /// Turns an opening into an open link, once both ends have introduced themselves.
     fn open(&mut self, now: Instant, id: LinkId) {
         let Some(Carrier::Opening(opening)) = self.links.remove(&id) else { return };
         let Some((link, early)) = opening.finish(now, &mut self.shell) else {
@@ -379,7 +378,7 @@ impl Transport {
         }
     }
 
-    /// Whether a socket is or was the player's own, and not one that it has as the host.
+    /// Whether a socket is or was registered under the player's own address, rather than under a host's.
     fn is_own(&self, socket: SocketId) -> bool {
         Shell::is_own_id(socket.0) || self.socket.as_ref().is_some_and(|own| own.name() == socket)
     }

@@ -14,24 +14,24 @@ use protocol::time::Instant;
 use super::line::{Line, text_of};
 use super::{Action, Heard, Side};
 
-/// The time for which a question waits for its answer.
+/// The timeout of one question.
 const WAIT: Duration = Duration::from_secs(3);
 
-/// The number of questions. Each of a game's three candidates is asked for about three times.
+/// How many questions are sent before giving up: about three for each of a game's three candidate codes.
 const QUESTIONS: usize = 9;
 
-/// Asks for each code that the game may have, and closes its socket when it knows.
+/// Queries each code that the game may have, and closes its socket once it has found the right one.
 #[derive(Debug)]
 pub struct Finder {
     invitation: Invitation,
     secret: Secret,
     line: Line,
-    /// Its own signalling id.
+    /// The finder's own signalling id.
     id: String,
     /// The codes that the game can have, the likeliest first.
     candidates: Vec<JoinCode>,
     asked: usize,
-    /// When the next question is due; `None` at the end.
+    /// When the next question is due; `None` once the search has ended.
     next: Option<Instant>,
     code: Option<JoinCode>,
 }
@@ -43,8 +43,8 @@ impl Finder {
         Self::with_code(now, invitation, None, secret)
     }
 
-    /// Asks only for the game's first code, to see whether the game still runs. The other codes would count as wrong
-    /// guesses if it has ended.
+    /// Asks only for the game's first code, to see whether the game still runs. If the game has ended, asking for the
+    /// other codes would count as wrong guesses.
     #[must_use]
     pub fn glance(now: Instant, invitation: Invitation, secret: Secret) -> Self {
         let mut finder = Self::new(now, invitation, secret);
@@ -52,7 +52,7 @@ impl Finder {
         finder
     }
 
-    /// Asks for the code that the game has had, if that is known.
+    /// Starts a search with `known`, the code that the game had before, if there is one.
     pub(super) fn with_code(
         now: Instant,
         invitation: Invitation,
@@ -81,7 +81,7 @@ impl Finder {
         if !self.line.is_open() {
             self.id = self.line.open_as_caller(now, &self.secret);
         }
-        // The first code is nearly always the one, and its host may just have been late.
+        // Ask for the first code twice: it is nearly always right, and its host may just have been late.
         let code = self.candidates[self.asked.saturating_sub(1) % self.candidates.len()];
         self.line.send(Kind::Offer, code.to_peer_id(), Call::Which.encode());
         (self.asked, self.next) = (self.asked + 1, Some(now + WAIT));

@@ -1,8 +1,8 @@
 //! The host's side of the door.
 //!
-//! A game tries its next code only if another game has the first one before this game has ever held it. From then on the
-//! code is settled, and the keeper registers the same code again however it has lost it. In particular, a player who
-//! wrongly takes itself for the host takes the code over for a moment, which the server reports like a taken id.
+//! A game moves on to its next code only if another game holds the code before this game has ever held one. Once
+//! granted, the code is settled: whenever the keeper loses it, the keeper registers it again. This matters when a
+//! player wrongly believes it is the host and briefly takes the code over, which the server reports as a taken id.
 
 use alloc::format;
 use alloc::string::String;
@@ -22,7 +22,7 @@ use super::line::{Line, text_of};
 use super::{Action, Heard, Side};
 use crate::cipher::KeyPair;
 
-/// The most knocks that are remembered: those of a school class. A further one is told to wait, and repeats itself.
+/// The most knocks that are stored: enough for a school class. Further callers are told to wait, and knock again.
 const KNOCKS: usize = 40;
 
 /// A knock that is not repeated for this long is forgotten. Its sender has gone.
@@ -31,7 +31,7 @@ const KNOCK_LIFE: Duration = Duration::from_secs(8);
 /// The most calls that are answered in a second. Others are dropped, and their senders repeat them.
 const CALLS_PER_SECOND: u32 = 40;
 
-/// The pauses before the socket is opened again: the first, and the longest of those that double.
+/// The first and the longest delay before the socket is reopened. The delay doubles after each failure.
 const RETRY: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(5)];
 
 /// The pause between two probes, which the keeper sends to its own id. A socket can be dead and still seem open.
@@ -40,14 +40,14 @@ const PROBE_INTERVAL: Duration = Duration::from_secs(5);
 /// How long a probe may take to come back, including the time to open the socket.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// What becomes of a knock.
+/// How the keeper answers a knock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Policy {
     /// The host decides.
     Ask,
-    /// It is admitted.
+    /// Every knock is admitted.
     Open,
-    /// It is refused.
+    /// Every knock is refused.
     Closed,
 }
 
@@ -71,7 +71,7 @@ enum Step {
     GiveUp,
 }
 
-/// Holds the code of a game, and answers those who call it.
+/// Holds a game's code on the signalling server, and answers calls to that code.
 #[derive(Debug)]
 pub struct Keeper {
     invitation: Invitation,
@@ -86,7 +86,7 @@ pub struct Keeper {
     policy: Policy,
     knocks: Vec<Knock>,
     last_number: u32,
-    /// The end of the present second, and the calls in it.
+    /// The rate limit's window: when the current second ends, and how many calls have arrived in it.
     calls: (Instant, u32),
 }
 
@@ -97,7 +97,7 @@ impl Keeper {
         Self::with_code(now, invitation, None, secret)
     }
 
-    /// Asks the server for the code that the game has had, if that is known.
+    /// Asks the server for `known`, the code that the game had before, or else for the game's first code.
     pub(super) fn with_code(
         now: Instant,
         invitation: Invitation,
@@ -127,13 +127,13 @@ impl Keeper {
         self.is_settled.then_some(self.code)
     }
 
-    /// Those who wait for the host's decision, the earliest first, each with a number for [`Self::decide`].
+    /// The newcomers who await the host's decision, earliest first, each with a number for [`Self::decide`].
     pub fn waiting(&self) -> impl Iterator<Item = (u32, &Name)> {
         let waiting = self.knocks.iter().filter(|knock| knock.reply == Reply::Wait);
         waiting.map(|knock| (knock.number, &knock.name))
     }
 
-    /// Applies a policy to those who wait, and to all who come.
+    /// Sets the policy for waiting knocks and for future ones.
     pub fn set_policy(&mut self, policy: Policy) {
         if core::mem::replace(&mut self.policy, policy) != policy && policy != Policy::Ask {
             for number in self.waiting().map(|(number, _)| number).collect::<Vec<_>>() {
@@ -142,7 +142,7 @@ impl Keeper {
         }
     }
 
-    /// Gives the invitation to one who waits, or refuses it.
+    /// Admits or refuses the waiting knock `number`. An admitted newcomer receives the invitation.
     pub fn decide(&mut self, number: u32, admits: bool) {
         let waits = |knock: &&mut Knock| knock.number == number && knock.reply == Reply::Wait;
         let Some(knock) = self.knocks.iter_mut().find(waits) else { return };
@@ -154,7 +154,7 @@ impl Keeper {
         };
         knock.reply = admits.then(invitation).flatten().unwrap_or(Reply::No);
         if self.policy == Policy::Closed {
-            // A former player knows the game's id, even after the invitation was replaced. The session admits it.
+            // Even after a new invitation, a former player knows the game's id, and the session admits that player.
             let proof = join_code::proof(Invitation::public(self.invitation.game), &knock.caller);
             self.line.send(Kind::Answer, knock.caller.clone(), Reply::Here(proof).encode());
         }
@@ -163,7 +163,7 @@ impl Keeper {
 
     fn open(&mut self, now: Instant) {
         self.line.open(now, self.code.to_peer_id(), join_code::token(self.invitation));
-        // PeerServer sends no `OPEN` to a client that takes an id over, as a new host does. It passes the probe on.
+        // PeerServer sends no `OPEN` to a new host that takes the id over, but it does forward a probe.
         self.probe(now);
     }
 
@@ -178,7 +178,7 @@ impl Keeper {
         self.pause = (self.pause * 2).min(RETRY[1]);
     }
 
-    /// Another game has the code.
+    /// Moves on to the next candidate code, because another game holds this one.
     fn try_next_code(&mut self, now: Instant) {
         let next = JoinCode::candidates(self.invitation).skip_while(|&it| it != self.code).nth(1);
         self.code = next.unwrap_or_else(|| JoinCode::of(self.invitation, 0));

@@ -30,7 +30,7 @@ pub enum Answer {
     NotYet,
     /// The host has heard it, and has not decided.
     Heard,
-    /// The host has given the invitation, or the code is that of a game whose invitation this browser has already.
+    /// The host has sent the invitation, or this browser already has the invitation of the game with this code.
     Admitted(Invitation),
     /// The host says no.
     Refused,
@@ -52,7 +52,7 @@ pub struct Knocker {
     /// The invitation of the game that this browser has last played in.
     former: Option<Invitation>,
     line: Line,
-    /// Its own signalling id.
+    /// The knocker's own signalling id.
     id: String,
     answer: Answer,
     next_knock: Instant,
@@ -66,9 +66,9 @@ impl Knocker {
         Self::returning(now, code, name, None, secret)
     }
 
-    /// Knocks for somebody who has played in the game with the invitation `former`. If the code is that game's, the
-    /// answer is that invitation, even at a closed door. The host is not asked: its session knows its players by their
-    /// keys.
+    /// Knocks for a player who has played in the game with the invitation `former`. If the code belongs to that game,
+    /// the answer is `former`, even if the door is closed. The host need not decide, because its session recognises
+    /// players by their keys.
     #[must_use]
     pub fn returning(
         now: Instant,
@@ -117,7 +117,7 @@ impl Knocker {
         self.next_knock = now + REPEAT;
     }
 
-    /// The answer that a message gives, if it gives one.
+    /// The answer that a message implies, if any.
     fn read(&mut self, envelope: &Envelope<Payload>) -> Option<Answer> {
         if envelope.kind == Kind::Error {
             let reason = envelope.payload.as_ref()?.msg.as_deref()?;
@@ -125,11 +125,11 @@ impl Knocker {
         }
         envelope.src.as_ref().filter(|&sender| *sender == self.code.to_peer_id())?;
         match (envelope.kind, Reply::decode(text_of(envelope))) {
-            // A code that was held a moment ago may be passing to a new host.
+            // `EXPIRE` is final only before the first reply. After a reply, the code may be passing to a new host.
             (Kind::Expire, _) if self.answer == Answer::NotYet => Some(Answer::Unknown),
             (Kind::Answer, Some(Reply::Wait)) => Some(Answer::Heard),
             (Kind::Answer, Some(Reply::No)) => Some(Answer::Refused),
-            // If the proof is that of another game, the next knock is a stranger's.
+            // If the proof belongs to another game, `former` is dropped and the next knock is an ordinary one.
             (Kind::Answer, Some(Reply::Here(proof))) => {
                 let former = self.former.take()?;
                 let proves = |invitation| join_code::proof(invitation, &self.id) == proof;

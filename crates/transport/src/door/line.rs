@@ -70,7 +70,7 @@ impl Line {
         self.actions.pop_front()
     }
 
-    /// The earlier of the next heartbeat and of its owner's time.
+    /// The earlier of the next heartbeat and `owners`, the owner's own wake time.
     pub(super) fn next_wake(&self, owners: Option<Instant>) -> Option<Instant> {
         self.heartbeat.into_iter().chain(owners).min()
     }

@@ -12,7 +12,7 @@ use protocol::time::Instant;
 
 use super::{Action, Finder, Heard, Keeper, Side};
 
-/// How long after the start of an unsuccessful search for the code the next one starts.
+/// The time from the start of a failed search for the code to the start of the next search.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(60);
 
 /// What a page's session says about its place in the game.
@@ -32,10 +32,10 @@ pub struct Situation {
 #[derive(Debug)]
 pub struct Member {
     invitation: Invitation,
-    /// The code that earlier parts have learned.
+    /// The code that an earlier keeper or finder learned.
     known: Option<JoinCode>,
     part: Part,
-    /// Whether the socket of the former part is still to be closed.
+    /// Whether the socket of the previous keeper or finder must still be closed.
     must_close: bool,
 }
 
@@ -47,8 +47,8 @@ enum Part {
 }
 
 impl Member {
-    /// A page that does nothing until [`Self::follow`] is called. `remembered` is the code that it showed before a
-    /// reload; the code of another invitation is ignored.
+    /// Creates a member that is idle until [`Self::follow`] is called. `remembered` is the code that the page showed
+    /// before a reload; it is ignored if it belongs to another invitation.
     #[must_use]
     pub fn new(invitation: Invitation, remembered: Option<JoinCode>) -> Self {
         let known = JoinCode::candidates(invitation).find(|&code| Some(code) == remembered);
@@ -71,7 +71,7 @@ impl Member {
         }
     }
 
-    /// Takes the part that the situation requires. `secret` gives a new secret at each call.
+    /// Becomes a keeper, a finder or idle, as the situation requires. `secret` must return a new secret at each call.
     pub fn follow(&mut self, now: Instant, situation: Situation, secret: impl FnOnce() -> Secret) {
         let Situation { host, is_host, is_connected, is_in_round } = situation;
         let is_outdated = match &self.part {
@@ -92,7 +92,7 @@ impl Member {
             let keeper = Keeper::with_code(now, self.invitation, self.known, secret());
             self.part = Part::Keeps(keeper.into());
         } else if !is_in_round {
-            // A page that knows the code asks a new host too: one of an older version may hold another.
+            // Ask a new host even if the code is known: a host of an older version may hold a different code.
             let finder = Finder::with_code(now, self.invitation, self.known, secret()).into();
             self.part = Part::Finds { finder, host, since: now };
         }
