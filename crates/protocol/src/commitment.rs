@@ -20,8 +20,8 @@ pub struct Commitment {
     pub most_presses: u32,
     /// The roots of the chains, in the order of [`ChainKind::ALL`].
     pub roots: [Element; 3],
-    /// The player's signature of [`statement`](Self::statement). A replica that is waiting for it keeps
-    /// the commitment to itself.
+    /// The player's signature of [`statement`](Self::statement). `None` while signing is pending; the replica does not
+    /// send the commitment until then.
     pub signed_by: Option<SignedBy>,
 }
 
@@ -38,20 +38,20 @@ impl Commitment {
 }
 
 /// The end of a replica's count in a round: its player adds nothing more. The final number of presses is
-/// [`Commitment::most_presses`] less those that are unused.
+/// [`Commitment::most_presses`] minus `unused`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Seal {
     /// The replica.
     pub replica: Replica,
     /// The presses that the replica could have made, and did not.
     pub unused: u32,
-    /// The element of the replica's hash chain that proves it.
+    /// The element of the replica's seal chain that proves `unused`.
     pub element: Element,
 }
 
-/// The hash of a final count and its seal, which a player sends before it shows them: a commitment scheme
-/// (M. Blum, *Coin Flipping by Telephone*, 1981). It hides the count, because it covers the seal's element, which
-/// is secret until then. It binds the player, because two counts with one hash of 16 bytes take 2⁶⁴ tries to find.
+/// The hash of a final count and its seal, which a player sends before revealing them: a commitment scheme (M. Blum,
+/// *Coin Flipping by Telephone*, 1981). The hash hides the count, because it covers the seal's still secret element. It
+/// binds the player, because finding two counts with the same 16-byte hash takes 2⁶⁴ tries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SealHash(ByteArray<16>);
 
@@ -79,8 +79,7 @@ pub enum ChainKind {
     Positive,
     /// The number of decrements.
     Negative,
-    /// The number of presses that the replica could make and will not. It can be raised, which
-    /// lowers the final count, but not lowered.
+    /// The number of presses that the replica gives up. This number can only rise, so the final count can only fall.
     Seal,
 }
 
@@ -88,8 +87,8 @@ impl ChainKind {
     /// All kinds, in the order of [`Commitment::roots`].
     pub const ALL: [Self; 3] = [Self::Positive, Self::Negative, Self::Seal];
 
-    /// The identifier of a replica's chain of this kind in a round. A player's id is made
-    /// of the game, so no two games share a chain.
+    /// The identifier of a replica's chain of this kind in a round. A player's id is derived from the game's id, so no
+    /// two games share a chain.
     #[must_use]
     pub fn id(self, round: RoundId, replica: Replica) -> ChainId {
         let mut id = context(round, replica);
@@ -98,7 +97,7 @@ impl ChainKind {
     }
 }
 
-/// The bytes of a round and a replica. The last three are zero.
+/// Packs a round and a replica into 16 bytes, of which the last three are zero.
 fn context(round: RoundId, replica: Replica) -> [u8; 16] {
     let RoundId { match_no, round_no } = round;
     let numbers = u64::from(match_no) << 48

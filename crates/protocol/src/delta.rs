@@ -67,7 +67,7 @@ pub struct RoundDelta {
 }
 
 impl RoundDelta {
-    /// Nothing of a round.
+    /// An empty delta for `round`.
     #[must_use]
     pub const fn new(round: RoundId) -> Self {
         Self { round, commitments: Vec::new(), counts: Vec::new(), seals: Vec::new() }
@@ -100,8 +100,8 @@ pub struct Count {
     pub elements: [Element; 2],
 }
 
-/// One replica's entry of the PN-Counter of the round that runs, in the short form of the live channel. At
-/// first it takes three bytes.
+/// One replica's entry of the current round's PN-Counter, in the compact form of the live channel. It takes three bytes
+/// while its numbers are small.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LiveCount {
     /// The replica, by the player's place in the roster of the stage.
@@ -112,7 +112,7 @@ pub struct LiveCount {
     pub negative: u32,
 }
 
-/// A replica, named by its player's position in a roster: that position, and 256 more for each incarnation.
+/// A replica in compact form: its player's position in a roster, plus 256 times its incarnation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PlacedReplica(u32);
 
@@ -136,7 +136,7 @@ impl PlacedReplica {
         self.0.to_le_bytes()[0]
     }
 
-    /// The replica; `None` if there is none with this name.
+    /// Looks the replica up in `roster`. `None` if the position or the incarnation is out of range.
     #[must_use]
     pub fn resolve(self, roster: &[PlayerId]) -> Option<Replica> {
         let [place, low, high, rest] = self.0.to_le_bytes();
@@ -154,7 +154,7 @@ pub enum Section {
     Members,
     /// The profiles.
     Profiles,
-    /// The commitments of one round. They change only before it, and when somebody comes back in it.
+    /// The commitments of one round. They change only before the round, or when a player returns during it.
     Commitments(RoundId),
     /// One round's counts and seals. While it runs, they change all the time.
     Counts(RoundId),
@@ -173,9 +173,9 @@ pub struct Digest {
 /// Two hashes of a replica's state. Replicas compare them often, and digests only if they differ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Checksum {
-    /// Of the counts and seals of the round that runs, which change all the time.
+    /// The hash of the current round's counts and seals, which change all the time.
     pub counts: u64,
-    /// Of everything else.
+    /// The hash of everything else.
     pub rest: u64,
 }
 
@@ -186,14 +186,14 @@ pub struct StampedProfile {
     pub stamp: u32,
     /// The profile.
     pub profile: Profile,
-    /// The player's signature of [`statement`](Self::statement). A player that is waiting for it keeps
-    /// the profile to itself.
+    /// The player's signature of [`statement`](Self::statement). `None` while signing is pending; the player does not
+    /// send the profile until then.
     pub signed_by: Option<SignedBy>,
 }
 
 impl StampedProfile {
-    /// The statement that the player signs: this is its profile. The player's id is made of the game, so the
-    /// statement counts in no other game.
+    /// The statement that `player` signs to confirm this profile. A player's id is derived from the game's id, so the
+    /// statement is valid in no other game.
     #[must_use]
     pub fn statement(&self, player: PlayerId) -> Statement {
         let player: [u8; 8] = player.into();
@@ -211,9 +211,9 @@ pub struct Profile {
     pub colour: Colour,
     /// Whether the player plays.
     pub participation: Participation,
-    /// The team that the player chose. `None`: the host deals one to it.
+    /// The team that the player chose. If `None`, the host assigns one.
     pub team: Option<Team>,
-    /// The last round in which the player's own page found that a program might press the keys.
+    /// The last round in which the player's own page suspected that a program was pressing the keys.
     pub mechanical_in: Option<RoundId>,
 }
 
@@ -241,12 +241,12 @@ impl Profile {
 /// The part that a player chose to take in the game.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Participation {
-    /// It plays.
+    /// The player takes part in rounds.
     Player,
-    /// It watches.
+    /// The player only watches.
     Spectator,
-    /// It is a spectator without a person, such as a television. It is not listed among the players,
-    /// nobody waits for it, and it hosts only if nobody else is there.
+    /// A spectator without a person, such as a television. A display is not listed among the players, nobody waits for
+    /// it, and it hosts only if nobody else is there.
     Display,
 }
 

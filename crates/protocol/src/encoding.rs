@@ -15,15 +15,15 @@ pub fn plain_bytes(data: &impl Serialize) -> Vec<u8> {
 
 /// Appends the encoding of plain data to `bytes`.
 pub(crate) fn append(bytes: Vec<u8>, data: &impl Serialize) -> Vec<u8> {
-    // Not `expect`, which would bring the names of all errors into the app.
+    // `expect` would link the names of all postcard errors into the app.
     let Ok(bytes) = postcard::serialize_with_flavor(data, Appender(bytes)) else {
         panic!("plain data is always encodable");
     };
     bytes
 }
 
-/// A vector to which postcard appends. Ids and elements come byte by byte, and [`postcard::to_extend`] makes an
-/// iterator of each byte.
+/// A postcard flavor that appends to a vector. Ids and chain elements are serialised byte by byte, and
+/// [`postcard::to_extend`] would create an iterator for each byte.
 struct Appender(Vec<u8>);
 
 impl postcard::ser_flavors::Flavor for Appender {

@@ -70,8 +70,8 @@ pub fn hash_description(sdp: &str) -> PartHash {
     hash(Purpose::Transcript, &[b"description", sdp.as_bytes()])
 }
 
-/// The hash of a hello. It leaves out the signatures of the request and the claim. They are verified by
-/// themselves, and the sender may still be waiting for them.
+/// The hash of a hello, without the signatures of its request and its claim. Those signatures are verified separately,
+/// and may still be pending at the sender.
 #[must_use]
 pub fn hash_hello(hello: &Hello) -> PartHash {
     let claim = hello.host_term().map(|term| Claim { term, signed_by: None });
@@ -82,12 +82,12 @@ pub fn hash_hello(hello: &Hello) -> PartHash {
 /// Digits of the number of a restart in its proof: 35 bits.
 const NUMBER_DIGITS: u32 = 7;
 
-/// Proves that a session description which restarts ICE is from the other end of a link: the restart's number
-/// and a message authentication code, as text for [`Payload::msg`](crate::signalling::Payload::msg).
+/// Authenticates a session description that restarts ICE. Returns the restart's number and a message authentication
+/// code, as text for [`Payload::msg`](crate::signalling::Payload::msg).
 ///
-/// The key is the statement that the offerer has signed in the handshake. It depends on both hellos, which
-/// travel on the link itself, so the signalling server does not know it. The number rises, so the server can't
-/// send an old description again.
+/// The key is the statement that the offerer signed in the handshake. That statement depends on both hellos, which
+/// travel on the link itself, so the signalling server does not know it. The number rises with each restart, so the
+/// server can't replay an old description.
 #[must_use]
 pub fn prove_restart(handshake: Statement, signer: Side, number: u32, sdp: &str) -> String {
     let signer = [u8::from(signer == Side::Offerer)];
@@ -97,7 +97,7 @@ pub fn prove_restart(handshake: Statement, signer: Side, number: u32, sdp: &str)
     base32::encode(number.into(), NUMBER_DIGITS) + &base32::encode(code, 13)
 }
 
-/// The number of the restart that a proof is for, if it is one.
+/// Reads the restart's number from a proof, without verifying the proof. `None` if the text starts with no number.
 #[must_use]
 pub fn number_of_restart(proof: &str) -> Option<u32> {
     let number = proof.get(..NUMBER_DIGITS as usize)?;

@@ -23,7 +23,7 @@ const PLAYER_DIGITS: u32 = 13;
 #[error("not an id")]
 pub struct ParseIdError;
 
-/// A game, as one link names it. Written as twelve base-32 digits.
+/// The id of a game. Written as twelve base-32 digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(from = "[u8; 8]", into = "[u8; 8]")]
 pub struct GameId(u64);
@@ -62,14 +62,13 @@ impl FromStr for GameId {
     }
 }
 
-/// A player of one game. One tab of a browser has it at a time, and another tab can go on as it. Eight bytes
-/// on the wire.
+/// The id of a player in one game; eight bytes on the wire. Only one browser tab uses an id at a time, but another tab
+/// can take it over.
 ///
-/// The id is made of the player's public key and the game ([`PlayerId::of`]). So nobody can take
-/// another's id: somebody would have to find a second key with the same id, at a probability of 2⁻⁶⁴
-/// a try, and tries for one game are worth nothing for another. A player can make two keys with
-/// *one* id, in some 2³² tries; both are its own, and it gains nothing. Nothing links the ids of one
-/// person in two games, because each game gets a key of its own.
+/// The id is a hash of the player's public key and the game's id ([`PlayerId::of`]). Stealing an id would take a second
+/// key with the same hash: each try succeeds with a probability of 2⁻⁶⁴, and tries for one game are useless for
+/// another. A player can find two keys with the *same* id in about 2³² tries, but owns both and gains nothing. One
+/// person's ids in two games can't be linked, because each game gets its own key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(from = "[u8; 8]", into = "[u8; 8]")]
 pub struct PlayerId(u64);
@@ -121,9 +120,9 @@ impl FromStr for PlayerId {
     }
 }
 
-/// A replica of the game's state that writes counts: a player in one incarnation. Each page load is a
-/// new incarnation. Its last count may be lost, and a count that began again from zero under the old key
-/// would be hidden by the old one.
+/// A writer of counts: a player in one incarnation. Each page load is a new incarnation, because a reloaded page may
+/// have lost its last count. If it counted from zero again in the same entry, the old, higher count would hide the new
+/// presses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Replica {
     /// The player that the count belongs to.
@@ -136,8 +135,8 @@ pub struct Replica {
 /// clients accept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Address {
-    /// An address of a game's host, whichever player hosts. Index 0 is the usual one. The further
-    /// ones serve while the server still keeps those before them for a host that vanished.
+    /// An address of a game's host, whichever player that is. Index 0 is the usual one. A higher index is used while
+    /// the server still reserves the lower ones for hosts that vanished.
     Host {
         /// The game that is hosted there.
         game: GameId,
@@ -190,8 +189,8 @@ impl fmt::Display for Address {
 impl FromStr for Address {
     type Err = ParseIdError;
 
-    /// Reads a peer id. The signalling server compares ids as texts, so another spelling of an address is the
-    /// id of another client.
+    /// Parses a peer id, accepting only the canonical spelling. The signalling server compares ids as strings, so any
+    /// other spelling of an address names a different client.
     fn from_str(text: &str) -> Result<Self, ParseIdError> {
         let (game, whose) = text.split_once('-').ok_or(ParseIdError)?;
         let game = game.parse()?;

@@ -26,23 +26,23 @@ impl InviteCode {
         Self(GameId::from_random(bits))
     }
 
-    /// The message authentication code of a statement with this code as the key: the hash of a message of
-    /// fixed length and the secret.
+    /// The message authentication code of a statement, keyed with this invite code: the hash of the fixed-length
+    /// statement followed by the code.
     fn authenticate(self, statement: Statement) -> ByteArray<16> {
         let code: [u8; 8] = self.0.into();
         ByteArray::new(truncated(hash(Purpose::Invitation, &[statement.as_bytes(), &code])))
     }
 }
 
-/// The invite code of a game and the last three that it has replaced, the latest first. Until there are three,
-/// the first code fills their places.
+/// A game's current invite code and the three before it, newest first. In a game with fewer former codes, the first
+/// code fills the remaining places.
 ///
-/// A player that was away may know an older code than its host. It recognises the host by that one.
+/// A player who was away may know only an older code, and recognises the host by that code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct InviteCodes([InviteCode; 4]);
 
 impl InviteCodes {
-    /// The codes of a game that has not replaced this one.
+    /// The codes of a game whose first code, `code`, has never been replaced.
     #[must_use]
     pub const fn new(code: InviteCode) -> Self {
         Self([code; 4])
@@ -61,7 +61,7 @@ impl InviteCodes {
         self.learn(InviteCode::from_random(u64::from_be_bytes(random)));
     }
 
-    /// Takes in the code of an invitation. If it is not among these, it is taken to be later.
+    /// Records the code of an invitation. An unknown code is assumed to be newer, and becomes the present code.
     pub fn learn(&mut self, code: InviteCode) {
         if !self.0.contains(&code) {
             self.0.rotate_right(1);
@@ -69,8 +69,8 @@ impl InviteCodes {
         }
     }
 
-    /// Proves to the other side of a handshake that this side knows the codes. The statement is the one
-    /// that this side signs, so the proof is worthless on every other invitation.
+    /// Proves to the other side of a handshake that this side knows the codes. `statement` is the handshake statement
+    /// that this side signs, so the proof is worthless in any other handshake.
     #[must_use]
     pub fn prove(self, statement: Statement) -> InviteProof {
         InviteProof(self.0.map(|code| code.authenticate(statement)))

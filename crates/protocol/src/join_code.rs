@@ -21,20 +21,20 @@ use crate::signalling::CODE_PREFIX;
 /// The characters of a code. None looks like another, and without vowels they spell no word.
 pub const ALPHABET: &str = "CFHJKLMQRTWXY2346789";
 
-/// The number of characters in a code. There are 64 million codes, of which 61 million are drawn.
+/// The number of characters in a code. Of the 64 million codes, 61 million can be drawn; the others are rude.
 pub const LENGTH: usize = 6;
 
 /// The number of codes that a game can try. Among a thousand games, one in 10¹⁴ finds all of them taken.
 const ATTEMPTS: u8 = 3;
 
-/// Characters outside the alphabet that people read in place of one in it, each with the one that is meant.
+/// Pairs of a character outside the alphabet and the alphabet's character that people misread as it.
 const LOOK_ALIKES: [[u8; 2]; 8] = [*b"OQ", *b"0Q", *b"IL", *b"1L", *b"Z2", *b"B8", *b"G6", *b"VY"];
 
 /// Obscenities, slurs and symbols of hate that the alphabet can spell, in English and other widely spoken languages.
 const RUDE_GROUPS: &str = "69 88 HH 666 KKK XXX WTF FCK FKC FCQ FKK FXK F4K F4C FML JFC CCK CLT TWT TW4T \
                            J3W HTLR K4CK CTM XYJ KRW";
 
-/// A code by which somebody knocks at a game.
+/// A code with which a newcomer asks a game's host for the invitation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct JoinCode([u8; LENGTH]);
 
@@ -44,8 +44,8 @@ pub struct JoinCode([u8; LENGTH]);
 pub struct ParseJoinCodeError;
 
 impl JoinCode {
-    /// The code of a game. `attempt` rises while another game holds the code. Every player computes the same ones,
-    /// so a code outlasts a change of host, and ends when the invitation is replaced.
+    /// The code of a game. The host tries the next `attempt` if another game holds the code. Every player computes the
+    /// same codes, so a code survives a change of host, and ends when the invitation is replaced.
     #[must_use]
     pub fn of(invitation: Invitation, attempt: u8) -> Self {
         let bytes: [u8; 2 * LENGTH] = derive(b"code", invitation, &[attempt]);
@@ -103,7 +103,7 @@ impl FromStr for JoinCode {
 
 /// Draws the invitation of a new game from a source of random bits. None of the game's codes contains a rude group.
 ///
-/// It draws another invitation, and not another code, because pages of all versions must derive the same code from it.
+/// A rude code is avoided by redrawing the invitation, because all versions must derive the same codes from it.
 pub fn draw_invitation(mut random: impl FnMut() -> u64) -> Invitation {
     let game = GameId::from_random(random());
     let mut bits = random();
@@ -137,7 +137,7 @@ pub fn token(invitation: Invitation) -> String {
     to_hex(&derive::<16>(b"hold", invitation, &[]))
 }
 
-/// The proof, for the caller with this signalling id, that a code is that of its game.
+/// Proves to the caller with this signalling id that the holder of a code knows `invitation`.
 #[must_use]
 pub fn proof(invitation: Invitation, caller: &str) -> [u8; 16] {
     derive(b"here", invitation, caller.as_bytes())
@@ -161,7 +161,7 @@ pub enum Call {
     Which,
 }
 
-/// A message of the holder of a code.
+/// A reply from the holder of a code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
     /// The host has not decided.
@@ -189,7 +189,7 @@ impl Call {
         }
     }
 
-    /// Reads a message; `None` if the text is none.
+    /// Parses a call; `None` if the text is not a valid call.
     #[must_use]
     pub fn decode(text: &str) -> Option<Self> {
         match words(text) {
@@ -214,7 +214,7 @@ impl Reply {
         }
     }
 
-    /// Reads a message; `None` if the text is none.
+    /// Parses a reply; `None` if the text is not a valid reply.
     #[must_use]
     pub fn decode(text: &str) -> Option<Self> {
         match words(text) {

@@ -3,8 +3,8 @@
 
 use core::time::Duration;
 
-/// The version of the peer protocol. It rises with every change that an older page would misread. A
-/// peer of another version is refused, and its player reads why.
+/// The version of the peer protocol. It rises with every change that an older page would misread. A peer of another
+/// version is refused, and its page shows the reason.
 pub const PROTOCOL_VERSION: u32 = 14;
 
 /// The version that a host names when it refuses a peer that does not know the Party rules. It is later than
@@ -16,9 +16,9 @@ pub const PARTY_VERSION: u32 = 15;
 /// closed.
 pub const MESSAGE_BYTES: usize = 16 * 1024;
 
-/// The most players in one round. While as many are connected, newcomers are refused with
-/// [`Refusal::Full`](crate::peer::Refusal::Full). A member that comes back is let in, and watches if the round
-/// is full. The design's goal is a hundred.
+/// The most players in one round. While this many are connected, newcomers are refused with
+/// [`Refusal::Full`](crate::peer::Refusal::Full). A returning member is still admitted, and watches if the round is
+/// full. The design's goal is a hundred.
 pub const PLAYERS: usize = 128;
 
 /// The most incarnations of one player that may write into one round: a reload every four seconds of
@@ -54,7 +54,6 @@ pub const QUEUED_SIGNALS: usize = 64;
 /// How often a client sends a heartbeat to the signalling server: PeerJS's `pingInterval`.
 pub const SIGNAL_HEARTBEAT: Duration = Duration::from_secs(5);
 
-/// The lease that our own client asks for: three heartbeats. It is short because a host's id stays
-/// taken for as long after the host vanished, and a game may be waiting for its next host to
-/// register it.
+/// The lease that our own client asks for: three heartbeats. It is short because a vanished host's id stays taken until
+/// the lease ends, while the game's next host may be waiting to register that id.
 pub const SIGNAL_LEASE: Duration = Duration::from_secs(15);

@@ -17,8 +17,8 @@ pub struct Member {
     /// The position in the order in which the hosts entered members; 0 is the first. It decides
     /// the order of succession.
     pub seat: u32,
-    /// The player's signature of its request to join ([`Member::statement`]). A player that is waiting for it
-    /// greets nobody.
+    /// The player's signature of its request to join ([`Member::statement`]). `None` while signing is pending; the
+    /// player sends no hello until then.
     pub request: Option<SignedBy>,
 }
 

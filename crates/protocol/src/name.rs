@@ -75,7 +75,7 @@ impl Name {
 impl TryFrom<String> for Name {
     type Error = NameError;
 
-    /// Takes a text that is a name already, as it is sent or as it is shown.
+    /// Accepts a text that is already a valid name, in either its wire form or its displayed form.
     fn try_from(text: String) -> Result<Self, NameError> {
         let text = if text.is_ascii() { text } else { with_flags(&text, |flag| flag).collect() };
         if text.chars().count() > NAME_CHARS {
@@ -98,7 +98,7 @@ impl fmt::Display for Name {
     }
 }
 
-/// The characters of a text, with the second form of each flag in place of the first.
+/// The characters of a text, with flags converted. `forms` maps each flag to the pair (form to find, replacement).
 fn with_flags(mut rest: &str, forms: fn(Flag) -> Flag) -> impl Iterator<Item = char> {
     let parts = core::iter::from_fn(move || {
         let letter = rest.get(..rest.chars().next()?.len_utf8())?;
@@ -112,8 +112,8 @@ fn with_flags(mut rest: &str, forms: fn(Flag) -> Flag) -> impl Iterator<Item = c
 
 type Flag = (&'static str, &'static str);
 
-/// The flags of England, Scotland and Wales, and their forms in a name. They are spelled with tag characters, which
-/// can hide any text and which peers refuse. A variation selector stands for the tags.
+/// The flags of England, Scotland and Wales, each in its Unicode form and its wire form. Unicode spells them with tag
+/// characters, which peers refuse because tags can hide any text. The wire form uses a variation selector instead.
 const FLAGS: [Flag; 3] = [
     ("🏴\u{e0067}\u{e0062}\u{e0065}\u{e006e}\u{e0067}\u{e007f}", "🏴\u{fe00}"),
     ("🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}", "🏴\u{fe01}"),
@@ -126,8 +126,8 @@ const fn is_within_word(c: char) -> bool {
     matches!(c, '\u{ad}' | '\u{180e}' | '\u{2060}' | '\u{feff}' | '\u{e0000}'..='\u{e0fff}')
 }
 
-/// Cuts a text after at most [`NAME_CHARS`] characters, where a grapheme cluster ends if it has one
-/// there: a simple form of the rules of Unicode Standard Annex 29.
+/// Truncates a text to at most [`NAME_CHARS`] characters, at the end of a grapheme cluster if possible. Clusters follow
+/// a simplified form of Unicode Standard Annex 29.
 fn truncate(name: &mut String) {
     let Some((limit, _)) = name.char_indices().nth(NAME_CHARS) else { return };
     let (mut end, mut before, mut flag_letters) = (0, ' ', 0);
@@ -180,9 +180,8 @@ const fn is_joiner(c: char) -> bool {
         '\u{180b}'..='\u{180d}' | '\u{180f}' | '\u{200c}'..='\u{200d}' | '\u{fe00}'..='\u{fe0f}')
 }
 
-/// Where the combining marks begin and end in Unicode, in turn: those that are drawn above or below a letter
-/// (combining classes from 200), and those of the scripts that stack them. Scripts that nobody writes any
-/// more are left out.
+/// Alternating starts and exclusive ends of the ranges of combining marks: marks that are drawn above or below a letter
+/// (combining classes from 200), and the marks of scripts that stack them. Extinct scripts are left out.
 const MARK_EDGES: [u32; 130] = [
     0x300, 0x370, 0x483, 0x48a, 0x591, 0x5be, 0x5bf, 0x5c8, 0x610, 0x61b, 0x64b, 0x660, 0x670,
     0x671, 0x6d6, 0x6ee, 0x730, 0x74b, 0x7eb, 0x7f4, 0x7fd, 0x7fe, 0x816, 0x82e, 0x859, 0x85c,

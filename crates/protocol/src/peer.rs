@@ -23,11 +23,11 @@ use crate::limits::{MESSAGE_BYTES, PROTOCOL_VERSION};
 use crate::stage::{Claim, RoundId, StageTag, Term};
 use crate::time::GameTime;
 
-/// An encoded message. One with as many counts as [`ProvedCounts`] holds in place takes no memory on the heap.
+/// An encoded message. A message whose [`ProvedCounts`] fit inline also fits inline here, without an allocation.
 pub type Bytes = SmallVec<[u8; 160]>;
 
-/// Counts, each with the proofs of both numbers ([`Count::elements`](crate::delta::Count::elements)). Those of
-/// seven players take no memory on the heap. A host of more than eight sends a [`Message::Broadcast`].
+/// Counts, each with the proofs of both numbers ([`Count::elements`](crate::delta::Count::elements)). Up to seven are
+/// stored inline. A host of more than eight players sends a [`Message::Broadcast`] instead.
 pub type ProvedCounts = SmallVec<[(LiveCount, [Element; 2]); 7]>;
 
 /// The two data channels of a link.
@@ -90,15 +90,15 @@ pub enum Message {
     },
     /// Entries of the replicated state that changed. On the control channel.
     Delta(Delta),
-    /// A summary of the sender's state: on a new link, when the host changes, and when more differs than the
-    /// counts of the round that runs. On the control channel.
+    /// A summary of the sender's state. It is sent on a new link, when the host changes, and when two states differ in
+    /// more than the current round's counts. On the control channel.
     Digest(Digest),
     /// Asks for whole sections. On the control channel.
     Pull {
         /// The sections, at most [`SECTIONS_IN_PULL`](crate::limits::SECTIONS_IN_PULL) of them.
         sections: Vec<Section>,
-        /// Whether the answer must include the entries of players who are connected to the host, and so
-        /// send their own.
+        /// Whether the answer must also include the entries of players who are connected to the host. Those players
+        /// normally send their entries themselves.
         everything: bool,
     },
     /// Answers a pull, in one message or several. On the control channel.
@@ -129,10 +129,10 @@ pub enum Message {
         /// Proves that the sender knows the game's invite codes. A member may know older ones.
         invitation: InviteProof,
     },
-    /// From a guest, in a pause: how it should end. On the control channel.
+    /// From a guest: its vote on ending a pause. On the control channel.
     Vote {
-        /// The id of the pause ([`StageRecord::pause_id`](crate::stage::StageRecord::pause_id)). A vote
-        /// that arrives after it changes nothing.
+        /// The id of the pause ([`StageRecord::pause_id`](crate::stage::StageRecord::pause_id)). A vote that arrives
+        /// after that pause has ended is ignored.
         pause: RoundId,
         /// The vote.
         vote: Vote,
@@ -143,13 +143,12 @@ pub enum Message {
     Gesture(Gesture),
     /// From the host: gestures of these players. On the live channel.
     Gestures(Vec<(PlayerId, Gesture)>),
-    /// Between guests: the sender hears nothing of the host with this term. On the live channel. The
-    /// host's successor asks with it again and again whether the others hear something, and they answer with it
-    /// if they do not.
+    /// Between guests: the sender hears nothing from the host of this term. On the live channel. The host's successor
+    /// sends it repeatedly as a question, and each guest that does not hear the host either sends it back.
     Suspect(Term),
     /// Counts that changed in the round that runs. On the live channel.
     Counts {
-        /// The stage in which the round runs, and whose roster the counts name.
+        /// The stage of the round. The counts name their players by position in this stage's roster.
         stage: StageTag,
         /// The counts.
         counts: ProvedCounts,
@@ -166,8 +165,8 @@ pub enum Message {
     },
     /// Two hashes of the sender's state. On the control channel.
     Checksum(Checksum),
-    /// After a round, on the control channel. A guest sends it when it has closed its count. The host sends it when
-    /// it has the hashes of all players, and everybody then shows its last presses and its seal.
+    /// After a round, on the control channel. A guest sends it once its count is closed. The host sends it once it has
+    /// every player's hash, and then all players reveal their last presses and their seals.
     ///
     /// At a result and on the podium, a host of [`Revision::Crowds`] sends it with the hash of the
     /// [scores](SealHash::of_scores) that are final. Earlier peers ignore it there.
@@ -238,10 +237,9 @@ pub struct Hello {
     pub version: u32,
     /// The sender's game.
     pub game: GameId,
-    /// The sender's public key, of which its id is made.
+    /// The sender's public key, from which its id is derived.
     pub key: PublicKey,
-    /// Bytes that the sender has never used before, which the proof of the other side covers. An
-    /// old proof can't be shown again.
+    /// Fresh bytes that the other side's proof must cover, so that an old proof can't be replayed.
     pub nonce: Nonce,
     /// The incarnation of the sender.
     pub incarnation: u16,
@@ -258,9 +256,9 @@ pub struct Hello {
 /// Bytes that are used once.
 pub type Nonce = serde_bytes::ByteArray<16>;
 
-/// The end of the nonce of a peer that knows the Party rules. A further field would make the hello unreadable to
-/// peers that don't. TLS 1.3 marks its random bytes for the same reason (RFC 8446 section 4.1.3). The proofs of the
-/// handshake cover the mark, and another peer's nonce has it once in 2³² times.
+/// The suffix by which a peer's nonce shows that it knows the Party rules. A new field would make the hello unreadable
+/// to older peers; TLS 1.3 marks its random bytes for the same reason (RFC 8446 section 4.1.3). The handshake's proofs
+/// cover the mark. An older peer's nonce ends in it by chance with a probability of 2⁻³².
 const PARTY_MARK: [u8; 4] = *b"prty";
 
 /// The bytes before [`PARTY_MARK`] in the nonce of a peer of [`Revision::Crowds`]. Nine random bytes remain.
@@ -309,7 +307,7 @@ impl Hello {
         self.revision() >= Revision::Party
     }
 
-    /// The sender's replica. The other side knows that it is the sender's once it has its proof.
+    /// The sender's replica. The receiver can trust it only after verifying the sender's proof.
     #[must_use]
     pub fn replica(&self) -> Replica {
         let player = PlayerId::of(self.game, self.key);
@@ -348,7 +346,7 @@ pub enum Refusal {
     /// Bytes that do not decode, or a message that is not allowed at this point.
     #[error("a message could not be read")]
     Malformed,
-    /// More writes that are not allowed than an honest player sends by mistake.
+    /// The other side sent more forbidden writes than an honest player sends by mistake.
     #[error("too many writes that are not allowed")]
     Misconduct,
     /// More messages than an honest player sends.
@@ -407,7 +405,7 @@ pub fn encode(message: &Message) -> Result<Vec<u8>, TooLongError> {
     encode_into(message, &mut bytes).map(|()| bytes)
 }
 
-/// Encodes a message into a buffer, in place of what the buffer holds.
+/// Encodes a message into a buffer, replacing the buffer's contents.
 ///
 /// # Errors
 ///

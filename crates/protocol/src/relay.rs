@@ -50,13 +50,13 @@ pub enum Frame<'a> {
 }
 
 impl<'a> Frame<'a> {
-    /// Whether a message is meant as a frame, and not as JSON.
+    /// Whether a message starts like a frame rather than like JSON.
     #[must_use]
     pub fn is_meant(bytes: &[u8]) -> bool {
         matches!(bytes.first(), Some(&(PROBE | CONTROL | LIVE)))
     }
 
-    /// Reads a frame; `None` if the bytes are none, or more than [`FRAME_BYTES`].
+    /// Decodes a frame; `None` if the bytes are malformed or longer than [`FRAME_BYTES`].
     #[must_use]
     pub fn decode(bytes: &'a [u8]) -> Option<Self> {
         let (channel, rest) = match bytes {

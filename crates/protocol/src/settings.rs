@@ -11,12 +11,12 @@ use crate::limits::ROUNDS;
 /// A variation of the rules for a whole match.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Twist {
-    /// In the last five seconds of a round nobody sees a count. Only the pages know this twist.
+    /// Counts are hidden in the last five seconds of a round. This twist affects only what the pages show.
     Blind,
     /// In the second half of a round the keys change their meaning: ← increments, → decrements.
     SwappedSides,
-    /// The player who alone leads the match starts each round [later](Settings::HEAD_START) than the others.
-    /// Between teams, the players of the leading team do.
+    /// The sole leader of the match starts each round [later](Settings::HEAD_START) than the others. In a match with
+    /// teams, all players of the leading team start later.
     HeadStart,
 }
 
@@ -30,18 +30,18 @@ pub struct Settings {
     teams: bool,
     twist: Option<Twist>,
     party: bool,
-    /// The order is reversed so that, of two stages that differ only in this, the one that all peers can read wins.
+    /// Reversed, so that of two otherwise equal stages the ungraded one wins, which all peers can read.
     graded: Reverse<bool>,
 }
 
 /// The settings as they are encoded, not validated yet.
 type Fields = (u8, u8, Option<u8>, bool, Option<Twist>);
 
-/// The bit of the number of rounds that stands for the Party rules. So classic settings have the bytes that every
-/// peer of protocol 14 reads, and a peer that does not know Party can't mistake it for a classic match.
+/// The flag for the Party rules, encoded in the number of rounds. Classic settings thus keep the encoding that every
+/// peer of protocol 14 reads, and a peer that does not know Party can't mistake a Party match for a classic one.
 const PARTY: u8 = 0x80;
 
-/// The bit of the number of rounds that stands for [graded shares](Settings::graded).
+/// The flag for [graded shares](Settings::graded), encoded in the number of rounds.
 const GRADED: u8 = 0x40;
 
 /// The settings are outside the rules' bounds.
@@ -88,8 +88,7 @@ impl Settings {
         Duration::from_secs(self.round_secs as u64)
     }
 
-    /// How long a result stands before the match goes on by itself. `None`: the host goes on by
-    /// hand.
+    /// How long a result is shown before the match continues by itself. `None` if the host continues it by hand.
     #[must_use]
     pub fn pause(self) -> Option<Duration> {
         self.pause_secs.map(|secs| Duration::from_secs(secs.into()))

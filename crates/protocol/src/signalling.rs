@@ -16,8 +16,8 @@ pub const KEY: &str = "peerjs";
 /// would in turn replace the newer socket.
 pub const CLOSE_REPLACED: u16 = 4000;
 
-/// How the id of a join code begins. A host registers such an id, and a newcomer sends it an offer. A code is
-/// short enough to be guessed, so our server limits how many an address may try.
+/// The prefix of a join code's signalling id. A host registers such an id, and a newcomer sends it an offer. A code is
+/// short enough to be guessed, so our server limits how many codes an IP address may try.
 pub const CODE_PREFIX: &str = "seesaw-code-";
 
 /// The `msg` of the [`Kind::Error`] with which our server refuses an address that has tried too many join codes,
@@ -64,8 +64,7 @@ pub struct Envelope<P> {
     /// The destination's peer id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dst: Option<String>,
-    /// The content, which the server does not read. `null` is a content, in contrast to a missing
-    /// one.
+    /// The content, which the server does not read. A JSON `null` is kept as `Some`; only a missing field is `None`.
     #[serde(default, deserialize_with = "present", skip_serializing_if = "Option::is_none")]
     pub payload: Option<P>,
 }
@@ -107,8 +106,8 @@ pub struct Payload {
     pub msg: Option<String>,
 }
 
-/// The `serialization` in the payload of an offer. PeerJS also gives it `reliable`, and the connection's name as its
-/// `label`. No peer reads these, but some servers close the socket of an offer without them.
+/// The value of `serialization` in an offer's payload. PeerJS also sets `reliable`, and sets `label` to the
+/// connection's name. No peer reads these fields, but some servers close the socket if an offer lacks them.
 pub const SERIALIZATION: &str = "raw";
 
 /// A session description (RFC 8829), as `RTCSessionDescription` is written in JSON.

@@ -24,8 +24,8 @@ pub struct Term {
 }
 
 impl Term {
-    /// The statement with which the host claims this term. Its id is made of the game, so the statement counts in
-    /// no other game.
+    /// The statement with which the host claims this term. The host's id is derived from the game's id, so the
+    /// statement is valid in no other game.
     #[must_use]
     pub fn statement(&self) -> Statement {
         Statement::new(Purpose::Claim, &[&crate::encoding::plain_bytes(self)])
@@ -37,13 +37,13 @@ impl Term {
 pub struct Claim {
     /// The term.
     pub term: Term,
-    /// The host's signature of [`Term::statement`]. A host that is waiting for it sends no message that names
-    /// the term.
+    /// The host's signature of [`Term::statement`]. `None` while signing is pending; until then the host sends no
+    /// message that names the term.
     pub signed_by: Option<SignedBy>,
 }
 
-/// A round of the game. Matches are numbered from 1, and so are the rounds of each. Parted groups may each play
-/// a round with the same numbers.
+/// A round of the game. Matches are numbered from 1, and so are the rounds of each match. During a partition, each side
+/// may play a round with the same id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct RoundId {
     /// The number of the match.
@@ -69,15 +69,14 @@ pub enum Stage {
     Result,
     /// The match is over, and the winners are shown.
     Podium {
-        /// The number of the last round that counts. If the host ended the match while a round ran,
-        /// it is that of the round before.
+        /// The number of the last round that counts. A round during which the host ended the match does not count.
         last: u8,
     },
 }
 
 impl Stage {
-    /// Whether this is a pause, which ends when the players are ready, by itself, or by the host:
-    /// every stage but a round.
+    /// Whether this is a pause, that is, any stage but a round. A pause ends when the players are ready, when its time
+    /// is up, or when the host ends it.
     #[must_use]
     pub const fn is_pause(&self) -> bool {
         !matches!(self, Self::Round { .. })
@@ -103,8 +102,8 @@ pub struct StageRecord {
     pub invite_codes: InviteCodes,
     /// When the pause ends by itself; `None` for a round, and for a pause that waits for people.
     pub next_at: Option<GameTime>,
-    /// The team of each player who has played in this match, if it has teams. In a lobby, the teams that the last
-    /// match's scores propose, from the strongest player to the weakest.
+    /// The team of each player who has played in this match, if the match has teams. In a lobby: the teams proposed
+    /// from the last match's scores, listed from the strongest player to the weakest.
     pub teams: Vec<(PlayerId, Team)>,
     /// How many earlier matches of the game each player has won.
     pub wins: Vec<(PlayerId, u8)>,
@@ -114,13 +113,13 @@ pub struct StageRecord {
     pub stage: Stage,
 }
 
-/// The name of a stage in a message that is sent with each press: two bytes that are made of the host, its term
-/// and the stage's number. Stages of two hosts have the same name with a chance of one in 65,536.
+/// A two-byte id of a stage, for the messages that are sent with each press. It is derived from the host's id, the term
+/// number and the step. Stages of two different hosts collide with a chance of one in 65,536.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StageTag([u8; 2]);
 
 impl StageTag {
-    /// A name of these bytes.
+    /// The tag with these bytes.
     #[must_use]
     pub const fn new(bytes: [u8; 2]) -> Self {
         Self(bytes)
@@ -162,9 +161,9 @@ impl StageRecord {
         StageTag([first ^ term, second ^ step])
     }
 
-    /// The id by which votes and reports name a pause: that of the next round in the match, or on the
-    /// podium that of round 0 of the next match. `None` during a round. After the last round, no round gets
-    /// this id, because the podium follows.
+    /// The id by which votes and reports name a pause; `None` during a round. It is the id of the match's next round
+    /// or, on the podium, of round 0 of the next match. After the last round the podium follows, so that pause's id
+    /// belongs to no real round.
     #[must_use]
     pub fn pause_id(&self) -> Option<RoundId> {
         let RoundId { match_no, round_no } = self.round;

@@ -29,8 +29,8 @@ const ATTRIBUTE: &str = "a=seesaw-relay:";
 /// Base-32 digits of eight bytes.
 const WORD_DIGITS: u32 = 13;
 
-/// One end of a link that can use the relay. It is part of a session description, so the
-/// [handshake](crate::handshake::Transcript) proves it.
+/// Identifies one end of a link that can use the relay. An introduction is part of a session description, so the
+/// [handshake](crate::handshake::Transcript) authenticates it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Introduction {
     /// The player to whom frames are addressed.
@@ -40,7 +40,7 @@ pub struct Introduction {
 }
 
 impl Introduction {
-    /// A session description with this as its last line. `sdp` is empty if WebRTC has made none.
+    /// Appends this introduction to `sdp` as its last line. `sdp` is empty if WebRTC has produced no description.
     #[must_use]
     pub fn append_to(&self, sdp: &str) -> String {
         let word = |bytes: &[u8; 8]| base32::encode(u64::from_be_bytes(*bytes), WORD_DIGITS);
@@ -62,7 +62,7 @@ impl Introduction {
     }
 }
 
-/// Names a link among those of two players: the first bytes of the offerer's key.
+/// Distinguishes the links between the same two players: the first bytes of the offerer's public key.
 pub type Route = [u8; 4];
 
 /// A packet as the relay sees it.
@@ -138,7 +138,7 @@ impl<'a> Packet<'a> {
         bytes
     }
 
-    /// Reads a packet; `None` if the bytes begin with no header.
+    /// Decodes a packet; `None` if the bytes do not start with a valid header.
     #[must_use]
     pub fn decode(bytes: &'a [u8]) -> Option<Self> {
         postcard::take_from_bytes(bytes).ok().map(|(header, body)| Self { header, body })
@@ -180,7 +180,7 @@ impl Note {
         crate::encoding::plain_bytes(self)
     }
 
-    /// Reads a note; `None` if the bytes are none that this version knows.
+    /// Decodes a note; `None` if it is malformed or unknown to this version.
     #[must_use]
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         postcard::from_bytes(bytes).ok()
