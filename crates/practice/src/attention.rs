@@ -9,10 +9,10 @@ use game::party::{Lights, Stop};
 
 use crate::random::Rng;
 
-/// The time to react to a light that one watches, in milliseconds.
+/// The range of reaction times of an attentive player, in milliseconds.
 const REACTION_MS: (u64, u64) = (200, 420);
 
-/// The time to react to a light that one has not watched, in milliseconds.
+/// The range of reaction times after a lapse of attention, in milliseconds.
 const LAPSE_MS: (u64, u64) = (500, 1_300);
 
 /// How many stops the most careless players notice late, in percent.
@@ -22,9 +22,9 @@ const MOST_CARELESS: u64 = 50;
 #[derive(Clone, Debug)]
 pub struct Attention {
     rng: Rng,
-    /// How many stops it notices late, in percent.
+    /// The percentage of stops that this player notices late.
     carelessness: u64,
-    /// The latest stop, and from when until when the hands rest in it.
+    /// The latest stop, with the times at which the player stops and resumes pressing.
     rest: Option<(Stop, Duration, Duration)>,
 }
 
@@ -36,8 +36,7 @@ impl Attention {
         Self { carelessness: rng.below(MOST_CARELESS + 1), rng, rest: None }
     }
 
-    /// How long the hands put off a press that is due at this time since the start of the round. `None` if they
-    /// make it.
+    /// How long to delay a press that is due `since_start` into the round. `None` if the press is made on time.
     pub fn wait(&mut self, lights: Lights, since_start: Duration) -> Option<Duration> {
         let stop = lights.stops().take_while(|stop| stop.amber <= since_start).last()?;
         if self.rest.is_none_or(|(known, ..)| known != stop) {

@@ -24,10 +24,10 @@ pub struct Bot {
     session: Session,
     key: PublicKey,
     hands: Hands,
-    /// Replaces the pauses of the hands, if the bot follows a player.
+    /// If the bot follows a player's pace, this times the presses instead of `hands`.
     pacer: Option<Pacer>,
     attention: Attention,
-    /// The latest round that the hands know of.
+    /// The latest round that `hands` was started for.
     round: Option<RoundId>,
     press_at: Option<Instant>,
 }
@@ -39,7 +39,7 @@ impl Bot {
         Self::with_hands(game, |seed| opponent.into_parts(seed), seed, now)
     }
 
-    /// The same with the profile and the hands that `parts` makes of a seed.
+    /// Like `new`, but `parts` builds the profile and the hands from a seed.
     pub(crate) fn with_hands(
         game: GameId,
         parts: impl FnOnce(u64) -> (Profile, Hands),
@@ -120,7 +120,7 @@ impl Bot {
                 pacer.start_round();
             }
         }
-        // The presses are due at their own times: a shell that wakes the bot late does not slow it down.
+        // Each press keeps its scheduled time, so a shell that wakes the bot late does not slow it down.
         while let Some(at) = self.press_at.filter(|&at| at <= now) {
             let since_start = self.session.game_time(at).saturating_since(starts_at);
             if let Some(wait) =

@@ -1,9 +1,8 @@
 //! Any number of sessions on one [`Loopback`], in virtual time: for tests, fuzz targets and examples.
 //!
-//! The network is perfect: what one client sends, the other has at the same instant. Time stands
-//! still until [`Clients::pass`] moves it. A test that needs a fault asks for it: a client that
-//! vanishes, a message that nobody sent, a server that is down. Random faults of a whole network are
-//! the work of the `simulation` crate.
+//! The network is perfect: every message arrives at the instant it is sent. Time stands still until [`Clients::pass`]
+//! advances it. A test injects the faults that it needs: a client that vanishes, a forged message, a server that is
+//! down. For random faults of a whole network, see the `simulation` crate.
 //!
 //! ```
 //! use core::time::Duration;
@@ -42,14 +41,13 @@ mod shell;
 /// The game that all clients play.
 pub const GAME: GameId = GameId::from_random(77);
 
-/// The most outputs that one input may cause in one session. A session that exceeds it would not
-/// stop.
+/// The most outputs that one input may cause in one session. More are taken as a sign of an endless loop.
 const OUTPUTS: usize = 4_096;
 
 /// The most inputs that may be delivered at one instant, for the same reason.
 const DELIVERIES: usize = 1_000_000;
 
-/// The player with this number, which is that of its first client by convention.
+/// The id of the player with this number. By convention, the number is the index of the player's first client.
 #[must_use]
 pub fn player(index: usize) -> PlayerId {
     PlayerId::of(GAME, key(index))
@@ -112,13 +110,13 @@ struct Client {
     open_links: BTreeSet<LinkId>,
     /// The key with which its shell signs.
     signer: PublicKey,
-    /// How much more its machine's clock reads than [`Clients::now`].
+    /// How far this client's clock is ahead of [`Clients::now`].
     clock_offset: Duration,
     vanished: bool,
     /// The inputs that wait while its page sleeps; `None` while it is awake.
     asleep: Option<Vec<Input>>,
     mute: bool,
-    /// The version in its handshake, where a test pretends another one.
+    /// The protocol version that a test makes this client's hellos claim.
     version: Option<u32>,
     /// The links on which a message was delivered.
     heard: BTreeSet<LinkId>,
@@ -190,8 +188,7 @@ impl Clients {
         client
     }
 
-    /// Opens a page like [`Self::join`], and delivers nothing: what the page has sent is on its way
-    /// until [`Self::deliver`].
+    /// Opens a page like [`Self::join`], but leaves the page's messages queued until [`Self::deliver`].
     pub fn open(&mut self, config: Config, clock_offset: Duration) -> usize {
         let client = self.add(config, clock_offset);
         self.carry_out_all(client);
@@ -267,13 +264,13 @@ impl Clients {
         self.session(client).snapshot(self.local(client))
     }
 
-    /// The events of a client, up to now from the last [`Self::forget`].
+    /// The events of a client since the last [`Self::forget`].
     #[must_use]
     pub fn events(&self, client: usize) -> &[Event] {
         &self.clients[client].events
     }
 
-    /// The messages that a client sent, up to now from the last [`Self::forget`].
+    /// The messages that a client has sent since the last [`Self::forget`].
     #[must_use]
     pub fn sent(&self, client: usize) -> &[Sent] {
         &self.clients[client].sent
@@ -306,17 +303,16 @@ impl Clients {
 
 /// Inputs of clients.
 impl Clients {
-    /// Delivers an input, and then everything that it brings about.
+    /// Delivers an input, and then all inputs that follow from it.
     pub fn input(&mut self, client: usize, input: Input) {
         self.handle(client, input);
         self.settle();
     }
 
-    /// Delivers an input, and nothing else: what it brings about is on its way until
-    /// [`Self::deliver`].
+    /// Delivers only this input. The inputs that follow from it stay queued until [`Self::deliver`].
     ///
     /// # Panics
-    /// The session sends bytes that are no message, or never stops with its outputs.
+    /// If the session sends an invalid message, or produces outputs without end.
     pub fn handle(&mut self, client: usize, input: Input) {
         if self.clients[client].vanished {
             return;
@@ -351,7 +347,7 @@ impl Clients {
         true
     }
 
-    /// Delivers a player's wish.
+    /// Delivers a player's `Control` to its session.
     pub fn control(&mut self, client: usize, control: Control) {
         self.input(client, Input::Control(control));
     }
@@ -386,7 +382,7 @@ impl Clients {
     pub fn pass(&mut self, span: Duration) {
         let end = self.now + span;
         while let Some((at, client)) = self.next_wake().filter(|&(at, _)| at <= end) {
-            // A client that slept is late.
+            // A client that slept may have a wake time in the past.
             self.now = self.now.max(at);
             self.input(client, Input::Tick);
             let again = self.session(client).next_wake();

@@ -18,7 +18,7 @@ use protocol::stage::{Claim, RoundId, StageRecord, Term};
 
 use crate::clients::{config, key, player};
 
-/// The numbers of the players that tests use.
+/// Tests use the player numbers below this bound.
 const PLAYERS: usize = 500;
 
 /// How long the rounds of these tests last.
@@ -36,8 +36,7 @@ pub fn writer(round: RoundId, replica: Replica) -> Option<Writer> {
     Some(Writer::new(round, replica, &config.secret, LENGTH))
 }
 
-/// A count with its proof. The proof is false if the player has no key, or if hands can't make as many
-/// presses.
+/// A count with its proof. The proof is invalid if the player has no key, or if the count exceeds the human limit.
 #[must_use]
 pub fn count(round: RoundId, replica: Replica, positive: u32, negative: u32) -> Count {
     let proved = writer(round, replica).and_then(|writer| writer.count(positive, negative));
@@ -51,9 +50,8 @@ pub fn counts(round: RoundId, counts: Vec<Count>) -> Delta {
     Delta { rounds: vec![RoundDelta { counts, ..RoundDelta::new(round) }], ..Delta::default() }
 }
 
-/// The counts of a delta as the live channel carries them, in a game with this state whose players are in
-/// the roster in the order of their numbers. Counts of another round than that which runs name a stage that
-/// never was.
+/// Converts a delta's counts to a message of the live channel. The roster is assumed to list the players by number. If
+/// the counts are not of the current round of `state`, the message names a stage that does not exist.
 #[must_use]
 pub fn live(state: &GameState, delta: &Delta) -> Message {
     let is_running = |record: &&StageRecord| {
@@ -70,8 +68,7 @@ pub fn live(state: &GameState, delta: &Delta) -> Message {
     Message::Counts { stage, counts: counts.collect() }
 }
 
-/// The length of a message, in bytes, without what proves its entries: commitments, elements of hash chains and
-/// signatures.
+/// The length of a message in bytes, not counting its proofs: commitments, elements of hash chains and signatures.
 ///
 /// # Panics
 ///

@@ -8,8 +8,8 @@ use game::Direction;
 use protocol::delta::{Colour, Profile};
 use protocol::settings::Settings;
 
-/// The longest packed ghost, in letters. With the address before it a link stays below 1.5 kB, which
-/// every chat program takes. A round of a minute fits at thirteen presses a second.
+/// The maximum length of a packed ghost, in letters. It keeps the whole URL below 1.5 kB, which every chat program
+/// accepts. A round of a minute fits at thirteen presses a second.
 pub const GHOST_LETTERS: usize = 1_400;
 
 /// The version of the packed form, its first byte.
@@ -18,11 +18,11 @@ const VERSION: u8 = 1;
 /// The resolution of the presses' times, in milliseconds: half a frame.
 const TICK_MS: u64 = 8;
 
-/// The most ticks between two presses that one byte can hold. This value itself stands for a wait
-/// without a press at its end.
+/// One byte holds a gap of fewer ticks than this, followed by a press. The value itself encodes a wait of this many
+/// ticks without a press.
 const WAIT: u16 = 127;
 
-/// The bit of a press that has the same direction as the one before it. Most alternate.
+/// The flag for a press in the same direction as the previous press. Most presses alternate.
 const SAME: u8 = 128;
 
 /// The bits of a letter: digits to the base of 32.
@@ -46,7 +46,7 @@ struct Press {
     direction: Direction,
 }
 
-/// Why there is no ghost.
+/// Why a ghost can't be created or decoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum GhostError {
@@ -56,7 +56,7 @@ pub enum GhostError {
     /// Another version of the game has packed it.
     #[error("it is of version {0}, not {VERSION}")]
     Version(u8),
-    /// A press is outside of the round, before the one that precedes it, or faster than hands are.
+    /// A press is outside the round, out of order, or faster than a person can press.
     #[error("nobody can have played this round")]
     Impossible,
     /// The packed ghost would be longer than [`GHOST_LETTERS`].
@@ -94,8 +94,7 @@ impl Ghost {
         &self.profile
     }
 
-    /// The same round, played by a player with this name and colour. The name is the old one if this one
-    /// has no visible character.
+    /// The same round with another name and colour. If `name` has no visible character, the ghost is unchanged.
     #[must_use]
     pub fn renamed(mut self, name: &str, colour: Colour) -> Self {
         if let Ok(profile) = game::profile(name, colour.into()) {
@@ -123,7 +122,7 @@ impl Ghost {
         Some((Duration::from_millis(u64::from(tick) * TICK_MS), direction))
     }
 
-    /// This ghost, if somebody can have played it.
+    /// Checks that a person could have played this round.
     fn checked(self) -> Result<Self, GhostError> {
         let end = u64::from(self.round_secs) * 1_000;
         let (mut before, mut presses) = (0, 0);
@@ -143,7 +142,7 @@ impl Ghost {
         }
     }
 
-    /// Packs it into letters and digits, which no chat program takes for the end of a link.
+    /// Packs the ghost into letters and digits only, so that no chat program cuts the link short.
     #[must_use]
     pub fn encode(&self) -> String {
         let name = self.profile.name.as_str().as_bytes();

@@ -26,10 +26,10 @@ struct Socket {
     address: Address,
 }
 
-/// The network. The clients are numbered by their owner.
+/// The network. The caller chooses the clients' numbers.
 ///
-/// All parts are lists: a few dozen sessions have a hundred entries in each at most, and a tree of
-/// each kind would add 2 kB to the compressed app.
+/// All collections are plain lists. A few dozen sessions put at most a hundred entries in each, and tree maps would add
+/// 2 kB to the compressed app.
 #[derive(Clone, Debug, Default)]
 pub struct Loopback {
     sockets: Vec<Socket>,
@@ -84,8 +84,8 @@ impl Loopback {
         self.inputs.pop_front()
     }
 
-    /// The latest connection between two clients, as the first one's link; none if they have no
-    /// connection, or if they have not yet exchanged offer and answer.
+    /// The id by which `client` knows its latest connection to `other`. `None` if the two have no connection, or have
+    /// not yet exchanged offer and answer.
     #[must_use]
     pub fn link(&self, client: usize, other: usize) -> Option<LinkId> {
         self.connections.iter().rev().find_map(|[a, b]| match (a.client, b.client) {
@@ -105,8 +105,7 @@ impl Loopback {
         Some((ends[0].client, ends.map(End::to_text)))
     }
 
-    /// The server forgets a client's sockets. The client learns of it from an
-    /// [`Input::SocketClosed`] for each if `told`.
+    /// Makes the server forget a client's sockets. If `told`, the client gets an [`Input::SocketClosed`] for each.
     pub fn drop_sockets(&mut self, client: usize, told: bool) {
         let dropped: Vec<_> =
             self.sockets.extract_if(.., |socket| socket.client == client).collect();
@@ -165,8 +164,7 @@ impl Loopback {
         }
     }
 
-    /// A description contains nothing but the end that made it, which is all that the other end
-    /// needs to know.
+    /// Gives a client its session description. It names only the client and the link, which is all that the peer needs.
     fn describe(&mut self, end: End) {
         let description = Self::description(end.client, end.link);
         self.post(end.client, Input::Described { link: end.link, description });
@@ -201,9 +199,8 @@ impl Loopback {
     }
 }
 
-/// The text of an end is one number, with the client in the upper 32 bits and the link in the lower
-/// ones. It is written as a player's id is, by code that the app has in any case; decimal numbers
-/// would make the app larger.
+/// An end is written as one number: the client in the upper 32 bits and the link in the lower 32. It uses the text form
+/// of a player's id, because the app has that code anyway; decimal formatting would make the app larger.
 impl End {
     fn to_text(self) -> String {
         PlayerId::from_random((self.client as u64) << 32 | u64::from(self.link.0)).to_string()

@@ -16,7 +16,7 @@ pub(crate) const AIMS: [u64; 3] = [102, 90, 78];
 /// How far the aim of one round differs from the bot's usual aim at most, in percentage points.
 const FORM: u64 = 7;
 
-/// The time in which a bot means to close the gap to its aim, in seconds.
+/// The time in which a bot tries to close the gap to its target score, in seconds.
 const CATCH_UP_SECS: u64 = 2;
 
 /// The slowest and the fastest pace in thousandths of score a second, which are 1 and 22 presses a second.
@@ -26,8 +26,8 @@ const PACE: (u64, u64) = (500, 11_000);
 /// until the player's own presses outweigh it.
 const ASSUMED: u64 = 2_000;
 
-/// What a bot adds to its aim, in thousandths of score. Scores are whole numbers and a tie goes to the more even player,
-/// so without it a slow player would nearly always win.
+/// A bot's bonus on its target score, in thousandths of a point. Scores are whole numbers and a tie goes to the more
+/// even player, so without the bonus a slow player would nearly always win.
 const MARGIN: u64 = 700;
 
 /// How far a pause differs from the computed one at most, in percent, so that the presses are as uneven as a person's.

@@ -13,7 +13,7 @@ use crate::pacer::{AIMS, Pacer};
 use crate::random::Rng;
 use crate::signatures::IDEAL;
 
-/// The number of the player's session on the network. The bots follow it.
+/// The client number of the player's session. The bots have the numbers after it.
 const PLAYER: usize = 0;
 
 /// Bots that play with one session, which its owner drives. See the [crate]'s example.
@@ -28,9 +28,8 @@ pub struct Practice {
 }
 
 impl Practice {
-    /// A bot for each opponent, on its way into the game. The player's session must host the game, and
-    /// have this key of [`proof::ideal`]: among the sessions of one tab nobody needs protection from
-    /// another.
+    /// Creates a bot for each opponent, and lets the bots start to join. The player's session must host the game and
+    /// use `key`, a key of [`proof::ideal`]: sessions in one tab need no protection from each other.
     #[must_use]
     pub fn new(
         game: GameId,
@@ -90,8 +89,8 @@ impl Practice {
         carry_out(&mut self.loopback, PLAYER, self.key, command);
     }
 
-    /// The next input for the player's session, at `now`. None if nothing happens to it until
-    /// [`Self::next_wake`], or until it asks for something.
+    /// The next input for the player's session at `now`. `None` if there will be no input before [`Self::next_wake`] or
+    /// the session's next command.
     pub fn poll_input(&mut self, now: Instant) -> Option<Input> {
         while let Some((client, input)) = self.loopback.poll_input() {
             let Some(index) = client.checked_sub(PLAYER + 1) else { return Some(input) };

@@ -4,9 +4,8 @@
 //! generators"). Its state is eight bytes, every seed is as good as any other, and the numbers are
 //! the same on every machine. It is not for secrets.
 //!
-//! One other generator exists: the xorshift step that spreads a session's reconnection attempts, in
-//! `game`, which lies below this crate. Another sequence there would change what every seed of the
-//! simulation plays.
+//! The only other generator is the xorshift step that spreads a session's reconnection attempts. It lives in `game`,
+//! which this crate depends on. Changing its sequence would change the run that each simulation seed produces.
 
 use core::time::Duration;
 
@@ -21,8 +20,8 @@ impl Rng {
         Self(seed)
     }
 
-    /// An independent generator, seeded from this one. What one part of a program draws from its
-    /// own generator does not shift what another part draws.
+    /// An independent generator, seeded from this one. With a fork for each part of a program, the draws of one part do
+    /// not affect the numbers that another part gets.
     #[must_use]
     pub fn fork(&mut self) -> Self {
         Self(self.bits())

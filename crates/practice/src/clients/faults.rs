@@ -30,11 +30,11 @@ impl Clients {
         self.forge_bytes(from, to, channel, bytes);
     }
 
-    /// Links a client whose messages are lost with another one that its session has not dialled. The other one
-    /// waits for its hello, which [`Self::greet`] says.
+    /// Opens a link from a mute client to `to`, without the mute client's session dialling. `to` then waits for a
+    /// hello, which [`Self::greet`] sends.
     ///
     /// # Panics
-    /// The other one does not answer.
+    /// If `to` does not answer.
     pub fn dial(&mut self, client: usize, to: usize) {
         let player = self.clients[client].config.player();
         let payload = Payload {
@@ -49,9 +49,8 @@ impl Clients {
         self.input(to, Input::LinkUp { link });
     }
 
-    /// Does the handshake of a client whose messages are lost, on its link to another one: with this
-    /// hello, and with a proof by the client's key. Only its link is needed from now on, so its session
-    /// vanishes; it would close the link because of the forgeries.
+    /// Performs the handshake with `to` on behalf of a mute client: sends `hello`, and a proof signed with the client's
+    /// key. The client's session is removed, because it would close the link on seeing the effects of the forgeries.
     ///
     /// # Panics
     /// The two have no open link.
@@ -96,8 +95,7 @@ impl Clients {
         self.clients[client].asleep = Some(Vec::new());
     }
 
-    /// The page of a client that slept wakes up. It gets the tick that was due first, and then what has
-    /// arrived meanwhile.
+    /// Wakes a sleeping client. It first gets the overdue tick, and then the inputs that arrived while it slept.
     pub fn wake_up(&mut self, client: usize) {
         let waiting = self.clients[client].asleep.take().unwrap_or_default();
         for input in core::iter::once(Input::Tick).chain(waiting) {
@@ -145,8 +143,8 @@ impl Clients {
         self.paths_blocked = true;
     }
 
-    /// From now on the server puts other session descriptions in the place of those that it passes
-    /// on, as if it came in between with certificates of its own.
+    /// From now on the server alters the session descriptions that it forwards, like a man in the middle who
+    /// substitutes certificates.
     pub fn swap_descriptions(&mut self) {
         self.server_swaps = true;
     }

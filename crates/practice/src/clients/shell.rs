@@ -7,7 +7,7 @@ use protocol::signalling::{Envelope, Payload};
 use super::{Clients, DELIVERIES, LiveDelivery, OUTPUTS, Sent};
 
 impl Clients {
-    /// Whether an input has to wait for another one, by [`Self::open_links_late`].
+    /// Whether [`Self::open_links_late`] delays this input until the peer's first message has arrived.
     pub(super) fn is_too_early(&self, client: usize, input: &Input) -> bool {
         let Input::LinkUp { link } = input else { return false };
         let record = &self.clients[client];
@@ -29,7 +29,7 @@ impl Clients {
         panic!("client {client} has more outputs than one input can cause");
     }
 
-    /// Keeps a record of a command, and passes it on to the network unless a fault is in its way.
+    /// Records a command, and passes it on to the network unless an injected fault blocks it.
     fn carry_out(&mut self, client: usize, mut command: Command) {
         let is_cut = self.is_restart_of_cut_path(client, &command);
         let record = &mut self.clients[client];
@@ -103,7 +103,7 @@ impl Clients {
     }
 }
 
-/// Writes a session description differently, so that it still leads to the same client.
+/// Changes the spelling of a session description, but not the client and link that it names.
 fn swap_description(envelope: &mut Envelope<Payload>) {
     if let Some(description) = envelope.payload.as_mut().and_then(|payload| payload.sdp.as_mut()) {
         // The loopback's description is a number in base 32, in which a letter O means zero.
