@@ -42,7 +42,7 @@ enum Msg {
     /// The reader goes to a step of a scene, or after the last one to free play.
     Go(Option<Place>),
     Act(Vec<Action>),
-    /// The reader goes on with another history: in another setup, shorter, or empty.
+    /// The reader switches to another history, by changing the setup, undoing or starting over.
     Replace(History),
     Step,
     RunOrPause,
@@ -68,7 +68,7 @@ struct ButtonProps {
     #[prop_or_default]
     class: Option<&'static str>,
     label: &'static str,
-    /// Without it the button is disabled, but keeps the focus.
+    /// If `None`, the button is disabled but can keep the focus.
     onclick: Option<Callback<MouseEvent>>,
 }
 
@@ -80,11 +80,11 @@ fn Button(&ButtonProps { class, label, ref onclick }: &ButtonProps) -> Html {
 
 struct Lab {
     situation: Situation,
-    /// The history before the last change. What differs from it is lit.
+    /// The history before the last change. Differences from it are highlighted.
     before: History,
     /// Why the address could not be read.
     error: Option<LinkError>,
-    /// Runs while messages are seen on their last way. The replicas are then shown as they were before.
+    /// Runs while delivered or lost messages are animated. Meanwhile the replicas are shown in their previous state.
     travel: Option<Timeout>,
     running: Option<Interval>,
     focus: browser::Focus,
@@ -176,7 +176,7 @@ impl Lab {
         }
     }
 
-    /// Shows a situation. In a scene, what its step has changed is lit.
+    /// Shows a situation. In a scene, the changes of the current step are highlighted.
     fn enter(&mut self, situation: Situation) {
         let history = situation.history();
         let previous = match situation {
@@ -204,7 +204,7 @@ impl Lab {
         is_news
     }
 
-    /// Goes on in free play. The browser's back button returns to a scene that is left.
+    /// Switches to free play with `history`. If that leaves a scene, the browser's back button returns to the scene.
     fn play(&mut self, before: History, history: History) {
         let leaves_scene = matches!(self.situation, Situation::Scene(_));
         (self.situation, self.before) = (Situation::Free(history), before);
@@ -212,7 +212,7 @@ impl Lab {
         browser::write_address(&self.situation.encode(), leaves_scene);
     }
 
-    /// Shows the end of the messages that the last change has delivered or lost.
+    /// Starts the animation of the messages that the last change delivered or lost.
     fn begin_travel(&mut self, ctx: &Context<Self>) {
         let ended = |history: &History| history.replay().ended().len();
         if ended(&self.situation.history()) > ended(&self.before) {

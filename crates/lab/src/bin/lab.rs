@@ -1,5 +1,5 @@
-//! The module as trunk builds it. Trunk names its files after this program, and `index.html` loads them by that name.
-//! The library has all that it exports.
+//! The binary from which Trunk builds the WebAssembly module. Trunk names its files after this binary, and `index.html`
+//! loads them by that name. All exports are in the library.
 
 use seesaw_lab as _;
 

@@ -16,7 +16,7 @@ pub(crate) enum Side {
     Right,
 }
 
-/// One event of a history. A message is named by its place among those under way, from 0.
+/// One event of a history. A message is identified by its index among the messages in flight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Action {
     Press(Id, Side),

@@ -7,8 +7,8 @@ use super::{Action, Payload, Rule, World};
 /// How many replicas there can be. Five fit side by side on a phone.
 pub(crate) const REPLICAS: RangeInclusive<usize> = 2..=5;
 
-/// The most actions of a history. Its link then has up to 3,000 characters, which browsers and most messengers carry.
-/// A full history takes no more.
+/// The most actions in a history; further actions are ignored. The history's link then has up to 3,000 characters,
+/// which browsers and most messengers accept.
 pub(crate) const MAX_ACTIONS: usize = 1_000;
 
 /// What is chosen before the first action.
@@ -26,7 +26,7 @@ impl Default for Setup {
     }
 }
 
-/// Actions of which each was possible at its time.
+/// A setup and a sequence of actions, each of which was possible when it was taken.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct History {
     setup: Setup,
@@ -50,7 +50,7 @@ impl History {
         self.actions.len() >= MAX_ACTIONS
     }
 
-    /// This history and those of the actions that are possible after it.
+    /// This history with `actions` appended. Impossible actions are skipped.
     pub(crate) fn followed_by(&self, actions: &[Action]) -> Self {
         let mut world = self.replay();
         let possible = actions.iter().copied().filter(|action| world.apply(*action));
@@ -58,7 +58,7 @@ impl History {
         Self { setup: self.setup, actions }
     }
 
-    /// The same actions in another setup, or none if one of them is impossible there.
+    /// The same actions under another setup. The result has no actions if any of them is impossible there.
     pub(crate) fn under(&self, setup: Setup) -> Self {
         let same = Self::new(setup).followed_by(&self.actions);
         if same.actions == self.actions { same } else { Self::new(setup) }

@@ -26,10 +26,10 @@ pub(crate) enum Situation {
 /// Why a fragment names no situation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LinkError {
-    /// It is not the lab's.
+    /// The fragment belongs to another page of the app.
     Elsewhere,
     Damaged,
-    /// It has more than [`MAX_ACTIONS`].
+    /// The history has more than [`MAX_ACTIONS`] actions.
     Overlong,
 }
 
@@ -108,7 +108,7 @@ fn decode_setup(text: &str) -> Option<Setup> {
     })
 }
 
-/// Without it, a link that has lost a piece would often be another history. It proves nothing about the sender.
+/// Detects a truncated link, which would otherwise often be another valid history. It does not authenticate the sender.
 fn checksum(setup: &str, actions: &str) -> String {
     let add = |sum: u16, byte: u8| sum.wrapping_mul(31).wrapping_add(byte.into());
     format!("{:04x}", setup.bytes().chain(actions.bytes()).fold(0, add))

@@ -1,4 +1,4 @@
-//! A replica: its state, and what it would know under a rule that is right.
+//! A replica: its state, and the presses that it would count under a correct merge rule.
 
 use crdt::Lattice;
 
@@ -9,8 +9,8 @@ use super::{Column, Id, Payload, Setup, Side, Table};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Replica {
     state: State,
-    /// The presses of which news has reached this replica. It is the lab's yardstick: no rule reads it, and its bytes
-    /// are not counted.
+    /// The presses that this replica has heard of. The lab compares the state with it to find errors. No rule reads it,
+    /// and it does not count towards a message's size.
     heard: Counter,
     /// The number of replicas in the world.
     replicas: usize,
@@ -21,7 +21,7 @@ impl Replica {
         self.state.table(self.replicas)
     }
 
-    /// The sums of all decrements and of all increments; `None` if the state does not tell them.
+    /// The sums of all decrements and of all increments; `None` if the state does not keep them.
     pub(crate) fn sums(&self) -> Option<[i64; 2]> {
         if let State::Handoff(counter) = &self.state {
             let &(positive, negative) = counter.value();
@@ -41,7 +41,7 @@ impl Replica {
         }
     }
 
-    /// `min(ΣP, ΣN)`, if the state tells it.
+    /// `min(ΣP, ΣN)`, if the state keeps these sums.
     pub(crate) fn balanced(&self) -> Option<i64> {
         self.sums().map(|[negative, positive]| negative.min(positive))
     }
@@ -76,7 +76,7 @@ impl Replica {
         self.state.bytes_for(receiver)
     }
 
-    /// Returns whether the copy had news: of a press, or a further step of a hand-off.
+    /// Merges a received copy. Returns whether it brought an unknown press or advanced a hand-off.
     pub(super) fn merge(&mut self, copy: &Self, payload: Payload) -> bool {
         let handing_off = matches!(self.state, State::Handoff(_)).then(|| self.state.clone());
         self.state.merge(&copy.state, payload);
@@ -104,7 +104,7 @@ impl Replica {
         self.heard.iter().map(|(_, positive, negative)| i64::from(positive + negative)).sum()
     }
 
-    /// For a state without sums: how many presses it takes to put it right.
+    /// For a state without sums: how many presses it would take to correct the state.
     fn without_effect(&self, presses: &[Vec<Side>]) -> i64 {
         let of_replica = |(id, presses): (Id, &Vec<Side>)| {
             let (positive, negative) = self.heard.counts(&id);

@@ -5,15 +5,15 @@
 pub(crate) enum Rule {
     /// The PN-Counter: the maximum for each entry.
     Maximum,
-    /// What is received replaces what is there.
+    /// The received state replaces the local state.
     Overwrite,
     /// The table with the later time wins as a whole.
     LastWriter,
-    /// What is received is added to what is there.
+    /// The received counts are added to the local counts.
     Add,
     /// The maximum of one signed number for each replica, without a second counter.
     Signed,
-    /// One set, from which a removal deletes, and the union.
+    /// One set, merged by union. A removal simply deletes the element.
     Union,
     /// A set of additions and a set of removals.
     PairOfSets,
@@ -56,7 +56,7 @@ impl Rule {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Payload {
     Whole,
-    /// What the receiver lacks when the message is sent. A state without deltas is sent whole.
+    /// Only the entries that the receiver lacks at the time of sending. A state without deltas is sent whole.
     Delta,
 }
 

@@ -1,4 +1,4 @@
-//! The guided scenes. A scene lists actions, and no result: those come from replaying them.
+//! The guided scenes. A scene lists only actions; its results come from replaying them.
 
 use super::Rule::{self, Add, Handoff, LastWriter, Maximum, Overwrite, PairOfSets, Signed, Union};
 use super::{Action, History, Payload, Setup};

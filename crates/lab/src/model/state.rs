@@ -1,4 +1,4 @@
-//! The state of one replica under each rule. The right rules are those of `delta-crdt`; the wrong ones are here.
+//! The state of one replica under each rule. The correct merges come from `delta-crdt`; the faulty ones are here.
 
 use crdt::{GSet, HandoffCounter, Lattice, LwwRegister, PnCounter, TwoPhaseSet};
 use serde::Serialize;
@@ -8,10 +8,10 @@ use super::{Column, Id, Label, Payload, Rule, Side, Table};
 /// The replica that is the node of a handoff counter. The others are its clients.
 pub(crate) const NODE: Id = 0;
 
-/// How far the first replica's clock is ahead of the others, in seconds. A press takes one.
+/// How far the first replica's clock is ahead of the others, in seconds. Each press takes one second.
 pub(crate) const CLOCK_ERROR_S: u32 = 10;
 
-/// The count at which adding stops, so that it fits into its cell. Adding doubles a count with each round trip.
+/// The cap on a count under `Rule::Add`, so that it fits into its cell. That rule doubles a count with each round trip.
 const MAX_SUM: u32 = 9_999;
 
 /// Why no count overflows.

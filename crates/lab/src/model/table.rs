@@ -13,7 +13,7 @@ pub(crate) enum Column {
     Increments,
     /// One signed number.
     Net,
-    /// 1 for an element of the set, else 0. So are the next two.
+    /// 1 if the element is in the set, else 0. `Removed` and `Added` use the same encoding.
     Member,
     Removed,
     Added,

@@ -2,19 +2,19 @@
 
 use super::{Action, Id, NODE, Replica, Rule, Setup, Side};
 
-/// The most messages under way: each has a row on the page, and one digit in a link. No more can be sent or doubled.
+/// The most messages in flight. Each needs a row on the page and a one-digit index in a link.
 const MAX_MESSAGES: usize = 12;
 
 /// A state on its way.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Message {
-    /// Counts the messages of a history, from 1.
+    /// The message's sequence number in its history, from 1.
     pub(crate) number: usize,
     pub(crate) from: Id,
     pub(crate) to: Id,
     pub(crate) content: Replica,
     pub(crate) bytes: usize,
-    /// Whether steps leave it where it is.
+    /// Whether the message is held back, so that `World::step` does not deliver it.
     pub(crate) is_held: bool,
 }
 
@@ -25,7 +25,7 @@ pub(crate) enum Fate {
     Lost,
 }
 
-/// All that a history has led to.
+/// The state that results from replaying a history.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct World {
     setup: Setup,
@@ -35,12 +35,12 @@ pub(crate) struct World {
     /// The true time, which a press advances by a second.
     now_s: u32,
     cut: Vec<(Id, Id)>,
-    /// Those under way, the oldest first.
+    /// The messages in flight, oldest first.
     messages: Vec<Message>,
-    /// The others, in the order of their ends.
+    /// The messages that were delivered or lost, in the order in which they ended.
     ended: Vec<(Message, Fate)>,
     bytes_sent: usize,
-    /// Where a step begins to look for a replica with news, so that they take turns.
+    /// The replica that `step` checks first for news, so that the replicas take turns.
     next_sender: Id,
 }
 
@@ -87,7 +87,7 @@ impl World {
         true
     }
 
-    /// Whether all that an action names exists, and has room.
+    /// Whether an action is possible: its replicas, cable or message exist, and there is room for any new message.
     pub(crate) fn allows(&self, action: Action) -> bool {
         let has_room = self.messages.len() < MAX_MESSAGES;
         match action {
@@ -104,8 +104,8 @@ impl World {
         }
     }
 
-    /// What a good network does next: it delivers the oldest message that is not held back. Without one, the next
-    /// replica that has news sends it, as after a comparison of checksums. Empty if there is nothing to do.
+    /// The next actions of a reliable network: it delivers the oldest message that is not held back. If there is none,
+    /// the next replica with news sends it, as after a comparison of checksums. Empty if there is nothing to do.
     pub(crate) fn step(&self) -> Vec<Action> {
         if let Some(place) = self.messages.iter().position(|message| !message.is_held) {
             return vec![Action::Deliver(place)];
@@ -173,7 +173,7 @@ impl World {
         one < other && other < self.replicas.len() && may_merge
     }
 
-    /// Whether a message would tell more than those that are on this way already.
+    /// Whether `from` has news for `to` beyond the messages already in flight from `from` to `to`.
     fn has_news(&self, from: Id, to: Id) -> bool {
         let mut receiver = self.replicas[to].clone();
         for message in self.messages.iter().filter(|it| (it.from, it.to) == (from, to)) {

@@ -19,8 +19,8 @@ thread_local! {
 
 /// Draws the lab, in the page's present language, or takes it away.
 ///
-/// It is drawn beside the app's element and not into it: two copies of Yew would take each other's listeners for
-/// their own.
+/// The lab is mounted beside the app's element, not inside it, because two nested copies of Yew would mistake each
+/// other's listeners for their own.
 ///
 /// # Errors
 /// The browser's exception, if the element can't be made.
@@ -46,15 +46,15 @@ pub fn show(is_shown: bool) -> Result<(), JsValue> {
     Ok(())
 }
 
-/// Calls `on_address` when the reader changes the address, and keeps the lab for visits without a network, until the
-/// listeners are dropped.
+/// Calls `on_address` when the reader changes the address, and has the service worker cache the lab for offline use.
+/// Both stop when the listeners are dropped.
 pub(super) fn listen(on_address: impl Fn() + 'static) -> Vec<EventListener> {
     let mut listeners = vec![EventListener::new(&window(), "hashchange", move |_| on_address())];
     // Pages over plain HTTP have no service worker.
     let workers = window().navigator().service_worker();
     if !workers.is_undefined() {
-        // The worker caches the files when it is asked for them. On a first visit it comes later than they did:
-        // by now, or later still.
+        // The worker caches only files that are fetched through it. On a first visit it takes control after the files
+        // were loaded, so fetch them again now, and whenever a worker takes control.
         let ask = || FILES.iter().for_each(|file| _ = window().fetch_with_str(file));
         ask();
         listeners.push(EventListener::new(&workers, "controllerchange", move |_| ask()));
@@ -68,7 +68,7 @@ pub(super) fn fragment() -> String {
 
 /// Changes the fragment of the address, in a new entry of the browser's history or in the present one.
 pub(super) fn write_address(fragment: &str, is_new_entry: bool) {
-    // Some browsers refuse more than ten changes a second for long. The next change then makes up for it.
+    // Some browsers refuse a sustained rate above ten changes a second. The next change then corrects the address.
     let _ = window().history().and_then(|history| {
         if is_new_entry {
             history.push_state_with_url(&JsValue::NULL, "", Some(fragment))
@@ -93,7 +93,7 @@ impl Focus {
         self.0 = find(":focus-visible");
     }
 
-    /// The heading gets the focus first. The element with the id `fallback` gets it when the focused one is gone.
+    /// Focuses the heading after the first render, and the element with the id `fallback` if the focused one is gone.
     pub(super) fn after_drawing(&mut self, is_first: bool, fallback: &str) {
         let target = match self.0.take() {
             _ if is_first => find("#lab h1"),

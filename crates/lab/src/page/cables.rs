@@ -10,7 +10,7 @@ use super::{Msg, Tools};
 use crate::model::{Action, Fate, Id, Message, World};
 use crate::text::{NAMES, fill};
 
-/// Where the oldest message waits, in percent of its way, and how far each further one is behind it.
+/// Where the oldest message waits, and the gap to each later message, in percent of the cable's length.
 const WAITS_AT: usize = 22;
 const BEHIND: usize = 18;
 
@@ -18,7 +18,7 @@ const BEHIND: usize = 18;
 pub(super) struct CablesProps {
     pub(super) tools: Rc<Tools>,
     pub(super) world: Rc<World>,
-    /// The messages that are seen on their last way.
+    /// The messages whose delivery or loss is being animated.
     pub(super) ending: Vec<(Message, Fate)>,
 }
 
@@ -27,7 +27,7 @@ pub(super) fn Cables(CablesProps { tools, world, ending }: &CablesProps) -> Html
     let waiting = world.messages().iter().map(|message| (message, None));
     let ending = ending.iter().map(|(message, fate)| (message, Some(*fate)));
     let mut messages: Vec<_> = waiting.chain(ending).collect();
-    // An element that is moved among its siblings would begin its way again.
+    // Keep the order stable: moving an element among its siblings would restart its animation.
     messages.sort_unstable_by_key(|(message, _)| message.number);
 
     let cables: Vec<_> = world.cables().collect();

@@ -12,7 +12,7 @@ use crate::model::{
 };
 use crate::text::{NAMES, Words, fill, signed};
 
-/// The tilt that a plank approaches, in hundredths of a degree, and the value at which it has half of it.
+/// A plank's limiting tilt, in hundredths of a degree, and the counter value that gives half of that tilt.
 const STEEPEST: i64 = 1_400;
 const HALF_TILT: i64 = 5;
 
@@ -21,7 +21,7 @@ pub(super) struct CardProps {
     pub(super) tools: Rc<Tools>,
     pub(super) id: Id,
     pub(super) world: Rc<World>,
-    /// Entries that differ from those of this world are lit.
+    /// Entries that differ from those of this world are highlighted.
     pub(super) before: Rc<World>,
 }
 
@@ -135,7 +135,7 @@ fn cell(words: &Words, column: Column, number: i64, change: Ordering) -> Html {
             html! { <>{ icon(TICK) }<span class="said">{ column_name(words, column).1 }</span></> }
         }
     };
-    // Another number is a new element, which lights up anew.
+    // The key makes a changed number a new element, which restarts the highlight animation.
     html! {
         <td>
             <b key={number} {class}>

@@ -1,4 +1,4 @@
-//! The choices of the setup. Each shows what it makes of the same history.
+//! The controls for the setup. Each rule and payload shows the outcome that it would give for the same history.
 
 use std::rc::Rc;
 
