@@ -27,7 +27,7 @@ const CHROME_NAMES: [&str; 7] = [
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
 ];
 
-/// Debian's packages. Without a font, which its Chromium only recommends, pages show no letters.
+/// Debian's packages. Chromium's package only recommends a font, but pages show no letters without one.
 const CHROMIUM_PACKAGES: &str = "chromium-headless-shell chromium-driver fonts-liberation";
 
 /// The names of Firefox on `PATH`, of which the first is Debian's, and its place on macOS.

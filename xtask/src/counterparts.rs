@@ -51,12 +51,12 @@ pub(crate) fn obtain_for_networks(step: &Step) -> Result<()> {
 /// # Errors
 /// One is missing and can't be installed. The tests that need it are skipped then.
 pub(crate) fn obtain_for_server(step: &Step) -> Result<()> {
-    // One that is missing must not keep the other from being installed.
+    // Try all packages, even if one of them can't be installed.
     let tried = SERVER_PACKAGES.map(|package| obtain_package(step, package).map(drop));
     tried.into_iter().collect()
 }
 
-/// Finds or installs what the world counter is measured with and beside: Redis and nats-server.
+/// Finds or installs Redis and nats-server for the measurements of the world counter.
 ///
 /// # Errors
 /// One is missing and can't be installed.

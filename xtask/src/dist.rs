@@ -27,7 +27,7 @@ use crate::{
     workspace::Workspace,
 };
 
-/// Whether this machine can run what is built for that target.
+/// Whether this machine is Linux on x86-64, and so can run the static builds for that target.
 pub(crate) const IS_NATIVE: bool = cfg!(all(target_os = "linux", target_arch = "x86_64"));
 
 /// The version of the workspace.
@@ -108,7 +108,7 @@ fn pack_archive(
     if IS_STATIC {
         tree.copy(&format!("{top}/{UNIT}"), repository.join("deploy").join(UNIT), READABLE)?;
     }
-    // By relative names, because GNU tar takes a drive of Windows for a host.
+    // Use relative names, because GNU tar mistakes a Windows drive letter for a host name.
     let name = format!("{top}.tar.gz");
     let owner = if IS_STATIC { "--owner=0 --group=0" } else { "" };
     let mut tar = command("tar", &format!("{owner} -czf {name} {top}"));

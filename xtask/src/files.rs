@@ -61,7 +61,7 @@ pub(crate) fn copy_below(from: &Path, to: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Writes a file unless it has this content already: cargo builds again what has a new time.
+/// Writes a file only if its content changes, because a new modification time makes cargo rebuild.
 ///
 /// # Errors
 /// It can't be written.

@@ -23,8 +23,8 @@ use crate::{
     workspace::Workspace,
 };
 
-/// Compiler flags that make `bolero` run its targets in libFuzzer, and that count the taken edges
-/// of the control flow in the way that libFuzzer reads.
+/// Compiler flags that make `bolero` run its targets in libFuzzer, and that add the edge coverage counters which
+/// libFuzzer reads.
 const FLAGS: [&str; 8] = [
     "--cfg=fuzzing",
     "--cfg=fuzzing_libfuzzer",

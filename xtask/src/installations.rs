@@ -30,7 +30,7 @@ use crate::{
     workspace::{APP_IS_BUILT, Workspace},
 };
 
-/// The name that leads to this machine in the browsers of the tests.
+/// The host name that the tests' browsers resolve to this machine.
 const NAME: &str = "seesaw.test";
 
 /// The port of `trunk serve`, in `Trunk.toml`.
@@ -63,7 +63,7 @@ enum Way {
     TrunkBuild,
 }
 
-/// One way's empty folder, and what its round needs.
+/// The empty folder for one way of installing, and the programs needed to play a round on it.
 struct Trial<'a> {
     workspace: &'a Workspace,
     setup: &'a Setup,
@@ -200,7 +200,7 @@ impl Trial<'_> {
         self.play_on(self.server(&self.find(SERVER.1)?))
     }
 
-    /// Plays at an address that is no secure context, as one in a local network is.
+    /// Plays a round at an address that is not a secure context, like an address in a local network.
     fn play_on(&self, server: Command) -> Result<()> {
         let mut server = Running::start(server, self.folder)?;
         run_openly(self.round(&server.wait_for_line("listening on")?.replace("127.0.0.1", NAME)))

@@ -31,8 +31,8 @@ const CATEGORIES: [&str; 4] = [SPEED, "accessibility", "best-practices", "seo"];
 /// The least score of each category, out of 100.
 const LEAST: u64 = 95;
 
-/// The least benchmark index of a machine whose measurements of speed count. Lighthouse slows every machine
-/// down four times, which by its calculator for the slowdown makes an average phone of one with this index.
+/// The minimum benchmark index at which a machine's speed score counts. Lighthouse slows every machine down four times,
+/// and by its slowdown calculator a machine with this index then matches an average phone.
 const LEAST_BENCHMARK: f64 = 1_533.0;
 
 /// Whether the score of speed must be high too.

@@ -41,8 +41,7 @@ pub(crate) fn measurement(
 /// Checks the memory of idle clients, and attacks on a small scale.
 ///
 /// # Errors
-/// The program can't be built, the server does not hold what it promises, or this is not Linux, from which
-/// the numbers come.
+/// The program can't be built, the server fails a check, or this is not Linux, which supplies the numbers.
 pub(crate) fn check(workspace: &Workspace, server: &Path) -> Result<()> {
     if !cfg!(target_os = "linux") {
         return Err(Skip("the numbers come from Linux".to_owned()).into());
@@ -52,7 +51,7 @@ pub(crate) fn check(workspace: &Workspace, server: &Path) -> Result<()> {
     report::measure(command).map(drop)
 }
 
-/// Builds the program that makes the load, and runs it beside the server's processor.
+/// Builds the load generator, and returns a command that keeps it off the server's processor if there is another.
 fn load(workspace: &Workspace, kind: Build) -> Result<Command> {
     let program = build(workspace, LOAD, kind)?;
     if thread::available_parallelism().map_or(1, usize::from) < 2 {

@@ -133,7 +133,7 @@ fn explained(survivors: &str) -> Result<BTreeSet<String>> {
     Ok(names)
 }
 
-/// The test that has last killed each mutant, by their names. It is kept in a file for the next run.
+/// The name of the test that last killed each mutant, by the mutant's name. It is saved in a file for the next run.
 struct Killers {
     file: Box<Path>,
     by_mutant: Mutex<BTreeMap<String, String>>,

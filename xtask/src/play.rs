@@ -52,7 +52,7 @@ pub(crate) struct Options {
 /// A tool is missing, a build fails, or the server fails.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
-    // Side by side, because each of the two builds ends in work for a single processor.
+    // Build in parallel, because each of the two builds ends with single-threaded work.
     let (app, server) = thread::scope(|scope| {
         let server = scope.spawn(|| program::build(&workspace, SERVER, Build::Debug));
         (app::build_plain(&workspace), server.join().expect("a build reports its faults"))
@@ -78,8 +78,8 @@ impl Options {
     }
 }
 
-/// Gives the server a store for the world counter, unless the user has named one. A store serves one server, so a
-/// second `play` gets another. It is taken until the result is dropped.
+/// Gives the server a store for the world counter, unless the user has named one. Servers can't share a store, so a
+/// second `play` gets another. The store stays locked until the returned file is dropped.
 fn count_for_the_world(workspace: &Workspace, server: &mut Command) -> Result<Option<File>> {
     if env::var_os(STORE_VARIABLE).is_some() {
         return Ok(None);

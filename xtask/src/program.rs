@@ -30,8 +30,8 @@ pub(crate) enum Build {
     /// were built, nothing is compiled again.
     Tested,
     Release,
-    /// Optimised, and linked with musl, which has one version of each function. So a program runs the same
-    /// instructions on every machine. `glibc` chooses its functions by the processor.
+    /// Optimised, and linked with musl, so that a program runs the same instructions on every machine. `glibc` would
+    /// pick variants of its functions by processor.
     Static,
 }
 

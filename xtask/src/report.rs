@@ -67,7 +67,7 @@ pub(crate) fn keep(
     Ok(())
 }
 
-/// The document that has a section, from the root of the workspace.
+/// The path of the document that contains `section`, relative to the workspace's root.
 pub(crate) fn page(section: &str) -> &'static str {
     if section == "crdt" { "crates/crdt/BENCHMARKS.md" } else { "docs/PERFORMANCE.md" }
 }

@@ -76,15 +76,15 @@ impl Foreground {
 }
 
 impl Stopper {
-    /// The server then closes its connections within a second. A terminal's Ctrl-C reaches the server without
-    /// this; a signal to this process alone does not.
+    /// Asks the server to stop; it closes its connections within a second. A terminal's Ctrl-C reaches the server
+    /// directly, but a signal sent only to this process must be forwarded.
     pub(crate) fn stop(&self) {
         self.was_used.store(true, Ordering::Relaxed);
         terminate(self.id);
     }
 }
 
-/// It fails only if the process has ended already.
+/// Sends SIGTERM. The error is ignored, because it only means that the process has already ended.
 #[cfg(unix)]
 fn terminate(id: u32) {
     use rustix::process::{Pid, Signal, kill_process};

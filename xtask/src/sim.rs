@@ -41,8 +41,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     run_sim(cargo, &options.options)
 }
 
-/// Runs this many seeds from the first on, of matches and of worlds of counters. No rule is broken until an option
-/// asks for it, so `cargo xtask test --all` uses the one build of the edited copy for all its simulations.
+/// Runs the first `seeds` seeds of the match simulation and of the counter simulation. It uses the edited copy, whose
+/// edits are off by default, so that `cargo xtask test --all` needs one build for all its simulations.
 ///
 /// # Errors
 /// Those of [`run`].
@@ -71,7 +71,7 @@ pub(crate) fn find_mutants() -> Result<()> {
     run_sim(in_edited_copy(&Workspace::load()?, "run")?, &["--mutants".into()])
 }
 
-/// The same for the counter. A seed must also name the promise that is broken.
+/// Breaks rules of the counter in the same way. The failing seed must also name the broken promise.
 ///
 /// # Errors
 /// Those of [`find_mutants`].

@@ -31,7 +31,7 @@ const ROBOTS: &str = "robots.txt";
 /// its parts have arrived.
 const OPTIONAL: [&str; 6] = ["match-", "sw.js", "ed25519", "lab", "counter-", "404"];
 
-/// The beginnings of the names of the files that the first page does not wait for, and the lobby has.
+/// The name prefixes of the files that the lobby needs but the first page does not.
 const LOBBY: [&str; 3] = ["game-", "keys-", "fredoka-"];
 
 /// The moment at which a player downloads a file.

@@ -46,10 +46,10 @@ pub(crate) const CORE: [&str; 10] = [
 /// the features of the other tests' builds and are not compiled again.
 const BUILD: &str = "test --workspace --test stories";
 
-/// More threads than stories. The testbed then knows all stories, and decides which of them run at a time.
+/// More threads than stories, so that all stories start at once and the testbed can schedule them itself.
 const THREADS: &str = "--test-threads 512";
 
-/// Obtains something that stories need, and tells their program where it is.
+/// Obtains a prerequisite of some stories, and passes its location to the stories' command.
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
 /// What some stories need besides Chromium: its name, parts of those stories' names, and how it is provided.
@@ -93,7 +93,7 @@ pub(crate) struct Options {
 
 /// Stories that are ready to run.
 pub(crate) struct Stories {
-    /// It does not go through cargo, so it waits for no other build.
+    /// Runs the test binary directly, so that it does not wait for cargo's build lock.
     pub(crate) command: Command,
     /// For each program that is missing, a sentence that names it and says how to get it. Its stories are left out.
     pub(crate) left_out: Vec<String>,

@@ -31,7 +31,7 @@ fn text(cell: &Value) -> String {
     }
 }
 
-/// A whole number with all its digits, and any other one with three, or with all before the point.
+/// Formats a whole number exactly, and any other with two decimals below 10, one below 100, and none above.
 fn digits(number: f64) -> String {
     match number.abs() {
         size if size < 9.995 && size.fract() != 0.0 => format!("{number:.2}"),

@@ -136,7 +136,7 @@ fn lint(suite: &mut Suite<'_>) {
         rust::ensure_lint_tools(step).and_then(|()| rust::ensure_wasm_target(step))
     });
     suite.cargo("clippy", &[&clippy], "clippy --workspace --all-targets -- -D warnings");
-    // Cargo does not count them among all targets, because only `--test stories` runs them.
+    // `--all-targets` leaves the stories out, because only `--test stories` runs them.
     suite.cargo(
         "clippy for the end-to-end tests",
         &[&clippy],
@@ -150,7 +150,7 @@ fn lint(suite: &mut Suite<'_>) {
 }
 
 fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
-    // Without them, the tests that need them say that they are skipped.
+    // If these programs are missing, the tests that need them report themselves as skipped.
     suite.quiet("tests with nats-server, nginx and pebble", counterparts::obtain_for_server);
     suite.open("unit and property tests", || {
         run_openly(workspace.cargo("test --workspace --lib --bins --tests --examples"))
@@ -204,7 +204,7 @@ fn audit(suite: &mut Suite<'_>, workspace: &Workspace) {
 /// Runs the stories with one of these `words` in their names on the plain app, or without words all stories on the
 /// released app. The parts `beside` run in the background meanwhile.
 fn tell_stories(suite: &mut Suite<'_>, workspace: &Workspace, words: &[&str], beside: &[Part]) {
-    // All of it is ready before the other process takes the locks of cargo and of the system's packages.
+    // Prepare everything before the background process takes the locks of cargo and of the package manager.
     let mut prepared = None;
     let is_prepared = suite.open("preparation of the stories", || {
         let setup = Setup::obtain(workspace, server(workspace)?)?;

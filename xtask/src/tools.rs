@@ -45,7 +45,7 @@ enum Source {
     Npm(&'static [&'static str]),
 }
 
-/// Bundles the app without xtask. The features left out are its own downloads and its search for new versions.
+/// Bundles the app without xtask. It is built without the features that download tools and check for updates.
 const TRUNK: Tool = Tool {
     name: "trunk",
     source: Source::Crates("trunk", "--locked --no-default-features"),
@@ -108,7 +108,7 @@ pub(crate) const BIOME: Tool =
 pub(crate) const TYPESCRIPT: Tool =
     Tool { name: "typescript", source: Source::Npm(&[]), programs: &["tsc"] };
 
-/// Checks styles against the supported browsers. The plugin needs `tslib`, and does not say so.
+/// Checks styles against the supported browsers. The plugin has an undeclared dependency on `tslib`.
 pub(crate) const STYLELINT: Tool = Tool {
     name: "stylelint",
     source: Source::Npm(&["stylelint-browser-compat", "tslib"]),
@@ -273,8 +273,8 @@ impl Tool {
         }
     }
 
-    /// The level of optimisation with which the tool is compiled. Level 0 takes half as long as level 1, which is
-    /// for the tools that work through megabytes of WebAssembly.
+    /// The optimisation level at which the tool is compiled. Level 0 compiles in half the time, so level 1 is used only
+    /// for the tools that process megabytes of WebAssembly.
     fn opt_level(&self) -> &'static str {
         if [WASM_BINDGEN.name, WASM_SPLIT.name].contains(&self.name) { "1" } else { "0" }
     }
@@ -314,7 +314,7 @@ impl Tool {
                 Ok(trunk_toml(workspace, |file| file.get("trunk-version"))?.replace('=', ""))
             }
             "binaryen" => {
-                // Binaryen counts with one number. Its package on npm has three.
+                // Binaryen's version is a single number, but its npm package uses three.
                 let version = trunk_toml(workspace, |file| file.get("tools")?.get("wasm_opt"))?;
                 Ok(format!("{}.0.0", version.replace("version_", "")))
             }
@@ -337,8 +337,8 @@ impl Tool {
         self.programs.iter().all(is_pinned).then_some(folder)
     }
 
-    /// Whether an installation below `home` was completed: cargo adds the programs and npm adds its
-    /// list of packages at the end.
+    /// Whether an installation below `home` is complete. It checks the files that are written last: cargo's programs,
+    /// or npm's list of packages.
     fn is_in(&self, home: &Path) -> bool {
         match self.source {
             Source::Npm(_) => home.join("node_modules/.package-lock.json").is_file(),

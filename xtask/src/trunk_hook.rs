@@ -1,8 +1,8 @@
 //! The hook of `Trunk.toml` that gives `trunk serve` a signalling server.
 //!
-//! Trunk runs the hook after every build and waits for it, but tells it neither its own command nor its end. So
-//! the hook looks for `trunk serve` among its ancestors, and leaves a *guard* behind: a second process that
-//! runs the server for as long as that trunk lives.
+//! Trunk runs the hook after every build and waits for it, but does not tell the hook which subcommand is running or
+//! when trunk exits. So the hook looks for `trunk serve` among its ancestors, and spawns a *guard*: a second process
+//! that runs the server for as long as that trunk lives.
 
 use std::{
     env,
@@ -53,7 +53,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         return guard(serve::command(server), Pid::from_u32(trunk));
     }
     let Some(trunk) = serving_trunk() else { return Ok(()) };
-    // It is the server of an earlier build, or one that somebody has started by hand.
+    // A server may already be running, from an earlier build or started by hand.
     if is_served()? {
         return Ok(());
     }

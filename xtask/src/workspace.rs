@@ -61,8 +61,8 @@ impl Workspace {
     /// Lets cargo, or a program that runs it, work at the root of the repository.
     pub(crate) fn prepare(&self, cargo: &mut Command) {
         cargo.current_dir(self.root()).env(APP_IS_BUILT, "1");
-        // `cargo run` describes xtask's own package in these. The build script of ring watches them, so with them
-        // cargo would compile it again, and all that is above it, after each cargo that a person has started.
+        // `cargo run` sets these variables for xtask's own package, and ring's build script watches them. If they were
+        // passed on, cargo would rebuild ring and its dependents after every build that a person starts by hand.
         let is_about_xtask = |name: &str| {
             ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|start| name.starts_with(start))
         };

@@ -25,7 +25,7 @@ use crate::{
     workspace::Workspace,
 };
 
-/// A bundle that is being written into `folder`. It is shrunk by those of the `tools` that are there.
+/// A bundle that is being written into `folder`. Whichever `tools` are installed are used to shrink it.
 pub(super) struct Bundle<'a> {
     pub(super) step: &'a Step,
     pub(super) workspace: &'a Workspace,
@@ -62,8 +62,8 @@ impl Bundle<'_> {
                 Part::Asset(asset) => html += &self.add(asset, &mut preload)?,
             }
         }
-        // Over HTTP/1.1 only the first request after the page finds an open connection. It should be the one for
-        // the WebAssembly, which takes longest.
+        // Over HTTP/1.1 only the first request after the page reuses an open connection. Give that connection to the
+        // WebAssembly, which takes longest to load.
         let first_request = html.find("<style>").or(html.find("</head>"));
         html.insert_str(first_request.context("the page has no head")?, &preload);
         Ok(fs::write(self.folder.join("index.html"), shrink::compact(&html))?)
@@ -93,7 +93,7 @@ impl Bundle<'_> {
             Kind::Copy => self.copy(asset).map(|_| String::new())?,
             Kind::Icon => format!("<link rel=\"icon\" href=\"./{}\"{attributes}>", hashed()?),
             Kind::Script => format!("<script src=\"./{}\"{attributes}>", hashed()?),
-            // The first paint would wait for these styles, so they are a part of the page.
+            // These styles would block the first paint, so they are inlined.
             Kind::Styles if asset.attribute("media").is_none() => {
                 let file = self.copy(asset)?;
                 let styles = fs::read_to_string(&file)?;

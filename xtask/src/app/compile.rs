@@ -30,17 +30,17 @@ const LLVM_OPTIONS: [(&str, &str); 6] = [
     ("--enable-load-pre", "false"),
 ];
 
-/// The compiler's flags for WebAssembly without reference types, which Chromium before 96 lacks. The standard library
-/// is compiled with that feature, and wasm-bindgen uses it if the module lists it. So the linker is given the list.
+/// The compiler's flags to avoid reference types, which Chromium before 96 lacks. The standard library is compiled with
+/// them, and wasm-bindgen uses them if the module lists them, so the linker gets an explicit list of features.
 const WITHOUT_REFERENCE_TYPES: &str = "-Ctarget-feature=-reference-types -Clink-arg=--no-check-features \
     -Clink-arg=--features=bulk-memory,multivalue,mutable-globals,nontrapping-fptoint,sign-ext";
 
 /// How much work goes into the size of the app.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Profile {
-    /// As little as possible.
+    /// None: the build is as quick as possible.
     Plain,
-    /// All that makes it smaller.
+    /// Every optimisation that makes the app smaller.
     Released,
 }
 
@@ -120,8 +120,8 @@ fn llvm_help(workspace: &Workspace) -> Result<String> {
     capture(rustc)
 }
 
-/// The compiler's flags for those of [`LLVM_OPTIONS`] that `help` lists. They are not stable, and the app must
-/// also build with a compiler that lacks one.
+/// The compiler's flags for the [`LLVM_OPTIONS`] that `help` lists. These options are unstable, and the app must also
+/// build with a compiler that lacks some of them.
 fn size_flags(help: &str) -> String {
     let is_listed = |name| help.split([' ', '=']).any(|word| word == name);
     let listed = LLVM_OPTIONS.into_iter().filter(|&(name, _)| is_listed(name));

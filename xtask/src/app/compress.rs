@@ -29,8 +29,8 @@ const BROTLI_WINDOW_BITS: i32 = 22;
 /// Brotli's highest quality: compression is slow, decompression is not.
 const BROTLI_QUALITY: i32 = 11;
 
-/// Writes `<file>.gz`, and `with_brotli` also `<file>.br`, beside every file below `folder` that they make
-/// smaller. Brotli takes a hundred times as long.
+/// Writes `<file>.gz` beside each file below `folder`, and also `<file>.br` if `with_brotli` is set. A copy that is not
+/// smaller than its file is skipped. Brotli takes a hundred times as long as gzip.
 ///
 /// # Errors
 /// A file can't be read or written.
@@ -58,8 +58,8 @@ pub(crate) fn with_extension_added(file: &Path, extension: &str) -> PathBuf {
     name.into()
 }
 
-/// The smallest of the encodings by each of the encoder's modes. A mode is a set of parameters for one
-/// kind of data; the app's code becomes smallest with those for fonts.
+/// Compresses in each of the encoder's modes and returns the smallest result. Each mode is tuned for one kind of data;
+/// the mode for fonts happens to suit the app's code best.
 fn brotli(bytes: &[u8]) -> Result<Vec<u8>> {
     let mut smallest: Option<Vec<u8>> = None;
     for mode in [BROTLI_MODE_GENERIC, BROTLI_MODE_TEXT, BROTLI_MODE_FONT] {

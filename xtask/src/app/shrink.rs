@@ -1,9 +1,8 @@
 //! Makes the files of the app smaller, with wasm-opt and esbuild. A step whose tool is missing is left out.
 //!
-//! wasm-bindgen gives each function that the wasm and its JavaScript call in each other a name of
-//! some forty characters. The name is in both files and, being half hash, hardly compresses.
-//! wasm-opt replaces the names in the wasm by names of one or two characters and lists them; this
-//! module replaces them in the JavaScript, which no published tool does.
+//! wasm-bindgen names each function at the boundary between wasm and JavaScript with some forty characters. The name is
+//! in both files and, being half hash, hardly compresses. wasm-opt shortens the names in the wasm to one or two
+//! characters and prints the mapping. This module applies the mapping to the JavaScript, which no published tool does.
 
 use std::{ffi::OsStr, path::Path};
 
@@ -28,10 +27,10 @@ const WASM_FEATURES: [&str; 5] = [
     "--enable-sign-ext",
 ];
 
-/// wasm-opt's passes, chosen by the size after brotli. Functions are ordered by name, because similar
-/// functions compress best side by side. A large function compresses worse inside its only caller
-/// than by itself, and a tiny one better inside of all callers. The last passes order the locals by
-/// their use. A repeated expression compresses better than the local that `local-cse` would make of it.
+/// wasm-opt's passes, chosen for the size after brotli. Functions are ordered by name, because similar functions
+/// compress best side by side. Inlining a large function into its only caller compresses worse; inlining a tiny one
+/// into all callers compresses better. The last passes order the locals by their use. `local-cse` is skipped, because a
+/// repeated expression compresses better than a local that holds it.
 const PASSES: &str = "--low-memory-unused --skip-pass=local-cse \
                       --one-caller-inline-max-function-size=30 \
                       --always-inline-max-function-size=6 -Oz --flatten --rereloop -Oz \
@@ -99,7 +98,7 @@ pub(super) fn minify(step: &Step, tools: &Toolbox, file: &Path) -> Result<()> {
     }
 }
 
-/// A page without indentation, empty lines, and those comments of its scripts that are a whole line.
+/// Strips a page of indentation, empty lines, and whole-line comments in its scripts.
 pub(super) fn compact(html: &str) -> String {
     let is_comment =
         |line: &str| line.starts_with("//") || line.starts_with("/**") && line.ends_with("*/");
@@ -117,8 +116,7 @@ fn optimise(tools: &Toolbox, wasm: &Path, passes: &str) -> Result<Option<String>
     capture(wasm_opt).map(Some)
 }
 
-/// The JavaScript with the new names of the wasm's imports, which are fields of one object, and of
-/// its exports, which are read as fields of `wasm`.
+/// Applies wasm-opt's new names to the JavaScript. Imports are fields of one object; exports are fields of `wasm`.
 fn renamed(script: &str, names: &Names) -> Result<String> {
     let mut script = script.to_owned();
     let modules = names.imports.iter().take(1);

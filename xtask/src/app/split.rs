@@ -31,8 +31,8 @@ const SHARED: &str = "__wasm_split";
 /// The beginning of the name of the function by which the app asks for a part.
 const LOAD: &str = "__wasm_split_load_";
 
-/// For each later module: the beginning of its name from wasm-split-cli, our name, and the marked function with which
-/// it is loaded.
+/// For each later module: the prefix of the name that wasm-split-cli gives it, our name for it, and the marked function
+/// that loads it.
 const MODULES: [(&str, &str, &str); 3] = [
     ("split_game", "game.wasm", "game"),
     ("chunk_", "game-shared.wasm", "game"),
@@ -45,9 +45,9 @@ const TOOLS_LOADER: &str = "./__wasm_split.js";
 /// The beginning of the list of functions that the first part imports.
 const IMPORTS: &str = "const import0 = {\n";
 
-/// The JavaScript that loads the modules of a part. The function that it returns takes a callback, as an index into the
-/// table of functions, and calls it with the given data and whether the part is loaded. With `isEarly`, the files are
-/// fetched at once.
+/// The JavaScript that loads the modules of a part. `loader` returns a function that takes a callback (an index into
+/// the function table) and its data, loads the part, and passes the callback that data and whether loading succeeded.
+/// With `isEarly`, the files are prefetched at once.
 const LOADER: &str = "function loader(names, isEarly) {
     const urls = names.map((name) => new URL(name, import.meta.url));
     const early = isEarly ? urls.map((url) => fetch(url, { priority: 'low' }).catch(() => {})) : [];
@@ -65,8 +65,8 @@ pub(super) struct Module {
     part: &'static str,
 }
 
-/// Whether the tools for it are there. The module must be optimised afterwards, or the parts together
-/// would be much larger than the whole.
+/// Whether the tools for splitting are installed. They include wasm-opt: without it, the parts together would be much
+/// larger than the unsplit module.
 pub(super) fn is_possible(tools: &Toolbox) -> bool {
     tools.has(&WASM_SPLIT) && tools.has(&BINARYEN)
 }

@@ -1,5 +1,5 @@
-//! Counts instructions with callgrind, in programs that do in their function `measured` what their
-//! arguments say.
+//! Counts instructions with callgrind. A measured program runs the operation that its arguments name inside a function
+//! called `measured`.
 
 use std::path::{Path, PathBuf};
 
@@ -32,7 +32,7 @@ pub(crate) fn obtain(step: &Step) -> Result<PathBuf> {
     )
 }
 
-/// The names of all that the program can do.
+/// The names of the operations that the program can run.
 pub(super) fn operations(program: &Path) -> Result<Vec<String>> {
     Ok(capture(command(program, ""))?.lines().map(str::to_owned).collect())
 }
@@ -42,13 +42,13 @@ pub(super) fn count(program: &Path, arguments: &[&str]) -> Result<(u64, String)>
     let mut valgrind = command(VALGRIND, OPTIONS);
     let output = valgrind.arg(program).args(arguments).output().context("can't start valgrind")?;
     let said = String::from_utf8_lossy(&output.stderr);
-    // A program that failed has not done all that is counted.
+    // The count of a program that failed is incomplete.
     anyhow::ensure!(output.status.success(), "{arguments:?}: {said}");
     let collected = collected(&said).with_context(|| format!("{arguments:?}: {said}"))?;
     Ok((collected, String::from_utf8_lossy(&output.stdout).into_owned()))
 }
 
-/// The number of instructions, from what callgrind says.
+/// Parses the number of instructions from callgrind's output.
 fn collected(said: &str) -> Option<u64> {
     let line = said.lines().find_map(|line| line.split_once("Collected : "))?;
     line.1.trim().parse().ok()

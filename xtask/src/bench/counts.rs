@@ -82,7 +82,7 @@ fn count(workspace: &Workspace) -> Result<Counts> {
     Ok(counts)
 }
 
-/// A line for each count that is not the committed one. One that is missing is zero.
+/// A line for each count that differs from the committed count by more than the tolerance. A missing count is zero.
 fn differences(committed: &Counts, counts: &Counts) -> Vec<String> {
     let names: BTreeSet<&String> = committed.keys().chain(counts.keys()).collect();
     let difference = |name: &String| {

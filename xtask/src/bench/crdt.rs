@@ -18,7 +18,7 @@ use crate::{
     workspace::Workspace,
 };
 
-/// The counter that the ratios are of.
+/// Our counter, which is the baseline of all ratios.
 pub(super) const OURS: &str = "delta-crdt";
 
 /// The counters of one thread.
@@ -114,7 +114,7 @@ pub(super) fn count_instructions(
     Ok(results)
 }
 
-/// A table of these subjects, of which the first is ours, with the ratio of each other one to it.
+/// A table of the subjects' results, each with its ratio to ours. Our counter must be the first subject.
 fn table<N: Copy + Into<Value>>(
     sizes: &str,
     unit: &str,

@@ -24,7 +24,7 @@ const PROFILE: &str = "dist";
 /// The largest server, in bytes, with the app inside it.
 const MAX_BYTES: u64 = 10_000_000;
 
-/// Makes the table of relocations, which a binary at a random address needs, 3 kB in place of 280 kB.
+/// Shrinks the relocation table of a position-independent binary from 280 kB to 3 kB.
 const PACKED_RELOCATIONS: &str = "link-arg=-Wl,-z,pack-relative-relocs";
 
 /// The C compiler for Linux, which the libraries for cryptography need, and Debian's package of it.
@@ -54,7 +54,7 @@ impl Binaries {
         };
         progress::step("Rust's target", |step| rust::ensure_target(step, &target))?;
         let gcc = IS_STATIC.then(obtain_musl).transpose()?;
-        // One at a time: together each would get the features of the other's dependencies.
+        // Build one at a time, because cargo would otherwise unify the features of their dependencies.
         let build = |(package, program): Program, features: &str| {
             progress::step(program, |step| {
                 let mut build = workspace.cargo(&format!(
@@ -102,7 +102,7 @@ fn check(step: &Step, server: &Path) -> Result<()> {
     ensure!(bytes <= MAX_BYTES, "the binary has {bytes} bytes; at most {MAX_BYTES} are allowed");
     let root = tempfile::tempdir()?;
     fs::copy(server, root.path().join(name))?;
-    // A user of a namespace of its own may change the root. Some systems allow no such namespaces.
+    // An unprivileged user may change the root directory inside a user namespace. Some systems forbid those.
     let namespace = "--user --map-root-user";
     let probe = command("unshare", &format!("{namespace} true")).output();
     let mut start = if probe.is_ok_and(|probe| probe.status.success()) {

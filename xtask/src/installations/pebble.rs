@@ -1,4 +1,4 @@
-//! Runs pebble, an ACME authority for tests, with a name server for which every name leads to this machine.
+//! Runs pebble, an ACME authority for tests, with a DNS server that resolves every name to this machine.
 
 use std::{path::Path, process::Command};
 

@@ -98,7 +98,7 @@ fn check_arrow(package: &str, taken: &[String]) -> Vec<String> {
 pub(super) fn check_sans_io(workspace: &Workspace) -> Result<Vec<String>> {
     let mut violations = Vec::new();
     for package in SANS_IO {
-        // Cargo's metadata unites the features of all packages, and the tree of one package does not.
+        // Use `cargo tree`, because cargo's metadata unifies the features of all packages.
         let options = "--edges normal,build --target all --prefix none --format {p}";
         let tree = capture(workspace.cargo(&format!("tree --package {package} {options}")))?;
         violations.extend(check_tree(package, &tree));

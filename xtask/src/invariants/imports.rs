@@ -18,8 +18,8 @@ use crate::{
 /// The package whose folders these are.
 const APP: &str = "seesaw";
 
-/// A folder or file in `src/`, and the modules, crates and items that it may import. What it has
-/// itself, and the paths of [`EVERYWHERE`], are always allowed.
+/// A folder or file in `src/`, and the modules, crates and items that it may import. Its own items and the paths of
+/// [`EVERYWHERE`] are always allowed.
 type Row = (&'static str, &'static [&'static str]);
 
 /// The paths that every folder may import.

@@ -113,7 +113,7 @@ fn is_document(path: &str) -> bool {
     Path::new(path).extension().is_some_and(|extension| extension == "md")
 }
 
-/// The path from the root to which `path` leads from the file `from`; `None` outside of the repository.
+/// Resolves `path`, a link in the file `from`, to a path from the root. `None` if it leaves the repository.
 fn resolve(from: &str, path: &str) -> Option<String> {
     if path.is_empty() {
         return Some(from.to_owned());

@@ -22,7 +22,7 @@ struct Rule {
 /// The crates that give access to the browser.
 const BROWSER_WORDS: &[&str] = &["gloo", "js_sys", "wasm_bindgen", "web_sys", "yew"];
 
-/// The parts of other WebAssembly modules, which the browser loads beside the app, that know the browser.
+/// The paths that may use the browser's crates. They belong to WebAssembly modules that are loaded beside the app.
 const BROWSER_MODULES: [&str; 3] =
     ["crates/ed25519", "crates/lab/src/page.rs", "crates/lab/src/page"];
 

@@ -14,14 +14,14 @@ use crate::{
     files, files::update, process::capture, process::command, progress::Step, workspace::Workspace,
 };
 
-/// The tests that look for mutants: all of these packages.
+/// Cargo's arguments to build the tests that may kill mutants: all tests of these packages.
 const CARGO: &str = "test --no-run --message-format json --tests --package delta-crdt --package game \
     --package practice --package session-tests --package session-bench --package simulation \
     --config profile.dev.debug=false --config profile.dev.package.sha2.opt-level=3";
 
 /// The result of a build.
 pub(super) struct Build {
-    /// The test programs, by the name of their package's folder and their own.
+    /// The test programs, keyed by `<package folder>/<target name>`.
     pub(super) programs: BTreeMap<String, PathBuf>,
     /// The numbers of the mutants that don't compile.
     pub(super) unviable: BTreeSet<usize>,

@@ -40,7 +40,7 @@ pub(super) enum Change {
 #[derive(Debug, Default)]
 pub(super) struct Found {
     pub(super) mutants: Vec<Mutant>,
-    /// The keyword `const` of each function. A mutant is chosen at run time.
+    /// The position of `const` in each `const fn`. It must be removed, because mutants are chosen at run time.
     pub(super) const_keywords: Vec<Range<usize>>,
 }
 
@@ -187,7 +187,7 @@ impl Visit<'_> for Finder<'_> {
     }
 }
 
-/// The operators that are tried in place of one.
+/// The operators that mutants substitute for `operator`.
 fn replacements(operator: &str) -> &'static [&'static str] {
     match operator {
         "==" => &["!="],
@@ -243,7 +243,7 @@ fn last_operand(expression: &Expr) -> &Expr {
     }
 }
 
-/// Whether a condition has a `let`, which only `&&` may join and no parentheses may enclose.
+/// Whether a condition contains a `let`. Such a condition can't be parenthesised, or joined by anything but `&&`.
 fn binds(condition: &Expr) -> bool {
     match condition {
         Expr::Binary(binary) => binds(&binary.left) || binds(&binary.right),

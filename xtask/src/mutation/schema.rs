@@ -20,7 +20,7 @@ struct Insertion {
     text: String,
 }
 
-/// At one position, inner expressions end first. Then outer ones begin first.
+/// Orders the insertions at one position: first ends, innermost first, and last starts, outermost first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Edge {
     End { start: Reverse<usize>, mutant: Reverse<usize> },

@@ -22,7 +22,7 @@ pub(super) struct Source {
     pub(super) text: String,
     pub(super) switch: &'static str,
     pub(super) found: Found,
-    /// The number of its first mutant. The mutants of all files are numbered through.
+    /// The number of the file's first mutant. Mutants are numbered consecutively across all files.
     first: usize,
 }
 

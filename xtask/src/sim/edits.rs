@@ -10,13 +10,13 @@ use crate::files::{files_below, has_extension, update};
 
 /// A change of one place in the code.
 struct Edit {
-    /// The variant of the crate's `mutants::Mutant` that chooses it.
+    /// The variant of the crate's `mutants::Mutant` that enables the edit.
     name: &'static str,
     /// The file, below `crates/`.
     file: &'static str,
-    /// A text that the file has once.
+    /// The text to replace, which must occur exactly once in the file.
     place: &'static str,
-    /// The text in its place. `$0` stands for the former one, and `$on` for whether the edit is chosen.
+    /// The replacement. `$0` stands for the original text, and `$on` for whether the edit is enabled.
     text: &'static str,
 }
 

@@ -54,7 +54,7 @@ impl Part {
         Self::value_variants().iter().copied().filter(|part| named.contains(part)).collect()
     }
 
-    /// Whether it passes however little processor time it gets.
+    /// Whether the part passes even with very little processor time, so that it can run in the background.
     pub(super) const fn has_no_time_limit(self) -> bool {
         matches!(self, Self::Clippy | Self::Docs | Self::Simulation | Self::Crdt | Self::Counts)
     }

@@ -1,4 +1,4 @@
-//! The crates whose modules import each other in no circle, neither as files nor as folders.
+//! Checks that the modules of some crates have no import cycles, neither between files nor between folders.
 //!
 //! A module and the modules inside it count as one, so they may use each other's items.
 
@@ -24,7 +24,7 @@ const FOLDERS: [&str; 7] = [
     "xtask/src",
 ];
 
-/// For each module, the modules beside it that it imports, each with one place where it does.
+/// For each module, the sibling modules that it imports, each with the location of one such import.
 type Arrows = BTreeMap<String, BTreeMap<String, String>>;
 
 /// Searches all these crates.
@@ -46,7 +46,7 @@ pub(super) fn check(root: &Path) -> Result<Vec<String>> {
     Ok(violations)
 }
 
-/// A sentence for each arrow of a circle. `sources` are the files of a crate with their texts.
+/// A message for each import that is part of a cycle. `sources` are the crate's files, as pairs of path and text.
 fn check_crate(sources: &[(String, String)]) -> Result<Vec<String>> {
     let (mut arrows, mut violations) = (Arrows::new(), Vec::new());
     let modules: BTreeSet<_> = sources.iter().map(|(file, _)| module_of(Path::new(file))).collect();

@@ -1,4 +1,4 @@
-//! The walls in the game's session: an owner imports only those before it, and never the session.
+//! Checks the layers of the game's session: a module may import only lower layers, and never `Session`.
 
 use std::path::Path;
 

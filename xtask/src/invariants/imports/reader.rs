@@ -1,8 +1,8 @@
 //! Reads which paths a source file imports.
 //!
-//! An import is a `use` item or a path in the code, also inside of a macro such as `html!`. What a
-//! method returns is not seen, but the browser's window, from which all other objects come, can only
-//! be had by a path. Code under `#[cfg(test)]` may import anything.
+//! An import is a `use` item or a path in the code, also inside a macro such as `html!`. Types that methods return are
+//! not detected. That suffices, because all browser objects come from the window, which can only be obtained by a path.
+//! Code under `#[cfg(test)]` may import anything.
 
 use std::path::Path;
 
@@ -40,7 +40,7 @@ pub(super) fn module_of(file: &Path) -> Vec<String> {
     let mut module = vec!["crate".to_owned()];
     let parts = file.iter().filter_map(|part| part.to_str());
     module.extend(parts.map(|part| part.trim_end_matches(".rs").to_owned()));
-    // These files have the name of the module that they are in.
+    // `lib.rs` and `main.rs` add no segment to the module path.
     module.pop_if(|last| ["lib", "main"].contains(&last.as_str()));
     module
 }
