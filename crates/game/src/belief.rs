@@ -24,8 +24,8 @@ pub(crate) struct Belief<'a> {
 }
 
 impl Belief<'_> {
-    /// Leaves out of the host's delta what can't be true, and returns why. What merely arrived too
-    /// early is left out without a reason.
+    /// Removes the entries of the host's delta that can't be true. Returns a reason if the host is to blame; entries
+    /// that merely arrived too early are removed without one.
     pub(crate) fn admit(&self, delta: &mut Delta, numbers: &mut Numbers) -> Option<RefusalReason> {
         let mut refused = false;
         let mut keeps = |is_kept: bool| {
@@ -68,9 +68,8 @@ impl Belief<'_> {
                 ))
     }
 
-    /// Keeps the counts of members that hands can have made, and the commitments and seals of members.
-    /// A guest does not know who was away with another group, so it allows everybody the presses of one
-    /// more run of the round.
+    /// Keeps the humanly possible counts of members, and their commitments and seals. A guest does not know who has
+    /// played with another group, so it allows every player one extra round length of presses.
     fn retain(
         &self,
         delta: &mut RoundDelta,

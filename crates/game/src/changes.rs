@@ -84,15 +84,15 @@ impl Changes {
         Self { stage: false, members: Keys::default(), ..self }
     }
 
-    /// No changes, with the memory that these have for counts.
+    /// Clears all changes, but keeps the allocation of `counts`.
     pub(crate) fn cleared(mut self) -> Self {
         self.counts.drain();
         Self { counts: self.counts, ..Self::default() }
     }
 
-    /// Takes out everything that must be sent on the control channel. A seal takes its player's
-    /// counts along, so that no replica holds a seal without the count that it makes final, and a
-    /// commitment takes the count along that could not be sent before. A result takes all counts along.
+    /// Takes out everything that must be sent on the control channel. A player's counts go with its seal, so that no
+    /// replica holds a seal without the final count. They also go with its commitment, because they could not be sent
+    /// before it. If the stage changed, as for a result, all counts go.
     #[must_use]
     pub fn take_control(&mut self) -> Self {
         let counts = core::mem::take(&mut self.counts);

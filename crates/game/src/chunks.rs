@@ -48,7 +48,7 @@ pub(crate) fn chunks(delta: Delta, entries: usize) -> Vec<Delta> {
     parts
 }
 
-/// How many players a stage names, if it names some more than once.
+/// The number of player entries in a stage. A player counts once for each list that names it.
 fn players_in(record: &StageRecord) -> usize {
     let roster = match &record.stage {
         Stage::Round { roster, .. } => roster.len(),

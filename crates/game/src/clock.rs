@@ -55,11 +55,11 @@ pub struct Clock {
     samples: Vec<Sample>,
     /// How many samples were taken in since [`resample`](Self::resample).
     taken: usize,
-    /// By how much the host's clock was stepped lately. A twentieth of the time that passes is forgiven.
+    /// The sum of the host's recent clock steps. It decays by a twentieth of the elapsed time.
     stepped: Duration,
     /// When the host's clock was last stepped.
     stepped_at: Instant,
-    /// The offset of the clock that was furthest ahead of all that this one has followed.
+    /// The largest offset of all clocks that this one has followed.
     furthest: Offset,
 }
 
@@ -72,7 +72,7 @@ impl Clock {
         Self { offset, furthest: offset, ..Self::default() }
     }
 
-    /// For a new host: begins the game's time anew if it is past [`limits::LATEST_TIME`].
+    /// For a new host: resets the game's time if it is past [`limits::LATEST_TIME`].
     pub(crate) fn restart_if_used_up(&mut self, now: Instant) {
         if self.game(now) > limits::LATEST_TIME {
             *self = Self::set(now, limits::FIRST_TIME);
@@ -152,8 +152,8 @@ impl Clock {
         self.offset.to_game(local)
     }
 
-    /// The latest time that it can be for anybody who followed the same hosts. That is later than
-    /// [`game`](Self::game) if the present host's machine had slept, and its clock is behind.
+    /// The latest game time that any follower of the same hosts can have. It is later than [`game`](Self::game) if the
+    /// present host's clock fell behind while its machine slept.
     #[must_use]
     pub fn latest(&self, local: Instant) -> GameTime {
         self.furthest.to_game(local)

@@ -30,9 +30,9 @@ pub enum Delivery {
     Control,
     /// As the answer to a pull, from a guest that has caught up with this host.
     Answer,
-    /// As the answer to the first pull after this player became the guest's host. The guest was a
-    /// member before, or nobody else is connected and it knows of a host. It may know what an earlier
-    /// host or a parted group did.
+    /// As the answer to the first pull after this player became the guest's host. This applies if the guest was a
+    /// member before, or if it knows of a host and nobody else is connected. Such a guest may know what an earlier host
+    /// or a partitioned group did.
     CatchUp,
 }
 
@@ -49,8 +49,7 @@ pub struct Guard<'a> {
     pub held: &'a GameState,
     /// The host's own term.
     pub term: Term,
-    /// The game's time, by the clock that was furthest ahead of those that the host has followed
-    /// ([`Clock::latest`](crate::Clock::latest)).
+    /// The game's time by the most advanced clock that the host has followed ([`Clock::latest`](crate::Clock::latest)).
     pub now: GameTime,
     /// The guest at the other end of the link.
     pub guest: Replica,
@@ -98,8 +97,8 @@ impl Guard<'_> {
         Ok(())
     }
 
-    /// Keeps the members that a guest may bring: known ones, and others until the game remembers [`PLAYERS`]
-    /// players, so that newcomers still find places.
+    /// Keeps all known members. Keeps unknown members only until the game remembers [`PLAYERS`] players, so that there
+    /// is still room for newcomers.
     fn admit_members(&self, members: &mut Vec<Member>) {
         let mut places = PLAYERS.saturating_sub(self.held.remembered());
         members.retain(|member| {
@@ -135,8 +134,8 @@ impl Guard<'_> {
         let mut verdict = Ok(());
         pace::retain_counts(&mut delta.counts, &mut |count, kept| {
             let checked = self.check_pace(stage, round, count, kept);
-            // The guest is not to blame for a count that it passes on, nor for its own if this
-            // host has slept, and its clock with it.
+            // The guest is not to blame for a count that it only forwards. Nor is it to blame for its own count in a
+            // catch-up: this host may have slept, which stops its clock.
             if is_own(count.replica) && delivery != Delivery::CatchUp {
                 verdict = verdict.and(checked);
             }
@@ -161,10 +160,9 @@ impl Guard<'_> {
         replica.player == self.guest.player && replica.incarnation <= self.guest.incarnation
     }
 
-    /// Checks a player's presses of a round, over all its incarnations, against how many hands can
-    /// make in the time that has passed, whichever way they arrive. The bound is on the sum, not on
-    /// its growth between two messages: after five seconds without a network, the presses of five
-    /// seconds rightly arrive at once.
+    /// Checks that a player's presses in a round, summed over its incarnations, are humanly possible in the elapsed
+    /// time, however they were delivered. The bound is on the sum, not on its growth between two messages: after five
+    /// seconds without a network, the presses of five seconds rightly arrive at once.
     fn check_pace(
         &self,
         stage: &StageRecord,

@@ -149,7 +149,7 @@ impl Input {
     }
 }
 
-/// If these bytes are those of [`Input::path_changed`]: whether the link is relayed.
+/// Decodes an [`Input::path_changed`] into whether the link is relayed. Returns `None` for any other message.
 pub(crate) const fn path_notice(channel: Channel, bytes: &[u8]) -> Option<bool> {
     match (channel, bytes) {
         (Channel::Live, &[PATH_NOTICE, relayed @ (0 | 1)]) => Some(relayed == 1),
@@ -172,14 +172,14 @@ pub enum Control {
     ToLobby,
     /// As the host: end the match now, with the podium. A round that runs does not count.
     EndMatch,
-    /// In a pause (the lobby, a result, the podium): this player is ready to go on, or not any more.
-    /// The pause ends when all players are.
+    /// In a pause (the lobby, a result, the podium): set whether this player is ready to go on. The pause ends when all
+    /// players are ready.
     Ready(bool),
-    /// In a pause: it must not end by itself. Whoever was ready has to say so again.
+    /// In a pause: keep the pause from ending by itself. Players who were ready have to vote again.
     Hold,
     /// As the host: another player hosts from now on.
     HandOver(PlayerId),
-    /// As the host: let nobody new in, or everybody again. Members come back in any case.
+    /// As the host: refuse newcomers (`true`) or admit them again (`false`). Members can always return.
     CloseDoor(bool),
     /// As the host: the game's invitation gets another invite code, and old invitations admit nobody new. It is also
     /// called [`Control::REPLACE_INVITATION`].

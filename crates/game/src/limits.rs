@@ -9,17 +9,16 @@ use protocol::time::GameTime;
 /// A bound on a number of events or bytes.
 #[derive(Clone, Copy, Debug)]
 pub struct Rate {
-    /// The most at once.
+    /// The most at once: the size of the token bucket.
     pub burst: u32,
-    /// How many more in each second after that.
+    /// The refill rate of the bucket.
     pub per_second: u32,
 }
 
 // The signalling server.
 
-/// The first and the longest pause before a closed socket is opened again. It doubles from one
-/// attempt to the next. A player whose network returns in a pause between two rounds must be back before
-/// the next one begins.
+/// The first and the longest delay before a closed socket is reopened. The delay doubles with each attempt. A player
+/// whose network returns between two rounds must be back before the next round begins.
 pub const BACKOFF: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(4));
 
 /// How soon a player whose address at the signalling server was taken asks for it again.
@@ -31,27 +30,26 @@ pub const SERVER_ATTEMPTS: u32 = 3;
 
 // A link until it is established.
 
-/// The most links at once, including those that are still being made: two for each player that a host
-/// admits, since a player that reloads has a new one before the old one is closed, and some for
-/// strangers. The server's bound on sockets is usually reached first. A further link takes the place of
-/// the oldest attempt of a stranger.
+/// The most links at once, including attempts. Each admitted player may have two, since a player that reloads has a new
+/// link before the old one is closed; the rest are for strangers. The server's bound on sockets is usually reached
+/// first. At the bound, a new link replaces the oldest attempt of a stranger.
 pub const LINKS: usize = 2 * PLAYERS + 32;
 
-/// How many offers of players who are not in the game are answered at once, and each second after that: a
-/// full game whose players open the link at the same moment, and some who try again. Chromium refuses to make
-/// connections while a page has 500 of them, and counts those that are closed until it has freed their memory.
+/// The rate limit on answering offers from non-members. It allows for a full game whose players open the invitation at
+/// the same moment, and for some retries. Chromium refuses new connections while a page has 500, and counts closed
+/// connections until it has freed their memory.
 pub const STRANGERS: Rate = Rate { burst: 192, per_second: 4 };
 
-/// How many offers of one player in the game are answered at once, and each second after that. A page that is
-/// loaded offers two links at once, and one whose network fails again and again offers some every two seconds.
+/// The rate limit on answering the offers of one member. A page offers two links when it loads, and a few every two
+/// seconds if its network keeps failing.
 pub const OFFERS: Rate = Rate { burst: 32, per_second: 2 };
 
 /// How long a connection may take, from the offer to open channels. ICE tries all pairs of
 /// candidates within some seconds.
 pub const LINK_TIMEOUT: Duration = Duration::from_secs(9);
 
-/// How many control messages a link keeps that arrive before both of its channels are open on this
-/// side. A peer sends its hello, and then waits for this side's. A further message closes the link.
+/// How many control messages a link buffers until both of its channels are open on this side. An honest peer sends only
+/// its hello, and then waits for this side's hello. A message beyond the bound closes the link.
 pub const EARLY_MESSAGES: usize = 4;
 
 /// How long a link may be open before the peer has proved who it is.
@@ -61,9 +59,9 @@ pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// link is closed when more arrive.
 pub const CANDIDATES: usize = 64;
 
-/// How many bytes of control messages of a link are kept while the signatures of an earlier one are
-/// verified, which takes a few milliseconds: the whole state of a game of a hundred has 200 kB. A
-/// further message closes the link.
+/// How many bytes of control messages a link buffers while the signatures of an earlier message are verified, which
+/// takes a few milliseconds. The whole state of a hundred players has 200 kB. A message beyond the bound closes the
+/// link.
 pub const UNVERIFIED_BYTES: usize = 512 << 10;
 
 // Silence on a link, and the pings that test it.
@@ -78,23 +76,23 @@ pub const ICE_RESTART_AFTER: Duration = Duration::from_secs(1);
 /// How often a peer that does not answer is pinged again.
 pub const PING_RETRY: Duration = Duration::from_millis(500);
 
-/// A guest that its host has not heard for this long is pinged. It pings more often itself.
+/// A host pings a guest that has been silent for this long. A healthy guest sends pings more often than that.
 pub const GUEST_QUIET: Duration = Duration::from_millis(1_200);
 
 /// A peer on a standby link that was not heard for this long is pinged. The link is needed only when
 /// the host is lost.
 pub const STANDBY_QUIET: Duration = Duration::from_secs(4);
 
-/// For how long a host on a quick path may be silent after a ping before a guest suspects it. The first half is
-/// for the answer, and is longer on a path whose answers take longer. The second half is for two more pings, in
-/// case that one was lost. `cargo xtask sim --suspicion` compares it with other values.
+/// How long a host on a fast path may be silent after a ping before a guest suspects it. The first half is the wait for
+/// the pong, and is extended on a slower path. The second half allows for two more pings, in case the first was lost.
+/// `cargo xtask sim --suspicion` compares this value with others.
 pub const SUSPICION: Duration = Duration::from_millis(350);
 
 /// How soon the host's successor pings the host in a round if it hears nothing.
 pub const WATCH_QUIET: Duration = Duration::from_millis(200);
 
-/// The same if it is the only guest. Nobody can confirm its suspicion, so it waits for [`PING_TIMEOUT`] in any
-/// case, and frequent pings would gain little.
+/// Replaces `WATCH_QUIET` if the successor is the only guest. Nobody can confirm its suspicion, so it waits for
+/// [`PING_TIMEOUT`] in any case, and frequent pings would gain little.
 pub const LONE_WATCH_QUIET: Duration = Duration::from_millis(800);
 
 /// How often the successor pings the host while it hears nothing. It repeats its question to the others as often.
@@ -107,8 +105,8 @@ pub const CONFIRMING_PINGS: usize = 8;
 /// The time between these pings.
 pub const CONFIRMING_INTERVAL: Duration = Duration::from_millis(15);
 
-/// A session with a host or guests asks to be woken sooner, so after a longer gap the machine has
-/// probably slept. Silence during that time proves nothing about the peers.
+/// A longer gap between two inputs means that the machine has probably slept, because a session with a host or guests
+/// asks to be woken sooner. Silence during the gap proves nothing about the peers.
 pub const SLEEP_THRESHOLD: Duration = Duration::from_millis(1_500);
 
 /// For how long a page that woke up may still find out what happened while it slept. Dead links are closed
@@ -134,8 +132,8 @@ pub const BEACON_INTERVAL: Duration = Duration::from_millis(250);
 /// such socket stalls for [`BEACON_TIMEOUT`] every four minutes, and three at once about twice in a year.
 pub const BEACON_SOCKETS: usize = 2;
 
-/// A relayed successor suspects a host of which it has had neither a message nor a beacon for this long: the interval
-/// of the beacons, the time by which two losses in a row delay one, and a margin for jitter.
+/// A relayed successor suspects the host after this long without a message or a beacon. It is the sum of the beacon
+/// interval, the delay that two packet losses in a row cause, and a margin for jitter.
 pub const BEACON_TIMEOUT: Duration = Duration::from_secs(1);
 
 // The game's clock.
@@ -156,13 +154,13 @@ pub const CLOCK_BURST_INTERVAL: Duration = Duration::from_millis(60);
 /// How many answers make the clock good enough for [`CLOCK_INTERVAL`].
 pub const CLOCK_BURST: usize = 8;
 
-/// By how much a host's clock may be stepped in all while its guest hears it. A twentieth of the time that
-/// passes is forgiven: 3 s a minute. If the host's or the guest's machine sleeps for longer, the other one closes the link: after
-/// [`GUEST_QUIET`] and [`PING_TIMEOUT`] at the latest.
+/// The largest sum of steps that a guest accepts in the clock of a connected host. The sum decays by a twentieth of the
+/// elapsed time: 3 s a minute. If either machine sleeps for longer than this bound, the other closes the link, after
+/// [`GUEST_QUIET`] plus [`PING_TIMEOUT`] at the latest.
 pub const CLOCK_STEP: Duration = Duration::from_millis(3_400);
 
-/// The latest time with which a new host goes on; after it, the game's time begins anew. A dishonest host can tell
-/// any time, and near the end of the range of [`Offset`](protocol::time::Offset) clocks differ for good.
+/// A new host resets the game's time if it is later than this. A dishonest host can report any time, and near the end
+/// of the range of [`Offset`](protocol::time::Offset) the clocks would never agree again.
 pub const LATEST_TIME: GameTime = GameTime::from_micros(1 << 62);
 
 // The search for the host.
@@ -183,11 +181,11 @@ pub const HOST_ADDRESS_RETRY: Duration = Duration::from_secs(5);
 /// How often a player without a host dials again.
 pub const DISCOVERY_RETRY: Duration = Duration::from_secs(2);
 
-/// After how many rounds of dials in a row that were answered, and opened no channels, a newcomer's session ends with
-/// [`Ending::NoRoute`](crate::Ending::NoRoute). One proves nothing: the host's page may have been suspended.
+/// A newcomer's session ends with [`Ending::NoRoute`](crate::Ending::NoRoute) after this many rounds of dials in a row
+/// got an answer but opened no channels. One round proves nothing: the host's page may have been suspended.
 pub const NO_ROUTE_ROUNDS: u32 = 2;
 
-/// The same if channels were open, which shows that there is a path.
+/// Replaces `NO_ROUTE_ROUNDS` if channels did open, which shows that there is a path.
 pub const BROKEN_OFF_ROUNDS: u32 = 4;
 
 /// How often a newcomer dials again while nobody hosts the game.
@@ -223,8 +221,8 @@ pub const SHORT_ABSENCE: Duration = Duration::from_secs(10);
 /// is loaded again. Otherwise a bad network would change the host twice in each round.
 pub const HAND_BACK_PAUSE: Duration = Duration::from_secs(60);
 
-/// How often a player is asked to take the place of a former host or of a display. In this time it gets
-/// to know the game's time.
+/// How often a host repeats its request that a player take over: the former host, or anybody if this host is a display.
+/// The interval is long enough for that player to synchronise its clock.
 pub const HAND_BACK_INTERVAL: Duration = Duration::from_secs(1);
 
 // Rounds.
@@ -258,8 +256,8 @@ pub const TALLY: Duration = Duration::from_secs(3);
 /// recovered or was closed ([`RELAYED_TIMEOUT`]). Without this bound one player could withhold every result.
 pub const FINAL_PATIENCE: Duration = Duration::from_secs(12);
 
-/// How long before its start a round can have been called at most: the countdown, and a margin for the
-/// difference of two clocks. A host whose page was loaded again may not know how long it was away.
+/// The furthest that a round's start may lie in the future: the countdown, plus a margin for the difference of two
+/// clocks. A host whose page was reloaded may not know how long it was away.
 pub const START_AHEAD: Duration = Duration::from_secs(3 + 30);
 
 // Pauses.
@@ -284,9 +282,9 @@ pub const PROMPT_REPORTS: usize = 16;
 
 // The replicated state.
 
-/// The most players that a replica remembers, with those who left and those who were removed: four
-/// times as many as may be connected at once. At the bound, a newcomer is refused, and of two parted
-/// groups' members those with the lowest seats are kept.
+/// The most players that a replica remembers, including those who left or were removed: four times as many as may be
+/// connected at once. At the bound, a newcomer is refused, and a merge of two partitioned groups keeps the members with
+/// the lowest seats.
 pub const MEMBERS: usize = 4 * PLAYERS;
 
 /// The host closes the door when the game remembers this many players, and again after each further
@@ -305,15 +303,15 @@ pub const ROUNDS_HELD: usize = 2 * ROUNDS as usize;
 /// matches may have to play rounds with the same numbers again.
 pub const OWN_ENTRIES: Duration = Duration::from_secs(90);
 
-/// Of how many rounds a page keeps its own entries: more than it can play in a match and in
-/// [`OWN_ENTRIES`]. They take up to 100 kB each. In a further round the page has no count.
+/// The most rounds for which a page keeps its own entries: more than it can play in a match and in [`OWN_ENTRIES`].
+/// Each takes up to 100 kB. In a round beyond the bound the page has no count.
 pub const OWN_ROUNDS: usize = 64;
 
 /// How many false proofs of a delta are checked. Each can cost 8,192 hashes, or 4 ms.
 pub const FALSE_PROOFS_CHECKED: usize = 8;
 
-/// Of how many replicas a guest shows counts that its host has not proved yet: those of a full game that was
-/// loaded again, and some more. The counts of further replicas are shown with their proofs.
+/// The most replicas for which a guest shows unproved counts: enough for a full game in which every page has reloaded,
+/// and some more. The counts of further replicas are shown only when their proofs arrive.
 pub const UNPROVED_COUNTS: usize = 2 * PLAYERS + 32;
 
 // Deltas.
@@ -332,9 +330,8 @@ pub const LIVE_INTERVAL_PER_PLAYER: Duration = Duration::from_millis(1);
 /// what it sends.
 pub const FEW_PLAYERS: usize = 8;
 
-/// How many changes that must not be lost are sent at once on a link, and each second after that. Further
-/// ones wait for the interval of live deltas, and are sent together. Otherwise one guest could have the host
-/// send all others more than they take.
+/// The rate limit on urgent, reliable deltas on one link. Further changes are batched and sent at the interval of live
+/// deltas. Otherwise one guest could make the host exceed the rate limits of all other guests.
 pub const URGENT: Rate = Rate { burst: 64, per_second: 8 };
 
 /// The most counts in one live message. At 24 bytes each at most, they fit into one packet: a UDP payload of
@@ -354,46 +351,44 @@ pub const DIGEST_INTERVAL: Duration = Duration::from_secs(1);
 /// How often the ends of a link compare their states once both know that they are equal.
 pub const SETTLED_DIGEST_INTERVAL: Duration = Duration::from_secs(5);
 
-/// How often a guest asks the host of many players for the counts of the round that runs. They differ all the
-/// time, and the host proves them without being asked, on a channel that may lose them.
+/// How often a guest in a large game pulls the counts of the running round. These counts differ all the time, and the
+/// host sends their proofs unasked, but on the lossy channel.
 pub const COUNTS_INTERVAL: Duration = Duration::from_secs(5);
 
 /// In how many messages a guest may answer a pull: more than its whole state needs. The link is closed
 /// when more arrive.
 pub const ANSWER_PARTS: u32 = 64;
 
-/// For how many digests in a row the host's state may lack what only a host can have written before
-/// its guest gives its own version up. Digests come each second, and one pull repairs whatever the
-/// guest lacks.
+/// A guest starts over if this many digests in a row show that its host lacks entries that only a host can write.
+/// Digests come each second, and one pull repairs whatever the guest lacks.
 pub const DIGESTS_AHEAD: u32 = 6;
 
 // Numbers that only rise. A peer that could raise them at will could use them up.
 
-/// How far the number of a term may rise because of what others say: at once by more changes of host than a
-/// parted group can have had, and by so few that nobody can use up the numbers. A change of host takes more
-/// than a second.
+/// How fast peers may raise the term number. The burst exceeds the changes of host that a partitioned group can have
+/// had, and the rate is too low to exhaust the numbers. A change of host takes more than a second.
 pub const TERMS: Rate = Rate { burst: 256, per_second: 1 };
 
-/// How many times more slowly than [`TERMS`] a host raises its own term to stay above rivals. So rivals can't
-/// raise it beyond what its guests believe, nor a guest that was away for ten minutes.
+/// To outbid rivals, a host raises its own term this many times more slowly than [`TERMS`] allows. So rivals can't push
+/// the term beyond what the guests accept, even a guest that was away for ten minutes.
 pub const OWN_TERM_COST: u32 = 4;
 
-/// The highest number of a term that a player believes if it knows of no term: half of all numbers, so
-/// that there are enough for a century.
+/// The highest term number that a player accepts if it knows no term yet: half of the range, which leaves enough
+/// numbers for a century.
 pub const FIRST_TERM: u32 = u32::MAX / 2;
 
-/// How many matches a host may be ahead of its guest: at once more than a group plays in an hour, and so few
-/// that nobody can use up the numbers. The shortest match takes eight seconds.
+/// How fast a host may raise its guest's match number. The burst is more than a group plays in an hour, and the rate is
+/// too low to exhaust the numbers. The shortest match takes eight seconds.
 pub const MATCHES: Rate = Rate { burst: 100, per_second: 1 };
 
-/// The highest number of a match that a player believes if it knows of no match: half of all numbers.
+/// The highest match number that a player accepts if it knows no match yet: half of the range.
 pub const FIRST_MATCH: u16 = u16::MAX / 2;
 
-/// How many matches a guest that was away may be ahead of a host that has other guests. A group that played
-/// more of them loses them.
+/// How many matches a returning guest may be ahead of a host that has other guests. A group that is further ahead loses
+/// its matches.
 pub const CATCH_UP_MATCHES: u16 = 1;
 
-/// The highest seat. Members who are remembered have lower ones, unless many groups were parted.
+/// The highest seat number. Real members have lower seats, unless the game was partitioned many times.
 pub const SEATS: u32 = 2_048;
 
 /// How much a player's incarnation can have risen since anybody heard of it.
@@ -414,10 +409,10 @@ pub const GESTURE_INTERVAL: Duration = Duration::from_millis(100);
 /// The most gestures in one message. At 19 bytes each at most, they fit into one packet.
 pub const GESTURES_PER_MESSAGE: usize = 43;
 
-// Allowances for what a peer sends: on each link, and over all links of a player for what costs much.
+// Allowances for what a peer sends. They apply per link, or per player for expensive requests.
 
-/// How many messages a link carries to this player at once, and each second after that. A host of a
-/// hundred sends 30 a second, and one of sixteen 60.
+/// The rate limit on messages received on one link. A host sends each guest 30 a second in a game of a hundred, and 60
+/// a second in a game of sixteen.
 pub const MESSAGES: Rate = Rate { burst: 1_500, per_second: 300 };
 
 /// How many refused messages a link may carry before it is closed.
@@ -429,9 +424,9 @@ pub const REFUSALS: u32 = 8;
 /// press may have been made in another group, before it met this one.
 pub const LATE_COUNTS: u32 = 600;
 
-/// How many pings of a peer are answered at once, and each second after that. A guest sends 16 a
-/// second until its clock is good, and then one a second, or up to 13 as the successor. A successor that asks
-/// without a reason can make it send [`CONFIRMING_PINGS`] for each [`WATCH_QUIET`] and each ping for the clock.
+/// The rate limit on answering a peer's pings. A guest sends 16 a second until its clock is synchronised, and then one
+/// a second, or up to 13 as the successor. A successor that raises false suspicions can make a guest send
+/// [`CONFIRMING_PINGS`] for each [`WATCH_QUIET`] and for each clock ping.
 pub const PINGS: Rate = Rate { burst: 80, per_second: 50 };
 
 /// How many checksums and digests of a peer are compared at once, and each second after that. A peer sends
@@ -442,9 +437,8 @@ pub const DIGESTS: Rate = Rate { burst: 32, per_second: 4 };
 /// each checksum or digest at most.
 pub const PULLS: Rate = Rate { burst: 32, per_second: 4 };
 
-/// With how many bytes the pulls of a peer are answered at once, and each second after that: the whole
-/// state of a game of a hundred has 200 kB. So a peer is answered with 64 kB a second over time, several
-/// times what a host of a hundred sends each of its guests while everybody presses.
+/// The rate limit on the bytes sent in answer to a peer's pulls. The whole state of a hundred players has 200 kB. The
+/// sustained rate of 64 kB a second is several times what a host of a hundred sends each guest while everybody presses.
 pub const ANSWER_BYTES: Rate = Rate { burst: 1 << 20, per_second: 64 << 10 };
 
 /// How many claims of a peer are considered at once, and each second after that. A peer
@@ -463,14 +457,13 @@ pub const VOTES: Rate = Rate { burst: 64, per_second: 8 };
 /// that. A guest sends one for each [`GESTURE_INTERVAL`] and each reaction, also during a stall of [`RELAYED_TIMEOUT`].
 pub const GESTURES: Rate = Rate { burst: 140, per_second: 15 };
 
-/// How many reactions of a peer are passed on at once, and each second after that: those of [`OWN_REACTIONS`]
-/// during a stall of [`RELAYED_TIMEOUT`], and twice their rate, since a network may repeat them.
+/// The rate limit on forwarding a peer's reactions. The burst covers what [`OWN_REACTIONS`] allows during a stall of
+/// [`RELAYED_TIMEOUT`]. The rate is twice the sender's, since a network may duplicate messages.
 pub const REACTIONS: Rate = Rate { burst: 18, per_second: 2 };
 
-/// How many signatures of a host are verified at once, and each second after that: those of the largest state
-/// that a newcomer gets, a match of nine long rounds with a hundred players. The hashes of seals count too, and
-/// are most of it. A host with several guests accepts half as many from each, because it passes them on. A
-/// verification takes some 100 µs.
+/// The rate limit on verifying a host's signatures. The burst covers the largest state that a newcomer gets: a match of
+/// nine long rounds with a hundred players. The hashes of seals count too, and are most of that cost. A host with
+/// several guests accepts half as many from each, because it forwards them. A verification takes about 100 µs.
 pub const SIGNATURES: Rate = Rate { burst: 32_768, per_second: 128 };
 
 /// How many hashes take as long as the verification of a signature.

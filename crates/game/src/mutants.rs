@@ -11,7 +11,7 @@ pub enum Mutant {
     Seal,
     /// Every player that loses the host claims its place, whether it is first in line or not.
     Successor,
-    /// A clock takes the host's reading for that of the ping's departure.
+    /// A clock treats the host's reading as the time at which the ping was sent.
     Clock,
 }
 

@@ -1,4 +1,4 @@
-//! Limits how fast the numbers of terms and matches may rise. These numbers never fall. A peer that could raise them at
+//! Limits how fast term numbers and match numbers may rise. These numbers never fall. A peer that could raise them at
 //! will could reach the largest value, and then nobody could host or start a match any more.
 
 use protocol::time::Instant;
@@ -11,8 +11,8 @@ use crate::token_bucket::TokenBucket;
 pub(crate) struct Numbers {
     terms: TokenBucket,
     matches: TokenBucket,
-    /// The last term that was taken in. It holds if the state has none because this player has started over.
-    /// Otherwise a host could part it from the others for good.
+    /// The last accepted term number. It is the baseline while the state has no term because this player has started
+    /// over. Otherwise a host could cut this player off from the others for good.
     last_term: Option<u32>,
 }
 
@@ -25,8 +25,8 @@ impl Numbers {
         }
     }
 
-    /// Whether the number of a term can follow the highest one that is known. Somebody who knows none
-    /// believes the first, as long as there are enough numbers after it.
+    /// Whether the term `number` is within reach of the highest `known` term number. A player that knows no term
+    /// accepts any number that leaves enough room above it.
     pub(crate) fn is_term_possible(&self, now: Instant, known: Option<u32>, number: u32) -> bool {
         match known.or(self.last_term) {
             Some(known) => self.terms.holds(now, number.saturating_sub(known)),
@@ -34,7 +34,7 @@ impl Numbers {
         }
     }
 
-    /// Takes a term in, if its number is possible. Returns whether it is.
+    /// Accepts a term number and charges its rise to the allowance. Returns `false` if the rise is too large.
     pub(crate) fn take_term(&mut self, now: Instant, known: Option<u32>, number: u32) -> bool {
         let is_possible = match known.or(self.last_term) {
             Some(known) => self.terms.take(now, number.saturating_sub(known)),
@@ -46,7 +46,7 @@ impl Numbers {
         is_possible
     }
 
-    /// Takes a match in, if its number is possible after the one that is known. Returns whether it is.
+    /// Accepts a match number and charges its rise to the allowance. Returns `false` if the rise is too large.
     pub(crate) fn take_match(&mut self, now: Instant, known: Option<u16>, number: u16) -> bool {
         match known {
             Some(known) => self.matches.take(now, number.saturating_sub(known).into()),

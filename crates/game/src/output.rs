@@ -103,10 +103,9 @@ pub enum Command {
         /// The statement.
         statement: Statement,
     },
-    /// Verify the signatures in a message of a peer. The shell answers with
-    /// [`Input::Verified`](crate::Input::Verified), now or later. Meanwhile the session keeps what
-    /// arrives on the control channel of the link, in its order. It asks once at a time for each
-    /// link.
+    /// Verify the signatures in a peer's message. The shell answers with [`Input::Verified`](crate::Input::Verified),
+    /// now or later. Meanwhile the session buffers the link's control messages in order. Each link has at most one such
+    /// request pending.
     Verify {
         /// The link that the message arrived on.
         link: LinkId,
@@ -155,8 +154,8 @@ pub enum Event {
         /// The reaction.
         reaction: Reaction,
     },
-    /// This player has replaced its state with the host's, which had lacked a part of it for too long.
-    /// Its own group is gone, and nobody vouches for what that group did.
+    /// This player has replaced its state with the host's, because the host had lacked some of its entries for too
+    /// long. The group that wrote those entries is gone, and nobody vouches for them.
     StartedOver,
     /// The session has refused a message. A bug report should include it.
     Refused {

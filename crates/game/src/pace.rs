@@ -30,8 +30,8 @@ pub(crate) fn playing_time(stage: &StageRecord, round: RoundId, now: GameTime) -
     }
 }
 
-/// The presses of a player in a round over all its incarnations, once this count is merged after `others` of the
-/// same delta. `None` if the player would have more than [`INCARNATIONS`] there.
+/// A player's presses in a round, summed over its incarnations, after merging `others` and `count` from one delta.
+/// `None` if the player would then have more than [`INCARNATIONS`] incarnations in the round.
 pub(crate) fn presses_with(
     state: &GameState,
     round: RoundId,

@@ -123,8 +123,8 @@ pub fn shares(tallies: &[Tally], pot: u64) -> Vec<u64> {
 /// A rule by which tallies share a pot.
 type Sharing = fn(&[Tally], u64) -> Vec<u64>;
 
-/// The rule of a match: [`shares`] if its settings are [graded](Settings::graded), and otherwise halving alone, which
-/// every peer with the Party rules computes.
+/// The sharing rule of a match: [`shares`] if its settings are [graded](Settings::graded). Otherwise plain halving,
+/// which every peer that knows the Party rules supports.
 pub(crate) fn sharing(settings: Settings) -> Sharing {
     if settings.graded() { shares } else { halves }
 }
@@ -134,8 +134,8 @@ fn halves(tallies: &[Tally], pot: u64) -> Vec<u64> {
     let pressed: Vec<Tally> =
         tallies.iter().copied().filter(|&it| it != Tally::default()).collect();
     let ranks = rules::ranks(&pressed);
-    // The weights of all places from this one on, which is counted from 0. Their product with a pot that hands
-    // can make is below 2⁶⁴.
+    // The total weight of `place` (counted from 0) and all later places. Its product with any humanly possible pot is
+    // below 2⁶⁴.
     let from = |place: usize| 1_u64 << 40_usize.saturating_sub(place);
     let whole = from(0) - from(pressed.len());
     let mut places = ranks.iter().map(|&rank| {

@@ -156,8 +156,8 @@ pub struct TeamScore {
 /// millionths.
 #[must_use]
 pub fn per_head(rounds: impl IntoIterator<Item = TeamScore>) -> u64 {
-    // A fraction. A match has at most 9 rounds with 128 players each, so the denominator is at most 2⁶³. No
-    // hands reach the bound on a team's count.
+    // The sum is kept as an exact fraction. A match has at most 9 rounds with 128 players each, so the denominator is
+    // at most 2⁶³. No real team reaches the cap on `balanced`.
     let (mut numerator, mut denominator) = (0_u128, 1_u128);
     for TeamScore { heads, balanced } in rounds {
         if heads > 0 {
@@ -229,8 +229,8 @@ pub fn direction(key: Direction, settings: Settings, since_start: Duration) -> D
     }
 }
 
-/// The rank of each value: one more than the number of those with a lower key. To compare a hundred players
-/// this way takes less time than to load code that sorts them.
+/// The rank of each value: one more than the number of values with a lower key. For a hundred players, this quadratic
+/// comparison takes less time than loading the code of a sort.
 fn ranks_of<T, K: Ord>(values: &[T], key: impl Fn(&T) -> K) -> Vec<u32> {
     let better = |own: &T| values.iter().filter(|&other| key(other) < key(own)).count();
     values.iter().map(|own| u32::try_from(1 + better(own)).unwrap_or(u32::MAX)).collect()

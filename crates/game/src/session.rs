@@ -78,7 +78,7 @@ pub struct Session {
     election: Election,
     replication: Replication,
     rounds: Rounds,
-    /// The links that are gone, and of which the election has not heard yet.
+    /// The closed links that have not been reported to the election yet.
     lost: VecDeque<Lost>,
     outbox: Outbox,
 }
@@ -164,7 +164,7 @@ impl Session {
             Input::Signalled { socket, envelope } => {
                 match self.connections.handle_signal(now, socket, envelope, state, out) {
                     Some(connections::Event::Replaced) => self.stop(Some(Ending::Replaced)),
-                    // If ICE was restarted, the peer may be about to give the link up.
+                    // After an ICE restart the peer may be about to time the link out, so ping it now.
                     Some(connections::Event::Answered(link)) => self.peers.probe(link),
                     Some(connections::Event::Beacon) => self.elect(election::Input::Beacon),
                     Some(connections::Event::Echo) => self.elect(election::Input::Echo),
@@ -243,11 +243,11 @@ impl Session {
         }
     }
 
-    /// Ends an input: does everything that is due, and finds out when more is.
+    /// Finishes the handling of an input: does all work that is due, and computes the next wake-up.
     ///
-    /// The input and each step may close links. Only this function draws the conclusions from that, before the next
-    /// step reads who hosts and who is connected. A lost host can make this player the next one, which closes further
-    /// links, so they are taken from a queue.
+    /// The input and each step may close links. Only this function handles the consequences, and it does so before the
+    /// next step reads who hosts and who is connected. Losing the host can make this player the host, which closes
+    /// further links, so lost links go through a queue.
     fn settle(&mut self) {
         const STEPS: [fn(&mut Session); 5] = [
             Session::begin_settling,
@@ -303,7 +303,7 @@ impl Session {
         self.membership.advance(self.now, self.replication.state(), &mut self.outbox);
     }
 
-    /// Hands the shell what waits: deltas, the saved session, and the commands for the sockets.
+    /// Emits the pending output: deltas, the saved session, and the commands for the sockets.
     fn flush(&mut self) {
         let game = self.identity.game;
         self.with_replication(Replication::flush);
@@ -350,8 +350,8 @@ impl Session {
         self.identity.me
     }
 
-    /// This replica's own entries of a round, if it plays or has played it. They may have presses that the state
-    /// still lacks ([`limits::HIDDEN_FINISH`]).
+    /// This replica's own entries of a round, if it plays or has played that round. The entries may include presses
+    /// that the state still lacks ([`limits::HIDDEN_FINISH`]).
     #[must_use]
     pub fn writer(&self, round: RoundId) -> Option<&Writer> {
         self.rounds.writer(round)
@@ -420,7 +420,7 @@ impl Session {
     }
 }
 
-/// An owner with what it may read, and with the outbox.
+/// Helpers that call an owner with the facts that it may read, and with the outbox.
 impl Session {
     fn membership_facts(&self, now: Instant) -> membership::Facts<'_> {
         let Self { clock, peers, .. } = self;

@@ -45,11 +45,11 @@ pub struct Snapshot {
     pub players: Vec<PlayerSnapshot>,
     /// The round's global balanced count so far, `min(ΣP, ΣN)`. In a final, the [double pot](crate::party::pot).
     pub pot: u64,
-    /// The players whose presses of the round are left out, because they contradict what these players' pages
-    /// have said before. On the podium, those of the match.
+    /// The players whose presses in this round are left out, because their pages have contradicted themselves. On the
+    /// podium, such players of the whole match.
     pub contradicted: Vec<PlayerId>,
-    /// At a result and on the podium, how many presses came late: after the host called the result, or after the
-    /// final counts were revealed and without a hash that was sent before.
+    /// At a result and on the podium, the number of late presses. A press is late if it arrived after the host called
+    /// the result, or after the reveal without matching a hash that was sent before.
     pub late: u64,
     /// On the podium, this player's presses in all rounds of the match; else zero.
     pub pressed: Tally,
@@ -61,8 +61,8 @@ pub struct Snapshot {
     /// Whether this player's presses do not count yet, or will not when the countdown ends, because it leads
     /// and [starts late](Self::late_start).
     pub starts_late: bool,
-    /// How many matches of the game each player has won, the most first. On the podium the match that is over is
-    /// one of them.
+    /// How many matches of the game each player has won, in descending order. On the podium this includes the finished
+    /// match.
     pub wins: Vec<(PlayerId, u8)>,
     /// Whether the host lets nobody new in.
     pub door_closed: bool,
@@ -242,13 +242,12 @@ pub struct TeamSnapshot {
     pub members: usize,
     /// The sum of its players' scores; on the podium, of all rounds.
     pub balanced: u64,
-    /// Its score: its players' balanced counts per head, in millionths. On the podium it is the sum of
-    /// the rounds'.
+    /// The team's score: its players' balanced counts per head, in millionths. On the podium, the sum over all rounds.
     pub per_head: u64,
     /// The sum of its scores of all rounds that have a result.
     pub match_per_head: u64,
-    /// Whether it wins, or would at this instant: no team has more per head. Both may win, and nobody
-    /// does without a score.
+    /// Whether the team wins, or would at this instant: no team has more per head. Both teams win a tie, and a team
+    /// without a score never wins.
     pub won: bool,
 }
 

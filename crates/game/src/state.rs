@@ -130,7 +130,7 @@ impl GameState {
         Some(Member { player, seat, request })
     }
 
-    /// The removal of a player. If parted hosts have each removed it, that of the highest term.
+    /// The removal of a player. If partitioned hosts have each removed the player, the removal with the highest term.
     #[must_use]
     pub fn removal(&self, player: PlayerId) -> Option<&Removal> {
         self.removals.get(&player).map(Max::value)
@@ -165,7 +165,7 @@ impl GameState {
         self.remembered() >= limits::MEMBERS
     }
 
-    /// The seat of the next player who joins. Players with the last one are in the order of their ids.
+    /// The seat of the next player who joins. Players who share the highest possible seat are ordered by id.
     #[must_use]
     pub fn next_seat(&self) -> u32 {
         let last = self.seats.values().map(|seat| seat.value().0).max();
@@ -183,7 +183,7 @@ impl GameState {
         self.profile(player).is_some_and(Profile::is_display)
     }
 
-    /// The name under which a player's coming and going is announced. A display is nobody, and has none.
+    /// The name that announces a player's arrival or departure. `None` for a display, which is not announced.
     pub(crate) fn announced_name(&self, player: PlayerId) -> Option<Name> {
         Some(self.profile(player).filter(|profile| !profile.is_display())?.name.clone())
     }
@@ -348,8 +348,8 @@ impl GameState {
         insert_least(&mut self.profiles, player, LwwRegister::new(stamp, (profile, signed_by)))
     }
 
-    /// Merges the commitments first, since the counts and the seals are checked by them. A false proof takes
-    /// the most time, so after [`limits::FALSE_PROOFS_CHECKED`] of them the rest is not looked at.
+    /// Merges the commitments first, since counts and seals are checked against them. False proofs are the most
+    /// expensive to check, so the rest is skipped after [`limits::FALSE_PROOFS_CHECKED`] of them.
     fn merge_round(&mut self, delta: &RoundDelta, changes: &mut Changes, refuted: &mut usize) {
         let id = delta.round;
         for commitment in &delta.commitments {
@@ -386,9 +386,9 @@ impl GameState {
         }
     }
 
-    /// The entry of a round, which is added if there is none. `None` for a number that no round of a
-    /// match has, for a round of an earlier match, and at the bound for an earlier round than those
-    /// that are held: the latest ones are kept.
+    /// The entry of a round, which is added if missing. Returns `None` for an invalid round number and for a round of
+    /// an earlier match. At the bound the latest rounds are kept, so it also returns `None` for a round before all of
+    /// those.
     fn round_mut(&mut self, id: RoundId) -> Option<&mut Round> {
         if !(1..=ROUNDS).contains(&id.round_no) || self.is_past(id) {
             return None;
@@ -428,9 +428,9 @@ fn insert_least<V>(map: &mut LiteMap<PlayerId, V>, player: PlayerId, value: V) -
     true
 }
 
-/// Players in the order of their numbers, and of their ids where the numbers are equal. This crate sorts
-/// by insertion, because the players are few, and the standard library's sort takes 4 kB of code for each
-/// type. Collecting into an ordered map does, too, which is why this crate fills maps entry by entry.
+/// The players sorted by their numbers, and then by id. This crate uses insertion sort, because players are few and the
+/// standard library's sort adds 4 kB of code for each type. So does collecting into an ordered map, which is why this
+/// crate fills maps entry by entry.
 fn in_order(players: Vec<(u32, PlayerId)>) -> Vec<PlayerId> {
     let mut ordered = Vec::with_capacity(players.len());
     for player in players {

@@ -14,11 +14,11 @@ use crate::input::Direction;
 use crate::pace;
 use crate::state::GameState;
 
-/// The entries of a replica in a round. They belong to the replica and not to its state: if it has to give
-/// the state up, it still never says less than it has said before.
+/// A replica's own entries of a round. They are kept outside the replicated state, so that a replica that starts over
+/// never reports less than it has reported before.
 ///
-/// Only the owner of the hash chains can raise the replica's counts. Everybody else learns one element of
-/// them with each press.
+/// Only the owner of the hash chains can raise the replica's counts. Each press discloses one chain element to
+/// everybody else.
 #[derive(Clone, Debug)]
 pub struct Writer {
     round: RoundId,
@@ -27,7 +27,7 @@ pub struct Writer {
     commitment: Commitment,
     /// The increments and the decrements.
     presses: [u32; 2],
-    /// Those of them that are in the entries. The others are hidden.
+    /// The increments and the decrements that are in the entries. The rest are hidden.
     shown: [u32; 2],
     progress: Progress,
 }
@@ -44,9 +44,9 @@ enum Progress {
 }
 
 impl Writer {
-    /// The entries of a replica that has not pressed a key yet, in a round of this length. The chains
-    /// are derived from a secret that the replica has never shown. They have an element for each press
-    /// that hands can make in that time, which costs 2,400 hashes for 15 seconds.
+    /// The entries of a replica that has not pressed a key yet, in a round of this length. The chains are derived from
+    /// a secret that the replica never discloses. They have an element for each press that a person can make in that
+    /// time, which costs 2,400 hashes for 15 seconds.
     #[must_use]
     pub fn new(round: RoundId, replica: Replica, secret: &Secret, length: Duration) -> Self {
         let most_presses = u32::try_from(pace::most_presses(length)).unwrap_or(u32::MAX);
@@ -81,7 +81,7 @@ impl Writer {
         self.commitment.signed_by = Some(signed_by);
     }
 
-    /// Counts one press, unless the count is final or hands can't make as many.
+    /// Counts one press, unless the count is final or has reached the most that a person can press.
     pub fn press(&mut self, direction: Direction) {
         if !self.is_closed() {
             self.press_hidden(direction);
@@ -165,8 +165,8 @@ impl Writer {
         }
     }
 
-    /// The count of `positive` increments and `negative` decrements, with its proofs. `None` if hands
-    /// can't make as many.
+    /// The count of `positive` increments and `negative` decrements, with its proofs. `None` if that is more than a
+    /// person can press.
     #[must_use]
     pub fn count(&self, positive: u32, negative: u32) -> Option<Count> {
         self.unused(positive, negative)?;
@@ -175,7 +175,7 @@ impl Writer {
         Some(Count { replica: self.commitment.replica, positive, negative, elements })
     }
 
-    /// The proof that the replica makes no more presses than these. `None` if hands can't make as many.
+    /// The proof that the replica makes no further presses. `None` if the count is more than a person can press.
     #[must_use]
     pub fn seal(&self, positive: u32, negative: u32) -> Option<Seal> {
         let unused = self.unused(positive, negative)?;

@@ -10,7 +10,7 @@ use super::{Light, Lights};
 pub struct Fouls {
     presses: u32,
     cost: Duration,
-    /// The time after the last stop with a foul in which no press counts.
+    /// The penalty interval after the last stop with a foul. No press counts during it.
     hold: Range<Duration>,
 }
 
@@ -50,7 +50,7 @@ impl Fouls {
         self.cost
     }
 
-    /// For how much longer the player is held back although the light is not red; `None` if it is not.
+    /// The remaining penalty time after the light has turned green; `None` if no penalty is running.
     #[must_use]
     pub fn held_for(&self, since_start: Duration) -> Option<Duration> {
         self.hold.contains(&since_start).then(|| self.hold.end - since_start)

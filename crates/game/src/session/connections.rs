@@ -31,7 +31,7 @@ use signalling::Signalling;
 /// What a message of the signalling server means for the rest of the session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Event {
-    /// Another tab has most likely taken over this player: its address is taken, and it has no link.
+    /// Another tab has most likely taken over this player: the address is taken, and no link is established.
     Replaced,
     /// The peer of a link has answered an offer.
     Answered(LinkId),
@@ -49,9 +49,9 @@ pub(super) struct Connections {
     signalling: Signalling,
     links: LiteMap<LinkId, Link>,
     last_id: u32,
-    /// How many more offers of strangers are answered.
+    /// The rate limit on offers from strangers.
     strangers: TokenBucket,
-    /// The same for each member.
+    /// The rate limit on offers from each member.
     offers: LiteMap<PlayerId, TokenBucket>,
     closed: VecDeque<(LinkId, Failure)>,
 }
@@ -89,7 +89,7 @@ impl Connections {
         Some(id)
     }
 
-    /// Both channels of a link are open. Returns what its handshake must cover, unless they were open already.
+    /// Marks both channels as open. Returns the data that the handshake must cover, or `None` if they were open.
     pub(super) fn open(&mut self, id: LinkId) -> Option<Binding> {
         self.links.get_mut(&id)?.open()
     }
@@ -123,9 +123,9 @@ impl Connections {
         self.signalling.close();
     }
 
-    /// Restarts ICE (RFC 8445 section 9) on the links whose peer has been `silent` since a time, before they count as
-    /// lost. A path dies when a router forgets it, or when a machine changes its network. If the signalling server
-    /// can still be reached, the two ends find a new one, and the link goes on with everything that was sent on it.
+    /// Restarts ICE (RFC 8445 section 9) on links with a silent peer, before they time out. `silent` gives a link's
+    /// peer and the start of its silence. A path dies when a router forgets it, or when a machine changes its network.
+    /// If the signalling server is still reachable, the two ends find a new path, and no sent message is lost.
     pub(super) fn advance_links(
         &mut self,
         now: Instant,
@@ -188,7 +188,7 @@ impl Connections {
         self.signalling.is_open()
     }
 
-    /// Whether the server was never reached, in as many attempts as are made.
+    /// Whether all allowed attempts to reach the server have failed, and none has ever succeeded.
     pub(super) fn is_cut_off(&self) -> bool {
         !self.signalling.was_reached() && self.signalling.failures() >= limits::SERVER_ATTEMPTS
     }
@@ -202,7 +202,7 @@ impl Connections {
         if is_host { self.signalling.start_hosting(now) } else { self.signalling.stop_hosting() }
     }
 
-    /// As the host: shows a player, past the relay, that this page is alive.
+    /// As the host: sends a player a sign of life that bypasses the relay.
     pub(super) fn send_beacon(&mut self, now: Instant, player: PlayerId) {
         self.signalling.send_beacon(now, player);
     }

@@ -7,8 +7,8 @@
 //! any --> Unloaded | Ended
 //! ```
 //!
-//! Only `become_host`, `become_guest` and `become_searching` change between the first three, and only [`judge`] decides
-//! about a claim. The files of the folder say when something is due in one state, and never leave it.
+//! Only `become_host`, `become_guest` and `become_searching` switch between the first three states, and only [`judge`]
+//! decides about a claim. The submodules say when something is due within one state, and never change the state.
 
 mod case;
 mod discovery;
@@ -69,7 +69,7 @@ enum Cause {
     FirstInLine(Option<Replica>),
     /// Every dial has failed.
     FoundNobody,
-    /// Rule 6: the host has asked it to.
+    /// Rule 6: the host has asked this player to take over.
     Asked,
     /// Rule 1: the holder of the highest term was removed, or has loaded its page again.
     TermOver,
@@ -83,7 +83,7 @@ pub fn judge(case: Case) -> Verdict {
     use Position::{GuestOfAnother, GuestOfSender, GuestOnOtherLink, Host, Incumbent, Searching};
     let Case { via, position, is_over, .. } = case;
     let is_message = matches!(via, Via::Claim | Via::Digest);
-    // A stranger would otherwise become the host by its greeting. While a player was away, a new one may have.
+    // Otherwise a stranger could become the host with a hello. But a searcher may not know a newly joined host.
     let is_entitled = case.are_members || position == Searching;
     let is_own_word = case.is_from_holder && is_entitled;
     let has_say = match via {
@@ -140,7 +140,7 @@ impl Election {
         Self { role, relieved_by: None, own_terms, events: Vec::new() }
     }
 
-    /// Takes one input in. The facts are those before it, also while its events are collected.
+    /// Handles one input. `facts` describes the session before the input, and does not reflect the returned events.
     pub(super) fn step(&mut self, input: Input, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
         let known = facts.state.host_term();
         match (input, &mut self.role) {
@@ -198,12 +198,12 @@ impl Election {
         core::mem::take(&mut self.events)
     }
 
-    /// The page is hidden, or with an ending the session is over.
+    /// Stops the election: for good if there is an `ending`, and otherwise while the page is hidden.
     pub(super) fn stop(&mut self, ending: Option<Ending>) {
         self.role = ending.map_or(Role::Unloaded, Role::Ended);
     }
 
-    /// The link of an [`Event::Search`].
+    /// Records the link that was dialled for an [`Event::Search`].
     pub(super) fn record_dial(&mut self, link: LinkId) {
         if let Role::Searching(discovery) = &mut self.role {
             discovery.record_dial(link);
@@ -221,7 +221,7 @@ impl Election {
         }
     }
 
-    /// A link is over, or leads to somebody. That concerns a search that has dialled it.
+    /// Tells the current search, if there is one, how a dial has ended.
     fn end_dial(&mut self, link: LinkId, end: DialEnd) {
         if let Role::Searching(discovery) = &mut self.role {
             discovery.end_dial(link, end);
@@ -271,7 +271,7 @@ impl Election {
         self.enter(Role::Searching(discovery), facts);
     }
 
-    /// A search that ends gives up the dials that have led to nobody yet.
+    /// Changes the role. If that ends a search, closes its dials that are not established yet.
     fn enter(&mut self, role: Role, facts: &Facts) {
         if let Role::Searching(mut discovery) = core::mem::replace(&mut self.role, role) {
             let is_attempt =
@@ -314,8 +314,8 @@ impl Election {
         }
     }
 
-    /// Goes on hosting, in the next term after a `rival` one. An honest player that follows the rival is from a
-    /// parted group, of which this host's group has not heard. Now it follows this host.
+    /// Keeps hosting, in the term after `rival`. An honest follower of the rival comes from a partitioned group that
+    /// this host's group has not heard of. The higher term makes that player follow this host.
     fn outbid(&mut self, rival: Term, facts: &Facts) {
         let number = rival.number.saturating_add(1);
         let rise = number.saturating_sub(facts.state.host_term().map_or(0, |term| term.number));
@@ -323,7 +323,7 @@ impl Election {
             && facts.is_possible(number)
         {
             self.events.push(Event::Outbid(Term { number, host: facts.me }));
-            // The guests get the term with the next delta. Claims for all would let rivals flood them.
+            // The guests get the term with the next delta. Sending each a claim would let rivals flood them.
             self.events.extend(
                 facts.peers.find_all(&|it| !it.follows(facts.me)).into_iter().map(Event::Tell),
             );
@@ -353,8 +353,8 @@ impl Election {
         let Some(peer) = facts.peers.get(link) else { return };
         if facts.state.host_term().is_none_or(|term| term.host != peer.replica()) {
             self.end_dial(link, DialEnd::MetGuest);
-            // A stranger took this player for the host; this side's hello has told it who hosts. A player that knows
-            // of a host and the invite code is in the game, even if one of the two has not heard of that yet.
+            // A stranger took this player for the host, and has learned from our hello who hosts. But a peer that knows
+            // a host and the invite code is in the game, even if one side has not heard that yet.
             self.events
                 .extend((peer.claim().is_none() || !is_known).then_some(Event::Dismiss(link)));
         } else if stays {
@@ -384,7 +384,7 @@ impl Election {
         }
     }
 
-    /// Closes a link, and draws the conclusions at once.
+    /// Closes a link. If it led to the host, handles the loss of the host at once.
     fn close(&mut self, link: LinkId, facts: &Facts) {
         self.events.push(Event::Close(link));
         if self.part() == Part::Guest(link) {
@@ -410,7 +410,7 @@ impl Election {
         }
     }
 
-    /// A player that has just come does not know the game's time well enough yet to host, and does nothing.
+    /// Becomes the host, unless this player has only just connected and its clock is not synchronised yet.
     fn take_over(&mut self, facts: &Facts) {
         if facts.knows_time() {
             self.become_host(Cause::Asked, facts.state.host_term(), facts);

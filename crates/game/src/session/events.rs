@@ -27,7 +27,7 @@ impl Session {
         }
     }
 
-    /// The value of an owner's answer. If the owner has named a reason instead, the peer is refused.
+    /// Returns the value of `answer`. On an error, refuses the peer for that reason and returns `None`.
     pub(super) fn or_refuse<T>(
         &mut self,
         link: LinkId,
@@ -62,7 +62,7 @@ impl Session {
         self.collect_lost();
     }
 
-    /// Takes the links that are gone from the owners that keep something for each.
+    /// Removes closed links from `replication` and `peers`, and queues them in `lost`.
     pub(super) fn collect_lost(&mut self) {
         while let Some((link, failure)) = self.connections.poll_closed() {
             self.replication.remove(link);
@@ -82,8 +82,8 @@ impl Session {
         }
     }
 
-    /// Sends what waits and a goodbye on every link, and closes all links and sockets. Without an ending the page is
-    /// closed or hidden, and may come back.
+    /// Sends the pending changes and a goodbye on every link, and closes all links and sockets. `ending` is `None` if
+    /// the page is closed or hidden, and may come back.
     pub(super) fn stop(&mut self, ending: Option<Ending>) {
         while let Some(event) = self.with_rounds(|it, facts, _| it.reveal(None, facts)) {
             self.route_rounds(event);
@@ -180,7 +180,7 @@ impl Session {
 
 /// The membership.
 impl Session {
-    /// As the host: makes the peer of a link a member, or refuses it. Returns whether it was one before, if it is now.
+    /// As the host: makes a link's peer a member. Returns whether it already was one, or `None` if it is refused.
     pub(super) fn enrol(&mut self, link: LinkId) -> Option<bool> {
         let entry = self.membership.enrol(self.peers.get(link)?, self.state());
         let entry = self.or_refuse(link, entry)?;
@@ -191,7 +191,7 @@ impl Session {
         Some(entry.is_none())
     }
 
-    /// As the host: reports to everybody who is connected, if that has changed.
+    /// As the host: sends the presence to all peers, if it has changed.
     pub(super) fn update_presence(&mut self) {
         if self.with_membership(Membership::count_presence) {
             // The profiles of those who came must arrive before the report that names them.

@@ -65,7 +65,7 @@ pub(super) struct Membership {
     awaited: Awaited,
     /// As the host: the removals that wait for their signatures, each with the term in which it was ordered.
     removals: Vec<(PlayerId, Term)>,
-    /// The players who have been the host of this session or of the saved one, and so may have removed its player.
+    /// The hosts that this session or the saved one has followed. Any of them may have removed this player.
     followed: GSet<PlayerId>,
 }
 
@@ -106,7 +106,7 @@ impl Membership {
         self.codes.learn(invited_with);
     }
 
-    /// Has the session saved if that is due, and otherwise asks to be woken then. A newcomer has nothing to save.
+    /// Saves the session if a save is due, and otherwise schedules a wake-up for it. A newcomer has nothing to save.
     pub(super) fn save_if_due(&self, game: GameId, facts: &Facts, out: &mut Outbox) {
         let Some(due) = out.saving.next_save(facts.now) else { return };
         if !facts.state.is_member(self.me) {
@@ -130,8 +130,7 @@ impl Membership {
     /// Whether a new session hosts without looking for a host: its player makes the game, or returns to a
     /// game in which it was alone.
     pub(super) fn is_alone_at_start(&self, opening: Opening, state: &GameState) -> bool {
-        // A player that never got into the game does not return to it, nor does one that was loaded
-        // again before it knew who is in it.
+        // A player is not returning if it never got into the game, or was reloaded before it learned the members.
         let knows_host = state.host_term().is_some_and(|term| state.remembers(term.host.player));
         let is_returning = state.is_member(self.me) && knows_host;
         // The others may have gone on with the new version of the page.
@@ -166,7 +165,7 @@ impl Membership {
         state.stage().map_or(self.codes, |record| record.invite_codes)
     }
 
-    /// Takes the codes of the stage, if it has others than the stage `before` it.
+    /// Adopts the stage's invite codes if they differ from `before`, the codes of the previous stage.
     pub(super) fn follow_codes(&mut self, before: Option<InviteCodes>, state: &GameState) {
         if let Some(record) = state.stage().filter(|it| Some(it.invite_codes) != before) {
             self.codes = record.invite_codes;
@@ -211,7 +210,7 @@ impl Membership {
         delta
     }
 
-    /// A link is gone. Its peer, if it had one, comes with whether it has said goodbye.
+    /// Records a lost link. `peer` is the replica at its other end, if any, and whether that replica said goodbye.
     pub(super) fn record_lost_link(&mut self, peer: Option<(Replica, bool)>, part: Part) {
         if let (Some((guest, false)), Part::Host) = (peer, part) {
             self.record_loss(guest.player);

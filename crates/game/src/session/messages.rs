@@ -1,5 +1,5 @@
-//! Routes what a peer says to the owner that it is for. An owner that refuses a message names the reason, and the
-//! functions here pass it up to the place where the message was read.
+//! Routes each message of a peer to the owner that handles it. An owner that refuses a message returns the reason, and
+//! the functions here pass it up to the place where the message was read.
 
 use proof::chain::Element;
 use protocol::delta::{Delta, LiveCount, Section};
@@ -158,8 +158,8 @@ impl Session {
         self.close(link);
     }
 
-    /// The host's pong is a sample of the game's clock. If one of the two clocks has stood still, the refusals end with
-    /// another link, on which the clock is read anew.
+    /// Uses the host's pong as a sample of the game's clock. If either clock has stood still, samples are refused until
+    /// the link is closed; the next link then synchronises the clock afresh.
     fn receive_pong(&mut self, link: LinkId, nonce: u32, game: GameTime) -> Routed {
         let Some(sent) = self.peers.receive_pong(self.now, link, nonce, self.election.part())
         else {
@@ -170,7 +170,7 @@ impl Session {
 
     fn receive_claim(&mut self, link: LinkId, claim: Option<Claim>, via: Via) {
         if self.peers.record_claim(link, claim, self.identity.me, self.election.part()) {
-            // It has ignored the reports that it got while it followed another host.
+            // The peer ignored our presence reports while it followed another host.
             self.send_presence(link);
         }
         self.elect(Input::Claim(link, claim, via));
@@ -206,7 +206,7 @@ impl Session {
         }
     }
 
-    /// Closes the spare links to the player of this one. Returns whether this one stays.
+    /// Closes redundant links to the player at the other end of `link`. Returns whether `link` is the one to keep.
     fn keep_one_link(&mut self, link: LinkId) -> bool {
         let (stays, spare) =
             self.peers.choose_link(link, self.identity.me.player, &self.connections);
@@ -240,7 +240,7 @@ impl Session {
 
 /// The replicated state.
 impl Session {
-    /// Lets replication compare its state with a peer's. A state that starts over needs this player's profile again.
+    /// Runs a comparison with a peer's state. If our state starts over, merges this player's profile again.
     fn compare(
         &mut self,
         act: impl FnOnce(&mut Replication, &replication::Facts, &mut Outbox) -> Option<StartedOver>,
@@ -288,7 +288,7 @@ impl Session {
         Ok(())
     }
 
-    /// A host takes what its guest may write. Returns whether that had a false proof.
+    /// As the host: merges the entries that the guest may write. Returns whether any had a false proof.
     fn merge_from_guest(
         &mut self,
         origin: Origin,
@@ -303,7 +303,7 @@ impl Session {
         Ok(is_refuted)
     }
 
-    /// A guest takes whatever its host says, if it can be true. Returns whether that had a false proof.
+    /// As a guest: merges every entry of the host that can be true. Returns whether any had a false proof.
     fn merge_from_host(&mut self, link: LinkId, delta: &mut Delta) -> bool {
         let former = self.state().host_term();
         self.with_replication(|it, facts, out| it.screen_hosts(link, delta, facts, out));

@@ -1,9 +1,9 @@
 //! The outputs of the session, in order: commands that the shell must carry out, and events that it
 //! may show. It also keeps when the session wants to be woken and saved. Every owner writes to it.
 //!
-//! A message with this player's claim or request to join waits here until the shell has signed it, and the control
-//! messages after it on its link wait too. To the peer that is a delay of the network. So the rest of the session
-//! goes on as if signatures took no time.
+//! A message with this player's claim or request to join waits here until the shell has signed it. Later control
+//! messages on the same link wait behind it. The peer sees only a network delay, so the rest of the session can act as
+//! if signing took no time.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -28,7 +28,7 @@ pub(super) struct Outbox {
     events: usize,
     /// The control messages that wait for a signature, in order.
     waiting: Vec<(LinkId, Message)>,
-    /// The last message that was encoded, whose memory the next one takes.
+    /// The encoding buffer, which is reused for each message.
     encoded: Vec<u8>,
     /// The earliest of the times at which something is due.
     wake: Option<Instant>,
@@ -104,8 +104,8 @@ impl Outbox {
         }
     }
 
-    /// Closes a link. Of the messages that wait, it still carries those that lack no signature themselves, such as
-    /// the last presses and a goodbye.
+    /// Closes a link. First sends those of its waiting messages that need no signature themselves, such as the last
+    /// presses and a goodbye.
     pub(super) fn close(&mut self, link: LinkId) {
         for (other, mut message) in core::mem::take(&mut self.waiting) {
             if other != link {

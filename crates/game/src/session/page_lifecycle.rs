@@ -11,10 +11,10 @@ pub(super) struct PageLifecycle {
     woke_at: Option<Instant>,
 }
 
-/// What a call of the shell shows about the time before it.
+/// What the timing of a call from the shell reveals about the time since the previous call.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Waking {
-    /// The session may have missed messages of its peers. One with peers is never left alone for that long.
+    /// The session may have missed messages: it was resumed, or the gap was too long for a session with peers.
     pub(super) was_deaf: bool,
     /// The call comes long after the time that the session had asked for, so the page has slept.
     pub(super) is_late: bool,
@@ -43,7 +43,7 @@ impl PageLifecycle {
         Waking { was_deaf, is_late, was_away: is_late || is_resumed }
     }
 
-    /// Whether the page woke up just now. It may still get what happened while it slept.
+    /// Whether the page has only just woken up, so that inputs from the time of its sleep may still arrive.
     pub(super) fn is_waking(&self, now: Instant) -> bool {
         self.woke_at.is_some_and(|at| now.saturating_since(at) < limits::WAKING)
     }

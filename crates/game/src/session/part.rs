@@ -10,7 +10,7 @@ pub(super) enum Part {
     Host,
     /// The host is at the other end of this link.
     Guest(LinkId),
-    /// It looks for the host, or its page is hidden, or its session is over.
+    /// This player is looking for the host, or its page is hidden, or its session is over.
     Neither,
 }
 
@@ -26,8 +26,8 @@ pub(super) enum Relation {
 }
 
 impl Relation {
-    /// Whether a message of such a peer is heeded. One that is not comes from a player that hosted a moment ago, or
-    /// that takes this one for its guest or its host.
+    /// Whether to handle this message from a peer in this relation. An ignored message comes from a player that hosted
+    /// a moment ago, or that mistakes this player for its guest or its host.
     pub(super) fn may_send(self, message: &Message) -> bool {
         match message {
             Message::HandOver

@@ -1,5 +1,5 @@
-//! The owner of what is known of the other end of each link: who it has proved to be, whether it is still there, and
-//! how much more it may send. Bytes leave it as messages whose signatures hold.
+//! The owner of what is known about the other end of each link: its proved identity, whether it is still there, and how
+//! much more it may send. It turns received bytes into messages with verified signatures.
 
 mod allowance;
 mod contact;
@@ -75,12 +75,12 @@ impl Peers {
         removals.iter().flat_map(|it| self.find_all(&|peer| peer.player() == it.player)).collect()
     }
 
-    /// The established links to a replica. It may have lost all but the last.
+    /// The established links to a replica, oldest first. The replica may have lost all but the last.
     pub(super) fn with_replica(&self, replica: Replica) -> Vec<LinkId> {
         self.find_all(&|peer| peer.replica() == replica)
     }
 
-    /// Whether a peer other than `player` is certainly connected. After a sleep, only one that has answered a ping is.
+    /// Whether a peer other than `player` is certainly connected. After a sleep, a peer must first answer a ping.
     pub(super) fn has_any_besides(&self, player: PlayerId) -> bool {
         self.iter().any(|(_, it)| it.player() != player && it.liveness.has_answered_since_wake())
     }
@@ -90,13 +90,13 @@ impl Peers {
         self.get(id).is_some_and(|peer| peer.liveness.is_relayed())
     }
 
-    /// The link at this position. A loop by position allocates nothing; it must add and remove no link.
+    /// The link at this index, for loops that must not allocate. Such a loop must not add or remove links.
     pub(super) fn id_at(&self, position: usize) -> Option<LinkId> {
         self.contacts.get_indexed(position).map(|(&id, _)| id)
     }
 
-    /// A peer names the highest term that it knows. Returns whether it has just begun to follow this player, who
-    /// hosts.
+    /// Records the highest term that a peer knows. Returns `true` if this player hosts and the peer has just begun to
+    /// follow it.
     pub(super) fn record_claim(
         &mut self,
         id: LinkId,
@@ -117,7 +117,7 @@ impl Peers {
         Some(peer.player())
     }
 
-    /// A link is gone. Returns its peer, and whether that has said goodbye.
+    /// Forgets a link. Returns its peer, and whether the peer said goodbye.
     pub(super) fn remove(&mut self, id: LinkId) -> Option<(Replica, bool)> {
         self.contacts.remove(&id)?.peer().map(|peer| (peer.replica(), peer.said_goodbye))
     }

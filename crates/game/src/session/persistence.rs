@@ -10,9 +10,9 @@ use serde::{Deserialize, Serialize};
 use crate::config::Config;
 use crate::limits;
 
-/// The number of the format in which a session is saved. It does not follow the protocol's number. It rises when the
-/// bytes of [`Saved`] change, also through a type of the protocol, and [`Saved::decode`] then goes on to read the
-/// earlier formats.
+/// The version of the format in which a session is saved, independent of the protocol version. Raise it when the
+/// encoding of [`Saved`] changes, even through a protocol type, and keep [`Saved::decode`] able to read the earlier
+/// formats.
 pub(super) const FORMAT: u32 = 15;
 
 /// The oldest format. It ends before [`Saved::followed`].
@@ -87,8 +87,8 @@ impl Saved {
         protocol::peer::plain_bytes(self)
     }
 
-    /// The saved session in these bytes, if it is that of this player of this game, in a known format.
-    /// Otherwise the player starts anew.
+    /// Decodes a saved session. Returns `None`, so that the player starts anew, if the bytes belong to another player
+    /// or game or can't be read.
     fn decode(bytes: &[u8], game: GameId, player: PlayerId) -> Option<Self> {
         match Self::format(bytes, game, player)? {
             FORMAT => postcard::from_bytes(bytes).ok(),

@@ -116,14 +116,14 @@ impl Replication {
         &self.numbers
     }
 
-    /// Has the highest term signed, if it lacks its signature. Only a term of this player can lack it.
+    /// Asks the shell to sign the highest term if it is unsigned. Only this player's own term can be unsigned.
     pub(super) fn sign_own_claim(&self, out: &mut Outbox) {
         if let Some(Claim { term, signed_by: None }) = self.state().claim() {
             out.command(Command::Sign { statement: term.statement() });
         }
     }
 
-    /// The delta with the highest claim, if this signature is the one that it waits for.
+    /// If `statement` is that of the highest term, returns a delta with the signed claim.
     pub(super) fn signed_claim(&self, statement: Statement, signed_by: SignedBy) -> Option<Delta> {
         let term = self.state().host_term().filter(|term| term.statement() == statement)?;
         Some(Delta { claim: Some(Claim { term, signed_by: Some(signed_by) }), ..Delta::default() })
@@ -136,7 +136,7 @@ impl Replication {
         }
     }
 
-    /// Counts a claim against how fast terms may rise, and returns the delta that merges it.
+    /// Charges a claim to the rate limit on term numbers, and returns a delta with the claim.
     pub(super) fn raise_term(&mut self, now: Instant, claim: Claim) -> Delta {
         let known = self.state().host_term().map(|known| known.number);
         self.numbers.take_term(now, known, claim.term.number);
@@ -173,8 +173,8 @@ impl Replication {
         self.queue(self.state().section(Section::Counts(round)).of(self.me), None, facts, out);
     }
 
-    /// Queues changes: as the host for every guest, as a guest for the host. The peer that they
-    /// came from knows them already. Returns what is left of the changes, for their memory.
+    /// Queues changes for every guest if this player hosts, and otherwise for the host. Skips the link `from`, whose
+    /// peer knows them already. Returns the remaining changes so that their allocation can be reused.
     fn queue(
         &mut self,
         mut changes: Changes,
@@ -210,7 +210,7 @@ impl Replication {
         changes
     }
 
-    /// Sends what waits: at once what must not be lost, and counts at a pace.
+    /// Sends the queued changes that are due: reliable ones at once, and counts at the live interval.
     pub(super) fn flush(&mut self, facts: &Facts, out: &mut Outbox) {
         let players = if facts.part.is_host() { facts.presence().players().len() } else { 0 };
         let (interval, state) = (live_interval(players), self.replicated.state());
@@ -231,15 +231,14 @@ impl Replication {
         }
     }
 
-    /// As [`flush`](Self::flush), and what must not be lost does not wait for an interval.
+    /// As [`flush`](Self::flush), but reliable changes ignore their rate limit.
     pub(super) fn flush_at_once(&mut self, facts: &Facts, out: &mut Outbox) {
         self.remotes.iter_mut().for_each(|(_, remote)| remote.deltas.hurry());
         self.flush(facts, out);
     }
 
-    /// Sends everything that waits on the control channel of a link, before the link is closed. The
-    /// counts of the round go along, since live messages of the last second may be lost. A guest sends
-    /// only its own.
+    /// Sends all of a link's queued changes on the control channel, before the link is closed. Adds the counts of the
+    /// running round, since the last second's live messages may be lost. A guest adds only its own counts.
     pub(super) fn flush_reliably(&mut self, id: LinkId, part: Part, out: &mut Outbox) {
         let state = self.replicated.state();
         let (Some(remote), Relation::Host | Relation::Guest) =
@@ -275,8 +274,8 @@ impl Replication {
         self.broadcast = Broadcast::default();
     }
 
-    /// This player has stepped down, and has not told its guests yet. They take counts only from their host, so it
-    /// sends them now what it has. Its last delta tells them the term for which it stepped down.
+    /// Called when this player has stepped down, before it tells its guests. Guests accept counts only from their host,
+    /// so the counts are flushed now. A last delta then tells the guests the new term.
     pub(super) fn end_hosting(&mut self, part: Part, out: &mut Outbox) {
         let guests = self.remotes.keys().copied().filter(|&id| part != Part::Guest(id));
         for id in guests.collect::<Vec<_>>() {
@@ -315,8 +314,8 @@ impl Replication {
     }
 }
 
-/// The part of a delta that a peer can decode. One that does not know the Party rules would take such a stage for
-/// misconduct. One that does not know graded shares gets the stage without them, and that form then wins every merge.
+/// The part of a delta that a peer of this revision can decode. A peer without the Party rules would treat a Party
+/// stage as misconduct. A peer without graded shares gets the stage ungraded, and that form wins every merge.
 fn readable(mut delta: Delta, revision: Revision) -> Delta {
     delta.stage.take_if(|record| record.settings.party() && revision < Revision::Party);
     if let Some(record) = &mut delta.stage

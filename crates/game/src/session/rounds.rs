@@ -81,13 +81,13 @@ pub(super) enum Event {
     Call(Box<StageRecord>),
     /// Merge this replica's [own entries](Rounds::writer) of a round.
     Wrote(RoundId),
-    /// The same, with what was hidden. The live message with the presses before may have been lost.
+    /// As `Wrote`, including the hidden presses. Also resend the counts, since a live message may have been lost.
     Revealed(RoundId),
     /// This player's presses of a round were as regular as a program's.
     Mechanical(RoundId),
-    /// Other players are ready than before.
+    /// The set of ready players has changed.
     Voted,
-    /// The same in a large game, where a report for each vote would be too much data. It comes with the next checksum.
+    /// As `Voted`, in a game too large for a report after each vote. The report goes with the next checksum.
     VotedInCrowd,
     /// This host has [declared](Finality::declaration) the scores final.
     Declared,
@@ -99,7 +99,7 @@ pub(super) struct Rounds {
     writers: Writers,
     /// The rhythm of this player's presses in the last round that it has played.
     rhythm: Rhythm,
-    /// Its presses on red in that round.
+    /// This player's presses on red in that round.
     fouls: Fouls,
     sealing: Sealing,
     finality: Finality,
@@ -107,7 +107,8 @@ pub(super) struct Rounds {
     gestures: Gestures,
     /// How many stages this player has called since it became the host.
     step: u32,
-    /// The round whose entries were offered since [`poll`](Self::poll) last returned `None`. A full state refuses them.
+    /// The round whose entries were offered for merging since [`poll`](Self::poll) last returned `None`. A full state
+    /// refuses them, so they are offered only once.
     offered: Option<RoundId>,
 }
 
@@ -167,8 +168,8 @@ impl Rounds {
         Some(Event::Wrote(span.round))
     }
 
-    /// The next thing that is due. The session carries it out and polls again, until there is none. That ends, because
-    /// the times of a stage that is called are in the future.
+    /// The next event that is due. The session handles it and polls again until it gets `None`. That loop ends, because
+    /// a newly called stage has its deadlines in the future.
     pub(super) fn poll(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
         let span = facts.state().round_span();
         let event = self.reveal(span.map(|span| span.round), facts);
@@ -241,7 +242,7 @@ impl Rounds {
         self.writers.sign(statement, signed_by).map(Event::Wrote)
     }
 
-    /// Forgets the own entries that the state has lacked for long.
+    /// Forgets this replica's own entries of rounds that have long been missing from the state.
     pub(super) fn expire(&mut self, facts: &Facts) {
         self.writers.expire(facts.now, facts.state(), facts.identity.me);
     }

@@ -132,8 +132,8 @@ impl<'a> View<'a> {
         players
     }
 
-    /// The presses that came late, as the host says. The host may leave its own ones out, which this page has
-    /// checked by itself.
+    /// The number of late presses, according to the host. A host could omit its own late presses, so this page's own
+    /// check is a lower bound.
     fn late(&self, record: &StageRecord, scores: &Scores) -> u64 {
         let late = scores.presses().saturating_sub(record.presses);
         if !record.has_result(record.round) {
@@ -213,7 +213,7 @@ impl<'a> View<'a> {
             && stages::leads_alone(record, scores, self.me())
     }
 
-    /// The teams of the match. Until they are dealt, as they would be now.
+    /// The teams of the match. In the lobby, the teams that would be dealt now.
     fn teams(&self, record: &StageRecord) -> Vec<(PlayerId, Team)> {
         match record.stage {
             Stage::Lobby => {
@@ -346,9 +346,8 @@ impl<'a> View<'a> {
         ranked(players.filter_map(snapshot).collect(), phase)
     }
 
-    /// The players of the round that is shown, of the first one while the match is in its lobby, and
-    /// of the match on the podium. A player of a round that has a result is one that has a count in
-    /// it or has sealed it.
+    /// The players of the round that is shown: in the lobby those of the first round, and on the podium those of the
+    /// match. At a result, a player is included if it has a count or a seal in the round.
     fn playing(
         &self,
         phase: &Phase,
@@ -372,8 +371,8 @@ impl<'a> View<'a> {
     }
 }
 
-/// Gives everybody who plays a rank, by the match on the podium and otherwise by the round, and puts the
-/// players in its order. Those without a rank come last; in the lobby nobody has one.
+/// Ranks everybody who plays, by the match on the podium and otherwise by the round, and sorts by rank. Players without
+/// a rank come last; in the lobby nobody has a rank.
 fn ranked(mut snapshots: Vec<PlayerSnapshot>, phase: &Phase) -> Vec<PlayerSnapshot> {
     let playing = snapshots.iter().filter(|snapshot| snapshot.plays);
     let ranks = match phase {

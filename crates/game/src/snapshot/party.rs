@@ -44,8 +44,8 @@ impl Snapshot {
         Some(self.round_length().saturating_sub(left))
     }
 
-    /// Who still waits for its start; at a result, who will in the next round. `None` if nobody does, as when the
-    /// lead is tied.
+    /// The players who are still waiting for their late start; at a result, those who will start late in the next
+    /// round. `None` if there are none, as when the lead is tied.
     #[must_use]
     pub fn late_start(&self) -> Option<LateStart> {
         let round = match self.phase {
@@ -66,9 +66,8 @@ impl Snapshot {
         Some(lights.at(self.since_start()?))
     }
 
-    /// The points that each of [`players`](Self::players) gets for the round that is shown, in their order. While it
-    /// is played, those that it would get if the round ended now. It applies the rules of the match, also the
-    /// classic ones.
+    /// The points that each of [`players`](Self::players) gets for the round that is shown, in the same order. During
+    /// the round, the points that each would get if it ended now. Works for both the Party and the classic rules.
     #[must_use]
     pub fn shares(&self) -> Vec<u64> {
         let tally = |it: &PlayerSnapshot| Tally { positive: it.positive, negative: it.negative };

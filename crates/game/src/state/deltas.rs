@@ -48,14 +48,14 @@ impl GameState {
         }
     }
 
-    /// A player's profile, unless this is the player itself and is waiting for its signature.
+    /// A player's profile, if it is signed. Only this player's own profile can still be waiting for its signature.
     fn signed_profile(&self, player: PlayerId) -> Option<StampedProfile> {
         self.stamped_profile(player).filter(|profile| profile.signed_by.is_some())
     }
 
-    /// Adds the counts that must arrive together with these changes, since a live message with them may have
-    /// been lost: those of players with a new commitment or seal, and with the result of a round those of
-    /// players who left it without a seal.
+    /// Adds the counts that must arrive together with these changes, since their live messages may have been lost.
+    /// These are the counts of players with a new commitment or seal and, with a round's result, the counts of players
+    /// who have not sealed.
     pub(crate) fn complete(&self, changes: &mut Changes) {
         let mut counts = Changes::default();
         for (round, replica) in changes.commitments.iter().chain(&changes.sealed) {
@@ -119,7 +119,7 @@ impl GameState {
         self.digest_with(&[])
     }
 
-    /// A hash of each section, where those of some sections are known already.
+    /// A hash of each section, reusing the hashes in `known`.
     #[must_use]
     pub fn digest_with(&self, known: &[(Section, u64)]) -> Digest {
         let hash = |section| {

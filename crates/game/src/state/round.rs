@@ -3,8 +3,8 @@
 //! A replica's counts and its seal are merged only if they follow from its commitment, so a replica
 //! that relays them, or hosts, can't invent, raise or forge them.
 //!
-//! A replica can still contradict itself: it signs two commitments, or proves more presses than its seal
-//! allows. Both prove themselves, too, and spread like everything else. Such a count is left out everywhere.
+//! A replica can still contradict itself: it signs two commitments, or proves more presses than its seal allows. Either
+//! is evident from the entries, which replicate as usual. Every replica then leaves that count out.
 
 use alloc::vec::Vec;
 
@@ -55,8 +55,8 @@ impl Proofs {
         self.unused.count > 0
     }
 
-    /// Whether `new` follows from `known`, or from the commitment. An owner that finds a collision can show two
-    /// elements for one count. Replicas that know one of them must still accept what follows from the other.
+    /// Whether `new` follows from `known`, or from the commitment. A chain's owner that finds a hash collision can show
+    /// two elements for one count. A replica that knows one must still accept what follows from the other.
     fn proves(&self, kind: ChainKind, chain: ChainId, known: Proof, new: Proof) -> bool {
         let root = Proof::of_zero(self.commitments[0].roots[kind as usize]);
         new.follows(chain, known) || new.follows(chain, root)
@@ -145,7 +145,7 @@ impl Round {
             return Merged::Unchanged;
         }
         let mut commitments = held.commitments.clone();
-        // The player itself takes its commitment in before it is signed.
+        // A player merges its own commitment before it is signed, and the signed one replaces it.
         commitments.retain(|held| *held != Commitment { signed_by: None, ..new });
         commitments.insert(commitments.partition_point(|held| *held < new), new);
         if commitments.len() > 2 {
@@ -196,7 +196,7 @@ impl Round {
         Merged::Changed
     }
 
-    /// Lowers the presses that a replica can have in all, if that is proved.
+    /// Merges a seal if its proof holds. A seal lowers the bound on the replica's total presses.
     pub(super) fn seal(&mut self, seal: &Seal) -> Merged {
         let Some(held) =
             self.proofs.get_mut(&seal.replica).filter(|held| !held.has_two_commitments())
@@ -247,8 +247,7 @@ impl Round {
     }
 }
 
-/// Writing deltas. What the player of this replica has yet to sign is left out, and so is what follows
-/// from it.
+/// Writing deltas. A commitment that this player has not signed yet is left out, and so are its count and seal.
 impl Round {
     /// Adds the commitment of a replica, or both of them.
     pub(super) fn write_commitment(&self, replica: Replica, delta: &mut RoundDelta) {

@@ -154,8 +154,8 @@ impl Connections {
         self.find_all(is_closed).into_iter().for_each(|id| self.close(id, out));
     }
 
-    /// Gives up the offers whose socket is gone, and that nobody has answered. They may never have reached the
-    /// server, and would keep this player from dialling the same address again.
+    /// Abandons the unanswered offers whose socket is gone. They may never have reached the server, and would keep this
+    /// player from dialling the same address again.
     pub(crate) fn close_lost_offers(&mut self, out: &mut Outbox) {
         let lost = self.find_all(&|it| !it.is_answered() && !self.signalling.knows(it.socket()));
         self.give_up_offers(lost, out);

@@ -19,9 +19,9 @@ pub(crate) struct Binding {
     pub(crate) side: Side,
     /// The hash of this side's first session description.
     pub(crate) own: PartHash,
-    /// That of the peer's.
+    /// The hash of the peer's first session description.
     pub(crate) peers: PartHash,
-    /// The player whose address the other end has, unless it is a host address.
+    /// The player that the peer's address names; `None` for a host address.
     pub(crate) player: Option<PlayerId>,
 }
 
@@ -57,7 +57,7 @@ pub(crate) struct Link {
     /// The latest exchange of descriptions and candidates. It goes on after the channels are open:
     /// a browser looks for further paths, and ICE may be restarted.
     negotiation: Negotiation,
-    /// Since when the peer had been silent when ICE was last restarted.
+    /// The start of the silence that caused the last ICE restart.
     restarted_for: Option<Instant>,
 }
 
@@ -90,7 +90,7 @@ impl Link {
         self.address
     }
 
-    /// Whether a signalling message from this address, with this name of a connection, is about this link.
+    /// Whether a signalling message with this sender and connection name belongs to this link.
     pub(super) fn is_named(&self, address: Address, connection: &str) -> bool {
         self.address == address && self.connection == connection
     }
@@ -182,14 +182,14 @@ impl Link {
         now >= self.started_at + limits::LINK_TIMEOUT
     }
 
-    /// When the link is closed, unless its channels open before.
+    /// The time at which the link times out; `None` once its channels are open.
     pub(crate) fn deadline(&self) -> Option<Instant> {
         (!self.is_open).then(|| self.started_at + limits::LINK_TIMEOUT)
     }
 }
 
-/// Session descriptions. The handshake covers the first ones. The signalling server could put others in the
-/// place of those that restart ICE, and so end the link; these have a proof of their own.
+/// Session descriptions. The handshake authenticates the first pair. The descriptions of an ICE restart carry their own
+/// proof, because the signalling server could otherwise replace them and so break the link.
 impl Link {
     /// This side has described its end. Returns the proof that goes with the description, if it restarts ICE.
     pub(super) fn describe(&mut self, sdp: &str) -> Option<String> {
@@ -197,7 +197,7 @@ impl Link {
         self.restart_key.map(|key| prove_restart(key, self.side, self.restarts, sdp))
     }
 
-    /// A description of the peer's end arrived. Returns whether it is to be used.
+    /// Records a description from the peer. Returns `false` if it is a repeat or lacks a valid restart proof.
     pub(super) fn accept_description(&mut self, sdp: &str, proof: Option<&str>) -> bool {
         let Some(key) = self.restart_key else {
             let is_first = self.descriptions.1.is_none();
@@ -226,8 +226,8 @@ impl Link {
         self.restarted_for == Some(silent_since)
     }
 
-    /// This side restarts ICE by an offer to the peer's own `address`, through `socket`: the host
-    /// address that was dialled may be another player's by now, and the first socket closed.
+    /// Restarts ICE with an offer to the peer's own `address`, through `socket`. By now the dialled host address may
+    /// belong to another player, and the original socket may be closed.
     pub(super) fn restart(&mut self, address: Address, socket: SocketId, silent_since: Instant) {
         self.restarted_for = Some(silent_since);
         self.restarts += 1;

@@ -15,7 +15,7 @@ use crate::input::SocketId;
 use crate::limits;
 use crate::output::Command;
 
-/// The name of the connection in a [`sign_of_life`]. No link has it, so a page that expects none ignores the message.
+/// The connection name in a [`sign_of_life`]. No link has this name, so a page that expects none ignores it.
 pub(super) const SIGN_OF_LIFE: &str = "dc_self";
 
 /// The meaning of a server's message for the session.
@@ -24,8 +24,8 @@ pub(super) const SIGN_OF_LIFE: &str = "dc_self";
 pub(crate) enum Notice {
     /// The session has nothing to do.
     Nothing,
-    /// The server has registered a new socket under the player's own address. If it `replaces` one that seemed
-    /// open, whatever was on its way on that one is lost.
+    /// The server has registered a new socket under the player's own address. If it `replaces` a socket that seemed
+    /// open, the messages in flight on the old socket are lost.
     Registered { replaces: bool },
     /// The server says that another client has registered this player's own address. It is asked for
     /// again after [`limits::TAKEN_RETRY`].
@@ -63,8 +63,7 @@ impl Socket {
 struct HostSockets {
     /// The socket under the address that this host has.
     held: Option<Socket>,
-    /// Whether the server's last answer about the first address was that this host has it, and the page has not
-    /// slept since.
+    /// Whether the server last reported that this host holds the first address. Reset when the page sleeps.
     has_first: bool,
     /// An attempt at an address with a lower index.
     wanted: Option<Socket>,
@@ -74,7 +73,7 @@ struct HostSockets {
     failures: u32,
     /// The sockets that carry nothing but beacons.
     beacons: [Option<Socket>; limits::BEACON_SOCKETS],
-    /// From when on those of them that are closed may be opened.
+    /// The earliest time at which closed beacon sockets may be reopened.
     beacons_from: Instant,
 }
 
@@ -190,8 +189,8 @@ impl Signalling {
         self.host = Some(HostSockets { beacons_from: now + limits::BACKOFF.1, ..host });
     }
 
-    /// Sends this player a message through the server. When it comes back, so has everything that the server had for
-    /// this player before.
+    /// Sends a message to this player itself through the server. When it arrives, all earlier messages that the server
+    /// had for this player have arrived too.
     pub(crate) fn send_echo(&mut self) {
         if let Some(Socket { id, address, .. }) = self.own {
             self.commands.push(Command::Signal { socket: id, envelope: sign_of_life(address) });
@@ -219,7 +218,7 @@ impl Signalling {
         }
     }
 
-    /// The session was woken late: that nothing was heard meanwhile proves nothing.
+    /// After a late wake-up, treats every socket as alive: silence during sleep proves nothing.
     pub(crate) fn forgive_silence(&mut self) {
         self.sockets_mut().for_each(|socket| socket.is_heard = true);
     }
@@ -234,7 +233,7 @@ impl Signalling {
         }
     }
 
-    /// Asks for the host address at once, if that would be due later: the server can be reached again.
+    /// Moves a pending retry for the host address to now, because the server is reachable again.
     fn retry_host_address(&mut self, now: Instant) {
         if let Some(host) = &mut self.host {
             host.retry_at = host.retry_at.map(|at| at.min(now));
@@ -292,7 +291,7 @@ impl Signalling {
         }
     }
 
-    /// Does what is due, and returns when more is.
+    /// Does the work that is due, and returns the next deadline.
     pub(crate) fn advance(&mut self, now: Instant) -> Option<Instant> {
         if self.own.is_none() && self.reopen_at.is_some_and(|at| at <= now) {
             self.open_own(now);
@@ -329,8 +328,8 @@ impl Signalling {
         }
     }
 
-    /// A socket has stayed open until a heartbeat, so the pauses begin anew. An `OPEN` alone does not show that: a
-    /// server may accept each socket, and close it at its first message.
+    /// Resets the backoff, because a socket has stayed open until a heartbeat. An `OPEN` alone is not enough: a server
+    /// may accept each socket, and close it at its first message.
     fn record_stable(&mut self, id: SocketId) {
         if self.own.as_ref().is_some_and(|socket| socket.id == id && socket.is_open) {
             self.failures = 0;
@@ -433,7 +432,7 @@ impl Signalling {
         let id = SocketId(self.last_socket);
         let token = self.token.clone();
         self.commands.push(Command::OpenSocket { socket: id, address, token });
-        // `PeerServer` sends no OPEN to a client whose earlier socket it takes to be open still.
+        // `PeerServer` sends no `OPEN` if it believes that the client's earlier socket is still open.
         self.commands.push(Command::Signal { socket: id, envelope: sign_of_life(address) });
         let heartbeat_at = now + SIGNAL_HEARTBEAT;
         Socket { id, address, is_open: false, heartbeat_at, is_heard: true }
@@ -452,8 +451,8 @@ fn next_backoff(seed: &mut u64, failures: u32) -> Duration {
     doubled / 2 + doubled * jitter / 512
 }
 
-/// A message that only shows that its sender is at the server. Sent to oneself, it comes back as soon as the address is
-/// registered. It has all parts of PeerJS's candidates, because some servers close the socket of another message.
+/// A message that only shows that its sender is connected to the server. Sent to oneself, it comes back once the
+/// address is registered. It has every field of a `PeerJS` candidate, or some servers would close the socket.
 fn sign_of_life(address: Address) -> Envelope<Payload> {
     let candidate = Candidate {
         candidate: "candidate:0 1 udp 1 0.0.0.0 9 typ host".into(),

@@ -7,7 +7,7 @@ use core::cmp::Ordering;
 pub enum Via {
     /// In a hello. Its sender may come from another host's group, so it may name a third player.
     Hello,
-    /// In the hello of a player whom this one, still the host, has let in since.
+    /// In the hello of a peer that this player, still the host, has admitted since.
     Admission,
     /// As a message of its own.
     Claim,
@@ -30,7 +30,7 @@ pub struct Case {
     pub is_from_holder: bool,
     /// Whether the sender and the holder are members.
     pub are_members: bool,
-    /// Whether the term's number can follow on the known one.
+    /// Whether the term number is within reach of the highest known term number.
     pub is_possible: bool,
     /// Whether the sender's hello says that it hosts alone.
     pub is_lone: bool,
@@ -70,10 +70,10 @@ pub enum Verdict {
     Outbid,
     /// Look at the claim again when the host is silent or lost.
     Defer,
-    /// Take the term in, and go on searching.
+    /// Record the term, and go on searching.
     Note,
-    /// Take the term in, and claim the next one.
+    /// Record the term, and claim the next one.
     Succeed,
-    /// Take the term in, and follow its holder.
+    /// Record the term, and follow its holder.
     Follow,
 }

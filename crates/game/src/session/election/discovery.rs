@@ -18,7 +18,7 @@ pub(crate) struct Discovery {
     /// The players who may claim the host's place, in this order. Empty for a player who was in no
     /// game, or who came back to it alone.
     line: Vec<PlayerId>,
-    /// When the time for a claim of the first in line is over.
+    /// The deadline for a claim by the first player in line.
     patience_until: Instant,
     /// Whether the claim waits for one more round of dials if a dial was answered, and no connection was made.
     has_second_try: bool,
@@ -29,12 +29,12 @@ pub(crate) struct Discovery {
     was_answered: bool,
     /// Whether the channels of a dial of this round were open.
     had_path: bool,
-    /// In how many rounds in a row somebody answered in vain.
+    /// How many rounds in a row had a dial that was answered but led to no connection.
     answered_rounds: u32,
     /// Whether there may be a host that no dial of this round has reached: a dial led to a player who
     /// does not host, or its offer was lost.
     is_undecided: bool,
-    /// Why somebody at a dialled address, who may not be in the game, has turned this player away.
+    /// The refusal received from a dialled peer. That peer is not necessarily in the game.
     refusal: Option<Ending>,
     /// Whether the last whole round of dials has found nobody.
     found_nobody: bool,
@@ -79,11 +79,11 @@ pub(crate) enum DialEnd {
 /// The relation between the game and a player that looks for its host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Searcher {
-    /// It waits for the host.
+    /// The player is no member, and waits for a host.
     Newcomer,
-    /// It was a member with an earlier version of the page. If nobody is there, the game begins anew with it.
+    /// The player was a member with an earlier version of the page. If it finds nobody, it begins the game anew.
     Upgraded,
-    /// If nobody is there, the game goes on with it.
+    /// The player is a member. If it finds nobody, it hosts the game itself.
     Member,
 }
 
@@ -207,7 +207,7 @@ impl Discovery {
         self.dials.push(id);
     }
 
-    /// A link is gone or leads to somebody; links that were not dialled here are ignored.
+    /// Records how a dial has ended. Ignores links that this search did not dial.
     pub(super) fn end_dial(&mut self, id: LinkId, end: DialEnd) {
         let Some(position) = self.dials.iter().position(|&dial| dial == id) else { return };
         self.dials.remove(position);
@@ -254,9 +254,8 @@ impl Discovery {
     /// Whether a refusal ends this player's session, if no dial has led to the host.
     ///
     /// - A newcomer's session ends with every refusal.
-    /// - Otherwise a refused version ends it only if the peer's is later and nobody else is in line.
-    /// - Any other refusal ends that of an upgraded player, and not that of a member, which can go on
-    ///   without strangers.
+    /// - Otherwise a version refusal is final only if the peer's version is later and nobody else is in line.
+    /// - Any other refusal is final for an upgraded player, but not for a member, which can go on without strangers.
     fn is_final(&self, refusal: Ending, searcher: Searcher) -> bool {
         match refusal {
             _ if searcher == Searcher::Newcomer => true,

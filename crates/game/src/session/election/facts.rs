@@ -84,14 +84,14 @@ impl Facts<'_> {
             || self.peers.iter().any(|(_, it)| is_later(it.replica()))
     }
 
-    /// The guests of a host that has slept may have given up their links, and followed the rival.
+    /// Whether a peer besides `rival` follows this host. A guest that is missing after a sleep may follow the rival.
     pub(super) fn has_follower_besides(&self, rival: PlayerId) -> bool {
         self.peers.iter().any(|(_, it)| {
             it.player() != rival && it.follows(self.me) && !it.liveness().is_missing_since_wake()
         })
     }
 
-    /// The address of a member that is said to host, unless it is linked or this player dials somebody already.
+    /// The address of an alleged host. `None` if it is no member or is linked, or if any player is being dialled.
     pub(super) fn unmet(&self, player: PlayerId) -> Option<Address> {
         let dials = self
             .connections

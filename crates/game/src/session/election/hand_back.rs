@@ -1,4 +1,4 @@
-//! When a host asks another player to take its place, and when it shows its successor that there is no need to.
+//! When a host asks another player to take over, and when it sends its successor beacons to prevent a takeover.
 
 use core::time::Duration;
 
@@ -28,7 +28,7 @@ impl Hosting {
         Self { former, asked: None, ask_at: None, beacon_at: None }
     }
 
-    /// Whether this player may take the host's place: the host has asked it to, or only stands in for it.
+    /// Whether `player` may take over: this host has asked it to, or it is the former host.
     pub(super) fn yields_to(&self, player: PlayerId) -> bool {
         [self.asked, self.former.map(|it| it.replica.player)].contains(&Some(player))
     }
@@ -43,8 +43,8 @@ impl Hosting {
         }
     }
 
-    /// The successor, if it is relayed and a beacon is due. An only guest needs none, because nobody could confirm its
-    /// [suspicion](super::suspicion).
+    /// Returns the successor if it is relayed and a beacon is due. An only guest needs no beacons, because nobody could
+    /// confirm its [suspicion](super::suspicion).
     pub(super) fn take_beacon(&mut self, facts: &Facts, out: &mut Outbox) -> Option<PlayerId> {
         let successor = facts.presence().successor(facts.me.player)?;
         let link = facts.peers.with_player(successor)?;
@@ -56,15 +56,15 @@ impl Hosting {
         pending.is_none().then_some(successor)
     }
 
-    /// Between two rounds, asks the player that should host: the former host, if it was only away for a moment, or
-    /// anybody in place of a display, which has no buttons. One that has just come does nothing, and is asked again.
+    /// Between rounds, asks a better host to take over: the former host if it was away only briefly, or any player if
+    /// this host is a display, which has no buttons. The request is repeated, because a new arrival ignores it.
     pub(super) fn advance(&mut self, facts: &Facts, out: &mut Outbox) {
         let now = facts.now;
         let returned = self
             .former
             .filter(|former| facts.peers.iter().any(|(_, it)| former.is_back(it.replica(), now)));
         if facts.state.is_in_round() {
-            // It gets its place after the round, however long the round is.
+            // The former host gets its place back after the round, however long the round is.
             let until = now + limits::HAND_BACK_TIME;
             self.former = returned
                 .map(|it| FormerHost { until, same_page_until: until, ..it })
@@ -88,15 +88,15 @@ impl Hosting {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FormerHost {
     replica: Replica,
-    /// When it has been away for too long, if its page is loaded again.
+    /// The deadline for its return if its page was reloaded.
     until: Instant,
-    /// The same if its page was not loaded again.
+    /// The deadline for its return if its page was not reloaded.
     same_page_until: Instant,
 }
 
 impl FormerHost {
-    /// A host that was just lost. If it has only just taken this player's place, its network may fail in each round.
-    /// Then it gets its place back only if its page is loaded again.
+    /// Records a host that was just lost. If that host had only just taken over from this player, its network may fail
+    /// in each round, so it gets its place back only after a reload.
     pub(super) fn new(
         replica: Replica,
         relieved_by: Option<(Replica, Instant)>,
@@ -108,7 +108,7 @@ impl FormerHost {
         Self { replica, until: now + limits::HAND_BACK_TIME, same_page_until: now + absence }
     }
 
-    /// Whether this replica is the host, and is back in time.
+    /// Whether `it` is the former host, and has returned in time.
     pub(super) fn is_back(&self, it: Replica, now: Instant) -> bool {
         let is_later =
             it.player == self.replica.player && it.incarnation > self.replica.incarnation;

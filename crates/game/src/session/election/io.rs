@@ -20,8 +20,8 @@ pub(crate) enum Input {
     Claim(LinkId, Option<Claim>, Via),
     /// A delta of this guest's host was merged. This was the highest term before it.
     Merged(Option<Term>),
-    /// A link was established while this player does not host. It may not be the one of several that stays, and its
-    /// peer may be neither a member nor invited.
+    /// A link was established while this player does not host. `stays` is false if another link to the same player is
+    /// kept instead. `is_known` is false if the peer is neither a member nor invited.
     Met {
         link: LinkId,
         stays: bool,
@@ -40,7 +40,7 @@ pub(crate) enum Input {
     Echo,
     /// This player wants another one to host.
     HandOver(PlayerId),
-    /// The host wants this player to.
+    /// The host asks this player to take over.
     Asked,
     /// The page slept, or its network was gone.
     Woke,
@@ -53,7 +53,7 @@ pub(crate) enum Input {
 pub(crate) struct Lost {
     pub(crate) link: LinkId,
     pub(crate) failure: Failure,
-    /// Its peer, and whether that has said goodbye.
+    /// The link's peer, and whether the peer said goodbye.
     pub(crate) peer: Option<(Replica, bool)>,
 }
 

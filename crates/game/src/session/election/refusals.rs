@@ -7,15 +7,15 @@ use crate::input::LinkId;
 use crate::session::part::Part;
 use crate::snapshot::Ending;
 
-/// The ending that a refusal brings, if the peer of the link may end this session. These peers may:
+/// The ending that a refusal causes, or `None` if its sender has no authority to end this session. These peers have it:
 ///
 /// - the host;
 /// - while this player looks for the host: the peer at an address where it has dialled the host, if
 ///   the refusal answers this player's hello, and the peer has proved who it is;
-/// - if this player hosts: a peer that answers its hello with a refusal. A former host is believed if it says
-///   that this player was removed. A member that hosts as well is believed too, but not by the incumbent. If
-///   such a member says that the invitation was replaced, that counts only while nobody else is connected, because
-///   the member may not know yet that the others have replaced its own.
+/// - if this player hosts: a peer that answers its hello with a refusal. A former host is believed if it says that this
+///   player was removed. So is a member that also hosts, unless this player is the incumbent. If such a member says
+///   that the invitation was replaced, it is believed only while nobody else is connected: its own invitation may be
+///   the replaced one, without its knowledge.
 pub(super) fn ending(
     refusal: Refusal,
     id: LinkId,

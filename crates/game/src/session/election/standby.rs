@@ -12,7 +12,7 @@ use crate::limits;
 use crate::session::outbox::Outbox;
 use crate::session::peers::Peer;
 
-/// The last attempt at a standby link: at which player, the pause after it, and when that is over.
+/// The last attempt at a standby link: the dialled player, the backoff, and the time at which the backoff ends.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Standby(Option<(PlayerId, Duration, Instant)>);
 
@@ -58,7 +58,7 @@ impl Standby {
         (unused, dialled.map(|player| Address::Player { game: facts.game, player }))
     }
 
-    /// Whether a player may be dialled now. The pauses grow, because there may be no path to it.
+    /// Whether `player` may be dialled now; if so, records the attempt. The backoff grows, as there may be no path.
     fn take_dial(&mut self, player: PlayerId, now: Instant, out: &mut Outbox) -> bool {
         let last = self.0.filter(|&(dialled, ..)| dialled == player);
         if let Some((.., at)) = last.filter(|&(.., at)| at > now) {

@@ -39,7 +39,7 @@ pub(super) struct Suspicion {
     asked_by: Option<LinkId>,
     /// As the successor: when it may ask again.
     next_question: Instant,
-    /// When a question last made this guest ping a host that it had heard.
+    /// When the successor's question last made this guest ping a host that was not silent.
     probed_at: Option<Instant>,
     /// When the last beacon came. Anybody may send one, so it never extends the link's time-out.
     beacon_at: Instant,
@@ -55,7 +55,7 @@ pub(super) enum Finding {
 }
 
 impl Suspicion {
-    /// How often a guest pings the peer of a link. While its host is silent, it finds out whether it hears the others.
+    /// How often a guest pings a link's peer. While the host is silent, the guest tests its other links more often.
     pub(super) fn pace(&self, link: LinkId, host_link: LinkId, facts: &Facts) -> PingPace {
         let host = facts.peers.get(host_link).map(Peer::liveness);
         let is_past = |at: Option<Instant>| at.is_some_and(|at| at <= facts.now);
@@ -144,7 +144,7 @@ impl Suspicion {
         None
     }
 
-    /// As the successor: from when on lost packets can hardly explain the host's silence.
+    /// As the successor: the time from which packet loss can hardly explain the host's silence.
     fn long_silence_from(&self, host: &Liveness) -> Option<Instant> {
         let (confirmed, last_sign) = (host.confirmed_from()?, host.heard_at().max(self.beacon_at));
         Some(if host.is_relayed() {
@@ -192,8 +192,8 @@ impl Suspicion {
     }
 }
 
-/// The claims that a player has put off because it had a host, and follows now: that of the successor
-/// as soon as a [watched](is_watched) host is silent or has lied, and that of any member once the host is lost.
+/// The deferred claims that are now due: the successor's claim as soon as a [watched](is_watched) host is silent or has
+/// lied, and any member's claim once the host is lost.
 pub(super) fn due_claims(part: Part, facts: &Facts, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
     let (host, has_lied) = match part {
         Part::Guest(link) if is_watched(link, facts) => {

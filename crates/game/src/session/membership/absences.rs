@@ -1,9 +1,9 @@
 //! Since when players are away, and for how long they were.
 //!
-//! A player that was away may have played with another group, even the same round. Its presses of
-//! that time are not more than hands can make, though they come on top of those that it can make
-//! here. So they are allowed for the time that it was away before the round began here, and not for
-//! a time that it only claims. A player that comes back in a pause may bring presses of the next round.
+//! A player that was away may have played with another group, even the same round. Those presses come on top of the
+//! presses that it can make here. So the pace check allows extra presses for the time that the player was seen to be
+//! away before the round began here, never for a time that it only claims. A player that returns during a pause may
+//! bring presses of the next round.
 
 use core::time::Duration;
 
@@ -18,14 +18,13 @@ use crate::state::Span;
 /// The attendance of one player.
 #[derive(Clone, Copy, Debug)]
 enum Attendance {
-    /// It is connected. It was away for this long before this round.
+    /// The player is connected. Holds a round, and how long the player was away before that round.
     Here(Option<(RoundId, Duration)>),
     /// It has been away since then.
     AwaySince(GameTime),
 }
 
-/// The absences of all players that this one has met. Of others nothing is known, as if they had
-/// always been away.
+/// The absences of all players that this player has met. Any other player counts as having always been away.
 #[derive(Clone, Debug)]
 pub(super) struct Absences(LiteMap<PlayerId, Attendance>);
 

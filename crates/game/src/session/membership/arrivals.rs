@@ -40,8 +40,8 @@ pub(crate) enum Reception {
 }
 
 impl Membership {
-    /// Judges the sender of a hello. A removed player is refused. If it hosts, it is first shown its removal,
-    /// because it may not believe a bare refusal.
+    /// Judges the sender of a hello. A removed player is refused. If that player hosts, it is first sent the signed
+    /// removal, because it may not believe a bare refusal.
     pub(crate) fn receive(
         &self,
         id: LinkId,
@@ -95,7 +95,7 @@ impl Membership {
         }
     }
 
-    /// The sender of a hello was let in. Returns the delta with its profile, unless it still waits for its signature.
+    /// Records that a hello's sender was admitted. Returns a delta with its profile, or `None` if that is unsigned.
     pub(crate) fn welcome(&mut self, hello: &Hello, is_new: bool) -> Option<Delta> {
         let player = hello.replica().player;
         if is_new && hello.claim.is_none() {
@@ -106,8 +106,8 @@ impl Membership {
         hello.profile.signed_by.map(|_| Delta { profiles, ..Delta::default() })
     }
 
-    /// A guest has come. If the game is crowded, this announces it and returns the control that closes the door, which
-    /// keeps places for those whom the host invites anew.
+    /// Called when a guest has arrived. If the game is crowded, emits an event and returns the control that closes the
+    /// door. That keeps room for the players whom the host invites anew.
     pub(crate) fn close_if_crowded(
         is_new: bool,
         state: &GameState,

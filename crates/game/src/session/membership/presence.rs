@@ -24,7 +24,7 @@ pub(crate) struct Presence {
     players: Vec<PlayerId>,
     /// The host's last report, for a guest.
     report: Vec<Present>,
-    /// The players who have just left, and when that is announced if they do not come back before.
+    /// The players who have just left, each with the time at which that is announced unless they return first.
     departures: Vec<(PlayerId, Instant)>,
     /// The members who have said goodbye to this page, and have not come back.
     goodbyes: Vec<PlayerId>,
@@ -43,8 +43,8 @@ impl Presence {
         self.players.contains(&player)
     }
 
-    /// Whether so many players are connected that messages to everybody about everybody are most of what
-    /// the host sends.
+    /// Whether so many players are connected that forwarding everybody's counts to everybody is most of the host's
+    /// traffic.
     pub(crate) fn has_many(&self) -> bool {
         self.players.len() > limits::FEW_PLAYERS
     }
@@ -54,7 +54,7 @@ impl Presence {
         self.goodbyes.contains(&player)
     }
 
-    /// How many guests a player with this part has.
+    /// The number of this player's guests: zero unless `part` is the host.
     pub(crate) fn guests(&self, part: Part) -> usize {
         if part.is_host() { self.players.len().saturating_sub(1) } else { 0 }
     }
@@ -64,7 +64,7 @@ impl Presence {
         self.players.iter().all(|&player| player == me)
     }
 
-    /// The first of them who does not host: it takes over if the host is lost.
+    /// The first connected player other than `host`. It takes over if the host is lost.
     pub(crate) fn successor(&self, host: PlayerId) -> Option<PlayerId> {
         self.players.iter().copied().find(|&player| player != host)
     }
@@ -75,7 +75,7 @@ impl Presence {
         present.round_trip_ms.map(|ms| Duration::from_millis(ms.into()))
     }
 
-    /// A player came. Returns whether it was away for so short a time that nobody heard of it.
+    /// Cancels the pending announcement that a player has left. Returns whether there was one.
     fn take_back(&mut self, player: PlayerId) -> bool {
         let before = self.departures.len();
         self.departures.retain(|&(departed, _)| departed != player);
@@ -106,14 +106,14 @@ impl Membership {
         let (mut players, displays): (Vec<_>, Vec<_>) = (facts.state.members().into_iter())
             .filter(is_connected)
             .partition(|&player| !facts.state.is_display(player));
-        // The list is also the line of succession, at whose end the displays stand.
+        // The list is also the line of succession, so displays come last.
         players.extend(displays);
         if players == self.presence.players {
             return false;
         }
         if self.presence.is_alone(self.me) {
             self.awaited.wait_for_lost(facts.now);
-            // A host that came back as if it had been alone would not look for its successor.
+            // If this host reloaded from a save in which it was alone, it would not look for its successor.
             out.saving.save_at_once();
         }
         self.set_presence(players, facts, out);
@@ -157,8 +157,8 @@ impl Membership {
         self.presence.departures.iter().for_each(|&(_, at)| out.wake_at(at));
     }
 
-    /// Replaces the connected players, and reports who came and who left. A player who has just
-    /// come itself gets no such events, and nobody gets them for a page that was only loaded again.
+    /// Replaces the list of connected players, and emits events for those who came and left. There are no events if
+    /// this player has only just arrived itself, and none for a page that was only reloaded.
     fn set_presence(&mut self, players: Vec<PlayerId>, facts: &Facts, out: &mut Outbox) {
         let before = core::mem::replace(&mut self.presence.players, players);
         let after = &self.presence.players;
@@ -200,8 +200,8 @@ impl Membership {
     }
 }
 
-/// Whether this player sends the report again with each checksum. In a round it would bring only round trips, and they
-/// can wait.
+/// Whether this player resends the presence report with each checksum. During a round it does not: only the round-trip
+/// times would be new, and they can wait.
 pub(crate) fn repeats_report(facts: &Facts) -> bool {
     facts.part.is_host() && !facts.state.is_in_round()
 }

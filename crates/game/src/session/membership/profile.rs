@@ -1,4 +1,4 @@
-//! What this player says and signs of itself. The shell makes the signatures, and the session goes on meanwhile.
+//! This player's hello, request to join and profile. The shell signs them asynchronously.
 
 use alloc::vec::Vec;
 
@@ -18,7 +18,7 @@ use crate::session::outbox::Outbox;
 use crate::state::GameState;
 
 impl Membership {
-    /// Has this player's request to join signed.
+    /// Asks the shell to sign this player's request to join.
     pub(crate) fn sign_request(&self, out: &mut Outbox) {
         out.command(Command::Sign { statement: Member::statement(self.me) });
     }
@@ -40,7 +40,7 @@ impl Membership {
         }
     }
 
-    /// The profile that the player chooses, with what it can't choose left as it is.
+    /// The `chosen` profile, but with the present `mechanical_in`, which a player can't choose.
     pub(crate) fn with_choice(&self, chosen: Profile) -> Profile {
         Profile { mechanical_in: self.profile.profile.mechanical_in, ..chosen }
     }
@@ -50,12 +50,12 @@ impl Membership {
         Profile { mechanical_in: Some(round), ..self.profile.profile.clone() }
     }
 
-    /// The present profile, if a peer's delta may have replaced it with one that an earlier page of this player chose.
+    /// The present profile if `delta` has a profile of this player, which may come from an earlier page and replace it.
     pub(crate) fn profile_to_restore(&self, delta: &Delta) -> Option<Profile> {
         delta.profiles.iter().any(|&(of, _)| of == self.me).then(|| self.profile.profile.clone())
     }
 
-    /// Has a profile of this player signed, and returns it as a delta, if it has changed.
+    /// If the profile has changed, asks the shell to sign it and returns it as a delta.
     pub(crate) fn set_profile(
         &mut self,
         profile: Profile,
@@ -83,7 +83,7 @@ impl Membership {
         Delta { profiles: Vec::from([(self.me, self.profile.clone())]), ..Delta::default() }
     }
 
-    /// Returns the delta that a signature completes, if it is that of this player's request, profile or removal.
+    /// Applies a signature to this player's request, its profile or a removal. Returns the delta to merge, if any.
     pub(crate) fn sign(
         &mut self,
         statement: Statement,
@@ -92,7 +92,7 @@ impl Membership {
     ) -> Option<Delta> {
         if Member::statement(self.me) == statement {
             self.request = Some(signed_by);
-            // A player that has made the game has entered itself without its request.
+            // The player who made the game entered itself as a member before its request was signed.
             let own = facts.state.member(self.me).filter(|own| own.request.is_none())?;
             let members = Vec::from([Member { request: self.request, ..own }]);
             Some(Delta { members, ..Delta::default() })

@@ -1,5 +1,5 @@
-//! The removal of a player. It takes effect once the host has signed it, and everybody reads whose signature it
-//! has. So a member that brings a removal, and says that it comes from a parted group, can't do so unnoticed.
+//! The removal of a player. It takes effect once the host has signed it, and every player is told who signed. So a
+//! member can't secretly introduce a removal by claiming that it comes from a partitioned group.
 
 use alloc::vec::Vec;
 
@@ -17,16 +17,16 @@ use crate::session::outbox::Outbox;
 use crate::snapshot::Ending;
 use crate::state::GameState;
 
-/// What a player makes of its own removal, which a peer shows it before it refuses the link.
+/// How a player treats its own removal, which a peer sends just before refusing the link.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum OwnRemoval {
     Believed,
-    /// The message is no answer to this side's hello, so the refusal that follows keeps its authority.
+    /// The message does not count as an answer to our hello, so the refusal that follows keeps its authority.
     Ignored,
 }
 
 impl Membership {
-    /// As the host: has the removal of a player signed.
+    /// As the host: asks the shell to sign the removal of a player.
     pub(crate) fn order_removal(&mut self, player: PlayerId, facts: &Facts, out: &mut Outbox) {
         if facts.part.is_host()
             && player != self.me
@@ -38,7 +38,7 @@ impl Membership {
         }
     }
 
-    /// The delta with the removal whose signature this is.
+    /// Completes the pending removal that this signature is for, and returns it as a delta.
     pub(super) fn sign_removal(
         &mut self,
         statement: Statement,
@@ -55,7 +55,7 @@ impl Membership {
         })
     }
 
-    /// Announces the removals that are about to be merged, if they are news. A newcomer knows none of their players.
+    /// Announces the new removals that are about to be merged. A newcomer knows no members, so it announces none.
     pub(crate) fn announce_removals(
         &self,
         removals: &[Removal],
@@ -70,8 +70,8 @@ impl Membership {
         }
     }
 
-    /// Judges a message if it is the first on its link and shows this player its own removal. A host believes that,
-    /// whoever shows it, if one of its former hosts has signed it and is still a member.
+    /// Judges a message that holds this player's own removal and is the peer's first after the handshake. A host
+    /// believes the removal, whoever sends it, if the signer is one of its former hosts and is still a member.
     pub(crate) fn own_removal(
         &self,
         id: LinkId,

@@ -1,5 +1,5 @@
-//! How many messages a peer may send, and how many bytes it is answered with. A flood costs
-//! its sender the link, and everybody else little.
+//! Rate limits on a peer's messages, and on the bytes sent in answer. A flood costs its sender the link, and everybody
+//! else little.
 //!
 //! The bursts are what an honest peer sends at most during a stall. Its link is closed after some seconds of
 //! silence ([`limits::RELAYED_TIMEOUT`] at most), and everything that it has sent in that time may arrive at once.
@@ -73,8 +73,8 @@ impl Allowance {
     }
 }
 
-/// The allowances of one player over all its links, for what costs much. Otherwise a player could have as much as it
-/// likes by connecting again and again.
+/// The allowances for a player's expensive requests, shared by all its links. Otherwise a player could reset them by
+/// reconnecting.
 #[derive(Clone, Debug)]
 pub(crate) struct Account {
     /// Signatures that are verified.
@@ -94,17 +94,17 @@ impl Account {
         }
     }
 
-    /// A message has this many signatures that have to be verified. Returns whether the peer may send it.
+    /// Charges for verifying `number` signatures. Returns `false` if that exceeds the allowance.
     pub(crate) fn admit_signatures(&mut self, now: Instant, number: usize) -> bool {
         self.signatures.take(now, u32::try_from(number).unwrap_or(u32::MAX))
     }
 
-    /// A message had false proofs. Returns whether the peer may send it.
+    /// Charges for a message with false proofs. Returns `false` if that exceeds the allowance.
     pub(crate) fn admit_false_proofs(&mut self, now: Instant) -> bool {
         self.false_proofs.take(now, 1)
     }
 
-    /// An answer to a pull has this many bytes. Returns whether it may be sent.
+    /// Charges for the bytes of an answer to a pull. Returns `false` if that exceeds the allowance.
     pub(crate) fn admit_answer(&mut self, now: Instant, bytes: usize) -> bool {
         self.answers.take(now, u32::try_from(bytes).unwrap_or(u32::MAX))
     }

@@ -65,9 +65,9 @@ impl Contact {
         self.progress = Progress::Established(Box::new(peer));
     }
 
-    /// Keeps a control message for which it is too early: the channels are not both open here yet, or the
-    /// signatures of a message before it are being verified. Returns whether there was room for it, or `None`
-    /// if it is not too early.
+    /// Buffers a control message that can't be handled yet, because the channels are not both open here or an earlier
+    /// message is being verified. Returns `Some(true)` if it was buffered, `Some(false)` if the buffer is full, and
+    /// `None` if it need not wait.
     pub(super) fn keep(&mut self, bytes: &[u8]) -> Option<bool> {
         let Progress::Negotiating(early) = &mut self.progress else {
             return Some(self.unverified.as_mut()?.keep(bytes));
@@ -111,7 +111,7 @@ impl Contact {
         }
     }
 
-    /// When the link is closed, unless something is heard before: the handshake took too long, or the peer fell silent.
+    /// When the link times out, because the handshake takes too long or the peer stays silent.
     pub(super) fn deadline(&self) -> Option<Instant> {
         match &self.progress {
             Progress::Negotiating(_) => None,

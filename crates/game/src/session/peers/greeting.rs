@@ -43,7 +43,7 @@ impl Greeting {
         self.since
     }
 
-    /// The player whose address the other end has, if any.
+    /// The player that the peer's address names; `None` for a host address.
     pub(crate) fn addressed(&self) -> Option<PlayerId> {
         self.binding.player
     }
@@ -59,21 +59,19 @@ impl Greeting {
         self.statement(self.binding.side)
     }
 
-    /// A statement that only the two ends know, once both hellos are known. It proves later descriptions.
+    /// A secret of the two ends, available once both hellos are known. It authenticates ICE restarts.
     pub(crate) fn restart_key(&self) -> Option<Statement> {
         self.restart_key
     }
 
-    /// Whether this side still has to prove itself with a signature of this statement. From now on that
-    /// counts as done.
+    /// Returns `true` if the handshake was waiting for our signature of this statement, and marks our proof as given.
     pub(crate) fn record_own_proof(&mut self, statement: Statement) -> bool {
         let is_awaited = !self.has_proved && self.statement(self.binding.side) == Some(statement);
         self.has_proved |= is_awaited;
         is_awaited
     }
 
-    /// The peer's hello, and the statement of the proof that it has to send next. `None` if its hello
-    /// has not arrived, or its proof has.
+    /// The peer's hello, and the statement that the peer has to sign. `None` before its hello and after its proof.
     pub(crate) fn awaited_proof(&self) -> Option<(&Hello, Statement)> {
         if self.has_peer_proved {
             return None;
@@ -82,15 +80,14 @@ impl Greeting {
         Some((hello, self.statement(self.binding.side.other())?))
     }
 
-    /// The signature in the peer's proof was verified. The other part shows whether the peer `is_invited`:
-    /// whether it knows the game's invite code.
+    /// Records that the peer's proof was verified. `is_invited` says whether the proof also showed that the peer knows
+    /// the game's invite code.
     pub(crate) fn record_peers_proof(&mut self, is_invited: bool) {
         self.is_peer_invited = is_invited;
         self.has_peer_proved = true;
     }
 
-    /// Takes out the peer's hello, once both sides have proved themselves, and whether the peer knows
-    /// the invite code.
+    /// Once both sides have proved themselves, takes the peer's hello and whether the peer knows the invite code.
     pub(crate) fn take_outcome(&mut self) -> Option<(Box<Hello>, bool)> {
         let is_over = self.has_proved && self.has_peer_proved;
         let hello = if is_over { self.peers_hello.take() } else { None };

@@ -99,7 +99,7 @@ impl Peers {
     ) {
         let Some(greeting) = self.greeting_mut(id) else { return };
         let Some((hello, statement)) = greeting.awaited_proof() else { return };
-        // If one of two hosts has replaced the invitation, neither takes the other in.
+        // If one of two hosts has replaced the invitation, neither admits the other.
         let is_invited = if is_host && hosts(hello) {
             invitation.shows_latest(code, statement)
         } else {
@@ -108,12 +108,12 @@ impl Peers {
         greeting.record_peers_proof(is_invited);
     }
 
-    /// Takes out the peer's hello once both sides have proved themselves, and whether it knows the invite code.
+    /// Once both sides have proved themselves, takes the peer's hello and whether the peer knows the invite code.
     pub(crate) fn take_outcome(&mut self, id: LinkId) -> Option<(Box<Hello>, bool)> {
         self.greeting_mut(id)?.take_outcome()
     }
 
-    /// Accepts the sender of a hello. Returns a secret of the two ends.
+    /// Accepts the sender of a hello as the link's peer. Returns the shared key that authenticates ICE restarts.
     pub(crate) fn establish(
         &mut self,
         now: Instant,
@@ -128,13 +128,13 @@ impl Peers {
         key
     }
 
-    /// There is a new link to a player, which may have lost its others.
+    /// Marks all links to a player as unconfirmed: it has made a new link, so it may have lost the others.
     pub(crate) fn doubt_links_with(&mut self, player: PlayerId) {
         let peers = self.contacts.iter_mut().filter_map(|(_, contact)| contact.peer_mut());
         peers.filter(|peer| peer.player() == player).for_each(|peer| peer.is_confirmed = false);
     }
 
-    /// The peer has sent a message after its hello. Returns whether that confirms the link anew. A refusal never does.
+    /// Records a message after the handshake. Returns `true` if it confirms an unconfirmed link; a refusal never does.
     pub(crate) fn confirm(&mut self, id: LinkId, message: &Message) -> bool {
         let (Some(peer), false) = (self.get_mut(id), matches!(message, Message::Refused(_))) else {
             return false;
@@ -143,10 +143,10 @@ impl Peers {
         !core::mem::replace(&mut peer.is_confirmed, true)
     }
 
-    /// Chooses one of several links to the same player; both sides choose the same one by [`outlasts`]. The others are
-    /// closed once something was heard on the kept one while there were both: then both sides know it, and neither
-    /// is without a link in between. Links to an earlier incarnation are closed at once, since nobody is there any
-    /// more. Returns whether this link stays, and the links to close.
+    /// Chooses one of several links to the same player; both sides choose the same one by [`outlasts`]. A spare link is
+    /// closed only after a message has arrived on the kept link while both existed. By then both sides know the kept
+    /// link, so neither is left without one. Links to an earlier incarnation are closed at once, since that page is
+    /// gone. Returns whether link `id` stays, and the links to close.
     pub(crate) fn choose_link(
         &self,
         id: LinkId,
@@ -176,8 +176,7 @@ impl Peers {
         self.contacts.get_mut(&id)?.greeting_mut()
     }
 
-    /// Whether a player can have started often enough, since anybody heard of it, to have reached this
-    /// incarnation.
+    /// Whether the replica's incarnation is plausible: not too far above the player's highest known incarnation.
     fn is_incarnation_possible(&self, replica: Replica, state: &GameState) -> bool {
         let connected = self.iter().map(|(_, peer)| peer.replica());
         let span = state.round_span();
@@ -194,9 +193,9 @@ pub(crate) fn hosts(hello: &Hello) -> bool {
     hello.host_term().is_some_and(|term| term.host == hello.replica())
 }
 
-/// Whether the first of two links to one player outlasts the second. The link to the later incarnation
-/// does. If both lead to one incarnation, the link offered by the player with the higher id does. If one
-/// side has offered both, the later one does.
+/// Whether to keep the first of two links to one player rather than the second. The link to the later incarnation wins.
+/// Within one incarnation, the link offered by the player with the higher id wins. If one side has offered both, the
+/// later link wins.
 fn outlasts(
     me: PlayerId,
     (link, peer): (&Link, &Peer),

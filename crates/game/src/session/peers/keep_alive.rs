@@ -60,8 +60,7 @@ impl Peers {
         out.send_live(id, &Message::Pong { nonce, now });
     }
 
-    /// Takes the answer to a ping. If it is the host's, and so a sample of the game's clock, this returns when the ping
-    /// was sent.
+    /// Records a pong. If it comes from the host, it is a clock sample, and this returns when the ping was sent.
     pub(crate) fn receive_pong(
         &mut self,
         now: Instant,
@@ -73,7 +72,7 @@ impl Peers {
         (part == Part::Guest(id)).then_some(sent)
     }
 
-    /// The player at the other end of a link and since when it is silent, if it is.
+    /// If a link's peer is silent: its player, and the start of the silence.
     pub(crate) fn silence(&self, id: LinkId) -> Option<(PlayerId, Instant)> {
         let peer = self.get(id)?;
         Some((peer.player(), peer.liveness.silent_since()?))
@@ -86,7 +85,7 @@ impl Peers {
         }
     }
 
-    /// The machine slept, or the page was hidden: that nothing was heard meanwhile proves nothing.
+    /// Restarts every peer's timeout, because silence while the machine slept or the page was hidden proves nothing.
     pub(crate) fn forgive_silence(&mut self, now: Instant) {
         for peer in self.contacts.iter_mut().filter_map(|(_, contact)| contact.peer_mut()) {
             peer.liveness.restart(now);

@@ -18,8 +18,8 @@ use crate::limits;
 /// fewer within [`limits::PING_TIMEOUT`].
 const UNANSWERED_PINGS: usize = 64;
 
-/// From this many unanswered pings on, a burst slows down. A stalled socket holds them back and then delivers all at
-/// once, and the host takes more than [`limits::PINGS`] for a flood.
+/// A clock burst slows down at this many unanswered pings. A stalled socket delivers them all at once later, and the
+/// host treats more than [`limits::PINGS`] as a flood.
 const STALLED_PINGS: usize = 40;
 
 /// When a peer was heard and pinged.
@@ -43,16 +43,16 @@ pub(crate) struct Liveness {
 /// How often a peer is pinged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PingPace {
-    /// Only when nothing was heard of it for this long.
+    /// Only when the peer has been silent for this long.
     WhenQuiet(Duration),
-    /// It is the host: also to keep the clock.
+    /// The peer is the host, and is also pinged regularly for clock samples.
     Clock,
-    /// It is the host, and a round runs. This player takes over if the host is lost. The host is also pinged when
-    /// nothing was heard of it for this long.
+    /// The peer is the host, a round runs, and this player is the successor. Besides the clock pings, the host is
+    /// pinged when it has been silent for this long.
     Watch(Duration),
-    /// It is the host, and a round runs. An answer is overdue, or the successor has asked whether the host is lost.
+    /// The peer is the host, and a round runs. A pong is overdue, or the successor has asked if the host is lost.
     Confirm,
-    /// It is the host, and the clock has too few samples yet.
+    /// The peer is the host, and the clock has too few samples yet.
     ClockBurst,
 }
 
@@ -138,8 +138,8 @@ impl Liveness {
         self.has_answered_since_wake = false;
     }
 
-    /// Whether the peer has answered a ping since this page woke up. What arrives without being asked may
-    /// have waited while it slept.
+    /// Whether the peer has answered a ping since this page woke up. Other messages prove nothing, because they may
+    /// have been queued during the sleep.
     pub(crate) fn has_answered_since_wake(&self) -> bool {
         self.has_answered_since_wake
     }
@@ -178,7 +178,7 @@ impl Liveness {
         self.pinged_at.map_or(now, |at| at + interval)
     }
 
-    /// Whether as many pings are on their way through the relay as this pace needs.
+    /// Whether the link is relayed and already has as many pings in flight as this pace needs.
     fn is_held_back(&self, pace: PingPace) -> bool {
         let needed = if pace == PingPace::ClockBurst { limits::CLOCK_BURST } else { 1 };
         self.is_relayed && self.awaits_pong() && self.pings.len() >= needed
@@ -203,13 +203,13 @@ impl Liveness {
         Some(self.silent_since? + timeout)
     }
 
-    /// From when on the answer to a ping is overdue; `None` if the peer was heard since the last ping.
+    /// The time at which a pong becomes overdue; `None` if the peer was heard since the last ping.
     pub(crate) fn overdue_from(&self) -> Option<Instant> {
         Some(self.silent_since? + self.measured.timeout().max(least_wait()))
     }
 
-    /// From when on the peer's silence is suspicious: the answers to several pings are overdue, or the silence is
-    /// confirmed. `None` if it was heard since the last ping.
+    /// The time at which the peer's silence becomes suspicious: several pongs are overdue, or the silence is confirmed.
+    /// `None` if the peer was heard since the last ping.
     pub(crate) fn suspicious_from(&self) -> Option<Instant> {
         if self.is_relayed {
             return self.confirmed_from();
@@ -218,9 +218,9 @@ impl Liveness {
         Some(self.confirmed_from().map_or(overdue, |confirmed| confirmed.min(overdue)))
     }
 
-    /// From when on lost packets can hardly explain the peer's silence: the answers to
-    /// [`limits::CONFIRMING_PINGS`] would normally have come. `None` if fewer were sent since the peer was last heard.
-    /// On the relay one ping is enough.
+    /// The time from which packet loss can hardly explain the peer's silence, because the pongs for
+    /// [`limits::CONFIRMING_PINGS`] pings would normally have arrived. `None` if fewer pings were sent since the peer
+    /// was last heard. On the relay one ping is enough.
     pub(crate) fn confirmed_from(&self) -> Option<Instant> {
         let silent_since = self.silent_since?;
         if self.is_relayed {
@@ -242,7 +242,7 @@ impl Liveness {
     }
 }
 
-/// The least time for the answer to a ping, and the time for two more pings.
+/// Half of the suspicion time. It is both the minimum wait for a pong and the time allowed for two more pings.
 fn least_wait() -> Duration {
     limits::SUSPICION / 2
 }

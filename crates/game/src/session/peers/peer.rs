@@ -20,11 +20,11 @@ pub(crate) struct Peer {
     revision: Revision,
     /// The invite code of the game that the peer has proved to know.
     proved_code: Option<InviteCode>,
-    /// Whether it has sent anything since its hello, and so has accepted this side's.
+    /// Whether the peer has sent anything after the handshake, which shows that it has accepted our hello.
     pub(super) has_answered: bool,
-    /// Whether it has done so since its last other link was established.
+    /// Whether the peer has sent anything on this link since the newest link to its player was established.
     pub(super) is_confirmed: bool,
-    /// The term that it has last named as the highest that it knows.
+    /// The highest term that the peer knows, as it last reported.
     pub(super) claim: Option<Claim>,
     pub(super) said_goodbye: bool,
     pub(super) liveness: Liveness,

@@ -30,8 +30,7 @@ pub(crate) struct Facts<'a> {
 }
 
 impl Peers {
-    /// Bytes arrived on a link, and are charged to its allowance. Those of a link that is gone are dropped when they
-    /// are read.
+    /// Charges a received message to its link's allowance. A message on a closed link passes, and `read` drops it.
     pub(crate) fn admit(
         &mut self,
         now: Instant,
@@ -87,7 +86,7 @@ impl Peers {
         let checks = verification::checks(facts.game, state, contact.greeting(), &message)?;
         let cost =
             checks.len() + verification::hashes(state, &message) / limits::HASHES_PER_SIGNATURE;
-        // A host passes the proofs of a guest on to the others, so it accepts half as many as they accept from it.
+        // A host forwards a guest's proofs, so it accepts only half as many as the other guests accept from the host.
         let cost = if facts.guests > 1 { 2 * cost } else { cost };
         // Before a peer has proved who it is, it sends one message with signatures.
         if player.is_some_and(|player| !self.account(now, player).admit_signatures(now, cost)) {
@@ -114,8 +113,8 @@ impl Peers {
         }
     }
 
-    /// A link is down. Returns whether messages of it are still being verified. They are handled first: a player
-    /// that leaves sends its last presses with them.
+    /// Defers the loss of a link whose messages are still being verified, and returns whether it did. Those messages
+    /// are handled first, because they may hold the last presses of a player that leaves.
     pub(crate) fn defer_loss(&mut self, id: LinkId) -> bool {
         let unverified = self.contacts.get_mut(&id).and_then(|it| it.unverified.as_mut());
         unverified.map(Unverified::record_link_down).is_some()

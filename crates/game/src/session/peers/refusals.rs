@@ -14,9 +14,9 @@ use crate::session::outbox::Outbox;
 use crate::session::part::Part;
 
 impl Peers {
-    /// Refuses a message. Returns what the peer is to be told if its link must end: at once for some reasons, and
-    /// otherwise after too many refusals. An honest player may send counts of a closed round for a while, and counts
-    /// that seem too fast when it has played the round with another group.
+    /// Refuses a message. Returns the refusal to send if the link must close: at once for some reasons, and otherwise
+    /// after too many refusals. Late and too fast counts have a higher limit. An honest player may send counts of a
+    /// closed round for a while, and its counts seem too fast if it has played the round with another group.
     pub(crate) fn refuse(
         &mut self,
         id: LinkId,
@@ -36,7 +36,7 @@ impl Peers {
         refusal
     }
 
-    /// Shows that something which a peer said is left out, and does not count it against the peer.
+    /// Reports that part of a peer's message was dropped, without counting that against the peer.
     pub(crate) fn report(&self, id: LinkId, reason: RefusalReason, out: &mut Outbox) {
         out.event(Event::Refused { player: self.get(id).map(Peer::player), refusal: None, reason });
     }
@@ -46,8 +46,8 @@ impl Peers {
         self.contacts.get(&id).is_some_and(|contact| contact.refusals > 0)
     }
 
-    /// A peer has sent false proofs. A host is always to blame for them. A guest that `was_asked` also passes on
-    /// entries of others, and is not.
+    /// Handles false proofs from a peer. A host is always to blame for them. A guest is not if it `was_asked`, because
+    /// its answer also forwards the entries of others.
     pub(crate) fn charge_false_proofs(
         &mut self,
         now: Instant,
@@ -65,7 +65,7 @@ impl Peers {
         if was_asked { Ok(()) } else { Err(RefusalReason::FalseProof) }
     }
 
-    /// Sends the answer to a pull, unless the peer has been answered with too many bytes.
+    /// Sends the answer to a pull, unless that exceeds the peer's allowance of bytes.
     pub(crate) fn send_answer(
         &mut self,
         now: Instant,

@@ -11,7 +11,7 @@ use core::time::Duration;
 pub(super) struct RoundTrips {
     /// The moving average; `None` before the first measurement.
     smoothed: Option<Duration>,
-    /// The moving average of the distance from it.
+    /// The moving average of the deviation from `smoothed`.
     variation: Duration,
 }
 

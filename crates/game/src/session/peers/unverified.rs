@@ -24,8 +24,8 @@ impl Unverified {
         Self { message: Box::new(message), behind: Vec::new(), bytes: 0, is_link_down: false }
     }
 
-    /// Keeps a message that arrived meanwhile. Returns whether it was kept, which
-    /// [`limits::UNVERIFIED_BYTES`] bounds.
+    /// Buffers a message that arrived meanwhile. Returns `false` and drops the message if the buffer would exceed
+    /// [`limits::UNVERIFIED_BYTES`].
     pub(crate) fn keep(&mut self, bytes: &[u8]) -> bool {
         self.bytes += bytes.len() + size_of::<Vec<u8>>();
         let has_room = self.bytes <= limits::UNVERIFIED_BYTES;

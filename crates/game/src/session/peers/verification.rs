@@ -65,7 +65,7 @@ pub(super) fn hashes(state: &GameState, message: &Message) -> usize {
     usize::try_from(hashes).unwrap_or(usize::MAX)
 }
 
-/// Collects the signatures of entries, but for those that the state holds already.
+/// Collects the signatures to verify, skipping entries that the state already holds.
 struct Checks<'a> {
     game: GameId,
     held: &'a GameState,

@@ -18,7 +18,7 @@ use crate::session::outbox::Outbox;
 pub(crate) struct Origin {
     pub(crate) link: LinkId,
     pub(crate) delivery: Delivery,
-    /// Whether its sender catches up with a host that stays the host whatever the sender says.
+    /// Whether this is a catch-up and this player is the incumbent, which stays the host whatever the sender says.
     meets_incumbent: bool,
 }
 
@@ -30,7 +30,7 @@ impl Origin {
 }
 
 impl Replication {
-    /// A part of the answer to a pull arrived. Returns how it is to be read, or refuses it if it was not asked for.
+    /// Records a push, which is one part of the answer to a pull. Returns its origin, or refuses an unrequested push.
     pub(crate) fn receive_push(
         &mut self,
         link: LinkId,
@@ -68,8 +68,7 @@ impl Replication {
     /// As the host: leaves out of a guest's delta what is not to be merged. Returns whether this host must call its
     /// stage once more after the merge, or why the guest is to blame.
     ///
-    /// A delta with which the guest catches up may hold what a parted group did. The incumbent believes no removal of a
-    /// connected player in it.
+    /// A catch-up delta may hold what a partitioned group did. The incumbent drops its removals of connected players.
     pub(crate) fn screen_guests(
         &mut self,
         Origin { link, delivery, meets_incumbent }: Origin,
@@ -86,8 +85,8 @@ impl Replication {
         if !self.admit_guests(link, delta, delivery, facts, out)? {
             *delta = Delta::default();
         }
-        // The guest has chosen the tag of its stage. If it were that of another roster, this host's live counts would
-        // seem false to guests that still hold that one.
+        // The guest chose its stage's tag. If that tag also belonged to another roster, guests that still hold that
+        // roster would take this host's live counts for false.
         let is_new_round =
             |it: &StageRecord| !it.stage.is_pause() && Some(it) > self.state().stage();
         Ok(has_lone_stage || (meets_incumbent && delta.stage.as_ref().is_some_and(is_new_round)))
@@ -120,9 +119,9 @@ impl Replication {
             Ok(()) => {}
             // An honest guest that has followed another host may report what this host has yet to learn.
             Err(_) if delivery == Delivery::CatchUp || self.is_catching_up(id) => return Ok(false),
-            // It hosts as well and passes on the entries of its guests, until it learns of this host's term.
+            // The peer hosts too, and forwards its guests' entries until it learns of this host's term.
             Err(_) if peer.claims_to_host() => return Ok(false),
-            // It may host by now. Its claim comes on the control channel, which may be slower.
+            // The peer may have become the host. Its claim comes on the control channel, which may be slower.
             Err(reason @ RefusalReason::ForeignCount) if delivery == Delivery::Live => {
                 facts.peers.report(id, reason, out);
                 return Ok(false);
@@ -133,14 +132,14 @@ impl Replication {
         let is_leap =
             |it: &mut StageRecord| !self.numbers.take_match(facts.now, known, it.round.match_no);
         if delta.stage.take_if(is_leap).is_some() {
-            // Its rounds would take the place of those that are played.
+            // The rounds of the rejected match would displace the rounds being played.
             delta.rounds.clear();
         }
         Ok(true)
     }
 
-    /// As the host: a guest has come. If it knows of a term, it may have news. If it has hosted alone while this
-    /// host had other guests or a held pause, its stages do not count.
+    /// As the host: prepares the catch-up of a new guest, which may have news if it knows a term. If the guest hosted
+    /// alone while this host had other guests or a held pause, the stages of that term do not count.
     pub(crate) fn expect_news(
         &mut self,
         id: LinkId,
@@ -168,8 +167,8 @@ impl Replication {
         self.lone_terms.push(term);
     }
 
-    /// As the host: leaves out a stage of such a term. Returns whether it would prevail. Then the present one is to be
-    /// called again, which makes it the greater one unless the other belongs to a later round.
+    /// As the host: drops a stage that was called in a lone term. Returns whether it would have won the merge. If so,
+    /// the present stage must be called again, and then wins unless the dropped stage is of a later round.
     pub(crate) fn leave_out_lone_stage(&self, delta: &mut Delta, has_other_guests: bool) -> bool {
         let held = self.state().stage();
         // A round needs two players, so a term in which one began was not always a lone one.

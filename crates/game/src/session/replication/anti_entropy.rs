@@ -13,7 +13,7 @@ use crate::limits;
 pub(crate) struct AntiEntropy {
     /// When the peer was last sent a checksum or a digest, apart from answers.
     compared_at: Option<Instant>,
-    /// Whether that was of the present state.
+    /// Whether that checksum or digest described the present state.
     has_told: bool,
     /// Whether the peer's last checksum or digest is that of the present state.
     has_heard: bool,
@@ -24,20 +24,20 @@ pub(crate) struct AntiEntropy {
     was_settled: bool,
     /// Whether a pull waits for its last push.
     is_pulling: bool,
-    /// As the host: whether the peer may say what this host does not know, in its answer to the next pull
+    /// As the host: whether the peer's answer to the next pull may bring entries that this host does not know
     /// ([`Delivery::CatchUp`]).
     is_catching_up: bool,
-    /// Whether the pull that waits is the one with which the peer catches up. A new host may still wait for an
-    /// answer that it asked for as a guest.
+    /// Whether the pending pull is the peer's catch-up. It need not be: a new host may still be waiting for the answer
+    /// to a pull that it sent as a guest.
     pulls_news: bool,
     /// As the host: whether the peer may catch up once, as soon as nobody else is connected.
     may_catch_up_alone: bool,
-    /// As the guest of a host of many: when the counts of the round that runs were last asked for.
+    /// As a guest in a large game: when the counts of the running round were last pulled.
     counts_at: Option<Instant>,
     /// How many parts of the answer to the present pull have arrived.
     parts: u32,
-    /// In how many digests in a row a section differed that only hosts write. A pull repairs what this guest
-    /// lacks, so a difference that stays is something that the host lacks.
+    /// How many digests in a row differed in a section that only hosts write. A pull repairs what this guest lacks, so
+    /// a lasting difference means that the host lacks something.
     ahead: u32,
 }
 
@@ -105,7 +105,7 @@ impl AntiEntropy {
         differs
     }
 
-    /// As the guest of a host of many: whether to ask for the counts of the round that runs.
+    /// As a guest in a large game: whether to pull the running round's counts now. If so, restarts the interval.
     pub(crate) fn take_counts(&mut self, now: Instant) -> bool {
         let is_due =
             !self.is_pulling && self.counts_at.is_none_or(|at| at + limits::COUNTS_INTERVAL <= now);
@@ -122,8 +122,8 @@ impl AntiEntropy {
         self.parts = 0;
     }
 
-    /// A push arrived. Returns how it is to be read, or `None` if it is more than was asked for. Its
-    /// last part ends the first comparison on this link.
+    /// Records a push. Returns its kind of delivery, or `None` if no pull is pending or there are too many parts. The
+    /// last part completes the pull, and with it a catch-up.
     pub(crate) fn record_push(&mut self, is_last: bool, most_parts: u32) -> Option<Delivery> {
         self.parts += 1;
         if !self.is_pulling || self.parts > most_parts {
@@ -137,8 +137,8 @@ impl AntiEntropy {
         Some(delivery)
     }
 
-    /// As a guest: the host's digest was compared. Returns whether the host has lacked what this guest
-    /// holds for too long.
+    /// As a guest: records whether the host's digest differed in a section that only hosts write. Returns `true` once
+    /// that has lasted for too long.
     pub(crate) fn record_lead(&mut self, is_ahead: bool) -> bool {
         self.ahead = if is_ahead { self.ahead + 1 } else { 0 };
         // The answer to a pull that is under way may bring what this guest lacks.
@@ -159,8 +159,8 @@ impl AntiEntropy {
         self.is_catching_up = is_catching_up;
     }
 
-    /// As the host: the peer knows of a host, so it may know what this host does not. Anybody can say so of
-    /// itself. So a peer that was no member here has to wait until nobody else is connected.
+    /// As the host: lets a peer that knows of a host catch up, since it may have news. Anybody can claim to know of a
+    /// host, so a peer that was no member here has to wait until nobody else is connected.
     pub(crate) fn expect_news(&mut self, was_member: bool) {
         self.is_catching_up = was_member;
         self.may_catch_up_alone = !was_member;

@@ -3,9 +3,9 @@
 //! A browser takes tens of milliseconds to send a hundred messages. The last guest would get old counts, and new
 //! presses would wait. So the guests of a large game are in groups, which get their messages one after the other.
 //!
-//! The proofs of everybody's counts would be most of what such a host sends. So each message proves only a tenth
-//! of the counts in it, in turns. Guests show the others, and merge none of them: they never decide a result.
-//! Proofs that are still missing come by anti-entropy and with the seals.
+//! The proofs of everybody's counts would be most of what such a host sends. So each message proves only a tenth of its
+//! counts, in turns. Guests show the unproved counts but never merge them, so these never decide a result. The missing
+//! proofs arrive by anti-entropy and with the seals.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -40,7 +40,7 @@ pub(super) struct Broadcast {
 struct Group {
     risen: Keys<EntryKey>,
     sent_at: Option<Instant>,
-    /// The players in every tenth place from this one on have their counts proved.
+    /// A message proves the counts of the players whose place in the roster, modulo `TURNS`, equals this value.
     turn: u8,
 }
 
@@ -89,9 +89,9 @@ impl Group {
 }
 
 impl Replication {
-    /// Whether this player hosts many, and will be woken in time for the next message to them. Whatever a live
-    /// message makes due can wait until then. Such a host gets a thousand of them a second, and looking at all
-    /// links after each one would be most of its work.
+    /// Whether this player hosts a large game and will be woken in time for the next broadcast. If so, the work that a
+    /// live message causes can wait until then. Such a host receives a thousand live messages a second, and checking
+    /// all links after each would be most of its work.
     pub(crate) fn awaits_broadcast(&self, facts: &Facts, wake: Option<Instant>) -> bool {
         let next = self.broadcast.next(facts.now, live_interval(facts.presence().players().len()));
         facts.part.is_host()

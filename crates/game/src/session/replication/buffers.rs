@@ -1,12 +1,12 @@
-//! The memory that every press needs. It is kept from one press to the next, so that a press allocates nothing.
+//! Buffers that are reused from one press to the next, so that a press allocates nothing.
 
 use protocol::delta::{Delta, RoundDelta};
 use protocol::stage::RoundId;
 
 use crate::changes::Changes;
 
-/// A delta and a set of changes that are taken, filled, and given back. While one of them is taken, a new one is
-/// given in its place.
+/// A reusable delta and set of changes. A caller takes one, fills it, and gives it back. Taking it again before that
+/// yields a new, empty one.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Buffers {
     delta: Delta,

@@ -1,4 +1,4 @@
-//! Checksums, digests, pulls and pushes. [`AntiEntropy`](super::AntiEntropy) keeps how far they are with one peer.
+//! Checksums, digests, pulls and pushes. [`AntiEntropy`](super::AntiEntropy) tracks their progress with one peer.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -20,11 +20,11 @@ use crate::session::outbox::Outbox;
 use crate::session::part::Relation;
 use crate::state::GameState;
 
-/// A guest whose state stayed ahead of its host's has given it up, and has asked the host for all there is.
+/// A guest has discarded its state, which stayed ahead of its host's, and has pulled the host's state instead.
 ///
-/// A host takes in nothing that can't be true, and little from a player that it has never met. A player with
-/// such entries would hold another state than everybody else for good. An honest player gets there if it is
-/// the only one left of a parted group, whose host is gone, or if it has believed a host that lied.
+/// A host accepts nothing that can't be true, and little from a player that it has never met. A player with such
+/// entries would differ from everybody else for good. That happens to an honest player if it is the last one left of a
+/// partitioned group whose host is gone, or if it has believed a host that lied.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct StartedOver;
 
@@ -73,8 +73,8 @@ impl Replication {
         }
     }
 
-    /// The peer says whether it holds the same. If more differs than the counts of the round that runs, it gets
-    /// the digest, by which it finds out what to ask for. The next comparison is due as before.
+    /// Compares a peer's checksum with ours. If more than the running round's counts differ, sends our digest, from
+    /// which the peer learns what to pull. That does not postpone the next comparison.
     pub(crate) fn receive_checksum(
         &mut self,
         id: LinkId,
@@ -106,8 +106,8 @@ impl Replication {
         self.pull(id, [ours, theirs], differing, facts, out)
     }
 
-    /// Records the comparison with a host or a guest, and asks it for the sections that differ, as far as it
-    /// may write them. A guest that has been ahead of its host for too long starts over instead.
+    /// Records a comparison with a host or a guest, and pulls the differing sections that this peer may write. A guest
+    /// that has been ahead of its host for too long starts over instead.
     fn pull(
         &mut self,
         id: LinkId,
@@ -169,8 +169,8 @@ impl Replication {
         None
     }
 
-    /// The answer to a pull of the host or of a member. After a change of host, a member may ask before this player
-    /// follows it, and it does not ask again. Nobody else gets the state, which holds the invite code.
+    /// The pushes that answer a pull. `None` unless the peer is the host or a member, because the state holds the
+    /// invite code. Any member is answered: a new host may pull before this player follows it, and won't ask again.
     pub(crate) fn answer(
         &self,
         id: LinkId,
@@ -227,8 +227,8 @@ fn is_written_by_hosts_only(state: &GameState, section: Section) -> bool {
     }
 }
 
-/// An offset of up to one interval, fixed by the guest's id. It spreads the digests that follow on a change in
-/// a game of many, which would hold up everything else if they all came at once.
+/// An offset of up to one interval, derived from the guest's id. It spreads out the digests that follow a change in a
+/// large game, which would delay everything else if they all came at once.
 fn digest_offset(guest: PlayerId) -> Duration {
     let [part, ..] = guest.to_bits().to_le_bytes();
     limits::DIGEST_INTERVAL * part.into() / 256

@@ -21,7 +21,7 @@ pub(crate) struct DeltaQueue {
     is_congested: bool,
     /// When something was last sent on the control channel.
     control_at: Option<Instant>,
-    /// How often something may be sent there before the interval is over.
+    /// The rate limit on control messages that are sent before the interval is over.
     urgent: TokenBucket,
     /// When the last live message was sent.
     live_at: Option<Instant>,
@@ -72,9 +72,9 @@ impl DeltaQueue {
         self.control_at = None;
     }
 
-    /// Takes out what is due: at once what must not be lost, within [`limits::URGENT`], and the rest once in an
-    /// interval. Commitments come in crowds before a round, so they wait for it too. While the live channel
-    /// is congested, counts wait.
+    /// Takes the changes that are due. Urgent changes are due at once, within [`limits::URGENT`], and all others once
+    /// per interval. That includes commitments, because many arrive together before a round. Counts wait while the live
+    /// channel is congested.
     pub(crate) fn take_due(&mut self, now: Instant, interval: Duration) -> Due<'_> {
         let mut due = Due::default();
         let next = |last: Option<Instant>, interval| last.map_or(now, |at| at + interval);

@@ -88,9 +88,9 @@ pub(super) fn live_count(
 }
 
 impl Replication {
-    /// Counts arrived on the live channel. Shows the unproved ones, and returns the others as a delta, which is to be
-    /// [given back](Self::give_back). There is none unless a round runs in this stage, since another may have another
-    /// roster. A host then refuses the counts.
+    /// Handles counts from the live channel. Shows the unproved ones, and returns the proved ones as a delta, which
+    /// must be [given back](Self::give_back). If `stage` is not the tag of the running round, the roster may differ: a
+    /// guest then returns `None`, and a host refuses the counts.
     pub(crate) fn receive_counts(
         &mut self,
         stage: StageTag,
@@ -123,7 +123,7 @@ impl Replication {
         self.buffers.give_back_delta(delta);
     }
 
-    /// Shows counts that the host will prove later, unless hands can't have made them.
+    /// Shows counts that the host will prove later, unless they are more than a person can press.
     fn show_unproved(&mut self, round: RoundId, counts: &[LiveCount], facts: &Facts) {
         let state = self.replicated.state();
         let stage = state.stage();

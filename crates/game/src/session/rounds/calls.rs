@@ -40,7 +40,7 @@ impl Rounds {
         }
     }
 
-    /// Calls the stage that a control asks for, if it is one for stages. A click that comes late changes nothing.
+    /// Calls the stage that a control asks for, if any. A click that comes too late changes nothing.
     pub(super) fn control(&mut self, control: &Control, facts: &Facts) -> Option<Event> {
         let (state, presence, now) = (facts.state(), facts.presence(), facts.game_time());
         let held = state.stage()?;
@@ -112,7 +112,7 @@ impl Rounds {
         self.call(StageRecord { next_at, stage: Stage::Result, ..record.clone() }, facts)
     }
 
-    /// Calls a stage, in the present term, as its next step and with the present invite code, if it would prevail.
+    /// Stamps a stage with the present term, the next step and the invite codes. Calls it if it would win the merge.
     pub(super) fn call(&mut self, mut record: StageRecord, facts: &Facts) -> Option<Event> {
         let state = facts.state();
         if !facts.part.is_host() {
@@ -123,7 +123,7 @@ impl Rounds {
         record.step = self.step;
         record.invite_codes = *facts.membership.codes();
         record.settings = record.settings.with_graded(is_graded(&record, facts));
-        // Only a round that has its result now adds presses. Those that came late in earlier ones stay late.
+        // Only a round that gets its result with this call adds presses. Late presses of earlier rounds stay late.
         let presses = |record: &StageRecord| Scores::at(state, record).presses();
         let held = state.stage().filter(|held| held.round.match_no == record.round.match_no);
         record.presses = held.map_or(0, |held| {
@@ -146,9 +146,9 @@ fn is_graded(record: &StageRecord, facts: &Facts) -> bool {
     is_wanted && facts.peers.iter().all(|(_, peer)| peer.revision() >= Revision::Crowds)
 }
 
-/// Whether the host may call a stage by itself. It may not for a moment after it took over or was alone,
-/// because others may be about to find it. After a sleep it may not until a guest has answered a ping, nor
-/// while all guests are silent: its network may be gone.
+/// Whether the host may call a stage automatically. It waits for a moment after it took over or was alone, because
+/// other players may be about to find it. After a sleep it waits until a guest has answered a ping. It also waits while
+/// all guests are silent, because its own network may be down.
 pub(super) fn may_call_by_itself(facts: &Facts, out: &mut Outbox) -> bool {
     if !facts.part.is_host() {
         return false;

@@ -4,9 +4,9 @@
 //! stalled may then hold other counts than its host, and would name another winner. So the host *declares* the scores
 //! final by sending their hash, and a page shows them as final only while its own scores have that hash.
 //!
-//! The host declares them when every player of the last round has sealed its count, has told the host all that it
-//! knows, or is gone. It takes players who vanished for gone only if they can't be the larger part of the game, and if
-//! it is not cut off itself. If such a player returns with presses, the host declares the new scores.
+//! The host declares the scores when every player of the last round has sealed its count, has told the host all that it
+//! knows, or is gone. Players who vanished count as gone only if they are a minority and the host is not cut off
+//! itself. If such a player returns with presses, the host declares the new scores.
 
 use alloc::vec::Vec;
 
@@ -26,7 +26,7 @@ use crate::session::part::Part;
 /// The scores that this page shows, and those that were declared final.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Finality {
-    /// The last round whose end this page has seen, and its roster. A result has none.
+    /// The last round whose end this page has seen, and its roster, which the stage of a result no longer holds.
     roster: Option<(RoundId, Vec<PlayerId>)>,
     /// `None` except at a result and on the podium.
     shown: Option<Shown>,
@@ -45,7 +45,7 @@ struct Shown {
     is_as_called: bool,
     /// How many players the last round had.
     players: usize,
-    /// Those of them, apart from this one, whose count has no seal.
+    /// The other players of that round whose counts have no seal.
     unsealed: Vec<PlayerId>,
 }
 
@@ -73,7 +73,7 @@ impl Finality {
         Some(Message::SealHash { round: shown.stage_round, hash: self.declared })
     }
 
-    /// Follows the state, and declares its scores final if that is this page's part and it is time.
+    /// Updates the shown scores from the state, and marks them as final if this page may decide that and it is time.
     pub(super) fn poll(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
         let has_scores =
             |it: &&StageRecord| matches!(it.stage, Stage::Result | Stage::Podium { .. });
@@ -135,8 +135,8 @@ impl Finality {
 }
 
 impl Shown {
-    /// Whether a connected player may still bring presses. One that has missed the round's end never seals its count,
-    /// so it is enough that it holds the same state.
+    /// Whether a connected player may still bring presses. A player that missed the round's end never seals its count,
+    /// so it is not awaited once it holds the same state.
     fn awaits_counts(&self, facts: &Facts, out: &mut Outbox) -> bool {
         let may_bring = |&player: &PlayerId| {
             let link = facts.peers.with_player(player);

@@ -41,8 +41,7 @@ impl Gestures {
         }
     }
 
-    /// Keeps a gesture until it is sent. Of a player's warm-up only the last count is kept, and at the
-    /// bound further gestures are dropped.
+    /// Queues a gesture for sending. A warm-up replaces the player's previous one. A full queue drops the gesture.
     fn keep(&mut self, player: PlayerId, gesture: Gesture) {
         if matches!(gesture, Gesture::WarmUp { .. }) {
             self.waiting.retain(|&(other, held)| {
@@ -92,8 +91,7 @@ impl Rounds {
         }
     }
 
-    /// A gesture of this player, or of a guest of this host: shows it here and keeps it for the
-    /// others.
+    /// Shows a gesture of this player or of one of its guests, and queues it for the other players.
     pub(crate) fn show_gesture(
         &mut self,
         player: PlayerId,
@@ -120,7 +118,7 @@ impl Rounds {
         }
     }
 
-    /// Shows a gesture of a connected player, if the stage is one for it. Returns whether it is.
+    /// Shows a connected player's gesture if the present stage allows it. Returns whether it was shown.
     fn take_gesture(
         &mut self,
         player: PlayerId,

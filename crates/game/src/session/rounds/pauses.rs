@@ -65,7 +65,7 @@ enum Step {
     /// The pause ends after [`limits::HOST_PATIENCE`], because only the host is not ready. Or an earlier host
     /// set a deadline that is too far away, while this player could not read the game's clock yet.
     SetDeadline,
-    /// The pause waits for the players again, because another one than the host is not ready any more.
+    /// The deadline is cleared, because a player other than the host is no longer ready.
     ClearDeadline,
     /// The deadline has passed while nobody was there to play with, or the host was lost. The players that are
     /// there now get some more time.
@@ -138,8 +138,8 @@ impl Rounds {
         pause.is_some() && self.votes.held == pause
     }
 
-    /// Wakes the session at each second until the deadline, for the page, and as the host ends the pause
-    /// or changes its deadline when it is time.
+    /// Wakes the session each second until the deadline, so that the page can count down. As the host, also ends the
+    /// pause or changes its deadline when that is due.
     pub(super) fn poll_pause(&mut self, facts: &Facts, out: &mut Outbox) -> Option<Event> {
         let (record, game) = (facts.state().stage()?, facts.game_time());
         if is_timed(record) && record.next_at.is_none() {

@@ -7,17 +7,17 @@ use crate::input::Direction;
 /// Two pauses that differ by less than this are equal, in microseconds. Hands vary them by ten times as much.
 const TOLERANCE: u64 = 2_000;
 
-/// From how few pauses a rhythm can be told.
+/// The fewest pauses that are enough to judge a rhythm.
 const FEWEST_PAUSES: u32 = 50;
 
 /// The presses of a player in a round, as far as they show its rhythm.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Rhythm {
-    /// Of each key the time of its last press, and the pause before it, in microseconds.
+    /// For each key: the time of its last press and the pause before that press, in microseconds.
     last: [(u64, u64); 2],
     /// How many pauses were compared with the one before them on the same key.
     pauses: u32,
-    /// How many of them were as long as that one.
+    /// How many of those pauses nearly equalled the previous pause.
     equal: u32,
 }
 

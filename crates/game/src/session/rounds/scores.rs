@@ -83,8 +83,8 @@ impl Scores {
     }
 }
 
-/// The teams' scores of one round. Whoever is in the roster, has pressed a key or has sealed its count
-/// is one of its players, unless it was removed.
+/// The teams' scores in one round. A member counts for its team if it is in the roster, has pressed a key or has sealed
+/// its count.
 pub(crate) fn team_scores(
     state: &GameState,
     record: &StageRecord,

@@ -29,7 +29,7 @@ use crate::writer::Writer;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sealing {
     round: Option<RoundId>,
-    /// The end of the round. Parted groups may play a round of one number at different times.
+    /// The end of the round. Partitioned groups may play the same round number at different times.
     ends_at: Option<GameTime>,
     /// The first hash of each player that arrived before this page revealed its count.
     hashes: Vec<(PlayerId, Option<SealHash>)>,
@@ -42,12 +42,12 @@ pub(super) struct Sealing {
 #[derive(Clone, Debug)]
 struct Revealed {
     counts: Vec<(Replica, (u32, u32))>,
-    /// The player who hosted, unless the page was looking for its host. A guest has the hash of nobody else.
+    /// The host at that moment; `None` if the page was searching. A guest receives no hash but its host's.
     host: Option<PlayerId>,
 }
 
 impl Sealing {
-    /// Begins anew, unless this is of the same round.
+    /// Resets the state, unless it already belongs to this round.
     fn of(&mut self, span: Span) -> &mut Self {
         let (round, ends_at) = (Some(span.round), Some(span.ends_at));
         if (self.round, self.ends_at) != (round, ends_at) {
@@ -69,7 +69,7 @@ impl Sealing {
 }
 
 impl Rounds {
-    /// How many presses of a round have arrived since this page revealed its count, and are not those of a hash.
+    /// How many presses of a round arrived after this page revealed its count, and match no hash sent before.
     pub(crate) fn late_presses(&self, state: &GameState, round: RoundId, me: PlayerId) -> u64 {
         let (Some(revealed), true) = (&self.sealing.revealed, self.sealing.round == Some(round))
         else {
@@ -125,7 +125,8 @@ impl Rounds {
         self.reveal(None, facts)
     }
 
-    /// A guest has closed its count, or the host has the hashes of all players, or declares the scores final.
+    /// Handles a hash. From a guest, it means that the guest has closed its count. From the host, it means that the
+    /// host has all players' hashes, or declares the scores final.
     pub(crate) fn receive_seal_hash(
         &mut self,
         id: LinkId,
@@ -144,7 +145,7 @@ impl Rounds {
         }
     }
 
-    /// Reveals what this replica has hidden of one round, except of this one.
+    /// Reveals this replica's hidden entries of one round other than `except`.
     pub(crate) fn reveal(&mut self, except: Option<RoundId>, facts: &Facts) -> Option<Event> {
         // A state that has started over may lack the round, and its host may never play it.
         let is_held = |round| !facts.state().commitments(round, facts.identity.me).is_empty();

@@ -24,8 +24,8 @@ pub(crate) fn unsealed(state: &GameState, presence: &Presence) -> Vec<PlayerId> 
     state.roster().iter().filter(is_awaited).copied().collect()
 }
 
-/// The connected players who do not just watch: those who would play a round that began now. More players
-/// than a round can have are connected if newcomers have taken the places of members who then came back.
+/// The connected players who would play a round that began now: no spectators, and no more than a round can have. More
+/// can be connected if newcomers took the places of members who then came back.
 pub(crate) fn present_players(state: &GameState, presence: &Presence) -> Vec<PlayerId> {
     let plays = |player: &&PlayerId| state.profile(**player).is_some_and(Profile::plays);
     presence.players().iter().filter(plays).take(PLAYERS).copied().collect()
@@ -59,8 +59,8 @@ pub(super) fn after_pause(
     }
 }
 
-/// The next round of the match, if there are two players for it. A player whom all have left waits for
-/// them, or ends the match.
+/// The next round of the match; `None` with fewer than two players. A player who is left alone waits for the others, or
+/// ends the match.
 fn next_round(
     state: &GameState,
     presence: &Presence,
@@ -78,8 +78,8 @@ fn next_round(
     Some(StageRecord { round, teams, next_at: None, stage, ..record.clone() })
 }
 
-/// The round that is counted down, with the players who have come since it was called. Shortly before its
-/// start it is too late.
+/// The round in its countdown, with the players added who have come since it was called. `None` if there are none, or
+/// if the start is too close.
 pub(super) fn with_latecomers(
     state: &GameState,
     presence: &Presence,
@@ -102,9 +102,9 @@ pub(super) fn with_latecomers(
     Some(StageRecord { teams, stage, ..record.clone() })
 }
 
-/// The teams with these players in the next round. Those who have played in the match keep theirs. The
-/// others get the one that they chose, unless the other team would be empty, and everybody else is dealt one.
-/// A match with more players than can be connected at once forgets the teams of some who left.
+/// The teams for the next round with this roster. Players who have played in the match keep their team. The others get
+/// the team that they chose, unless the other team would be empty, or are dealt one. If the match has had more players
+/// than can be connected at once, the teams of some who left are forgotten.
 pub(crate) fn teams(
     state: &GameState,
     record: &StageRecord,
@@ -125,8 +125,8 @@ pub(crate) fn teams(
     teams
 }
 
-/// The teams of the first round. In a lobby the state has lost the last match's counts, and only has the
-/// [`proposed_teams`]. They stand unless players came, went or chose otherwise. Then their order tells the strengths.
+/// The teams of the first round. In a lobby the state has only the [`proposed_teams`], not the last match's counts. The
+/// proposal stands unless players came, left or chose another team; then its order ranks their strengths.
 fn first_teams(
     state: &GameState,
     scores: &Scores,
@@ -204,7 +204,7 @@ pub(super) fn rematch(
     next_round(state, presence, &StageRecord { settings, ..next_match(state)? }, now)
 }
 
-/// How many matches each player has won, the most first. On the podium the match that is over is one of them.
+/// How many matches each player has won, in descending order. On the podium, includes the finished match.
 pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)> {
     let mut wins = record.wins.clone();
     if !matches!(record.stage, Stage::Podium { .. }) {

@@ -31,7 +31,7 @@ impl Writers {
         Some(writer.round())
     }
 
-    /// Reveals what one writer has hidden, if `may_reveal` holds for its round. Returns that round.
+    /// Reveals the hidden entries of one writer whose round satisfies `may_reveal`. Returns that round.
     pub(super) fn reveal_one(&mut self, may_reveal: impl Fn(RoundId) -> bool) -> Option<RoundId> {
         self.iter_mut().find_map(|writer| {
             (may_reveal(writer.round()) && writer.reveal()).then(|| writer.round())
