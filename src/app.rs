@@ -35,12 +35,12 @@ use crate::view_model::{Page, Pasted, Route, Shortcut};
 
 pub use mount::mount;
 
-/// How long the landing page has the device to itself before the second part is loaded, in milliseconds: enough to
-/// be painted, and less than anybody needs to start a game.
+/// The delay between showing the landing page and loading the second part, in milliseconds. It is long enough to paint
+/// the page, and shorter than anybody needs to start a game.
 const PAINT_FIRST_MS: u32 = 100;
 
 enum Msg {
-    /// The address has changed, or the identity that this tab has stored for it.
+    /// The address has changed, or the identity that this tab stores for the game in the address.
     AddressChanged,
     /// The person goes to another address.
     Go(Route),
@@ -49,13 +49,13 @@ enum Msg {
     MatchPages(MatchPages),
     /// The lab's module can't be loaded.
     LabMissing,
-    /// The person goes back into the game whose tab it has closed.
+    /// The person returns to a game after closing its tab.
     GameResumed(Invitation),
-    /// The person starts a game with this profile, which may be that of a display.
+    /// The person starts a game with this profile, which may be a display's.
     GameStarted(Profile),
-    /// The person has changed its name or its character.
+    /// The person has changed their name or character.
     ProfileChosen(Profile),
-    /// The person has entered a link or a code, after its name (`true`) or in place of it.
+    /// The person has entered a link or a code: after a name (`true`), or in the name field (`false`).
     LinkEntered(Pasted, bool),
     /// The person joins the game in the address with this profile, or knocks if the address has a code.
     Named(Profile),
@@ -73,15 +73,15 @@ enum Msg {
 
 struct App {
     content: Content,
-    /// A text that differs between two links to games, and between two challenges.
+    /// The key of the current route. It changes when the address names another game link or another challenge.
     key: String,
-    /// It exists while the content is [`Content::Join`].
+    /// `Some` while the content is [`Content::Join`].
     newcomer: Option<Newcomer>,
     second_part: SecondPart,
     match_pages: MatchPages,
     /// The profile that the forms start with.
     suggestion: Profile,
-    /// Whether the person has given its name for the code in the address.
+    /// Whether the person has already given a name with which to knock at the code in the address.
     is_named: bool,
     /// Whether the statistics are open. They are shown in a game only.
     statistics: bool,
@@ -106,7 +106,7 @@ impl Component for App {
             load_later_parts(&link);
             None
         };
-        // A suggested name is kept, so that the person has the same one everywhere.
+        // Store the suggested name, so that every form suggests the same name.
         let suggestion = person::suggestion();
         person::remember(&suggestion);
         Self {
@@ -209,7 +209,7 @@ impl App {
         self.follow_address(ctx)
     }
 
-    /// Shows the content at the page's present address. Returns whether it is another one than before.
+    /// Shows the content for the page's current address. Returns whether the content has changed.
     fn follow_address(&mut self, ctx: &Context<Self>) -> bool {
         let content = Content::of_page(self.is_named);
         self.is_named &= matches!(content, Content::Knock { .. });
@@ -232,8 +232,8 @@ impl App {
         is_new
     }
 
-    /// Follows an address that the person has entered. Who has given its name is not asked for it again, unless it may
-    /// want to go on as an earlier player.
+    /// Follows an address that the person has entered. If `is_named`, the join form is skipped, unless the game has a
+    /// parked player that the person may want to continue as.
     fn arrive(&mut self, ctx: &Context<Self>, is_named: bool) -> bool {
         self.is_named = is_named;
         if let Content::Join(game) = Content::of_page(is_named)
@@ -245,7 +245,7 @@ impl App {
         self.follow_address(ctx)
     }
 
-    /// Enters the game in the address, as the player who was in it before if there is one.
+    /// Enters the game in the address, as this browser's earlier player if there is one.
     fn resume(&mut self, ctx: &Context<Self>) {
         self.arrive(ctx, true);
         self.take_over(ctx);
@@ -277,7 +277,7 @@ impl App {
     }
 }
 
-/// Downloads the second part and then the third, unless they are there.
+/// Downloads the second part and then the third, unless they are already loaded.
 fn load_later_parts(link: &Scope<App>) {
     let link = link.clone();
     browser::spawn(async move {
@@ -296,7 +296,7 @@ fn newcomer(ctx: &Context<App>, content: Content) -> Option<Newcomer> {
     Some(Newcomer::new(game, ctx.link().callback(Msg::OtherTab)))
 }
 
-/// Makes a game with a link of its own, and enters it. Returns the address at which this tab shows it.
+/// Creates a game with a new invitation, and enters it. Returns the route at which this tab shows the game.
 fn create_game(profile: Profile) -> Route {
     let invitation = join_code::draw_invitation(random::bits);
     let route = if profile.is_display() { Route::Display } else { Route::Game };
@@ -304,8 +304,7 @@ fn create_game(profile: Profile) -> Route {
     route(invitation)
 }
 
-/// Stores for this tab who the player is in a game. The game page finds that, as it does after a
-/// reload.
+/// Stores this tab's identity for a game. The game page loads it from there, as it does after a reload.
 fn enter_game(game: GameId, identity: &Identity) {
     person::remember(&identity.profile);
     identity.save(game);

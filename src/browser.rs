@@ -59,19 +59,19 @@ pub(crate) fn window() -> Window {
 
 /// Calls `act` in a task of its own, after all messages and timers that are due.
 ///
-/// On a slow device, a handler of an input event must change the page in this way. If it does so itself, Chromium
-/// holds back messages and timers until the change is painted (its feature `DeferRendererTasksAfterInput`). On a
-/// device on which painting takes as long as the next key, hardly any message would ever arrive.
+/// On a slow device, an input handler must change the page through this function. If the handler changes the page
+/// directly, Chromium defers messages and timers until the change is painted (`DeferRendererTasksAfterInput`). If
+/// painting lasts until the next key press, hardly any message ever arrives.
 pub(crate) fn soon(act: impl FnOnce() + 'static) -> Timeout {
     Timeout::new(0, act)
 }
 
-/// Runs a task beside the others of this page.
+/// Spawns a task on the page's event loop.
 pub(crate) fn spawn(task: impl Future<Output = ()> + 'static) {
     start(Box::pin(task));
 }
 
-/// Without a type parameter: the compiler would make a copy of `spawn_local` for each task, of 300 bytes.
+/// Not generic, because the compiler would emit a 300-byte copy of `spawn_local` for each type of task.
 #[inline(never)]
 fn start(task: Pin<Box<dyn Future<Output = ()>>>) {
     spawn_local(task);
@@ -97,9 +97,9 @@ fn root() -> Element {
     document().document_element().expect("a document has a root")
 }
 
-/// Gives the `html` element an attribute for the style sheet, or takes it away.
+/// Sets or removes an attribute of the `html` element, for the style sheet.
 fn mark_root(name: &str, is_marked: bool) {
-    // It fails only for a name that no attribute can have.
+    // This fails only for an invalid attribute name.
     let _ = root().toggle_attribute_with_force(name, is_marked);
 }
 
@@ -137,8 +137,7 @@ pub(crate) fn has_web_rtc() -> bool {
     has(&window(), "RTCPeerConnection")
 }
 
-/// A property of an object; `undefined` if the object has none of this name, if reading it throws, and
-/// if `object` is not an object.
+/// Reads a property. Returns `undefined` if the property is missing, its getter throws, or `object` is not an object.
 #[must_use]
 fn property(object: &JsValue, name: &str) -> JsValue {
     Reflect::get(object, &name.into()).unwrap_or_default()
@@ -164,8 +163,8 @@ pub(crate) fn log(line: &str) {
     web_sys::console::info_1(&line.into());
 }
 
-/// Takes what the promise of a called function resolves to; `None` if the call fails. The type is not
-/// generic, so that the app has one copy of the future.
+/// A callback for the value of a resolved promise, or for `None` if the call failed. It is boxed rather than generic,
+/// so that the app contains only one copy of the future.
 type Done = Box<dyn FnOnce(Option<JsValue>)>;
 
 /// Calls the function of `index.html` with this name, which loads a script and returns a promise.
@@ -178,7 +177,7 @@ fn call(function: &Function, argument: &JsValue, done: Done) {
     let called = function.call1(&JsValue::UNDEFINED, argument);
     spawn(async move {
         let result = match called {
-            // `resolve` takes a promise, and a value as well.
+            // `resolve` accepts both a promise and a plain value.
             Ok(promise) => JsFuture::from(Promise::resolve(&promise)).await,
             Err(error) => Err(error),
         };
@@ -186,12 +185,12 @@ fn call(function: &Function, argument: &JsValue, done: Done) {
     });
 }
 
-/// Fetches a file and reads the response with this method of it: `json` or `text`.
+/// Fetches a file and reads the body with the `Response` method named `method`: `json` or `text`.
 ///
 /// # Errors
 ///
-/// The browser's exception, or the response: there is no answer, it says that something failed, or its content
-/// can't be read in that way.
+/// The browser's exception if the request fails or `method` can't read the body. The response itself if it has an error
+/// status.
 pub(crate) async fn fetch(file: &str, method: &str) -> Result<JsValue, JsValue> {
     let response = JsFuture::from(window().fetch_with_str(file)).await?;
     if !has(&response, "ok") {

@@ -46,9 +46,9 @@ pub(crate) use door::DoorDriver;
 /// The functions that the driver calls.
 #[derive(Clone)]
 pub(crate) struct Callbacks {
-    /// Takes the newest snapshot when the page would look different with it, at most once a frame.
+    /// Receives the newest snapshot whenever it changes what the page shows, at most once a frame.
     pub(crate) on_snapshot: Callback<Rc<Snapshot>>,
-    /// Takes what is known of the paths when that changes, before the snapshot of the same moment.
+    /// Receives each change of `Reach`, before the snapshot of the same moment.
     pub(crate) on_reach: Callback<Reach>,
     /// Takes each event of the session, when it happens.
     pub(crate) on_event: Callback<Event>,
@@ -90,13 +90,13 @@ impl Driver {
         Self { core, paddles, _keyboards: keyboards, _lifecycle: lifecycle }
     }
 
-    /// Hands a wish of the player to the session.
+    /// Passes a player's control to the session.
     pub(crate) fn control(&self, control: Control) {
-        // iPhones keep the screen on only if the person has just touched it.
+        // iPhones grant a wake lock only just after a touch.
         self.core.wake_lock.renew();
         let is_a_choice = matches!(control, Control::Settings(_) | Control::Profile(_));
         self.core.feed(Input::Control(control));
-        // The next choice starts from what the page shows, and may come before a slow device's next frame.
+        // Draw at once. The next choice builds on the snapshot shown, and may come before a slow device's next frame.
         if is_a_choice {
             self.core.draw();
         }
@@ -111,12 +111,12 @@ impl Driver {
         })
     }
 
-    /// Counts the presses of this page's player. It is always the same callback, so the paddles are rendered once.
+    /// The callback for this player's presses. It never changes, so the paddles are rendered only once.
     pub(crate) const fn on_press(&self) -> &Callback<Press> {
         &self.paddles[Seat::Second as usize]
     }
 
-    /// The same for each player of a duel, in the order of [`Seat::ALL`].
+    /// The press callback of each player of a duel, in the order of [`Seat::ALL`].
     pub(crate) fn on_press_in_seats(&self) -> [Callback<Press>; 2] {
         self.paddles.clone()
     }
@@ -139,15 +139,15 @@ struct Core {
     busy: Cell<bool>,
     engine: RefCell<Engine>,
     screen: Screen,
-    /// Takes the place of the screen while the page is hidden. It is made when that first happens.
+    /// Schedules drawings instead of `screen` while the page is hidden. Created when the page is first hidden.
     unseen: RefCell<Option<Unseen>>,
-    /// What the page was last told of the paths.
+    /// The last `Reach` that was sent to the page.
     reach: RefCell<Reach>,
     gamepads: Gamepads,
     wake_lock: WakeLock,
     in_round: Rc<Cell<bool>>,
-    /// The closings that [`Core::page_hides`] caused. The session gets them when the page is shown
-    /// again.
+    /// The inputs for the links and sockets that [`Core::page_hides`] closed. The session gets them when the page is
+    /// shown again.
     lost: RefCell<Vec<Input>>,
 }
 
@@ -268,7 +268,7 @@ impl Core {
         self.publish();
     }
 
-    /// Lets the page be drawn with the newest snapshot, as soon as the screen is ready for it.
+    /// Schedules a drawing with the newest snapshot, for when the screen is ready.
     fn publish(&self) {
         if page_lifecycle::is_visible() {
             return self.screen.change_comes(self.task(Self::draw_in_turn));
@@ -295,7 +295,7 @@ impl Core {
         // Players often press on when the time is up; that must not scroll the page.
         let in_round = view_model::is_running(&snapshot);
         self.in_round.set(in_round || matches!(snapshot.phase, Phase::Tally { .. }));
-        // A phone that sleeps leaves the game. The wait for an absent host has a lock of its own, which ends.
+        // A sleeping phone leaves the game. The wait for an absent host has its own, time-limited wake lock.
         let may_sleep =
             matches!(snapshot.connection, Connection::Ended(_) | Connection::HostAbsent);
         self.wake_lock.set_wanted(!may_sleep);
@@ -321,8 +321,8 @@ impl Core {
         }
     }
 
-    /// The page is unloaded, or kept for a return to it. The other players must be told at once, and
-    /// connections must be closed, or the browser could not keep the page.
+    /// Handles `pagehide`: the page is unloaded or enters the back/forward cache. The other players must be told at
+    /// once. Connections must be closed, or the browser could not cache the page.
     fn page_hides(&self) {
         if self.engine.borrow().backend().online().is_none() {
             return;
@@ -332,7 +332,7 @@ impl Core {
         self.lost.borrow_mut().extend(lost);
     }
 
-    /// A page that was kept is shown again.
+    /// The page is restored from the back/forward cache.
     fn page_returns(&self) {
         if let Some(online) = self.engine.borrow().backend().online() {
             online.page_returns();
@@ -350,7 +350,7 @@ impl Core {
     }
 }
 
-/// A function that does nothing once the core is dropped.
+/// Wraps `act` in a callback that does nothing once the core is dropped.
 fn weak_callback<T: 'static>(core: &Weak<Core>, act: fn(&Core, T)) -> impl Fn(T) + use<T> {
     let core = core.clone();
     move |value| {
@@ -360,7 +360,7 @@ fn weak_callback<T: 'static>(core: &Weak<Core>, act: fn(&Core, T)) -> impl Fn(T)
     }
 }
 
-/// The same for a function without an argument.
+/// Like `weak_callback`, for a function without an argument.
 fn weak_task(core: &Weak<Core>, act: fn(&Core)) -> impl Fn() + Clone + 'static {
     let core = core.clone();
     move || {

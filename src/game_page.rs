@@ -72,23 +72,23 @@ pub(crate) struct GamePageProps {
     pub(crate) statistics: bool,
     /// The player has left the game, or wants a new one.
     pub(crate) on_leave: Callback<()>,
-    /// This tab has no identity in the game any more, and its person must be asked for a name.
+    /// This tab no longer has an identity in the game, so the person must be asked for a name.
     pub(crate) on_identity_lost: Callback<()>,
     /// The player ends a practice and starts a game with this profile.
     pub(crate) on_start: Callback<Profile>,
     pub(crate) on_preference: Callback<Preference>,
 }
 
-/// The messages of a [`GamePage`]: three from the driver, two from the player, and those for its owners.
+/// The messages of a [`GamePage`]: from the driver, from the player, and for the owners of its state.
 pub(crate) enum Msg {
     Snapshot(Rc<Snapshot>),
     Reach(Reach),
     Event(Event),
-    /// The player wants something of the game.
+    /// The player has used a control.
     Control(Control),
-    /// A host who is alone in its lobby begins to play against bots, or ends.
+    /// A host who is alone in the lobby starts (`true`) or stops playing against bots.
     Meanwhile(bool),
-    /// The question whether the player wants to leave the match appears, or goes away.
+    /// Shows or hides the question whether the player wants to leave the match.
     AskToLeave(bool),
     Entry(entry::Msg),
     Door(door::Msg),

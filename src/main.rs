@@ -1,7 +1,7 @@
 //! The entry point of the WebAssembly module that `index.html` loads. It mounts the app.
 
-/// The allocator Talc, in its variant for one thread, which is 7 kB smaller than the default one. It
-/// can't be built for more threads.
+/// The single-threaded variant of the Talc allocator, which is 7 kB smaller than the default allocator. It can't be
+/// built for a multi-threaded target.
 #[cfg(target_arch = "wasm32")]
 #[global_allocator]
 static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();

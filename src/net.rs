@@ -57,13 +57,13 @@ impl Network {
         Self { sink, frames: Rc::new(|_, _| {}), sockets, links, closing: Vec::new() }
     }
 
-    /// The same network, which reports the frames of the relay too.
+    /// Adds a sink for the relay's frames.
     #[must_use]
     pub fn with_frames(self, frames: FrameSink) -> Self {
         Self { frames, ..self }
     }
 
-    /// Sends a frame of the relay. One of the live channel is dropped while too much waits on the socket.
+    /// Sends a relay frame. A frame of the live channel is dropped if the socket's send buffer is too full.
     pub fn send_frame(&self, socket: SocketId, channel: Channel, bytes: &[u8]) {
         if let Some(socket) = self.sockets.get(&socket) {
             socket.send_frame(channel, bytes);
@@ -103,7 +103,7 @@ impl Network {
         }
     }
 
-    /// Whether a link leads through a TURN server, as of the last time that this was asked.
+    /// Whether a link goes through a TURN server. The answer dates from the previous call.
     #[must_use]
     pub fn is_relayed(&self, link: LinkId) -> bool {
         self.links.get(&link).is_some_and(Link::is_relayed)
@@ -129,8 +129,8 @@ impl Network {
         links.chain(sockets.keys().map(|&socket| Input::SocketClosed { socket })).collect()
     }
 
-    /// Starts an exchange of descriptions on a link, which may be new. A new one gets the peer connection that
-    /// was made ahead, if `ahead` returns one.
+    /// Starts an exchange of descriptions on a link, and creates the link if needed. A new link uses the prepared peer
+    /// connection from `ahead`, if there is one.
     fn connect(
         &mut self,
         id: LinkId,

@@ -159,7 +159,7 @@ pub(crate) fn news(news: News, snapshot: &Snapshot) -> String {
     match news {
         News::Count(count) => count.to_string(),
         News::Go | News::Light(Light::Green) => words().go().into(),
-        // Speech takes as long as the warning lasts.
+        // Amber says "stop" too, because speaking the word takes as long as the amber light lasts.
         News::Light(Light::Amber | Light::Red) => words().stop().into(),
         News::SoonOver => words().soon_over().into(),
         News::SidesSwapped => words().sides_swapped().into(),
@@ -186,7 +186,7 @@ fn outcome(snapshot: &Snapshot) -> String {
     format!("{}. {}{}", who_won(snapshot), own.unwrap_or_default(), next.unwrap_or_default())
 }
 
-/// The most names in a list. Of more, all but three are counted, so that a heading stays short.
+/// The most names in a list. A longer list names three and counts the rest, so that a heading stays short.
 const MOST_LISTED: usize = 4;
 
 /// Names as a list in a sentence.

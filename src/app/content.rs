@@ -1,4 +1,4 @@
-//! What the window shows, by the page's address and by what the tab remembers.
+//! Chooses what the window shows, from the page's address and the tab's storage.
 
 use protocol::id::GameId;
 use protocol::invitation::Invitation;
@@ -12,14 +12,14 @@ use crate::view_model::Route;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content {
     Landing,
-    /// The question for the name of a new player, who joins this game.
+    /// The form that asks for a new player's name before joining this game.
     Join(GameId),
-    /// A game that this tab has an identity in, or that it shows as a display; `None` for a practice and a duel.
+    /// A game in which this tab is a player or a display. `game` is `None` for a practice and a duel.
     Game {
         game: Option<GameId>,
         is_display: bool,
     },
-    /// The question for the name of a person who has this code.
+    /// The form that asks for a name before knocking with this code.
     Code(JoinCode),
     /// A knock at the game that has this code.
     Knock {
@@ -48,7 +48,7 @@ impl Content {
             Route::Game(Invitation { game, .. }) => {
                 Self::Game { game: Some(game), is_display: false }
             }
-            // Some browsers in apps open the display in the player's own tab, which must stay the player's.
+            // Some in-app browsers open the display link in the player's own tab. That tab must keep its player.
             Route::Display(Invitation { game, .. }) => {
                 Self::Game { game: Some(game), is_display: !is_player(game) }
             }
@@ -67,7 +67,7 @@ impl Content {
     }
 }
 
-/// Whether this tab has an identity in the game, other than that of a display.
+/// Whether this tab has an identity in the game that is not a display.
 fn is_player(game: GameId) -> bool {
     Identity::load(game).is_some_and(|identity| !identity.profile.is_display())
 }

@@ -9,7 +9,7 @@ use crate::memory::{person, preferences};
 use crate::pages::Landing;
 use crate::view_model::{Lesson, Press, Trial};
 
-/// The properties of [`Home`]. Those that it passes on are described at [`Landing`].
+/// The properties of [`Home`]. Those passed on to [`Landing`] are described there.
 #[derive(PartialEq, Properties)]
 pub(super) struct HomeProps {
     pub(super) colour: Colour,

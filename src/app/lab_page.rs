@@ -13,7 +13,7 @@ pub(super) struct LabPageProps {
     pub(super) on_missing: Callback<()>,
 }
 
-/// Shows the lab for as long as it is part of the page. Its own content is seen only while the lab is loaded.
+/// Shows the lab while this component is mounted. The component's own markup is a placeholder until the lab has loaded.
 #[component]
 pub(super) fn LabPage(props: &LabPageProps) -> Html {
     use_language();

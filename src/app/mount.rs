@@ -13,8 +13,8 @@ use crate::text::words;
 /// How long the first page waits for the texts of its language, in milliseconds.
 const TEXTS_TIMEOUT_MS: u32 = 2_000;
 
-/// Draws the app in place of the static shell, in English if the texts of the language are late. Draws it
-/// again when they arrive.
+/// Renders the app in place of the static shell. If the translations take too long to load, renders in English first
+/// and again when they arrive.
 ///
 /// # Panics
 ///
@@ -24,7 +24,7 @@ pub fn mount() {
     let shell = browser::shell();
     let broken = shell.clone();
     crash::on_trap(move || {
-        // It throws only for an attribute name that is not allowed.
+        // `set_attribute` throws only for an invalid attribute name.
         let _ = broken.set_attribute("role", "alert");
         broken.set_text_content(Some(words().broken()));
     });

@@ -1,5 +1,5 @@
-//! A person who has opened the link of a game and is asked for a name. Another tab of the browser may have a player in
-//! that game already, and then the person can go on as that player.
+//! The state of a person who has opened a game's link and is asked for a name. If another tab of the browser already
+//! has a player in that game, the person can continue as that player.
 
 use game::Opening;
 use protocol::delta::Profile;
@@ -14,11 +14,11 @@ use crate::memory::other_tabs::{self, Probe, Takeover};
 /// What is known of a player in another tab.
 #[derive(Clone, Copy)]
 pub(super) enum OtherTab {
-    /// It has a player, as whom the person can go on.
+    /// The other tab has a player, and the person can continue as that player.
     HasPlayer,
-    /// It is asked for its player.
+    /// The other tab has been asked to hand over its player.
     HandsOver,
-    /// It was asked for its player, and did not answer.
+    /// The other tab was asked for its player and did not answer.
     Closed,
 }
 
@@ -27,7 +27,7 @@ pub(super) struct Newcomer {
     on_answer: Callback<Option<String>>,
     /// The question to the other tabs whether they are in the game.
     probe: Option<Probe>,
-    /// The token of the player of another tab, which has answered or is parked.
+    /// The token of another tab's player, from that tab's answer or from the parked copy.
     other_player: Option<String>,
     /// The request for that player, if the person has made one.
     takeover: Option<Takeover>,
@@ -36,7 +36,7 @@ pub(super) struct Newcomer {
 }
 
 impl Newcomer {
-    /// Asks the other tabs whether they are in the game. `on_answer` must lead to [`Self::hear`].
+    /// Asks the other tabs whether they are in the game. `on_answer` must forward its value to [`Self::hear`].
     pub(super) fn new(game: GameId, on_answer: Callback<Option<String>>) -> Self {
         let answer = on_answer.clone();
         let done = move |player| answer.emit(player);
@@ -54,7 +54,7 @@ impl Newcomer {
         }
     }
 
-    /// Takes the token of another tab's player, or `None` if no tab has answered. Returns whether that is news.
+    /// Records the token of another tab's player, or `None` if no tab answered. Returns whether the state changed.
     pub(super) fn hear(&mut self, player: Option<String>) -> bool {
         // A parked player can be taken without an answer.
         let is_news = player != self.other_player && (player.is_some() || self.takeover.is_some());

@@ -23,7 +23,7 @@ use crate::text::words;
 /// The functions of the second part.
 #[derive(Clone, Copy)]
 pub(super) struct GameCode {
-    /// Draws a game. Another key makes it a new component.
+    /// Renders a game. A different key creates a new component.
     pub(super) draw: fn(Key, GamePageProps) -> Html,
     /// Knocks at a game.
     pub(super) knock: fn(Key, KnockPageProps) -> Html,
@@ -39,7 +39,7 @@ pub(super) struct GameCode {
     pub(super) prepare: fn(GameId, String),
 }
 
-/// How much of the second part is there.
+/// The download state of the second part.
 #[derive(Clone, Copy)]
 pub(super) enum SecondPart {
     /// It is being loaded.
@@ -50,7 +50,7 @@ pub(super) enum SecondPart {
 }
 
 impl SecondPart {
-    /// The content of a sheet, or the reason why it is not there.
+    /// The content of a sheet, or a message that the code is still loading or has failed to load.
     pub(super) fn sheet(self, content: impl FnOnce(GameCode) -> Html) -> Html {
         let reason = match self {
             Self::Loaded(code) => return content(code),
@@ -61,8 +61,8 @@ impl SecondPart {
     }
 }
 
-/// The functions of the second part. With the feature `split` the attribute makes this function
-/// asynchronous, and it first loads the second part.
+/// Returns the functions of the second part. With the feature `split`, the attribute turns this into an async function
+/// that downloads the second part first.
 #[cfg_attr(feature = "split", wasm_split_helpers::wasm_split(game, fallible))]
 fn game_page() -> Result<GameCode, LoadError> {
     Ok(GameCode {
@@ -76,7 +76,7 @@ fn game_page() -> Result<GameCode, LoadError> {
     })
 }
 
-/// Loads the second part, unless it is there.
+/// Loads the second part, unless it is already loaded.
 pub(super) async fn load() -> SecondPart {
     let loaded = game_page();
     #[cfg(feature = "split")]

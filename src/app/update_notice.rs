@@ -11,7 +11,7 @@ use crate::text::words;
 pub(super) struct UpdateNoticeProps {
     /// Whether the app's own downloads have ended. The service worker's would slow them down.
     pub(super) may_download: bool,
-    /// Nobody is at a display to press a button. It loads itself again if its game has a newer version.
+    /// Nobody is at a display to accept the offer. A display reloads itself if its game runs a newer version.
     pub(super) is_display: bool,
 }
 
@@ -28,7 +28,7 @@ pub(super) fn UpdateNotice(props: &UpdateNoticeProps) -> Html {
         }
     });
     html! {
-        // The element is always there, because a screen reader reads out changes only of an element that it knows.
+        // Always render the live region: a screen reader announces changes only in an element that already existed.
         <div class="renewal" role="status">
             if *is_ready && !props.is_display {
                 <div>

@@ -91,7 +91,7 @@ impl App {
                     on_start: link.callback(Msg::GameStarted),
                     on_preference: link.callback(Msg::PreferenceChosen),
                 };
-                // Another game is a new component, and so is its display.
+                // The key recreates the component for another game, or on a switch between player and display.
                 draw(format!("{}{is_display}", self.key).into(), props)
             }
         }
@@ -128,7 +128,7 @@ impl App {
         }
     }
 
-    /// The question for a name, before the game in the address or before a knock.
+    /// The form that asks for a name, before joining the game in the address or before a knock.
     fn join(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
         let (hint, on_continue) = match self.newcomer.as_ref().and_then(Newcomer::other_tab) {

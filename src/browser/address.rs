@@ -29,8 +29,8 @@ pub(crate) fn bots() -> u8 {
     view_model::bots(&browser::window().location().search().unwrap_or_default())
 }
 
-/// The link to a game, to be shared. Its origin is the page's own, unless another is given. It has no
-/// query: sites that link to a game append queries by which they track their readers.
+/// The shareable link to a game, at `origin` or else at the page's own origin. The query is left out, because sites
+/// that link to a game append tracking parameters.
 #[must_use]
 pub(crate) fn link_to(invitation: Invitation, origin: Option<&str>) -> String {
     link(origin, &fragment(invitation))
@@ -59,8 +59,8 @@ pub(crate) fn wants_relay() -> bool {
     view_model::has_relay_parameter(&browser::window().location().href().unwrap_or_default())
 }
 
-/// `query`, with the parameter `relay` if the page's address has it anywhere or `is_wanted`. No change of the address may
-/// lose that parameter, or the player's IP address would be shown to others.
+/// Adds the parameter `relay` to `query` if `is_wanted` is set or the page's address has it anywhere. Every navigation
+/// must keep that parameter, or other players would see this player's IP address.
 fn keeping_relay(query: &str, is_wanted: bool) -> String {
     if view_model::has_relay_parameter(query) || !(is_wanted || wants_relay()) {
         query.to_owned()
@@ -87,7 +87,7 @@ fn push(route: &Route, wants_relay: bool) {
     }
 }
 
-/// Goes where a pasted link leads. Returns whether that is on this page, and not on another site.
+/// Navigates to a pasted link. Returns `true` if the link stays on this page, and `false` if it leads to another site.
 pub(crate) fn follow(pasted: &Pasted) -> bool {
     let here = link_to_landing(None);
     let is_here =
@@ -97,12 +97,12 @@ pub(crate) fn follow(pasted: &Pasted) -> bool {
         return true;
     };
     let (query, fragment) = (keeping_relay("", pasted.wants_relay), pasted.route.to_fragment());
-    // It throws for an invalid address, and the page stays.
+    // `assign` throws for an invalid address, and then the page stays where it is.
     let _ = browser::window().location().assign(&format!("{site}{query}{fragment}"));
     false
 }
 
-/// Moves a link that a messenger has encoded from the query back into the fragment.
+/// Repairs a link whose `#` a messenger has percent-encoded, by moving the route from the query back to the fragment.
 pub(crate) fn mend() {
     let window = browser::window();
     let encoded = Route::in_query(&window.location().search().unwrap_or_default());
@@ -112,14 +112,13 @@ pub(crate) fn mend() {
     }
 }
 
-/// Whether the page is a big screen, by its address.
+/// Whether the page's address asks for a display.
 #[must_use]
 pub(crate) fn is_display() -> bool {
     matches!(route(), Route::Display(_) | Route::Code { is_display: true, .. })
 }
 
-/// Changes the page's address to another link of the same game, or of its display. A query behind the link
-/// stays.
+/// Replaces the page's address with another link to the same game, or to its display. A query after the link is kept.
 pub(crate) fn replace(invitation: Invitation, is_display: bool) {
     let mut address = fragment(invitation);
     if is_display {
@@ -130,7 +129,7 @@ pub(crate) fn replace(invitation: Invitation, is_display: bool) {
         address = address + "?" + query;
     }
     if let Ok(history) = browser::window().history() {
-        // As in `go`: a stale address stops nothing.
+        // The browser may refuse, as in `go`. A stale address does no harm.
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&address));
     }
 }
@@ -139,8 +138,7 @@ fn fragment(invitation: Invitation) -> String {
     format!("#{invitation}")
 }
 
-/// Whether the page's host name is valid on this machine alone, so that its links work nowhere
-/// else.
+/// Whether the page's host name is a loopback name, so that its links work on no other machine.
 #[must_use]
 pub(crate) fn is_local() -> bool {
     is_loopback(&browser::window().location().hostname().unwrap_or_default())
@@ -171,7 +169,7 @@ pub(crate) fn reload_if_served() {
 
 /// Calls `on_change` whenever the person changes the address, until the listeners are dropped.
 pub(crate) fn listen(on_change: impl Fn() + Clone + 'static) -> [EventListener; 2] {
-    // Most browsers send both when another fragment is typed. The back button sends `hashchange` only if
+    // Most browsers fire both events when the person types another fragment. The back button fires `hashchange` only if
     // the fragments differ.
     browser::listen(["hashchange", "popstate"], on_change)
 }

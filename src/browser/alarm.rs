@@ -1,6 +1,5 @@
-//! An alarm that rings at an instant, for the driver. Browsers slow down the timers of a hidden tab
-//! to one a second or fewer, but not those of a worker. The alarm is therefore kept by a small
-//! worker, and by a window timer where no worker can be started.
+//! A one-shot timer for the driver. Browsers throttle a hidden tab's timers to once a second or less, but not a
+//! worker's timers. The alarm therefore runs in a small worker, and falls back to a window timer if no worker starts.
 
 use core::cell::Cell;
 use std::rc::Rc;
@@ -14,12 +13,12 @@ use web_sys::{Blob, Url, Worker};
 
 use crate::browser::clock;
 
-/// The worker's script. Each message is a number of milliseconds, after which the worker posts one
-/// message; a new message replaces the wait for the one before.
+/// The worker's script. It receives a delay in milliseconds, and posts a message when the delay is over. A new delay
+/// cancels the previous one.
 const SCRIPT: &str = "let t;onmessage=e=>{clearTimeout(t);t=setTimeout(postMessage,e.data,0)}";
 
-/// Rings once, at the instant that was set last. A ring that was under way when the alarm was set
-/// again still comes, so the callback must look at the time.
+/// Rings once, at the instant that was set last. A ring that is already in flight still arrives after the alarm is
+/// reset, so the callback must check the time.
 pub(crate) struct Alarm {
     ring: Rc<dyn Fn()>,
     set_to: Option<Instant>,
@@ -35,8 +34,8 @@ impl Alarm {
         Self { ring, set_to: None, worker, timeout: None }
     }
 
-    /// Sets the alarm to `then` in place of what it was set to before. With `None` it is not set; a worker may
-    /// still ring once.
+    /// Sets the alarm to `then`, replacing the previous time. `None` cancels the alarm, but the worker may still ring
+    /// once.
     pub(crate) fn set(&mut self, then: Option<Instant>, now: Instant) {
         if then == self.set_to {
             return;
@@ -52,7 +51,7 @@ impl Alarm {
         }
     }
 
-    /// To be called when it has rung: it is no longer set.
+    /// Marks the alarm as not set. Call this after it has rung.
     pub(crate) fn rang(&mut self) {
         self.set_to = None;
     }
@@ -71,7 +70,7 @@ impl TimerWorker {
     fn start(ring: &Rc<dyn Fn()>) -> Result<Self, JsValue> {
         let script = Blob::new_with_str_sequence(&Array::of1(&SCRIPT.into()))?;
         let url = Url::create_object_url_with_blob(&script)?;
-        // Safari may load the script later, so the URL stays valid.
+        // The URL is not revoked, because Safari may load the script later.
         let worker = Worker::new(&url)?;
 
         let failed = Rc::new(Cell::new(false));
@@ -91,7 +90,7 @@ impl TimerWorker {
         Ok(Self { worker, failed, _on_message: on_message, _on_error: on_error })
     }
 
-    /// Whether the worker took the task.
+    /// Starts the worker's timer. Returns `false` if the worker has failed or the message can't be posted.
     fn set(&self, millis: u32) -> bool {
         !self.failed.get() && self.worker.post_message(&millis.into()).is_ok()
     }

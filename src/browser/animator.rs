@@ -1,8 +1,8 @@
 //! Moves the elements of a round's stage, all from one frame callback.
 //!
-//! This is the only part of a page that is changed outside of Yew. Components say where an element is to go, and this
-//! module writes its `transform` until it is there. CSS transitions would say the same more briefly, but a browser
-//! needs much longer to start one with every press (`docs/adr/0035-a-stage-of-layers.md`).
+//! This is the only part of a page that is changed outside of Yew. A component sets an element's target, and this
+//! module updates the `transform` until the element arrives. CSS transitions would need less code, but starting one on
+//! every press takes a browser much longer (`docs/adr/0035-a-stage-of-layers.md`).
 
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -15,18 +15,18 @@ use web_sys::{CssStyleDeclaration, HtmlElement, ResizeObserver};
 use crate::browser::{self, clock, motion};
 use crate::view_model::{Motion, Movement};
 
-/// The time of one frame at 60 Hz. A movement starts this long ago, so that the first frame already shows it.
+/// The duration of a frame at 60 Hz. A movement is backdated by this much, so that its first frame shows motion.
 const FRAME_MS: f64 = 16.0;
 
-/// The least time between two steps on a device with up to two cores: every other frame at 60 Hz. A frame costs such a
-/// device more than everything in it. Counts are still drawn in every frame.
+/// The minimum time between animation steps on a device with one or two cores: every other frame at 60 Hz. There, a
+/// frame's fixed cost exceeds the cost of its content. Counts are still drawn in every frame.
 const WEAK_STEP_MS: f64 = 25.0;
 
 thread_local! {
     static ANIMATOR: RefCell<Animator> = RefCell::new(Animator::new());
 }
 
-/// The elements that are under way. It requests frames only while there are some.
+/// Animates the moving elements. It requests frames only while an element is moving.
 struct Animator {
     moving: Vec<Weak<Part>>,
     request: Option<AnimationFrame>,
@@ -42,7 +42,7 @@ impl Animator {
     }
 
     fn add(&mut self, part: Weak<Part>) {
-        // A hidden page has no frames, in which the parts of past rounds would be removed.
+        // Remove the parts of past rounds here too, because a hidden page gets no frames that would remove them.
         self.moving.retain(|other| other.strong_count() > 0 && !other.ptr_eq(&part));
         self.moving.push(part);
         self.request.get_or_insert_with(Self::request_frame);
@@ -69,7 +69,7 @@ impl Animator {
 struct Part {
     style: CssStyleDeclaration,
     movement: Cell<Movement>,
-    /// The element's width in CSS pixels, and the screen's pixels for each of them.
+    /// The element's width in CSS pixels, and the device pixel ratio.
     size: Cell<(f64, f64)>,
     /// The transform that the element has.
     written: RefCell<String>,
@@ -80,7 +80,7 @@ impl Part {
         let (width, pixel_ratio) = self.size.get();
         let transform = self.movement.get().transform(now_ms, width, pixel_ratio);
         if transform != *self.written.borrow() {
-            // It throws only for a computed style.
+            // `set_property` throws only for a computed style.
             let _ = self.style.set_property("transform", &transform);
             self.written.replace(transform);
         }
@@ -108,7 +108,7 @@ impl Mover {
         Self { motion, part, _width: width.flatten() }
     }
 
-    /// Sends the element to a new target. In the calm version it is there at once.
+    /// Starts to move the element to a new target. If animations are off, the element jumps there.
     pub(crate) fn head_for(&self, target: f64) {
         let (now_ms, movement) = (clock::time_stamp(), &self.part.movement);
         if motion::is_still() {
@@ -121,7 +121,7 @@ impl Mover {
     }
 }
 
-/// Tells a part its width after each layout that changes it. Asking for the width in a frame would force a layout.
+/// Updates a part's cached width whenever its element is resized. Reading the width in a frame would force a layout.
 struct WidthWatch {
     observer: ResizeObserver,
     _on_resize: Closure<dyn Fn()>,

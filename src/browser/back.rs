@@ -1,6 +1,6 @@
 //! Catches the Back button, and the swipe from a phone's edge that means the same.
 //!
-//! No page can cancel that step. So the page adds an entry with its own address to the history, and Back leads to
+//! A page can't cancel that navigation. Instead it pushes a history entry with its own address, so that Back leads to
 //! the same page.
 
 use core::cell::Cell;
@@ -36,7 +36,7 @@ impl BackGuard {
                     guarded.set(add_entry());
                     on_back();
                 } else if let Ok(history) = browser::window().history() {
-                    // The entry is left from a match, and must not cost the person a second step.
+                    // This guard entry is left over from a match. Skip it, or Back would take two presses.
                     let _ = history.back();
                 }
             }
@@ -61,7 +61,7 @@ fn fragment() -> Option<String> {
     browser::window().location().hash().ok()
 }
 
-/// Adds the entry, unless the page is at it, as after a reload. Returns its fragment.
+/// Pushes the guard entry, unless it is already current, as after a reload. Returns the entry's fragment.
 fn add_entry() -> Option<String> {
     if !is_on_guard() {
         browser::window().history().ok()?.push_state(&JsValue::from(GUARD), "").ok()?;

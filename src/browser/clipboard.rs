@@ -1,5 +1,5 @@
-//! Copies text to the clipboard. The clipboard interface exists in secure contexts only, which a
-//! page over plain HTTP on a local network is not; there an older way is used.
+//! Copies text to the clipboard. The Clipboard API exists only in secure contexts, so a page served over plain HTTP on
+//! a local network falls back to `execCommand`.
 
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;

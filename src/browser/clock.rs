@@ -1,12 +1,12 @@
-//! The page's clocks, as the session's values of time.
+//! Reads the browser's clocks and converts them to the session's time types.
 
 use core::time::Duration;
 
 use protocol::time::Instant;
 use web_sys::Performance;
 
-/// The greatest age of an event whose time stamp is used. A main thread is hardly ever busy for
-/// longer, and a time stamp from another clock (the wall clock, in old browsers) is off by decades.
+/// The maximum age at which an event's time stamp is trusted. The main thread is hardly ever busy for longer, and a
+/// time stamp from another clock (the wall clock, in old browsers) is off by decades.
 const OLDEST_EVENT: Duration = Duration::from_secs(5);
 
 /// The current time by `performance.now()`: it is never stepped, and has the same origin as the
@@ -28,7 +28,7 @@ pub(crate) fn now() -> Instant {
 #[must_use]
 pub(crate) fn time_stamp() -> f64 {
     thread_local! {
-        // Looking it up takes longer than reading the time, which a round does many times in each frame.
+        // Cached, because the lookup takes longer than reading the time, and a round reads it many times a frame.
         static CLOCK: Performance = crate::browser::window().performance().expect("every window has a clock");
     }
     CLOCK.with(Performance::now)

@@ -1,5 +1,4 @@
-//! The end of the app by a trap: a panic ends in one, and so does a stack or a memory that is used
-//! up.
+//! Detects a WebAssembly trap, which ends the app. A panic causes a trap, and so does running out of stack or memory.
 
 use gloo::events::EventListener;
 use js_sys::WebAssembly;
@@ -7,8 +6,8 @@ use wasm_bindgen::JsCast;
 
 use crate::browser;
 
-/// The events by which a browser reports an exception that nothing caught, each with the property
-/// that holds the exception: for code that an event called, and for code that a promise called.
+/// The events that report an uncaught exception, each with the property that holds the exception. The first is for
+/// event handlers, and the second for promise callbacks.
 const REPORTS: [(&str, &str); 2] = [("error", "error"), ("unhandledrejection", "reason")];
 
 /// Calls `report` once the app has trapped. Nothing else of the app may run then, because a trap can
@@ -22,8 +21,8 @@ pub(crate) fn on_trap(report: impl Fn() + Clone + 'static) {
                 report();
             }
         });
-        // The listeners live as long as the page. No value of the app could own them: they report the
-        // end of each of its values, from before the first to after the last.
+        // Leak the listeners. They must exist before the app's first value and outlive its last, so no value of the app
+        // could own them.
         listener.forget();
     }
 }

@@ -11,7 +11,7 @@ use crate::view_model::Page;
 /// The attribute of the `html` element that names the page that is shown.
 const PAGE: &str = "data-page";
 
-/// Its value in `index.html`, before the app is loaded.
+/// The value of that attribute in `index.html`, before the app is loaded.
 const SHELL: &str = "shell";
 
 /// Whether key presses go to this window.
@@ -26,11 +26,10 @@ pub(crate) fn listen(on_change: impl Fn(bool) + Clone + 'static) -> [EventListen
     browser::listen(["focus", "blur"], move || on_change(window_has_focus()))
 }
 
-/// Moves the focus when the page changes. A new page gets it on its heading, so that a screen
-/// reader reads out where one is. The same page gets it there if the element that had the focus
-/// was removed.
+/// Moves the focus to the heading when the page changes, so that a screen reader announces the new page. Within one
+/// page, the focus moves to the heading only if the focused element was removed.
 ///
-/// It also names the page in the `html` element, for the style sheet.
+/// It also writes the page's name to the `html` element, for the style sheet.
 #[derive(Default)]
 pub(crate) struct PageFocus {
     page: Option<Page>,
@@ -52,7 +51,7 @@ impl PageFocus {
             let is_removed = |element: &Element| !element.is_connected();
             if focused().is_none() && self.focused.take_if(|element| is_removed(element)).is_some()
             {
-                // The reader stays where it was.
+                // Don't scroll, so that the reader keeps their place.
                 focus_heading(false);
             }
             return;
@@ -60,7 +59,7 @@ impl PageFocus {
         let root = browser::root();
         // A screen reader reads the first page anyway, and a field of it may have the focus.
         let first = root.get_attribute(PAGE).is_none_or(|name| name == SHELL);
-        // It throws only for an attribute name that is not allowed.
+        // `set_attribute` throws only for an invalid attribute name.
         let _ = root.set_attribute(PAGE, page.name());
         if !first && before.map(Page::heading_of) != Some(page.heading_of()) {
             focus_heading(true);

@@ -1,6 +1,6 @@
 //! Gamepads (W3C Gamepad), in the standard mapping and in the common layouts of pads without one. The browser has no
-//! events for their buttons, so they are read in short intervals, as long as a gamepad is connected. The browser names
-//! a gamepad only after one of its buttons was pressed in the page, so nobody gets one without wanting it.
+//! events for their buttons, so they are polled while a gamepad is connected. The browser exposes a gamepad only after
+//! one of its buttons was pressed on the page, so a gamepad never takes part by accident.
 
 use core::cell::RefCell;
 use std::rc::Rc;
@@ -25,7 +25,7 @@ const LEFT: [usize; 4] = [14, 4, 6, 2];
 /// the right.
 const RIGHT: [usize; 4] = [15, 5, 7, 1];
 
-/// An axis is pushed beyond this value, and is at rest nearer to zero.
+/// The dead zone: an axis counts as pushed once it is further than this from zero.
 const PUSHED: f64 = 0.5;
 
 /// The axis on which Chromium reports the directional pad of a gamepad without a mapping as a hat switch. Its eight
@@ -43,15 +43,15 @@ struct Reading {
 /// What is known of one gamepad from its earlier readings.
 #[derive(Clone, Copy, Debug, Default)]
 struct Pad {
-    /// The directions that are down, ← first. Several buttons and axes for one direction are one key: it goes down
-    /// with the first of them.
+    /// Whether each direction is down, ← first. All buttons and axes of a direction act as one key, which is down while
+    /// any of them is.
     held: [bool; 2],
     /// Whether the last horizontal axis was seen at rest. On some gamepads it is a trigger, which rests at -1.
     has_second_axis: bool,
 }
 
 impl Pad {
-    /// Takes a reading. Returns the directions that went down or up, and whether they are down.
+    /// Applies a reading. Returns each direction that changed, and whether it is now down.
     fn read(&mut self, reading: &Reading) -> impl Iterator<Item = (Direction, bool)> + use<> {
         let Reading { buttons, axes, is_standard } = reading;
         let mut now = [LEFT, RIGHT].map(|it| it.iter().any(|&at| buttons.get(at) == Some(&true)));
@@ -80,11 +80,11 @@ impl Pad {
     }
 }
 
-/// Takes the number of a gamepad among those that are connected, from 0, and its press.
+/// A callback that receives a gamepad's index among the connected gamepads, and its press.
 type OnPress = Rc<dyn Fn((usize, Press))>;
 
-/// Listens to the gamepads while they are wanted. Chromium asks the system for gamepads hundreds of times
-/// a second while a page listens, which costs more than an idle page.
+/// Listens to the gamepads only while they are wanted. While a page listens, Chromium polls the system hundreds of
+/// times a second, which costs more than an idle page does.
 pub(crate) struct Gamepads {
     press: OnPress,
     listeners: RefCell<Option<[EventListener; 2]>>,
@@ -120,7 +120,7 @@ impl Gamepads {
                 *reading = Some(read(Rc::clone(&press)));
             }
         };
-        // A page gets the event for each gamepad only once, and may have had it before.
+        // The connection event fires only once per gamepad, and may have fired before this listener existed.
         update();
         browser::listen(["gamepadconnected", "gamepaddisconnected"], update)
     }

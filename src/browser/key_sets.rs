@@ -9,8 +9,8 @@ use web_sys::{Element, Event, KeyboardEvent};
 use crate::browser::keyboard::Keyboard;
 use crate::view_model::{Press, Seat};
 
-/// Listens for presses on the landing page. Among its controls the arrow keys move the focus instead, for a remote
-/// control. `letters` is asked whether A and D count too.
+/// Listens for presses on the landing page. While a control has the focus, the arrow keys move the focus instead, for
+/// remote controls. `letters` returns whether A and D count too.
 pub(crate) fn on_landing(letters: fn() -> bool, press: impl Fn(Press) + 'static) -> Keyboard {
     let is_press = |event: &Event| {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());

@@ -16,8 +16,8 @@ use crate::browser::paddles;
 struct KeyDown {
     /// The direction, if the key has one.
     direction: Option<Direction>,
-    /// The physical key: a keyboard may have two keys for one arrow. Empty if the event does not name it, as those
-    /// of remote controls and keyboards on the screen.
+    /// The physical key, because a keyboard may have two keys for one arrow. Empty if the event has no code, as with
+    /// remote controls and on-screen keyboards.
     code: String,
     /// Whether the event is an automatic repetition of a held key.
     repeat: bool,
@@ -34,12 +34,12 @@ enum Focus {
     Free,
     /// They move the cursor in a text, or change a choice that was reached with the keyboard.
     Field,
-    /// They would change a choice that was clicked. Whoever clicks it and then presses an arrow wants to play.
+    /// They would change a choice that was clicked. A person who clicks and then presses an arrow wants to play.
     ClickedChoice,
 }
 
 impl KeyDown {
-    /// Reads a browser's event. `by_pointer` says whether a pointer has moved the focus last.
+    /// Reads a browser event. `by_pointer` says whether the focus was last moved with a pointer.
     #[must_use]
     fn read(event: &KeyboardEvent, letters: fn() -> bool, by_pointer: bool) -> Self {
         let target = event.target();
@@ -54,10 +54,10 @@ impl KeyDown {
     }
 }
 
-/// A `keydown` event as a key, unless it belongs to something else: autofill sends such events without a key, and an
-/// input method needs the arrows to choose among its candidates.
+/// Casts a `keydown` event to a `KeyboardEvent`. `None` if the event comes from autofill, which sends it without a key,
+/// or belongs to an input method, which needs the arrows to choose among its candidates.
 pub(super) fn key_for_the_page(event: &Event) -> Option<&KeyboardEvent> {
-    // The key that begins a composition, and in Safari the one that ends it, have only this code to show for it.
+    // Only this key code identifies the key that starts a composition and, in Safari, the key that ends it.
     const OF_INPUT_METHOD: u32 = 229;
     let key = event.dyn_ref::<KeyboardEvent>()?;
     (!key.is_composing() && key.key_code() != OF_INPUT_METHOD).then_some(key)
@@ -67,9 +67,9 @@ fn direction_of(event: &KeyboardEvent, letters: fn() -> bool) -> Option<Directio
     direction(&event.key(), &code_of(event), event.key_code(), letters)
 }
 
-/// The direction of a key, by whichever of its fields the event has. `letters` is asked whether A and D are arrows
-/// too. Those are the keys that are marked so, and also the keys at their places on an English keyboard, because
-/// other layouts put A and D far apart or have no Latin letters.
+/// The direction of a key, from whichever fields the event has. `letters` returns whether A and D count too. They match
+/// both by label and by their position on an English keyboard, because other layouts put A and D far apart or have no
+/// Latin letters.
 fn direction(key: &str, code: &str, key_code: u32, letters: fn() -> bool) -> Option<Direction> {
     match (key, code, key_code) {
         ("ArrowLeft" | "Left", ..) | (_, "ArrowLeft", _) | (.., 37) => Some(Direction::Left),
@@ -118,8 +118,8 @@ impl HeldKeys {
         if key.shortcut || (key.focus == Focus::Field && !in_round) {
             return NOTHING;
         }
-        // Some systems repeat a held key without setting `repeat`. They repeat only the last one, so an earlier key
-        // has come up without an event.
+        // Some systems repeat a held key without setting `repeat`. Only the last key repeats, so a `keydown` of an
+        // earlier key is a new press whose `keyup` was lost.
         let is_last = self.0.last().is_some_and(|held| is_same(held, &key.code, Some(direction)));
         let first = !key.repeat && !is_last;
         if first {
@@ -135,7 +135,7 @@ impl HeldKeys {
         self.0.retain(|held| !is_same(held, code, direction));
     }
 
-    /// The `keyup` events of held keys will not come.
+    /// Forgets all held keys, for when their `keyup` events will not arrive.
     fn clear(&mut self) {
         self.0.clear();
     }
@@ -177,7 +177,7 @@ impl Keyboard {
         Self::listen_to(in_round, Event::is_trusted, letters, press)
     }
 
-    /// The same, for the events that `is_genuine` accepts; tests make their events by a script.
+    /// Like `listen`, but for the events that `is_genuine` accepts. Tests need this for their synthetic events.
     #[must_use]
     pub fn listen_to(
         in_round: Rc<Cell<bool>>,
@@ -202,7 +202,7 @@ impl Keyboard {
                 by_pointer.set(by_pointer.get() && key.key() != "Tab");
                 let is_upright = matches!(key.key().as_str(), "ArrowUp" | "ArrowDown");
                 let key = KeyDown::read(key, letters, by_pointer.get());
-                // A finger that misses ← or → must not change the choice either.
+                // Hitting ↑ or ↓ by mistake must not change the choice either.
                 if is_upright && key.focus == Focus::ClickedChoice {
                     event.prevent_default();
                 }

@@ -1,5 +1,5 @@
-//! Key pairs of Ed25519, which `static/keys.js` makes, keeps and uses. The page loads that script when
-//! a player enters a game; it is no part of the first load.
+//! Ed25519 key pairs, which `static/keys.js` generates, stores and uses. The page loads that script only when a player
+//! enters a game.
 
 use js_sys::{Array, Function, Uint8Array};
 use proof::key::{Check, PublicKey, Signature, Statement};
@@ -20,9 +20,8 @@ pub(crate) struct KeyPair {
 }
 
 impl KeyPair {
-    /// Calls `done` with the key pair that the browser keeps under this name. If it has none, it
-    /// makes one. Calls `done` with `None` if the script can't be loaded, or the module that it needs
-    /// where the browser offers no Ed25519.
+    /// Calls `done` with the key pair stored under `name`, which is generated if it is missing. `done` gets `None` if
+    /// the script can't be loaded, or if the fallback module for browsers without Ed25519 can't.
     pub(crate) fn open(name: &str, done: impl FnOnce(Option<Self>) + 'static) {
         let done = |parts: Option<JsValue>| done(parts.and_then(Self::of));
         browser::call_page(ENTRY, &name.into(), Box::new(done));
@@ -41,8 +40,8 @@ impl KeyPair {
         self.public
     }
 
-    /// Signs a statement, and calls `done` with the signature. A browser that has made a key pair can
-    /// sign. If it fails nevertheless, `done` is not called, and a peer that waits closes the link.
+    /// Signs a statement, and calls `done` with the signature. Signing should not fail once the key pair exists. If it
+    /// does, `done` is never called, and the waiting peer closes the link.
     pub(crate) fn sign(&self, statement: &Statement, done: impl FnOnce(Signature) + 'static) {
         let statement = Uint8Array::from(&statement.as_bytes()[..]);
         let done = |signature: Option<JsValue>| {

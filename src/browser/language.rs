@@ -1,5 +1,5 @@
-//! The languages that the browser prefers, those that the page offers, the files with their texts,
-//! and the one that the page is marked with.
+//! Reads the browser's preferred languages and the page's offered languages, fetches translations, and sets the page's
+//! `lang` attribute.
 
 use wasm_bindgen::JsValue;
 
@@ -24,12 +24,11 @@ pub(crate) fn preferred() -> impl Iterator<Item = String> {
 
 /// Marks the page as being in this language, for the browser and for screen readers.
 pub(crate) fn mark_page(code: &str) {
-    // It throws only for an attribute name that is not allowed.
+    // `set_attribute` throws only for an invalid attribute name.
     let _ = browser::root().set_attribute("lang", code);
 }
 
-/// The languages that the page offers besides English. The strings live as long as the page, which has
-/// a few of them.
+/// The languages that the page offers besides English. Their strings are leaked, which is harmless for so few.
 #[must_use]
 pub(crate) fn offered() -> Vec<OfferedLanguage> {
     let scripts = browser::document().get_elements_by_tag_name("script");

@@ -1,5 +1,5 @@
-//! The calm version of a game, in which nothing moves by itself. It is on if the person's system asks for reduced
-//! motion, or if the device is too slow.
+//! The calm version of a game, which has no animations. It is on if the system asks for reduced motion, or if the
+//! device is too slow.
 
 use web_sys::MediaQueryList;
 
@@ -14,7 +14,7 @@ thread_local! {
         browser::window().match_media("(prefers-reduced-motion: reduce)").ok().flatten();
 }
 
-/// A page without animations. It has them again when this is dropped.
+/// A guard that turns the page's animations off until it is dropped.
 pub(crate) struct Still(());
 
 impl Still {
@@ -41,7 +41,7 @@ pub(crate) fn is_reduced() -> bool {
     REDUCED.with(|query| query.as_ref().is_some_and(MediaQueryList::matches))
 }
 
-/// Whether the device is too slow for motion. The handler of a key must then request no frame: see [`browser::soon`].
+/// Whether the device is too slow for motion. If so, a key handler must not request a frame: see [`browser::soon`].
 pub(crate) fn is_too_slow() -> bool {
     is_still() && !is_reduced()
 }

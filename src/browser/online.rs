@@ -4,7 +4,7 @@ use gloo::events::EventListener;
 
 use crate::browser;
 
-/// Whether this device has a network. A browser that does not know says that it has.
+/// Whether this device has a network. A browser that can't tell reports `true`.
 #[must_use]
 pub(crate) fn is_online() -> bool {
     browser::window().navigator().on_line()

@@ -1,6 +1,6 @@
-//! Moves the paddles on the screen with the keys and buttons that are held, as a finger does. The page
-//! is not drawn for it: the style sheet moves a paddle while the root element has its attribute. On a device that
-//! is too slow for motion, the paddles stand still.
+//! Shows an on-screen paddle as pressed while its key or button is held. This needs no render: the style sheet moves
+//! the paddle while the root element has the paddle's attribute. On a device that is too slow for motion, the paddles
+//! stand still.
 
 use game::Direction;
 

@@ -7,7 +7,7 @@ use protocol::id::PlayerId;
 ///
 /// # Panics
 ///
-/// Never in a browser that can play: each has had `crypto.getRandomValues` for longer than WebRTC.
+/// Never in a browser that can play: every browser had `crypto.getRandomValues` before it had WebRTC.
 #[must_use]
 pub(crate) fn bits() -> u64 {
     // Not `expect`, which formats the error: 2 kB of code for a case that does not occur.

@@ -4,12 +4,12 @@
 use crate::browser;
 use crate::browser::address;
 
-/// The file that the server makes, beside the page: `{"origins":["http://192.168.1.20:8080"]}`, the
-/// likeliest first.
+/// The file that the server generates beside the page: `{"origins":["http://192.168.1.20:8080"]}`. The origin most
+/// likely to work comes first.
 const FILE: &str = "invite.json";
 
-/// Asks the server for such an origin, and calls `found` with it. `found` is not called if the
-/// page's own address is good for others, or if the server knows no better one.
+/// Asks the server for such an origin, and calls `found` with it. `found` is not called if other machines can already
+/// open the page's address, or if the server knows no better origin.
 pub(crate) fn ask(found: impl FnOnce(String) + 'static) {
     if address::is_local() {
         browser::spawn(async {

@@ -1,5 +1,5 @@
-//! Shows the reactions that float over the players' characters. The page is not drawn for them: each is added to an
-//! empty element of its sender's row, and removed when it has faded.
+//! Shows the reactions that float over the players' characters. This needs no render: each reaction is appended to an
+//! empty element in its sender's row, and removed when it has faded.
 
 use gloo::timers::callback::Timeout;
 use protocol::id::PlayerId;
@@ -10,13 +10,13 @@ use crate::browser;
 /// How long a reaction is shown: as long as its animation (`static/style/game/14-reactions.css`).
 const SHOWN_MS: u32 = 2_500;
 
-/// The greatest number of reactions at once over one row. A further one replaces the oldest.
+/// The maximum number of reactions over one row. A new reaction then replaces the oldest.
 const OF_PLAYER: u32 = 3;
 
 /// The element for the reactions of players whom the page does not show.
 const OF_OTHERS: &str = "reactions";
 
-/// Shows this picture in the element whose id is that of the player. If none is shown, it floats at the page's edge.
+/// Shows `picture` in the element whose id is the player's id, or at the page's edge if that element is not visible.
 pub fn show(player: PlayerId, picture: &str) {
     let document = browser::document();
     let is_shown = |row: &Element| browser::has(row, "offsetParent");
@@ -29,8 +29,8 @@ pub fn show(player: PlayerId, picture: &str) {
     {
         oldest.remove();
     }
-    // It fails only for a node that can't be in an element.
+    // This fails only for a node that can't be a child of an element.
     let _ = row.append_child(&reaction);
-    // Nothing cancels it, or the reaction would stay in the row.
+    // The timer must never be cancelled, or the reaction would stay in the row.
     Timeout::new(SHOWN_MS, move || reaction.remove()).forget();
 }

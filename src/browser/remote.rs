@@ -8,8 +8,8 @@ use crate::browser;
 /// The elements that can be reached.
 const CONTROLS: &str = "a[href], button:not(.paddle), input";
 
-/// Moves the focus to the nearest control in the direction of an arrow key. On the pages on which a player presses,
-/// ← and → play, and nothing is done. On the landing page they play until a control has the focus.
+/// Moves the focus to the nearest control in the direction of an arrow key. Does nothing on pages where ← and → count
+/// as presses. On the landing page they count as presses until a control has the focus.
 pub(super) fn steer(event: &KeyboardEvent) {
     let document = browser::document();
     let find = |selector| document.query_selector(selector).ok().flatten();
@@ -59,7 +59,7 @@ fn nearest(scope: &Element, from: Option<&Element>, (x, y): (f64, f64)) -> Optio
         let ((x0, y0), (x1, y1)) = (middle(from), middle(&area));
         let ahead = (x1 - x0) * x + (y1 - y0) * y;
         let aside = ((x1 - x0) * y).abs() + ((y1 - y0) * x).abs();
-        // Up and down lead to the next row, and left and right stay in theirs.
+        // Up and down prefer the next row. Left and right prefer the same row.
         let distance = if x == 0.0 { ahead + aside / 10.0 } else { ahead + aside * 10.0 };
         let leaves_it = ahead > (from.width() * x.abs() + from.height() * y.abs()) / 2.0;
         if leaves_it && best.as_ref().is_none_or(|(least, _)| distance < *least) {

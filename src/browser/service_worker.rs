@@ -34,8 +34,7 @@ impl UpdateWatch {
     }
 }
 
-/// The browser's interface to workers. It is missing outside of a secure context, and throws in a
-/// sandboxed page.
+/// `navigator.serviceWorker`. `None` outside of a secure context, and in a sandboxed page, where reading it throws.
 fn workers() -> Option<ServiceWorkerContainer> {
     let workers = browser::property(&browser::window().navigator(), "serviceWorker");
     workers.is_object().then(|| workers.unchecked_into())
@@ -52,12 +51,12 @@ fn install(workers: &ServiceWorkerContainer) {
     });
 }
 
-/// Asks the worker that controls this page, if there is one, for a newer version. It compares the
-/// page's `head`, which names all files of a version.
+/// Asks the worker that controls this page, if any, whether there is a newer version. The message is this page's
+/// `head`, which names all files of the running version.
 fn ask(workers: &ServiceWorkerContainer) {
     let head = browser::document().query_selector("head").ok().flatten();
     if let (Some(worker), Some(head)) = (workers.controller(), head) {
-        // It throws only for values that can't be cloned, and a text can.
+        // `post_message` throws only for values that can't be cloned, and a string can.
         let _ = worker.post_message(&head.inner_html().into());
     }
 }

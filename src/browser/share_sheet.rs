@@ -12,13 +12,13 @@ pub(crate) fn is_available() -> bool {
     browser::has(&browser::window().navigator(), "share")
 }
 
-/// Opens the share sheet for a link with this title, after a text that may be empty.
+/// Opens the share sheet with a title and a link. `text` precedes the link, and may be empty.
 pub(crate) fn open(title: &str, text: &str, link: &str) {
     let data = ShareData::new();
     data.set_title(title);
     data.set_text(text);
     data.set_url(link);
     let shared = JsFuture::from(browser::window().navigator().share_with_data(&data));
-    // It is rejected when the person cancels, which needs no message.
+    // The promise is rejected when the person cancels, which needs no message.
     browser::spawn(async { drop(shared.await) });
 }

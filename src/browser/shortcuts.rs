@@ -6,9 +6,9 @@ use web_sys::Event;
 use crate::browser::{self, keyboard, remote};
 use crate::view_model::Shortcut;
 
-/// Calls `on_shortcut` for each key that is a shortcut, and `on_gesture` for each key and each
-/// touch, until the listeners are dropped. Browsers let a page start its sound only within such a
-/// gesture. For them a touch is one when the finger is lifted.
+/// Calls `on_shortcut` for each shortcut key, and `on_gesture` for each key and each touch, until the listeners are
+/// dropped. Browsers let a page start audio only during such a gesture. A touch counts as a gesture when the finger is
+/// lifted.
 pub(crate) fn listen(
     on_shortcut: impl Fn(Shortcut) + 'static,
     on_gesture: fn(),

@@ -1,6 +1,6 @@
-//! Keeps new buttons from being pressed by fingers that are still busy with the page before.
+//! Keeps a player who is still tapping on the previous page from pressing the buttons of the next page.
 //!
-//! While the page sleeps, the style sheet lets pointers pass through its controls. It wakes when they have paused.
+//! While the page sleeps, the style sheet makes its controls ignore pointers. The page wakes once the tapping pauses.
 
 use core::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -44,8 +44,8 @@ impl Sleep {
         Self { shared, _listeners: listeners }
     }
 
-    /// Controls have appeared or moved. The page sleeps if a pointer was busy a moment ago, or if a round has just
-    /// ended, in which a player may only have drawn breath.
+    /// Call this when controls have appeared or moved. The page sleeps if a pointer was active a moment ago. It also
+    /// sleeps if a round has just ended, because the player may only have paused.
     pub(crate) fn controls_change(&self, after_round: bool) {
         let is_recent = |then| clock::time_stamp() - then < f64::from(PAUSE_MS);
         if after_round || self.shared.last_input_ms.get().is_some_and(is_recent) {

@@ -16,14 +16,14 @@ const LOUD: f32 = 0.2;
 const FAINT: f32 = 0.001;
 
 thread_local! {
-    /// The page's audio context, once a gesture allowed to make it.
+    /// The page's audio context; `None` until a gesture has allowed creating it.
     static CONTEXT: RefCell<Option<AudioContext>> = const { RefCell::new(None) };
 }
 
 /// Makes the audio context, or resumes it. To be called within a gesture (a key or a touch):
 /// browsers refuse it at any other time.
 pub(crate) fn unlock() {
-    // An iPhone's silent switch mutes Web Audio of every other type, and this person has asked for sounds.
+    // An iPhone's silent switch mutes every session type but `playback`, and this person has asked for sounds.
     let session = browser::property(&browser::window().navigator(), "audioSession");
     if session.is_object() {
         let _ = Reflect::set(&session, &"type".into(), &"playback".into());

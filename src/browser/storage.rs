@@ -1,6 +1,5 @@
-//! The browser's storage: `sessionStorage` for this tab, `localStorage` for this person. What the
-//! browser refuses to store (it may forbid storage, or be full) is kept in the page's own memory
-//! until the page is closed, so that the game goes on and only a reload loses it.
+//! The browser's storage: `sessionStorage` for this tab, `localStorage` for this person. If storage is forbidden or
+//! full, entries are kept in the page's memory instead. The game then goes on, and loses them only on a reload.
 
 use core::cell::RefCell;
 
@@ -11,7 +10,7 @@ use web_sys::Storage;
 pub enum Memory {
     /// Until the tab is closed; a duplicate of the tab begins with a copy.
     Tab,
-    /// Without an end, and the same in all tabs.
+    /// Permanent, and shared by all tabs.
     Person,
 }
 
@@ -44,7 +43,7 @@ impl Memory {
     pub fn forget(self, key: &str) {
         self.forget_refused(key);
         if let Some(storage) = self.storage() {
-            // It throws only where the key could not have been stored either.
+            // `remove_item` throws only where the key could not have been stored either.
             let _ = storage.remove_item(key);
         }
     }
@@ -55,7 +54,7 @@ impl Memory {
         self.load(key)?.chars().map(|c| u8::try_from(c).ok()).collect()
     }
 
-    /// Stores bytes as a text of one character each; browsers store such text in one byte a character.
+    /// Stores bytes as a string with one character per byte. Browsers store such a string in one byte per character.
     pub fn save_bytes(self, key: &str, bytes: &[u8]) {
         let text: String = bytes.iter().copied().map(char::from).collect();
         self.save(key, &text);

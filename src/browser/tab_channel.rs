@@ -10,7 +10,7 @@ pub(crate) struct TabChannel {
     _on_message: EventListener,
 }
 
-/// Takes a message of another tab, and a way to answer.
+/// A callback that receives a handle for replying, and another tab's message.
 type OnMessage = Box<dyn Fn(Reply<'_>, String)>;
 
 /// Sends on the channel that a message came from.
@@ -41,7 +41,7 @@ impl TabChannel {
 impl Reply<'_> {
     /// Sends a message to the other tabs.
     pub(crate) fn send(&self, message: &str) {
-        // It throws only on a closed channel, which is not listened to.
+        // `post_message` throws only on a closed channel, which has no listener any more.
         let _ = self.0.post_message(&message.into());
     }
 }

@@ -11,7 +11,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::browser::{self, page_lifecycle};
 
-/// The events of gestures. Safari grants a page its first lock only just after one.
+/// The events that count as user gestures. Safari grants a page its first lock only just after a gesture.
 const GESTURES: [&str; 2] = ["click", "keydown"];
 
 /// A lock that keeps the screen on while it is wanted. Dropping it releases the lock.
@@ -25,7 +25,7 @@ struct Shared {
     wanted: Cell<bool>,
     /// The browser's `WakeLockSentinel`. The browser releases it when the page is hidden.
     lock: RefCell<JsValue>,
-    /// Listeners that request the lock again at each gesture, from a refusal until it is granted.
+    /// Listeners that retry a refused request at each gesture, until the lock is granted.
     gestures: RefCell<Vec<EventListener>>,
 }
 
@@ -71,7 +71,7 @@ impl Drop for WakeLock {
 }
 
 impl Shared {
-    /// Keeps this lock and releases the one before; releases this one too if it is no longer wanted.
+    /// Stores `lock` and releases the previous lock. Also releases `lock` if no lock is wanted any more.
     fn hold(&self, lock: JsValue) {
         self.gestures.take();
         release(&self.lock.replace(lock));
@@ -108,7 +108,7 @@ fn promised_lock() -> Option<Promise> {
 }
 
 fn release(lock: &JsValue) {
-    // It succeeds for a lock that was released already.
+    // Releasing succeeds even if the lock was already released.
     let _ = call(lock, "release");
 }
 

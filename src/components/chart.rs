@@ -9,8 +9,8 @@ use crate::text::{self, words};
 use crate::view_model::Recording;
 use crate::view_model::chart::{self, Chart, Line};
 
-/// The width of the chart, in units of the strip on the right in which thin leads go from the ends of the
-/// lines to their labels.
+/// The ratio of the chart's width to the width of the strip on its right. In that strip, thin leads connect the ends of
+/// the lines to their labels.
 const LEADS: u64 = 12;
 
 /// The most marks on one label. A name needs the rest of its width on a phone.
@@ -28,8 +28,8 @@ pub(crate) fn match_chart(snapshot: &Snapshot) -> Html {
     figure(words().course_of_match(), "{0}", &course)
 }
 
-/// A chart with its title. `mark` is the template of the marks of the horizontal axis, with `{0}` for
-/// the number. For a screen reader it is described by who led when.
+/// A chart with its title. `mark` is the template for the labels of the horizontal axis, with `{0}` for the number.
+/// Screen readers get a description of who led at each label.
 fn figure(title: &'static str, mark: &'static str, chart: &Chart<'_>) -> Html {
     let &Chart { width, ref lines, ref across, ref down, ref leaders } = chart;
     let whole = width + width.div_ceil(LEADS);

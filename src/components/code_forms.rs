@@ -1,4 +1,4 @@
-//! The forms that take a code or a link: that of a player on the landing page, and that of a big screen.
+//! The forms that accept a code or a link: the player's form on the landing page, and the form for a big screen.
 
 use protocol::delta::Profile;
 use protocol::join_code::ALPHABET;
@@ -15,18 +15,18 @@ use crate::view_model::{Pasted, Route};
 pub(crate) struct StartFormProps {
     /// The profile that the form starts with.
     pub(crate) suggestion: Profile,
-    /// Gets the profile whenever the name has changed, and before the form leads anywhere.
+    /// Receives the profile whenever the name changes, and before the form joins a game.
     pub(crate) on_change: Callback<Profile>,
     /// The person starts a game.
     pub(crate) on_start: Callback<Profile>,
-    /// The person joins a game under the name that it has entered.
+    /// The person joins a game under the entered name.
     pub(crate) on_join: Callback<Pasted>,
-    /// The person has entered a link in place of its name.
+    /// The person has entered a link in the name field.
     pub(crate) on_link: Callback<Pasted>,
 }
 
-/// A name, a code, and one button. With a code the form joins a game and without one it starts a game, in whichever
-/// field Enter is pressed. The button says which.
+/// A name field, a code field and one button. Submitting from either field joins a game if a code is entered, and
+/// otherwise starts a game. The button's label says which.
 #[component]
 pub(crate) fn StartForm(props: &StartFormProps) -> Html {
     use_language();
@@ -73,8 +73,8 @@ pub(crate) struct TvChoiceProps {
     pub(crate) on_link: Callback<Pasted>,
 }
 
-/// The ways to show a game on this screen: to start one, or to enter the code of one. The form has a key for each
-/// character of a code, for a remote control.
+/// Offers to start a game on this screen, or to show an existing game by its code. An on-screen keypad lets a remote
+/// control enter the code.
 #[component]
 pub(crate) fn TvChoice(TvChoiceProps { on_screen, on_link }: &TvChoiceProps) -> Html {
     use_language();
@@ -138,7 +138,7 @@ fn text_of(field: &NodeRef) -> String {
     field.cast::<HtmlInputElement>().map(|field| field.value()).unwrap_or_default()
 }
 
-/// Reports the code or the link in a field, or says that it is none.
+/// Emits the code or link in `field`, or shows a validation error if the field holds neither.
 fn follow(field: &NodeRef, on_link: &Callback<Pasted>) {
     match Pasted::read(&text_of(field)) {
         Pasted { route: Route::Wrong, .. } => refuse(field, words().no_code()),

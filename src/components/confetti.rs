@@ -9,13 +9,13 @@ use crate::view_model;
 /// The number of pieces. Each is a layer that the graphics processor moves.
 const PIECES: u16 = 36;
 
-/// Pieces that fall once over the page, if this player is among the winners, or is a display. The style sheet moves
-/// them, and leaves them out for those who want less motion.
+/// Confetti that falls once over the page of a winner or a display. The style sheet animates it, and hides it under
+/// reduced motion.
 pub(crate) fn confetti(snapshot: &Snapshot) -> Html {
     let winners = view_model::winners(snapshot);
     let is_display = snapshot.player(snapshot.me).is_none() && !winners.is_empty();
     let piece = |piece: u16| {
-        // Steps that have no common divisor with 100 spread the pieces without order.
+        // Multipliers that are coprime to 100 scatter the pieces.
         let style = format!("--x: {}; --t: {}", piece * 37 % 100, piece * 61 % 100);
         html! { <i {style} data-colour={(piece % u16::from(COLOURS)).to_string()} /> }
     };

@@ -10,7 +10,7 @@ use super::{SnapshotProps, use_language};
 use crate::text::{self, words};
 use crate::view_model::{Balance, ConnectionQuality, Mood};
 
-/// The numbers of players from which on the characters are one size smaller.
+/// The player counts at which the characters shrink by one size.
 const SIZES: [usize; 4] = [4, 7, 15, 41];
 
 /// A player's character in the warm-up.

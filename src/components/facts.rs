@@ -7,7 +7,7 @@ use super::mark::character;
 use crate::text::{self, words};
 use crate::view_model::{self, Award, Mood};
 
-/// The fastest and the most even player. Players whose presses might be a program's are between them.
+/// The fastest player, then any players whose presses look automated, then the most even player.
 pub(crate) fn facts(snapshot: &Snapshot) -> Html {
     let pace = |player| view_model::pace_tenths(player, snapshot.round_length());
     let fastest = view_model::fastest(snapshot).map(|player| {

@@ -10,8 +10,8 @@ pub(crate) struct FrameProps {
     pub(crate) children: Html,
 }
 
-/// A page in its frame. The first `h1` of the children is the page's heading. Another page has new elements, so its
-/// sheets are closed and its animations start.
+/// A page in its frame. The first `h1` of the children is the page's heading. Changing the page recreates its elements,
+/// which closes its sheets and restarts its animations.
 #[component]
 pub(crate) fn Frame(FrameProps { page, children }: &FrameProps) -> Html {
     let layout = page.name();

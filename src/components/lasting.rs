@@ -11,7 +11,7 @@ pub(crate) struct LastingProps {
     pub(crate) warning: Option<&'static str>,
 }
 
-/// The text of a warning, once there has been one for a second.
+/// Shows the warning once it has lasted for a second.
 #[component]
 pub(crate) fn Lasting(&LastingProps { warning }: &LastingProps) -> Html {
     let has_lasted = use_state_eq(|| false);

@@ -1,4 +1,4 @@
-//! The hook by which a component of the stage has one of its elements moved.
+//! The hook with which a component of the stage animates one of its elements.
 
 use yew::prelude::*;
 

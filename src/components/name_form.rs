@@ -27,13 +27,13 @@ pub(crate) struct NameFormProps {
     #[prop_or_default]
     pub(crate) on_change: Callback<Profile>,
     pub(crate) on_submit: Callback<Profile>,
-    /// Gets a link that was entered in place of a name. Without it, that is refused.
+    /// Receives a link that was entered in the name field. If this is `None`, the form rejects such a link.
     #[prop_or_default]
     pub(crate) on_link: Option<Callback<Pasted>>,
 }
 
-/// Asks for a name and a character. The form is submitted only with a valid name; inside a dialog that closes it. It
-/// keeps what was typed and chosen when it is drawn again.
+/// Asks for a name and a character. Only a valid name submits the form, which also closes any enclosing dialog. The
+/// input survives a re-render.
 #[component]
 pub(crate) fn NameForm(props: &NameFormProps) -> Html {
     use_language();
@@ -69,7 +69,7 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
         }
     };
     let symbol = words().symbols()[usize::from(u8::from(profile.colour))];
-    // The form checks the name itself. An error that the browser remembers would outlast a new name.
+    // `novalidate`, because the form checks the name itself. The browser's stored error would outlast a new name.
     html! {
         <form class="name-form" method="dialog" novalidate=true {onsubmit} {onchange}>
             <div class="who">
@@ -101,7 +101,7 @@ pub(super) fn NameField(NameFieldProps { field, suggestion }: &NameFieldProps) -
     }
 }
 
-/// Follows the link that the field for a name holds, if the form takes links, or says why there is no name.
+/// Handles a name field without a valid name: emits its link if the form accepts links, and otherwise shows an error.
 pub(super) fn handle_no_name(
     field: &NodeRef,
     link: Option<Pasted>,
@@ -132,7 +132,7 @@ fn next_free(from: Colour, by: u8, taken: u16) -> Colour {
     colours.find(|&colour| taken >> u8::from(colour) & 1 == 0).unwrap_or(from)
 }
 
-/// Lets the browser say beside a field why its text is refused.
+/// Shows `reason` as the browser's validation message beside the field.
 pub(super) fn refuse(field: &NodeRef, reason: &str) {
     if let Some(field) = field.cast::<HtmlInputElement>() {
         field.set_custom_validity(reason);
@@ -140,13 +140,13 @@ pub(super) fn refuse(field: &NodeRef, reason: &str) {
     }
 }
 
-/// Takes a refusal back, when the person types.
+/// Clears the validation error when the person types.
 #[expect(clippy::needless_pass_by_value, reason = "it is a listener")]
 pub(super) fn accept_again(event: InputEvent) {
     event.target_unchecked_into::<HtmlInputElement>().set_custom_validity("");
 }
 
-/// Typing replaces the name, and a second click places the caret in it.
+/// Selects the suggested name on focus, so that typing replaces it. A second click places the caret.
 #[expect(clippy::needless_pass_by_value, reason = "it is a listener")]
 fn select_suggestion(event: FocusEvent) {
     let field: HtmlInputElement = event.target_unchecked_into();

@@ -37,7 +37,7 @@ pub(crate) fn Paddles(PaddlesProps { on_press }: &PaddlesProps) -> Html {
     let touch = |moment| see.reform(move |event| of_touches(&event, moment));
     let on_press = on_press.clone();
     let onclick = move |event: MouseEvent| {
-        // The click of a screen reader or of a switch has no number.
+        // A click from a screen reader or a switch device has a click count (`detail`) of zero.
         let is_press = event.is_trusted()
             && event.detail() == 0
             && fingers.borrow().is_press(event.time_stamp());
@@ -66,7 +66,8 @@ pub(crate) fn Paddles(PaddlesProps { on_press }: &PaddlesProps) -> Html {
 fn of_pointer(event: &PointerEvent, moment: Moment) -> Option<Sighting> {
     // The button must not take the focus, and the browser must not start a gesture.
     event.prevent_default();
-    // A finger stays with the paddle that it has touched. A mouse passes over it, and can be released on it.
+    // A finger stays bound to the paddle that it touched. A mouse can move over a paddle or be released on it without
+    // having pressed it, so only its start counts.
     let is_shown = moment == Moment::Start || event.pointer_type() == "touch";
     if !is_shown || !event.is_trusted() {
         return None;
@@ -81,7 +82,7 @@ fn of_pointer(event: &PointerEvent, moment: Moment) -> Option<Sighting> {
     })
 }
 
-/// The fingers that an event is about, and then all that rest on the same pair of paddles.
+/// The touches that changed in this event, followed by the other touches on the same pair of paddles.
 fn of_touches(event: &TouchEvent, moment: Moment) -> Vec<Sighting> {
     if !event.is_trusted() {
         return Vec::new();
@@ -89,7 +90,7 @@ fn of_touches(event: &TouchEvent, moment: Moment) -> Vec<Sighting> {
     let pair = &closest(event.target(), ".paddles");
     let read = |list: TouchList, moment| {
         let touches = (0..list.length()).filter_map(move |at| list.item(at));
-        // Two fingers that land at once on both paddles make two events, each of which names both.
+        // Two fingers that land on both paddles at once fire two events, and each event lists both fingers.
         let own = touches.filter(move |touch| match moment {
             Moment::Rest => closest(touch.target(), ".paddles") == *pair,
             _ => touch.target() == event.target(),

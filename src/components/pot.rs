@@ -8,7 +8,7 @@ use super::use_language;
 use crate::text::words;
 use crate::view_model::{self, Mood};
 
-/// The coins on their way, and the most winners that are drawn.
+/// The number of flying coins, and the maximum number of winners shown.
 const COINS: usize = 9;
 const WINNERS: usize = 3;
 

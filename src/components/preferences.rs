@@ -22,7 +22,7 @@ pub(crate) enum Preference {
     Statistics(bool),
 }
 
-/// The button in the corner, and its sheet. The sheet closes when the key changes.
+/// The button in the corner, and its sheet. The sheet closes when `key` changes.
 pub(crate) fn menu(key: &'static str, content: Html) -> Html {
     html! { <nav {key} class="menu"><Sheet name={words().menu()} icon={MENU}>{ content }</Sheet></nav> }
 }
@@ -37,7 +37,7 @@ pub(crate) struct PreferencesProps {
     pub(crate) on_choice: Callback<Preference>,
 }
 
-/// What every menu ends with: the switches, the other languages, and the rules.
+/// The last part of every menu: the switches, the other languages, and the rules.
 #[component]
 pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
     use_language();

@@ -11,7 +11,7 @@ use super::use_language;
 use crate::text::{self, words};
 use crate::view_model::{Balance, Mood, Motion, Race};
 
-/// The progress, in thousandths, from which on a call has no room ahead of its racer.
+/// The progress, in thousandths, from which a call-out no longer fits ahead of its racer.
 const NEAR_FINISH: u32 = 600;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -105,12 +105,12 @@ struct LaneProps {
     rider: Rider,
     balance: Balance,
     score: u64,
-    /// The way that is done, in thousandths.
+    /// The distance covered, in thousandths of the lane.
     progress: u32,
     /// The word that marks this player's own lane.
     you: Option<&'static str>,
     is_proved: bool,
-    /// What is called out about the player.
+    /// A call-out beside the racer, for example that the player takes the lead.
     call: Option<&'static str>,
 }
 
@@ -171,7 +171,7 @@ struct FieldProps {
     sample: Vec<ExtraProps>,
 }
 
-/// The lane of all who have none of their own.
+/// The shared lane of all players who have no lane of their own.
 #[component]
 fn Field(FieldProps { count, sample }: &FieldProps) -> Html {
     use_language();

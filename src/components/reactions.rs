@@ -26,7 +26,7 @@ pub(crate) struct ReactionSheetProps {
     pub(crate) on_control: Callback<Control>,
 }
 
-/// The sheet with a button for each reaction, which closes it.
+/// The sheet with a button for each reaction. Pressing a button closes the sheet.
 #[component]
 pub(crate) fn ReactionSheet(
     ReactionSheetProps { switch, on_control }: &ReactionSheetProps,
@@ -46,8 +46,8 @@ pub(crate) fn ReactionSheet(
     }
 }
 
-/// The element at a player's character to which `browser::reactions` adds the player's reactions. The key keeps them
-/// from another player.
+/// The element beside a player's character to which `browser::reactions` adds that player's reactions. Its key stops
+/// Yew from reusing it for another player.
 pub(crate) fn floating(player: PlayerId) -> Html {
     let id = player.to_string();
     html! { <span key={&*id} class="floating" aria-hidden="true" {id} /> }

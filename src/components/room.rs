@@ -1,4 +1,4 @@
-//! What the parts of a game's page know of its surroundings, beyond the snapshot.
+//! The context that a game page provides to its components, besides the snapshot.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ pub(crate) struct Room {
     pub(crate) code: Option<JoinCode>,
     /// For the host: whether everybody who has the code is let in, and the way to change that.
     pub(crate) door: Option<(bool, Callback<bool>)>,
-    /// The latest toast. An open sheet covers the toasts, and repeats it.
+    /// The latest toast. An open sheet covers the toasts, so the sheet repeats this text.
     pub(crate) notice: Option<AttrValue>,
 }
 
@@ -22,7 +22,7 @@ pub(crate) fn use_room() -> Rc<Room> {
     use_context().unwrap_or_default()
 }
 
-/// The game's code in large letters. Its element keeps its place while there is none.
+/// The game's code in large letters. While there is no code, the empty element reserves the space.
 #[component]
 pub(crate) fn GameCode() -> Html {
     let code = use_room().code;

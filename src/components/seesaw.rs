@@ -15,7 +15,7 @@ use crate::view_model::{Balance, Mood, Motion};
 pub(crate) struct Rider {
     pub(crate) colour: Colour,
     pub(crate) mood: Mood,
-    /// It hops whenever this changes.
+    /// The character hops whenever this count changes.
     pub(crate) presses: u64,
 }
 
@@ -41,12 +41,12 @@ pub(crate) struct SeesawProps {
     pub(crate) balance: Balance,
     #[prop_or_default]
     pub(crate) rider: Option<Rider>,
-    /// Whether it stands beside a player's name, where it is a picture without a name.
+    /// Whether the seesaw is a small decoration beside a player's name, without an accessible name of its own.
     #[prop_or_default]
     pub(crate) is_small: bool,
 }
 
-/// A plank on a fulcrum that tilts to the side with more presses. The weights on it show the counts, and that of the
+/// A plank on a fulcrum that tilts to the side with more presses. Its weights show the counts, and the weight on the
 /// side to press next is marked.
 #[component]
 pub(crate) fn Seesaw(&SeesawProps { balance, rider, is_small }: &SeesawProps) -> Html {
@@ -87,7 +87,7 @@ pub(super) fn Character(&CharacterProps { colour, mood }: &CharacterProps) -> Ht
 #[component]
 pub(crate) fn PlainSeesaw(&SeesawProps { balance, rider, is_small }: &SeesawProps) -> Html {
     use_language();
-    // The style sheet has one animation under three names. So it starts again after one press, and after two at once.
+    // The style sheet has one animation under three names. A new name restarts it, even after two presses at once.
     let hop = rider.filter(|it| it.presses > 0).map(|it| (it.presses % 3).to_string());
     let is_large = !is_small;
     html! {

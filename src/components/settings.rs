@@ -15,19 +15,19 @@ use crate::view_model;
 /// The pauses after a round that can be chosen, in seconds. `None`: the host goes on by hand.
 const PAUSES: [Option<u8>; 2] = [None, Some(8)];
 
-/// The twists that are offered, after none. Swapped sides change nothing for somebody who alternates, and Party has a
-/// late start of its own. Both still work when another version of the page hosts.
+/// The twists on offer, starting with "no twist". Swapped sides are left out because they change nothing for a player
+/// who alternates, and the late start because Party has its own. Both still work if another version hosts.
 const TWISTS: [Option<Twist>; 2] = [None, Some(Twist::Blind)];
 
-/// From this number of players on teams are worth a try.
+/// The minimum number of players for which teams are suggested.
 const TEAMS: usize = 4;
 
 fn twist_name(twist: Option<Twist>) -> &'static str {
     words().twists()[twist.map_or(0, |twist| twist as usize + 1)]
 }
 
-/// The host's sheet of ways to play again by other rules: at once with Party, a twist, teams or the usual rules, or
-/// after choosing them in the lobby.
+/// The host's sheet for a rematch under other rules. It starts one at once with Party, a twist, teams or the usual
+/// rules, or returns to the lobby to change the settings.
 #[component]
 pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
     use_language();
@@ -81,7 +81,7 @@ pub(crate) struct SettingsProps {
     pub(crate) children: Html,
 }
 
-/// Fields for the rounds, and the choices that make a match another game.
+/// The fields for the number and length of rounds, and for the variants of the rules.
 #[component]
 pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
     use_language();
@@ -89,7 +89,7 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
     let on_rounds = on_change.reform(move |rounds| settings.with_rounds(rounds));
     let on_secs = on_change.reform(move |secs| settings.with_round_secs(secs));
     let radio = |name: &'static str, label: String, chosen: Settings| {
-        // A click is also what the browser makes of an arrow key.
+        // The browser also fires `click` when an arrow key selects a radio button.
         let (checked, onclick) = (chosen == settings, on_change.reform(move |_| chosen));
         html! { <label><input type="radio" {name} {checked} {onclick} /><span>{ label }</span></label> }
     };
@@ -122,9 +122,9 @@ fn pause_name(secs: Option<u8>) -> String {
     }
 }
 
-/// A field for a number within bounds. What is typed counts at once, as the nearest number that is allowed. The
-/// field shows that one when it is left; an empty field, whose number is NaN, shows the current value. The field keeps
-/// what is being typed when the page is drawn again.
+/// A field for a number in `range`. Input takes effect at once, clamped to the range, and the field shows the clamped
+/// number when it loses the focus. An empty field, whose number is NaN, shows the current value. Input survives a
+/// re-render.
 fn number(
     label: &'static str,
     value: u8,
@@ -136,11 +136,11 @@ fn number(
         if is_left {
             let number = field.value_as_number().floor();
             let [least, most] = [min, max].map(f64::from);
-            // `f64::clamp` could panic, with a message for which numbers are formatted.
+            // `f64::clamp` can panic, and its message would pull in the code that formats floats.
             let nearest = if number < least { least } else { number };
             field.set_value_as_number(if nearest > most { most } else { nearest });
         }
-        // The settings take the nearest number that is allowed.
+        // The settings clamp the number themselves.
         if let Ok(chosen) = field.value().parse() {
             on_change.emit(chosen);
         }

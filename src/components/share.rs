@@ -10,7 +10,7 @@ use crate::view_model::display_link;
 /// The id of the text field with the link to the game.
 pub(crate) const LINK_FIELD: &str = "link";
 
-/// The id of the text field with the link of a challenge, which may be on a page with the other one.
+/// The id of the text field with a challenge's link. One page may have both fields.
 pub(crate) const CHALLENGE_FIELD: &str = "challenge";
 
 /// A link that the player can pass on, and what can be done with it.
@@ -20,9 +20,9 @@ pub struct SharedLink {
     pub url: String,
     /// Whether the link works on this machine only.
     pub local: bool,
-    /// Called when the player wants the field of this component in the clipboard.
+    /// Called when the player wants to copy the link's field to the clipboard.
     pub on_copy: Callback<MouseEvent>,
-    /// Called when the player wants to share the link, with the text before it, which may be empty.
+    /// Called when the player wants to share the link. The argument is the text before the link, and may be empty.
     /// `None` where the system has no share sheet.
     pub on_share: Option<Callback<String>>,
 }
@@ -32,7 +32,7 @@ pub(crate) struct InvitationProps {
     pub(crate) link: SharedLink,
     /// Whether the host lets nobody new in.
     pub(crate) is_closed: bool,
-    /// What the last copy has brought about.
+    /// The message about the outcome of the last copy.
     #[prop_or_default]
     pub(crate) notice: Option<&'static str>,
 }
@@ -48,8 +48,8 @@ pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &Invitatio
         false if link.local => words().local_hint(),
         false => words().share_sentence(),
     };
-    // The big screen's window has no opener, so it gets no copy of this tab's identity. Its address has the page's own
-    // origin, not that of the link: at `localhost` the screen can be kept on, and the chosen language is known.
+    // The big screen's window has no opener, so it gets no copy of this tab's identity. It opens at the page's origin
+    // rather than the link's, because at `localhost` the wake lock works and the chosen language is stored.
     let big_screen = display_link(link.url.trim_start_matches(|letter| letter != '#'));
     html! {
         <section class="invitation">
@@ -77,7 +77,7 @@ pub(crate) struct LinkButtonsProps {
     /// The text that is shared before the link.
     #[prop_or_default]
     pub(crate) message: Option<&'static str>,
-    /// What the last copy has brought about.
+    /// The message about the outcome of the last copy.
     pub(crate) notice: Option<&'static str>,
     /// Further buttons.
     #[prop_or_default]

@@ -1,8 +1,8 @@
-//! A sheet: what a page has one tap away, in a dialog behind a button. The browser moves the focus into it and back,
-//! makes the rest of the page inert, and closes it on Escape. A form with `method="dialog"` closes it too.
+//! A sheet: a modal dialog that a button opens. The browser moves the focus into it and back, makes the rest of the
+//! page inert, and closes it on Escape. A form with `method="dialog"` closes it too.
 //!
-//! Yew pairs siblings from the last one on, and `None` is no sibling. A sibling that comes and goes after a sheet must
-//! therefore be `Html::default()` while it is away, or the sheet is made anew and closes.
+//! Yew matches siblings starting from the last, and `None` does not count as a sibling. An optional sibling after a
+//! sheet must therefore be `Html::default()` while absent, or Yew recreates the sheet, which closes it.
 
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlDialogElement, HtmlFormElement};
@@ -18,7 +18,7 @@ use crate::text::words;
 pub(crate) struct SheetProps {
     /// The heading of the sheet, and the name of its button.
     pub(crate) name: AttrValue,
-    /// A sheet of the class `unfolds` is a part of a wide page.
+    /// With the class `unfolds`, a wide page shows the sheet's content inline.
     #[prop_or_default]
     pub(crate) class: Option<&'static str>,
     #[prop_or_default]
@@ -54,8 +54,8 @@ pub(crate) fn Sheet(props: &SheetProps) -> Html {
     }
 }
 
-/// Shows its children above any open sheet. An open sheet makes all that is outside of it inert, for fingers and for
-/// screen readers, so the children move into that sheet for as long as it is open.
+/// Shows its children above any open sheet. An open sheet makes everything outside it inert, for pointers and for
+/// screen readers, so the children move into the sheet while it is open.
 #[component]
 pub(crate) fn AboveSheets(ChildrenProps { children }: &ChildrenProps) -> Html {
     let sheet = use_state_eq(open_sheet);
@@ -79,7 +79,7 @@ fn open(dialog: &NodeRef) {
         if let Ok(Some(form)) = dialog.query_selector(":scope > .name-form") {
             form.unchecked_into::<HtmlFormElement>().reset();
         }
-        // It throws only if the dialog is open already.
+        // `show_modal` throws only if the dialog is already open.
         let _ = dialog.show_modal();
     }
 }

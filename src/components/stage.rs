@@ -25,7 +25,7 @@ struct Announcement {
 
 impl StageProps {
     pub(crate) fn of(snapshot: &Snapshot, so_far: Race) -> Self {
-        // A page that has followed no race deals the lanes now.
+        // A page that has not tracked the race yet assigns the lanes now.
         let race = if so_far == Race::default() { so_far.after(None, snapshot) } else { so_far };
         let is_countdown = matches!(snapshot.phase, Phase::Countdown { .. });
         let special = if is_countdown { text::special(snapshot) } else { None };

@@ -25,7 +25,7 @@ pub(crate) enum Column {
 }
 
 impl Column {
-    /// The text of its heading: for a narrow column the arrow of the key that it counts.
+    /// The visible heading. The narrow columns that count a key show its arrow.
     fn sign(self) -> &'static str {
         match self {
             Self::Right => "→",
@@ -56,8 +56,8 @@ impl Column {
     }
 }
 
-/// The columns of a round's result. Between teams points decide nothing, and after the last round they would tell
-/// who wins the match, which is for the podium.
+/// The columns of a round's result. Points are left out between teams, where they decide nothing, and after the last
+/// round, where they would reveal the winner before the podium.
 pub(crate) fn columns_of_result(snapshot: &Snapshot, last: bool) -> &'static [Column] {
     let columns = &[Column::Left, Column::Right, Column::Balanced, Column::Points];
     let tells_too_much = last && snapshot.settings.rounds() > 1;

@@ -7,7 +7,7 @@ use super::mark::character;
 use crate::text::{self, Step, words};
 use crate::view_model::Mood;
 
-/// The most steps. There are more than three if players are equal.
+/// The maximum number of steps. Ties can make more than three.
 const STEPS: usize = 5;
 
 /// The players of the first three ranks, or the teams, each on a step; equal ranks are equally high.

@@ -27,7 +27,7 @@ pub(crate) struct VerdictProps {
     pub(crate) children: Html,
 }
 
-/// The round in one line, and below it what the match needs now. After the last round it is the reader's place.
+/// A one-line summary of the round, and the outlook for the match or, after the last round, the reader's place.
 #[component]
 pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) -> Html {
     use_language();
@@ -44,8 +44,8 @@ pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) 
     }
 }
 
-/// The one list of a result: the players or the teams in the match so far. After the last round, which the podium
-/// follows, it has the scores of that round.
+/// The ranking on a result page: the players or teams in the match so far. After the last round it shows only that
+/// round's scores, because the podium follows.
 #[component]
 pub(crate) fn Standing(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
     use_language();

@@ -9,7 +9,7 @@ use super::use_language;
 use crate::text::words;
 use crate::view_model::{Motion, Time};
 
-/// The number of seconds from which on the end is near.
+/// The timer is highlighted when at most this many seconds are left.
 const LAST: u64 = 3;
 
 #[derive(PartialEq, Properties)]
@@ -56,7 +56,7 @@ pub(crate) struct TrafficLightProps {
     pub(crate) must_wait: bool,
 }
 
-/// The light of a final: a band with a word, and a tint over the page. The live region says its changes.
+/// The light of a final: a band with a word, and a tint over the page. The live region announces its changes.
 #[component]
 pub(crate) fn TrafficLight(&TrafficLightProps { light, must_wait }: &TrafficLightProps) -> Html {
     use_language();

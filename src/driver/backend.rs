@@ -11,8 +11,8 @@ use crate::driver::online::Online;
 use crate::memory::identity::Identity;
 use crate::net;
 
-/// Does ahead of time what the backend of a new player needs first, while that player types its name.
-/// `token` is the one that it will have in the game.
+/// Warms up WebRTC, the key pair and the socket for a new player while the person types a name. `token` is the token
+/// that the player will have in the game.
 pub(crate) fn prepare(game: GameId, token: String) {
     net::warm_up();
     net::prepare_offer();
@@ -44,7 +44,7 @@ impl Backend {
         }
     }
 
-    /// Takes what has happened in the browser. Returns it if it is for the session as it is.
+    /// Handles an event from the browser. Returns it if it goes to the session unchanged.
     pub(crate) fn handle(&mut self, now: Instant, incoming: Incoming) -> Option<Input> {
         match (self, incoming) {
             (Self::Online(online), incoming) => online.handle(now, incoming),
@@ -67,7 +67,7 @@ impl Backend {
         }
     }
 
-    /// When the backend needs to be called next, apart from the session's own wish.
+    /// When the backend next needs a tick, regardless of the session's timers.
     #[must_use]
     pub(crate) fn next_wake(&self) -> Option<Instant> {
         match self {
@@ -76,7 +76,7 @@ impl Backend {
         }
     }
 
-    /// The backend, if the game goes on without this page.
+    /// The online backend; `None` in a practice or a duel.
     #[must_use]
     pub(crate) fn online(&self) -> Option<&Online> {
         match self {
@@ -85,7 +85,7 @@ impl Backend {
         }
     }
 
-    /// The page is hidden. Returns the inputs that are needed if it is shown again.
+    /// Closes the network on `pagehide`. Returns the inputs to feed if the page is restored.
     pub(crate) fn page_hides(&mut self) -> Vec<Input> {
         match self {
             Self::Online(online) => online.page_hides(),

@@ -15,15 +15,15 @@ use crate::net::Socket;
 pub(crate) struct DoorDriver<S> {
     side: S,
     socket: Option<Socket>,
-    /// Rings in a hidden tab too, where a host waits while it sends the code to its friends.
+    /// An alarm rather than a window timer, because a host's tab is hidden while the host sends the code to friends.
     alarm: Alarm,
-    /// What has happened, in order. A socket's events are dropped with it.
+    /// The pending events, oldest first. Closing the socket discards that socket's events.
     heard: Rc<RefCell<Vec<Heard>>>,
     on_news: Callback<()>,
 }
 
 impl<S: Side> DoorDriver<S> {
-    /// Starts a side. `on_news` is called whenever something has happened, and must lead to [`Self::work`].
+    /// Starts a side. `on_news` is called for each new event, and must cause a call of [`Self::work`].
     pub(crate) fn start(side: S, on_news: Callback<()>) -> Self {
         let heard = Rc::default();
         let report = reporter(&heard, &on_news);
@@ -37,13 +37,13 @@ impl<S: Side> DoorDriver<S> {
         &self.side
     }
 
-    /// Tells the side something.
+    /// Applies `act` to the side, and then carries out the resulting actions.
     pub(crate) fn tell(&mut self, act: impl FnOnce(&mut S)) {
         act(&mut self.side);
         self.work();
     }
 
-    /// Hands the side what has happened, and does what it asks for.
+    /// Feeds the pending events to the side, and carries out its actions.
     pub(crate) fn work(&mut self) {
         loop {
             while let Some(action) = self.side.poll_output() {

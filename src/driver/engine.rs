@@ -1,4 +1,4 @@
-//! The session and what it works with.
+//! Connects the session to its backend and its alarm.
 
 use game::{Command, Connection, Direction, Event, Input, Output, Session, Snapshot};
 use protocol::delta::Profile;
@@ -27,7 +27,7 @@ impl Engine {
         &self.backend
     }
 
-    /// Takes what has happened in the browser.
+    /// Passes an event from the browser through the backend to the session.
     pub(super) fn handle(&mut self, incoming: Incoming) {
         if matches!(incoming, Incoming::Input(Input::Tick)) {
             self.alarm.rang();
@@ -63,12 +63,13 @@ impl Engine {
         self.alarm.set(wakes.into_iter().flatten().min(), clock::now());
     }
 
-    /// The page is hidden. Returns the inputs that are needed if it is shown again.
+    /// Closes the network on `pagehide`. Returns the inputs to feed if the page is restored.
     pub(super) fn page_hides(&mut self) -> Vec<Input> {
         self.backend.page_hides()
     }
 
-    /// What there is to show. The transport notices a dead socket some seconds before the session does.
+    /// The snapshot and the `Reach` to show. The transport notices a dead socket some seconds before the session does,
+    /// so the snapshot's connection state is corrected from the transport.
     pub(super) fn look(&self, now: Instant) -> (Snapshot, Reach) {
         let mut snapshot = self.session.snapshot(now);
         let penalty = self.session.fouls().map_or_else(Penalty::default, |fouls| Penalty {

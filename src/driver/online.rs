@@ -13,7 +13,7 @@ use crate::memory::identity;
 use crate::net::{Network, Sink};
 use crate::view_model::Obstacle;
 
-/// Everything that a session needs to play with other browsers. The tab stores the session until it is closed.
+/// Everything that a session needs to play with other browsers. The session is saved for as long as the tab is open.
 pub(crate) struct Online {
     /// The game under which the session is stored.
     game: GameId,
@@ -21,7 +21,7 @@ pub(crate) struct Online {
     network: Network,
     /// The player's key pair, with which the session signs.
     keys: KeyPair,
-    /// Takes the key pair's answers.
+    /// Receives the results of signing and verifying.
     sink: Sink,
 }
 
@@ -54,7 +54,7 @@ impl Online {
         }
     }
 
-    /// Takes what has happened in the browser, and drops what is closed.
+    /// Passes an event from the browser to the transport, and drops a link or socket that has closed.
     pub(crate) fn handle(&mut self, now: Instant, incoming: Incoming) {
         match incoming {
             Incoming::Input(Input::LinkDown { link }) => self.network.drop_link(link),
@@ -64,7 +64,7 @@ impl Online {
         self.transport.handle_input(now, incoming);
     }
 
-    /// Sends what the transport has for the network, up to its next input for the session.
+    /// Forwards the transport's outputs to the network until the transport yields an input for the session.
     pub(crate) fn poll_input(&mut self) -> Option<Input> {
         loop {
             match self.transport.poll_output()? {
@@ -81,14 +81,14 @@ impl Online {
         &self.transport
     }
 
-    /// Whether a link leads through the server's relay, or led through a TURN server when this was last asked.
+    /// Whether a link goes through the server's relay or a TURN server. The answer about TURN dates from the last call.
     pub(crate) fn is_relayed(&self, now: Instant, link: LinkId) -> bool {
         let connection = self.transport.connection(link);
         self.transport.is_relayed(now, link)
             || connection.is_some_and(|it| self.network.is_relayed(it))
     }
 
-    /// What stands between this page and others, as far as is known.
+    /// The known reason why this page may fail to reach others, if any.
     pub(crate) fn obstacle(&self) -> Option<Obstacle> {
         match (self.transport.has_relay()?, self.transport.webrtc()) {
             (true, _) => None,
@@ -98,13 +98,13 @@ impl Online {
         }
     }
 
-    /// The page is hidden. Returns the inputs that the transport needs if it is shown again.
+    /// Closes the network on `pagehide`. Returns the inputs that the transport needs if the page is restored.
     pub(crate) fn page_hides(&mut self) -> Vec<Input> {
         identity::release(self.game);
         self.network.close_all()
     }
 
-    /// A page that was hidden is shown again.
+    /// Marks the identity as in use again, after the page is restored from the back/forward cache.
     pub(crate) fn page_returns(&self) {
         identity::hold(self.game);
     }

@@ -13,9 +13,9 @@ use transport::Incoming;
 pub(crate) struct InputQueue(VecDeque<Incoming>);
 
 impl InputQueue {
-    /// Adds an input. When the queue is full a live message is dropped, which anti-entropy repairs, and so is a frame,
-    /// which the transport repairs. A control message can't be dropped alone; its link is returned and must be
-    /// closed. Any other input is always added: this page causes it, a few for each link at most.
+    /// Adds an input. A full queue drops live messages, which anti-entropy repairs, and frames, which the transport
+    /// repairs. It also drops control messages, but then returns the link, which the caller must close. All other
+    /// inputs are always added, because this page causes them, at most a few per link.
     #[must_use]
     pub(crate) fn push(&mut self, input: impl Into<Incoming>) -> Option<LinkId> {
         let full = self.0.len() >= INPUT_QUEUE;

@@ -24,7 +24,7 @@ enum Wait {
     /// A change.
     #[default]
     Change,
-    /// Its turn among the messages and timers that are due.
+    /// A zero-delay timer, which runs after the messages and timers that are already due.
     Turn { _timer: Timeout },
     /// The next frame.
     Frame { requested_at: Instant, _request: AnimationFrame },
@@ -39,19 +39,19 @@ impl Wait {
     }
 }
 
-/// By how many the late frames of a page outnumber the others, counted from the last time that they did not.
+/// A counter that rises with each late frame and falls with each punctual frame, but not below zero.
 #[derive(Clone, Copy, Debug, Default)]
 struct LateFrames(u8);
 
 impl LateFrames {
-    /// A frame is late if the page has waited this long for it, or a task is waiting this long. Below 15 frames a
-    /// second, motion looks broken anyway.
+    /// A frame is late if the page has waited this long for it, or if a task has been waiting this long. Below 15
+    /// frames a second, motion looks broken anyway.
     const LATE: Duration = Duration::from_millis(67);
     /// The count at which a device is too slow for motion. It takes more than a second to get there.
     const TOO_MANY: u8 = 20;
 
-    /// The count after a frame for which the page has waited this long. A device that is too slow stays so, because
-    /// its frames would be late again as soon as it had its motion back.
+    /// The count after a frame that took `wait`. Once a device is too slow, the count stays, because its frames would
+    /// be late again as soon as the animations resumed.
     fn after(self, wait: Duration) -> Self {
         if self.are_too_many() {
             self
@@ -67,8 +67,8 @@ impl LateFrames {
     }
 }
 
-/// Measures for how long tasks, and so the messages of other players, are held back. If frames are slow and keys are
-/// fast, Chromium runs nothing but these two.
+/// Measures how long the browser defers tasks, which include other players' messages. When frames are slow and keys are
+/// fast, Chromium runs only frames and key handlers.
 #[derive(Default)]
 struct TaskProbe {
     /// When the probe's task was posted, until it has run.
@@ -77,7 +77,7 @@ struct TaskProbe {
 }
 
 impl TaskProbe {
-    /// For how long the last task has been waiting. If it has run, posts another one.
+    /// How long the probe's task has been waiting. If the task has run, posts a new one and returns zero.
     fn wait(&mut self, now: Instant) -> Duration {
         if let Some(posted_at) = self.posted_at.get() {
             return now.saturating_since(posted_at);
@@ -96,7 +96,7 @@ pub(super) struct Screen {
     wait: RefCell<Wait>,
     /// Whether the next frame has a change to draw.
     stale: Cell<bool>,
-    /// Each page starts a new count.
+    /// Reset whenever the app moves to another page.
     late_frames: Cell<LateFrames>,
     tasks: RefCell<TaskProbe>,
     /// Held while the calm version is on.
@@ -112,8 +112,8 @@ impl Screen {
         self.drawings.get()
     }
 
-    /// The page may look different now. Calls `on_turn` when it can be drawn, unless a drawing waits
-    /// already.
+    /// Schedules a drawing, because the page may have changed. Calls `on_turn` when it is due, unless a drawing is
+    /// already scheduled.
     pub(super) fn change_comes(&self, on_turn: impl Fn() + 'static) {
         let mut wait = self.wait.borrow_mut();
         match *wait {
@@ -123,9 +123,9 @@ impl Screen {
         }
     }
 
-    /// This player presses. Calls `on_frame` when the next frame begins. While something moves, a task would come too
-    /// late for that frame, because Chromium holds tasks back after a key until it has painted. On a device that is too
-    /// slow nothing moves, and so the task is in time.
+    /// Schedules `on_frame` for the next frame after this player's press. During an animation a task would miss that
+    /// frame, because Chromium defers tasks after a key until it has painted. A device that is too slow has no
+    /// animations, so there the task is in time and no frame is requested.
     pub(super) fn press_comes(&self, on_frame: impl Fn() + 'static) {
         if !motion::is_too_slow() {
             self.stale.set(true);
@@ -186,7 +186,7 @@ impl Screen {
         }
     }
 
-    /// To be called when the timer has rung: it is no longer set.
+    /// Marks the timer as not set. Call this after it has rung.
     pub(super) fn rang(&self) {
         self.timer.take();
     }

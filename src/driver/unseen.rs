@@ -8,7 +8,7 @@ use protocol::time::Instant;
 use crate::browser::alarm::Alarm;
 use crate::browser::clock;
 
-/// How long a change waits, so that one drawing takes in many.
+/// The delay before a change is drawn, so that one drawing covers many changes.
 const DELAY: Duration = Duration::from_millis(60);
 
 /// Rings when a hidden page is to be drawn.
@@ -27,7 +27,7 @@ impl Unseen {
         self.ring_by(clock::now() + DELAY);
     }
 
-    /// The page was drawn. `next` is when it looks different although nobody has done anything.
+    /// Records a drawing. `next` is when the page will next change without any input.
     pub(super) fn drawn(&mut self, next: Option<Instant>) {
         self.due = None;
         self.alarm.rang();

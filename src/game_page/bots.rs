@@ -5,8 +5,8 @@ use protocol::name::Name;
 
 use crate::text::{self, words};
 
-/// The profiles of `count` bots. Each name says that it is a bot's, and differs from the others. As far as there are
-/// enough colours, each bot's differs from the player's and from another bot's.
+/// The profiles of `count` bots, with distinct names that mark them as bots. While there are enough colours, each bot's
+/// colour differs from the player's and from the other bots'.
 pub(super) fn profiles(count: u8, seed: u64, players: Colour) -> impl Iterator<Item = Profile> {
     (0..count).map(move |index| {
         let (animals, at) = (words().animals(), usize::from(index));

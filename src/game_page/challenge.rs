@@ -1,5 +1,4 @@
-//! Ghosts of rounds that people have played: the one of a challenge, which the page's address holds, and
-//! that of the person's own best round.
+//! Ghosts of recorded rounds: a challenge's ghost, from the page's address, and the ghost of the person's best round.
 
 use practice::{Ghost, GhostError, Opponent};
 use protocol::delta::{Colour, Profile};
@@ -43,7 +42,7 @@ pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
     Opposition { opponents, settings }
 }
 
-/// One round of the ghost's own length against it. The player keeps its colour.
+/// A single round against the ghost, as long as its recording. If their colours clash, the ghost's colour changes.
 pub(super) fn challenge(ghost: Ghost, mine: Colour) -> Opposition {
     let name = ghost.profile().name.to_string();
     let colour = ghost.profile().colour;

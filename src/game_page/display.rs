@@ -9,8 +9,8 @@ use crate::components::{Preference, sound_switch, use_language, use_wake_lock};
 use crate::memory::preferences;
 use crate::text::words;
 
-/// How often the page looks whether sound is allowed, in milliseconds. The browser's own event would come between the
-/// two halves of a click, which would then turn off the sound that it has just allowed.
+/// The interval for polling whether sound is allowed, in milliseconds. The browser's own event would fire in the middle
+/// of a click, and the rest of that click would then turn the sound off again.
 const POLL_MS: u32 = 1_000;
 
 /// The interval at which a display that has failed tries again, in milliseconds. Somebody may start the game,

@@ -27,7 +27,7 @@ pub(crate) enum Msg {
 pub(super) struct Knock {
     pub(super) number: u32,
     pub(super) name: String,
-    /// How many others wait behind it.
+    /// The number of further people waiting.
     pub(super) more: usize,
 }
 
@@ -36,17 +36,17 @@ pub(super) struct Door {
     /// Whether this page is a display.
     is_display: bool,
     on_news: Callback<()>,
-    /// It stays the same, so that the parts that get it are not drawn again.
+    /// Created once, so that the components that receive it are not re-rendered.
     on_open: Callback<bool>,
     /// `None` before the first snapshot, and after the end of the session.
     driver: Option<DoorDriver<Member>>,
-    /// The host's choice to let in everybody who has the code. Without one, that holds while a display shows it.
+    /// Whether the host lets in everybody who has the code. If `None`, they are let in while the game has a display.
     chosen: Option<bool>,
     policy: Policy,
 }
 
 impl Door {
-    /// `send` must lead to [`Self::update`].
+    /// `send` must forward its messages to [`Self::update`].
     pub(super) fn new(is_display: bool, send: &Callback<Msg>) -> Self {
         let (on_news, on_open) = (send.reform(|()| Msg::News), send.reform(Msg::Open));
         Self { is_display, on_news, on_open, driver: None, chosen: None, policy: Policy::Ask }
@@ -75,7 +75,7 @@ impl Door {
         self.driver = None;
     }
 
-    /// Holds the code or looks it up, whichever the session that is shown asks for. Only an online game has a door.
+    /// Follows the session: the host holds the code, and other players look it up. Only an online game has a door.
     pub(super) fn follow(&mut self, playing: Option<&Playing>) {
         let shown = playing.map(Playing::shown).filter(|it| it.company() == Company::Online);
         let Some(shown) = shown else { return };
@@ -123,7 +123,7 @@ impl Door {
         self.driver.as_ref()?.side().code()
     }
 
-    /// The knock that the host is asked about on this page. A round is not interrupted.
+    /// The knock to ask the host about on `page`. `None` during a round, which must not be interrupted.
     pub(super) fn question(&self, page: Page) -> Option<Knock> {
         if page.heading_of() == Page::Playing { None } else { self.knock() }
     }

@@ -23,8 +23,8 @@ use crate::memory::{last_game, person};
 use crate::text::words;
 use crate::view_model::{Page, Route, Seat};
 
-/// How long the page calmly waits for an absent host, in milliseconds. A host's phone often still shows the messenger
-/// when the first friend opens the invitation. After this time the page says that the link may be wrong.
+/// How long the page waits for an absent host before it says that the link may be wrong, in milliseconds. A host's
+/// phone often still shows the messenger when the first friend opens the invitation.
 const PATIENCE_MS: u32 = 60_000;
 
 pub(crate) enum Msg {
@@ -34,7 +34,7 @@ pub(crate) enum Msg {
         identity: Identity,
         in_use: bool,
     },
-    /// The player's key is there; none if the script that keeps the keys could not be loaded.
+    /// The player's key pair has been opened. `keys` is `None` if the key script could not be loaded.
     KeyOpened {
         game: GameId,
         identity: Identity,
@@ -51,7 +51,7 @@ pub(crate) enum Msg {
 
 /// How far the player has come into the game.
 pub(super) enum State {
-    /// Another tab may use the identity that this tab stored, and is asked.
+    /// Waiting for the other tabs to say whether one of them uses this tab's stored identity.
     CheckingTab(
         #[expect(dead_code, reason = "the question is withdrawn when it is dropped")] Probe,
     ),
@@ -71,7 +71,7 @@ pub(super) enum State {
 }
 
 pub(super) struct Callbacks {
-    /// It must lead to [`Entry::update`].
+    /// Must forward its messages to [`Entry::update`].
     pub(super) send: Callback<Msg>,
     /// Called when this tab turns out to have no identity in the game.
     pub(super) on_identity_lost: Callback<()>,
@@ -87,7 +87,7 @@ pub(super) struct Entry {
 }
 
 impl Entry {
-    /// Begins to enter a game, or without one the practice or the duel that the address asks for.
+    /// Starts to enter `game`. If that is `None`, starts the practice or the duel that the address asks for.
     pub(super) fn new(game: Option<GameId>, is_display: bool, callbacks: Callbacks) -> Self {
         let (state, _parking) = match game {
             None => (play_at_this_device(&callbacks), None),
@@ -160,7 +160,7 @@ impl Entry {
         }
     }
 
-    /// Whether the game could not be entered, or has ended by a failure. A removal is none.
+    /// Whether the game could not be entered, or has ended in a failure. Being removed does not count as a failure.
     pub(super) fn has_failed(&self) -> bool {
         let connection = self.snapshot().map(|snapshot| snapshot.connection);
         matches!(self.state, State::Keyless)
@@ -209,14 +209,14 @@ fn come_back(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
     }
 }
 
-/// Forgets who this tab was in the game, so that its person can join as a new player.
+/// Forgets this tab's identity in the game, so that the person can join as a new player.
 fn be_a_stranger(game: GameId, callbacks: &Callbacks) -> State {
     identity::forget(game);
     callbacks.on_identity_lost.emit(());
     State::Stranger
 }
 
-/// Enters a game as a display: as the one that this tab was before a reload, or as a new one.
+/// Enters a game as a display. Reuses the display identity from before a reload if possible.
 fn display(game: GameId, callbacks: &Callbacks) -> State {
     let stored = Identity::load(game).filter(|identity| identity.profile.is_display());
     // A duplicate of the tab is another display.

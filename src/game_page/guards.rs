@@ -1,4 +1,4 @@
-//! Keeps input from doing what the player did not mean: a tap on a button that has just appeared, and Back in a match.
+//! Guards against unintended input: a tap on a button that has just appeared, and Back during a match.
 
 use game::{Snapshot, StartGate};
 use yew::Callback;
@@ -7,7 +7,7 @@ use crate::browser::back::BackGuard;
 use crate::browser::sleep::Sleep;
 use crate::view_model::Page;
 
-/// What decides which buttons a page has, and where.
+/// The state that determines which buttons a page has, and where they are.
 #[derive(Clone, Copy, PartialEq)]
 struct Controls {
     page: Page,
@@ -23,7 +23,7 @@ pub(super) struct Guards {
     sleep: Sleep,
     back: BackGuard,
     controls: Option<Controls>,
-    /// Whether the player has gone back in a match, and has not said yet what it meant.
+    /// Whether the player has pressed Back during a match, and has not yet confirmed or cancelled leaving.
     asks_to_leave: bool,
 }
 

@@ -45,7 +45,7 @@ impl PartialEq for MatchPages {
 }
 
 impl MatchPages {
-    /// Downloads the pages, unless they are there. The second part must be loaded already.
+    /// Downloads the pages, unless they are already loaded. The second part must be loaded first.
     pub(crate) async fn load() -> Self {
         let loaded = code();
         #[cfg(feature = "split")]
@@ -54,7 +54,7 @@ impl MatchPages {
     }
 }
 
-/// With the feature `split` the attribute makes this function asynchronous, and it first loads the third part.
+/// With the feature `split`, the attribute turns this into an async function that downloads the third part first.
 #[cfg_attr(feature = "split", wasm_split_helpers::wasm_split(pages, fallible))]
 fn code() -> Result<Code, LoadError> {
     Ok(Code { draw })

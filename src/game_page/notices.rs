@@ -10,8 +10,8 @@ use crate::view_model::News;
 /// How long a toast is shown: time to look up and read a few words.
 const SHOWN_MS: u32 = 4_000;
 
-/// The greatest number of toasts at once. Only the newest is seen, but a screen reader reads all. A
-/// further one replaces the oldest.
+/// The maximum number of toasts; a new toast then replaces the oldest. Only the newest is visible, but a screen reader
+/// reads all.
 const MAX_TOASTS: usize = 4;
 
 #[derive(Clone, Copy)]
@@ -36,7 +36,7 @@ pub(super) struct Notices {
 }
 
 impl Notices {
-    /// `send` must lead to [`Self::update`].
+    /// `send` must forward its messages to [`Self::update`].
     pub(super) fn new(send: Callback<Msg>) -> Self {
         Self { send, toasts: Vec::new(), last_id: 0, announcement: AttrValue::default() }
     }
@@ -71,7 +71,7 @@ impl Notices {
         self.toasts.last().map(|toast| toast.text.clone())
     }
 
-    /// The element is always there, because a screen reader reads out changes only of an element that it knows.
+    /// The live region is always rendered: a screen reader announces changes only in an element that already existed.
     pub(super) fn view_toasts(&self) -> Html {
         html! {
             <div class="toasts" role="status">
@@ -80,7 +80,7 @@ impl Notices {
         }
     }
 
-    /// Announcements are about the time, so they interrupt other speech.
+    /// Announcements are time-critical, so they interrupt other speech.
     pub(super) fn view_announcement(&self) -> Html {
         html! { <p class="said" aria-live="assertive">{ &self.announcement }</p> }
     }

@@ -47,7 +47,7 @@ impl Playing {
                     send.emit(Msg::PlayerRequested);
                 })
             });
-        // A practice has no link. The address may hold that of a lobby which waits meanwhile.
+        // A practice has no link. The address may hold the link of a lobby that stays open during the practice.
         let invitation = match address::invitation() {
             Some(invitation) if company == Company::Online => invitation,
             _ => Invitation::public(game),
@@ -108,7 +108,7 @@ impl Playing {
         self.records.challenge(&self.identity.profile)
     }
 
-    /// Hands a wish of the player to the session. A changed profile is kept for a reload, and for other games.
+    /// Passes a player's control to the session. A changed profile is stored for a reload, and for other games.
     pub(super) fn control(&mut self, control: Control) {
         if let (Control::Profile(profile), Company::Online) = (&control, self.shown.company()) {
             person::remember_change(&self.identity.profile, profile);

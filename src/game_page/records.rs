@@ -1,5 +1,5 @@
-//! What a game page keeps of the rounds that it has seen: their course for the chart, and this player's presses for its
-//! best score and for a challenge.
+//! A game page's records of past rounds: the scores over time for the chart, and this player's presses for the personal
+//! best and for a challenge.
 
 use game::Snapshot;
 use protocol::delta::Profile;

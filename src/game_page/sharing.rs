@@ -13,7 +13,7 @@ use crate::text::words;
 #[derive(PartialEq, Properties)]
 pub(super) struct InviteProps {
     pub(super) invitation: invitation::Invitation,
-    /// The origin at which other machines reach the page, if it is not that of the address.
+    /// The origin at which other machines reach the page, if it differs from the page's own origin.
     pub(super) origin: Option<AttrValue>,
     /// Whether the host lets nobody new in.
     pub(super) is_closed: bool,
@@ -56,8 +56,8 @@ fn link_to(url: String, local: bool) -> SharedLink {
     SharedLink { url, local, on_copy: Callback::noop(), on_share: None }
 }
 
-/// Gives a link its buttons: one copies the field with this id, and one opens the system's share sheet where there is
-/// one. Returns the link, and what there is to say about the last copy of it.
+/// Adds two callbacks to a link: to copy the field with the id `field`, and to open the system's share sheet if
+/// available. Returns the link, and the message about its last copy.
 #[hook]
 fn use_sharing(field: &'static str, link: SharedLink) -> (SharedLink, Option<&'static str>) {
     let last_copy = use_state(|| None::<(String, Copied)>);

@@ -21,7 +21,7 @@ pub(super) struct StatisticsProps {
     pub(super) snapshot: Option<Rc<Snapshot>>,
     /// Measures the running session.
     pub(super) meter: Option<Callback<(), Option<Statistics>>>,
-    /// Takes the sentence that says how a copy went.
+    /// Receives the message about the outcome of a copy.
     pub(super) on_notice: Callback<&'static str>,
     pub(super) on_close: Callback<MouseEvent>,
 }

@@ -15,13 +15,13 @@ pub(super) struct Surroundings {
     /// Whether key presses go to this window.
     pub(super) has_focus: bool,
     pub(super) is_online: bool,
-    /// The origin at which other machines reach the page, if it is not that of the address.
+    /// The origin at which other machines reach the page, if it differs from the page's own origin.
     pub(super) origin: Option<AttrValue>,
     _listeners: [[EventListener; 2]; 2],
 }
 
 impl Surroundings {
-    /// `send` must lead to [`Self::update`]. Only a page that invites others needs the origin.
+    /// `send` must forward its messages to [`Self::update`]. Only a page that invites others needs the origin.
     pub(super) fn new(needs_origin: bool, send: Callback<Msg>) -> Self {
         let (on_focus, on_online) = (send.reform(Msg::Focus), send.reform(Msg::Online));
         if needs_origin {

@@ -22,7 +22,7 @@ use crate::text::{self, Failure, Remedy, words};
 use crate::view_model::{self, Company, Page};
 
 impl GamePage {
-    /// The whole page. A display has no menu, and above its content only the warning of a lost network.
+    /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
         if self.plays_meanwhile {
             return self.practice_meanwhile(ctx);
@@ -199,7 +199,7 @@ impl GamePage {
         }
     }
 
-    /// The page that is on the screen. It differs from that of the session while its code is not loaded.
+    /// The page on the screen. It differs from the session's page while the code for that page is not loaded.
     pub(super) fn drawn_page(&self, ctx: &Context<Self>) -> Page {
         match ctx.props().match_pages {
             MatchPages::Coming if self.needs_match_pages(ctx) => Page::Connecting,
@@ -250,14 +250,14 @@ pub(super) fn reactions(ctx: &Context<GamePage>) -> Html {
     html! { <Checkbox label={words().show_reactions()} checked={preferences::wants_reactions()} {on_change} /> }
 }
 
-/// The label of the way from a practice to a game with people.
+/// The label of the button that leads from a practice to a game with people.
 pub(super) fn friends_label(props: &GamePageProps) -> &'static str {
     if props.lobby.is_some() { words().back_to_lobby() } else { words().play_with_friends() }
 }
 
 fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {
     if ctx.props().is_display {
-        // Nobody plays at a display, so all that it offers is to try again.
+        // Nobody plays at a display, so it offers only a retry.
         failure.remedies = &[Remedy::TryAgain];
     }
     let on_leave = ctx.props().on_leave.clone();

@@ -19,8 +19,8 @@ use crate::browser::storage::Memory;
 pub(crate) struct Identity {
     /// How often the page was loaded again with this identity.
     pub(crate) incarnation: u16,
-    /// The secret that proves to the signalling server that a reloaded page is the same client. The
-    /// browser keeps the player's key pair under the same name.
+    /// The secret that proves to the signalling server that a reloaded page is the same client. It is also the name
+    /// under which the browser stores the player's key pair.
     pub(crate) token: String,
     /// How the player came to the game.
     pub(crate) opening: Opening,
@@ -35,7 +35,7 @@ impl Identity {
         Self { incarnation: 0, token: random::token(), opening, profile }
     }
 
-    /// The same player in its next incarnation; `None` after the last.
+    /// The same player in its next incarnation; `None` if the number would overflow.
     #[must_use]
     pub(crate) fn next_incarnation(self) -> Option<Self> {
         Some(Self { incarnation: self.incarnation.checked_add(1)?, ..self })
@@ -123,7 +123,7 @@ pub(crate) fn load_session(game: GameId) -> Option<Vec<u8>> {
     Memory::Tab.load_bytes(&saved_key(game))
 }
 
-/// The time since [`save_session`] stored it, by the wall clock; zero if that was stepped back.
+/// The time since the last [`save_session`], by the wall clock; zero if the clock was set back.
 #[must_use]
 pub(crate) fn session_age(game: GameId) -> Duration {
     let saved_at = Memory::Tab.load(&saved_at_key(game)).and_then(|text| text.parse().ok());
@@ -138,7 +138,7 @@ pub(crate) fn save_code(code: JoinCode) {
     Memory::Tab.save(CODE, &code.to_string());
 }
 
-/// The code that [`save_code`] stored, which may be that of an earlier game.
+/// The code that [`save_code`] stored. It may belong to an earlier game.
 #[must_use]
 pub(crate) fn load_code() -> Option<JoinCode> {
     Memory::Tab.load(CODE)?.parse().ok()
@@ -151,8 +151,8 @@ pub(crate) fn forget(game: GameId) {
     }
 }
 
-/// Marks this tab's identity as in use by a page. A page that finds the mark when it is loaded is in
-/// a duplicate of the tab, or follows a crash.
+/// Marks this tab's identity as in use. If a page finds the mark when it loads, the tab was duplicated or the previous
+/// page crashed.
 pub(crate) fn hold(game: GameId) {
     Memory::Tab.save(&held_key(game), "");
 }
@@ -168,7 +168,7 @@ pub(crate) fn is_held(game: GameId) -> bool {
     Memory::Tab.load(&held_key(game)).is_some()
 }
 
-/// This tab's player as a text that [`move_in`] takes in another tab.
+/// Serialises this tab's player for [`move_in`] in another tab.
 fn packed(game: GameId) -> String {
     // The saved session comes last, because it can contain line breaks.
     let mut text = String::new();
@@ -179,7 +179,7 @@ fn packed(game: GameId) -> String {
     text
 }
 
-/// Removes a player from this tab, and returns it as a text that [`move_in`] takes in another tab.
+/// Removes the player from this tab, and returns it serialised for [`move_in`] in another tab.
 #[must_use]
 pub(crate) fn move_out(game: GameId) -> String {
     let text = packed(game);
@@ -194,16 +194,16 @@ const PARKED: &str = "seesaw.parked";
 /// same link.
 const PARKED_MS: u64 = 8 * 24 * 3_600_000;
 
-/// Keeps a copy of this tab's player for other tabs, because this one is hidden or has left the game. Phones suspend
-/// a hidden tab, so that it answers nobody, and may close it.
+/// Stores a copy of this tab's player for other tabs, when this tab is hidden or leaves the game. Phones suspend a
+/// hidden tab, which then can't answer, and may close it.
 pub(crate) fn park(game: GameId) {
-    // A player that went on in another tab is parked by that one.
+    // If the player has moved to another tab, that tab parks it.
     if Identity::load(game).is_some() {
         Memory::Person.save(PARKED, &format!("{game} {} {}", clock::wall_millis(), packed(game)));
     }
 }
 
-/// Whether the parked player is this tab's, and no other tab has gone on as it.
+/// Whether the parked player is this tab's player, and no other tab has taken it over.
 #[must_use]
 pub(crate) fn is_parked(game: GameId) -> bool {
     let key = |player: Identity| (player.token, player.incarnation);

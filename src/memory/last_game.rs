@@ -8,7 +8,7 @@ use crate::browser::storage::Memory;
 
 const KEY: &str = "seesaw.last-game";
 
-/// How long the game is looked for, in milliseconds: six hours, which is longer than a party.
+/// How long the last game is offered, in milliseconds: six hours, which is longer than a party.
 const LOOKED_FOR_MS: u64 = 6 * 3_600_000;
 
 /// Stores the invitation of a game whose tab is being hidden or closed.

@@ -1,5 +1,5 @@
-//! Messages between the tabs of one browser about their players. By them a duplicated tab is noticed,
-//! and a player can go on in another tab.
+//! Messages between the tabs of one browser about their players. They detect a duplicated tab, and let a player
+//! continue in another tab.
 
 use core::cell::RefCell;
 use std::rc::Rc;
@@ -18,29 +18,29 @@ const CHANNEL: &str = "seesaw.identity";
 /// its main thread is busy. Only a player who comes back after a crash, or in a duplicated tab, waits.
 pub(crate) const ANSWER_MS: u32 = 150;
 
-/// How long an answer is of use to a page that does not wait for it.
+/// How long a page that does not block on an answer still accepts one.
 pub(crate) const LATE_ANSWER_MS: u32 = 10_000;
 
-/// How long a tab may take to give its player away, which includes that it saves its session and leaves
-/// the game. A tab that takes longer is closed or suspended.
+/// The timeout for a tab to hand over its player, including saving its session and leaving the game. A tab that takes
+/// longer is taken to be closed or suspended.
 const HANDOVER_MS: u32 = 1_000;
 
-/// Begins a question for the player with a token, or for any player of a game.
+/// The prefix of a query for the player with a given token, or for any player of a game.
 const QUESTION: &str = "who is ";
 
-/// Begins an answer, which ends with the player's token.
+/// The prefix of an answer, which ends with the player's token.
 const ANSWER: &str = "this is ";
 
-/// Begins the request of another tab to go on as the player with a token. The time of the request follows.
+/// The prefix of a request to take over the player with a given token. The message ends with the time of the request.
 const REQUEST: &str = "give me ";
 
-/// Begins the text of a player that leaves its tab.
+/// The prefix of a message that carries a serialised player to its new tab.
 const HANDOVER: &str = "take ";
 
-/// Tells a tab that did not answer that another one has taken its player.
+/// The prefix of a notice to an unresponsive tab that another tab has taken its player.
 const TAKEN: &str = "taken ";
 
-/// The beginning of a message, and the name or token that it is about.
+/// Builds the start of a message from its prefix and the name or token that it concerns.
 fn about(beginning: &str, name: &str) -> String {
     beginning.to_owned() + name + ":"
 }
@@ -58,8 +58,8 @@ pub(crate) struct TabResponder {
 }
 
 impl TabResponder {
-    /// Answers questions for this token and for players of this game. Calls `on_request` when another
-    /// tab wants to go on as this player. Where tabs have no channels, no tab asks either.
+    /// Answers queries for this token and for players of this game. Calls `on_request` when another tab wants to take
+    /// over this player. Without `BroadcastChannel` it does nothing, and no tab can ask.
     #[must_use]
     pub(crate) fn of(game: GameId, token: String, on_request: impl Fn() + 'static) -> Self {
         let game = game.to_string();
@@ -73,7 +73,7 @@ impl TabResponder {
             if message == about(TAKEN, &token) {
                 on_request();
             }
-            // It gets the request late as well, when nobody waits for the player any more.
+            // A suspended tab also gets the request late. Ignore it if the requesting tab has already timed out.
             let asked_at = message.strip_prefix(&about(REQUEST, &token));
             let asked_at = asked_at.and_then(|at| at.parse::<u64>().ok());
             if asked_at
@@ -123,7 +123,7 @@ pub(crate) fn hand_over(game: GameId, token: &str) {
     send(&(about(HANDOVER, token) + &identity::move_out(game)), drop);
 }
 
-/// A wish to go on as the player of another tab. Dropping it withdraws the wish.
+/// A pending request to take over another tab's player. Dropping it cancels the request.
 pub(crate) struct Takeover {
     _channel: Option<TabChannel>,
     _timeout: Timeout,

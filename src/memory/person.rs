@@ -34,8 +34,8 @@ pub(crate) fn remember(profile: &Profile) {
     remember_colour(profile);
 }
 
-/// Stores what the person has changed of its profile in a game. The game may have given the player another
-/// colour, which is not the person's choice.
+/// Stores only the parts of the profile that the person changed in a game. The game may have assigned another colour,
+/// which must not be stored as the person's choice.
 pub(crate) fn remember_change(before: &Profile, after: &Profile) {
     if before.name != after.name {
         remember_name(after);

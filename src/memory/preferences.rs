@@ -25,9 +25,8 @@ const NO_REACTIONS_KEY: &str = "seesaw.no-reactions";
 /// The key is present if the keys A and D and gamepads are wanted.
 const EXTRA_KEYS_KEY: &str = "seesaw.letters";
 
-/// Offers the languages of the page, and sets the one that the person chose, else the first of the
-/// browser's languages that is offered, else English. Calls `done` when it is set, or can't be. To be
-/// called once, when the app starts.
+/// Registers the page's languages and selects one: the person's choice, else the browser's first preference on offer,
+/// else English. Calls `done` when the language is set or has failed to load. Call this once, when the app starts.
 pub(crate) fn apply_language(done: impl FnOnce() + 'static) {
     for OfferedLanguage { code, name, file } in language::offered() {
         text::offer(code, name, file);
@@ -36,14 +35,13 @@ pub(crate) fn apply_language(done: impl FnOnce() + 'static) {
     set_language(language.unwrap_or_else(text::current_language), Box::new(done));
 }
 
-/// Sets the page's language, on later visits too. Calls `done` when it is set, or can't be now.
+/// Sets the page's language and stores the choice. Calls `done` when the language is set or has failed to load.
 pub(crate) fn choose_language(language: &'static Language, done: impl FnOnce() + 'static) {
     Memory::Person.save(LANGUAGE_KEY, language.code);
     set_language(language, Box::new(done));
 }
 
-/// Whether the page plays sounds. A big screen does until they are turned off, and another page once they are
-/// turned on.
+/// Whether the page plays sounds. They are on by default on a big screen, and off by default elsewhere.
 #[must_use]
 pub(crate) fn wants_sounds() -> bool {
     if address::is_display() {
@@ -105,7 +103,7 @@ pub(crate) fn unlock_sounds() {
     }
 }
 
-/// Stores a key that has a meaning by being present, or removes it.
+/// Stores a flag as the presence or absence of `key`.
 fn mark(key: &str, is_marked: bool) {
     if is_marked {
         Memory::Person.save(key, "");
@@ -123,7 +121,7 @@ fn preferred_language() -> Option<&'static Language> {
     language::preferred().find_map(|tag| text::language_of_tag(&tag))
 }
 
-/// A generic `done` would add a second copy of the future to the app.
+/// `done` is boxed, because a generic would add a second copy of the future to the app.
 fn set_language(language: &'static Language, done: Box<dyn FnOnce()>) {
     spawn(async move {
         if !language.is_loaded()
@@ -132,7 +130,7 @@ fn set_language(language: &'static Language, done: Box<dyn FnOnce()>) {
         {
             language.load(texts);
         }
-        // The person may have chosen another one while the texts were loaded.
+        // The person may have chosen another language while the texts were loading.
         if chosen_language().is_none_or(|chosen| chosen == language) {
             text::use_language(language);
             language::mark_page(text::current_language().code);

@@ -1,4 +1,4 @@
-//! Calls of WebRTC's methods that survive an extension which has replaced them. Such a method may be missing, throw,
+//! Calls WebRTC methods defensively, because an extension may have replaced them. Such a method may be missing, throw,
 //! or return anything. An exception that web-sys does not expect would leave the app's state half changed.
 
 use js_sys::{Array, Function, Promise, Reflect};
@@ -8,7 +8,7 @@ use wasm_bindgen::{JsCast, JsValue};
 ///
 /// # Errors
 ///
-/// There is no such method, or its exception.
+/// The method is missing or throws.
 pub(super) fn call(target: &JsValue, name: &str, values: &[&JsValue]) -> Result<JsValue, JsValue> {
     let method: Function = Reflect::get(target, &name.into())?.dyn_into()?;
     Reflect::apply(&method, target, &values.iter().collect::<Array>())
@@ -24,6 +24,6 @@ pub(super) fn promise(target: &JsValue, name: &str, values: &[&JsValue]) -> Prom
 
 /// Closes a peer connection.
 pub(super) fn close(connection: &JsValue) {
-    // One that can't be closed was never open.
+    // A connection that can't be closed was never open.
     let _ = call(connection, "close", &[]);
 }

@@ -40,15 +40,14 @@ pub(super) enum Sent {
     No,
 }
 
-/// A data channel that both sides make by themselves, with an id that is agreed on beforehand. It
-/// closes with its peer connection.
+/// A pre-negotiated data channel: each side creates it with the same id. It closes with its peer connection.
 pub(super) struct DataChannel {
     channel: RtcDataChannel,
     congested: Cell<bool>,
 }
 
 impl DataChannel {
-    /// Makes the channel on a new connection. The error is the browser's exception, or what it made in its place.
+    /// Creates the channel on a new connection. The error is the exception, or a returned value that is not a channel.
     pub(super) fn new(connection: &RtcPeerConnection, which: Channel) -> Result<Self, JsValue> {
         let init = RtcDataChannelInit::new();
         init.set_negotiated(true);
@@ -93,7 +92,7 @@ impl DataChannel {
         if over && !self.congested.replace(true) { Sent::AndCongested } else { Sent::Yes }
     }
 
-    /// Whether the channel was congested; it no longer is.
+    /// Clears the congestion flag, and returns its previous value.
     pub(super) fn take_congested(&self) -> bool {
         self.congested.take()
     }
@@ -104,9 +103,8 @@ impl DataChannel {
     }
 }
 
-/// The bytes of a message. The app sends no texts: one becomes an empty message, which the session
-/// refuses. Of a message that is too long only one byte more than the bound is copied, by which the
-/// session refuses it.
+/// The bytes of a message. The app never sends text, so a text message becomes an empty one, which the session refuses.
+/// An oversized message is cut to one byte over the limit, so that the session refuses it too.
 fn bytes(event: &Event) -> Vec<u8> {
     let data = event.dyn_ref::<MessageEvent>().map_or(JsValue::NULL, MessageEvent::data);
     let Some(buffer) = data.dyn_ref::<ArrayBuffer>() else { return Vec::new() };

@@ -1,5 +1,4 @@
-//! The ICE servers, by which two browsers find an address at which each reaches the other, and the
-//! path that they found.
+//! Configures the ICE servers, which help two browsers find a path to each other, and inspects the selected path.
 //!
 //! The configuration also says whether players may see each other's addresses. That fails closed: a connection gathers
 //! no candidates until the policy is known.
@@ -28,12 +27,12 @@ const POLICY: &str = "iceTransportPolicy";
 ///
 /// # Errors
 ///
-/// The browser's exception: it makes no more connections.
+/// The browser's exception, if it refuses to create another connection.
 pub(super) fn connection() -> Result<RtcPeerConnection, JsValue> {
     let configuration = Object::new();
     choose_policy(&configuration)?;
     let connection = RtcPeerConnection::new_with_configuration(configuration.unchecked_ref())?;
-    // Whatever an extension has made, it must take listeners.
+    // An extension may have replaced the constructor, so check that the result at least accepts listeners.
     Ok(JsValue::from(connection).dyn_into::<EventTarget>()?.unchecked_into())
 }
 
@@ -49,7 +48,7 @@ pub(crate) fn warm_up() {
     });
 }
 
-/// If the page or its address forbids direct paths, that holds whatever the file says.
+/// Sets the policy to `relay` if the page or its address forbids direct paths. This overrides the file.
 fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
     if wants_relay() || meta(RELAY_ONLY).is_some() {
         Reflect::set(configuration, &POLICY.into(), &"relay".into())?;
@@ -57,9 +56,9 @@ fn choose_policy(configuration: &JsValue) -> Result<(), JsValue> {
     Ok(())
 }
 
-/// Fetches the configuration and applies it to a connection, which must not have a description of
-/// its own yet, or be about to restart ICE. The browser's HTTP cache answers as long as the server
-/// allows. The query of the page's address is passed on.
+/// Fetches the configuration and applies it to a connection. The connection must either have no local description yet,
+/// or be about to restart ICE. The browser's HTTP cache answers for as long as the server allows. The query of the
+/// page's address is passed on.
 ///
 /// A site may have no such file, and a browser may refuse what it says: Firefox before version 119 has no
 /// `setConfiguration`. The connection then has no ICE servers, and still finds a path within one network.
@@ -93,7 +92,7 @@ fn is_missing(error: &JsValue) -> bool {
 ///
 /// # Errors
 ///
-/// The browser's exception: the browser's report has another form.
+/// The browser's exception, if the statistics are unavailable or have an unexpected form.
 pub(super) async fn is_relayed(connection: &RtcPeerConnection) -> Result<bool, JsValue> {
     let report =
         Object::from_entries(&JsFuture::from(promise(connection, "getStats", &[])).await?)?;

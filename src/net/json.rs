@@ -1,5 +1,5 @@
-//! Signalling messages as JSON, through the browser's own parser. `serde_json` would add 15 kB, a
-//! tenth, to what is loaded until the lobby, for a dozen messages in a game.
+//! Encodes and decodes signalling messages with the browser's own JSON functions. A game has only a dozen such
+//! messages, and `serde_json` would add 15 kB, or a tenth, to the download before the lobby.
 
 use js_sys::{JSON, Object, Reflect};
 use protocol::signalling::{Candidate, Description, Envelope, Kind, Payload, SERIALIZATION};
@@ -125,12 +125,12 @@ impl Writer {
     }
 }
 
-/// Reads properties of a parsed value; one that is missing or of another type is `None`.
+/// Reads properties of a parsed value. A property that is missing or has the wrong type reads as `None`.
 pub(super) struct Reader(pub(super) JsValue);
 
 impl Reader {
     pub(super) fn value(&self, key: &str) -> JsValue {
-        // It throws on a value that is not an object and so has no properties.
+        // `Reflect::get` throws if the value is not an object.
         Reflect::get(&self.0, &key.into()).unwrap_or_default()
     }
 

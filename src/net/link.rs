@@ -1,11 +1,10 @@
 //! A connection to a peer: two data channels, and the exchange of descriptions and candidates that
 //! leads to them.
 //!
-//! Candidates are not held back here. The session does that: it sends its own after it sent the
-//! description, and hands in the other side's after [`Command::MakeAnswer`] or
-//! [`Command::TakeAnswer`]. Both commands call `setRemoteDescription` before they return, and the
-//! browser runs a later `addIceCandidate` after it (the operations chain of W3C WebRTC section
-//! 4.4.1.2).
+//! Candidates are not buffered here, because the session orders them. It sends local candidates after the description,
+//! and passes in remote candidates after [`Command::MakeAnswer`] or [`Command::TakeAnswer`]. Both commands call
+//! `setRemoteDescription` before they return, so the browser runs any later `addIceCandidate` after it (the operations
+//! chain of W3C WebRTC section 4.4.1.2).
 //!
 //! [`Command::MakeAnswer`]: game::Command::MakeAnswer
 //! [`Command::TakeAnswer`]: game::Command::TakeAnswer
@@ -34,14 +33,14 @@ use super::ice;
 use super::json;
 use crate::browser::spawn;
 
-/// How long a link that is being closed may take to send what was given to it. A message and its
-/// acknowledgement take one round trip; a peer that has not answered in a second is not there.
+/// How long a closing link may take to flush its messages. A message and its acknowledgement take one round trip, and a
+/// peer that has not answered in a second is gone.
 ///
 /// Closing the connection at once lets a short message through, but not many: of twenty messages of
 /// 16 kB none arrived in Chromium 156, and all when the channel was closed first.
 const CLOSE_MS: u32 = 1_000;
 
-/// A connection, or an attempt at one. Dropping it closes it, and nothing more is reported of it.
+/// A connection, or an attempt at one. Dropping it closes the connection and stops its events.
 pub(super) struct Link {
     shared: Rc<Shared>,
     listeners: Vec<EventListener>,
@@ -50,7 +49,7 @@ pub(super) struct Link {
 /// A new peer connection with both channels.
 pub(super) struct Connection {
     pub(super) peer: RtcPeerConnection,
-    /// Its first offer, if that is made ahead.
+    /// The connection's first offer, if it was created in advance.
     pub(super) offer: Option<Promise>,
     control: DataChannel,
     live: DataChannel,
@@ -61,7 +60,7 @@ impl Connection {
     ///
     /// # Errors
     ///
-    /// The browser's exception: it makes no more connections.
+    /// The browser's exception, if it refuses to create another connection.
     pub(super) fn new() -> Result<Self, JsValue> {
         let peer = ice::connection()?;
         let [control, live] = Channel::ALL.map(|which| DataChannel::new(&peer, which));
@@ -103,8 +102,7 @@ impl Link {
         Self { shared, listeners }
     }
 
-    /// Makes an offer, and reports it. On a link that exists already, ICE is restarted by it and
-    /// finds a new path.
+    /// Creates an offer, and reports it. On an existing link the offer restarts ICE, to find a new path.
     pub(super) fn make_offer(&self) {
         self.shared.clone().describe(Kind::Offer);
     }
@@ -133,14 +131,13 @@ impl Link {
             (Channel::Live, Sent::AndCongested) => {
                 shared.report(Input::Congested { link: shared.id });
             }
-            // It is closed, or so full that it is of no use. The live channel may lose messages.
+            // The control channel is closed or too full to use. A failure on the live channel is just a lost message.
             (Channel::Control, Sent::No) => shared.report_down(),
             _ => {}
         }
     }
 
-    /// Whether the path led through a relay when this was last asked. The answer for the next time is
-    /// on its way.
+    /// Whether the path went through a relay at the previous call. Starts to refresh the answer for the next call.
     pub(super) fn is_relayed(&self) -> bool {
         let shared = Rc::clone(&self.shared);
         spawn(async move {
@@ -150,14 +147,13 @@ impl Link {
         self.shared.relayed.get()
     }
 
-    /// Closes the link after everything that was sent on it has left. Nothing more is reported of
-    /// it.
+    /// Closes the link once its sent messages are flushed. The link reports no more events.
     pub(super) fn close(mut self) -> ClosingLink {
         self.listeners.clear();
         ClosingLink::new(&self.shared)
     }
 
-    /// Sets the other side's description, before this returns, and goes on when that is done.
+    /// Calls `setRemoteDescription` before it returns, and calls `then` once that has succeeded.
     fn set_remote(&self, kind: Kind, sdp: &str, then: fn(Rc<Shared>)) {
         let description = RtcSessionDescriptionInit::new(kind.sdp_type());
         description.set_sdp(sdp);
@@ -237,7 +233,7 @@ impl Shared {
         (self.sink)(input);
     }
 
-    /// Reports that the link is down, once, whatever the number of events that show it.
+    /// Reports that the link is down. Only the first call has an effect.
     fn report_down(&self) {
         if !self.down.replace(true) {
             self.report(Input::LinkDown { link: self.id });
@@ -260,7 +256,7 @@ impl Shared {
         let described = async move {
             let made = match (kind, ahead) {
                 (Kind::Offer, Some(offer)) => offer,
-                // For a new connection the restart means nothing.
+                // A new connection ignores the restart option.
                 (Kind::Offer, None) => promise(&connection, "createOffer", &[&json::ice_restart()]),
                 (Kind::Answer, _) => promise(&connection, "createAnswer", &[]),
             };
@@ -274,7 +270,7 @@ impl Shared {
         });
     }
 
-    /// Calls `then` when the work is done, if the link exists by then. An error takes the link down.
+    /// Calls `then` when `work` is done, if the link still exists. An error takes the link down.
     fn when<T: 'static>(
         self: &Rc<Self>,
         work: impl Future<Output = Result<T, JsValue>> + 'static,

@@ -1,6 +1,6 @@
-//! A peer connection and its offer, made before there is a session, while a player types its name. The session's
-//! first dial takes them over. Only then does the connection get its ICE servers, whose credentials may expire, and
-//! its description. So until then it gathers no candidates and contacts nobody.
+//! A peer connection and its offer, prepared while a player types a name, before there is a session. The session's
+//! first dial takes them over. Only then does the connection get its ICE servers, whose credentials may expire, and its
+//! local description. Until then it gathers no candidates and contacts nobody.
 
 use core::cell::Cell;
 
@@ -10,7 +10,7 @@ use super::call::{close, promise};
 use super::link::Connection;
 use crate::browser::address::wants_relay;
 
-/// How long an offer waits. A page on which nobody joins keeps no connection for longer.
+/// How long a prepared offer is kept. If nobody joins in this time, its connection is closed.
 const LIFETIME_MS: u32 = 60_000;
 
 thread_local! {

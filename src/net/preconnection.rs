@@ -13,8 +13,8 @@ use web_sys::{Event, WebSocket};
 use super::json;
 use crate::browser::page_lifecycle;
 
-/// How many heartbeats keep the socket open: those of a minute. A page on which nobody joins then costs the
-/// server nothing more.
+/// The number of heartbeats sent before the socket is closed: one minute's worth. After that, a page on which nobody
+/// joins costs the server nothing.
 const HEARTBEATS: u32 = 12;
 
 #[expect(clippy::cast_possible_truncation, reason = "it is five seconds")]
@@ -62,19 +62,19 @@ pub(super) fn open(url: &str) {
     }));
 }
 
-/// Takes the socket that waits, if it has this URL and is not closed, and the event with the server's answer.
-/// Closes any other.
+/// Takes the waiting socket, and the event with the server's answer if it has arrived. If the socket has another URL or
+/// is closing, closes it and returns `None`.
 pub(super) fn take(url: &str) -> Option<(WebSocket, Option<Event>)> {
     let Preconnection { socket, answer, .. } = WAITING.take()?;
     if socket.url() == url && socket.ready_state() < WebSocket::CLOSING {
         return Some((socket, answer.take()));
     }
-    // It throws only for an invalid code or reason, and none is given.
+    // `close` throws only for an invalid code or reason, and none is given.
     let _ = socket.close();
     None
 }
 
 fn close() {
-    // No socket has an empty URL.
+    // No socket has an empty URL, so this closes the waiting socket.
     take("");
 }

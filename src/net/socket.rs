@@ -17,8 +17,8 @@ use web_sys::{BinaryType, CloseEvent, MessageEvent, Url, WebSocket};
 use super::{FrameSink, Sink, json, preconnection};
 use crate::browser::{meta, window};
 
-/// The name of the `meta` element with the server's address: that of a `PeerServer`'s WebSocket with
-/// its key, relative to the page.
+/// The name of the `meta` element that holds the URL of a `PeerServer`'s WebSocket. The URL includes the key, and is
+/// relative to the page.
 const META: &str = "seesaw-signalling";
 
 /// A socket that is open or being opened. Dropping it closes it, and nothing more is reported.
@@ -90,7 +90,7 @@ impl Socket {
         let is_late =
             channel == Channel::Live && socket.buffered_amount() as usize > SOCKET_BACKLOG_BYTES;
         if socket.ready_state() == WebSocket::OPEN && !is_late {
-            // It throws only before the socket is open.
+            // Sending throws only before the socket is open.
             let _ = socket.send_with_u8_array(bytes);
         }
     }
@@ -98,7 +98,7 @@ impl Socket {
 
 impl Drop for Socket {
     fn drop(&mut self) {
-        // It throws only for an invalid code or reason, and none is given.
+        // `close` throws only for an invalid code or reason, and none is given.
         let _ = self.shared.socket.close();
     }
 }
@@ -110,10 +110,10 @@ impl Shared {
         }
     }
 
-    /// A socket that the server is closing would drop the text too, with an error in the console.
+    /// Drops the text unless the socket is open. A closing socket would drop it too, but log an error in the console.
     fn send_text(&self, text: &str) {
         if self.socket.ready_state() == WebSocket::OPEN {
-            // It throws only before the socket is open.
+            // Sending throws only before the socket is open.
             let _ = self.socket.send_with_str(text);
         }
     }
@@ -137,8 +137,8 @@ impl Shared {
         }
     }
 
-    /// A client whose address was taken over by another must not take it back, or the two would take
-    /// it from each other in turn. The session learns that the id is taken.
+    /// If another client has taken over this address, reports the id as taken rather than the socket as closed.
+    /// Reconnecting would make the two clients take the address from each other in turn.
     fn on_close(&self, event: &JsValue) {
         let code = event.dyn_ref::<CloseEvent>().map(CloseEvent::code);
         if code == Some(CLOSE_REPLACED) {
@@ -162,7 +162,7 @@ pub(super) fn url(id: &str, token: &str) -> Result<String, JsValue> {
     // `http` and `https` become `ws` and `wss`, as WebSocket itself does it in newer browsers.
     let (scheme, rest) = server.strip_prefix("http").map_or(("", &*server), |rest| ("ws", rest));
     let token = js_sys::encode_uri_component(token);
-    // A server that knows neither leases nor the relay ignores both.
+    // A server that supports neither leases nor the relay ignores both parameters.
     let (lease, relay) = (SIGNAL_LEASE.as_secs(), relay::PARAMETER);
     Ok(format!("{scheme}{rest}&id={id}&token={token}&lease={lease}&{relay}=1"))
 }

@@ -12,7 +12,7 @@ use crate::view_model::{Mood, Page};
 pub(crate) struct ConnectingProps {
     /// What the app waits for.
     pub(crate) status: &'static str,
-    /// Ends a wait that may be long. During such a wait the screen stays on, because a phone that sleeps can't join.
+    /// Cancels a wait that may be long. If set, the screen stays on, because a sleeping phone can't join.
     #[prop_or_default]
     pub(crate) on_cancel: Option<Callback<MouseEvent>>,
 }

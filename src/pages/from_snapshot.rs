@@ -9,8 +9,8 @@ use super::{GameMenu, Lobby, Podium, Round, RoundResult};
 use crate::components::{Invitation, SharedLink};
 use crate::view_model::{Best, Emphasis, Recording};
 
-/// The lobby. `sounds` and `reactions` are the switches for these. `on_press` takes the direction of the paddle that
-/// was touched, and the time stamp of the event in milliseconds.
+/// The lobby. `sounds` and `reactions` are the switches for those preferences. `on_press` receives the direction of the
+/// touched paddle, and the event's time stamp in milliseconds.
 pub fn lobby(
     snapshot: &Snapshot,
     link: &SharedLink,
@@ -35,8 +35,8 @@ pub fn round(
     html! { <Round snapshot={Rc::new(snapshot.clone())} {emphasis} {on_press} /> }
 }
 
-/// The result of a round. `best` is this person's best score, `more` are further links, and `reactions` is the switch
-/// for these.
+/// The result of a round. `best` is this person's best score, `more` holds further links, and `reactions` is the switch
+/// that shows or hides reactions.
 pub fn result(
     snapshot: &Snapshot,
     recording: &Recording,
@@ -51,8 +51,8 @@ pub fn result(
     }
 }
 
-/// The podium. A game with a link has players at other devices. `more` are further links, and `reactions` is the switch
-/// for these.
+/// The podium. `link` is `Some` if the game has players at other devices. `more` holds further links, and `reactions`
+/// is the switch that shows or hides reactions.
 pub fn podium(
     snapshot: &Snapshot,
     link: Option<&SharedLink>,
@@ -66,7 +66,7 @@ pub fn podium(
     }
 }
 
-/// The entries of the menu in a game with people. `reactions` is the switch for these.
+/// The entries of the menu in a game with people. `reactions` is the switch that shows or hides reactions.
 pub fn game_menu(snapshot: &Snapshot, reactions: Html, on_control: &Callback<Control>) -> Html {
     html! { <GameMenu snapshot={Rc::new(snapshot.clone())} reaction_switch={reactions} {on_control} /> }
 }

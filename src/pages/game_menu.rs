@@ -1,5 +1,5 @@
-//! What the menu has in a game: the invitation, the player's own choices, the host's say over the others, and the ways
-//! out.
+//! The menu's entries during a game: the invitation, the player's own choices, the host's controls over other players,
+//! and the buttons to end or leave.
 
 use std::rc::Rc;
 
@@ -30,7 +30,7 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
     let GameMenuProps { snapshot, invitation, reaction_switch, on_control } = props;
     let page = Page::of(snapshot).heading_of();
     let is_host = snapshot.is_host();
-    // A player whom all have left has this button beside the words that say so.
+    // If all others have left, the result page already shows this button beside that message.
     let can_end = is_host
         && matches!(snapshot.phase, Phase::Result { last: false, .. })
         && !view_model::all_left(snapshot);

@@ -112,7 +112,7 @@ fn rules(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
     }
 }
 
-/// The button that changes this player's team, if there are any.
+/// The button that changes this player's team; `None` in a match without teams.
 fn team(snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let team = snapshot.player(snapshot.me)?.team?;
     let other = if team == Team::Left { Team::Right } else { Team::Left };

@@ -34,13 +34,13 @@ pub(super) fn Waiting(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
 #[derive(PartialEq, Properties)]
 pub(super) struct MainActionProps {
     pub(super) snapshot: Rc<Snapshot>,
-    /// The label and the wish of the host's button, if the game can go on now.
+    /// The label of the host's button and the control that it sends; `None` if the game can't continue now.
     pub(super) next: Option<(&'static str, Control)>,
     pub(super) on_control: Callback<Control>,
 }
 
-/// The one button that leads on from a pause. The host goes on, another player says that it is ready, and a spectator
-/// that it wants to play. The place is kept while there is no such button.
+/// The main button of a pause: "continue" for the host, "ready" for another player, and "join" for a spectator. If none
+/// applies, a placeholder reserves the space.
 #[component]
 pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainActionProps) -> Html {
     use_language();
@@ -73,7 +73,7 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
     }
 }
 
-/// The host's way on from the result of a round; `None` without the two players that another round needs.
+/// The host's action after a round's result. `None` if another round is due but fewer than two players remain.
 pub(super) fn after_result(snapshot: &Snapshot) -> Option<(&'static str, Control)> {
     let Phase::Result { last, .. } = snapshot.phase else { return None };
     let label = if last { words().to_the_podium() } else { words().next_round() };

@@ -19,7 +19,7 @@ const AWARDS: usize = 3;
 #[derive(PartialEq, Properties)]
 pub(crate) struct PodiumProps {
     pub(crate) snapshot: Rc<Snapshot>,
-    /// The switch for reactions; `None` in a duel, which has neither these nor a choice of rules.
+    /// The switch for reactions; `None` in a duel, which has neither reactions nor a choice of rules.
     pub(crate) reaction_switch: Option<Html>,
     /// The way to challenge a friend with this player's best round.
     pub(crate) challenge: Html,
@@ -93,7 +93,7 @@ fn numbers(snapshot: &Rc<Snapshot>) -> Html {
     }
 }
 
-/// After a one-sided classic match, the host's way to a closer one.
+/// After a one-sided classic match, offers the host a rematch with Party rules, which make it closer.
 fn party_offer(snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let is_due = snapshot.is_host() && !snapshot.settings.party() && snapshot.was_one_sided();
     let party = snapshot.settings.with_party(true);

@@ -36,7 +36,7 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
     use_language();
     let RoundResultProps { snapshot, recording, reaction_switch, on_control, .. } = props;
     let Phase::Result { .. } = &snapshot.phase else { return Html::default() };
-    // Without the server this page has most likely lost its network, and the others go on.
+    // A page without the server has probably lost its own network while the others play on, so it can't end the match.
     let can_end =
         snapshot.is_host() && snapshot.connection == Connection::Connected { server: true };
     let me = snapshot.player(snapshot.me);

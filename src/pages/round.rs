@@ -61,8 +61,8 @@ pub(crate) fn Round(&RoundProps { ref snapshot, emphasis, ref on_press }: &Round
     html! { <div class="frame"><main data-layout={Page::Playing.name()}>{ content }</main></div> }
 }
 
-/// The same round on a big screen, which has no player of its own. Its countdown stands before the lanes, unless the
-/// rule of a special round does.
+/// A round on a big screen, which has no player of its own. The countdown is shown in front of the lanes, unless the
+/// rule of a special round is shown there.
 pub(super) fn round_on_tv(snapshot: &Snapshot, race: Race) -> Html {
     let (time, stage) = (Time::of(snapshot), StageProps::of(snapshot, race));
     let is_start = matches!(time, Time::UntilStart(_)) && !stage.announces();

@@ -14,12 +14,12 @@ use crate::view_model::{Best, Mood, Page, Recording};
 pub(crate) struct SoloResultProps {
     pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) recording: Recording,
-    /// This person's best score; `None` while it has never scored.
+    /// This person's best score; `None` if the person has never scored.
     pub(crate) best: Option<Best>,
     /// The way to challenge a friend with this round.
     pub(crate) challenge: Html,
     pub(crate) on_again: Callback<MouseEvent>,
-    /// The label of the way to a game with people.
+    /// The label of the button that leads to a game with people.
     pub(crate) friends_label: &'static str,
     pub(crate) on_friends: Callback<MouseEvent>,
 }

@@ -64,7 +64,7 @@ fn can_be_joined(snapshot: &Snapshot) -> bool {
     snapshot.connection == Connection::Connected { server: true }
 }
 
-/// The address of the game's site, without what need not be typed.
+/// The address of the game's site as people type it: without scheme, fragment or trailing slash.
 fn site(link: &SharedLink) -> String {
     let address = link.url.split('#').next().unwrap_or_default();
     address.split_once("//").map_or(address, |(_, rest)| rest).trim_end_matches('/').into()

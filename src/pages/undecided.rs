@@ -1,4 +1,4 @@
-//! The page in place of a result or a podium while others may have played on without this page. It names no winner.
+//! The page that replaces a result or a podium while others may have played on without this page. It names no winner.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use crate::components::{Column, ControlProps, Frame, ScoreTable, use_language};
 use crate::text::words;
 use crate::view_model::{self, Page};
 
-/// The counts that this page knows, and the ways on.
+/// The counts that this page knows, and the buttons to continue.
 #[component]
 pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
     use_language();
@@ -18,7 +18,7 @@ pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) ->
     let is_round = matches!(snapshot.phase, Phase::Result { .. });
     let columns: &[_] =
         if is_round { &[Column::Left, Column::Right, Column::Balanced] } else { &[Column::Total] };
-    // Without the server this page has most likely lost its network, and the others go on.
+    // A page without the server has probably lost its own network while the others play on, so it must not give up.
     let gives_up = snapshot.is_host() && !view_model::is_cut_off(snapshot) && next.is_none();
     html! {
         <Frame page={Page::of(snapshot)}>

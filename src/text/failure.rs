@@ -69,7 +69,7 @@ pub(crate) fn unreadable_challenge() -> Failure {
     }
 }
 
-/// The failure of a knock, if that is its answer.
+/// The failure to show for the answer to a knock; `None` if the knock is pending or admitted.
 #[must_use]
 pub(crate) fn failure_of_knock(answer: Answer, is_online: bool) -> Option<Failure> {
     let problem = match answer {
@@ -106,8 +106,8 @@ pub(crate) fn failure_of(
     }
 }
 
-/// The failure that ended a session. Without a network of its own a device can't know whether the
-/// server, the game or the way to it is gone.
+/// The failure that ended a session. A device that is offline is told so, because it can't know whether the server, the
+/// game or the route is gone.
 #[must_use]
 pub(crate) fn failure(ending: Ending, is_online: bool) -> Failure {
     use Remedy::{Practise, Reload, StartNew, TryAgain};

@@ -5,7 +5,7 @@ use protocol::name::Name;
 
 use super::{fill, fill_in, words};
 
-/// Letters that look like Latin ones, or are Latin ones with a mark; and these, at the same places.
+/// Each character of the first string looks like the Latin letter at the same index in the second.
 const LOOKALIKES: [&str; 2] = [
     "аеорсухіјѕАВЕКМНОРСТХΑΒΕΖΗΙΚΜΝΟΡΤΥΧοIi1|0àáâãäåçèéêëìíîïñòóôõöùúûüý",
     "aeopcyxljsabekmhopctxabezhlkmnoptyxolllloaaaaaaceeeellllnooooouuuuy",
@@ -31,7 +31,7 @@ pub(crate) fn name(snapshot: &Snapshot, player: &PlayerSnapshot) -> String {
     fill_in("{0} ({1} {2})", &[&name, symbol], &[number as u64])
 }
 
-/// A name that does not reorder the words around it, also if it is written from right to left (UAX #9).
+/// Wraps a right-to-left name in bidi isolates, so that it does not reorder the words around it (UAX #9).
 #[must_use]
 pub(crate) fn isolated(name: &Name) -> String {
     let is_leftwards = |c| {
@@ -45,7 +45,7 @@ pub(crate) fn isolated(name: &Name) -> String {
     }
 }
 
-/// The letters of a name, without what a glance does not tell apart.
+/// The characters of a name, normalised so that names that look alike compare equal.
 fn look(name: &Name) -> impl Iterator<Item = char> {
     let is_unseen =
         |c: &char| matches!(c, '\u{300}'..='\u{36f}' | '\u{200c}' | '\u{200d}' | '\u{fe0f}');

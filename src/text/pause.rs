@@ -8,7 +8,7 @@ use protocol::settings::Settings;
 use super::{fill, fill_in, listing, words};
 use crate::view_model;
 
-/// A pause names the players that it waits for, if there are no more than these.
+/// The most players that a pause lists by name when it waits for them.
 const FEW: usize = 2;
 
 /// Says how long a pause lasts, for which players it waits, or both.

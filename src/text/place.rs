@@ -23,8 +23,8 @@ pub(crate) fn matches_won(snapshot: &Snapshot) -> Option<String> {
         .then(|| fill(words().matches_won(), &[&listing(&winners)]))
 }
 
-/// This player's place, "3rd of 8", or that it has won, and its distance to the nearest rival. `None` if it has no
-/// place, and for the players of a team that has not won.
+/// This player's place ("3rd of 8") or victory, and the distance to the nearest rival. `None` if the player has no
+/// place, or is in a team that has not won.
 #[must_use]
 pub(crate) fn own_place(snapshot: &Snapshot) -> Option<(String, Option<String>)> {
     let has_won = match &snapshot.phase {
@@ -103,12 +103,12 @@ pub(crate) fn team_scores(snapshot: &Snapshot) -> Option<String> {
 /// A step of the podium, on which a player stands, or a team.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Step {
-    /// The place from 1, which equal ones share.
+    /// The place, from 1. Ties share a place.
     pub(crate) place: u32,
     pub(crate) name: String,
-    /// The player's points. After a single round and for a team it is the score.
+    /// The player's points. For a team, and after a single round, the score instead.
     pub(crate) number: String,
-    /// The player's score in the match, if that decides between it and a player with as many points.
+    /// The player's score in the match, if that breaks a tie on points.
     pub(crate) tie_break: Option<String>,
     /// The colour of the player, or those of the team's best players.
     pub(crate) colours: Vec<Colour>,

@@ -29,7 +29,7 @@ pub(crate) fn left_out(snapshot: &Snapshot) -> Option<String> {
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-/// The heading after a round against bots, in which the player may not know its own name.
+/// The heading after a round against bots. It says "you" for the player, who may not know their generated name.
 #[must_use]
 pub(crate) fn won_alone(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     match &names(snapshot, winners)[..] {
@@ -82,8 +82,7 @@ pub(crate) fn new_best(best: Best) -> Option<String> {
     best.new.then(|| fill_in(" {0}: {1}.", &[words().new_best()], &[best.balanced]))
 }
 
-/// The sentence for whoever opens a challenge: who has played the round, and with how many balanced
-/// presses.
+/// The sentence shown on opening a challenge: who played the round, and with how many balanced presses.
 #[must_use]
 pub(crate) fn challenged(name: &str, balanced: u64) -> String {
     fill_in(words().challenged(), &[name], &[balanced])

@@ -1,5 +1,5 @@
-//! The story between two rounds: how the round went, who leads the match, and what comes next. A player reads it about
-//! itself, and a shared screen tells it about the leader.
+//! The story between two rounds: how the round went, who leads the match, and what comes next. A player's page tells it
+//! about that player, and a shared screen about the leader.
 
 use game::party::RoundKind;
 use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
@@ -11,8 +11,8 @@ use crate::view_model;
 /// A team's score per head is in millionths.
 const WHOLE: u64 = 1_000_000;
 
-/// The score of the reader in the round, or on a shared screen that of the winner, and its distance to the next player.
-/// Between teams it is their two scores. `None` if nobody has scored.
+/// The reader's score in the round and the distance to the nearest rival. A shared screen shows the winner's instead,
+/// and a team match shows both teams' scores. `None` if nobody has scored.
 #[must_use]
 pub(crate) fn round_summary(snapshot: &Snapshot) -> Option<String> {
     if let Some(teams) = snapshot.teams {

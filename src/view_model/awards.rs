@@ -9,13 +9,13 @@ use super::place::match_score;
 /// The greatest lead, in the numbers on the podium, that is a photo finish.
 const PHOTO_FINISH: u64 = 2;
 
-/// The smallest number of presses without a counterpart that is crooked.
+/// The minimum number of unmatched presses for the "most crooked" award.
 const CROOKED: u64 = 5;
 
 /// A deed that has an award, in the order of their names in the texts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Deed {
-    /// The winner's lead over the second on the podium, if it is so small.
+    /// The winner's lead over the runner-up, if it is at most `PHOTO_FINISH`.
     PhotoFinish,
     /// The most points by which the winner of the match was behind.
     Comeback,
@@ -31,7 +31,7 @@ impl Deed {
         [Self::PhotoFinish, Self::Comeback, Self::SteadiestHand, Self::MostCrooked];
 }
 
-/// A player's deed. An award is given for the best one of its kind.
+/// An award for the player with the best number for a deed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Award {
     pub(crate) player: PlayerId,
@@ -39,7 +39,7 @@ pub(crate) struct Award {
     pub(crate) number: u64,
 }
 
-/// The awards of a match that is over. An award goes to the one player who did best, or is not given.
+/// The awards of a finished match. Each goes to the single best player, and is not given on a tie.
 #[must_use]
 pub(crate) fn awards(snapshot: &Snapshot) -> Vec<Award> {
     let players = || snapshot.players.iter().filter(|player| player.total_presses > 0);
@@ -53,7 +53,7 @@ pub(crate) fn awards(snapshot: &Snapshot) -> Vec<Award> {
     Deed::ALL.into_iter().filter_map(award).collect()
 }
 
-/// A player's number of a deed, if it has done it.
+/// A player's number for a deed; `None` if the player does not qualify.
 fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u64> {
     let &PlayerSnapshot { id, total_balanced: balanced, total_presses: presses, rank, .. } = player;
     let others = snapshot.players.iter().filter(|other| other.id != id && other.rank > 0);
@@ -71,7 +71,8 @@ fn measure(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> Option<u
     }
 }
 
-/// Whether the best number of a deed is worth an award. One press on either side is steady too, but easy.
+/// Whether the best player of a deed deserves the award. The steadiest hand needs at least half of the best score,
+/// because one press on each side is steady too.
 fn deserves(deed: Deed, player: &PlayerSnapshot, snapshot: &Snapshot) -> bool {
     let is_near = |other: &PlayerSnapshot| 2 * player.total_balanced >= other.total_balanced;
     deed != Deed::SteadiestHand || snapshot.players.iter().all(is_near)

@@ -128,8 +128,8 @@ fn staircase(recording: &Recording, player: PlayerId, end: u64) -> Vec<Point> {
     line
 }
 
-/// The chart of these curves, the best first. Its width stands for `number`. `None` if all values
-/// are zero.
+/// Builds a chart from `curves`, which are sorted best first. `number` is the value of the horizontal axis at `width`.
+/// `None` if all values are zero.
 fn chart<'snapshot>(
     me: PlayerId,
     curves: &[Curve<'snapshot>],
@@ -164,8 +164,7 @@ fn from_top(value: u64, height: u64) -> u64 {
     TOP_TO_BOTTOM - value.min(height).saturating_mul(TOP_TO_BOTTOM) / height
 }
 
-/// The marks of an axis up to `most`: the multiples of a round number, by which there are at most `count`
-/// of them.
+/// The marks of an axis up to `most`: multiples of the smallest round step that gives at most `count` marks.
 fn marks(most: u64, count: u64) -> impl Iterator<Item = u64> {
     // 1, 2, 5, 10, 20, 50, …
     let (mut step, mut decade) = (1, 1);
@@ -187,7 +186,7 @@ fn leader<'snapshot>(
     across: u64,
     mark: u64,
 ) -> Option<Leader<'snapshot>> {
-    // Among equals the first, who has the better rank.
+    // On a tie the first curve wins, because its player has the better rank.
     let (player, points) =
         curves.iter().rev().max_by_key(|(_, points)| value_at(points, across))?;
     let number = value_at(points, across);

@@ -1,4 +1,4 @@
-//! Notices that a connection that was lost is complete again, and rates a player's connection.
+//! Detects that a lost connection is restored, and rates a player's connection.
 
 use core::time::Duration;
 
@@ -44,9 +44,8 @@ pub(crate) enum ConnectionQuality {
     Slow,
 }
 
-/// The round trip from which on a connection is slow. Half of it, the time of a press to the host,
-/// is what people begin to feel as a delay (100 ms: Miller 1968, "Response time in man-computer
-/// conversational transactions").
+/// The round-trip time from which a connection is slow. A press takes half of it to reach the host, and people begin to
+/// feel a delay at 100 ms (Miller 1968, "Response time in man-computer conversational transactions").
 const SLOW: Duration = Duration::from_millis(200);
 
 impl ConnectionQuality {

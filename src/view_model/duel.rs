@@ -32,14 +32,14 @@ impl Seat {
     }
 }
 
-/// Turns the host's snapshot into that of a screen which both players read. Like a display that hosts, it is no
-/// player, so no page calls either of them "you" or records a personal best.
+/// Adapts the host's snapshot for a screen that both players read. As on a hosting display, `me` is not a player, so no
+/// page calls either player "you" or records a personal best.
 pub(crate) fn share_screen(snapshot: &mut Snapshot) {
     snapshot.me = PlayerId::from_random(u64::MAX);
     snapshot.host = Some(snapshot.me);
 }
 
-/// Whether a player has pressed both sides in the lobby, which is how it says that it is ready for a duel.
+/// Whether a player has pressed both sides in the lobby, which signals readiness for a duel.
 #[must_use]
 pub(crate) fn has_tried_both_sides(player: &PlayerSnapshot) -> bool {
     player.warm_up.0 > 0 && player.warm_up.1 > 0

@@ -132,7 +132,7 @@ impl Shown {
         &self.reach
     }
 
-    /// Takes what is known of the paths. A result that has become final is news.
+    /// Stores the new `Reach`. Returns an announcement of the winners if the result has just become final.
     pub(crate) fn set_reach(&mut self, reach: Reach) -> Option<Effect<'static>> {
         let was_undecided = core::mem::replace(&mut self.reach, reach).is_undecided;
         if !was_undecided || self.reach.is_undecided {

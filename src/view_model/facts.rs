@@ -14,7 +14,7 @@ const HANDS_TENTHS: u64 = 220;
 pub struct Best {
     /// The balanced count.
     pub balanced: u64,
-    /// Whether the last round reached it, and an earlier one had a lower count.
+    /// Whether the last round beat an earlier best count that was above zero.
     pub new: bool,
 }
 
@@ -54,8 +54,8 @@ pub(crate) fn fastest(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
     pressed.rev().max_by_key(|player| presses(player))
 }
 
-/// The player who pressed most evenly, if it has at least half of the best balanced count: one press on either
-/// side is even too, but easy.
+/// The player who pressed most evenly. `None` if that player has less than half of the best balanced count, because one
+/// press on each side is even too.
 #[must_use]
 pub(crate) fn most_even(snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
     let most = snapshot.players.iter().map(|player| player.balanced).max()?;

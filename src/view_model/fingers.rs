@@ -6,14 +6,14 @@
 
 use game::Direction;
 
-/// For this long after one kind of event has lifted a finger, the other kind may still report it, in milliseconds.
-/// Both belong to one frame, and no finger taps as fast.
+/// After one event stream reports a lifted finger, the other stream may report the same finger for this many
+/// milliseconds. Both reports belong to one frame, and no finger taps that fast.
 const SAME_LIFT_MS: f64 = 25.0;
 
-/// A click within this many milliseconds of a finger's event is that finger's.
+/// A click within this many milliseconds of a finger's event is attributed to that finger.
 const CLICK_MS: f64 = 600.0;
 
-/// The most fingers that are remembered. A further one replaces the oldest, whose end was lost.
+/// The most fingers that are tracked. A new finger then replaces the oldest, whose end event was lost.
 const FINGERS: usize = 16;
 
 /// The kind of event that reports a finger.
@@ -23,7 +23,7 @@ pub(crate) enum Stream {
     Touch,
 }
 
-/// The moment of a finger that an event reports.
+/// The phase of a touch that an event reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Moment {
     Start,
@@ -35,7 +35,7 @@ pub(crate) enum Moment {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Sighting {
     pub(crate) stream: Stream,
-    /// The finger's number in that stream. A later finger may have it again.
+    /// The finger's id in that stream. A later finger may reuse it.
     pub(crate) id: i32,
     pub(crate) moment: Moment,
     pub(crate) side: Direction,
@@ -66,7 +66,7 @@ pub(crate) struct Fingers {
 }
 
 impl Fingers {
-    /// Takes a sighting. Returns whether it is the first of its finger, and so a press.
+    /// Records a sighting. Returns `true` if it is the finger's first, which counts as a press.
     pub(crate) fn see(&mut self, sighting: Sighting) -> bool {
         let Sighting { stream, id, moment, side, at_ms } = sighting;
         let stream = stream as usize;

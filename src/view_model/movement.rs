@@ -23,7 +23,7 @@ impl Motion {
         }
     }
 
-    /// The part of the way that is done after this part of the time.
+    /// The easing function: maps the elapsed fraction of the time to the fraction of the distance.
     fn ease(self, time: f64) -> f64 {
         let left = 1.0 - time;
         match self {

@@ -1,5 +1,5 @@
-//! The turns of the game, which a screen reader announces and which have sounds. Single presses are
-//! not among them: they come sixty times a second.
+//! The moments of a game that a screen reader announces and that have sounds. Single presses are not among them,
+//! because they come sixty times a second.
 
 use core::time::Duration;
 
@@ -13,7 +13,7 @@ use super::{count, has_won, is_swapped};
 /// The time left when a screen reader announces that the round is soon over.
 const SOON_OVER: Duration = Duration::from_secs(5);
 
-/// A turn of the game.
+/// A moment of the game that is announced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum News {
     /// The countdown shows 3, 2 or 1.
@@ -40,7 +40,7 @@ pub(crate) enum News {
         /// Whether this player is among the winners.
         won: bool,
     },
-    /// The pause has got an end.
+    /// A countdown to the end of the pause has started.
     PauseEnds,
 }
 
@@ -51,11 +51,11 @@ impl News {
     }
 }
 
-/// The turn between two snapshots, if there is one.
+/// The news between two snapshots, if any.
 #[must_use]
 pub(crate) fn news(before: Option<&Snapshot>, after: &Snapshot) -> Option<News> {
     use Phase::{Countdown, Lobby, Playing, Podium, Result, Tally};
-    // A big screen is glad with everybody.
+    // A big screen celebrates whoever wins.
     let is_display = after.player(after.me).is_none();
     let won = |winners: &[PlayerId]| {
         has_won(after, winners, after.me) || (is_display && !winners.is_empty())

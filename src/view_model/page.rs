@@ -57,7 +57,7 @@ impl Page {
         }
     }
 
-    /// The page whose heading this one has: a round has one heading from the countdown to the tally.
+    /// Maps the countdown and the tally to `Playing`, because all pages of a round share one heading.
     #[must_use]
     pub(crate) fn heading_of(self) -> Self {
         match self {

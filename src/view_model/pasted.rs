@@ -30,8 +30,8 @@ impl Pasted {
         Self { site: site(before), route: route.unwrap_or(Route::Wrong), wants_relay }
     }
 
-    /// Reads what was entered as a name. `None` if it is a name, and no link in the wrong field. A name may look like
-    /// a code, as `R4ch3l` does, so a code is never taken from this field.
+    /// Detects a link that was entered in the name field; `None` if the text is a name. A name may look like a code, as
+    /// `R4ch3l` does, so a code is never taken from this field.
     pub(crate) fn in_place_of_name(text: &str) -> Option<Self> {
         let pasted = Self::read(text);
         let is_invitation = matches!(pasted.route, Route::Game(_) | Route::Display(_));
@@ -47,7 +47,7 @@ pub(crate) fn has_relay_parameter(address: &str) -> bool {
     names.any(|name| name.eq_ignore_ascii_case("relay"))
 }
 
-/// The last address in a text, which a redirecting one may precede.
+/// The last URL in a text, without its query. An earlier URL may be a redirect that wraps it.
 fn site(text: &str) -> Option<String> {
     let has_scheme = |address: &&str| {
         let scheme =
@@ -67,7 +67,7 @@ pub(super) fn plain(text: &str) -> String {
     unescaped(&unescaped(text)).chars().map(narrow).collect()
 }
 
-/// Bytes beyond ASCII become spaces: no code has them, and they are mostly dashes and blanks.
+/// Decodes percent escapes. Non-ASCII bytes become spaces: no code has them, and they are mostly dashes and blanks.
 fn unescaped(text: &str) -> String {
     let mut parts = text.split('%');
     let mut plain: String = parts.next().unwrap_or_default().into();

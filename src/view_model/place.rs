@@ -88,7 +88,7 @@ fn score(player: &PlayerSnapshot, snapshot: &Snapshot) -> u64 {
     }
 }
 
-/// A player's number on the podium: its points. After a single round that is its score, which says how close it was.
+/// A player's number on the podium: the points, or after a single round the score, which shows how close the match was.
 #[must_use]
 pub(super) fn match_score(snapshot: &Snapshot, player: &PlayerSnapshot) -> u64 {
     if snapshot.outcomes.len() == 1 { player.total_balanced } else { player.points }

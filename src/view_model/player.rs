@@ -23,9 +23,8 @@ pub(crate) fn has_won(snapshot: &Snapshot, winners: &[PlayerId], player: PlayerI
     }
 }
 
-/// Lets players with equal balanced counts keep the rows that they have in `shown`, while a round runs.
-/// Their ranks change with almost every press, because the smaller difference between P and N decides, and
-/// nobody has overtaken anybody by that.
+/// Keeps players with equal balanced counts in the row order of `shown` while a round runs. Their ranks change with
+/// almost every press, because the smaller difference between P and N breaks the tie, but that is not overtaking.
 pub(crate) fn keep_rows(snapshot: &mut Snapshot, shown: &Snapshot) {
     if !matches!(snapshot.phase, Phase::Playing { .. }) {
         return;
@@ -68,8 +67,7 @@ pub(crate) fn all_left(snapshot: &Snapshot) -> bool {
     in_match && connected && waited_for(snapshot).all(|player| player.id == snapshot.me)
 }
 
-/// The colours that the other players have, as a set of bits; none if they have all, since colours are then
-/// shared.
+/// The other players' colours, as a bit set. Empty if all colours are taken, because players then share colours.
 #[must_use]
 pub(crate) fn taken_colours(snapshot: &Snapshot) -> u16 {
     let others = snapshot.players.iter().filter(|player| player.id != snapshot.me);
@@ -80,8 +78,8 @@ pub(crate) fn taken_colours(snapshot: &Snapshot) -> u16 {
 /// The colour that this player must take because a player who came earlier has the same one: the
 /// next free colour. `None` if it can keep its own, or if no colour is free.
 ///
-/// In the lobby and in a countdown players stand in order of arrival. Elsewhere a player who watches came
-/// after those who play.
+/// In the lobby and in a countdown, the players are listed in order of arrival. In other phases, a player who watches
+/// counts as having arrived after those who play.
 #[must_use]
 pub(crate) fn colour_to_take(snapshot: &Snapshot) -> Option<Colour> {
     let in_lobby = matches!(snapshot.phase, Phase::Lobby | Phase::Countdown { .. });

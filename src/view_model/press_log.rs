@@ -1,5 +1,5 @@
-//! The presses of this player in a round with their times, as far as snapshots show them: one is made for
-//! each press, at most once a frame. A ghost of the round is made of them.
+//! Logs this player's presses in a round with their times, to make a ghost from them. The times come from snapshots,
+//! which follow each press but at most once a frame.
 
 use core::time::Duration;
 
@@ -13,8 +13,8 @@ pub(crate) struct PlayedRound {
     pub(crate) secs: u64,
     /// The smaller of the two counts.
     pub(crate) balanced: u64,
-    /// The presses in order, each with its time since the round began. The pace that hands can have bounds
-    /// them.
+    /// The presses in order, each with its time since the round began. The limit on the pace of presses bounds the
+    /// length.
     pub(crate) presses: Vec<(Duration, Direction)>,
 }
 

@@ -13,23 +13,23 @@ use super::round::{FAST_PACE, Time, permille};
 /// The number of lanes: as many names as a TV shows readably. Two teams have half of them each.
 const LANES: usize = 16;
 
-/// The number of lanes if there are more players. The others share a further one, the field.
+/// The number of lanes if there are more players than `LANES`. The rest share one more lane, the field.
 const LANES_BESIDE_FIELD: usize = 14;
 
 /// The most characters that stand for the players in the field.
 const FIELD: usize = 20;
 
-/// The lead over a player in a lane by which somebody from the field takes that lane. Without it, two level players
-/// would take turns in it with every press.
+/// The lead that a player in the field needs to take another player's lane. Without it, two level players would swap
+/// the lane with every press.
 const MARGIN: u64 = 3;
 
-/// The lead over the leader by which a player takes the lead, and the score from which on there is a leader.
+/// The margin needed to take the lead from the leader, and the minimum score of the first leader.
 const CLEAR_LEAD: (u64, u64) = (2, 5);
 
 /// How long a character cheers, and a change of the lead is called out.
 const CHEER: Duration = Duration::from_millis(1_200);
 
-/// The `|P − N|` from which on a character is worried.
+/// The `|P − N|` at which a character starts to look worried.
 const TIPPING: u64 = 4;
 
 /// The face of a character.
@@ -101,8 +101,8 @@ impl Race {
         snapshot.players.iter().filter(move |it| it.plays && self.runner(it.id).is_none())
     }
 
-    /// Those of a team's field, or of the whole one, whose characters are shown. The choice goes by their ids, which are
-    /// random, so it is a fair sample that stays the same when ranks change.
+    /// The players in the field of `team` whose characters are shown. They are chosen by their random ids, so the
+    /// sample is fair and stays the same when ranks change.
     pub(crate) fn field_sample(
         self,
         snapshot: &Snapshot,
@@ -139,8 +139,8 @@ impl Race {
         self.lanes.iter().flatten().find(|runner| runner.id == id)
     }
 
-    /// Puts the finish line at the score with which the leader will end at its pace so far, so that slow and fast players
-    /// both use the whole lane. The estimate changes once a second, and so most presses move one racer only.
+    /// Puts the finish line at the leader's projected final score, so that slow and fast players both use the whole
+    /// lane. The estimate changes only once a second, so most presses move only one racer.
     fn place_finish(&mut self, snapshot: &Snapshot) {
         let best = snapshot.players.iter().map(|player| player.balanced).max().unwrap_or(0);
         let (time, length) = (Time::of(snapshot), snapshot.round_length().as_secs());
@@ -178,7 +178,7 @@ impl Race {
         }
     }
 
-    /// This player, and the best of the others, of a team or of all.
+    /// Chooses up to `lanes` players of `team` (`None` without teams): this player, and the best of the others.
     fn best(&self, snapshot: &Snapshot, team: Option<Team>, lanes: usize) -> Vec<PlayerId> {
         let mut best: Vec<(u64, PlayerId)> = Vec::new();
         for player in snapshot.players.iter().filter(|it| it.plays && it.team == team) {

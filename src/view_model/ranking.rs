@@ -1,4 +1,4 @@
-//! The short list of a result, and the one thing that a result says about its reader.
+//! The short ranking on a result page, and the one remark that the page makes about the reader's round.
 
 use core::cmp::Reverse;
 
@@ -9,7 +9,7 @@ use super::facts::{self, Best};
 /// The most rows of the list.
 const ROWS: usize = 8;
 
-/// The unused presses from which on a player is told of them.
+/// The minimum number of unmatched presses that a player is told about.
 const WASTED: u64 = 5;
 
 /// A row of the list.
@@ -22,7 +22,7 @@ pub(crate) struct Row<'snapshot> {
     pub(crate) number: u64,
     /// The points that the round has brought, in a list of points.
     pub(crate) gain: Option<u64>,
-    /// Whether it is one of the three rows that a phone shows: the first, the own, and the nearest rival's.
+    /// Whether this is one of the three rows that a phone shows: the leader's, this player's and the nearest rival's.
     pub(crate) is_near: bool,
 }
 
@@ -70,7 +70,7 @@ fn shortened<'a>(mut rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
     shown.map(|(_, row)| row).collect()
 }
 
-/// Something true about a player's round.
+/// A notable fact about a player's round.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Feat {
     /// Presses on red.

@@ -1,10 +1,10 @@
-//! What a page knows beyond the session's snapshot, mostly about its way to the others.
+//! What a page knows beyond the session's snapshot, mostly about whether it can reach the other players.
 
 use game::{Connection, Phase, Snapshot};
 
 use super::page::Page;
 
-/// The paths of a page, and what is wrong with them.
+/// The state that the driver reports besides the snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Reach {
     pub(crate) obstacle: Option<Obstacle>,
@@ -20,11 +20,11 @@ pub(crate) struct Reach {
 pub(crate) struct Penalty {
     /// The number of such presses.
     pub(crate) fouls: u32,
-    /// Whether its presses count for nothing now, although the light is not red.
+    /// Whether the player's presses are ignored now, although the light is not red.
     pub(crate) is_held: bool,
 }
 
-/// Why a page may find no way to the others. All are of a server without a relay.
+/// Why a page may fail to reach the others. All cases apply only when the server has no relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Obstacle {
     /// Only a direct path will do.

@@ -25,7 +25,7 @@ pub struct Recording {
 #[derive(Clone, Debug, PartialEq)]
 struct Track {
     player: PlayerId,
-    /// In order of time, each with another count than the one before.
+    /// In order of time. Consecutive points have different counts.
     points: Vec<Point>,
 }
 

@@ -11,13 +11,13 @@ use super::reach::Penalty;
 use super::round::{is_blind, millis};
 use super::sounds::{Note, OVERTAKING, POPS};
 
-/// The greatest `|P − N|` within a streak: two hands that play in turn may press twice.
+/// The greatest `|P − N|` that keeps a streak alive, because alternating hands sometimes press one side twice.
 const STREAK_LEAN: u64 = 2;
 
-/// The lengths of a streak, in balanced presses, at which it begins to glow and glows more.
+/// The streak lengths, in balanced presses, at which each level of glow begins.
 const GLOWS: [u64; 3] = [10, 25, 45];
 
-/// The time between two balanced presses before there is one, in milliseconds.
+/// The initial and maximum interval between two balanced presses, in milliseconds.
 const SLOW_MS: u64 = 1_000;
 
 /// How long a phone vibrates for a balanced press and when another player is overtaken, in
@@ -42,7 +42,7 @@ pub(crate) struct Rhythm {
 pub struct Emphasis {
     /// The strength with which the player's streak glows, from 0 to 3.
     pub(crate) glow: usize,
-    /// Whether the score is enlarged: from a balanced press until the next press that is none.
+    /// Whether the score is enlarged: from a balanced press until the next press that does not score.
     pub(crate) is_enlarged: bool,
     pub(crate) race: Race,
     pub(crate) penalty: Penalty,

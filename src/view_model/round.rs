@@ -25,7 +25,7 @@ const COUNT_FROM: u64 = 3;
 /// The time at the end of a round in which a blind finish hides the scores.
 const BLIND: Duration = Duration::from_secs(5);
 
-/// The `|P − N|` from which on a player is told in a word which side is missing.
+/// The `|P − N|` at which a player is told which side to press.
 const LOPSIDED: i64 = 6;
 
 /// The number that a countdown shows: 3, 2 or 1.
@@ -76,8 +76,8 @@ fn time_left(snapshot: &Snapshot) -> Option<Duration> {
     }
 }
 
-/// The time until a page looks different although nobody has done anything: until the clock shows the
-/// next second, or until the keys change their meaning. `None` if no clock runs.
+/// The time until the page changes without any input, because the clock ticks or the sides swap. `None` if no clock
+/// runs.
 #[must_use]
 pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
     let left = time_left(snapshot).filter(|left| !left.is_zero())?;
@@ -89,9 +89,8 @@ pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
     Some(left.saturating_sub(if swaps { half_time } else { second }))
 }
 
-/// Whether a page looks the same with both snapshots: the clock shows whole seconds, and a round trip,
-/// which is measured several times a second, is shown as good or slow. The new snapshot keeps the old round
-/// trips that look the same.
+/// Whether a page looks the same with both snapshots. The clock shows only whole seconds. Round-trip times change
+/// several times a second, but show only as good or slow; if that rating is unchanged, the old time is copied to `new`.
 #[must_use]
 pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
     let (old_time, new_time) = (time_left(old), time_left(new));
@@ -104,14 +103,14 @@ pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
             player.round_trip = old.round_trip;
         }
     }
-    // For the comparison both have one time. A copy of the snapshot would copy the names of all players.
+    // Compare with the old time swapped in. Cloning the snapshot instead would copy every player's name.
     set_time(&mut new.phase, old_time);
     let are_equal = *new == *old;
     set_time(&mut new.phase, new_time);
     are_equal
 }
 
-/// Changes the time that is left, if the phase has one. That of a pause is in whole seconds anyway.
+/// Sets the time left in a countdown or a round. A pause needs no change, because its time is in whole seconds.
 fn set_time(phase: &mut Phase, time: Option<Duration>) {
     if let (Phase::Countdown { left } | Phase::Playing { left }, Some(time)) = (phase, time) {
         *left = time;
@@ -147,7 +146,7 @@ pub(crate) fn is_swapped(snapshot: &Snapshot) -> bool {
     is_twisted(snapshot, Twist::SwappedSides, snapshot.round_length() / 2)
 }
 
-/// Whether a match has this twist, and its round has come to the `last` part, in which the twist holds.
+/// Whether the match has this twist, and the round is within its `last` stretch, in which the twist applies.
 fn is_twisted(snapshot: &Snapshot, twist: Twist, last: Duration) -> bool {
     let is_late = match snapshot.phase {
         Phase::Playing { left } => left <= last,

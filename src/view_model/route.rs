@@ -65,15 +65,14 @@ pub(crate) enum Route {
 impl Route {
     /// Reads a fragment, with or without its `#`.
     ///
-    /// Programs that find links in a text often take the punctuation after a link as its end, and
-    /// others append parameters of their own. So what follows an invitation does not count. An invitation and a code
-    /// may be written in groups.
+    /// Anything after an invitation is ignored, because programs that detect links often include trailing punctuation
+    /// or append their own parameters. An invitation and a code may be written in groups.
     #[must_use]
     pub(crate) fn from_fragment(fragment: &str) -> Self {
         let text = plain(fragment).to_ascii_lowercase();
         let words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
         let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-        // The words of a history could add up to an invitation.
+        // Check for the lab first, because the words of its history could join into a valid invitation.
         if words.first() == Some(&LAB) {
             return Self::Lab(fragment.strip_prefix('#').unwrap_or(fragment).into());
         }
@@ -132,8 +131,8 @@ impl Route {
         }
     }
 
-    /// A text that two routes have in common only if they lead to the same game by the same link. A player
-    /// whose link was out of date enters the game anew by another one.
+    /// A key that differs between links, even for the same game. So a player whose link was out of date enters the game
+    /// afresh with a new link.
     #[must_use]
     pub(crate) fn key(&self) -> String {
         match self {
@@ -144,7 +143,7 @@ impl Route {
     }
 }
 
-/// The first words as one, if together they have this length, and the words after them.
+/// Concatenates the leading words if they add up to exactly `length` characters. Returns that text and the other words.
 fn joined<'a>(words: &'a [&'a str], length: usize) -> Option<(String, &'a [&'a str])> {
     let mut letters = String::new();
     let last = words.iter().position(|word| {

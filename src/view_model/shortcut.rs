@@ -1,5 +1,5 @@
-//! The keys that do something on every page, besides the two that count. None of them writes a
-//! character, so that dictation, and typing outside of a field, set nothing off
+//! The keyboard shortcuts of every page, besides the two keys that count. None of them types a character, so that
+//! dictation and typing outside of a field trigger nothing
 //! ([WCAG 2.1.4](https://www.w3.org/TR/WCAG22/#character-key-shortcuts)).
 
 /// The key that opens and closes the statistics; browsers do not use it.

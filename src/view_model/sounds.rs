@@ -1,4 +1,4 @@
-//! The sounds of the game: a few notes for each turn of it.
+//! The sounds of the game: a few notes for each notable moment.
 
 use game::party::Light;
 use game::{Phase, Snapshot};
@@ -11,7 +11,7 @@ use super::round::seconds;
 pub(crate) struct Note {
     /// The pitch.
     pub(crate) hertz: f32,
-    /// The start, after the turn.
+    /// The delay from the start of the sound to this note.
     pub(crate) at_secs: f64,
     /// The time in which it fades out.
     pub(crate) fades_in_secs: f64,
@@ -60,15 +60,15 @@ const WARNING: &[Note] = &[note(740.0, 0.0, 0.1), note(740.0, 0.15, 0.1), note(7
 /// The light turns red: two low notes that clash.
 const STOP: &[Note] = &[note(196.0, 0.0, 0.6), note(207.7, 0.0, 0.6)];
 
-/// One second of the drum under a round, in each third of it: two, three and four beats, each time higher.
+/// One second of drumbeat for each third of a round: two, three and four beats, each at a higher pitch.
 const BEATS: [&[Note]; 3] = [
     &[note(130.8, 0.0, 0.15), note(130.8, 0.5, 0.15)],
     &[note(146.8, 0.0, 0.12), note(146.8, 0.333, 0.12), note(146.8, 0.667, 0.12)],
     &[note(196.0, 0.0, 0.1), note(196.0, 0.25, 0.1), note(196.0, 0.5, 0.1), note(196.0, 0.75, 0.1)],
 ];
 
-/// A balanced press, by the number of them in a second: up a pentatonic scale, in which any two
-/// notes sound well together.
+/// The note of a balanced press, indexed by balanced presses per second. The notes climb a pentatonic scale, in which
+/// any two sound well together.
 pub(super) static POPS: [Note; 8] = [
     note(523.3, 0.0, 0.05),
     note(587.3, 0.0, 0.05),
@@ -83,7 +83,7 @@ pub(super) static POPS: [Note; 8] = [
 /// Another player is overtaken: up an octave.
 pub(super) const OVERTAKING: &[Note] = &[note(1046.5, 0.0, 0.05), note(2093.0, 0.05, 0.12)];
 
-/// The notes of a turn; empty for a silent one.
+/// The notes for a piece of news; empty if it has no sound.
 #[must_use]
 pub(crate) fn notes(news: News) -> &'static [Note] {
     match news {
