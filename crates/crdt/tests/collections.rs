@@ -24,8 +24,17 @@ fn iteration_is_in_order_by_reference_and_by_value() {
 
     let mut set = TwoPhaseSet::from_iter(['c', 'b', 'a']);
     set.remove('b');
+    assert!(set.contains(&'a') && !set.contains(&'b'));
     assert!((&set).into_iter().eq(&['a', 'c']));
     assert!(set.into_iter().eq(['a', 'c']));
+}
+
+#[test]
+fn an_entry_is_found_at_every_distance_from_the_first() {
+    let all = GCounter::from_iter((0..20_u64).map(|id| (id, id + 1)));
+    for (&id, count) in &all {
+        assert!(GCounter::from_iter([(id, count)]).delta_since(&all).is_empty(), "entry {id}");
+    }
 }
 
 #[test]

@@ -294,6 +294,35 @@ fn hand_over(client: &mut Single, node: &mut Single) {
     assert!(!client.needs_handoff());
 }
 
+#[test]
+fn a_slot_that_a_late_view_has_made_stays_until_a_newer_view_comes() {
+    let (mut node, mut client) = node_and_client();
+    let late = client.view(&"node", 0);
+    hand_over(&mut client, &mut node);
+    assert_eq!(node.tokens().count(), 0, "a node carries no token for itself");
+    let views = [late.clone(), late, client.view(&"node", 0)];
+    let merges = views.map(|view| (node.merge(&view), node.slots().count()));
+    assert_eq!(merges, [(Ok(true), 1), (Ok(false), 1), (Ok(true), 0)]);
+}
+
+#[test]
+fn a_merge_that_only_drops_a_token_is_a_change() {
+    let (mut node, mut client) = node_and_client();
+    send(&client, &mut node);
+    send(&node, &mut client);
+    node.expire_slots(node.next_slot());
+    assert_eq!(client.merge(&node.view(&"client", 1)), Ok(true));
+}
+
+#[test]
+fn nodes_pass_each_others_amounts_on_without_a_slot() {
+    let [mut first, mut second, mut third] = ["a", "b", "c"].map(|id| Single::new(id, 0));
+    first.add(&5).expect("five is not too much");
+    send(&first, &mut second);
+    send(&second, &mut third);
+    assert_eq!((second.slots().count(), *third.value()), (0, 5));
+}
+
 /// The first trap. Nobody can tell the restored client from one that has counted again, so the
 /// client must save before it sends, or begin a new id.
 #[test]

@@ -2,6 +2,7 @@
 
 use alloc::string::ToString;
 
+use protocol::limits::SIGNAL_HEARTBEAT;
 use protocol::signalling::{Description, Envelope, Kind, Payload};
 
 use super::*;
@@ -74,6 +75,15 @@ fn an_offer_that_has_waited_for_the_first_socket_is_not_given_up() {
 }
 
 #[test]
+fn an_answer_to_no_offer_and_a_candidate_of_no_link_are_ignored() {
+    let mut owners = Owners::new(0, 1);
+    let link = Link::new(Side::Answerer, address(5), SocketId(1), "dc".into(), owners.now);
+    owners.connections.links.insert(LinkId(9), link);
+    assert_eq!(signal(&mut owners, Kind::Answer, 5), (None, Vec::new()));
+    assert_eq!(signal(&mut owners, Kind::Candidate, 6), (None, Vec::new()));
+}
+
+#[test]
 fn each_member_has_an_allowance_of_offers_and_strangers_share_one() {
     let mut owners = Owners::new(0, 3);
     let mut answered =
@@ -100,4 +110,27 @@ fn ice_is_restarted_once_for_a_silence() {
     }
     assert_eq!(out.next_wake(), Some(due));
     assert_eq!(out.take_all(), [Output::Command(Command::MakeOffer { link: LinkId(1) })]);
+}
+
+#[test]
+fn the_pauses_begin_anew_only_for_a_socket_that_has_stayed_open() {
+    let mut now = Instant::default();
+    let mut signalling = Signalling::new(GAME, player(0), "token".into(), 7, now);
+    signalling.handle_closed(now, SocketId(1));
+    signalling.retry(now);
+    signalling.advance(now);
+    assert_eq!(signalling.failures(), 1, "the second socket is not open yet");
+    signalling.start_hosting(now);
+    for socket in 3..7 {
+        signalling.handle_closed(now, SocketId(socket));
+        signalling.retry(now);
+        signalling.advance(now);
+    }
+    for socket in [2, 7] {
+        signalling.handle_message(now, SocketId(socket), Envelope::bare(Kind::Open));
+    }
+    now = now + SIGNAL_HEARTBEAT;
+    signalling.advance(now);
+    signalling.handle_closed(now, SocketId(7));
+    assert!(signalling.advance(now) <= Some(now + limits::BACKOFF.0));
 }

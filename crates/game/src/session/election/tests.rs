@@ -165,3 +165,22 @@ fn a_lost_host_has_more_time_to_come_back_if_its_page_is_loaded_again() {
         assert!(former.is_back(it, now + time - MICRO) && !former.is_back(it, now + time));
     }
 }
+
+#[test]
+fn a_dial_is_over_when_it_has_met_a_removed_player() {
+    let mut election = Election::new(Instant::default());
+    election.record_dial(LinkId(1));
+    election.record_own_refusal(LinkId(1), RefusalReason::Removed);
+    assert_eq!(election.search().cloned().unwrap().take_dials(), []);
+}
+
+#[test]
+fn a_second_link_to_the_host_is_no_rival_and_takes_the_place_of_the_first() {
+    let mut owners = Owners::new(1, 3);
+    let (first, second) = (owners.link(0), owners.connect(0, &hello(0, Some(term(1, 0))), true));
+    let (mut election, facts) = (Election::new(owners.now), owners.election_facts());
+    election.become_guest(first, &facts);
+    assert_eq!(election.position(second, player(0), &facts), Position::GuestOnOtherLink);
+    election.close(first, &facts);
+    assert_eq!(election.part(), Part::Guest(second));
+}

@@ -3,7 +3,7 @@
 use protocol::limits::PLAYERS;
 
 use super::*;
-use crate::session::tests::{MICRO, Owners, calling, hello, player, record, removal};
+use crate::session::tests::{MICRO, Owners, calling, hello, player, record, removal, replica};
 use crate::{Event, Output, RefusalReason, limits};
 
 #[test]
@@ -72,4 +72,36 @@ fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
     let (players, until) = awaited.awaited(now).unwrap();
     assert!(players.iter().copied().eq((0..).map(player).take(PLAYERS)));
     assert_eq!((until, awaited.awaited(until)), (now + limits::NEW_HOST_PATIENCE, None));
+}
+
+#[test]
+fn every_goodbye_is_remembered() {
+    let mut owners = Owners::new(0, 3);
+    let (membership, facts) = owners.membership();
+    for index in [1, 2] {
+        membership.record_goodbye(player(index), facts.state);
+    }
+    assert!(membership.presence.has_left(player(1)) && membership.presence.has_left(player(2)));
+}
+
+#[test]
+fn a_host_waits_for_the_guests_that_it_lost_without_a_goodbye() {
+    let Owners { mut membership, now, .. } = Owners::new(0, 3);
+    for (index, said_goodbye) in [(1, false), (2, true)] {
+        membership.record_lost_link(Some((replica(index), said_goodbye)), Part::Host);
+    }
+    membership.awaited.wait_for_lost(now);
+    assert_eq!(membership.awaited(now).unwrap().0, [player(1)]);
+}
+
+#[test]
+fn a_player_without_a_host_shows_no_round_trips() {
+    let mut owners = Owners::new(0, 2);
+    let (link, time) = (owners.link(1), limits::FIRST_TIME);
+    owners.peers.answer_ping(link, 0, Some(40), time, &mut Outbox::default());
+    for part in [Part::Host, Part::Neither] {
+        let (membership, facts) = owners.membership();
+        let round_trip = membership.round_trip(player(1), &Facts { part, ..facts });
+        assert_eq!(round_trip.is_some(), part.is_host());
+    }
 }

@@ -40,7 +40,9 @@ fn a_signed_message_waits_for_the_shell_and_holds_up_only_its_channel() {
     let mut owners = Owners::new(0, 2);
     let (signed, ping) =
         (Message::Delta(renaming(1)), Message::Ping { nonce: 1, round_trip_ms: None });
-    assert_eq!(read(&mut owners, Channel::Control, &ping), Err(RefusalReason::OutOfPlace));
+    for message in [&ping, &Message::Hello(hello(1, None))] {
+        assert_eq!(read(&mut owners, Channel::Control, message), Err(RefusalReason::OutOfPlace));
+    }
     assert_eq!(read(&mut owners, Channel::Control, &signed), Ok(None));
     assert_eq!(read(&mut owners, Channel::Control, &Message::Bye), Ok(None));
     assert_eq!(read(&mut owners, Channel::Live, &ping), Ok(Some(ping)));

@@ -2,11 +2,15 @@
 
 use protocol::delta::Checksum;
 use protocol::peer::Message;
+use protocol::settings::Settings;
+use protocol::stage::{Stage, StageRecord};
 
 use super::*;
 use crate::RefusalReason;
 use crate::guard::Delivery;
-use crate::session::tests::{Owners, hello, removal, renaming};
+use crate::session::tests::{
+    Owners, ROUND, calling, hello, record, removal, renaming, replica, writer,
+};
 
 impl Replication {
     pub(crate) fn checksum(&mut self) -> Checksum {
@@ -78,4 +82,40 @@ fn a_guest_that_stays_ahead_of_its_host_starts_over() {
     }
     assert_eq!(replication.receive_digest(link, &hosts, &facts, out), Some(StartedOver));
     assert_eq!(*replication.state(), GameState::default());
+}
+
+#[test]
+fn a_count_that_is_repeated_is_sent_although_it_has_not_changed() {
+    let (mut owners, out) = (Owners::new(1, 2), &mut Outbox::default());
+    let (host, mut writer) = (owners.link(0), writer(replica(1), 1));
+    writer.press(crate::Direction::Left);
+    let (replication, facts) = owners.replication();
+    replication.merge(&writer.entries(), Some(host), &facts, out);
+    replication.repeat_own(ROUND, &facts, out);
+    replication.flush(&facts, out);
+    assert_eq!(out.take_messages().len(), 1);
+}
+
+#[test]
+fn a_guest_compares_its_state_with_a_new_host_at_once() {
+    let (mut owners, out) = (Owners::new(1, 2), &mut Outbox::default());
+    owners.replication.follow(owners.now, owners.link(0), out);
+    assert!(matches!(out.take_messages()[..], [(_, Message::Digest(_))]));
+}
+
+#[test]
+fn a_link_is_congested_until_it_has_drained() {
+    let mut owners = Owners::new(1, 2);
+    let link = owners.link(0);
+    for is_congested in [true, false] {
+        owners.replication.set_congested(link, is_congested);
+        assert_eq!(owners.replication.is_congested(link), is_congested);
+    }
+}
+
+#[test]
+fn a_peer_that_knows_graded_shares_gets_them() {
+    let settings = Settings::default().with_party(true).with_graded(true);
+    let delta = calling(StageRecord { settings, ..record(1, Stage::Result) });
+    assert_eq!(readable(delta.clone(), Revision::Crowds), delta);
 }

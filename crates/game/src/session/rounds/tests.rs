@@ -72,3 +72,12 @@ fn entries_that_the_state_does_not_take_are_offered_once_in_each_turn() {
         [(); 4].map(|()| rounds.poll(&owners.rounds_facts(), &mut Outbox::default()).is_some());
     assert_eq!(polls, [true, false, true, false]);
 }
+
+#[test]
+fn a_door_that_is_open_is_not_opened_again_and_a_new_host_counts_its_steps_anew() {
+    let (mut rounds, owners) = counting_down();
+    assert_eq!(rounds.control(&Control::CloseDoor(false), &owners.rounds_facts()), None);
+    let before = rounds.step;
+    rounds.begin_hosting();
+    assert_eq!((before, rounds.step), (1, 0));
+}

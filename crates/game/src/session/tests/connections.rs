@@ -33,6 +33,21 @@ fn a_guest_gives_up_its_other_dials_when_it_has_found_the_host() {
 }
 
 #[test]
+fn a_newcomer_that_wakes_up_begins_its_search_again() {
+    let mut script = Script::new(config(1, Opening::Join), true);
+    script.input(Input::Resumed);
+    assert_eq!(script.dialled, [host_address(0); 2]);
+}
+
+#[test]
+fn a_hidden_page_does_not_ask_to_be_woken() {
+    let mut script = Script::host(2);
+    script.lose(1);
+    script.input(Input::Unloading);
+    assert_eq!(script.session.next_wake(), None);
+}
+
+#[test]
 fn a_search_dials_the_lost_host_unless_its_player_is_linked() {
     for is_linked in [false, true] {
         let mut script = Script::guest(2, 3);

@@ -44,6 +44,16 @@ fn a_successor_that_has_just_woken_up_takes_over_only_from_a_host_that_left_it_a
 }
 
 #[test]
+fn a_hidden_page_hosts_again_at_once_only_if_it_was_alone() {
+    for players in [1, 2] {
+        let mut script = Script::host(players);
+        script.input(Input::Unloading);
+        script.input(Input::Resumed);
+        assert_eq!(script.session.is_host(), players == 1);
+    }
+}
+
+#[test]
 fn a_member_that_wakes_up_keeps_the_line_of_succession() {
     let mut script = Script::guest(2, 3);
     script.lose(0);
@@ -89,6 +99,13 @@ fn a_guest_takes_over_when_its_host_asks_it_to_or_denies_that_it_hosts() {
             assert_eq!(script.session.is_host(), sender == 0, "{message:?} from {sender}");
         }
     }
+}
+
+#[test]
+fn a_guest_whose_host_shows_it_its_removal_ends_without_a_refusal() {
+    let mut script = Script::guest(2, 3);
+    script.receive(script.link(0), Message::Delta(removal(2)));
+    assert_eq!(script.ending(), Some(Ending::Removed));
 }
 
 #[test]

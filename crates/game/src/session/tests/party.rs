@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use litemap::LiteMap;
 use protocol::delta::Section;
 use protocol::handshake::Side;
 use protocol::limits::PARTY_VERSION;
@@ -11,7 +12,8 @@ use protocol::stage::{Stage, StageRecord};
 
 use super::{Script, calling, hello, player, record};
 use crate::Control;
-use crate::party::CROWD;
+use crate::party::{self, CROWD, RoundKind};
+use crate::rules::Tally;
 
 const UPDATE: Message = Message::Refused(Refusal::Version { ours: PARTY_VERSION });
 
@@ -103,4 +105,12 @@ fn a_host_gets_no_stage_that_it_can_not_decode() {
     script.receive(link, Message::Pull { sections, everything: true });
     let sent = script.sent(link);
     assert!(matches!(sent.last(), Some(Message::Push { last: true, .. })) && !has_stage(&sent));
+}
+
+#[test]
+fn a_round_without_graded_shares_is_scored_by_places() {
+    let tally = |count| Tally { positive: count, negative: count };
+    let tallies = LiteMap::from_iter([(player(0), tally(10)), (player(1), tally(20))]);
+    let outcome = party::score(&mut LiteMap::new(), &tallies, RoundKind::Plain, 0);
+    assert_eq!((outcome.winners, outcome.pot), (Vec::from([player(1)]), 30));
 }

@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 use core::time::Duration;
 
+use protocol::handshake::Side;
 use protocol::id::Address;
 use protocol::peer::Message;
 use protocol::signalling::{Envelope, Kind};
@@ -73,6 +74,29 @@ fn a_relayed_link_outlasts_a_long_stall_and_is_pinged_once_a_second_meanwhile() 
 }
 
 #[test]
+fn a_handshake_has_more_time_on_the_relay() {
+    for is_relayed in [false, true] {
+        let mut script = Script::host(1);
+        let link = script.attempt(Side::Answerer, address(1));
+        script.input(Input::LinkUp { link });
+        script.input(Input::path_changed(link, is_relayed));
+        script.pass(limits::HANDSHAKE_TIMEOUT);
+        assert_eq!(script.is_open(link), is_relayed);
+    }
+}
+
+#[test]
+fn a_message_of_the_host_counts_as_much_as_a_beacon() {
+    let mut script = Script::guest(1, 3).in_round();
+    let host = script.link(0);
+    stall(&mut script, host);
+    script.pass(limits::BEACON_TIMEOUT - Duration::from_millis(1));
+    assert_eq!(signals(&script, address(1)).len(), 0);
+    script.pass(Duration::from_millis(1));
+    assert_eq!(signals(&script, address(1)).len(), 1, "it asks for an echo");
+}
+
+#[test]
 fn a_host_sends_beacons_on_three_sockets_to_a_relayed_successor_that_has_a_witness() {
     assert_eq!(beacon_sockets(&host(3, true)), [3, 4, 2].repeat(4));
     assert_eq!([host(3, false), host(2, true)].map(|it| beacon_sockets(&it).len()), [0, 0]);
@@ -92,6 +116,13 @@ fn a_socket_for_beacons_is_opened_again_after_a_pause_and_closed_with_the_others
         host.input(Input::Unloading);
         assert_eq!(count!(host.commands, Command::CloseSocket { .. }), 4);
     }
+}
+
+#[test]
+fn a_host_that_sends_beacons_notices_that_its_host_address_is_taken() {
+    let mut host = host(3, true);
+    host.signal(SocketId(2), Kind::IdTaken);
+    assert!(!host.session.connections.has_first_host_address());
 }
 
 #[test]
@@ -163,8 +194,10 @@ fn between_rounds_a_relayed_guest_confirms_a_silence_and_follows_the_successor()
     let mut script = Script::guest(2, 3);
     let (host, successor) = (script.link(0), script.connect_guest(1));
     stall(&mut script, host);
-    script.pass(limits::CLOCK_INTERVAL + limits::RELAYED_SUSPICION);
     script.receive(successor, Message::Suspect(term(1, 0)));
+    script.pass(limits::RELAYED_SUSPICION - Duration::from_millis(1));
+    assert_eq!(count!(script.sent(successor), Message::Suspect(_)), 0);
+    script.pass(Duration::from_millis(1));
     assert_eq!(count!(script.sent(successor), Message::Suspect(_)), 1);
     script.receive(successor, Message::Claim(claim(term(2, 1))));
     assert_eq!(script.snapshot().host, Some(player(1)));

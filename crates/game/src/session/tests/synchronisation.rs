@@ -59,6 +59,16 @@ fn a_host_of_more_than_eight_proves_the_count_of_a_player_in_every_tenth_broadca
 }
 
 #[test]
+fn a_player_that_hosts_again_does_not_broadcast_what_waited_in_its_former_term() {
+    let mut script = Script::host(9).in_round();
+    (0..2).for_each(|_| press(&mut script));
+    script.clear();
+    script.session.replication.begin_hosting();
+    script.pass(limits::LIVE_INTERVAL);
+    assert_eq!(count!(script.sent(script.link(1)), Message::Broadcast { .. }), 0);
+}
+
+#[test]
 fn only_live_messages_wait_for_the_next_broadcast() {
     let mut script = Script::host(9).in_round();
     press(&mut script);
@@ -154,6 +164,24 @@ fn a_guest_that_brings_the_present_stage_does_not_make_the_host_call_it_again() 
         script.receive(link, Message::Push { delta, last: false });
     }
     assert_eq!(script.session.state().stage(), stage.as_ref());
+}
+
+#[test]
+fn only_the_incumbent_doubts_the_removal_of_a_connected_player_in_a_catch_up() {
+    for (mut script, is_believed) in [(Script::host(3), true), (Script::incumbent(3), false)] {
+        let link = catching_up(&mut script);
+        script.receive(link, Message::Push { delta: removal(2), last: true });
+        assert_eq!(script.session.state().is_removed(player(2)), is_believed);
+    }
+}
+
+#[test]
+fn a_peer_holds_the_same_state_once_its_checksum_says_so() {
+    let mut script = Script::host(2);
+    let (link, checksum) = (script.link(1), script.session.replication.checksum());
+    assert!(!script.session.replication.is_equal_to(link));
+    script.receive(link, Message::Checksum(checksum));
+    assert!(script.session.replication.is_equal_to(link));
 }
 
 #[test]
