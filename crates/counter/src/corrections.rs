@@ -37,11 +37,14 @@ impl Correction {
     pub(crate) fn entry(self, entries: &Entries, sum: Value) -> Option<Entry> {
         let (id, value) = match self {
             Self::Set(target) => {
-                let (held, missing) = (entries.value(SET), i128::from(target) - sum.difference());
-                let raised = |count: u64, by: i128| {
-                    u64::try_from(i128::from(count) + by.max(0)).unwrap_or(u64::MAX)
-                };
-                (SET, Value { p: raised(held.p, missing), n: raised(held.n, -missing) })
+                let Value { p, n } = entries.value(SET);
+                let missing = i128::from(target) - sum.difference();
+                let amount = u64::try_from(missing.abs()).unwrap_or(u64::MAX);
+                if missing > 0 {
+                    (SET, Value { p: p.saturating_add(amount), n })
+                } else {
+                    (SET, Value { p, n: n.saturating_add(amount) })
+                }
             }
             Self::Retire => (RETIRED, cancelling(entries, sum)),
         };
