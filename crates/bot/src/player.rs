@@ -231,6 +231,7 @@ mod tests {
     use std::time::Duration;
 
     use practice::Clients;
+    use protocol::name::Name;
 
     use super::*;
 
@@ -238,7 +239,7 @@ mod tests {
     fn bots_with_the_same_character_all_get_their_own() {
         let mut clients = Clients::connected(6);
         for client in 0..6 {
-            let name = "Twin".parse().unwrap();
+            let name = Name::clean("Twin").unwrap();
             clients.control(client, Control::Profile(Profile::new(name, Colour::from(3))));
         }
         clients.pass(Duration::from_secs(1));
