@@ -8,6 +8,7 @@ mod golden;
 mod model;
 mod relay;
 #[path = "../released_example.rs"]
+#[expect(dead_code, reason = "its `main` only has to compile")]
 mod released_example;
 mod rules;
 mod support;
