@@ -59,12 +59,13 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
         move |event: SubmitEvent| {
             let entry = entered(&field, &profile);
             let form: Element = event.target_unchecked_into();
-            if entry.is_err() || !matches!(form.closest("dialog"), Ok(Some(_))) {
+            let closes_dialog = entry.is_ok() && matches!(form.closest("dialog"), Ok(Some(_)));
+            if !closes_dialog {
                 event.prevent_default();
             }
             match entry {
                 Ok(profile) => on_submit.emit(profile),
-                Err(link) => handle_no_name(&field, link, on_link.as_ref()),
+                Err(pasted_link) => handle_no_name(&field, pasted_link, on_link.as_ref()),
             }
         }
     };

@@ -198,6 +198,7 @@ fn leader<'snapshot>(
 fn label(lines: &mut [Line<'_>], height: u64) {
     let mine = lines.iter().position(|line| line.mine);
     let best = if mine.is_some_and(|at| at >= LABELS) { LABELS - 1 } else { LABELS };
+    // From the top: each label moves down until it is clear of the one above.
     let (mut free, mut above) = (0, None);
     for (at, line) in lines.iter_mut().enumerate() {
         if at < best || Some(at) == mine {
@@ -210,6 +211,7 @@ fn label(lines: &mut [Line<'_>], height: u64) {
             above = Some((line.end, place));
         }
     }
+    // From the bottom: labels that were pushed out of the chart move up again.
     let mut below = None;
     for line in lines.iter_mut().rev() {
         if let Some(place) = &mut line.label {

@@ -1,6 +1,6 @@
 //! Shows what a command is doing: one line per step, with its time. On a terminal, the line of the
-//! running step also shows the step's latest message. Elsewhere a line is printed when a step
-//! starts, when it ends, and with its latest message in between, so that a log shows that it moves.
+//! running step also shows the step's latest message. Without a terminal, a step prints a line when it
+//! starts and when it ends. A long step also prints its latest message regularly, so that a log shows progress.
 //!
 //! `indicatif` draws the lines. The rest decides what is printed where.
 

@@ -171,9 +171,10 @@ pub(super) fn count(counter: &mut Counter, id: Id, side: Side) {
 
 /// Replaces each count of `ours` by a function of it and the same count of `theirs`.
 fn combine(ours: &mut Counter, theirs: &Counter, join: fn(u32, u32) -> u32) {
+    // An id that both have gives the same entry twice, and `collect` keeps one of them.
     let entries = ours.iter().chain(theirs).map(|(id, ..)| {
-        let (old, new) = (ours.counts(id), theirs.counts(id));
-        (*id, join(old.0, new.0), join(old.1, new.1))
+        let ((our_p, our_n), (their_p, their_n)) = (ours.counts(id), theirs.counts(id));
+        (*id, join(our_p, their_p), join(our_n, their_n))
     });
     *ours = entries.collect();
 }
