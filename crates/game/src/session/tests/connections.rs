@@ -162,3 +162,14 @@ fn pages_with_different_seeds_dial_a_lost_server_at_different_times() {
     let retry = |seed| Script::new(Config { seed, ..config(1, Opening::Join) }, false);
     assert_ne!(retry(2).session.next_wake(), retry(4).session.next_wake());
 }
+
+#[test]
+fn a_hidden_page_is_told_apart_from_an_ended_session() {
+    use crate::LeadershipRole::{Ended, Unloaded};
+    let leave = Input::Control(Control::Leave);
+    for (input, role) in [(Input::Unloading, Unloaded), (leave, Ended)] {
+        let mut script = Script::host(1);
+        script.input(input);
+        assert_eq!(script.session.leadership().role, role);
+    }
+}

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::rules::{self, Tally};
 use crate::session::rounds::{scores, stages};
-use crate::{Connection, Control, Direction, Input, limits};
+use crate::{Connection, Control, Direction, Input, Phase, TeamSnapshot, limits};
 
 const WARM_UP: Message = Message::Gesture(Gesture::WarmUp { positive: 1, negative: 0 });
 
@@ -170,4 +170,30 @@ fn players_who_all_want_one_team_are_dealt_anew_only_in_a_lobby_of_several() {
     assert_eq!(on_the_right(Stage::Lobby, Team::Left, &two), 1);
     assert_eq!(on_the_right(Stage::Result, Team::Left, &two), 0);
     assert_eq!(Team::ALL.map(|team| on_the_right(Stage::Lobby, team, &two[..1])), [0, 1]);
+}
+
+#[test]
+fn a_match_is_one_sided_from_a_quarter_between_teams_and_above_a_tenth_between_players() {
+    let mut snapshot = Script::guest(1, 2).snapshot();
+    snapshot.phase = Phase::Podium { winners: [player(0)].into() };
+    snapshot.players[1].total_balanced = 100;
+    for (best, is_one_sided) in [(110, false), (111, true)] {
+        snapshot.players[0].total_balanced = best;
+        assert_eq!(snapshot.was_one_sided(), is_one_sided, "{best}");
+    }
+    for (scores, is_one_sided) in [([0, 0], false), ([100, 124], false), ([100, 125], true)] {
+        let team = |match_per_head| TeamSnapshot { match_per_head, ..TeamSnapshot::default() };
+        snapshot.teams = Some(scores.map(team));
+        assert_eq!(snapshot.was_one_sided(), is_one_sided, "{scores:?}");
+    }
+}
+
+#[test]
+fn the_proposed_teams_stand_only_for_the_same_players() {
+    let Script { session, .. } = Script::guest(1, 4);
+    let mut lobby = one_team(Stage::Lobby);
+    lobby.teams.push((player(3), Team::Right));
+    lobby.teams.push((player(4), Team::Right));
+    let teams = stages::teams(session.state(), &lobby, &[0, 1, 2, 3].map(player));
+    assert_eq!(count!(teams, (_, Team::Right)), 2);
 }
