@@ -42,10 +42,8 @@ fn a_guest_in_another_tab_hears_the_countdown_and_reads_it_in_the_title() -> Res
             ben.browser().script("return [notes, titles]", vec![]).await?;
         let go = notes.iter().position(|&hertz| hertz == 880.0);
         ensure!(go.is_some_and(|go| go >= 2), "no countdown and no start among {notes:?}");
-        // A busy machine may skip one of the countdown's seconds.
-        for title in ["The round starts in ", "Go! Round 1 of 1 · Seesaw"] {
-            let is_seen = titles.iter().any(|seen| seen.starts_with(title));
-            ensure!(is_seen, "“{title}” is not among {titles:?}");
+        for title in ["The round starts in 1 · Seesaw", "Go! Round 1 of 1 · Seesaw"] {
+            ensure!(titles.iter().any(|seen| seen == title), "“{title}” is not among {titles:?}");
         }
         Ok(())
     })
