@@ -12,6 +12,11 @@ const WATCH_CALLS: &str = "window.calls = new Set();
         calls.add(`${call.closest('.lane').dataset.playerName} ${call.textContent}`)
     )).observe(document.body, { subtree: true, childList: true })";
 
+/// The pixels between the game's code and the request for sound.
+const GAP_AFTER_CODE: &str =
+    "const box = part => document.querySelector(part).getBoundingClientRect();
+    return box('.request').left - box('.way-in').right";
+
 #[test]
 fn a_television_shows_a_whole_match_untouched() -> Result<()> {
     story(async |testbed| {
@@ -29,8 +34,6 @@ fn a_television_shows_a_whole_match_untouched() -> Result<()> {
         }
         let buttons = tv.browser().find_all(Role::Button).await?;
         ensure!(buttons.len() == 1, "there are {} buttons", buttons.len());
-        tv.browser().click(Role::Button, "Press for sound").await?;
-        until_page(&tv, "document.querySelector('.switch')?.ariaPressed === 'true'").await?;
         start_match(players, 1, round_length::INSPECTED).await?;
         tv.browser().script::<()>(WATCH_CALLS, vec![]).await?;
         ana.press_alternately(5).await?;
@@ -41,6 +44,10 @@ fn a_television_shows_a_whole_match_untouched() -> Result<()> {
         tv.inspect("9-tv-round").await?;
         tv.result().await?.wait_for_heading("Ben wins round 1").await?;
         tv.inspect("9-tv-result").await?;
+        let gap: f64 = tv.browser().script(GAP_AFTER_CODE, vec![]).await?;
+        ensure!(gap >= 0.0, "the request for sound covers {} pixels of the code", -gap);
+        tv.browser().click(Role::Button, "Press for sound").await?;
+        until_page(&tv, "document.querySelector('.switch')?.ariaPressed === 'true'").await?;
         ana.result().await?.to_the_podium().await?;
         tv.podium().await?.wait_for_heading("Ben wins the match").await?;
         tv.inspect("9-tv-podium").await
