@@ -7,6 +7,7 @@
 //! most half of the shortest round trip, and in practice half of the path's asymmetry.
 
 use alloc::vec::Vec;
+use core::mem::replace;
 use core::time::Duration;
 
 use protocol::time::{GameTime, Instant, Offset};
@@ -59,6 +60,8 @@ pub struct Clock {
     stepped: Duration,
     /// When the host's clock was last stepped.
     stepped_at: Instant,
+    /// When the host last answered a ping, whether or not its sample was taken in.
+    answered_at: Instant,
     /// The largest offset of all clocks that this one has followed.
     furthest: Offset,
 }
@@ -95,6 +98,7 @@ impl Clock {
     /// [`ClockJump`] if the host's clock was stepped by more than [`limits::CLOCK_STEP`], in one step or in
     /// several. A twentieth of the time between them is forgiven. The estimate stays as it was. Steps within the
     /// first [`limits::CLOCK_BURST`] samples are no error, because a new host may still have to find its time.
+    /// After a longer silence, the clock of a host that has slept may be behind by that time.
     pub fn sample(
         &mut self,
         sent: Instant,
@@ -108,9 +112,12 @@ impl Clock {
         let round_trip = received.saturating_since(sent);
         let offset = Offset::between(sent + round_trip / 2, game);
         let sample = Sample { sent, round_trip, offset };
+        let silence = received.saturating_since(replace(&mut self.answered_at, received));
         if self.samples.iter().any(|earlier| earlier.contradicts(&sample)) {
             let steps = self.samples.iter().map(|earlier| earlier.step_to(&sample));
-            let by = steps.min().unwrap_or_default().max(TOLERANCE);
+            let may_have_slept = silence > limits::CLOCK_STEP && game < self.game(received);
+            let slept = if may_have_slept { silence } else { Duration::ZERO };
+            let by = steps.min().unwrap_or_default().saturating_sub(slept).max(TOLERANCE);
             let forgiven = received.saturating_since(self.stepped_at) / 20;
             let stepped = self.stepped.saturating_sub(forgiven) + by;
             if stepped > limits::CLOCK_STEP && self.taken >= limits::CLOCK_BURST {
@@ -335,5 +342,18 @@ mod tests {
             assert_eq!(clock.sample(local(1_000), game(6_050 + step), local(1_100)), Ok(()));
             assert_eq!(clock.samples(), samples);
         }
+    }
+
+    /// A relayed link outlasts a sleep that would have closed a direct one.
+    #[test]
+    fn a_guest_follows_a_host_whose_clock_stood_still_while_it_was_silent() {
+        let is_taken = |at: u64, reading| {
+            let mut clock = clock_after(limits::CLOCK_BURST, 60_001);
+            clock.sample(local(at), game(reading), local(at + 2)).is_ok()
+        };
+        assert!(is_taken(9_000, 61_000), "it has slept for eight seconds");
+        assert!(!is_taken(9_000, 77_000), "no sleep puts a clock ahead");
+        assert!(!is_taken(9_000, 55_000), "no sleep turns a clock back");
+        assert!(!is_taken(3_400, 59_000), "a short silence explains nothing");
     }
 }

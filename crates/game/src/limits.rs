@@ -155,8 +155,8 @@ pub const CLOCK_BURST_INTERVAL: Duration = Duration::from_millis(60);
 pub const CLOCK_BURST: usize = 8;
 
 /// The largest sum of steps that a guest accepts in the clock of a connected host. The sum decays by a twentieth of the
-/// elapsed time: 3 s a minute. If either machine sleeps for longer than this bound, the other closes the link, after
-/// [`GUEST_QUIET`] plus [`PING_TIMEOUT`] at the latest.
+/// elapsed time: 3 s a minute. A longer sleep ends a direct link, after [`GUEST_QUIET`] plus [`PING_TIMEOUT`] at the
+/// latest. A relayed link may outlast it, so a clock that stood still during a longer silence does not count.
 pub const CLOCK_STEP: Duration = Duration::from_millis(3_400);
 
 /// A new host resets the game's time if it is later than this. A dishonest host can report any time, and near the end

@@ -158,7 +158,7 @@ impl Session {
         self.close(link);
     }
 
-    /// Uses the host's pong as a sample of the game's clock. If either clock has stood still, samples are refused until
+    /// Uses the host's pong as a sample of the game's clock. If either clock has jumped, samples are refused until
     /// the link is closed; the next link then synchronises the clock afresh.
     fn receive_pong(&mut self, link: LinkId, nonce: u32, game: GameTime) -> Routed {
         let Some(sent) = self.peers.receive_pong(self.now, link, nonce, self.election.part())

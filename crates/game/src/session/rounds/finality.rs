@@ -136,7 +136,8 @@ impl Finality {
 
 impl Shown {
     /// Whether a connected player may still bring presses. A player that missed the round's end never seals its count,
-    /// so it is not awaited once it holds the same state.
+    /// so it is not awaited once it holds the same state. A guest that is catching up may bring whole rounds, and the
+    /// stage of their result arrives first.
     fn awaits_counts(&self, facts: &Facts, out: &mut Outbox) -> bool {
         let may_bring = |&player: &PlayerId| {
             let link = facts.peers.with_player(player);
@@ -144,7 +145,9 @@ impl Shown {
                 && !link.is_some_and(|it| facts.replication.is_equal_to(it))
         };
         let until = self.last.1 + limits::FINAL_PATIENCE;
-        let is_waiting = facts.now < until && self.unsealed.iter().any(may_bring);
+        let has_news = facts.part.is_host()
+            && facts.peers.iter().any(|(link, _)| facts.replication.is_catching_up(link));
+        let is_waiting = facts.now < until && (has_news || self.unsealed.iter().any(may_bring));
         if is_waiting {
             out.wake_at(until);
         }

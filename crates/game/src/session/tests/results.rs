@@ -1,13 +1,14 @@
 //! When a result is final.
 
 use protocol::commitment::SealHash;
+use protocol::delta::Delta;
 use protocol::handshake::Side;
 use protocol::peer::{Hello, Message};
 use protocol::stage::{Stage, StageRecord};
 
 use super::script::count;
 use super::{MICRO, ROUND, SECOND, Script, calling, hello, record, term};
-use crate::{Control, Phase, limits};
+use crate::{Control, GameState, Phase, limits};
 
 #[test]
 fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
@@ -44,5 +45,18 @@ fn the_guest_of_an_older_host_needs_the_presses_that_the_result_was_called_with(
         let result = StageRecord { presses, ..record(1, Stage::Result) };
         script.receive(script.link(0), Message::Delta(calling(result)));
         assert_eq!(script.session.is_result_provisional(), presses > 0);
+    }
+}
+
+#[test]
+fn a_host_declares_no_result_before_the_last_part_of_a_catch_up() {
+    let mut script = Script::host(2);
+    script.lose(1);
+    let guest = script.connect(Side::Answerer, &hello(1, Some(term(1, 0))));
+    script.receive(guest, Message::Digest(GameState::default().digest()));
+    script.merge(&calling(record(1, Stage::Result)));
+    for last in [false, true] {
+        script.receive(guest, Message::Push { delta: Delta::default(), last });
+        assert_eq!(script.session.is_result_provisional(), !last);
     }
 }
