@@ -169,7 +169,7 @@ impl Checkers {
         scene: &Scene,
         healed_at: Moment,
     ) -> Result<Verdict, Violation> {
-        self.agreement.check(scene, healed_at)
+        self.agreement.check(scene, healed_at, &self.clocks)
     }
 
     /// The checkers' share of the tally.

@@ -10,6 +10,7 @@ use protocol::id::{PlayerId, Replica};
 use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage};
 
+use super::clocks::ClockChecker;
 use crate::counts::covers;
 use crate::fault::FaultKind;
 use crate::ids::TabId;
@@ -99,14 +100,22 @@ impl AgreementChecker {
     }
 
     /// Whether all honest players agree by now, and whether they must.
-    pub(super) fn check(&mut self, scene: &Scene, healed_at: Moment) -> Result<Verdict, Violation> {
+    pub(super) fn check(
+        &mut self,
+        scene: &Scene,
+        healed_at: Moment,
+        clocks: &ClockChecker,
+    ) -> Result<Verdict, Violation> {
         let now = scene.env.now();
         let healthy_for = now.since(healed_at);
         if healthy_for < AFTERMATH {
             self.agreed_at = None;
             return Ok(Verdict::NotYet);
         }
-        match (self.agreement(scene), self.agreed_at) {
+        let since = healed_at.max(self.quiet_until);
+        let agreement =
+            self.agreement(scene).and_then(|()| host_has_answered(scene, since, clocks));
+        match (agreement, self.agreed_at) {
             (Ok(()), None) => {
                 self.agreed_at = Some(now);
                 self.agreement_ms = u64::try_from(healthy_for.as_millis()).unwrap_or(u64::MAX);
@@ -166,6 +175,19 @@ impl AgreementChecker {
         self.contradicted = contradicted.count() as u64;
         Ok(())
     }
+}
+
+/// Whether the host has answered a ping that each guest sent after `since`. A relayed link stays open through a long
+/// silence, so pages can show the same although they no longer hear each other.
+fn host_has_answered(
+    scene: &Scene,
+    since: Moment,
+    clocks: &ClockChecker,
+) -> Result<(), Disagreement> {
+    let Some(host) = scene.tabs.stayers().find(|tab| session(tab).is_host()) else { return Ok(()) };
+    let mut guests = scene.tabs.stayers().map(Tab::id).filter(|&tab| tab != host.id());
+    let unanswered = guests.find(|&tab| clocks.last_answered(tab, host.id()) < Some(since));
+    unanswered.map_or(Ok(()), |tab| Err(Disagreement::Absent(tab)))
 }
 
 /// The session of a tab that `finished` has found to run.

@@ -33,7 +33,7 @@ pub(super) struct ClockChecker {
     steady_since: Vec<Moment>,
     /// For each tab, when its unanswered pings were sent, by their nonce.
     pings: Vec<BTreeMap<u32, Moment>>,
-    /// For each tab, who answered each of its pings, when, and after what time.
+    /// For each tab, who answered each of its pings, when that was sent, and after what time.
     round_trips: Vec<Vec<(TabId, Moment, Duration)>>,
 }
 
@@ -96,8 +96,14 @@ impl ClockChecker {
             && let Some(peer) = scene.peer(tab, link)
         {
             let now = scene.env.now();
-            self.round_trips[tab.index()].push((peer, now, now.since(sent_at)));
+            self.round_trips[tab.index()].push((peer, sent_at, now.since(sent_at)));
         }
+    }
+
+    /// When `tab` sent the ping that `host` answered last.
+    pub(super) fn last_answered(&self, tab: TabId, host: TabId) -> Option<Moment> {
+        let answer = self.round_trips[tab.index()].iter().rfind(|(peer, ..)| *peer == host);
+        answer.map(|&(_, sent_at, _)| sent_at)
     }
 
     /// Whether a clock that is off `by` so much is as good as the relay allows. On a socket, what follows a lost packet
@@ -115,9 +121,9 @@ impl ClockChecker {
         let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
         let to_host = self.round_trips[page.id().index()].iter().filter(|(peer, ..)| *peer == host);
         // A session that probes its host forgets its pings, so the last pongs need not be its samples.
-        let possible = (0..)
-            .zip(to_host.rev())
-            .take_while(|&(later, &(_, at, _))| later < samples || (samples > 0 && is_recent(at)));
+        let possible = (0..).zip(to_host.rev()).take_while(|&(later, &(_, sent_at, took))| {
+            later < samples || (samples > 0 && is_recent(sent_at + took))
+        });
         let slowest = possible.map(|(_, &(.., round_trip))| round_trip).max();
         // A page whose socket is being replaced sends nothing, and still has the samples that came through the relay.
         let has_no_direct_path = page.transport().is_some_and(|transport| {
@@ -126,8 +132,11 @@ impl ClockChecker {
                 peer == Some(scene.tabs[host].player()) && transport.is_relayed(now, link)
             })
         });
+        let has_relayed_samples = page
+            .relayed_at()
+            .is_some_and(|at| is_recent(at) || Some(at) >= self.last_answered(page.id(), host));
         has_losses
-            && (has_no_direct_path || page.relayed_at().is_some_and(is_recent))
+            && (has_no_direct_path || has_relayed_samples)
             && slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2)
     }
 

@@ -17,7 +17,7 @@ use crate::violation::Violation;
 #[derive(Debug, Default)]
 pub(super) struct ResultChecker {
     /// For each tab, the stage, the members and the number of presses with which it last showed no provisional result.
-    seen: BTreeMap<TabId, (RoundId, bool, Vec<PlayerId>, u64)>,
+    seen: BTreeMap<TabId, (RoundId, Stage, Vec<PlayerId>, u64)>,
     /// When each round first had a result on any page.
     called_at: BTreeMap<RoundId, Moment>,
     /// The outcomes of a match that hosts have shown as final.
@@ -43,7 +43,7 @@ impl ResultChecker {
         }
         let counts = state.rounds().flat_map(|round| state.counts(round));
         let presses = counts.map(|(_, count)| u64::from(count.0 + count.1)).sum();
-        let seen = (record.round, is_shown, state.members(), presses);
+        let seen = (record.round, record.stage.clone(), state.members(), presses);
         if self.seen.insert(tab, seen.clone()) == Some(seen)
             || scene.tabs.iter().any(Tab::is_byzantine)
         {
