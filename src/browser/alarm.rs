@@ -17,8 +17,7 @@ use crate::browser::clock;
 /// cancels the previous one.
 const SCRIPT: &str = "let t;onmessage=e=>{clearTimeout(t);t=setTimeout(postMessage,e.data,0)}";
 
-/// Rings once, at the instant that was set last. A ring that is already in flight still arrives after the alarm is
-/// reset, so the callback must check the time.
+/// Rings once, at the earliest instant that was set since it last rang. The callback must therefore check the time.
 pub(crate) struct Alarm {
     ring: Rc<dyn Fn()>,
     set_to: Option<Instant>,
@@ -34,15 +33,14 @@ impl Alarm {
         Self { ring, set_to: None, worker, timeout: None }
     }
 
-    /// Sets the alarm to `then`, replacing the previous time. `None` cancels the alarm, but the worker may still ring
-    /// once.
+    /// Makes the alarm ring by `then`, if there is such a time. An earlier time stays: nearly every message moves the
+    /// session's next wake-up, and telling the worker each time costs more than a needless ring.
     pub(crate) fn set(&mut self, then: Option<Instant>, now: Instant) {
-        if then == self.set_to {
+        let Some(then) = then.filter(|&then| self.set_to.is_none_or(|set_to| then < set_to)) else {
             return;
-        }
-        self.set_to = then;
+        };
+        self.set_to = Some(then);
         self.timeout = None;
-        let Some(then) = then else { return };
         let millis = clock::millis_until(then, now);
         let kept_by_worker = self.worker.as_ref().is_some_and(|worker| worker.set(millis));
         if !kept_by_worker {
@@ -122,9 +120,10 @@ mod tests {
                 resolve.call0(&JsValue::NULL).unwrap();
             });
             change(&mut alarm);
-            // The last instant that was set counts.
+            // The earliest instant that was set counts.
             alarm.set(Some(set_at + Duration::from_secs(3_600)), set_at);
             alarm.set(Some(set_at + Duration::from_millis(5)), set_at);
+            alarm.set(Some(set_at + Duration::from_secs(3_600)), set_at);
             kept = Some(alarm);
         });
         JsFuture::from(ringing).await.unwrap();

@@ -14,30 +14,22 @@ const DELAY: Duration = Duration::from_millis(60);
 /// Rings when a hidden page is to be drawn.
 pub(super) struct Unseen {
     alarm: Alarm,
-    due: Option<Instant>,
 }
 
 impl Unseen {
     pub(super) fn new(ring: impl Fn() + 'static) -> Self {
-        Self { alarm: Alarm::new(ring), due: None }
+        Self { alarm: Alarm::new(ring) }
     }
 
     /// The page may look different now.
     pub(super) fn change_comes(&mut self) {
-        self.ring_by(clock::now() + DELAY);
+        let now = clock::now();
+        self.alarm.set(Some(now + DELAY), now);
     }
 
     /// Records a drawing. `next` is when the page will next change without any input.
     pub(super) fn drawn(&mut self, next: Option<Instant>) {
-        self.due = None;
         self.alarm.rang();
-        if let Some(next) = next {
-            self.ring_by(next);
-        }
-    }
-
-    fn ring_by(&mut self, then: Instant) {
-        self.due = Some(self.due.map_or(then, |due| due.min(then)));
-        self.alarm.set(self.due, clock::now());
+        self.alarm.set(next, clock::now());
     }
 }
