@@ -34,7 +34,7 @@ use crate::driver::backend::Backend;
 use crate::driver::engine::Engine;
 use crate::driver::online::Online;
 use crate::driver::queue::InputQueue;
-use crate::driver::screen::Screen;
+use crate::driver::screen::{Due, Screen};
 use crate::driver::unseen::Unseen;
 use crate::memory::preferences;
 use crate::net;
@@ -312,12 +312,15 @@ impl Core {
         }
         if let Some(snapshot) = self.screen.draw(snapshot, self.task(Self::frame_begins)) {
             self.callbacks.on_snapshot.emit(snapshot);
+            screen::finish_drawing();
         }
     }
 
     fn frame_begins(&self) {
-        if self.screen.frame_begins() {
-            self.draw();
+        match self.screen.frame_begins() {
+            Due::Nothing => {}
+            Due::AfterMessages => self.publish(),
+            Due::Now => self.draw(),
         }
     }
 

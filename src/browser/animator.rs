@@ -8,6 +8,7 @@ use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
 use gloo::render::{AnimationFrame, request_animation_frame};
+use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{CssStyleDeclaration, HtmlElement, ResizeObserver};
@@ -18,9 +19,9 @@ use crate::view_model::{Motion, Movement};
 /// The duration of a frame at 60 Hz. A movement is backdated by this much, so that its first frame shows motion.
 const FRAME_MS: f64 = 16.0;
 
-/// The minimum time between animation steps on a device with one or two cores: every other frame at 60 Hz. There, a
-/// frame's fixed cost exceeds the cost of its content. Counts are still drawn in every frame.
-const WEAK_STEP_MS: f64 = 25.0;
+/// The pause after an animation step on a device with one or two cores, which leaves out every other frame at 60 Hz.
+/// There, a frame's fixed cost exceeds the cost of its content. Counts are still drawn in every frame.
+const WEAK_PAUSE_MS: u32 = 17;
 
 thread_local! {
     static ANIMATOR: RefCell<Animator> = RefCell::new(Animator::new());
@@ -29,39 +30,48 @@ thread_local! {
 /// Animates the moving elements. It requests frames only while an element is moving.
 struct Animator {
     moving: Vec<Weak<Part>>,
-    request: Option<AnimationFrame>,
-    step_ms: f64,
-    last_step_ms: f64,
+    wait: Option<Wait>,
+    pause_ms: u32,
+}
+
+/// What the next step waits for: first a timer, which lets waiting messages go first, and then a frame.
+enum Wait {
+    Pause { _timer: Timeout },
+    Frame { _request: AnimationFrame },
+}
+
+impl Wait {
+    fn pause(millis: u32) -> Self {
+        let request = || ANIMATOR.with_borrow_mut(|it| it.wait = Some(Self::frame()));
+        Self::Pause { _timer: Timeout::new(millis, request) }
+    }
+
+    fn frame() -> Self {
+        let step = |now_ms| ANIMATOR.with_borrow_mut(|it| it.step(now_ms));
+        Self::Frame { _request: request_animation_frame(step) }
+    }
 }
 
 impl Animator {
     fn new() -> Self {
         let is_weak = browser::window().navigator().hardware_concurrency() <= 2.0;
-        let step_ms = if is_weak { WEAK_STEP_MS } else { 0.0 };
-        Self { moving: Vec::new(), request: None, step_ms, last_step_ms: 0.0 }
+        Self { moving: Vec::new(), wait: None, pause_ms: if is_weak { WEAK_PAUSE_MS } else { 0 } }
     }
 
     fn add(&mut self, part: Weak<Part>) {
         // Remove the parts of past rounds here too, because a hidden page gets no frames that would remove them.
         self.moving.retain(|other| other.strong_count() > 0 && !other.ptr_eq(&part));
         self.moving.push(part);
-        self.request.get_or_insert_with(Self::request_frame);
+        self.wait.get_or_insert_with(Wait::frame);
     }
 
-    fn request_frame() -> AnimationFrame {
-        request_animation_frame(|now_ms| ANIMATOR.with_borrow_mut(|it| it.frame_begins(now_ms)))
-    }
-
-    fn frame_begins(&mut self, now_ms: f64) {
-        if now_ms - self.last_step_ms >= self.step_ms {
-            self.last_step_ms = now_ms;
-            self.moving.retain(|part| {
-                let Some(part) = part.upgrade() else { return false };
-                part.place(now_ms);
-                !part.movement.get().is_over(now_ms)
-            });
-        }
-        self.request = (!self.moving.is_empty()).then(Self::request_frame);
+    fn step(&mut self, now_ms: f64) {
+        self.moving.retain(|part| {
+            let Some(part) = part.upgrade() else { return false };
+            part.place(now_ms);
+            !part.movement.get().is_over(now_ms)
+        });
+        self.wait = (!self.moving.is_empty()).then(|| Wait::pause(self.pause_ms));
     }
 }
 

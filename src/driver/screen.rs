@@ -4,8 +4,11 @@
 //! Most inputs, such as a ping, change nothing that is shown. A quiet page therefore compares snapshots in a task of
 //! its own. After a drawing, and after a press of this player, it draws at the beginning of the next frame instead, so
 //! that one drawing shows everything that has arrived. A slow device has fewer frames, and so draws less often.
+//! While messages are waiting, only this player's presses are drawn before them.
 
 use core::cell::{Cell, RefCell};
+use core::pin::pin;
+use core::task::{Context, Waker};
 use core::time::Duration;
 use std::rc::Rc;
 
@@ -37,6 +40,16 @@ impl Wait {
             *self = Self::Frame { requested_at: clock::now(), _request };
         }
     }
+}
+
+/// When a change is to be drawn, from the least urgent to the most.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Due {
+    #[default]
+    Nothing,
+    /// The browser prefers frames to messages. A busy host that drew in every frame would delay all its guests.
+    AfterMessages,
+    Now,
 }
 
 /// A counter that rises with each late frame and falls with each punctual frame, but not below zero.
@@ -94,8 +107,8 @@ impl TaskProbe {
 pub(super) struct Screen {
     shown: RefCell<Option<Rc<Snapshot>>>,
     wait: RefCell<Wait>,
-    /// Whether the next frame has a change to draw.
-    stale: Cell<bool>,
+    /// The most urgent change that waits for the next frame.
+    due: Cell<Due>,
     /// Reset whenever the app moves to another page.
     late_frames: Cell<LateFrames>,
     tasks: RefCell<TaskProbe>,
@@ -119,7 +132,7 @@ impl Screen {
         match *wait {
             Wait::Change => *wait = Wait::Turn { _timer: browser::soon(on_turn) },
             Wait::Turn { .. } => {}
-            Wait::Frame { .. } => self.stale.set(true),
+            Wait::Frame { .. } => self.due.set(self.due.get().max(Due::AfterMessages)),
         }
     }
 
@@ -128,7 +141,7 @@ impl Screen {
     /// animations, so there the task is in time and no frame is requested.
     pub(super) fn press_comes(&self, on_frame: impl Fn() + 'static) {
         if !motion::is_too_slow() {
-            self.stale.set(true);
+            self.due.set(Due::Now);
             self.wait.borrow_mut().for_frame(on_frame);
         }
     }
@@ -138,14 +151,18 @@ impl Screen {
         self.wait.take();
     }
 
-    /// To be called when a requested frame begins. Returns whether the page must be drawn for it.
-    pub(super) fn frame_begins(&self) -> bool {
+    /// To be called when a requested frame begins. Returns when the page must be drawn.
+    pub(super) fn frame_begins(&self) -> Due {
+        let now = clock::now();
+        let backlog = self.tasks.borrow_mut().wait(now);
         if let Wait::Frame { requested_at, .. } = self.wait.take() {
-            let now = clock::now();
-            let wait = now.saturating_since(requested_at).max(self.tasks.borrow_mut().wait(now));
+            let wait = now.saturating_since(requested_at).max(backlog);
             self.late_frames.set(self.late_frames.get().after(wait));
         }
-        self.stale.take()
+        match self.due.take() {
+            Due::AfterMessages if backlog.is_zero() => Due::Now,
+            due => due,
+        }
     }
 
     /// Returns the snapshot if the page looks different with it, and then calls `on_frame` when the next frame begins.
@@ -190,6 +207,15 @@ impl Screen {
     pub(super) fn rang(&self) {
         self.timer.take();
     }
+}
+
+/// Makes Yew finish its work before the present task ends. After 16 ms, Yew leaves the rest and all later updates to a
+/// timer, which misses the frame on a slow device, and takes a second in a hidden tab.
+pub(super) fn finish_drawing() {
+    browser::spawn(async {
+        // The first poll does the work. Two of these futures that were awaited would wake each other without end.
+        _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
+    });
 }
 
 #[cfg(test)]

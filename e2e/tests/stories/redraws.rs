@@ -33,25 +33,25 @@ fn a_round_redraws_the_clock_and_the_rows_that_change() -> Result<()> {
 
 #[test]
 fn a_players_own_press_is_shown_by_the_next_frame() -> Result<()> {
-    /// Frames follow each other, as they do while something moves. Chromium then holds back tasks after a key. A frame
-    /// whose drawing took 16 ms is recorded as `null`: Yew puts the rest of such a drawing off, to keep the page responsive.
+    /// Frames follow each other, as they do while something moves. Chromium then holds back tasks after a key.
     const RECORD_NEXT_FRAMES: &str = "window.shown = [];
-        let began;
-        const spin = () => { began = Date.now(); requestAnimationFrame(spin); };
+        const spin = () => requestAnimationFrame(spin);
         spin();
-        addEventListener('keydown', () => requestAnimationFrame(() => shown.push(
-            Date.now() - began < 16 ? Number(document.querySelector('.play .weight').textContent) : null)))";
+        addEventListener('keydown', () => requestAnimationFrame(() =>
+            shown.push(Number(document.querySelector('.play .weight').textContent))))";
+    /// Yew times its work by this clock, so every drawing seems as slow as on a weak device.
+    const SEEM_SLOW: &str = "let now = Date.now(); Date.now = () => now += 20";
     story(async |testbed| {
         let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
         start_match(players, 1, round_length::LONGEST).await?;
         ana.browser().script::<()>(RECORD_NEXT_FRAMES, vec![]).await?;
+        ana.browser().script::<()>(SEEM_SLOW, vec![]).await?;
         for presses in 1..=5 {
             ana.press(Arrow::Left, 1).await?;
             until_page(ana, &format!("shown.length === {presses}")).await?;
         }
-        let shown: Vec<Option<u8>> = ana.browser().script("return shown", vec![]).await?;
-        let is_late = (1..).zip(&shown).any(|(presses, it)| it.is_some_and(|it| it != presses));
-        ensure!(!is_late, "the frames after the keys showed {shown:?}");
+        let shown: Vec<u8> = ana.browser().script("return shown", vec![]).await?;
+        ensure!(shown == [1, 2, 3, 4, 5], "the frames after the keys showed {shown:?}");
         Ok(())
     })
 }

@@ -16,8 +16,11 @@ const RECORD: &str = "[window.notes, window.titles] = [[], []];
         .observe(document.querySelector('title'), { childList: true });";
 
 /// A browser without a window shows all its tabs. This does to a page what another does to a hidden one: it tells
-/// the page so, gives it no frames, and lets its timers wait a second at least.
+/// the page so, gives it no frames, and lets its timers wait a second at least. Every drawing also seems slow
+/// to Yew, which then turns to such a timer.
 const HIDE: &str = "Object.defineProperties(document, { hidden: { value: true }, visibilityState: { value: 'hidden' } });
+    let now = Date.now();
+    Date.now = () => now += 20;
     const wait = setTimeout;
     window.setTimeout = (act, millis) => wait(act, Math.max(millis ?? 0, 1000));
     window.requestAnimationFrame = () => 0;
