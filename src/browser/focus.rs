@@ -69,7 +69,9 @@ impl PageFocus {
 
 /// The element that has the focus.
 fn focused() -> Option<Element> {
-    browser::document().query_selector(":focus").ok().flatten()
+    let document = browser::document();
+    let body = document.body().map(Element::from);
+    document.active_element().filter(|element| Some(element) != body.as_ref())
 }
 
 /// `scrolls` says whether the browser scrolls to the heading.

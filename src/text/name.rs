@@ -7,8 +7,8 @@ use super::{fill, fill_in, words};
 
 /// Each character of the first string looks like the Latin letter at the same index in the second.
 const LOOKALIKES: [&str; 2] = [
-    "аеорсухіјѕАВЕКМНОРСТХΑΒΕΖΗΙΚΜΝΟΡΤΥΧοIi1|0àáâãäåçèéêëìíîïñòóôõöùúûüý",
-    "aeopcyxljsabekmhopctxabezhlkmnoptyxolllloaaaaaaceeeellllnooooouuuuy",
+    "аеорсухіјѕАВЕКМНОРСТХΑΒΕΖΗΙΚΜΝΟΡΤΥΧοàáâãäåçèéêëìíîïñòóôõöùúûüý",
+    "aeopcyxljsabekmhopctxabezhlkmnoptyxoaaaaaaceeeellllnooooouuuuy",
 ];
 
 /// A player's name. If another player's looks the same, the player's symbol follows it: "Alex (Star)". If the
@@ -49,13 +49,15 @@ pub(crate) fn isolated(name: &Name) -> String {
 fn look(name: &Name) -> impl Iterator<Item = char> {
     let is_unseen =
         |c: &char| matches!(c, '\u{300}'..='\u{36f}' | '\u{200c}' | '\u{200d}' | '\u{fe0f}');
-    name.as_str().chars().filter(move |c| !is_unseen(c)).map(|c| {
+    name.as_str().chars().filter(move |c| !is_unseen(c)).map(|c| match c {
         // Each name is compared with every other one, so the usual characters skip the table.
-        if c.is_ascii() && !matches!(c, 'I' | 'i' | '1' | '|' | '0') {
-            return c.to_ascii_lowercase();
+        'I' | 'i' | '1' | '|' => 'l',
+        '0' => 'o',
+        _ if c.is_ascii() => c.to_ascii_lowercase(),
+        _ => {
+            let mut pairs = LOOKALIKES[0].chars().zip(LOOKALIKES[1].chars());
+            pairs.find(|&(other, _)| other == c).map_or(c, |(_, latin)| latin)
         }
-        let mut pairs = LOOKALIKES[0].chars().zip(LOOKALIKES[1].chars());
-        pairs.find(|&(other, _)| other == c).map_or(c, |(_, latin)| latin)
     })
 }
 
@@ -84,7 +86,9 @@ mod tests {
     #[test]
     fn names_that_only_look_the_same_are_told_apart() {
         assert_eq!(LOOKALIKES[0].chars().count(), LOOKALIKES[1].len());
-        for [one, other] in [["Alex", "alex"], ["Alex", "\u{410}lex"], ["José", "Jose\u{301}"]] {
+        for [one, other] in
+            [["Alex", "alex"], ["Milo", "MI10"], ["Alex", "\u{410}lex"], ["José", "Jose\u{301}"]]
+        {
             assert_eq!(names(&[(one, 0), (other, 4)])[1], format!("{other} (Star)"));
         }
     }

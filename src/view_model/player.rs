@@ -33,14 +33,16 @@ pub(crate) fn keep_rows(snapshot: &mut Snapshot, shown: &Snapshot) {
         shown.players.iter().position(|shown| shown.id == player.id).unwrap_or(usize::MAX)
     };
     let players = &mut snapshot.players;
+    let mut rows: Vec<usize> = players.iter().map(row).collect();
     for end in 1..players.len() {
         for at in (1..=end).rev() {
             let [above, below] = [&players[at - 1], &players[at]];
             let is_level = above.balanced == below.balanced && above.plays == below.plays;
-            if !is_level || row(above) <= row(below) {
+            if !is_level || rows[at - 1] <= rows[at] {
                 break;
             }
             players.swap(at - 1, at);
+            rows.swap(at - 1, at);
         }
     }
 }
