@@ -16,6 +16,9 @@ use tokio::time::{Instant, interval};
 /// guest may have no lane to show its count.
 const ROUNDS: [(usize, u8); 4] = [(2, 1), (8, 1), (8, 3), (16, 1)];
 
+/// The lanes of the release cadd9f0d. Another build is not measured with more players.
+const RELEASED_LANES: usize = 14;
+
 /// For how many seconds the players press.
 const SECONDS: u32 = 10;
 
@@ -41,7 +44,8 @@ fn main() -> Result<()> {
         Ok(row("bare pages", 2, 1, press(players).await?))
     })?];
     for (count, slowdown) in ROUNDS {
-        for build in &builds {
+        for build in builds.iter().filter(|it| count <= RELEASED_LANES || matches!(it, Build::This))
+        {
             rows.push(row(build.name(), count, slowdown, measure(build, count, slowdown)?));
         }
     }
