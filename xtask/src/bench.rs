@@ -33,7 +33,7 @@ pub(crate) struct Options {
     #[arg(long, value_name = "FOLDER")]
     beside: Option<PathBuf>,
     /// Let these five measure only the cases that have a goal, and each of them once
-    #[arg(long, conflicts_with = "record")]
+    #[arg(long)]
     brief: bool,
     /// Only count instructions and allocations, and compare them with the committed counts, as the test
     /// command does
