@@ -312,7 +312,6 @@ impl Core {
         }
         if let Some(snapshot) = self.screen.draw(snapshot, self.task(Self::frame_begins)) {
             self.callbacks.on_snapshot.emit(snapshot);
-            screen::finish_drawing();
         }
     }
 

@@ -16,6 +16,7 @@ mod knock;
 mod match_pages;
 mod notices;
 mod playing;
+mod prompt;
 mod records;
 mod sharing;
 mod statistics;
@@ -118,7 +119,7 @@ impl Component for GamePage {
             send: link.callback(Msg::Entry),
             on_identity_lost: ctx.props().on_identity_lost.clone(),
             driver: driver::Callbacks {
-                on_snapshot: link.callback(Msg::Snapshot),
+                on_snapshot: prompt::drawn_at_once(link.callback(Msg::Snapshot)),
                 on_reach: link.callback(Msg::Reach),
                 on_event: link.callback(Msg::Event),
             },

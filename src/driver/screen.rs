@@ -7,8 +7,6 @@
 //! While messages are waiting, only this player's presses are drawn before them.
 
 use core::cell::{Cell, RefCell};
-use core::pin::pin;
-use core::task::{Context, Waker};
 use core::time::Duration;
 use std::rc::Rc;
 
@@ -207,15 +205,6 @@ impl Screen {
     pub(super) fn rang(&self) {
         self.timer.take();
     }
-}
-
-/// Makes Yew finish its work before the present task ends. After 16 ms, Yew leaves the rest and all later updates to a
-/// timer, which misses the frame on a slow device, and takes a second in a hidden tab.
-pub(super) fn finish_drawing() {
-    browser::spawn(async {
-        // The first poll does the work. Two of these futures that were awaited would wake each other without end.
-        _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
-    });
 }
 
 #[cfg(test)]

@@ -70,6 +70,7 @@ const ROWS: &[Row] = &[
             "wasm_split_helpers",
             "yew::Callback",
             "yew::prelude",
+            "yew::scheduler",
         ],
     ),
     // Views touch no network, storage or clock.
