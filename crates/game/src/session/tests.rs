@@ -14,6 +14,7 @@ mod script;
 mod standby;
 mod state;
 mod synchronisation;
+mod teams;
 mod terms;
 
 use alloc::vec::Vec;

@@ -148,3 +148,18 @@ fn a_press_of_an_incarnation_over_the_bound_is_not_counted() {
     }
     assert_eq!(state.counts(ROUND).count(), INCARNATIONS);
 }
+
+/// A single case of the property above, quick enough for `cargo xtask mutate --quick`.
+#[test]
+fn a_replica_that_hears_too_much_backwards_holds_the_same() {
+    let (entries, mut forwards, mut backwards) =
+        (entries(), GameState::default(), GameState::default());
+    for (first, last) in entries.iter().zip(entries.iter().rev()) {
+        forwards.merge(first);
+        backwards.merge(last);
+    }
+    assert_eq!(forwards, backwards);
+    assert!(forwards.remembers(player(0)), "it has the lowest seat");
+    let members = vec![Member { player: player(CROWD), seat: 550, request: signed_by() }];
+    assert!(forwards.merge(&Delta { members, ..Delta::default() }).changes.is_empty());
+}

@@ -75,3 +75,14 @@ fn a_group_names_no_winner_while_half_of_the_players_may_have_played_on() {
         assert_eq!([0, 1].map(|client| winner(&clients, client)), [expected; 2], "{gone} are gone");
     }
 }
+
+#[test]
+fn a_result_is_final_at_once_if_a_minority_of_those_who_stayed_has_vanished() {
+    for (players, vanished, expected) in [(4, 1, Some(0)), (5, 2, None)] {
+        let mut clients = near_the_end(players);
+        clients.input(players - 1, Input::Unloading);
+        (players - 1 - vanished..players).for_each(|client| clients.vanish(client));
+        clients.pass(5 * SECOND);
+        assert_eq!(winner(&clients, 0), expected, "of {players} players");
+    }
+}

@@ -221,3 +221,13 @@ fn a_removed_player_is_no_head_of_its_team() {
         clients.control(0, Control::Next);
     }
 }
+
+#[test]
+fn without_a_twist_the_leader_is_not_told_to_start_late() {
+    let mut clients = playing(2, one_round().with_rounds(2));
+    score(&mut clients, 1, 2);
+    clients.pass(6 * SECOND);
+    clients.control(0, Control::Next);
+    let leader = clients.snapshot(1);
+    assert!(matches!(leader.phase, Phase::Countdown { .. }) && !leader.starts_late);
+}

@@ -1,4 +1,4 @@
-//! Peers that do not know the Party rules, or their graded shares.
+//! The Party rules in a session, and peers that do not know them or their graded shares.
 
 use alloc::vec::Vec;
 
@@ -11,9 +11,9 @@ use protocol::settings::Settings;
 use protocol::stage::{Stage, StageRecord};
 
 use super::{Script, calling, hello, player, record};
-use crate::Control;
 use crate::party::{self, CROWD, RoundKind};
 use crate::rules::Tally;
+use crate::{Control, Direction, Input, Phase, limits};
 
 const UPDATE: Message = Message::Refused(Refusal::Version { ours: PARTY_VERSION });
 
@@ -113,4 +113,41 @@ fn a_round_without_graded_shares_is_scored_by_places() {
     let tallies = LiteMap::from_iter([(player(0), tally(10)), (player(1), tally(20))]);
     let outcome = party::score(&mut LiteMap::new(), &tallies, RoundKind::Plain, 0);
     assert_eq!((outcome.winners, outcome.pot), (Vec::from([player(1)]), 30));
+}
+
+#[test]
+fn a_match_that_becomes_a_crowd_after_its_first_round_keeps_its_shares() {
+    let mut script = party_of(CROWD - 1);
+    script.pass(script.snapshot().round_length() + limits::TALLY);
+    script
+        .connect(Side::Answerer, &Hello { nonce: Hello::latest_nonce([0; 16]), ..hello(20, None) });
+    script.control(Control::Next);
+    assert_eq!(script.session.state().roster().len(), CROWD);
+    assert_eq!(script.snapshot().settings, party());
+}
+
+#[test]
+fn the_pot_of_a_final_is_not_doubled_again_at_its_result() {
+    let mut script = party_of(2);
+    script.control(Control::EndMatch);
+    script.control(Control::ToLobby);
+    script.control(Control::Settings(party().with_rounds(1)));
+    let mut script = script.in_round();
+    for direction in [Direction::Left, Direction::Right] {
+        script.input(Input::Press { direction, at: script.now });
+    }
+    assert_eq!(script.snapshot().pot, 2);
+    script.pass(script.snapshot().round_length() + limits::TALLY);
+    assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
+    assert_eq!(script.snapshot().pot, 2);
+}
+
+#[test]
+fn a_player_who_is_left_alone_without_points_does_not_start_late() {
+    let mut snapshot = party_of(2).snapshot();
+    snapshot.round = 2;
+    snapshot.players.truncate(1);
+    assert!(snapshot.late_start().is_none());
+    snapshot.players[0].points = 1;
+    assert!(snapshot.late_start().is_some());
 }

@@ -7,7 +7,9 @@ use protocol::peer::{Hello, Message};
 use protocol::stage::{Stage, StageRecord};
 
 use super::script::count;
-use super::{MICRO, ROUND, SECOND, Script, calling, hello, record, term};
+use super::{
+    MICRO, ROUND, SECOND, Script, calling, hello, record, renaming, replica, term, writer,
+};
 use crate::{Control, GameState, Phase, limits};
 
 #[test]
@@ -18,12 +20,25 @@ fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
     script.pass(script.snapshot().round_length() + limits::TALLY);
     script.clear();
     script.pass(limits::FINAL_PATIENCE - MICRO);
+    script.merge(&renaming(1));
     assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
     assert!(script.session.is_result_provisional());
     assert_eq!(count!(script.sent(script.link(1)), Message::SealHash { .. }), 0);
     script.pass(MICRO);
     assert!(!script.session.is_result_provisional());
     assert!(count!(script.sent(script.link(1)), Message::SealHash { .. }) > 0);
+
+    script.control(Control::Next);
+    script.pass(limits::COUNTDOWN + script.snapshot().round_length() + limits::TALLY + SECOND);
+    assert!(script.session.is_result_provisional(), "it waits again in the next round");
+}
+
+#[test]
+fn a_host_that_missed_a_round_waits_for_the_guests_who_began_it() {
+    let mut script = Script::host(2);
+    script.merge(&writer(replica(1), 1).entries());
+    script.merge(&calling(record(1, Stage::Result)));
+    assert!(script.session.is_result_provisional());
 }
 
 #[test]

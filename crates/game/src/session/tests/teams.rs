@@ -1,0 +1,25 @@
+//! The teams that a lobby proposes after a match.
+
+use alloc::vec::Vec;
+
+use protocol::delta::Profile;
+use protocol::delta::Team::{Left, Right};
+use protocol::settings::Settings;
+use protocol::stage::{Stage, StageRecord};
+
+use super::{Script, calling, player, profile, record};
+use crate::Control;
+
+#[test]
+fn proposed_teams_stand_until_a_player_chooses_the_other_team() {
+    let (mut script, proposed) = (Script::host(4), [Left, Right, Right, Right]);
+    let teams = (0..).map(player).zip(proposed).collect();
+    let settings = Settings::default().with_teams(true);
+    script.merge(&calling(StageRecord { teams, settings, ..record(0, Stage::Lobby) }));
+    let mut choose = |team| -> Vec<_> {
+        script.control(Control::Profile(Profile { team: Some(team), ..profile("Ana") }));
+        script.snapshot().players.iter().filter_map(|it| it.team).collect()
+    };
+    assert_eq!(choose(Left), proposed);
+    assert_eq!(choose(Right)[0], Right);
+}
