@@ -7,11 +7,7 @@ use std::{ffi::OsString, path::Path, process::Command};
 use anyhow::Result;
 use clap::Args;
 
-use crate::{
-    process::{command, run_openly},
-    program::{self, Build},
-    workspace::Workspace,
-};
+use crate::{process::run_openly, workspace::Workspace};
 
 /// The profile of the root's `Cargo.toml` for simulations. Fuzzing uses it too.
 pub(crate) const PROFILE: &str = "simulation";
@@ -51,16 +47,6 @@ pub(crate) fn play_first(seeds: u64) -> Result<()> {
     let seeds = ["--seeds".into(), seeds.to_string().into()];
     run_sim(in_edited_copy(&workspace, "run")?, &seeds)?;
     run_sim(in_edited_copy(&workspace, "run")?, &[&seeds[..], &["--counter".into()]].concat())
-}
-
-/// Like [`play_first`], with the build of the unit tests, which is slower but costs no compilation.
-///
-/// # Errors
-/// Those of [`run`].
-pub(crate) fn play_few(workspace: &Workspace, seeds: u64) -> Result<()> {
-    let sim = program::build(workspace, ("sim", "sim"), Build::Tested)?;
-    run_openly(command(&sim, &format!("--seeds {seeds}")))?;
-    run_openly(command(&sim, &format!("--seeds {seeds} --counter")))
 }
 
 /// Breaks rules of the game on purpose, one at a time, and finds a seed that notices each.

@@ -35,8 +35,8 @@ use crate::{
 /// Private items are documented too, and links to them are allowed.
 const RUSTDOC_FLAGS: &str = "-D warnings -A rustdoc::private_intra_doc_links";
 
-/// The number of simulated matches, and of simulated worlds of counters: in the usual run, and with `--all`.
-const SIMULATED_SEEDS: (u64, u64) = (200, 2_000);
+/// The number of simulated matches, and of simulated worlds of counters. The unit tests play the first few hundred.
+const SIMULATED_SEEDS: u64 = 2_000;
 
 /// The parts to run.
 #[derive(Args)]
@@ -78,7 +78,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             Part::Clippy => lint(suite),
             Part::Unit => test_natively(suite, workspace),
             Part::Docs => check_documentation(suite, workspace, all),
-            Part::Simulation => simulate(suite, workspace, all),
+            Part::Simulation => simulate(suite),
             Part::Browser => tell_stories(suite, workspace, &["web_tests::"], &[]),
             Part::Stories if all => tell_stories(suite, workspace, &[], &beside),
             Part::Stories => tell_stories(suite, workspace, &stories::CORE, &beside),
@@ -171,14 +171,10 @@ fn check_documentation(suite: &mut Suite<'_>, workspace: &Workspace, all: bool) 
     }
 }
 
-fn simulate(suite: &mut Suite<'_>, workspace: &Workspace, all: bool) {
-    if all {
-        suite.open("simulation", || sim::play_first(SIMULATED_SEEDS.1));
-        suite.open("broken rules of the game", sim::find_mutants);
-        suite.open("broken rules of the counter", sim::find_counter_mutants);
-    } else {
-        suite.open("simulation", || sim::play_few(workspace, SIMULATED_SEEDS.0));
-    }
+fn simulate(suite: &mut Suite<'_>) {
+    suite.open("simulation", || sim::play_first(SIMULATED_SEEDS));
+    suite.open("broken rules of the game", sim::find_mutants);
+    suite.open("broken rules of the counter", sim::find_counter_mutants);
 }
 
 fn count(suite: &mut Suite<'_>, workspace: &Workspace) {

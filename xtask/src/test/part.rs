@@ -11,11 +11,11 @@ pub(super) enum Part {
     Scripts,
     /// Lints of Rust
     Clippy,
-    /// Unit, property and integration tests
+    /// Unit, property and integration tests, and a short simulation
     Unit,
     /// The examples in the documentation; with --all, its links too
     Docs,
-    /// Simulated matches and counters; with --all, more of them, and with broken rules
+    /// More simulated matches and counters, also with broken rules (--all)
     Simulation,
     /// The app's own tests that need a browser
     Browser,
@@ -39,8 +39,8 @@ pub(super) enum Part {
 
 impl Part {
     /// The parts of `--quick`, which need no browser.
-    pub(super) const QUICK: [Self; 6] =
-        [Self::Text, Self::Scripts, Self::Clippy, Self::Unit, Self::Docs, Self::Simulation];
+    pub(super) const QUICK: [Self; 5] =
+        [Self::Text, Self::Scripts, Self::Clippy, Self::Unit, Self::Docs];
 
     /// The parts that run if none is named. The stories include [`Self::Browser`].
     pub(super) fn defaults(all: bool) -> Vec<Self> {
