@@ -100,10 +100,10 @@ impl ClockChecker {
         }
     }
 
-    /// When `tab` sent the ping that `host` answered last.
+    /// When `tab` sent the newest ping that `host` has answered. The relay may deliver older answers after it.
     pub(super) fn last_answered(&self, tab: TabId, host: TabId) -> Option<Moment> {
-        let answer = self.round_trips[tab.index()].iter().rfind(|(peer, ..)| *peer == host);
-        answer.map(|&(_, sent_at, _)| sent_at)
+        let answers = self.round_trips[tab.index()].iter().filter(|(peer, ..)| *peer == host);
+        answers.map(|&(_, sent_at, _)| sent_at).max()
     }
 
     /// Whether a clock that is off `by` so much is as good as the relay allows. On a socket, what follows a lost packet
