@@ -68,7 +68,7 @@ fn forced_colours_hide_nothing_and_fields_have_visible_edges() -> Result<()> {
             browser.set_color_scheme(scheme).await?;
             let selector = ".actions input";
             let contrasts: Vec<f64> = browser.script(CONTRASTS, vec![selector.into()]).await?;
-            let enough = contrasts.len() == 3 && contrasts.iter().all(|&contrast| contrast >= 3.0);
+            let enough = contrasts.len() == 2 && contrasts.iter().all(|&contrast| contrast >= 3.0);
             ensure!(enough, "{scheme:?}: {contrasts:?}");
         }
         browser.emulate_media("forced-colors", "active").await?;
