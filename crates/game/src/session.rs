@@ -351,7 +351,7 @@ impl Session {
     }
 
     /// This replica's own entries of a round, if it plays or has played that round. The entries may include presses
-    /// that the state still lacks ([`limits::HIDDEN_FINISH`]).
+    /// that the state still lacks ([`crate::limits::HIDDEN_FINISH`]).
     #[must_use]
     pub fn writer(&self, round: RoundId) -> Option<&Writer> {
         self.rounds.writer(round)
