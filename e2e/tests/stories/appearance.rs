@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use anyhow::{Result, ensure};
-use e2e::{Arrow::Left, ColorScheme, Device, Player, Role, story};
+use e2e::{Arrow::Left, ColorScheme, Device, Player, Role, story, wait::until_page};
 
 /// The picture of a round in forced colours.
 const FORCED: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/forced-colours.png");
@@ -64,11 +64,13 @@ fn forced_colours_hide_nothing_and_fields_have_visible_edges() -> Result<()> {
         let ana = testbed.player("Ana", Device::Desktop).await?;
         let browser = ana.browser();
         ana.open_landing_page().await?;
+        // The field in the sheet for a TV arrives with the app's second part.
+        until_page(&ana, "document.querySelector('.actions .links input')").await?;
         for scheme in [ColorScheme::Light, ColorScheme::Dark] {
             browser.set_color_scheme(scheme).await?;
             let selector = ".actions input";
             let contrasts: Vec<f64> = browser.script(CONTRASTS, vec![selector.into()]).await?;
-            let enough = contrasts.len() == 2 && contrasts.iter().all(|&contrast| contrast >= 3.0);
+            let enough = contrasts.len() == 3 && contrasts.iter().all(|&contrast| contrast >= 3.0);
             ensure!(enough, "{scheme:?}: {contrasts:?}");
         }
         browser.emulate_media("forced-colors", "active").await?;
