@@ -26,9 +26,8 @@ use self::content::Content;
 use self::newcomer::Newcomer;
 use self::second_part::SecondPart;
 use crate::browser::focus::PageFocus;
-use crate::browser::{self, address, random, shortcuts};
+use crate::browser::{address, random, shortcuts};
 use crate::components::Preference;
-use crate::game_page::MatchPages;
 use crate::memory::identity::{self, Identity};
 use crate::memory::{person, preferences};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
@@ -46,7 +45,6 @@ enum Msg {
     Go(Route),
     /// The second part of the code is loaded, or can't be loaded now.
     SecondPart(SecondPart),
-    MatchPages(MatchPages),
     /// The lab's module can't be loaded.
     LabMissing,
     /// The person returns to a game after closing its tab.
@@ -78,7 +76,6 @@ struct App {
     /// `Some` while the content is [`Content::Join`].
     newcomer: Option<Newcomer>,
     second_part: SecondPart,
-    match_pages: MatchPages,
     /// The profile that the forms start with.
     suggestion: Profile,
     /// Whether the person has already given a name with which to knock at the code in the address.
@@ -101,9 +98,9 @@ impl Component for App {
         let content = Content::of_page(false);
         let link = ctx.link().clone();
         let second_part_due = if content == Content::Landing {
-            Some(Timeout::new(PAINT_FIRST_MS, move || load_later_parts(&link)))
+            Some(Timeout::new(PAINT_FIRST_MS, move || load_second_part(&link)))
         } else {
-            load_later_parts(&link);
+            load_second_part(&link);
             None
         };
         // Store the suggested name, so that every form suggests the same name.
@@ -114,7 +111,6 @@ impl Component for App {
             key: address::route().key(),
             newcomer: newcomer(ctx, content),
             second_part: SecondPart::Coming,
-            match_pages: MatchPages::Coming,
             suggestion,
             is_named: false,
             statistics: false,
@@ -137,7 +133,6 @@ impl Component for App {
                 self.second_part = part;
                 self.prepare();
             }
-            Msg::MatchPages(pages) => self.match_pages = pages,
             Msg::LabMissing if self.content != Content::Lab => return false,
             Msg::LabMissing => self.content = Content::MissingLab,
             Msg::GameResumed(invitation) => {
@@ -213,12 +208,9 @@ impl App {
     fn follow_address(&mut self, ctx: &Context<Self>) -> bool {
         let content = Content::of_page(self.is_named);
         self.is_named &= matches!(content, Content::Knock { .. });
-        if content.is_game() && self.match_pages == MatchPages::Missing {
-            if matches!(self.second_part, SecondPart::Missing) {
-                self.second_part = SecondPart::Coming;
-            }
-            self.match_pages = MatchPages::Coming;
-            load_later_parts(ctx.link());
+        if content.is_game() && matches!(self.second_part, SecondPart::Missing) {
+            self.second_part = SecondPart::Coming;
+            load_second_part(ctx.link());
         }
         let key = address::route().key();
         let is_new = (self.content, &self.key) != (content, &key);
@@ -277,18 +269,8 @@ impl App {
     }
 }
 
-/// Downloads the second part and then the third, unless they are already loaded.
-fn load_later_parts(link: &Scope<App>) {
-    let link = link.clone();
-    browser::spawn(async move {
-        let second = second_part::load().await;
-        link.send_message(Msg::SecondPart(second));
-        let third = match second {
-            SecondPart::Loaded(_) => MatchPages::load().await,
-            SecondPart::Coming | SecondPart::Missing => MatchPages::Missing,
-        };
-        link.send_message(Msg::MatchPages(third));
-    });
+fn load_second_part(link: &Scope<App>) {
+    link.send_future(async { Msg::SecondPart(second_part::load().await) });
 }
 
 fn newcomer(ctx: &Context<App>, content: Content) -> Option<Newcomer> {

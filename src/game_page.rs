@@ -45,7 +45,6 @@ use crate::text::{self, words};
 use crate::view_model::{Effect, Page, Reach};
 
 pub(crate) use knock::{KnockPage, KnockPageProps};
-pub(crate) use match_pages::MatchPages;
 pub(crate) use way_back::{WayBack, WayBackProps};
 
 /// The lobby of a host who plays against bots meanwhile.
@@ -67,8 +66,6 @@ pub(crate) struct GamePageProps {
     pub(crate) is_display: bool,
     /// The language of the page, which is drawn again when it changes.
     pub(crate) language: &'static text::Language,
-    /// The pages after the lobby, which are downloaded last.
-    pub(crate) match_pages: MatchPages,
     /// Whether the statistics are open.
     pub(crate) statistics: bool,
     /// The player has left the game, or wants a new one.
@@ -194,7 +191,7 @@ impl Component for GamePage {
             self.page_focus = PageFocus::default();
             return;
         }
-        let page = self.drawn_page(ctx);
+        let page = self.entry.page();
         if ctx.props().lobby == Some(WaitingLobby::HasGuest) && page == Page::Result {
             return ctx.props().on_leave.emit(());
         }

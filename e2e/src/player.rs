@@ -49,11 +49,9 @@ impl Player {
         self.landing().await
     }
 
-    /// Waits until the page has all parts of the app's code. The pages of a match come last.
+    /// Waits until the page has both parts of the app's code. The second one draws the menu's content.
     pub async fn wait_for_all_parts(&self) -> Result<()> {
-        let has_arrived = "performance.getEntriesByType('resource')
-            .some(({ name, responseEnd }) => name.includes('/match-') && responseEnd > 0)";
-        until_page(self, has_arrived).await
+        until_page(self, "document.querySelector('.preferences')").await
     }
 
     /// Opens the landing page, enters the name, starts a game, and returns the game's link.

@@ -1,8 +1,7 @@
-//! The second part of the app's code: the session, the lobby, and what the first pages do not show at once, such as the
-//! content of their sheets. The first part draws the pages before a game, and downloads this one meanwhile. The pages
-//! of a match [follow](crate::game_page::MatchPages).
+//! The second part of the app's code: the session, its pages, and what the first pages do not show at once, such as the
+//! content of their sheets. The first part draws the pages before a game, and downloads this one meanwhile.
 //!
-//! `cargo xtask` cuts the WebAssembly at [`game_page`], with the feature `split`. Without that feature all parts are
+//! `cargo xtask` cuts the WebAssembly at [`game_page`], with the feature `split`. Without that feature both parts are
 //! one file, as after a bare `trunk build`.
 
 #[cfg(not(feature = "split"))]

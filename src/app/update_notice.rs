@@ -9,8 +9,6 @@ use crate::text::words;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct UpdateNoticeProps {
-    /// Whether the app's own downloads have ended. The service worker's would slow them down.
-    pub(super) may_download: bool,
     /// Nobody is at a display to accept the offer. A display reloads itself if its game runs a newer version.
     pub(super) is_display: bool,
 }
@@ -20,12 +18,11 @@ pub(super) struct UpdateNoticeProps {
 #[component]
 pub(super) fn UpdateNotice(props: &UpdateNoticeProps) -> Html {
     use_language();
-    let (is_ready, watch) = (use_state_eq(|| false), use_mut_ref(|| None));
+    let is_ready = use_state_eq(|| false);
     let setter = is_ready.setter();
-    use_effect_with(props.may_download, move |&may_download| {
-        if may_download && watch.borrow().is_none() {
-            watch.replace(UpdateWatch::start(move || setter.set(true)));
-        }
+    use_effect_with((), move |()| {
+        let watch = UpdateWatch::start(move || setter.set(true));
+        || drop(watch)
     });
     html! {
         // Always render the live region: a screen reader announces changes only in an element that already existed.

@@ -13,7 +13,7 @@ use super::update_notice::UpdateNoticeProps;
 use super::{App, Msg};
 use crate::browser::address;
 use crate::components::{NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
-use crate::game_page::{GamePageProps, KnockPageProps, MatchPages, WayBackProps};
+use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
 use crate::memory::{last_game, person, preferences};
 use crate::pages::{Connecting, FailurePage, Join};
 use crate::text::{self, Language, Remedy, words};
@@ -32,7 +32,6 @@ impl App {
             on_choice: ctx.link().callback(Msg::PreferenceChosen),
         };
         let notice = UpdateNoticeProps {
-            may_download: self.match_pages != MatchPages::Coming,
             is_display: matches!(self.content, Content::Game { is_display: true, .. }),
         };
         html! {
@@ -84,7 +83,6 @@ impl App {
                     lobby: None,
                     is_display,
                     language: text::current_language(),
-                    match_pages: self.match_pages,
                     statistics: self.statistics,
                     on_leave,
                     on_identity_lost: link.callback(|()| Msg::AddressChanged),

@@ -1,16 +1,8 @@
-//! The third part of the app's code: the pages of a match, of a duel and of a TV.
-//!
-//! A lobby needs none of them, so the app downloads them after the second part. As with
-//! [that part](crate::app), only a build with the feature `split` has them in a file of their own.
+//! Chooses among the pages of a match, of a duel and of a TV.
 
-#[cfg(not(feature = "split"))]
-use core::convert::Infallible as LoadError;
-use core::mem::discriminant;
 use std::rc::Rc;
 
 use game::Snapshot;
-#[cfg(feature = "split")]
-use wasm_split_helpers::SplitLoaderError as LoadError;
 use yew::prelude::*;
 
 use super::playing::Playing;
@@ -21,46 +13,7 @@ use crate::memory::person;
 use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
 use crate::view_model::{Company, Page};
 
-type Draw = fn(&GamePage, &Context<GamePage>, &Rc<Snapshot>, &Playing) -> Html;
-
-/// The state of the download.
-#[derive(Clone, Copy)]
-pub(crate) enum MatchPages {
-    Coming,
-    Loaded(Code),
-    /// The last attempt has failed.
-    Missing,
-}
-
-/// The function that draws the pages.
-#[derive(Clone, Copy)]
-pub(crate) struct Code {
-    pub(super) draw: Draw,
-}
-
-impl PartialEq for MatchPages {
-    fn eq(&self, other: &Self) -> bool {
-        discriminant(self) == discriminant(other)
-    }
-}
-
-impl MatchPages {
-    /// Downloads the pages, unless they are already loaded. The second part must be loaded first.
-    pub(crate) async fn load() -> Self {
-        let loaded = code();
-        #[cfg(feature = "split")]
-        let loaded = loaded.await;
-        loaded.map_or(Self::Missing, Self::Loaded)
-    }
-}
-
-/// With the feature `split`, the attribute turns this into an async function that downloads the third part first.
-#[cfg_attr(feature = "split", wasm_split_helpers::wasm_split(pages, fallible))]
-fn code() -> Result<Code, LoadError> {
-    Ok(Code { draw })
-}
-
-fn draw(
+pub(super) fn draw(
     game: &GamePage,
     ctx: &Context<GamePage>,
     snapshot: &Rc<Snapshot>,

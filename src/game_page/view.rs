@@ -11,7 +11,7 @@ use super::entry::{self, State};
 use super::playing::Playing;
 use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
-use super::{GamePage, GamePageProps, MatchPages, Msg, WaitingLobby, notices};
+use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices};
 use crate::browser::address;
 use crate::components::{
     AboveSheets, Checkbox, Lasting, NameForm, Preference, Preferences, Room, icon, menu,
@@ -158,15 +158,9 @@ impl GamePage {
     /// The page of a running session.
     fn page(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>, playing: &Playing) -> Html {
         let reach = playing.shown().reach();
-        if self.needs_match_pages(ctx) {
-            return match ctx.props().match_pages {
-                MatchPages::Loaded(code) => (code.draw)(self, ctx, snapshot, playing),
-                MatchPages::Coming => connecting(words().loading_game()),
-                MatchPages::Missing => page_of_failure(ctx, text::not_loaded()),
-            };
-        }
+        let is_shared = ctx.props().is_display || playing.shown().company() == Company::Partner;
         match playing.shown().page() {
-            Page::Lobby => html! {
+            Page::Lobby if !is_shared => html! {
                 <Lobby {snapshot} invitation={self.invite(snapshot)} sound_offer={sound_offer(ctx)}
                     reaction_switch={reactions(ctx)} on_control={ctx.link().callback(Msg::Control)}
                     on_press={playing.driver().on_press()} on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
@@ -185,26 +179,8 @@ impl GamePage {
                 text::failure_of(snapshot.connection, self.surroundings.is_online, reach.obstacle),
             ),
             // The player has left, and the landing page follows.
-            _ => Html::default(),
-        }
-    }
-
-    /// Whether the page to show is one of the [`MatchPages`].
-    fn needs_match_pages(&self, ctx: &Context<Self>) -> bool {
-        let Some(playing) = self.entry.playing() else { return false };
-        match playing.shown().page() {
-            Page::Landing | Page::Lab | Page::Join | Page::Connecting | Page::Failure => false,
-            Page::Lobby => ctx.props().is_display || playing.shown().company() == Company::Partner,
-            Page::Countdown | Page::Playing | Page::Tally | Page::Result | Page::Podium => true,
-        }
-    }
-
-    /// The page on the screen. It differs from the session's page while the code for that page is not loaded.
-    pub(super) fn drawn_page(&self, ctx: &Context<Self>) -> Page {
-        match ctx.props().match_pages {
-            MatchPages::Coming if self.needs_match_pages(ctx) => Page::Connecting,
-            MatchPages::Missing if self.needs_match_pages(ctx) => Page::Failure,
-            _ => self.entry.page(),
+            Page::Landing => Html::default(),
+            _ => match_pages::draw(self, ctx, snapshot, playing),
         }
     }
 

@@ -85,22 +85,6 @@ fn a_game_that_can_not_be_loaded_is_explained() -> Result<()> {
 }
 
 #[test]
-fn a_lobby_works_without_the_pages_of_a_match_and_their_loss_is_explained() -> Result<()> {
-    story(async |testbed| {
-        let ana = testbed.player("Ana", Device::Desktop).await?;
-        lose_requests(&ana, "/match-").await?;
-        ana.start_game().await?;
-        ana.browser().click(Role::Button, "Play against bots meanwhile").await?;
-        let failure = ana.failure().await?;
-        failure.wait_for_heading("The game could not be loaded").await?;
-        ana.browser().script::<()>("sessionStorage.works = 'yes'", vec![]).await?;
-        failure.click("Reload").await?;
-        ana.browser().click(Role::Button, "Play against bots meanwhile").await?;
-        ana.round().await.map(drop)
-    })
-}
-
-#[test]
 fn an_app_that_can_not_be_loaded_is_explained() -> Result<()> {
     story(async |testbed| {
         let ana = testbed.player("Ana", Device::Desktop).await?;

@@ -52,7 +52,6 @@ fn two_people_duel_at_one_keyboard() -> Result<()> {
         both.open_landing_page().await?;
         both.browser().click(Role::Link, "Two players").await?;
         both.lobby().await?;
-        both.wait_for_all_parts().await?;
         testbed.server().kill()?;
         both.browser().type_characters("ad").await?;
         both.inspect("1-duel").await?;

@@ -67,7 +67,6 @@ const ROWS: &[Row] = &[
             "proof",
             "protocol",
             "transport::door",
-            "wasm_split_helpers",
             "yew::Callback",
             "yew::prelude",
             "yew::scheduler",
