@@ -139,7 +139,7 @@ pub(crate) fn has_web_rtc() -> bool {
 
 /// Reads a property. Returns `undefined` if the property is missing, its getter throws, or `object` is not an object.
 #[must_use]
-fn property(object: &JsValue, name: &str) -> JsValue {
+pub(crate) fn property(object: &JsValue, name: &str) -> JsValue {
     Reflect::get(object, &name.into()).unwrap_or_default()
 }
 

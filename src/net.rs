@@ -8,10 +8,10 @@
 mod call;
 mod channel;
 mod ice;
-mod json;
 mod link;
 mod offer;
 mod preconnection;
+mod signal;
 mod socket;
 
 use std::rc::Rc;

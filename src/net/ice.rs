@@ -9,9 +9,8 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{EventTarget, RtcPeerConnection};
 
 use super::call::{call, close, promise};
-use super::json::Reader;
 use crate::browser::address::wants_relay;
-use crate::browser::{fetch, meta, spawn, window};
+use crate::browser::{fetch, meta, property, spawn, window};
 
 /// The file beside the page that holds an `RTCConfiguration`. Our server makes it, with credentials
 /// for the TURN servers; on static hosting it may be missing.
@@ -77,13 +76,14 @@ pub(super) async fn configure(connection: &RtcPeerConnection) -> Result<(), JsVa
         };
     choose_policy(&configuration)?;
     let applied = call(connection, "setConfiguration", &[&configuration]);
-    let is_private = Reader(configuration).text(POLICY).is_some_and(|policy| policy != "all");
+    let is_private =
+        property(&configuration, POLICY).as_string().is_some_and(|policy| policy != "all");
     if is_private { applied.map(drop) } else { Ok(()) }
 }
 
 /// Whether a failed fetch shows that the site has no such file. File servers answer with 404 or 403, or with a page.
 fn is_missing(error: &JsValue) -> bool {
-    let status = Reflect::get(error, &"status".into()).ok().and_then(|status| status.as_f64());
+    let status = property(error, "status").as_f64();
     error.is_instance_of::<SyntaxError>() || matches!(status, Some(403.0 | 404.0 | 410.0))
 }
 
@@ -96,14 +96,12 @@ fn is_missing(error: &JsValue) -> bool {
 pub(super) async fn is_relayed(connection: &RtcPeerConnection) -> Result<bool, JsValue> {
     let report =
         Object::from_entries(&JsFuture::from(promise(connection, "getStats", &[])).await?)?;
-    let entries = Object::values(&report);
-    let report = Reader(report.into());
+    let named_by = |entry: &JsValue, id| Some(property(&report, &property(entry, id).as_string()?));
     // Both channels share one transport, so there is one pair.
-    let id = entries.iter().find_map(|entry| Reader(entry).text("selectedCandidatePairId"));
-    let pair = Reader(report.value(&id.unwrap_or_default()));
-    let is_relay = |end: &str| {
-        let candidate = Reader(report.value(&pair.text(end).unwrap_or_default()));
-        candidate.text("candidateType").as_deref() == Some("relay")
-    };
+    let pair =
+        Object::values(&report).iter().find_map(|it| named_by(&it, "selectedCandidatePairId"));
+    let pair = pair.unwrap_or_default();
+    let is_relay =
+        |end| named_by(&pair, end).is_some_and(|it| property(&it, "candidateType") == "relay");
     Ok(is_relay("localCandidateId") || is_relay("remoteCandidateId"))
 }

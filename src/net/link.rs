@@ -16,22 +16,21 @@ use std::rc::Rc;
 use game::{Input, LinkId};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use js_sys::Promise;
+use js_sys::{JSON, Promise};
 use protocol::peer::Channel;
 use protocol::signalling::{Candidate, Description};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
-    RtcPeerConnection, RtcPeerConnectionIceEvent, RtcPeerConnectionState, RtcSdpType,
-    RtcSessionDescriptionInit,
+    RtcOfferOptions, RtcPeerConnection, RtcPeerConnectionIceEvent, RtcPeerConnectionState,
+    RtcSdpType, RtcSessionDescriptionInit,
 };
 
 use super::Sink;
 use super::call::{self, promise};
 use super::channel::{ChannelEvent, DataChannel, Sent};
 use super::ice;
-use super::json;
-use crate::browser::spawn;
+use crate::browser::{property, spawn};
 
 /// How long a closing link may take to flush its messages. A message and its acknowledgement take one round trip, and a
 /// peer that has not answered in a second is gone.
@@ -118,7 +117,8 @@ impl Link {
 
     /// Adds a candidate of the other side, whose description must have been handed in before.
     pub(super) fn take_candidate(&self, candidate: &Candidate) {
-        let candidate = json::from_candidate(candidate);
+        let json = serde_json::to_string(candidate).expect("a candidate is plain data");
+        let candidate = JSON::parse(&json).unwrap_or_default();
         let added = promise(&self.shared.connection, "addIceCandidate", &[&candidate]);
         // The link may still come up by other candidates if the browser refuses this one.
         let added = JsFuture::from(added);
@@ -190,8 +190,10 @@ impl Shared {
         listeners.push(EventListener::new(&self.connection, "icecandidate", move |event| {
             let event = event.dyn_ref::<RtcPeerConnectionIceEvent>();
             // The event without a candidate marks the end, as the empty candidate before it does.
-            if let Some(candidate) = event.and_then(RtcPeerConnectionIceEvent::candidate) {
-                let candidate = json::read_candidate(candidate.to_json().into());
+            if let Some(candidate) = event.and_then(RtcPeerConnectionIceEvent::candidate)
+                && let Some(json) = JSON::stringify(&candidate).ok().and_then(|it| it.as_string())
+                && let Ok(candidate) = serde_json::from_str(&json)
+            {
                 shared.report(Input::Gathered { link: shared.id, candidate });
             }
         }));
@@ -257,12 +259,16 @@ impl Shared {
             let made = match (kind, ahead) {
                 (Kind::Offer, Some(offer)) => offer,
                 // A new connection ignores the restart option.
-                (Kind::Offer, None) => promise(&connection, "createOffer", &[&json::ice_restart()]),
+                (Kind::Offer, None) => {
+                    let options = RtcOfferOptions::new();
+                    options.set_ice_restart(true);
+                    promise(&connection, "createOffer", &[&options])
+                }
                 (Kind::Answer, _) => promise(&connection, "createAnswer", &[]),
             };
-            let description = json::Reader(JsFuture::from(made).await?);
-            JsFuture::from(promise(&connection, "setLocalDescription", &[&description.0])).await?;
-            description.text("sdp").ok_or(description.0)
+            let description = JsFuture::from(made).await?;
+            JsFuture::from(promise(&connection, "setLocalDescription", &[&description])).await?;
+            property(&description, "sdp").as_string().ok_or(description)
         };
         self.when(described, move |shared, sdp| {
             let description = Description { kind: kind.name().into(), sdp };

@@ -10,7 +10,7 @@ use protocol::limits::SIGNAL_HEARTBEAT;
 use protocol::signalling::{Envelope, Kind};
 use web_sys::{Event, WebSocket};
 
-use super::json;
+use super::signal;
 use crate::browser::page_lifecycle;
 
 /// The number of heartbeats sent before the socket is closed: one minute's worth. After that, a page on which nobody
@@ -46,7 +46,7 @@ pub(super) fn open(url: &str) {
     });
     let (beating, mut beats) = (socket.clone(), 0..HEARTBEATS);
     let heartbeats = Interval::new(HEARTBEAT_MS, move || {
-        let heartbeat = json::encode(&Envelope::bare(Kind::Heartbeat));
+        let heartbeat = signal::encode(&Envelope::bare(Kind::Heartbeat));
         let is_open = beating.ready_state() == WebSocket::OPEN;
         if beats.next().is_none() || !is_open || beating.send_with_str(&heartbeat).is_err() {
             close();

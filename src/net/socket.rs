@@ -14,7 +14,7 @@ use transport::limits::SOCKET_BACKLOG_BYTES;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{BinaryType, CloseEvent, MessageEvent, Url, WebSocket};
 
-use super::{FrameSink, Sink, json, preconnection};
+use super::{FrameSink, Sink, preconnection, signal};
 use crate::browser::{meta, window};
 
 /// The name of the `meta` element that holds the URL of a `PeerServer`'s WebSocket. The URL includes the key, and is
@@ -72,7 +72,7 @@ impl Socket {
 
     /// Sends a message, at once or as soon as the socket is open.
     pub(crate) fn send(&self, envelope: &Envelope<Payload>) {
-        let text = json::encode(envelope);
+        let text = signal::encode(envelope);
         if self.shared.socket.ready_state() != WebSocket::CONNECTING {
             return self.shared.send_text(&text);
         }
@@ -130,7 +130,7 @@ impl Shared {
             .as_string()
             .filter(|text| text.len() <= SIGNAL_BYTES)
             .as_deref()
-            .and_then(json::decode)
+            .and_then(signal::decode)
         {
             Some(envelope) => (self.sink)(Input::Signalled { socket: self.id, envelope }),
             None => self.report_closed(),
