@@ -115,10 +115,13 @@ impl Component for GamePage {
         let callbacks = entry::Callbacks {
             send: link.callback(Msg::Entry),
             on_identity_lost: ctx.props().on_identity_lost.clone(),
-            driver: driver::Callbacks {
-                on_snapshot: prompt::drawn_at_once(link.callback(Msg::Snapshot)),
-                on_reach: link.callback(Msg::Reach),
-                on_event: link.callback(Msg::Event),
+            playing: playing::Callbacks {
+                driver: driver::Callbacks {
+                    on_snapshot: prompt::drawn_at_once(link.callback(Msg::Snapshot)),
+                    on_reach: link.callback(Msg::Reach),
+                    on_event: link.callback(Msg::Event),
+                },
+                on_player_requested: link.callback(|()| Msg::Entry(entry::Msg::PlayerRequested)),
             },
         };
         Self {

@@ -6,6 +6,7 @@
 mod failure;
 mod language;
 mod name;
+mod number;
 mod pause;
 mod place;
 mod result;
@@ -29,13 +30,14 @@ pub(crate) use language::{
     Language, current_language, language_of_tag, languages, offer, use_language, words,
 };
 pub(crate) use name::{isolated, name};
+pub(crate) use number::{decimal, team_numbers};
 pub(crate) use pause::{settings, twist_rule, waiting_in_pause};
 pub(crate) use place::{Step, matches_won, own_place, steps, team, team_scores};
 pub(crate) use result::{
-    against_best, award, challenged, decimal, in_words, left_out, new_best, why, won_alone,
+    against_best, award, challenged, in_words, left_out, new_best, why, won_alone,
 };
 pub(crate) use show::{feat, late_start, special, title};
-pub(crate) use standing::{coming_up, outlook, round_summary, team_numbers};
+pub(crate) use standing::{coming_up, outlook, round_summary};
 pub(crate) use statistics::statistics;
 
 /// A suggested name for a new player, from random bits.

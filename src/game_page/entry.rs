@@ -13,10 +13,10 @@ use protocol::name::Name;
 use yew::Callback;
 
 use super::challenge::{self, Opposition};
-use super::playing::Playing;
+use super::playing::{self, Playing};
 use crate::browser::keys::KeyPair;
 use crate::browser::{address, clock, page_lifecycle, random};
-use crate::driver::{self, BackendChoice};
+use crate::driver::BackendChoice;
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, Probe};
 use crate::memory::{last_game, person};
@@ -75,7 +75,7 @@ pub(super) struct Callbacks {
     pub(super) send: Callback<Msg>,
     /// Called when this tab turns out to have no identity in the game.
     pub(super) on_identity_lost: Callback<()>,
-    pub(super) driver: driver::Callbacks,
+    pub(super) playing: playing::Callbacks,
 }
 
 /// Takes the player from one [`State`] to the next.
@@ -109,7 +109,13 @@ impl Entry {
             Msg::KeyOpened { keys: None, .. } => *state = State::Keyless,
             Msg::KeyOpened { game, identity, keys: Some(keys) } => {
                 let (key, backend) = (keys.public(), BackendChoice::Browser(keys));
-                *state = State::Playing(Playing::start(game, key, identity, backend, callbacks));
+                *state = State::Playing(Playing::start(
+                    game,
+                    key,
+                    identity,
+                    backend,
+                    &callbacks.playing,
+                ));
             }
             Msg::PlayerRequested => {
                 if let State::Playing(playing) = core::mem::replace(state, State::Elsewhere) {
@@ -265,7 +271,8 @@ fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
     let identity = Identity::fresh(Opening::Create, profile);
     let key = ideal::key(seed);
     let practice = Practice::adaptive(game, key, opponents, seed, clock::now());
-    let playing = Playing::start(game, key, identity, BackendChoice::Practice(practice), callbacks);
+    let playing =
+        Playing::start(game, key, identity, BackendChoice::Practice(practice), &callbacks.playing);
     playing.driver().control(Control::Settings(settings));
     State::Playing(playing)
 }
@@ -280,5 +287,5 @@ fn duel(callbacks: &Callbacks) -> State {
     let key = ideal::key(seed);
     let backend = BackendChoice::Duel(Practice::duel(game, key, partner, seed, clock::now()));
     let identity = Identity::fresh(Opening::Create, host);
-    State::Playing(Playing::start(game, key, identity, backend, callbacks))
+    State::Playing(Playing::start(game, key, identity, backend, &callbacks.playing))
 }

@@ -7,15 +7,21 @@ use proof::key::PublicKey;
 use protocol::delta::Colour;
 use protocol::id::GameId;
 use protocol::invitation::Invitation;
+use yew::Callback;
 
-use super::entry::{Callbacks, Msg};
 use super::records::Records;
 use crate::browser::{address, random};
-use crate::driver::{BackendChoice, Driver};
+use crate::driver::{self, BackendChoice, Driver};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, TabResponder};
 use crate::memory::{person, preferences};
 use crate::view_model::{Company, Effect, Page, Reach, Score, Shown};
+
+pub(super) struct Callbacks {
+    pub(super) driver: driver::Callbacks,
+    /// Another tab wants to go on as this tab's player.
+    pub(super) on_player_requested: Callback<()>,
+}
 
 pub(super) struct Playing {
     game: GameId,
@@ -42,10 +48,8 @@ impl Playing {
         };
         let _responder =
             (company == Company::Online && !identity.profile.is_display()).then(|| {
-                let send = callbacks.send.clone();
-                TabResponder::of(game, identity.token.clone(), move || {
-                    send.emit(Msg::PlayerRequested);
-                })
+                let on_request = callbacks.on_player_requested.clone();
+                TabResponder::of(game, identity.token.clone(), move || on_request.emit(()))
             });
         // A practice has no link. The address may hold the link of a lobby that stays open during the practice.
         let invitation = match address::invitation() {

@@ -4,7 +4,7 @@ use game::{Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::{Colour, Team};
 use protocol::id::PlayerId;
 
-use super::standing::{points, team_numbers};
+use super::number::{points, team_numbers};
 use super::{fill, fill_in, listing, name, words};
 use crate::view_model::{self, Gap, Place, TieBreak};
 

@@ -88,12 +88,6 @@ pub(crate) fn challenged(name: &str, balanced: u64) -> String {
     fill_in(words().challenged(), &[name], &[balanced])
 }
 
-/// A number of tenths, written as a decimal.
-#[must_use]
-pub(crate) fn decimal(tenths: u64) -> String {
-    fill_in("{1}{0}{2}", &[words().decimal()], &[tenths / 10, tenths % 10])
-}
-
 /// A chart as text, for screen readers: the leader at each mark, with its number. `mark` is the template
 /// of a mark.
 #[must_use]
@@ -109,6 +103,7 @@ pub(crate) fn in_words(title: &str, mark: &str, leaders: &[Leader<'_>]) -> Strin
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::text::decimal;
     use crate::text::language::tests::load_and_use;
     use crate::view_model::tests::snapshot;
 

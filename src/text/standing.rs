@@ -4,12 +4,10 @@
 use game::party::RoundKind;
 use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
 
+use super::number::{points, team_numbers};
 use super::place::distance;
-use super::{decimal, fill, fill_in, late_start, listing, name, words};
+use super::{fill, fill_in, late_start, listing, name, words};
 use crate::view_model;
-
-/// A team's score per head is in millionths.
-const WHOLE: u64 = 1_000_000;
 
 /// The reader's score in the round and the distance to the nearest rival. A shared screen shows the winner's instead,
 /// and a team match shows both teams' scores. `None` if nobody has scored.
@@ -75,25 +73,6 @@ pub(crate) fn coming_up(snapshot: &Snapshot) -> Option<String> {
         _ if snapshot.late_start().is_some() => late_start(snapshot)?,
         _ => fill_in(words().rounds_to_go()[usize::from(left != 1)], &[], &[left.into()]),
     })
-}
-
-/// A number with the word "points".
-#[must_use]
-pub(super) fn points(number: u64) -> String {
-    fill_in(words().number_of_points()[usize::from(number != 1)], &[], &[number])
-}
-
-/// The scores per head of two teams, and their difference. They are whole numbers, unless that would hide who is ahead.
-#[must_use]
-pub(crate) fn team_numbers(per_head: [u64; 2]) -> [String; 3] {
-    let rounded = |unit: u64| {
-        let [one, other] = per_head.map(|score| (score + unit / 2) / unit);
-        [one, other, one.abs_diff(other)]
-    };
-    match rounded(WHOLE) {
-        [.., 0] if per_head[0] != per_head[1] => rounded(WHOLE / 10).map(decimal),
-        whole => whole.map(|number| number.to_string()),
-    }
 }
 
 /// The player who reads the page, if it has played the round.
