@@ -38,13 +38,12 @@ pub(crate) mod tab_channel;
 pub(crate) mod vibration;
 pub(crate) mod wake_lock;
 
-use core::pin::Pin;
-
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::JsFuture;
+pub(crate) use wasm_bindgen_futures::spawn_local as spawn;
 use web_sys::{Document, Element, Window};
 
 /// The page's window.
@@ -64,17 +63,6 @@ pub(crate) fn window() -> Window {
 /// painting lasts until the next key press, hardly any message ever arrives.
 pub(crate) fn soon(act: impl FnOnce() + 'static) -> Timeout {
     Timeout::new(0, act)
-}
-
-/// Spawns a task on the page's event loop.
-pub(crate) fn spawn(task: impl Future<Output = ()> + 'static) {
-    start(Box::pin(task));
-}
-
-/// Not generic, because the compiler would emit a 300-byte copy of `spawn_local` for each type of task.
-#[inline(never)]
-fn start(task: Pin<Box<dyn Future<Output = ()>>>) {
-    spawn_local(task);
 }
 
 /// The page's document.
@@ -163,17 +151,13 @@ pub(crate) fn log(line: &str) {
     web_sys::console::info_1(&line.into());
 }
 
-/// A callback for the value of a resolved promise, or for `None` if the call failed. It is boxed rather than generic,
-/// so that the app contains only one copy of the future.
-type Done = Box<dyn FnOnce(Option<JsValue>)>;
-
 /// Calls the function of `index.html` with this name, which loads a script and returns a promise.
-fn call_page(function: &str, argument: &JsValue, done: Done) {
+fn call_page(function: &str, argument: &JsValue, done: impl FnOnce(Option<JsValue>) + 'static) {
     call(property(&window(), function).unchecked_ref(), argument, done);
 }
 
-/// Calls a function that returns a promise.
-fn call(function: &Function, argument: &JsValue, done: Done) {
+/// Calls a function that returns a promise. `done` gets its value, or `None` if the call failed.
+fn call(function: &Function, argument: &JsValue, done: impl FnOnce(Option<JsValue>) + 'static) {
     let called = function.call1(&JsValue::UNDEFINED, argument);
     spawn(async move {
         let result = match called {

@@ -2,8 +2,7 @@
 //! storage or clock.
 //!
 //! Yew does not render a component again while its properties are unchanged. A component that shows words therefore
-//! calls [`use_language`]. Each type of component adds to the download, so a small fragment without state, such as an
-//! icon, is a function of one or two values.
+//! calls [`use_language`]. A small fragment without state, such as an icon, is a function of one or two values.
 
 mod chart;
 mod checkbox;

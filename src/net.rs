@@ -14,10 +14,10 @@ mod preconnection;
 mod signal;
 mod socket;
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use game::{Command, Input, LinkId, SocketId};
-use litemap::LiteMap;
 use protocol::id::Address;
 use protocol::peer::Channel;
 
@@ -43,8 +43,8 @@ pub(crate) fn preconnect(address: Address, token: &str) {
 pub struct Network {
     sink: Sink,
     frames: FrameSink,
-    sockets: LiteMap<SocketId, Socket>,
-    links: LiteMap<LinkId, Link>,
+    sockets: BTreeMap<SocketId, Socket>,
+    links: BTreeMap<LinkId, Link>,
     /// Links that wait for their last messages to leave.
     closing: Vec<ClosingLink>,
 }
@@ -53,7 +53,7 @@ impl Network {
     /// A network with nothing open. It reports to `sink`.
     #[must_use]
     pub fn new(sink: Sink) -> Self {
-        let (sockets, links) = (LiteMap::new(), LiteMap::new());
+        let (sockets, links) = (BTreeMap::new(), BTreeMap::new());
         Self { sink, frames: Rc::new(|_, _| {}), sockets, links, closing: Vec::new() }
     }
 

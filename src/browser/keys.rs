@@ -24,7 +24,7 @@ impl KeyPair {
     /// the script can't be loaded, or if the fallback module for browsers without Ed25519 can't.
     pub(crate) fn open(name: &str, done: impl FnOnce(Option<Self>) + 'static) {
         let done = |parts: Option<JsValue>| done(parts.and_then(Self::of));
-        browser::call_page(ENTRY, &name.into(), Box::new(done));
+        browser::call_page(ENTRY, &name.into(), done);
     }
 
     fn of(parts: JsValue) -> Option<Self> {
@@ -49,7 +49,7 @@ impl KeyPair {
                 done(Signature::from(signature));
             }
         };
-        browser::call(&self.sign, &statement, Box::new(done));
+        browser::call(&self.sign, &statement, done);
     }
 
     /// Verifies signatures, and calls `done` with whether all of them are valid.
@@ -63,7 +63,7 @@ impl KeyPair {
         let done = |are_valid: Option<JsValue>| {
             done(are_valid.is_some_and(|are_valid| are_valid.is_truthy()));
         };
-        browser::call(&self.verify, &Uint8Array::from(&records[..]), Box::new(done));
+        browser::call(&self.verify, &Uint8Array::from(&records[..]), done);
     }
 }
 

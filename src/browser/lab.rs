@@ -12,5 +12,5 @@ pub(crate) fn show(is_shown: bool, on_failure: impl FnOnce() + 'static) {
             on_failure();
         }
     };
-    browser::call_page(ENTRY, &is_shown.into(), Box::new(done));
+    browser::call_page(ENTRY, &is_shown.into(), done);
 }

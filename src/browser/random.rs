@@ -10,11 +10,7 @@ use protocol::id::PlayerId;
 /// Never in a browser that can play: every browser had `crypto.getRandomValues` before it had WebRTC.
 #[must_use]
 pub(crate) fn bits() -> u64 {
-    // Not `expect`, which formats the error: 2 kB of code for a case that does not occur.
-    let Ok(bits) = getrandom::u64() else {
-        panic!("a browser with WebRTC has crypto.getRandomValues");
-    };
-    bits
+    getrandom::u64().expect("a browser with WebRTC has crypto.getRandomValues")
 }
 
 /// 256 random bits.

@@ -10,16 +10,16 @@ pub(crate) struct TabChannel {
     _on_message: EventListener,
 }
 
-/// A callback that receives a handle for replying, and another tab's message.
-type OnMessage = Box<dyn Fn(Reply<'_>, String)>;
-
 /// Sends on the channel that a message came from.
 pub(crate) struct Reply<'channel>(&'channel BroadcastChannel);
 
 impl TabChannel {
     /// Opens the channel of this name, and calls `on_message` for each message of another tab.
-    /// `None` where the browser has no such channels. Not generic, so that the app has one copy.
-    pub(crate) fn open(name: &str, on_message: OnMessage) -> Option<Self> {
+    /// `None` where the browser has no such channels.
+    pub(crate) fn open(
+        name: &str,
+        on_message: impl Fn(Reply<'_>, String) + 'static,
+    ) -> Option<Self> {
         let channel = BroadcastChannel::new(name).ok()?;
         let on_message = EventListener::new(&channel, "message", {
             let channel = channel.clone();

@@ -5,7 +5,7 @@ use protocol::join_code::ALPHABET;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::icon::{IconButton, LEFT};
+use super::icon::{LEFT, icon_button};
 use super::name_form::{NameField, accept_again, entered, handle_no_name, refuse};
 use super::use_language;
 use crate::text::words;
@@ -112,7 +112,7 @@ pub(crate) fn TvChoice(TvChoiceProps { on_screen, on_link }: &TvChoiceProps) -> 
             </form>
             <div class="keypad">
                 { for ALPHABET.chars().map(key) }
-                { IconButton { strokes: LEFT, name: words().delete(), onclick: edit(None) }.view() }
+                { icon_button(LEFT, words().delete(), edit(None)) }
             </div>
         </>
     }

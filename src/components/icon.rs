@@ -23,17 +23,11 @@ pub(crate) fn icon(strokes: &'static str) -> Html {
     html! { <svg class="pen" viewBox="0 0 24 24" aria-hidden="true"><path d={strokes} /></svg> }
 }
 
-/// A button that shows an icon.
-pub(super) struct IconButton {
-    pub(super) strokes: &'static str,
-    /// The name for screen readers, and the tooltip.
-    pub(super) name: &'static str,
-    pub(super) onclick: Callback<MouseEvent>,
-}
-
-impl IconButton {
-    pub(super) fn view(self) -> Html {
-        let Self { strokes, name, onclick } = self;
-        html! { <button type="button" class="icon" aria-label={name} title={name} {onclick}>{ icon(strokes) }</button> }
-    }
+/// A button that shows an icon. `name` is for screen readers, and the tooltip.
+pub(super) fn icon_button(
+    strokes: &'static str,
+    name: &'static str,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    html! { <button type="button" class="icon" aria-label={name} title={name} {onclick}>{ icon(strokes) }</button> }
 }

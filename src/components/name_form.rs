@@ -5,7 +5,7 @@ use protocol::name::Name;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
-use super::icon::{AFTER, BEFORE, IconButton};
+use super::icon::{AFTER, BEFORE, icon_button};
 use super::mark::character;
 use super::use_language;
 use crate::text::words;
@@ -74,9 +74,9 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
     html! {
         <form class="name-form" method="dialog" novalidate=true {onsubmit} {onchange}>
             <div class="who">
-                { IconButton { strokes: BEFORE, name: words().previous_character(), onclick: step(COLOURS - 1) }.view() }
+                { icon_button(BEFORE, words().previous_character(), step(COLOURS - 1)) }
                 <span role="status"><span class="said">{ symbol }</span>{ character(profile.colour, Mood::Calm) }</span>
-                { IconButton { strokes: AFTER, name: words().next_character(), onclick: step(1) }.view() }
+                { icon_button(AFTER, words().next_character(), step(1)) }
                 <NameField {field} suggestion={props.suggestion.name.clone()} />
             </div>
             <button class={(!props.is_secondary).then_some("primary")}>{ props.label }</button>

@@ -47,7 +47,7 @@ fn about(beginning: &str, name: &str) -> String {
 
 /// Sends a message to the other tabs, and passes theirs to `on_message` until the channel is dropped.
 fn send(message: &str, on_message: impl Fn(String) + 'static) -> Option<TabChannel> {
-    let channel = TabChannel::open(CHANNEL, Box::new(move |_, message| on_message(message)))?;
+    let channel = TabChannel::open(CHANNEL, move |_, message| on_message(message))?;
     channel.send(message);
     Some(channel)
 }
@@ -82,7 +82,7 @@ impl TabResponder {
                 on_request();
             }
         };
-        Self { _channel: TabChannel::open(CHANNEL, Box::new(on_message)) }
+        Self { _channel: TabChannel::open(CHANNEL, on_message) }
     }
 }
 
@@ -222,7 +222,7 @@ mod tests {
         let game = GameId::from_random(10);
         let _responder =
             TabResponder::of(game, "slow".to_owned(), move || count.set(count.get() + 1));
-        let channel = TabChannel::open(CHANNEL, Box::new(|_, _| {})).unwrap();
+        let channel = TabChannel::open(CHANNEL, |_, _| {}).unwrap();
         let now = clock::wall_millis();
         for asked_at in [now - u64::from(HANDOVER_MS) - 1, now + u64::from(LATE_ANSWER_MS)] {
             channel.send(&(about(REQUEST, "slow") + &asked_at.to_string()));

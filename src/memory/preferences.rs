@@ -32,13 +32,13 @@ pub(crate) fn apply_language(done: impl FnOnce() + 'static) {
         text::offer(code, name, file);
     }
     let language = chosen_language().or_else(preferred_language);
-    set_language(language.unwrap_or_else(text::current_language), Box::new(done));
+    set_language(language.unwrap_or_else(text::current_language), done);
 }
 
 /// Sets the page's language and stores the choice. Calls `done` when the language is set or has failed to load.
 pub(crate) fn choose_language(language: &'static Language, done: impl FnOnce() + 'static) {
     Memory::Person.save(LANGUAGE_KEY, language.code);
-    set_language(language, Box::new(done));
+    set_language(language, done);
 }
 
 /// Whether the page plays sounds. They are on by default on a big screen, and off by default elsewhere.
@@ -121,8 +121,7 @@ fn preferred_language() -> Option<&'static Language> {
     language::preferred().find_map(|tag| text::language_of_tag(&tag))
 }
 
-/// `done` is boxed, because a generic would add a second copy of the future to the app.
-fn set_language(language: &'static Language, done: Box<dyn FnOnce()>) {
+fn set_language(language: &'static Language, done: impl FnOnce() + 'static) {
     spawn(async move {
         if !language.is_loaded()
             && let Some(file) = language.catalogue

@@ -71,7 +71,7 @@ fn flows(before: &Statistics, now: &Statistics, channel: Channel) -> String {
     line(words().channel_line(), &values)
 }
 
-/// Fills values of any type into a template. Formatting them in one place saves bytes.
+/// Fills values of any type into a template.
 fn line(template: &str, values: &[&dyn Display]) -> String {
     let values: Vec<String> = values.iter().map(ToString::to_string).collect();
     fill(template, &values.iter().map(String::as_str).collect::<Vec<_>>())
