@@ -24,9 +24,6 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
-      # Files keep their line ends on Windows: the page's scripts are allowed by their hashes.
-      - run: git config --global core.autocrlf false
-
       - uses: actions/checkout@v4
 
       - run: rustup update stable --no-self-update

@@ -42,7 +42,8 @@ impl Eval {
 /// sets `style` attributes, and workers from blobs because the app's timer worker is one. The page
 /// may connect to its own origin, and to the signalling server that it names. Only `ancestors` may embed it.
 pub(crate) fn policy(html: &str, ancestors: &[FrameAncestor], eval: Eval) -> String {
-    let hashes: String = inline_scripts(html)
+    // A browser hashes a script after its parser has normalised the line ends.
+    let hashes: String = inline_scripts(&html.replace("\r\n", "\n").replace('\r', "\n"))
         .map(|script| format!(" 'sha256-{}'", STANDARD.encode(Sha256::digest(script))))
         .collect();
     let signalling = origin_in_page(html).map(|origin| format!(" {origin}")).unwrap_or_default();
@@ -88,6 +89,13 @@ mod tests {
                 .contains(&format!("script-src 'self' 'wasm-unsafe-eval' {hash};"))
         );
         assert!(policy("<p>", &[], Eval::Wasm).contains("script-src 'self' 'wasm-unsafe-eval';"));
+    }
+
+    #[test]
+    fn a_script_is_allowed_whatever_its_line_ends_are() {
+        let with = |end| policy(&format!("<script>{end}a(){end}</script>"), &[], Eval::Wasm);
+        assert_eq!(with("\r\n"), with("\n"));
+        assert_eq!(with("\r"), with("\n"));
     }
 
     #[test]
