@@ -1,13 +1,17 @@
 //! Opens the listening socket, with errors that tell the operator what to do.
 
 use std::io;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream};
+use std::time::Duration;
 
 use socket2::{Domain, Protocol, Socket, Type};
 use tokio::net::TcpListener;
 
 /// How many connections the operating system queues until they are accepted; a usual default.
 const BACKLOG: i32 = 1024;
+
+/// A listener on this machine accepts at once, but Windows takes two seconds to report that there is none.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 
 /// Why the server can't listen. The texts are for the operator.
 #[derive(Debug, thiserror::Error)]
@@ -60,6 +64,12 @@ pub(crate) fn listen(
     port: u16,
     [for_address, for_port]: [&'static str; 2],
 ) -> Result<(TcpListener, SocketAddr), BindError> {
+    // Only Linux refuses to listen on all addresses while another program has the port on one of them. Elsewhere
+    // that program would get the requests for the address that we print.
+    let is_for_all = address.is_none_or(|address| address.is_unspecified());
+    if !cfg!(target_os = "linux") && is_for_all && port != 0 && is_answered_locally(port) {
+        return Err(BindError::PortTaken { port, option: for_port });
+    }
     let opened = match address {
         Some(address) => open(SocketAddr::new(address, port)),
         // A dual-stack socket, or an IPv4 socket on a machine without IPv6. The error for a missing
@@ -75,6 +85,10 @@ pub(crate) fn listen(
         }
         _ => BindError::Io { address, source },
     })
+}
+
+fn is_answered_locally(port: u16) -> bool {
+    TcpStream::connect_timeout(&(Ipv4Addr::LOCALHOST, port).into(), PROBE_TIMEOUT).is_ok()
 }
 
 /// A listening socket and its address. The error holds the address that was tried.
@@ -123,8 +137,11 @@ mod tests {
     async fn listening_on_all_addresses_fails_if_one_of_them_has_the_port_taken() {
         let (_first, bound) = listen(LOCALHOST, 0, OPTIONS).expect("some port is free");
         let port = bound.port();
-        let error = listen(None, port, OPTIONS).expect_err("the port is taken");
-        assert!(matches!(error, BindError::PortTaken { .. }), "{error}");
+        assert!(is_answered_locally(port));
+        for all in [None, Some(Ipv4Addr::UNSPECIFIED.into())] {
+            let error = listen(all, port, OPTIONS).expect_err("the port is taken");
+            assert!(matches!(error, BindError::PortTaken { .. }), "{error}");
+        }
     }
 
     #[tokio::test]
