@@ -306,16 +306,13 @@ impl Tool {
         run_quietly(step, cargo).map(drop)
     }
 
-    /// The pinned version. Trunk and wasm-opt are pinned in `Trunk.toml`, where trunk reads them
+    /// The pinned version. wasm-opt is pinned in `Trunk.toml`, where trunk reads it
     /// too; wasm-bindgen must have the version of the library, which is in `Cargo.lock`.
     fn version(&self, workspace: &Workspace) -> Result<String> {
         match self.name {
-            "trunk" => {
-                Ok(trunk_toml(workspace, |file| file.get("trunk-version"))?.replace('=', ""))
-            }
             "binaryen" => {
                 // Binaryen's version is a single number, but its npm package uses three.
-                let version = trunk_toml(workspace, |file| file.get("tools")?.get("wasm_opt"))?;
+                let version = wasm_opt_version(workspace)?;
                 Ok(format!("{}.0.0", version.replace("version_", "")))
             }
             "wasm-bindgen" => {
@@ -395,13 +392,10 @@ fn cache() -> Result<PathBuf> {
     Ok(cache.join("tools"))
 }
 
-fn trunk_toml(
-    workspace: &Workspace,
-    find: impl FnOnce(&Table) -> Option<&toml::Value>,
-) -> Result<String> {
+fn wasm_opt_version(workspace: &Workspace) -> Result<String> {
     let file: Table = fs::read_to_string(workspace.root().join("Trunk.toml"))?.parse()?;
-    let value = find(&file).and_then(toml::Value::as_str);
-    Ok(value.context("Trunk.toml lacks the version of trunk or of wasm-opt")?.to_owned())
+    let value = file.get("tools").and_then(|tools| tools.get("wasm_opt")?.as_str());
+    Ok(value.context("Trunk.toml lacks the version of wasm-opt")?.to_owned())
 }
 
 /// Whether `text`, the answer to `--version`, names this version.
