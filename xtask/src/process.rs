@@ -6,7 +6,7 @@
 
 use std::{
     ffi::OsStr,
-    io::{self, BufReader, Read},
+    io::{self, BufReader, Read, Seek},
     path::Path,
     process::{Command, Stdio},
 };
@@ -26,10 +26,27 @@ const CARGO_PROGRESS: [(&str, &str); 3] = [
 ///
 /// # Errors
 /// The program can't be started, or it fails; then the error contains all that it wrote.
-pub(crate) fn run_quietly(step: &Step, mut command: Command) -> Result<String> {
+pub(crate) fn run_quietly(step: &Step, command: Command) -> Result<String> {
+    follow(step, command, None)
+}
+
+/// Like [`run_quietly`] for a program whose standard output is not for people. Returns that output alone.
+///
+/// # Errors
+/// The program can't be started, or it fails; then the error contains its standard error.
+pub(crate) fn capture_with_progress(step: &Step, command: Command) -> Result<String> {
+    let mut output = tempfile::tempfile()?;
+    follow(step, command, Some(output.try_clone()?.into()))?;
+    output.rewind()?;
+    Ok(io::read_to_string(output)?)
+}
+
+/// Shows and returns the standard error of `command`, with its standard output unless that goes to `stdout`.
+fn follow(step: &Step, mut command: Command, stdout: Option<Stdio>) -> Result<String> {
     let name = describe(&command);
     let (reader, writer) = io::pipe().context("can't create a pipe for a program's output")?;
-    command.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer).envs(CARGO_PROGRESS);
+    let stdout = stdout.unwrap_or(writer.try_clone()?.into());
+    command.stdin(Stdio::null()).stdout(stdout).stderr(writer).envs(CARGO_PROGRESS);
     let mut child = command.spawn().with_context(|| format!("can't start `{name}`"))?;
     // The reader sees the end of the output only after the command's writers are closed.
     drop(command);
@@ -144,6 +161,8 @@ mod tests {
         let output = step("succeed", |step| run_quietly(step, shell(script))).unwrap();
         assert_eq!(output, "one\ntwo\n");
         assert_eq!(capture(shell(script)).unwrap(), "one\n");
+        let output = step("succeed", |step| capture_with_progress(step, shell(script))).unwrap();
+        assert_eq!(output, "one\n");
     }
 
     #[test]

@@ -1,10 +1,15 @@
 //! Builds programs of this workspace.
 
-use std::{env, path::PathBuf};
+use std::{path::PathBuf, process::Command};
 
-use anyhow::Result;
+use anyhow::{Context, Result};
+use cargo_metadata::{Artifact, Message};
 
-use crate::{process::run_quietly, progress, workspace::Workspace};
+use crate::{
+    process::capture_with_progress,
+    progress::{self, Step},
+    workspace::Workspace,
+};
 
 /// A package, and the name of its program.
 pub(crate) type Program = (&'static str, &'static str);
@@ -45,19 +50,35 @@ pub(crate) fn build(
     build: Build,
 ) -> Result<PathBuf> {
     let alone = |options: &str| format!("{options} --package {package}");
-    let (options, folder) = match build {
-        Build::Debug => (alone(""), "debug".to_owned()),
+    let options = match build {
+        Build::Debug => alone(""),
         // A test among the targets brings in the features of all development dependencies.
-        Build::Tested => ("--workspace --test stories".to_owned(), "debug".to_owned()),
-        Build::Release => (alone("--release"), "release".to_owned()),
-        Build::Static => (
-            alone(&format!("--release --target {STATIC_TARGET}")),
-            format!("{STATIC_TARGET}/release"),
-        ),
+        Build::Tested => "--workspace --test stories".to_owned(),
+        Build::Release => alone("--release"),
+        Build::Static => alone(&format!("--release --target {STATIC_TARGET}")),
     };
     progress::step(program, |step| {
-        let line = format!("build {options} --bin {program}");
-        run_quietly(step, workspace.cargo(&line)).map(drop)
-    })?;
-    Ok(workspace.target().join(folder).join(format!("{program}{}", env::consts::EXE_SUFFIX)))
+        let cargo = workspace.cargo(&format!("build {options} --bin {program}"));
+        let mut built = executables(step, cargo, |built| built.target.name == program)?;
+        built.pop().with_context(|| format!("cargo has not said where {program} is"))
+    })
+}
+
+/// Runs a build, and returns the paths of the wanted programs. Only cargo knows them, because they depend on the
+/// user's configuration, such as `build.target`.
+///
+/// # Errors
+/// The build fails.
+pub(crate) fn executables(
+    step: &Step,
+    mut cargo: Command,
+    is_wanted: impl Fn(&Artifact) -> bool,
+) -> Result<Vec<PathBuf>> {
+    cargo.args(["--message-format", "json-render-diagnostics"]);
+    let messages = capture_with_progress(step, cargo)?;
+    let programs = Message::parse_stream(messages.as_bytes()).filter_map(|message| match message {
+        Ok(Message::CompilerArtifact(built)) if is_wanted(&built) => built.executable,
+        _ => None,
+    });
+    Ok(programs.map(Into::into).collect())
 }

@@ -22,6 +22,14 @@ pub(crate) fn version() -> Result<String> {
     Ok(said.split(' ').nth(1).unwrap_or_default().to_owned())
 }
 
+/// The target of this machine, such as `x86_64-unknown-linux-gnu`.
+///
+/// # Errors
+/// There is no compiler.
+pub(crate) fn host() -> Result<String> {
+    Ok(capture(command("rustc", "--print host-tuple"))?.trim().to_owned())
+}
+
 /// Adds the browser's target if it is missing.
 ///
 /// # Errors

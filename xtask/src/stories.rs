@@ -7,7 +7,6 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
-use cargo_metadata::Message;
 use clap::Args;
 use fs_err as fs;
 
@@ -19,7 +18,7 @@ use crate::{
     browser::{Firefox, WebKit},
     counterparts,
     e2e::Setup,
-    process::{capture, command, run_openly, run_quietly},
+    process::{capture, command, run_openly},
     program::{self, Build, SERVER},
     progress::{self, Step},
     tools,
@@ -148,7 +147,7 @@ pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> R
 
 /// Compiles the app's tests that run in a browser, and returns the folder with their modules and JavaScript.
 fn build_web_tests(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
-    let cargo = Profile::Plain.cargo(workspace, "test --package seesaw --lib --test web")?;
+    let cargo = Profile::Plain.cargo(workspace, "test --package seesaw --lib --test web");
     let folder = workspace.scratch().join("web-tests");
     if folder.exists() {
         fs::remove_dir_all(&folder)?;
@@ -163,11 +162,6 @@ fn build_web_tests(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
 
 /// Lets `cargo test` build its programs without running them, and returns their paths.
 fn test_programs(step: &Step, mut cargo: Command) -> Result<Vec<PathBuf>> {
-    cargo.args(["--no-run", "--message-format", "json-render-diagnostics"]);
-    let output = run_quietly(step, cargo)?;
-    let programs = Message::parse_stream(output.as_bytes()).filter_map(|message| match message {
-        Ok(Message::CompilerArtifact(built)) if built.profile.test => built.executable,
-        _ => None,
-    });
-    Ok(programs.map(Into::into).collect())
+    cargo.arg("--no-run");
+    program::executables(step, cargo, |built| built.profile.test)
 }

@@ -11,7 +11,7 @@ use which::which;
 
 use crate::{
     packages::find_or_install,
-    process::{capture, command, run_quietly},
+    process::{command, run_quietly},
     program::{BOT, Program, SERVER},
     progress::{self, Step},
     rust,
@@ -47,11 +47,8 @@ impl Binaries {
     /// # Errors
     /// A tool is missing, a build fails, or the server is too large or needs other files.
     pub(super) fn build(workspace: &Workspace) -> Result<Self> {
-        let target = if IS_STATIC {
-            format!("{}-unknown-linux-musl", consts::ARCH)
-        } else {
-            capture(command("rustc", "--print host-tuple"))?.trim().to_owned()
-        };
+        let target =
+            if IS_STATIC { format!("{}-unknown-linux-musl", consts::ARCH) } else { rust::host()? };
         progress::step("Rust's target", |step| rust::ensure_target(step, &target))?;
         let gcc = IS_STATIC.then(obtain_musl).transpose()?;
         // Build one at a time, because cargo would otherwise unify the features of their dependencies.

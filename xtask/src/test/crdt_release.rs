@@ -79,10 +79,12 @@ fn check_oldest_dependencies(step: &Step, workspace: &Workspace) -> Result<()> {
 fn check_public_api(step: &Step, workspace: &Workspace) -> Result<()> {
     let folder = workspace.scratch().join("public-api");
     let mut rustdoc = workspace.cargo(&format!("rustdoc --package {PACKAGE} --lib --all-features"));
-    rustdoc.arg("--target-dir").arg(&folder).env(UNSTABLE.0, UNSTABLE.1);
+    // With a target of our own, the path of the output does not depend on `build.target`.
+    let host = rust::host()?;
+    rustdoc.args(["--target", &host, "--target-dir"]).arg(&folder).env(UNSTABLE.0, UNSTABLE.1);
     rustdoc.args(["--", "-Z", "unstable-options", "--output-format", "json"]);
     run_quietly(step, rustdoc)?;
-    let json = folder.join("doc/delta_crdt.json");
+    let json = folder.join(host).join("doc/delta_crdt.json");
     let RustdocJson { format_version } = serde_json::from_str(&fs::read_to_string(&json)?)?;
     if format_version != RUSTDOC_FORMAT {
         ensure!(
