@@ -2,15 +2,19 @@
 //! Debian's packages. Selenium Manager, which does the same, downloads from hosts that not every
 //! network can reach.
 
-use std::{env, path::PathBuf, process::Command};
+use std::{
+    env,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use which::which;
 
 use crate::{
-    packages::{find, find_or_install, is_root},
-    process::{capture, command},
-    progress::Step,
+    packages::{find, find_all, find_or_install},
+    process::{capture, command, is_root},
+    progress::{Skip, Step},
     tools::{GECKODRIVER, Toolbox},
     workspace::Workspace,
 };
@@ -77,18 +81,43 @@ impl Chromium {
     /// # Errors
     /// One is missing and can't be installed.
     pub(crate) fn obtain(step: &Step) -> Result<Self> {
-        let find = || {
-            let program = find("CHROME", &CHROME_NAMES)?;
-            Some(Self { program, driver: find("CHROMEDRIVER", &["chromedriver"])? })
-        };
+        let reason = "tests in browsers need the signals of Unix: run them in WSL";
+        ensure!(cfg!(unix), Skip(reason.to_owned()));
         find_or_install(
             step,
-            find,
+            Self::find,
             CHROMIUM_PACKAGES,
-            "Chromium or ChromeDriver is missing: install the packages chromium and \
-             chromium-driver, or on macOS `brew install --cask google-chrome chromedriver`, or set \
-             CHROME and CHROMEDRIVER to the paths of two programs of one version",
+            "install Chrome or Chromium and the ChromeDriver of its version, not as snaps (Debian: `apt install \
+             chromium chromium-driver`; elsewhere: `npx @puppeteer/browsers install chrome-headless-shell@stable`, \
+             the same for `chromedriver@stable`, and their paths in CHROME and CHROMEDRIVER)",
         )
+    }
+
+    fn find() -> Option<Self> {
+        let drivers = find_all("CHROMEDRIVER", &["chromedriver"]);
+        Self::pair(&find_all("CHROME", &CHROME_NAMES), &drivers, |program| {
+            capture(command(program, "--version")).ok()
+        })
+    }
+
+    /// The browser and the driver whose major versions are closest, among those that tell their `version`. A driver
+    /// accepts only a browser of about its own age.
+    fn pair(
+        browsers: &[PathBuf],
+        drivers: &[PathBuf],
+        version: impl Fn(&Path) -> Option<String>,
+    ) -> Option<Self> {
+        let with_major = |program: &PathBuf| {
+            let major = |word: &str| word.split_once('.')?.0.parse::<u32>().ok();
+            Some((program.clone(), version(program)?.split(' ').find_map(major)?))
+        };
+        let drivers: Vec<_> = drivers.iter().filter_map(with_major).collect();
+        let pairs = browsers.iter().filter_map(with_major).flat_map(|(program, major)| {
+            drivers.iter().cloned().map(move |(driver, its_major)| {
+                (major.abs_diff(its_major), Self { program: program.clone(), driver })
+            })
+        });
+        pairs.min_by_key(|(distance, _)| *distance).map(|(_, pair)| pair)
     }
 }
 
@@ -104,8 +133,8 @@ impl Firefox {
             step,
             find,
             FIREFOX_PACKAGES,
-            "Firefox is missing: install the package firefox-esr or firefox, or on macOS `brew \
-             install --cask firefox`, or set FIREFOX to the program's path",
+            "install Firefox, not as a snap (Debian: `apt install firefox-esr`; elsewhere: from mozilla.org, on PATH \
+             or with its path in FIREFOX)",
         )?;
         let driver = match env::var_os("GECKODRIVER") {
             Some(path) => path.into(),
@@ -144,7 +173,7 @@ impl WebKit {
 
 /// The name and the version of the Chromium that [`Chromium::obtain`] finds, if there is one.
 pub(crate) fn version() -> Option<String> {
-    let said = capture(command(find("CHROME", &CHROME_NAMES)?, "--version")).ok()?;
+    let said = capture(command(Chromium::find()?.program, "--version")).ok()?;
     // Debian says where it was built too.
     said.trim().split(" built on ").next().map(str::to_owned)
 }
@@ -153,4 +182,18 @@ pub(crate) fn version() -> Option<String> {
 pub(crate) fn chromium_flags() -> Vec<&'static str> {
     // Chromium refuses to run as root inside its sandbox, and containers run everything as root.
     FLAGS.into_iter().chain(is_root().then_some("--no-sandbox")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_browser_that_runs_and_fits_the_driver_is_chosen() {
+        let browsers = ["broken", "Chromium 120.0", "Google Chrome 140.0.1", "Chromium 140.0"];
+        let drivers = ["ChromeDriver 140.0.7 (a1.b2)".into()];
+        let version = |program: &Path| program.to_str().map(str::to_owned);
+        let pair = Chromium::pair(&browsers.map(Into::into), &drivers, version).unwrap();
+        assert_eq!(pair.program, Path::new("Google Chrome 140.0.1"));
+    }
 }

@@ -1,82 +1,104 @@
-//! Obtains the third-party servers and tools that tests and measurements run, from Debian's packages: coturn,
-//! nats-server, nginx, pebble, Redis and the tools that build test networks.
+//! Obtains the third-party servers and tools that tests and measurements run. Where the system lacks one and has apt,
+//! it is [unpacked] into the project's cache, so that no service is installed.
 
-use std::path::PathBuf;
+use std::{env, ffi::OsString, path::PathBuf};
 
 use anyhow::Result;
 use which::{which, which_in};
 
 use crate::{
-    packages::{find, find_or_install},
-    progress::Step,
+    packages::{find, unpacked},
+    progress::{Skip, Step},
+    tools,
 };
 
-/// Debian's package of coturn.
-const COTURN_PACKAGE: &str = "coturn";
+/// Programs that belong together, the main one first, and Debian's packages of them.
+type Counterpart = (&'static [&'static str], &'static str);
 
-/// Debian's packages of the programs that tests of the server run: a bus between its nodes, a
-/// proxy in front of it, and an authority for its certificate.
-const SERVER_PACKAGES: [(&str, &str); 3] =
-    [("nats-server", "nats-server"), ("nginx", "nginx-light"), PEBBLE];
+const COTURN: Counterpart = (&["turnserver"], "coturn");
+const IP: Counterpart = (&["ip"], "iproute2");
+const NATS: Counterpart = (&["nats-server"], "nats-server");
+const PEBBLE: Counterpart = (&["pebble", "pebble-challtestsrv"], "pebble");
+const REDIS: Counterpart = (&["redis-server"], "redis-server redis-tools");
 
-const PEBBLE: (&str, &str) = ("pebble", "pebble");
+/// What the tests of the server run.
+const FOR_SERVER: [Counterpart; 5] =
+    [NATS, (&["nginx"], "nginx-light"), PEBBLE, (&["promtool"], "prometheus"), IP];
 
-/// The programs with which stories build networks, and their packages.
-const NETWORK_PACKAGES: [(&str, &str); 3] =
-    [("ip", "iproute2"), ("nft", "nftables"), ("sysctl", "procps")];
+/// The programs with which stories build networks.
+const FOR_NETWORKS: [Counterpart; 3] = [IP, (&["nft"], "nftables"), (&["sysctl"], "procps")];
 
 /// Where Debian has programs that only administrators usually run.
 const ADMINISTRATORS_PATH: &str = "/usr/sbin";
 
-/// Finds coturn (`$TURNSERVER` comes before `PATH`), or installs it on Debian if we are root.
+/// The `PATH` on which a test finds all that was obtained.
 ///
 /// # Errors
-/// It is missing and can't be installed.
+/// The cache folder is unknown, or can't be a part of `PATH`.
+pub(crate) fn path() -> Result<OsString> {
+    let users = env::var_os("PATH").unwrap_or_default();
+    let more = [ADMINISTRATORS_PATH.into(), unpacked::launchers(&home()?)];
+    Ok(env::join_paths(env::split_paths(&users).chain(more))?)
+}
+
+/// Obtains coturn; `$TURNSERVER` comes before `PATH`.
+///
+/// # Errors
+/// A [`Skip`], if it can't be obtained.
 pub(crate) fn obtain_coturn(step: &Step) -> Result<PathBuf> {
-    let advice = "coturn is missing: install the package coturn, or on macOS `brew install coturn`, or \
-                  set TURNSERVER to the path of its program turnserver";
-    find_or_install(step, || find("TURNSERVER", &["turnserver"]), COTURN_PACKAGE, advice)
+    find("TURNSERVER", &[]).map_or_else(|| obtain(step, COTURN), Ok)
 }
 
-/// Finds or installs the programs with which stories build networks.
+/// Obtains the programs with which stories build networks.
 ///
 /// # Errors
-/// One is missing and can't be installed.
+/// A [`Skip`], if one can't be obtained.
 pub(crate) fn obtain_for_networks(step: &Step) -> Result<()> {
-    NETWORK_PACKAGES.into_iter().try_for_each(|package| obtain_package(step, package).map(drop))
+    FOR_NETWORKS.into_iter().try_for_each(|counterpart| obtain(step, counterpart).map(drop))
 }
 
-/// Finds or installs nats-server, nginx and pebble for the tests of the server.
+/// Obtains what it can for the tests of the server. A test that misses a program reports that itself.
 ///
 /// # Errors
-/// One is missing and can't be installed. The tests that need it are skipped then.
+/// Those of [`path`].
 pub(crate) fn obtain_for_server(step: &Step) -> Result<()> {
-    // Try all packages, even if one of them can't be installed.
-    let tried = SERVER_PACKAGES.map(|package| obtain_package(step, package).map(drop));
-    tried.into_iter().collect()
+    for counterpart in FOR_SERVER {
+        if let Err(error) = obtain(step, counterpart) {
+            step.warn(error.downcast::<Skip>()?.0);
+        }
+    }
+    Ok(())
 }
 
-/// Finds or installs Redis and nats-server for the measurements of the world counter.
+/// Obtains Redis and nats-server for the measurements of the world counter.
 ///
 /// # Errors
-/// One is missing and can't be installed.
+/// A [`Skip`], if one can't be obtained.
 pub(crate) fn obtain_for_counter(step: &Step) -> Result<[PathBuf; 2]> {
-    let redis = obtain_package(step, ("redis-server", "redis-server"))?;
-    Ok([redis, obtain_package(step, SERVER_PACKAGES[0])?])
+    Ok([obtain(step, REDIS)?, obtain(step, NATS)?])
 }
 
-/// Finds or installs the ACME authority for tests.
+/// Obtains the ACME authority for tests.
 ///
 /// # Errors
-/// It is missing and can't be installed.
+/// A [`Skip`], if it can't be obtained.
 pub(crate) fn obtain_pebble(step: &Step) -> Result<PathBuf> {
-    obtain_package(step, PEBBLE)
+    obtain(step, PEBBLE)
 }
 
-/// Finds a program, or installs Debian's package of it.
-fn obtain_package(step: &Step, (program, package): (&str, &str)) -> Result<PathBuf> {
-    let on_path = || which(program).ok();
-    let find = || on_path().or_else(|| which_in(program, Some(ADMINISTRATORS_PATH), ".").ok());
-    let advice = format!("{program} is missing: install the package {package}, or put it on PATH");
-    find_or_install(step, find, package, &advice)
+fn obtain(step: &Step, (programs, packages): Counterpart) -> Result<PathBuf> {
+    let (program, path) = (programs[0], path()?);
+    let find = || which_in(program, Some(&path), ".");
+    if find().is_err()
+        && which("apt-get").is_ok()
+        && let Err(error) = unpacked::unpack(step, packages, programs, &home()?)
+    {
+        step.warn(format!("{error:#}"));
+    }
+    let advice = format!("{program} is missing: put it on PATH (Debian has it in {packages})");
+    Ok(find().map_err(|_| Skip(advice))?)
+}
+
+fn home() -> Result<PathBuf> {
+    Ok(tools::cache()?.join("debian"))
 }

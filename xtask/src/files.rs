@@ -73,6 +73,17 @@ pub(crate) fn update(path: &Path, content: &[u8]) -> Result<()> {
     Ok(())
 }
 
+/// Sets the permissions of a file, on systems that have them.
+#[cfg(unix)]
+pub(crate) fn permit(path: &Path, mode: u32) -> Result<()> {
+    Ok(fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))?)
+}
+
+#[cfg(not(unix))]
+pub(crate) fn permit(_path: &Path, _mode: u32) -> Result<()> {
+    Ok(())
+}
+
 /// Whether the name of `file` ends in one of `extensions`, which are given without a dot.
 pub(crate) fn has_extension(file: &Path, extensions: &[&str]) -> bool {
     file.extension().is_some_and(|found| extensions.iter().any(|extension| found == *extension))

@@ -127,6 +127,16 @@ pub(crate) fn command(program: impl AsRef<OsStr>, line: &str) -> Command {
     command
 }
 
+#[cfg(unix)]
+pub(crate) fn is_root() -> bool {
+    rustix::process::geteuid().is_root()
+}
+
+#[cfg(not(unix))]
+pub(crate) fn is_root() -> bool {
+    false
+}
+
 /// The command as a person would type it.
 fn describe(command: &Command) -> String {
     let program = Path::new(command.get_program());

@@ -131,7 +131,10 @@ pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> R
         ensure!(list.contains(word), "no story has “{word}” in its name");
     }
     let (mut command, mut left_out) = (command(program, THREADS), Vec::new());
-    command.current_dir(workspace.root().join("e2e")).args(words);
+    command
+        .current_dir(workspace.root().join("e2e"))
+        .args(words)
+        .env("PATH", counterparts::path()?);
     setup.pass_to(&mut command);
     for (name, users, provide) in NEEDS {
         if !users.iter().any(|user| list.contains(user)) {

@@ -150,10 +150,11 @@ fn lint(suite: &mut Suite<'_>) {
 }
 
 fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
-    // If these programs are missing, the tests that need them report themselves as skipped.
-    suite.quiet("tests with nats-server, nginx and pebble", counterparts::obtain_for_server);
+    suite.quiet("programs beside the server", counterparts::obtain_for_server);
     suite.open("unit and property tests", || {
-        run_openly(workspace.cargo("test --workspace --lib --bins --tests --examples"))
+        let mut tests = workspace.cargo("test --workspace --lib --bins --tests --examples");
+        tests.env("PATH", counterparts::path()?);
+        run_openly(tests)
     });
 }
 

@@ -22,6 +22,7 @@ use toml::Table;
 use which::{which, which_in};
 
 use crate::{
+    packages::is_snap,
     process::{capture, command, run_quietly},
     progress::Step,
     workspace::Workspace,
@@ -326,7 +327,8 @@ impl Tool {
 
     /// The folder on `PATH` that has all of the programs in exactly this version.
     fn folder_on_path(&self, version: &str) -> Option<PathBuf> {
-        let folder = which(self.programs.first()?).ok()?.parent()?.to_owned();
+        let folder =
+            which(self.programs.first()?).ok().filter(|it| !is_snap(it))?.parent()?.to_owned();
         let is_pinned = |program: &&str| {
             capture(command(folder.join(program), "--version"))
                 .is_ok_and(|text| states(&text, version))
@@ -381,7 +383,10 @@ pub(crate) fn obtain_peerjs(step: &Step, workspace: &Workspace) -> Result<PathBu
 }
 
 /// The folder that tools are installed in.
-fn cache() -> Result<PathBuf> {
+///
+/// # Errors
+/// The user has no cache folder.
+pub(crate) fn cache() -> Result<PathBuf> {
     let cache = match env::var_os("SEESAW_CACHE") {
         Some(named) => named.into(),
         None => choose_native_strategy()
@@ -389,7 +394,7 @@ fn cache() -> Result<PathBuf> {
             .cache_dir()
             .join("seesaw"),
     };
-    Ok(cache.join("tools"))
+    Ok(std::path::absolute(cache.join("tools"))?)
 }
 
 fn wasm_opt_version(workspace: &Workspace) -> Result<String> {

@@ -4,9 +4,13 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use fs_err as fs;
+
 use tempfile::TempDir;
 
-use crate::process::{capture, command};
+use crate::{
+    files::permit,
+    process::{capture, command},
+};
 
 /// The documents in every package.
 pub(super) const DOCUMENTS: [&str; 5] =
@@ -47,14 +51,4 @@ impl Tree {
     pub(super) fn complete(&self, name: &str, program: &Path, shell: &str) -> Result<()> {
         self.write(name, capture(command(program, &format!("--completions {shell}")))?, READABLE)
     }
-}
-
-#[cfg(unix)]
-fn permit(path: &Path, mode: u32) -> Result<()> {
-    Ok(fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))?)
-}
-
-#[cfg(not(unix))]
-fn permit(_path: &Path, _mode: u32) -> Result<()> {
-    Ok(())
 }

@@ -1,0 +1,91 @@
+//! Unpacks Debian's packages into the project's cache. Installing the package of a server would start and enable a
+//! service. Unpacking runs none of a package's scripts, changes nothing in the system, and needs no root.
+
+use std::{
+    env::consts,
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result};
+use fs_err as fs;
+
+use super::apt::apt_get;
+use crate::{
+    files::{files_below, permit},
+    process::{capture, command, run_quietly},
+    progress::Step,
+};
+
+/// Unpacks `packages`, with the dependencies that the system lacks, below `home`. Each of the `programs` gets a script
+/// in [`launchers`] that runs it with those libraries.
+///
+/// # Errors
+/// This system has no apt, a download fails, or the packages lack one of the programs.
+pub(crate) fn unpack(step: &Step, packages: &str, programs: &[&str], home: &Path) -> Result<()> {
+    let simulate = format!("install --simulate --reinstall --no-install-recommends {packages}");
+    let plan = capture(apt_get(step, &simulate)?)?;
+    step.begin(&format!("unpacking {packages} into {}", home.display()));
+    let (archives, root) = (tempfile::tempdir()?, home.join("root"));
+    let mut download = apt_get(step, "download")?;
+    download.args(planned(&plan)).current_dir(archives.path());
+    run_quietly(step, download)?;
+    fs::create_dir_all(launchers(home))?;
+    for archive in files_below(archives.path())? {
+        let mut extract = command("dpkg-deb", "--extract");
+        extract.arg(archive).arg(&root);
+        run_quietly(step, extract)?;
+    }
+    programs.iter().try_for_each(|program| write_launcher(home, program))
+}
+
+/// The folder with the scripts that run the unpacked programs.
+pub(crate) fn launchers(home: &Path) -> PathBuf {
+    home.join("bin")
+}
+
+/// The packages that a simulated run of apt would install.
+fn planned(plan: &str) -> impl Iterator<Item = &str> {
+    plan.lines().filter_map(|line| line.strip_prefix("Inst ")?.split(' ').next())
+}
+
+fn write_launcher(home: &Path, program: &str) -> Result<()> {
+    let has_it = |folder: &&str| home.join("root").join(folder).join(program).is_file();
+    let folder = ["usr/bin", "usr/sbin", "bin", "sbin"].into_iter().find(has_it);
+    let folder = folder.with_context(|| format!("the packages have no {program}"))?;
+    let libraries = format!("lib/{}-linux-gnu", consts::ARCH);
+    let script = format!(
+        r#"#!/bin/sh
+root="${{0%/*}}/../root"
+export LD_LIBRARY_PATH="$root/usr/{libraries}:$root/{libraries}"
+exec "$root/{folder}/{program}" "$@"
+"#
+    );
+    let launcher = launchers(home).join(program);
+    fs::write(&launcher, script)?;
+    permit(&launcher, 0o755)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_apt_would_install_is_downloaded() {
+        let plan = "Remv old [1]\nInst libpq5 (15 Debian)\nInst coturn [4] (4)\nConf coturn (4)\n";
+        assert_eq!(planned(plan).collect::<Vec<_>>(), ["libpq5", "coturn"]);
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn a_launcher_works_in_a_folder_of_any_name() {
+        let home = tempfile::tempdir().unwrap();
+        let home = home.path().join("Ana's $cache");
+        fs::create_dir_all(home.join("root/usr/sbin")).unwrap();
+        fs::create_dir_all(launchers(&home)).unwrap();
+        fs::os::unix::fs::symlink("/bin/echo", home.join("root/usr/sbin/echo")).unwrap();
+        write_launcher(&home, "echo").unwrap();
+        let mut shell = command("sh", "");
+        shell.arg(launchers(&home).join("echo")).arg("two  spaces");
+        assert_eq!(capture(shell).unwrap(), "two  spaces\n");
+    }
+}
