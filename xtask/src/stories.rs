@@ -21,6 +21,7 @@ use crate::{
     process::{capture, command, run_openly},
     program::{self, Build, SERVER},
     progress::{self, Step},
+    suite::Suite,
     tools,
     workspace::Workspace,
     zip,
@@ -93,9 +94,23 @@ pub(crate) struct Options {
 /// Stories that are ready to run.
 pub(crate) struct Stories {
     /// Runs the test binary directly, so that it does not wait for cargo's build lock.
-    pub(crate) command: Command,
-    /// For each program that is missing, a sentence that names it and says how to get it. Its stories are left out.
-    pub(crate) left_out: Vec<String>,
+    command: Command,
+    /// The stories that lack a program, each with a sentence that says how to get it.
+    left_out: Vec<(String, String)>,
+}
+
+impl Stories {
+    /// Runs the stories, and adds those that are left out to `list`.
+    ///
+    /// # Errors
+    /// A story fails.
+    pub(crate) fn run(mut self, list: &Path) -> Result<()> {
+        for (story, reason) in &self.left_out {
+            left_out::append(list, story, reason)?;
+        }
+        self.command.env(left_out::LIST, list);
+        run_openly(self.command)
+    }
 }
 
 /// Builds the app and the server, and runs the selected stories.
@@ -111,10 +126,10 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     }
     let setup = Setup::obtain(&workspace, program::build(&workspace, SERVER, Build::Tested)?)?;
     let words: Vec<_> = options.words.iter().map(String::as_str).collect();
-    let Stories { command, left_out } = prepare(&workspace, &setup, &words)?;
-    run_openly(command)?;
-    ensure!(left_out.is_empty(), "stories were left out:\n{}", left_out.join("\n"));
-    Ok(())
+    let stories = prepare(&workspace, &setup, &words)?;
+    let mut suite = Suite::new(&workspace);
+    suite.tests("stories", |list| stories.run(list));
+    suite.finish_strictly()
 }
 
 /// Builds the stories whose names contain one of the `words`, or all of them, and obtains what they need.
@@ -137,11 +152,15 @@ pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> R
         .env("PATH", counterparts::path()?);
     setup.pass_to(&mut command);
     for (name, users, provide) in NEEDS {
-        if !users.iter().any(|user| list.contains(user)) {
+        let stories = list.lines().filter_map(|line| line.strip_suffix(": test"));
+        let needy: Vec<_> =
+            stories.filter(|it| users.iter().any(|user| it.contains(user))).collect();
+        if needy.is_empty() {
             continue;
         }
         if let Err(error) = progress::step(name, |step| provide(step, workspace, &mut command)) {
-            left_out.push(error.downcast::<progress::Skip>()?.0);
+            let progress::Skip(reason) = error.downcast()?;
+            left_out.extend(needy.into_iter().map(|story| (story.to_owned(), reason.clone())));
             command.args(users.iter().flat_map(|user| ["--skip", user]));
         }
     }

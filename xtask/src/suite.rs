@@ -4,9 +4,13 @@
 //! Written by hand because a test runner such as `cargo nextest` runs tests, but neither linters
 //! nor builds, and task runners stop at the first failure or ignore what a step needs.
 
-use std::time::{Duration, Instant};
+use std::{
+    collections::BTreeSet,
+    path::Path,
+    time::{Duration, Instant},
+};
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 
 use crate::{
     process::run_quietly,
@@ -17,15 +21,15 @@ use crate::{
 /// The steps that ran so far.
 pub(crate) struct Suite<'a> {
     workspace: &'a Workspace,
-    rows: Vec<Row<'a>>,
+    rows: Vec<Row>,
 }
 
 /// The value that a step returned, or the reason why there is none.
 #[derive(Clone)]
 pub(crate) struct Product<T>(Result<T, Skip>);
 
-struct Row<'a> {
-    name: &'a str,
+struct Row {
+    name: String,
     outcome: Outcome,
 }
 
@@ -41,12 +45,7 @@ impl<'a> Suite<'a> {
     }
 
     /// A step that runs cargo with the arguments in `line` and shows its output only if it fails.
-    pub(crate) fn cargo(
-        &mut self,
-        name: &'a str,
-        needs: &[&Product<()>],
-        line: &str,
-    ) -> Product<()> {
+    pub(crate) fn cargo(&mut self, name: &str, needs: &[&Product<()>], line: &str) -> Product<()> {
         let cargo = self.workspace.cargo(line);
         self.quiet(name, |step| {
             needs.iter().try_for_each(|need| need.get().copied())?;
@@ -58,7 +57,7 @@ impl<'a> Suite<'a> {
     /// [`Product::get`] does.
     pub(crate) fn quiet<T>(
         &mut self,
-        name: &'a str,
+        name: &str,
         work: impl FnOnce(&Step) -> Result<T>,
     ) -> Product<T> {
         let started = Instant::now();
@@ -67,15 +66,46 @@ impl<'a> Suite<'a> {
     }
 
     /// A step that prints its own output, below a heading.
-    pub(crate) fn open<T>(
-        &mut self,
-        name: &'a str,
-        work: impl FnOnce() -> Result<T>,
-    ) -> Product<T> {
+    pub(crate) fn open<T>(&mut self, name: &str, work: impl FnOnce() -> Result<T>) -> Product<T> {
         println!("\n── {name}");
         let started = Instant::now();
         let result = work();
         self.record(name, started, result)
+    }
+
+    /// Like [`open`](Self::open), for a step that runs tests. `work` gets the path of a [list](left_out) of those that
+    /// are left out, and each of them gets a row of its own.
+    pub(crate) fn tests(&mut self, name: &str, work: impl FnOnce(&Path) -> Result<()>) {
+        let mut listed = String::new();
+        self.open(name, || {
+            let list = tempfile::NamedTempFile::new()?;
+            let result = work(list.path());
+            listed = fs_err::read_to_string(list.path())?;
+            result
+        });
+        for (name, reason) in left_out::entries(&listed).collect::<BTreeSet<_>>() {
+            let outcome = Outcome::Skipped(Skip(reason.to_owned()));
+            self.rows.push(Row { name: name.to_owned(), outcome });
+        }
+    }
+
+    /// The names of the steps and tests that did not run, with the reasons.
+    pub(crate) fn left_out(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.rows.iter().filter_map(|row| match &row.outcome {
+            Outcome::Skipped(Skip(reason)) => Some((row.name.as_str(), reason.as_str())),
+            Outcome::Passed(_) | Outcome::Failed(_) => None,
+        })
+    }
+
+    /// Like [`finish`](Self::finish), for a run that must leave nothing out.
+    ///
+    /// # Errors
+    /// A step failed, or something was left out.
+    pub(crate) fn finish_strictly(self) -> Result<()> {
+        let is_complete = self.left_out().next().is_none();
+        self.finish()?;
+        ensure!(is_complete, "this run must leave nothing out");
+        Ok(())
     }
 
     /// Prints the table of all steps.
@@ -84,8 +114,11 @@ impl<'a> Suite<'a> {
     /// A step failed; the error names all that did.
     pub(crate) fn finish(self) -> Result<()> {
         println!("\n{}", self.summary());
+        if let count @ 1.. = self.left_out().count() {
+            println!("\nLeft out, and so not passed: {count}, marked with `-` above.");
+        }
         let failed = self.rows.iter().filter(|row| matches!(row.outcome, Outcome::Failed(_)));
-        let failed: Vec<_> = failed.map(|row| row.name).collect();
+        let failed: Vec<_> = failed.map(|row| row.name.as_str()).collect();
         if !failed.is_empty() {
             bail!("{} of {} steps failed: {}", failed.len(), self.rows.len(), failed.join(", "));
         }
@@ -93,8 +126,10 @@ impl<'a> Suite<'a> {
     }
 
     fn summary(&self) -> String {
-        let width = self.rows.iter().map(|row| row.name.chars().count()).max().unwrap_or_default();
-        let line = |row: &Row<'_>| match &row.outcome {
+        // The names of tests are too long to align.
+        let ran = self.rows.iter().filter(|row| !matches!(row.outcome, Outcome::Skipped(_)));
+        let width = ran.map(|row| row.name.chars().count()).max().unwrap_or_default();
+        let line = |row: &Row| match &row.outcome {
             Outcome::Passed(time) => format!("✓ {:width$}  {}", row.name, seconds(*time)),
             Outcome::Failed(time) => format!("✗ {:width$}  {}  FAILED", row.name, seconds(*time)),
             Outcome::Skipped(skip) => format!("- {:width$}  {skip}", row.name),
@@ -102,7 +137,7 @@ impl<'a> Suite<'a> {
         self.rows.iter().map(line).collect::<Vec<_>>().join("\n")
     }
 
-    fn record<T>(&mut self, name: &'a str, started: Instant, result: Result<T>) -> Product<T> {
+    fn record<T>(&mut self, name: &str, started: Instant, result: Result<T>) -> Product<T> {
         let time = started.elapsed();
         let (outcome, product) = match result {
             Ok(value) => (Outcome::Passed(time), Ok(value)),
@@ -117,7 +152,7 @@ impl<'a> Suite<'a> {
                 }
             },
         };
-        self.rows.push(Row { name, outcome });
+        self.rows.push(Row { name: name.to_owned(), outcome });
         Product(product)
     }
 }
@@ -158,6 +193,19 @@ mod tests {
 
         let error = suite.finish().unwrap_err().to_string();
         assert_eq!(error, "2 of 5 steps failed: tools, no such command");
+    }
+
+    #[test]
+    fn a_test_that_was_left_out_is_listed_once_and_fails_a_strict_run() {
+        let workspace = Workspace::load().unwrap();
+        let mut suite = Suite::new(&workspace);
+        suite.tests("unit", |list| {
+            left_out::append(list, "nodes::join", "no\nNATS")?;
+            Ok(left_out::append(list, "nodes::join", "no NATS")?)
+        });
+        let summary = suite.summary();
+        assert_eq!(summary.split_once('\n').unwrap().1, "- nodes::join  skipped: no NATS");
+        assert!(suite.finish_strictly().is_err());
     }
 
     #[test]

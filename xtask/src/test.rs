@@ -9,7 +9,7 @@ mod crdt_release;
 mod part;
 mod scripts;
 
-use std::{path::PathBuf, process::Command};
+use std::{env, path::PathBuf, process::Command};
 
 use anyhow::Result;
 use clap::Args;
@@ -53,6 +53,9 @@ pub(crate) struct Options {
     /// Run nothing beside the end-to-end tests
     #[arg(long)]
     serial: bool,
+    /// Fail if anything is left out because this machine lacks what it needs
+    #[arg(long)]
+    strict: bool,
 }
 
 /// Runs the steps and prints what each took.
@@ -91,7 +94,11 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             Part::Installations => installations::try_all(suite, workspace),
         }
     }
-    suite.finish()?;
+    // A run in the background tells the run that started it.
+    if let Some(list) = env::var_os(left_out::LIST) {
+        suite.left_out().try_for_each(|(name, why)| left_out::append(list.as_ref(), name, why))?;
+    }
+    if options.strict { suite.finish_strictly() } else { suite.finish() }?;
     if options.parts.is_empty() && !all {
         println!("`cargo xtask test --all` adds the slow checks; `--help` lists them.");
     }
@@ -151,9 +158,10 @@ fn lint(suite: &mut Suite<'_>) {
 
 fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.quiet("programs beside the server", counterparts::obtain_for_server);
-    suite.open("unit and property tests", || {
-        let mut tests = workspace.cargo("test --workspace --lib --bins --tests --examples");
-        tests.env("PATH", counterparts::path()?);
+    suite.tests("unit and property tests", |list| {
+        let mut tests =
+            workspace.cargo("test --workspace --lib --bins --tests --examples --no-fail-fast");
+        tests.env("PATH", counterparts::path()?).env(left_out::LIST, list);
         run_openly(tests)
     });
 }
@@ -209,17 +217,14 @@ fn tell_stories(suite: &mut Suite<'_>, workspace: &Workspace, words: &[&str], be
         prepared = Some(stories::prepare(workspace, &setup, words)?);
         Ok(())
     });
-    for reason in prepared.iter().flat_map(|stories| &stories.left_out) {
-        suite.open("some stories", || Err::<(), _>(Skip(reason.clone()).into()));
-    }
     let background =
         (!beside.is_empty()).then(|| Background::start(workspace, beside, words.is_empty()));
-    suite.open("stories", || {
+    suite.tests("stories", |list| {
         is_prepared.get()?;
-        prepared.map_or(Ok(()), |stories| run_openly(stories.command))
+        prepared.map_or(Ok(()), |stories| stories.run(list))
     });
     if let Some(background) = background {
-        suite.open("the parts beside them", || background?.finish());
+        suite.tests("the parts beside them", |list| background?.finish(list));
     }
 }
 

@@ -24,7 +24,7 @@ use which::{which, which_in};
 use crate::{
     packages::is_snap,
     process::{capture, command, run_quietly},
-    progress::Step,
+    progress::{Skip, Step},
     workspace::Workspace,
 };
 
@@ -459,8 +459,8 @@ fn npm_install(
     home: &Path,
 ) -> Result<()> {
     // On Windows it is a script, which is found only with its extension.
-    let npm = which("npm")
-        .context("npm, a part of Node.js, is missing; install your system's package")?;
+    let npm =
+        which("npm").map_err(|_| Skip("npm is missing: install Node.js 20 or newer".to_owned()))?;
     fs::create_dir_all(home)?;
     let options = "--no-audit --no-fund --ignore-scripts --fetch-retries=1";
     let mut npm = command(npm, &format!("install {package}@{version} {options} --prefix"));

@@ -9,8 +9,9 @@ use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
-const ARROWS: [(&str, &[&str]); 26] = [
+const ARROWS: [(&str, &[&str]); 27] = [
     ("artwork", &[]),
+    ("left-out", &[]),
     ("load", &[]),
     ("delta-crdt", &[]),
     ("proof", &[]),
@@ -21,7 +22,7 @@ const ARROWS: [(&str, &[&str]); 26] = [
     ("protocol", &["proof"]),
     ("game", &["delta-crdt", "proof", "protocol"]),
     ("broker", &["protocol"]),
-    ("counter", &["delta-crdt", "protocol"]),
+    ("counter", &["left-out", "delta-crdt", "protocol"]),
     ("counter-store", &["counter"]),
     ("practice", &["proof", "protocol", "game"]),
     ("transport", &["proof", "protocol", "game", "practice", "broker"]),
@@ -30,12 +31,12 @@ const ARROWS: [(&str, &[&str]); 26] = [
     ("simulation", &["proof", "protocol", "game", "transport", "broker", "practice"]),
     ("counter-simulation", &["protocol", "counter", "counter-store", "practice"]),
     ("sim", &["simulation", "counter-simulation"]),
-    ("server", &["protocol", "broker", "counter", "counter-store"]),
+    ("server", &["left-out", "protocol", "broker", "counter", "counter-store"]),
     ("bot", &["proof", "protocol", "game", "transport", "practice", "server"]),
     ("seesaw", &["proof", "protocol", "game", "transport", "practice", "seesaw-catalogue"]),
-    ("e2e", &[]),
+    ("e2e", &["left-out"]),
     ("fuzz", &["proof", "protocol", "game", "counter", "counter-store", "practice", "server"]),
-    ("xtask", &[]),
+    ("xtask", &["left-out"]),
 ];
 
 /// Crates that bring a clock, the system's randomness, a socket, a thread or the browser with them.

@@ -4,12 +4,13 @@
 use std::{
     env,
     fs::File,
-    path::PathBuf,
+    path::{Path, PathBuf},
     process::{Child, Command, Stdio},
 };
 
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
+use tempfile::NamedTempFile;
 
 use super::Part;
 use crate::{process::command, workspace::Workspace};
@@ -22,6 +23,7 @@ const LOWEST_PRIORITY: [(&str, &str); 2] = [("chrt", "--idle 0"), ("nice", "-n 1
 pub(super) struct Background {
     child: Child,
     log: PathBuf,
+    left_out: NamedTempFile,
 }
 
 impl Background {
@@ -42,19 +44,21 @@ impl Background {
         let output = File::create(&log)?;
         let mut test = with_lowest_priority().context("no program lowers the priority")?;
         test.arg(program).arg("test").args(parts.iter().map(|part| part.name()));
-        test.args(all.then_some("--all"));
+        let left_out = NamedTempFile::new()?;
+        test.args(all.then_some("--all")).env(left_out::LIST, left_out.path());
         test.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
         println!("{} run meanwhile and write to {}", Part::names(parts), log.display());
-        Ok(Self { child: test.spawn().context("can't start the second process")?, log })
+        Ok(Self { child: test.spawn().context("can't start the second process")?, log, left_out })
     }
 
-    /// Waits for the parts, and prints their output.
+    /// Waits for the parts, prints their output, and writes what they left out to `list`.
     ///
     /// # Errors
     /// One of their steps failed.
-    pub(super) fn finish(mut self) -> Result<()> {
+    pub(super) fn finish(mut self, list: &Path) -> Result<()> {
         let status = self.child.wait()?;
         print!("{}", String::from_utf8_lossy(&fs::read(&self.log)?));
+        fs::write(list, fs::read(self.left_out.path())?)?;
         ensure!(status.success(), "the table above names the steps ({status})");
         Ok(())
     }

@@ -1,7 +1,7 @@
 //! The clients in JavaScript, against transcripts of the client in Rust that the simulation checks. The
 //! tests are skipped, with a message, where there is no Node.js.
 
-use std::io::{self, Write};
+use std::io::Write;
 use std::process::{Command, Stdio};
 
 use counter::{Answer, ClientId, ClientView, HandOffCounter, limits};
@@ -63,7 +63,7 @@ fn compare(script: &str) {
     assert!(expected.concat().iter().any(|view| view.tokens.len() == limits::TOKENS));
     let Ok(mut node) = Command::new("node").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()
     else {
-        return writeln!(io::stdout(), "\nskipped: there is no Node.js").expect("it is open");
+        return left_out::because("there is no Node.js");
     };
     let data = format!("const TRANSCRIPTS = {}, CLIENT = '{CLIENT}';", json!(steps));
     let program = [BROWSER, script, &data, REPLAY].join("\n");

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use server::Config;
 
 use crate::nodes::{Nats, introduce, node};
-use crate::support::{Client, TestServer, within};
+use crate::support::{Client, TestServer, lacks_loopback_addresses, within};
 
 /// The addresses of those who do not guess.
 const HOST: Ipv4Addr = Ipv4Addr::new(127, 0, 0, 2);
@@ -48,6 +48,9 @@ async fn register(server: &TestServer, number: usize) -> Value {
 
 #[tokio::test]
 async fn an_address_that_guesses_is_refused_and_others_still_join() {
+    if lacks_loopback_addresses() {
+        return;
+    }
     let server = TestServer::start(Config { allow_discovery: true, ..Config::default() });
     let mut host = server.client_from(HOST, &code(0)).await;
     let mut guesser = server.client("guesser").await;
@@ -68,6 +71,9 @@ async fn an_address_that_guesses_is_refused_and_others_still_join() {
 
 #[tokio::test]
 async fn a_code_works_at_all_nodes_and_guesses_at_one_count_at_the_others() {
+    if lacks_loopback_addresses() {
+        return;
+    }
     let Some(nats) = Nats::start() else { return };
     let (first, second) = (node(nats.address).await, node(nats.address).await);
     let mut host = first.client_from(HOST, &code(0)).await;

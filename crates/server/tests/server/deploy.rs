@@ -23,7 +23,7 @@ use tokio_tungstenite::{WebSocketStream, client_async};
 
 use crate::relay::frame;
 use crate::support::{
-    TestServer, connect_from, free_address, over_tls, print_skipped, request, within,
+    TestServer, connect_from, free_address, lacks_loopback_addresses, over_tls, request, within,
 };
 
 fn deploy(file: &str) -> String {
@@ -124,13 +124,13 @@ async fn every_metric_of_the_dashboard_exists() {
 #[test]
 fn systemd_accepts_the_unit() {
     let Ok(found) = Command::new("systemd-analyze").arg("--version").output() else {
-        print_skipped("there is no systemd-analyze");
+        left_out::because("there is no systemd-analyze");
         return;
     };
     assert!(found.status.success());
     let folder = tempfile::tempdir().expect("a temporary folder");
     // The program must exist where the unit says.
-    let program = env!("CARGO_BIN_EXE_seesaw-server");
+    let program = concat!('"', env!("CARGO_BIN_EXE_seesaw-server"), '"');
     let unit = deploy("seesaw-server.service").replace("/usr/local/bin/seesaw-server", program);
     let path = folder.path().join("seesaw-server.service");
     fs::write(&path, unit).expect("the folder is writable");
@@ -167,9 +167,9 @@ impl Drop for Nginx {
 async fn nginx(server: SocketAddr, change: impl Fn(String) -> String) -> Option<Nginx> {
     let program = ["nginx", "/usr/sbin/nginx"]
         .into_iter()
-        .find(|program| Command::new(program).arg("-v").output().is_ok());
+        .find(|program| cfg!(unix) && Command::new(program).arg("-v").output().is_ok());
     let Some(program) = program else {
-        print_skipped("there is no nginx; `apt-get install nginx-light`");
+        left_out::because("there is no nginx for Unix on PATH");
         return None;
     };
     let folder = tempfile::tempdir().expect("a temporary folder");
@@ -255,6 +255,9 @@ fn behind_nginx() -> Config {
 }
 
 async fn check_site(nginx: &Nginx, path: &str) {
+    if lacks_loopback_addresses() {
+        return;
+    }
     let page = get(nginx, path).await;
     assert!(page.starts_with("HTTP/1.1 200") && page.ends_with("the page"), "{page}");
     assert!(page.contains("Strict-Transport-Security: max-age=63072000"), "{page}");

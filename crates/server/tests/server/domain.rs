@@ -24,7 +24,7 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig, crypto::ri
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use crate::program::{program, start_with};
-use crate::support::{print_skipped, request, within};
+use crate::support::{request, within};
 
 const DOMAIN: &str = "seesaw.test";
 
@@ -54,7 +54,7 @@ impl World {
     /// `None`, with a message, if there is no pebble.
     fn new() -> Option<Self> {
         if std::process::Command::new("pebble").arg("-h").output().is_err() {
-            print_skipped("there is no pebble; `apt-get install pebble`");
+            left_out::because("there is no pebble on PATH");
             return None;
         }
         Some(Self::without_pebble())

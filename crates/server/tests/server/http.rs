@@ -16,7 +16,7 @@ use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 
 use crate::counter::{config, json, post, start};
-use crate::support::{Client, TestServer, print_skipped, within};
+use crate::support::{Client, TestServer, within};
 
 /// Sends bytes, closes its side, and returns all that is answered.
 async fn exchange(server: &TestServer, bytes: &str) -> String {
@@ -176,7 +176,7 @@ async fn promtool_accepts_the_metrics_but_for_released_names_in_its_old_versions
     let mut promtool = Command::new("promtool");
     promtool.args(["check", "metrics"]).stdin(Stdio::piped()).stderr(Stdio::piped());
     let Ok(mut promtool) = promtool.spawn() else {
-        return print_skipped("there is no promtool; `apt-get install prometheus`");
+        return left_out::because("there is no promtool on PATH");
     };
     promtool.stdin.take().expect("it is piped").write_all(&response.body).await.expect("it reads");
     let output = within(promtool.wait_with_output()).await.expect("it can be waited for");

@@ -15,7 +15,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use crate::support::{Client, TestServer, free_address, print_skipped, request, within};
+use crate::support::{Client, TestServer, free_address, request, within};
 use crate::{program, relay};
 
 /// The nodes have recovered from a fault within this time. The promise is 5 s, which the tests of `broker` check
@@ -61,7 +61,7 @@ fn spawn(address: SocketAddr) -> Option<Child> {
     // Debian has it where only administrators look for programs.
     let started = start("nats-server").or_else(|_| start("/usr/sbin/nats-server"));
     if started.is_err() {
-        print_skipped("there is no nats-server; `apt-get install nats-server`");
+        left_out::because("there is no nats-server on PATH");
     }
     started.ok()
 }

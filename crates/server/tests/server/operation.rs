@@ -8,7 +8,9 @@ use serde_json::json;
 use server::{Config, FORWARDED_FOR, TrustedProxies};
 use tokio::io::AsyncReadExt;
 
-use crate::support::{Connection, TestServer, connect_from, request, within};
+use crate::support::{
+    Connection, TestServer, connect_from, lacks_loopback_addresses, request, within,
+};
 
 const ANY_PORT: Option<SocketAddr> =
     Some(SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0));
@@ -101,6 +103,9 @@ async fn pages_of_other_sites_learn_how_long_they_have_to_wait() {
 
 #[tokio::test]
 async fn the_idle_connection_of_a_proxy_outlives_that_of_a_client() {
+    if lacks_loopback_addresses() {
+        return;
+    }
     let networks = vec!["127.0.0.1/32".parse().expect("a network")];
     let proxies = TrustedProxies::new(networks, FORWARDED_FOR);
     let head_timeout = Duration::from_millis(100);

@@ -8,7 +8,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 use tokio::process::{Child, Command};
 
-use crate::support::{Client, print_skipped, request, within};
+use crate::support::{Client, request, within};
 
 pub(crate) fn program(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_seesaw-server"));
@@ -81,10 +81,14 @@ async fn without_options_it_prints_the_address_for_friends_and_its_qr_code() {
     const MARGIN: usize = 4;
     let is_local = |it: &if_addrs::Interface| it.is_loopback() || !it.ip().is_ipv4();
     if if_addrs::get_if_addrs().expect("the system lists them").iter().all(is_local) {
-        return print_skipped("this machine is in no network");
+        return left_out::because("this machine is in no network");
     }
     // `PORT` is not one of the program's own variables.
-    let mut child = program(&[]).env_clear().env("PORT", "0").spawn().expect("the program starts");
+    let mut command = program(&[]);
+    command.env_clear().env("PORT", "0");
+    // Windows opens no socket without this variable.
+    command.envs(std::env::var_os("SystemRoot").map(|root| ("SystemRoot", root)));
+    let mut child = command.spawn().expect("the program starts");
     let mut lines = BufReader::new(child.stdout.take().expect("stdout is piped")).lines();
     let mut next = async || within(lines.next_line()).await.expect("text").expect("a line");
     let port = next().await.rsplit_once(':').expect("an address").1.to_owned();

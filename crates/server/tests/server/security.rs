@@ -10,7 +10,9 @@ use tokio::net::TcpStream;
 use tokio_tungstenite::client_async;
 use tokio_tungstenite::tungstenite::Message;
 
-use crate::support::{Client, TestServer, connect_from, over_tls, request, within};
+use crate::support::{
+    Client, TestServer, connect_from, lacks_loopback_addresses, over_tls, request, within,
+};
 
 fn files(folder: &Path) -> CertificateFiles {
     CertificateFiles { certificate: folder.join("cert.pem"), key: folder.join("key.pem") }
@@ -84,6 +86,9 @@ async fn players_are_introduced_over_the_servers_own_tls() {
 
 #[tokio::test]
 async fn an_address_can_not_keep_the_server_busy_with_handshakes() {
+    if lacks_loopback_addresses() {
+        return;
+    }
     let folder = tempfile::tempdir().expect("a temporary folder");
     let files = files(folder.path());
     let tls = Some(CertificateSource::SelfSigned(Some(files.clone())));

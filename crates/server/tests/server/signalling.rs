@@ -12,7 +12,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
 
-use crate::support::{Client, TestServer, request, within};
+use crate::support::{Client, TestServer, lacks_loopback_addresses, request, within};
 
 /// The close code of a socket that is closed without one.
 const NO_CODE: Option<u16> = None;
@@ -242,6 +242,9 @@ async fn a_reconnected_client_is_still_read_slowly() {
 
 #[tokio::test]
 async fn a_flood_to_a_client_that_does_not_read_costs_only_the_sender() {
+    if lacks_loopback_addresses() {
+        return;
+    }
     let rate = Rate { burst_bytes: usize::MAX, bytes_per_second: usize::MAX };
     let (client_rate, source_rate) = (rate, rate);
     let realm = broker::Config { client_rate, source_rate, ..broker::Config::default() };
@@ -274,6 +277,9 @@ async fn a_flood_to_a_client_that_does_not_read_costs_only_the_sender() {
 
 #[tokio::test]
 async fn one_address_can_not_take_all_connections() {
+    if lacks_loopback_addresses() {
+        return;
+    }
     let server = TestServer::start(Config { max_connections_per_address: 3, ..Config::default() });
     let _clients = (server.client("a").await, server.client("b").await, server.client("c").await);
     let mut refused = TcpStream::connect(server.address).await.expect("the server listens");

@@ -1,6 +1,6 @@
 //! A server under test, and minimal HTTP and signalling clients.
 
-use std::io::{self, Write as _};
+use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
@@ -27,10 +27,16 @@ use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, client_async, connect_a
 /// How long a test waits for anything before it fails; far longer than anything takes.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Says that a test is skipped, and why. The test harness shows the output of `eprintln!` only if a test
-/// fails.
-pub(crate) fn print_skipped(reason: &str) {
-    writeln!(io::stdout().lock(), "\nskipped: {reason}").expect("standard output is open");
+/// Whether a test must be left out because it connects from several addresses. macOS has only 127.0.0.1.
+pub(crate) fn lacks_loopback_addresses() -> bool {
+    let lacks = (2..=9)
+        .any(|host| std::net::TcpListener::bind((Ipv4Addr::new(127, 0, 0, host), 0)).is_err());
+    if lacks {
+        left_out::because(
+            "there are no addresses 127.0.0.2 to 127.0.0.9; `sudo ifconfig lo0 alias ADDRESS` adds one",
+        );
+    }
+    lacks
 }
 
 /// A running server, which stops when this is dropped.
@@ -46,6 +52,8 @@ pub(crate) struct TestServer {
 impl TestServer {
     /// Starts a server on a free port of the loopback address, unless the config has an address.
     pub(crate) fn start(config: Config) -> Self {
+        // The tests share one process, to which macOS allows 256 files at first.
+        server::raise_file_limit();
         let listen = config.listen.or(Some(Ipv4Addr::LOCALHOST.into()));
         let server = Server::bind(Config { listen, port: 0, ..config }).expect("some port is free");
         let address = (Ipv4Addr::LOCALHOST, server.local_addr().port()).into();
@@ -188,7 +196,7 @@ impl Client {
 /// A connection from an address of the loopback network.
 pub(crate) async fn connect_from(from: Ipv4Addr, to: SocketAddr) -> TcpStream {
     let socket = TcpSocket::new_v4().expect("the system has sockets");
-    socket.bind((from, 0).into()).expect("all of 127.0.0.0/8 is the loopback network");
+    socket.bind((from, 0).into()).expect("the test has asked `lacks_loopback_addresses`");
     within(socket.connect(to)).await.expect("the server listens")
 }
 
