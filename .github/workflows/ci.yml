@@ -1,4 +1,4 @@
-# The test command with its slow checks: `cargo xtask test --all`.
+# On Linux, the test command with its slow checks. On macOS and Windows, the game's build and the native tests.
 name: CI
 
 on:
@@ -16,13 +16,14 @@ concurrency:
 
 env:
   CARGO_TERM_COLOR: always
-  # Where xtask keeps the build tools that it obtains.
-  SEESAW_CACHE: /home/runner/.cache/seesaw
 
 jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
+    env:
+      # Where xtask keeps the build tools that it obtains.
+      SEESAW_CACHE: /home/runner/.cache/seesaw
     steps:
       - uses: actions/checkout@v4
 
@@ -58,12 +59,15 @@ jobs:
           echo "CHROME=$(command -v google-chrome)" >> "$GITHUB_ENV"
           echo "CHROMEDRIVER=$CHROMEWEBDRIVER/chromedriver" >> "$GITHUB_ENV"
 
-      # As root, xtask installs what the tests need. The runner is another user.
+      # xtask installs these only as root on Debian. It unpacks the servers that tests run by itself.
       - run: >
           sudo apt-get update &&
-          sudo apt-get install --yes valgrind musl-tools nftables coturn nats-server nginx-light pebble webkit2gtk-driver xvfb
+          sudo apt-get install --yes valgrind musl-tools gcc-mingw-w64-x86-64-win32 webkit2gtk-driver xvfb
 
-      - run: .ci/run --all
+      - name: Allow the namespaces in which tests build their networks
+        run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
+
+      - run: .ci/run --all --strict
 
       # What the browsers showed when an end-to-end test failed.
       - if: failure()
@@ -72,3 +76,24 @@ jobs:
           name: e2e-artifacts
           path: e2e/artifacts
           if-no-files-found: ignore
+
+  # With the newest Rust and the system's own settings of git, as a newcomer has them.
+  native:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, windows-2025]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+
+      - run: rustup update stable --no-self-update
+
+      - name: Add the loopback addresses from which tests connect
+        if: runner.os == 'macOS'
+        run: for host in {2..9}; do sudo ifconfig lo0 alias "127.0.0.$host"; done
+
+      - run: cargo xtask app --plain
+
+      - run: cargo xtask test --all text unit

@@ -61,7 +61,7 @@ struct Cli {
 enum Command {
     /// Build the game, serve it and open it in the browser
     Play(play::Options),
-    /// Run the checks and tests that CI runs; with --all, the slow ones too
+    /// Run the usual checks and tests; with --all, the slow ones too
     Test(test::Options),
     /// Check the rules about dependencies, sources and links, in a second
     Invariants,

@@ -6,6 +6,7 @@
 mod background;
 mod compatibility;
 mod crdt_release;
+mod lints;
 mod part;
 mod scripts;
 
@@ -31,9 +32,6 @@ use crate::{
     tools::{CARGO_DENY, Toolbox},
     workspace::Workspace,
 };
-
-/// Private items are documented too, and links to them are allowed.
-const RUSTDOC_FLAGS: &str = "-D warnings -A rustdoc::private_intra_doc_links";
 
 /// The number of simulated matches, and of simulated worlds of counters. The unit tests play the first few hundred.
 const SIMULATED_SEEDS: u64 = 2_000;
@@ -78,7 +76,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         match part {
             Part::Text => check_text(suite, workspace),
             Part::Scripts => check_scripts(suite, workspace),
-            Part::Clippy => lint(suite),
+            Part::Clippy => lints::clippy(suite, workspace),
             Part::Unit => test_natively(suite, workspace),
             Part::Docs => check_documentation(suite, workspace, all),
             Part::Simulation => simulate(suite),
@@ -86,6 +84,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
             Part::Stories if all => tell_stories(suite, workspace, &[], &beside),
             Part::Stories => tell_stories(suite, workspace, &stories::CORE, &beside),
             Part::Dependencies => check_dependencies(suite, workspace),
+            Part::Windows => {
+                suite.quiet("Windows", |step| lints::check_for_windows(step, workspace));
+            }
             Part::Crdt => crdt_release::check(suite, workspace),
             Part::Counts => count(suite, workspace),
             Part::Size => drop(suite.open("size", size::run)),
@@ -138,24 +139,6 @@ fn check_dependencies(suite: &mut Suite<'_>, workspace: &Workspace) {
     });
 }
 
-fn lint(suite: &mut Suite<'_>) {
-    let clippy = suite.quiet("clippy is installed", |step| {
-        rust::ensure_lint_tools(step).and_then(|()| rust::ensure_wasm_target(step))
-    });
-    suite.cargo("clippy", &[&clippy], "clippy --workspace --all-targets -- -D warnings");
-    // `--all-targets` leaves the stories out, because only `--test stories` runs them.
-    suite.cargo(
-        "clippy for the end-to-end tests",
-        &[&clippy],
-        "clippy --workspace --test stories -- -D warnings",
-    );
-    suite.cargo(
-        "clippy for the browser",
-        &[&clippy],
-        "clippy --package seesaw --all-targets --target wasm32-unknown-unknown -- -D warnings",
-    );
-}
-
 fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.quiet("programs beside the server", counterparts::obtain_for_server);
     suite.tests("unit and property tests", |list| {
@@ -169,14 +152,7 @@ fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
 fn check_documentation(suite: &mut Suite<'_>, workspace: &Workspace, all: bool) {
     suite.cargo("doc tests", &[], "test --workspace --doc");
     if all {
-        suite.quiet("documentation", |step| {
-            // With the examples, the dependencies have the features with which clippy has checked them.
-            let targets = "--workspace --lib --bins --examples";
-            let mut doc =
-                workspace.cargo(&format!("doc {targets} --no-deps --document-private-items"));
-            doc.env("RUSTDOCFLAGS", RUSTDOC_FLAGS);
-            run_quietly(step, doc)
-        });
+        suite.quiet("documentation", |step| lints::rustdoc(step, workspace));
     }
 }
 

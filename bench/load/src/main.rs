@@ -74,6 +74,7 @@ async fn main() -> ExitCode {
 }
 
 /// Raises the limit of open files as far as this process may, and returns it.
+#[cfg(unix)]
 fn raise_file_limit() -> usize {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
     let limit = getrlimit(Resource::Nofile);
@@ -81,4 +82,9 @@ fn raise_file_limit() -> usize {
     let _ = setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit });
     let limit = getrlimit(Resource::Nofile).current;
     limit.and_then(|limit| usize::try_from(limit).ok()).unwrap_or(usize::MAX)
+}
+
+#[cfg(not(unix))]
+fn raise_file_limit() -> usize {
+    usize::MAX
 }

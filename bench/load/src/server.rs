@@ -123,7 +123,11 @@ impl Server {
         let mut fields = fields.split(' ').skip(11);
         let mut ticks = || fields.next().and_then(|field| field.parse::<u64>().ok());
         let (user, system) = (ticks().context("no user time")?, ticks().context("no system time")?);
+        #[cfg(unix)]
         let per_second = rustix::param::clock_ticks_per_second();
+        // Other systems have no such file, so they do not get here.
+        #[cfg(not(unix))]
+        let per_second = 100;
         Ok(Duration::from_millis((user + system) * 1_000 / per_second))
     }
 

@@ -23,6 +23,8 @@ pub(super) enum Part {
     Stories,
     /// Licences, sources and advisories of dependencies (--all)
     Dependencies,
+    /// Whether everything compiles for Windows (--all)
+    Windows,
     /// What publishing `delta-crdt` needs (--all)
     Crdt,
     /// Instructions and allocations of a press and a merge (--all)

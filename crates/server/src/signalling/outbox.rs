@@ -346,7 +346,7 @@ mod tests {
     fn sources_take_turns_and_the_order_of_each_is_kept() {
         let outbox = Outbox::default();
         fill(&outbox, 1);
-        for letter in [b'a', b'b'] {
+        for letter in *b"ab" {
             assert_eq!(outbox.send(message(letter, 3), source(2), CAPACITY), Ok(()));
         }
         assert!(next(&outbox).is_some_and(|batch| batch.ends_with(b"fff")));

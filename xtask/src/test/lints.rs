@@ -1,0 +1,96 @@
+//! Checks of Rust that run nothing: clippy, rustdoc, and a compilation for Windows.
+//!
+//! Each release of Rust brings new lints, which must not fail the run of somebody who has changed nothing. So lints
+//! are errors only with the `rust-version` of `Cargo.toml`, which CI uses.
+
+use std::process::Command;
+
+use anyhow::Result;
+use which::which;
+
+use crate::{
+    packages::find_or_install, process::run_quietly, progress::Step, rust, suite::Suite,
+    workspace::Workspace,
+};
+
+const OWN_VERSION: &str = env!("CARGO_PKG_RUST_VERSION");
+
+const WINDOWS_TARGET: &str = "x86_64-pc-windows-gnu";
+
+/// The C compiler for that target, which the libraries for cryptography need, and Debian's package of it.
+const MINGW_GCC: &str = "x86_64-w64-mingw32-gcc";
+const MINGW_PACKAGE: &str = "gcc-mingw-w64-x86-64-win32";
+
+/// Runs clippy for this machine and for the browser.
+pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace) {
+    let clippy = suite.quiet("clippy is installed", |step| {
+        rust::ensure_lint_tools(step).and_then(|()| rust::ensure_wasm_target(step))
+    });
+    for (name, targets) in [
+        ("clippy", "--workspace --all-targets"),
+        // `--all-targets` leaves the stories out, because only `--test stories` runs them.
+        ("clippy for the end-to-end tests", "--workspace --test stories"),
+        (
+            "clippy for the browser",
+            "--package seesaw --all-targets --target wasm32-unknown-unknown",
+        ),
+    ] {
+        suite.quiet(name, |step| {
+            clippy.get()?;
+            lint(step, |level| workspace.cargo(&format!("clippy {targets} -- {level}")))
+        });
+    }
+}
+
+/// Builds the documentation. Private items are documented too, and links to them are allowed.
+pub(super) fn rustdoc(step: &Step, workspace: &Workspace) -> Result<()> {
+    lint(step, |level| {
+        // With the examples, the dependencies have the features with which clippy has checked them.
+        let targets = "--workspace --lib --bins --examples";
+        let mut doc = workspace.cargo(&format!("doc {targets} --no-deps --document-private-items"));
+        doc.env("RUSTDOCFLAGS", format!("{level} -A rustdoc::private_intra_doc_links"));
+        doc
+    })
+}
+
+/// Checks that all targets of all packages compile for Windows.
+pub(super) fn check_for_windows(step: &Step, workspace: &Workspace) -> Result<()> {
+    let advice = format!("{MINGW_GCC} is missing: install mingw-w64");
+    find_or_install(step, || which(MINGW_GCC).ok(), MINGW_PACKAGE, &advice)?;
+    rust::ensure_target(step, WINDOWS_TARGET)?;
+    let line = format!("check --workspace --all-targets --target {WINDOWS_TARGET}");
+    run_quietly(step, workspace.cargo(&line)).map(drop)
+}
+
+/// Runs the command that `with_level` makes from the compiler's flags for the level of lints.
+fn lint(step: &Step, with_level: impl FnOnce(&str) -> Command) -> Result<()> {
+    let version = rust::version()?;
+    let output = run_quietly(step, with_level(level(&version)))?;
+    if let Some(first) = output.find("warning: ") {
+        let warnings = &output[first..];
+        step.warn(format!(
+            "{warnings}Lints are errors only with Rust {OWN_VERSION}; this is {version}."
+        ));
+    }
+    Ok(())
+}
+
+/// The cap also holds for new lints that are errors by default.
+fn level(version: &str) -> &'static str {
+    let is_own = version.split('.').take(2).eq(OWN_VERSION.split('.').take(2));
+    if is_own { "-D warnings" } else { "--cap-lints warn" }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lints_are_errors_with_the_version_that_ci_installs_and_with_no_newer_one() {
+        let counts: serde_json::Value = include_str!("../../counts.json").parse().unwrap();
+        assert_eq!(level(counts["rustc"].as_str().unwrap()), "-D warnings");
+        for newer in ["1.999.0-nightly", &format!("{OWN_VERSION}0.0")] {
+            assert_eq!(level(newer), "--cap-lints warn");
+        }
+    }
+}
