@@ -126,7 +126,7 @@ impl Bundle<'_> {
         self.step.note(&format!("bundling {name}"));
         bindgen(&self.profile.module(self.workspace, name), name).generate(self.folder)?;
         let (wasm, script) = self.files_of(name);
-        shrink::module(self.tools, &wasm)?;
+        shrink::module(self.step, self.tools, &wasm)?;
         shrink::minify(self.step, self.tools, &script)
     }
 
@@ -139,7 +139,7 @@ impl Bundle<'_> {
         if split::is_possible(self.tools) {
             let mut later = split::split(self.step, self.tools, &compiled, name, self.folder)?;
             for module in &mut later {
-                shrink::later_part(self.tools, &module.file)?;
+                shrink::module(self.step, self.tools, &module.file)?;
                 let hashed = with_hash(&module.file)?;
                 module.file.set_file_name(&hashed);
                 // The service worker finds the file by this element. A browser does not load a script of this type.
@@ -149,7 +149,7 @@ impl Bundle<'_> {
         } else {
             bindgen(&compiled, name).omit_default_module_path(true).generate(self.folder)?;
         }
-        shrink::app(self.tools, &wasm, &script)?;
+        shrink::module(self.step, self.tools, &wasm)?;
         shrink::minify(self.step, self.tools, &script)?;
         let (wasm, script) = (with_hash(&wasm)?, with_hash(&script)?);
         *preload = format!(

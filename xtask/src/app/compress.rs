@@ -8,12 +8,7 @@ use std::{
 };
 
 use anyhow::Result;
-use brotli::enc::{
-    BrotliEncoderParams,
-    backward_references::BrotliEncoderMode::{
-        BROTLI_MODE_FONT, BROTLI_MODE_GENERIC, BROTLI_MODE_TEXT,
-    },
-};
+use brotli::enc::BrotliEncoderParams;
 use flate2::{Compression, write::GzEncoder};
 use fs_err as fs;
 
@@ -21,13 +16,6 @@ use crate::files::{files_below, has_extension};
 
 /// The extensions of files that shrink; pictures are compressed already.
 const SHRINKING: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm", "webmanifest"];
-
-/// Brotli's largest window has 24 bits. With 22, decoders need at most 4 MB, and the app is far
-/// smaller than that.
-const BROTLI_WINDOW_BITS: i32 = 22;
-
-/// Brotli's highest quality: compression is slow, decompression is not.
-const BROTLI_QUALITY: i32 = 11;
 
 /// Writes `<file>.gz` beside each file below `folder`, and also `<file>.br` if `with_brotli` is set. A copy that is not
 /// smaller than its file is skipped. Brotli takes a hundred times as long as gzip.
@@ -58,25 +46,11 @@ pub(crate) fn with_extension_added(file: &Path, extension: &str) -> PathBuf {
     name.into()
 }
 
-/// Compresses in each of the encoder's modes and returns the smallest result. Each mode is tuned for one kind of data;
-/// the mode for fonts happens to suit the app's code best.
-fn brotli(bytes: &[u8]) -> Result<Vec<u8>> {
-    let mut smallest: Option<Vec<u8>> = None;
-    for mode in [BROTLI_MODE_GENERIC, BROTLI_MODE_TEXT, BROTLI_MODE_FONT] {
-        let parameters = BrotliEncoderParams {
-            mode,
-            quality: BROTLI_QUALITY,
-            lgwin: BROTLI_WINDOW_BITS,
-            size_hint: bytes.len(),
-            ..BrotliEncoderParams::default()
-        };
-        let mut compressed = Vec::new();
-        brotli::BrotliCompress(&mut &bytes[..], &mut compressed, &parameters)?;
-        if smallest.as_ref().is_none_or(|held| compressed.len() < held.len()) {
-            smallest = Some(compressed);
-        }
-    }
-    Ok(smallest.unwrap_or_default())
+/// The encoder's default is its highest quality.
+fn brotli(mut bytes: &[u8]) -> Result<Vec<u8>> {
+    let mut compressed = Vec::new();
+    brotli::BrotliCompress(&mut bytes, &mut compressed, &BrotliEncoderParams::default())?;
+    Ok(compressed)
 }
 
 /// Writes no time stamp, so that equal input gives equal output.

@@ -24,9 +24,6 @@ const PROFILE: &str = "dist";
 /// The largest server, in bytes, with the app inside it.
 const MAX_BYTES: u64 = 10_000_000;
 
-/// Shrinks the relocation table of a position-independent binary from 280 kB to 3 kB.
-const PACKED_RELOCATIONS: &str = "link-arg=-Wl,-z,pack-relative-relocs";
-
 /// The C compiler for Linux, which the libraries for cryptography need, and Debian's package of it.
 const MUSL_GCC: &str = "musl-gcc";
 const MUSL_PACKAGE: &str = "musl-tools";
@@ -55,13 +52,10 @@ impl Binaries {
         let build = |(package, program): Program, features: &str| {
             progress::step(program, |step| {
                 let mut build = workspace.cargo(&format!(
-                    "rustc --locked --profile {PROFILE} --target {target} --package {package} \
+                    "build --locked --profile {PROFILE} --target {target} --package {package} \
                      --bin {program} {features}"
                 ));
                 build.envs(gcc.iter().map(|gcc| (format!("CC_{}", target.replace('-', "_")), gcc)));
-                if super::IS_NATIVE {
-                    build.args(["--", "-C", PACKED_RELOCATIONS]);
-                }
                 run_quietly(step, build)?;
                 let folder = workspace.target().join(&target).join(PROFILE);
                 let built = folder.join(format!("{program}{}", consts::EXE_SUFFIX));
