@@ -1,7 +1,7 @@
 //! The world counter as a service: a node of the [`counter`] crate with its store, its HTTP routes,
 //! and the messages to other nodes. `docs/COUNTER.md` describes it for those who use it.
 //!
-//! [`worker`] owns the node and the [`store`], on the counter's own [`thread`]. Handlers reach them
+//! [`worker`] owns the node and the [`store`], on a thread of its own. Handlers reach them
 //! through [`WorldCounter`]. [`routes`](mod@routes) are for everybody, and [`owner`] has those that need the secret.
 
 mod access;
@@ -9,9 +9,7 @@ mod backup;
 mod bus;
 mod change;
 mod checkpoints;
-mod connections;
 mod counting;
-mod fast_path;
 mod followers;
 mod handle;
 mod limits;
@@ -24,13 +22,14 @@ mod routes;
 mod selection;
 mod store;
 mod table;
-mod thread;
 mod value;
 mod worker;
 
 use std::path::PathBuf;
+use std::thread;
 
 use ::counter::{CounterName, OnDemand, RestoreError};
+use tokio::runtime;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -39,16 +38,12 @@ use tracing::error;
 pub use self::access::CounterAccess;
 pub(crate) use self::access::{Names, Secret};
 pub use self::backup::{BackupError, CounterCommand, check_import};
-pub(crate) use self::connections::serve_port;
+pub use self::change::check_plain_request;
 pub(crate) use self::counting::Counting;
-pub(crate) use self::fast_path::FastPath;
-pub use self::fast_path::check_plain_request;
 pub(crate) use self::handle::{Status, WorldCounter};
 pub(crate) use self::routes::routes;
 pub use self::store::UnusableStore;
-use self::thread::CounterThread;
 use self::worker::Worker;
-use crate::http::base_path::BasePath;
 use crate::http::health::Readiness;
 use crate::nats::client::NatsConfig;
 use crate::nats::login::NatsLogin;
@@ -104,21 +99,26 @@ impl Opened {
     /// `tasks` includes waiting for the store to close.
     pub(crate) fn start(
         self,
-        path: &BasePath,
         bus: Option<(NatsConfig, NatsLogin)>,
         readiness: Readiness,
         stop: CancellationToken,
         tasks: &TaskTracker,
-    ) -> (WorldCounter, CounterThread) {
+    ) -> WorldCounter {
         let Self { worker, counter, messages } = self;
         if let Some((nats, login)) = bus {
             tasks.spawn(bus::serve(nats, login, counter.clone(), messages, stop.clone()));
         }
         let work = tasks.track_future(worker.run(readiness.clone(), stop));
-        let on_panic = move || {
-            readiness.set_counting(false);
-            error!("the counter has stopped after a fault in the program; restart the server");
-        };
-        (counter, CounterThread::start(path, tasks.clone(), work, on_panic))
+        // A commit blocks its thread, and no connection should wait for that.
+        let runtime = runtime::Builder::new_current_thread().enable_time().build();
+        let runtime = runtime.expect("the system has given the server a runtime before");
+        let thread = thread::Builder::new().name("counter".to_owned()).spawn(move || {
+            if runtime.block_on(runtime.spawn(work)).is_err() {
+                readiness.set_counting(false);
+                error!("the counter has stopped after a fault in the program; restart the server");
+            }
+        });
+        thread.expect("the system has given the server threads before");
+        counter
     }
 }

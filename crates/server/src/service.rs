@@ -17,7 +17,7 @@ use tracing::{error, info, warn};
 use crate::acme::{Acme, AcmeError};
 use crate::config::Config;
 use crate::counter::{
-    self, CounterAccess, CounterConfig, CounterError, Counting, FastPath, Opened, WorldCounter,
+    self, CounterAccess, CounterConfig, CounterError, Counting, Opened, WorldCounter,
 };
 use crate::http::base_path::BasePath;
 use crate::http::health::Readiness;
@@ -199,16 +199,8 @@ impl Server {
         let (running, stop_realm) = (Arc::clone(&realm), stopping.clone());
         let mut realm_task = tasks.spawn(async move { running.run(stop_realm).await });
         let bus = self.config.nats.clone().map(|nats| (nats, self.config.nats_login.clone()));
-        let started = self.counter.take().map(|opened| {
-            opened.start(
-                &self.config.path,
-                bus.clone(),
-                readiness.clone(),
-                stopping.clone(),
-                &tasks,
-            )
-        });
-        let (counter, counter_thread) = started.unzip();
+        let start = |it: Opened| it.start(bus.clone(), readiness.clone(), stopping.clone(), &tasks);
+        let counter = self.counter.take().map(start);
         if let Some((nats, login)) = bus {
             tasks.spawn(signalling::bus::serve(nats, login, Arc::clone(&realm), readiness.clone()));
         }
@@ -221,18 +213,13 @@ impl Server {
         }
         self.start_acme(&stopping, &tasks);
         let counting = counter.map(|counter| self.counting(counter, Arc::clone(&realm)));
-        let router = self.router(Arc::clone(&realm), counting.clone(), &readiness, tasks.clone());
+        let router = self.router(Arc::clone(&realm), counting, &readiness, tasks.clone());
         let port = Port {
             tls: self.tls.clone(),
             charge: Box::new(move |source, bytes| realm.charge(source, bytes)),
             ..self.port(router, &stopping, &tasks)
         };
-        match counter_thread.zip(self.fast_path(counting).await) {
-            Some((thread, fast)) => {
-                tasks.spawn(counter::serve_port(port, self.listener, thread, fast))
-            }
-            None => tasks.spawn(port.serve(self.listener)),
-        };
+        tasks.spawn(port.serve(self.listener));
         if let Some(stun) = self.stun {
             tasks.spawn(stun.serve(stopping.clone()));
         }
@@ -290,16 +277,6 @@ impl Server {
         let Config { max_connections_per_address, new_counters_per_address, .. } = self.config;
         let access = self.access.clone();
         Counting::new(counter, realm, access, max_connections_per_address, new_counters_per_address)
-    }
-
-    /// The fast path for requests that count. It can't serve connections with TLS.
-    async fn fast_path(&self, counting: Option<Counting>) -> Option<FastPath> {
-        if self.uses_tls() {
-            return None;
-        }
-        let Config { path, origins, .. } = &self.config;
-        let layers = |routes| headers::secure(origins.guard(routes), false);
-        Some(FastPath::new(counting?, path, layers).await)
     }
 
     /// All routes of the public port.

@@ -151,6 +151,21 @@ impl<'de> Visitor<'de> for Members {
     }
 }
 
+/// For fuzzers: reads the change from the query, the headers and the body of a request in arbitrary bytes.
+///
+/// # Panics
+///
+/// If a change by nothing is accepted.
+pub fn check_plain_request(bytes: &[u8]) {
+    let text = String::from_utf8_lossy(bytes);
+    let (head, body) = text.split_once("\r\n\r\n").unwrap_or((&text, ""));
+    let headers = head.lines().filter_map(|line| line.split_once(": "));
+    let headers =
+        headers.filter_map(|(name, it)| name.parse::<HeaderName>().ok().zip(it.parse().ok()));
+    let change = Change::read(head.split([' ', '?']).nth(2), &headers.collect(), body.as_bytes());
+    assert!(!change.is_ok_and(|change| change.amount == 0));
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,5 +1,4 @@
-//! Applies requests to the counter, within the rate limits of their source. The router and the fast path share these
-//! rules.
+//! Applies requests to the counter, within the rate limits of their source.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};

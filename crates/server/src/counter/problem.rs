@@ -91,12 +91,7 @@ impl Problem {
         }
     }
 
-    /// Whether the connection ends after the response.
-    pub(crate) const fn is_last(&self) -> bool {
-        matches!(self, Self::TooMany(_))
-    }
-
-    pub(crate) fn status(&self) -> StatusCode {
+    fn status(&self) -> StatusCode {
         match self {
             Self::UnknownCounter(_)
             | Self::InvalidName(_)
@@ -123,7 +118,7 @@ impl Problem {
     }
 
     /// After how many seconds the same request may succeed, if waiting helps.
-    pub(crate) fn retry_after(&self) -> Option<u64> {
+    fn retry_after(&self) -> Option<u64> {
         let wait = match self {
             Self::TooMany(wait)
             | Self::NewNames { wait, .. }
@@ -162,7 +157,7 @@ impl IntoResponse for Problem {
                 .headers_mut()
                 .insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
-        if self.is_last() {
+        if matches!(self, Self::TooMany(_)) {
             response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
         }
         response

@@ -14,7 +14,6 @@ use ::counter::{
 };
 use counter_store::{LOG_BYTES, StoreError};
 use tokio::sync::{mpsc, oneshot};
-use tokio::task::yield_now;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
@@ -119,7 +118,7 @@ impl Worker {
             tokio::select! {
                 biased;
                 () = stop.cancelled() => return,
-                _ = self.inbox.recv_many(&mut work, INBOX) => self.gather(&mut work).await,
+                _ = self.inbox.recv_many(&mut work, INBOX) => {}
                 () = &mut timer => self.tell(self.clock.now(), Input::Tick),
             }
             let now = self.clock.now();
@@ -140,15 +139,13 @@ impl Worker {
                 let _ = sender.send(result);
             }
             self.sweep();
-            self.checkpoint().await;
+            self.checkpoint();
         }
     }
 
     /// Moves the logged counts into the database, if it is time.
-    async fn checkpoint(&mut self) {
+    fn checkpoint(&mut self) {
         let Some(due) = self.checkpoints.take_due(std::time::Instant::now()) else { return };
-        // Let the connections send their answers before the checkpoint blocks the thread.
-        yield_now().await;
         let moved = match due {
             Due::Checkpoint => self.store.checkpoint(),
             Due::Rest => self.store.rest(),
@@ -158,19 +155,6 @@ impl Worker {
                 error = &error as &dyn std::error::Error,
                 "the last counts stay in the store's log"
             );
-        }
-    }
-
-    /// Yields to the thread's other tasks and collects their jobs, until no more arrive. A commit costs as much as many
-    /// requests, so it pays to include the requests that have just reached the server.
-    async fn gather(&mut self, work: &mut Vec<Work>) {
-        let mut known = 0;
-        while (known + 1..INBOX).contains(&work.len()) {
-            known = work.len();
-            yield_now().await;
-            while let Ok(more) = self.inbox.try_recv() {
-                work.push(more);
-            }
         }
     }
 

@@ -87,18 +87,6 @@ pub(crate) struct Port {
 impl Port {
     /// Serves connections by the router until the server stops.
     pub(crate) async fn serve(self, listener: TcpListener) {
-        self.serve_with(listener, |port, stream, client, permit| {
-            port.serve_requests(stream, Vec::new(), client, permit)
-        })
-        .await;
-    }
-
-    /// Accepts connections until the server stops. Each is given to `serve`, in a task of its own.
-    pub(crate) async fn serve_with<F: Future<Output = ()> + Send + 'static>(
-        self,
-        listener: TcpListener,
-        serve: impl Fn(Arc<Self>, TcpStream, SocketAddr, Permit) -> F,
-    ) {
         let port = Arc::new(self);
         let accepting = async {
             loop {
@@ -110,7 +98,7 @@ impl Port {
                         if let Err(error) = stream.set_nodelay(true) {
                             debug!(%error, "can't disable Nagle's algorithm");
                         }
-                        port.tasks.spawn(serve(Arc::clone(&port), stream, client, permit));
+                        port.tasks.spawn(Arc::clone(&port).serve_requests(stream, client, permit));
                     }
                     // The connection is closed by dropping it.
                     Err(refusal) => port.tally.count_refused(refusal),
@@ -120,16 +108,15 @@ impl Port {
         port.stop.run_until_cancelled(accepting).await;
     }
 
-    /// Serves a connection's requests with the router. `unread` holds the bytes already read from `stream`.
-    pub(crate) async fn serve_requests(
+    /// Serves a connection's requests with the router.
+    async fn serve_requests(
         self: Arc<Self>,
         stream: TcpStream,
-        unread: Vec<u8>,
         client: SocketAddr,
         permit: Permit,
     ) {
         let Some(stream) = self.handshake(stream, client).await else { return };
-        let stream = ClientStream::new(unread, stream, self.write_timeout);
+        let stream = ClientStream::new(stream, self.write_timeout);
         let permit = Arc::new(permit);
         let end = Instant::now() + self.lifetime;
         let answer = service_fn(async |request: Request<Incoming>| {
@@ -191,7 +178,7 @@ impl Port {
         permit: &Arc<Permit>,
     ) -> Response {
         let source = self.proxies.source(client, request.headers());
-        if let Err(wait) = self.charge(source) {
+        if let Err(wait) = (self.charge)(source, REQUEST_BYTES) {
             return self.refuse(request, wait).await;
         }
         if !has_one_host(&request) {
@@ -206,7 +193,7 @@ impl Port {
     }
 
     /// The response to a rate-limited source. It has `Retry-After` and closes the connection.
-    pub(crate) async fn refuse(&self, request: Request<Body>, wait: Duration) -> Response {
+    async fn refuse(&self, request: Request<Body>, wait: Duration) -> Response {
         let Ok(mut response) = self.refused.clone().oneshot(request).await;
         let headers = response.headers_mut();
         headers.insert(header::RETRY_AFTER, wait.as_secs().saturating_add(1).into());
@@ -214,13 +201,8 @@ impl Port {
         response
     }
 
-    /// Charges a request to its source. The error is how long a source that sent too much has to wait.
-    pub(crate) fn charge(&self, source: Source) -> Result<(), Duration> {
-        (self.charge)(source, REQUEST_BYTES)
-    }
-
     /// The timeout for this client's request head, including the wait for its first byte.
-    pub(crate) fn head_timeout(&self, client: SocketAddr) -> Duration {
+    fn head_timeout(&self, client: SocketAddr) -> Duration {
         if self.proxies.trusts(client.ip()) { PROXY_IDLE_TIMEOUT } else { self.head_timeout }
     }
 }
@@ -235,7 +217,7 @@ fn has_one_host(request: &Request<Body>) -> bool {
 }
 
 /// Whether this may be the value of a `Host` header.
-pub(crate) fn is_host(value: &[u8]) -> bool {
+fn is_host(value: &[u8]) -> bool {
     let is_usual = |byte: &u8| byte.is_ascii_alphanumeric() || b"-.:".contains(byte);
     value.iter().all(is_usual) || (!value.contains(&b'@') && Authority::try_from(value).is_ok())
 }

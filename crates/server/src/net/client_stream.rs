@@ -1,5 +1,4 @@
-//! The stream of a client's connection. It differs from a plain stream in two ways: it first replays bytes that were
-//! read earlier, and a write times out if the client stops reading.
+//! The stream of a client's connection. A write times out if the client stops reading.
 
 use std::io;
 use std::pin::Pin;
@@ -15,18 +14,17 @@ use tokio_util::either::Either;
 /// The stream of a connection. A handler that upgrades a connection gets it back.
 pub(crate) type Stream = ClientStream<Either<TcpStream, Box<TlsStream<TcpStream>>>>;
 
-/// Returns `unread` before it reads from the stream. It has a timer only while a write waits.
+/// A stream that has a timer only while a write waits.
 #[derive(Debug)]
 pub(crate) struct ClientStream<S> {
-    unread: Vec<u8>,
     stream: S,
     write_timeout: Duration,
     waiting: Option<Pin<Box<Sleep>>>,
 }
 
 impl<S> ClientStream<S> {
-    pub(crate) const fn new(unread: Vec<u8>, stream: S, write_timeout: Duration) -> Self {
-        Self { unread, stream, write_timeout, waiting: None }
+    pub(crate) const fn new(stream: S, write_timeout: Duration) -> Self {
+        Self { stream, write_timeout, waiting: None }
     }
 
     pub(crate) const fn stream(&self) -> &S {
@@ -54,16 +52,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for ClientStream<S> {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        if self.unread.is_empty() {
-            return Pin::new(&mut self.stream).poll_read(context, buffer);
-        }
-        let length = self.unread.len().min(buffer.remaining());
-        buffer.put_slice(&self.unread[..length]);
-        self.unread.drain(..length);
-        if self.unread.is_empty() {
-            self.unread = Vec::new();
-        }
-        Poll::Ready(Ok(()))
+        Pin::new(&mut self.stream).poll_read(context, buffer)
     }
 }
 
@@ -109,19 +98,10 @@ mod tests {
 
     const TIMEOUT: Duration = Duration::from_secs(20);
 
-    #[tokio::test]
-    async fn what_was_read_comes_first() {
-        let mut stream = ClientStream::new(b"hello ".to_vec(), &b"world"[..], TIMEOUT);
-        assert_eq!(stream.read(&mut [0; 4]).await.expect("memory has no errors"), 4);
-        let mut rest = String::new();
-        stream.read_to_string(&mut rest).await.expect("memory has no errors");
-        assert_eq!(rest, "o world");
-    }
-
     #[tokio::test(start_paused = true)]
     async fn a_reader_that_does_not_read_for_too_long_is_an_error() {
         let (writer, _reader) = tokio::io::duplex(100);
-        let mut writer = ClientStream::new(Vec::new(), writer, TIMEOUT);
+        let mut writer = ClientStream::new(writer, TIMEOUT);
         let started = tokio::time::Instant::now();
         let error = writer.write_all(&[0; 200]).await.expect_err("nobody reads");
         assert_eq!(error.kind(), io::ErrorKind::TimedOut);
@@ -131,7 +111,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_slow_reader_is_waited_for() {
         let (writer, mut reader) = tokio::io::duplex(100);
-        let mut writer = ClientStream::new(Vec::new(), writer, TIMEOUT);
+        let mut writer = ClientStream::new(writer, TIMEOUT);
         let read = async {
             for _ in 0..10 {
                 sleep(TIMEOUT / 2).await;

@@ -1,5 +1,4 @@
-//! Tests of connections that count again and again. The server answers their plain requests on a path
-//! of their own, and everything else on the same connection as on others.
+//! Tests of connections that count again and again.
 
 use std::time::Duration;
 
@@ -21,36 +20,6 @@ fn value(response: &Response) -> String {
 }
 
 #[tokio::test]
-async fn a_plain_request_is_answered_as_any_other() {
-    let (server, _folder) = start();
-    let mut responses = Vec::new();
-    // A name with an escape is left to the ordinary routes.
-    for name in ["world", "w%6Frld"] {
-        let mut connection = Connection::open(server.address).await;
-        connection.send(&request(&format!("/counters/{name}/increment"), "")).await;
-        responses.push(connection.response().await.expect("it is answered"));
-    }
-    let [plain, ordinary] = &responses[..] else { unreachable!("there were two requests") };
-    assert_eq!((value(plain), value(ordinary)), ("1".into(), "2".into()));
-    let all = |response: &Response| {
-        let headers = response.headers().into_iter().filter(|(name, _)| *name != "date");
-        headers.map(|(name, value)| (name.to_owned(), value.to_owned())).collect::<Vec<_>>()
-    };
-    assert_eq!(all(plain), all(ordinary));
-    let date = plain.header("date").expect("a response has a date");
-    assert!(date.len() == 29 && date.ends_with(" GMT"), "{date}");
-
-    let mut refusals = Vec::new();
-    for name in ["world", "w%6Frld"] {
-        let mut connection = Connection::open(server.address).await;
-        connection.send(&request(&format!("/counters/{name}/increment?amount=0"), "")).await;
-        refusals.push(connection.response().await.expect("it is answered"));
-    }
-    let [plain, ordinary] = &refusals[..] else { unreachable!("there were two requests") };
-    assert_eq!((plain.status, all(plain), plain.text()), (400, all(ordinary), ordinary.text()));
-}
-
-#[tokio::test]
 async fn requests_that_come_at_once_are_answered_in_order() {
     let (server, _folder) = start();
     let mut connection = Connection::open(server.address).await;
@@ -66,7 +35,7 @@ async fn requests_that_come_at_once_are_answered_in_order() {
 }
 
 #[tokio::test]
-async fn what_is_not_plain_is_answered_on_the_same_connection() {
+async fn a_connection_outlasts_unusual_and_refused_requests() {
     let (server, _folder) = start();
     let increment = "/counters/world/increment";
     let cases = [
@@ -145,31 +114,6 @@ async fn one_address_can_not_use_all_idempotency_keys() {
 }
 
 #[tokio::test]
-async fn a_refused_request_is_charged_once() {
-    let mut answered = Vec::new();
-    for name in ["world", "w%6Frld"] {
-        let folder = tempfile::tempdir().expect("a temporary folder");
-        let mut config = config(folder.path());
-        config.realm.source_rate = Rate { burst_bytes: 200_000, bytes_per_second: 1 };
-        let server = TestServer::start(config);
-        let mut connection = Connection::open(server.address).await;
-        // Its key was used with another amount, which the node knows, and not the handlers.
-        let counts = request("/counters/world/increment", "Idempotency-Key: used\r\n");
-        let target = format!("/counters/{name}/increment?amount=2");
-        let refused = request(&target, "Idempotency-Key: used\r\n");
-        let (mut next, mut statuses) = (counts, Vec::new());
-        while statuses.last() != Some(&429) {
-            connection.send(&next).await;
-            statuses.push(connection.response().await.expect("it is answered").status);
-            next.clone_from(&refused);
-        }
-        assert_eq!(statuses[..3], [200, 409, 409]);
-        answered.push(statuses.len());
-    }
-    assert_eq!(answered[0], answered[1], "plain requests, and others");
-}
-
-#[tokio::test]
 async fn a_silent_connection_and_that_of_a_stopping_server_are_closed() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let head_timeout = Duration::from_secs(2);
@@ -195,7 +139,6 @@ async fn a_busy_connection_says_that_it_ends_and_loses_no_request() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let connection_lifetime = Duration::ZERO;
     let server = TestServer::start(Config { connection_lifetime, ..config(folder.path()) });
-    // The second name is left to the ordinary routes.
     for (name, expected) in [("world", "1"), ("w%6Frld", "2")] {
         let mut connection = Connection::open(server.address).await;
         connection.send(&request(&format!("/counters/{name}/increment"), "")).await;

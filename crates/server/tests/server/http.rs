@@ -1,13 +1,7 @@
-//! Tests of requests as clients really send them, and of what RFC 9112 and RFC 6455 demand. The fast
-//! path must answer each of them as the ordinary routes do.
+//! Tests of requests as clients really send them, and of what RFC 9112 and RFC 6455 demand.
 
 use std::process::Stdio;
 
-use broker::Rate;
-use proptest::prelude::*;
-use proptest::sample::{select, subsequence};
-use proptest::strategy::ValueTree;
-use proptest::test_runner::TestRunner;
 use server::Config;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -27,82 +21,6 @@ async fn exchange(server: &TestServer, bytes: &str) -> String {
     // A connection that the server closes with unread bytes is reset after the response.
     let _ = within(stream.read_to_end(&mut answer)).await;
     String::from_utf8(answer).expect("responses are text")
-}
-
-/// The sorted lines of a response, without its date.
-fn lines(response: &str) -> Vec<&str> {
-    let mut lines: Vec<_> = response.lines().filter(|line| !line.starts_with("date: ")).collect();
-    lines.sort_unstable();
-    lines
-}
-
-/// A request that counts, or nearly does.
-fn request() -> impl Strategy<Value = String> {
-    let names =
-        vec!["world", "world", "world", "visits", "moon", "", "..", "w%6Frld", "a#b", "a<b"];
-    let actions = vec!["increment", "increment", "decrement", "increment/"];
-    let queries = vec!["", "", "?", "?amount=3", "?amount=0", "?by=2", "?amount=100001", "?a=b#c"];
-    let hosts = vec!["a", "a", "a", "[::1]:80", "", "a b", "a\r\nHost: b"];
-    let headers = vec![
-        "Connection: Keep-Alive\r\n",
-        "Content-Length: 0\r\n",
-        "Content-Length: 00\r\n",
-        "Content-Type: application/json\r\n",
-        "Expect:\r\n",
-        "Idempotency-Key: a\r\n",
-        "Idempotency-Key: \"a\"\r\n",
-        "idempotency-key: b c\r\n",
-        "Origin:\r\n",
-        "Transfer-Encoding:\r\n",
-        "Upgrade: h2c\r\n",
-        "X-Other: ä\r\n",
-        " folded\r\n",
-    ];
-    let parts = (select(names), select(actions), select(queries), select(hosts));
-    (parts, subsequence(headers, 0..3)).prop_map(|((name, action, query, host), headers)| {
-        let headers = headers.concat();
-        format!("POST /counters/{name}/{action}{query} HTTP/1.1\r\nHost: {host}\r\n{headers}\r\n")
-    })
-}
-
-/// Sends requests to two servers, of which only the first takes the fast path: the second one
-/// does not expect an empty line before a request, which HTTP allows.
-async fn compare(source_rate: Rate, requests: impl Iterator<Item = String>) -> Vec<String> {
-    let folders = [(); 2].map(|()| tempfile::tempdir().expect("a temporary folder"));
-    let [fast, ordinary] = folders.each_ref().map(|folder| {
-        let mut config = config(folder.path());
-        config.realm.source_rate = source_rate;
-        TestServer::start(config)
-    });
-    let mut statuses = Vec::new();
-    for request in requests {
-        let mut answers =
-            [exchange(&fast, &request).await, exchange(&ordinary, &format!("\r\n{request}")).await];
-        for answer in &mut answers {
-            // The wait depends on the clock.
-            let wait = answer.lines().find(|line| line.starts_with("retry-after: "));
-            *answer =
-                wait.map_or_else(|| answer.clone(), |wait| answer.replace(wait, "retry-after"));
-        }
-        assert_eq!(lines(&answers[0]), lines(&answers[1]), "{request}");
-        statuses.push(answers[0][9..12].to_owned());
-    }
-    statuses
-}
-
-#[tokio::test]
-async fn the_fast_path_answers_exactly_as_the_router() {
-    let mut runner = TestRunner::deterministic();
-    let requests =
-        (0..400).map(|_| request().new_tree(&mut runner).expect("any will do").current());
-    let statuses = compare(Config::default().realm.source_rate, requests).await;
-    for status in ["200", "400", "404", "409"] {
-        assert!(statuses.iter().any(|seen| seen == status), "no request gets {status}");
-    }
-    let plain = "POST /counters/world/increment HTTP/1.1\r\nHost: a\r\n\r\n".to_owned();
-    let slow = Rate { burst_bytes: 5_000, bytes_per_second: 1 };
-    let statuses = compare(slow, std::iter::repeat_n(plain, 8)).await;
-    assert_eq!((&*statuses[0], &*statuses[7]), ("200", "429"));
 }
 
 #[tokio::test]

@@ -238,14 +238,6 @@ impl Response {
         Self { status: status.expect("a response has a status"), headers, body }
     }
 
-    /// The names and values of all headers, sorted.
-    pub(crate) fn headers(&self) -> Vec<(&str, &str)> {
-        let mut headers: Vec<_> =
-            self.headers.lines().filter_map(|line| line.split_once(": ")).collect();
-        headers.sort_unstable();
-        headers
-    }
-
     /// The value of a header.
     pub(crate) fn header(&self, name: &str) -> Option<&str> {
         self.headers
