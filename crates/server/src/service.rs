@@ -258,7 +258,8 @@ impl Server {
         let max_connections = config.max_connections.unwrap_or_else(file_limit::max_connections);
         let refused = Router::new().fallback(async || StatusCode::TOO_MANY_REQUESTS);
         Port {
-            router: router.layer(CatchPanicLayer::new()),
+            // Without `with_state`, axum builds the layers of a stateless handler anew for each request.
+            router: router.layer(CatchPanicLayer::new()).with_state(()),
             tls: None,
             permits: Permits::new(max_connections, config.max_connections_per_address),
             proxies: config.proxies.clone(),

@@ -1,5 +1,6 @@
 //! The counter over HTTP, as `openapi.json` describes it.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use ::counter::{Answer, ClientView, CounterName, Direction, Input, Value};
@@ -46,7 +47,7 @@ const EMBED_HEADERS: [(HeaderName, &str); 3] = [
 /// stays in `Followers` for up to a second after its last subscriber leaves.
 const FOLLOW_PRESSES: u64 = 25;
 
-#[derive(Clone)]
+/// What the handlers share. It is in one `Arc`, because each layer of the router clones it for each request.
 struct CounterState {
     counting: Counting,
     body_timeout: Duration,
@@ -66,10 +67,13 @@ impl CounterState {
 /// The counter named in the path, or else by the query parameter `name`, or else the first configured counter.
 struct Name(CounterName);
 
-impl FromRequestParts<CounterState> for Name {
+impl FromRequestParts<Arc<CounterState>> for Name {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, state: &CounterState) -> Result<Self, Problem> {
+    async fn from_request_parts(
+        parts: &mut Parts,
+        state: &Arc<CounterState>,
+    ) -> Result<Self, Problem> {
         let Ok(params) = RawPathParams::from_request_parts(parts, state).await else {
             return Err(Problem::unknown(parts.uri.path()));
         };
@@ -89,32 +93,31 @@ pub(crate) fn routes(
     body_timeout: Duration,
     stream_lifetime: Duration,
 ) -> Router {
+    let state = CounterState { counting: counting.clone(), body_timeout, stream_lifetime, tasks };
+    let adding = |direction| {
+        post(move |state, source, name, request| add(direction, state, source, name, request))
+    };
     Router::new()
         .route("/counter", get(read))
-        .route("/increment", post(add).layer(Extension(Direction::Up)))
-        .route("/decrement", post(add).layer(Extension(Direction::Down)))
+        .route("/increment", adding(Direction::Up))
+        .route("/decrement", adding(Direction::Down))
         .route("/handoff", post(hand_off))
         .route("/counters", get(list))
         .route("/counters/{name}", get(read))
-        .route("/counters/{name}/increment", post(add).layer(Extension(Direction::Up)))
-        .route("/counters/{name}/decrement", post(add).layer(Extension(Direction::Down)))
+        .route("/counters/{name}/increment", adding(Direction::Up))
+        .route("/counters/{name}/decrement", adding(Direction::Down))
         .route("/counters/{name}/handoff", post(hand_off))
         .route("/counters/{name}/live", get(follow_one))
         .route("/live", get(follow_several))
         .route("/embed.js", get((EMBED_HEADERS, EMBED)))
         .route("/nodes", get(nodes))
         .route("/openapi.json", get((JSON, OPENAPI)))
-        .with_state(CounterState {
-            counting: counting.clone(),
-            body_timeout,
-            stream_lifetime,
-            tasks,
-        })
+        .with_state(Arc::new(state))
         .merge(owner::routes(counting))
 }
 
 async fn read(
-    State(state): State<CounterState>,
+    State(state): State<Arc<CounterState>>,
     Name(name): Name,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
@@ -137,25 +140,24 @@ async fn read(
 }
 
 async fn add(
-    State(state): State<CounterState>,
+    direction: Direction,
+    State(state): State<Arc<CounterState>>,
     Extension(source): Extension<Source>,
-    Extension(direction): Extension<Direction>,
     Name(name): Name,
-    RawQuery(query): RawQuery,
-    headers: HeaderMap,
-    body: Body,
+    request: Request,
 ) -> Result<Response, Problem> {
-    let change = Change::read(query.as_deref(), &headers, &state.read_body(body).await?)?;
+    let (Parts { uri, headers, .. }, body) = request.into_parts();
+    let change = Change::read(uri.query(), &headers, &state.read_body(body).await?)?;
     Ok((JSON, state.counting.add(source, name, change, direction, &headers).await?).into_response())
 }
 
 async fn hand_off(
-    State(state): State<CounterState>,
+    State(state): State<Arc<CounterState>>,
     Extension(source): Extension<Source>,
     Name(counter): Name,
-    headers: HeaderMap,
-    body: Body,
+    request: Request,
 ) -> Result<Response, Problem> {
+    let (Parts { headers, .. }, body) = request.into_parts();
     let body = text_file::decode(&state.read_body(body).await?).unwrap_or_default();
     let view: ClientView = serde_json::from_str(&body).map_err(Problem::View)?;
     let amounts = view.tokens.iter().map(|token| token.amount).chain([view.amount]);
@@ -176,10 +178,11 @@ async fn hand_off(
 
 /// Responds with several counters: either the named ones, or one page of those whose names have a prefix.
 async fn list(
-    State(CounterState { counting, .. }): State<CounterState>,
+    State(state): State<Arc<CounterState>>,
     Extension(source): Extension<Source>,
     RawQuery(query): RawQuery,
 ) -> Result<Response, Problem> {
+    let counting = &state.counting;
     let read =
         |name: &String| counting.name(name).map(|it| (it.clone(), counting.counter.value(&it)));
     let mut refused = Vec::new();
@@ -210,16 +213,16 @@ async fn list(
 }
 
 async fn follow_one(
-    State(state): State<CounterState>,
+    State(state): State<Arc<CounterState>>,
     Extension(source): Extension<Source>,
     Name(name): Name,
     request: Request,
 ) -> Result<Response, Problem> {
-    follow(state, source, &[name], request)
+    follow(&state, source, &[name], request)
 }
 
 async fn follow_several(
-    State(state): State<CounterState>,
+    State(state): State<Arc<CounterState>>,
     Extension(source): Extension<Source>,
     request: Request,
 ) -> Result<Response, Problem> {
@@ -231,12 +234,12 @@ async fn follow_several(
     let names: Vec<_> =
         names.iter().map(|name| state.counting.name(name)).collect::<Result<_, _>>()?;
     state.counting.charge(source, FOLLOW_PRESSES * names.len() as u64)?;
-    follow(state, source, &names, request)
+    follow(&state, source, &names, request)
 }
 
 /// The updates of counters: over a WebSocket if the client asks for one, else as server-sent events.
 fn follow(
-    CounterState { counting, stream_lifetime, tasks, .. }: CounterState,
+    CounterState { counting, stream_lifetime, tasks, .. }: &CounterState,
     source: Source,
     names: &[CounterName],
     mut request: Request,
@@ -246,17 +249,18 @@ fn follow(
         names.iter().map(|name| counting.counter.subscribe(name)).collect();
     let updates = Updates::new(counters.ok_or(Problem::Stopping)?.into_iter().zip(permits));
     if !upgrade::is_wanted(request.headers()) {
-        return Ok(live::events(updates, Instant::now() + stream_lifetime));
+        return Ok(live::events(updates, Instant::now() + *stream_lifetime));
     }
+    let counting = counting.clone();
     let serve = move |stream, unread| async move {
         live::socket(stream, unread, updates, |frames| counting.charge_frames(source, frames))
             .await;
     };
-    Ok(upgrade::accept(&mut request, SEND_BUFFER_BYTES, &tasks, serve))
+    Ok(upgrade::accept(&mut request, SEND_BUFFER_BYTES, tasks, serve))
 }
 
 /// Responds with this node and the other nodes that it has heard from.
-async fn nodes(State(state): State<CounterState>) -> Response {
+async fn nodes(State(state): State<Arc<CounterState>>) -> Response {
     let status = state.counting.counter.status().clone();
     let age = status.noted.elapsed();
     let milliseconds = |time: Duration| u64::try_from((time + age).as_millis()).unwrap_or(u64::MAX);

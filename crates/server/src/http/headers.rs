@@ -1,6 +1,8 @@
 //! Response headers that make browsers restrict what a page may do, and what others may do to it.
 //! The content security policy, which depends on the page, is in [`crate::site`].
 
+use std::sync::Arc;
+
 use axum::Router;
 use axum::http::{HeaderName, HeaderValue, header};
 use axum::response::Response;
@@ -29,12 +31,12 @@ const HEADERS: [(HeaderName, &str); 5] = [
 /// HTTP Strict Transport Security (RFC 6797), which tells browsers to use TLS only from now on.
 pub(crate) fn secure(router: Router, hsts: bool) -> Router {
     let hsts = hsts.then_some((header::STRICT_TRANSPORT_SECURITY, HSTS));
-    let headers: Vec<_> = HEADERS.into_iter().chain(hsts).collect();
+    let parsed = |(name, value)| (name, HeaderValue::from_static(value));
+    let headers: Arc<[_]> = HEADERS.into_iter().chain(hsts).map(parsed).collect();
     // One layer sets all headers, because each layer costs a few allocations per request.
     router.layer(MapResponseLayer::new(move |mut response: Response| {
-        for (name, value) in &headers {
-            let value = HeaderValue::from_static(value);
-            response.headers_mut().entry(name).or_insert(value);
+        for (name, value) in &*headers {
+            response.headers_mut().entry(name).or_insert_with(|| value.clone());
         }
         response
     }))

@@ -83,6 +83,9 @@ impl AllowedOrigins {
             .allow_headers(AllowHeaders::mirror_request())
             .allow_methods([Method::GET, Method::HEAD, Method::POST])
             .expose_headers([header::RETRY_AFTER]);
+        if self.0.is_none() {
+            return routes.layer(cors);
+        }
         let origins = self.clone();
         let check = move |request: Request, next: Next| {
             let origins = origins.clone();
