@@ -29,12 +29,13 @@ impl Change {
     /// The amount may be in the query, or in a form or JSON body. `Content-Type` is ignored, because `curl -d` and
     /// `fetch` label JSON with other media types.
     pub(crate) fn read(
+        counter: &str,
         query: Option<&str>,
         headers: &HeaderMap,
         body: &[u8],
     ) -> Result<Self, Problem> {
         let mut amount = None;
-        for_each_parameter(query, body, |name, value| match name {
+        for_each_parameter(counter, query, body, |name, value| match name {
             "amount" => agree(&mut amount, parse_amount(value)?, "amount"),
             _ => Err(Problem::parameter(name, "`amount`")),
         })?;
@@ -47,33 +48,36 @@ impl Change {
 }
 
 /// Reads the value that the owner sets: from the parameter `value` in the query or the body, or from the whole body.
-pub(super) fn read_value(query: Option<&str>, body: &[u8]) -> Result<i64, Problem> {
+pub(super) fn read_value(counter: &str, query: Option<&str>, body: &[u8]) -> Result<i64, Problem> {
     let parse = |text: &str| {
         let number = text.strip_suffix(".0").unwrap_or(text).parse().ok();
         number.filter(|it| (-LARGEST_VALUE..=LARGEST_VALUE).contains(it)).ok_or(Problem::Value)
     };
     let mut value = text_file::decode(body).and_then(|body| parse(body.trim()).ok());
-    let read =
-        for_each_parameter(
-            query,
-            if value.is_some() { &[] } else { body },
-            |name, text| match name {
-                "value" => agree(&mut value, parse(text)?, "value"),
-                _ => Err(Problem::parameter(name, "`value`")),
-            },
-        );
+    let body = if value.is_some() { &[] } else { body };
+    let read = for_each_parameter(counter, query, body, |name, text| match name {
+        "value" => agree(&mut value, parse(text)?, "value"),
+        _ => Err(Problem::parameter(name, "`value`")),
+    });
     match read {
         Ok(()) | Err(Problem::Body) if value.is_none() => Err(Problem::Value),
         read => read.and(value.ok_or(Problem::Value)),
     }
 }
 
-/// Passes the name and the value of each parameter of the query and of the body to `take`.
-fn for_each_parameter(
+/// Passes the name and the value of each parameter of the query and of the body to `take`, except `name`, which
+/// must be the `counter` that the request changes.
+pub(super) fn for_each_parameter(
+    counter: &str,
     query: Option<&str>,
     body: &[u8],
     mut take: impl FnMut(&str, &str) -> Result<(), Problem>,
 ) -> Result<(), Problem> {
+    let mut take = |name: &str, value: &str| match name {
+        "name" if value == counter => Ok(()),
+        "name" => Err(Problem::WhichName),
+        _ => take(name, value),
+    };
     let body = text_file::decode(body).ok_or(Problem::Body)?;
     let (form, members) = match body.trim() {
         "null" => ("", Vec::new()),
@@ -162,7 +166,8 @@ pub fn check_plain_request(bytes: &[u8]) {
     let headers = head.lines().filter_map(|line| line.split_once(": "));
     let headers =
         headers.filter_map(|(name, it)| name.parse::<HeaderName>().ok().zip(it.parse().ok()));
-    let change = Change::read(head.split([' ', '?']).nth(2), &headers.collect(), body.as_bytes());
+    let change =
+        Change::read("world", head.split([' ', '?']).nth(2), &headers.collect(), body.as_bytes());
     assert!(!change.is_ok_and(|change| change.amount == 0));
 }
 
@@ -171,7 +176,7 @@ mod tests {
     use super::*;
 
     fn amount(query: &str, body: &str) -> Result<u64, String> {
-        let change = Change::read(Some(query), &HeaderMap::new(), body.as_bytes());
+        let change = Change::read("world", Some(query), &HeaderMap::new(), body.as_bytes());
         change.map(|change| change.amount).map_err(|problem| problem.to_string())
     }
 
@@ -219,7 +224,7 @@ mod tests {
     fn a_key_is_the_same_with_and_without_quotes() {
         let key = |values: &[&str]| {
             let header = |value: &&str| (KEY_HEADERS[0].clone(), value.parse().expect("a value"));
-            let change = Change::read(None, &values.iter().map(header).collect(), b"");
+            let change = Change::read("world", None, &values.iter().map(header).collect(), b"");
             change.ok().map(|change| change.key.expect("there is one").to_string())
         };
         let long = "a".repeat(64);

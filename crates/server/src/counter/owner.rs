@@ -14,13 +14,14 @@ use serde_json::json;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use super::change::read_value;
+use super::change::{for_each_parameter, read_value};
 use super::counting::Counting;
 use super::limits::TABLE_BYTES;
 use super::problem::Problem;
 use super::table;
 use super::value::value_json;
 use crate::http::json::JSON;
+use crate::http::query::parameter;
 
 /// How long the owner may take to send a body. The longest table needs 2 Mbit/s.
 const BODY_TIMEOUT: Duration = Duration::from_mins(2);
@@ -28,9 +29,11 @@ const BODY_TIMEOUT: Duration = Duration::from_mins(2);
 /// The routes. They refuse a request without the secret before they read its body.
 pub(super) fn routes(counting: Counting) -> Router {
     let guard = middleware::from_fn_with_state(counting.clone(), only_owner);
+    let one = put(set).delete(retire).route_layer(guard.clone());
     Router::new()
-        .route("/counters", post(import).route_layer(guard.clone()))
-        .route("/counters/{name}", put(set).delete(retire).route_layer(guard))
+        .route("/counters", post(import).route_layer(guard).merge(one.clone()))
+        .route("/counter", one.clone())
+        .route("/counters/{name}", one)
         .with_state(counting)
 }
 
@@ -45,18 +48,23 @@ async fn only_owner(
 
 async fn set(
     State(counting): State<Counting>,
-    Path(name): Path<String>,
+    path: Option<Path<String>>,
     RawQuery(query): RawQuery,
     body: Body,
 ) -> Result<Response, Problem> {
-    let value = read_value(query.as_deref(), &read_body(body).await?)?;
+    let name = name_in(path, query.as_deref())?;
+    let value = read_value(&name, query.as_deref(), &read_body(body).await?)?;
     correct_one(&counting, &name, Correction::Set(value)).await
 }
 
 async fn retire(
     State(counting): State<Counting>,
-    Path(name): Path<String>,
+    path: Option<Path<String>>,
+    RawQuery(query): RawQuery,
 ) -> Result<Response, Problem> {
+    let name = name_in(path, query.as_deref())?;
+    let refuse = |other: &str, _: &str| Err(Problem::parameter(other, "`name`"));
+    for_each_parameter(&name, query.as_deref(), &[], refuse)?;
     correct_one(&counting, &name, Correction::Retire).await
 }
 
@@ -77,6 +85,12 @@ async fn import(
     let summary = json!({ "set": corrections.len() - retired, "retired": retired });
     counting.correct(corrections).await?;
     Ok((JSON, summary.to_string()).into_response())
+}
+
+/// The name in the path, or else in the query. There is no default, so a forgotten name changes nothing.
+fn name_in(path: Option<Path<String>>, query: Option<&str>) -> Result<String, Problem> {
+    let name = path.map_or_else(|| parameter(query.unwrap_or_default(), "name"), |path| path.0);
+    if name.is_empty() { Err(Problem::WhichName) } else { Ok(name) }
 }
 
 async fn correct_one(

@@ -29,6 +29,8 @@ pub(crate) enum Problem {
         "a request takes 1 to {NAMES} names, in `names` with commas or each in a `name`, and no other parameter"
     )]
     Names,
+    #[error("this request takes one name: in the path, or as `name` in the query")]
+    WhichName,
     #[error("`limit` is not a whole number from 1 to {LONGEST_PAGE}")]
     Limit,
     #[error("`prefix` is how the names begin, without `*`")]

@@ -147,7 +147,8 @@ async fn add(
     request: Request,
 ) -> Result<Response, Problem> {
     let (Parts { uri, headers, .. }, body) = request.into_parts();
-    let change = Change::read(uri.query(), &headers, &state.read_body(body).await?)?;
+    let body = state.read_body(body).await?;
+    let change = Change::read(name.as_str(), uri.query(), &headers, &body)?;
     Ok((JSON, state.counting.add(source, name, change, direction, &headers).await?).into_response())
 }
 

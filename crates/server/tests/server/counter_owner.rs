@@ -105,3 +105,27 @@ async fn the_owner_imports_sets_and_retires_counters() {
     assert_eq!(read["counters"][0]["value"], "-8");
     assert_eq!([&read["refused"][0]["name"], &read["refused"][1]["name"]], ["x", ""]);
 }
+
+#[tokio::test]
+async fn every_route_that_writes_takes_one_name_in_the_query() {
+    let blog = Blog::start().await;
+    for (line, body, status) in [
+        ("PUT /counter?name=page-/a", "5", 200),
+        ("PUT /counters?name=page-/b&value=5", "", 200),
+        ("POST /increment?name=page-/a", "amount=3", 200),
+        ("POST /decrement?name=page-/a", "", 200),
+        ("DELETE /counters?name=page-/b", "", 200),
+        ("DELETE /counter", "", 400),
+        ("DELETE /counter?name=page-/a&name=page-/b", "", 400),
+        ("DELETE /counter?name=page-/a&dry_run", "", 400),
+        ("PUT /counters/page-c?name=page-/a", "1", 400),
+        ("POST /counters/page-c/increment?name=page-/a", "", 400),
+        ("POST /increment", "name=page-/a", 400),
+    ] {
+        assert_eq!(blog.ask(line, OWNER, body).await.status, status, "{line} {body}");
+    }
+    assert_eq!(blog.ask("PUT /counter?name=page-/a", &[], "1").await.status, 401);
+    assert_eq!(blog.ask("DELETE /counters?name=page-/a", &[], "").await.status, 401);
+    assert_eq!(blog.ask("POST /decrement?name=page-/a", &[], "").await.status, 403);
+    assert_eq!(blog.list().await, json!({ "page-/a": "7" }));
+}

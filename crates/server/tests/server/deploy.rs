@@ -21,10 +21,13 @@ use tokio_rustls::client::TlsStream;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::{WebSocketStream, client_async};
 
+use crate::program::start_with;
 use crate::relay::frame;
 use crate::support::{
     TestServer, connect_from, free_address, lacks_loopback_addresses, over_tls, request, within,
 };
+
+const SECRET: &str = "0123456789abcdef";
 
 fn deploy(file: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../deploy").join(file);
@@ -213,10 +216,19 @@ async fn connect(nginx: &Nginx, from: Ipv4Addr) -> TlsStream<TcpStream> {
 
 /// A response through nginx, head and body.
 async fn get(nginx: &Nginx, path: &str) -> String {
+    send(nginx, "GET", path, "").await
+}
+
+/// The response to a request of the counter's owner.
+async fn send(nginx: &Nginx, method: &str, path: &str, body: &str) -> String {
     let mut stream = connect(nginx, Ipv4Addr::LOCALHOST).await;
-    let host = nginx.address;
-    let head = format!("GET {path} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
-    stream.write_all(head.as_bytes()).await.expect("it can be sent");
+    let (host, length) = (nginx.address, body.len());
+    let request = format!(
+        "{method} {path} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\
+         Authorization: Bearer {SECRET}\r\nContent-Length: {length}\r\n\r\n{body}"
+    );
+    stream.write_all(request.as_bytes()).await.expect("it can be sent");
+    stream.flush().await.expect("it can be sent");
     let mut response = Vec::new();
     within(stream.read_to_end(&mut response)).await.expect("nginx responds");
     String::from_utf8(response).expect("the response is text")
@@ -318,6 +330,46 @@ async fn a_path_that_nginx_passes_on_is_the_servers_own() {
     let at_sub_path = |site: String| site.replace("location / {", "location /games/ {");
     let Some(nginx) = nginx(server.address, at_sub_path).await else { return };
     check_site(&nginx, "/games/").await;
+}
+
+#[tokio::test]
+async fn the_counters_requests_pass_nginx_at_the_root_and_at_a_sub_path() {
+    let table = format!("path,views,title\n/a/b,7,{}\n", "x".repeat(1_100_000));
+    let many: String = (0..99).map(|number| format!("&name=page-{number:0100}")).collect();
+    let many = format!("counters?name=page-/a/b{many}");
+    let requests = [
+        ("POST", "counters", &*table, r#""set":1"#),
+        ("GET", &many, "", r#""value":"7""#),
+        ("POST", "increment?name=page-%2Fa%2Fb&amount=3", "", r#""value":"10""#),
+        ("POST", "decrement?name=page-/a/b", "", r#""value":"9""#),
+        ("PUT", "counter?name=page-/a/b", "20", r#""value":"20""#),
+        ("GET", "counter?name=page-/a/b", "", r#""value":"20""#),
+        ("DELETE", "counter?name=page-/a/b", "", r#""value":"0""#),
+        ("PUT", "counters/page-%2Fa%2Fb", "5", r#""value":"5""#),
+        ("POST", "counters/page-%2Fa%2Fb/increment", "", r#""value":"6""#),
+        ("GET", "counters/page-%2Fa%2Fb", "", r#""value":"6""#),
+        ("DELETE", "counters/page-%2Fa%2Fb", "", r#""value":"0""#),
+    ];
+    for (public, own) in [("/", "/"), ("/games/", "/games/"), ("/games/", "/")] {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let store = format!("--store={}", folder.path().join("counter").display());
+        let options =
+            [&store, "--public-tallies=page-*", "--counter-secret", SECRET, "--path", own];
+        let (_process, address) = start_with(&options).await;
+        // A proxy that removes the prefix decodes the path, so names must be in the query there.
+        let decodes = public != own;
+        let recipe = |site: String| {
+            let site = site.replace("location / {", &format!("location {public} {{"));
+            if decodes { site.replace("http://seesaw;", "http://seesaw/;") } else { site }
+        };
+        let Some(nginx) = nginx(address, recipe).await else { return };
+        for (method, target, body, expected) in requests {
+            if !(decodes && target.starts_with("counters/")) {
+                let response = send(&nginx, method, &format!("{public}{target}"), body).await;
+                assert!(response.contains(expected), "{method} {public}{target:.50}: {response}");
+            }
+        }
+    }
 }
 
 #[tokio::test]

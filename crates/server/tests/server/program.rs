@@ -43,8 +43,8 @@ pub(crate) async fn started(mut command: Command) -> (Child, SocketAddr) {
     let port = line
         .strip_prefix("listening on http://127.0.0.1:")
         .or_else(|| line.strip_prefix("listening on https://127.0.0.1:"))
-        .and_then(|rest| rest.strip_suffix('/'))
-        .and_then(|port| port.parse().ok())
+        .and_then(|rest| rest.split_once('/'))
+        .and_then(|(port, _)| port.parse().ok())
         .unwrap_or_else(|| panic!("the first line is {line:?}"));
     (child, (Ipv4Addr::LOCALHOST, port).into())
 }
