@@ -1,17 +1,17 @@
 //! Tests with the stores that version 0.1.0 has left in `tests/released`: `clean` after SIGTERM, and
 //! `killed` after more requests and `kill -9`. Each has the counts of a second node, idempotency keys and
-//! an open hand-off.
+//! an open hand-off. `free-names` is of a later release, with names in free text and the owner's corrections.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use serde_json::json;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::counter::{config, json, post};
 use crate::counter_faults::command;
 use crate::program::{log, start_with};
-use crate::support::TestServer;
+use crate::support::{TestServer, request};
 
 /// The stores, with P and N of `world` and of `visits`.
 const STORES: [(&str, [u64; 4]); 2] =
@@ -93,5 +93,32 @@ async fn a_released_store_that_was_killed_is_not_read_without_its_log_in_silence
     let (process, _) = start_with(&[&format!("--store={}", path.display())]).await;
     for said in [output, log(process).await] {
         assert!(said.contains("its last counts may be missing"), "{said}");
+    }
+}
+
+#[tokio::test]
+async fn released_free_names_and_corrections_open_from_the_store_and_from_its_export() {
+    let (copy, new) = (copy_of("free-names"), tempfile::tempdir().expect("a temporary folder"));
+    let [copied, imported] = [&copy, &new].map(|folder| folder.path().join("counter"));
+    let backup = fs::read_to_string(released("free-names/export.txt")).expect("it exists");
+    assert_eq!(command(["counter", "export"], &copied, "").await, (true, backup.clone()));
+    assert!(command(["counter", "import"], &imported, &backup).await.0);
+    let expected = json!({
+        "world": "1", "page-plain": "2", "page-/posts/green tea": "3", "page-/c#/one,two": "4",
+        "page-/茶の本": "5", "page-/raised": "1201", "page-lowered": "6", "page-/imported": "3400",
+        "page-/revived": "1",
+    });
+    for path in [copied, imported] {
+        let store = format!("--store={}", path.display());
+        let (_process, address) = start_with(&[&store, "--public-tallies=page-*"]).await;
+        let repeated = "/counters/page-%2F%E8%8C%B6%E3%81%AE%E6%9C%AC/increment";
+        let key = [("Idempotency-Key", "fixture-3")];
+        assert_eq!(request(address, "POST", repeated, &key).await.status, 200);
+        let list = json(&request(address, "GET", "/counters", &[]).await);
+        let pair = |it: &Value| Some((it["name"].as_str()?.to_owned(), it["value"].clone()));
+        let values = list["counters"].as_array().expect("a list").iter().filter_map(pair);
+        assert_eq!(values.collect::<Value>(), expected, "{store}");
+        let retired = json(&request(address, "GET", "/counters/page-junk", &[]).await);
+        assert_eq!([&retired["p"], &retired["n"]], ["3", "3"]);
     }
 }
