@@ -1,6 +1,8 @@
 //! Measures the world counter: durable increments beside Redis, the time until all subscribers know
 //! of a change, and the time until all nodes are equal.
 
+mod element;
+
 use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Stdio;
@@ -30,12 +32,21 @@ const CONNECTIONS: [usize; 3] = [1, 64, 1_000];
 const COUNTING: Duration = Duration::from_secs(1);
 const ROUNDS: usize = 11;
 
-/// The servers that count, and when Redis writes to the disk.
-const SERVERS: [(&str, Option<&str>); 3] = [
-    ("Seesaw", None),
-    ("Redis, fsync always", Some("always")),
-    ("Redis, fsync every second", Some("everysec")),
+/// What is compared.
+const SERVERS: [(&str, Way); 4] = [
+    ("Seesaw, plain increment", Way::Increment),
+    ("Seesaw, the element's three requests", Way::Element),
+    ("Redis, fsync always", Way::Redis { fsync: "always" }),
+    ("Redis, fsync every second", Way::Redis { fsync: "everysec" }),
 ];
+
+/// A way to count one.
+#[derive(Clone, Copy)]
+enum Way {
+    Increment,
+    Element,
+    Redis { fsync: &'static str },
+}
 
 /// To how many subscribers a change is sent, if as many files may be open, and how often.
 const SUBSCRIBERS: usize = 10_000;
@@ -79,7 +90,7 @@ struct Counting {
     per_second: f64,
     p50_ms: f64,
     p99_ms: f64,
-    /// The processor time of the server for one request, in microseconds.
+    /// The processor time of the server for one count, in microseconds.
     processor_us: f64,
 }
 
@@ -124,13 +135,14 @@ async fn compare(ours_path: &Path, redis_path: &Path) -> Result<()> {
     for connections in CONNECTIONS {
         let mut measured = SERVERS.map(|_| Vec::new());
         for _ in 0..ROUNDS {
-            for ((_, fsync), countings) in SERVERS.iter().zip(&mut measured) {
+            for ((_, way), countings) in SERVERS.iter().zip(&mut measured) {
                 let folder = tempfile::tempdir()?;
-                let (program, dialogue) = match fsync {
-                    None => (ours(ours_path, &folder, &[]), HTTP),
-                    Some(fsync) => (redis(redis_path, &folder, fsync), REDIS),
+                let program = match way {
+                    Way::Increment => ours(ours_path, &folder, &[]),
+                    Way::Element => ours(ours_path, &folder, &element::OPTIONS),
+                    Way::Redis { fsync } => redis(redis_path, &folder, fsync),
                 };
-                countings.push(count(&program, dialogue, connections).await?);
+                countings.push(count(&program, *way, connections).await?);
             }
         }
         for ((name, _), countings) in SERVERS.iter().zip(measured) {
@@ -159,11 +171,7 @@ async fn compare(ours_path: &Path, redis_path: &Path) -> Result<()> {
 
 /// Counts for some time. Each connection sends its next request when it has the answer. At the end
 /// the server's count must be the number of answers.
-async fn count(
-    program: &Program,
-    dialogue: Dialogue<'static>,
-    connections: usize,
-) -> Result<Counting> {
+async fn count(program: &Program, way: Way, connections: usize) -> Result<Counting> {
     let server = program.start().await?;
     let mut streams = Vec::with_capacity(connections);
     for number in 0..connections {
@@ -173,7 +181,7 @@ async fn count(
     let (started, end) = (Instant::now(), Instant::now() + COUNTING);
     let mut tasks = JoinSet::new();
     for stream in streams {
-        tasks.spawn(count_on(stream, dialogue, end));
+        tasks.spawn(count_on(stream, way, end));
     }
     let mut delays = Delays::default();
     while let Some(measured) = tasks.join_next().await {
@@ -181,10 +189,16 @@ async fn count(
     }
     let seconds = started.elapsed().as_secs_f64();
     let used = server.processor_time()? - used_before;
-    let mut stream = connect(address(0), server.address).await?;
-    let last = ask(&mut stream, dialogue, &mut Vec::new()).await?;
-    let expected = (delays.len() + 1).to_string();
-    ensure!(last.contains(&expected), "{expected} were answered, but the server says {last}");
+    let counted = match way {
+        Way::Increment => read(server.address, "world").await?,
+        Way::Element => read(server.address, element::NAME).await?,
+        Way::Redis { .. } => {
+            let mut stream = connect(address(0), server.address).await?;
+            ask(&mut stream, REDIS, &mut Vec::new()).await?[1..].trim().parse::<u64>()? - 1
+        }
+    };
+    let answered = delays.len() as u64;
+    ensure!(counted == answered, "{answered} were answered, but the server says {counted}");
     server.stop().await?;
     Ok(Counting {
         per_second: delays.len() as f64 / seconds,
@@ -194,12 +208,16 @@ async fn count(
     })
 }
 
-async fn count_on(mut stream: TcpStream, dialogue: Dialogue<'_>, end: Instant) -> Result<Delays> {
+async fn count_on(mut stream: TcpStream, way: Way, end: Instant) -> Result<Delays> {
     let mut delays = Delays::default();
     let mut response = Vec::with_capacity(1_024);
     while Instant::now() < end {
         let sent = Instant::now();
-        ask(&mut stream, dialogue, &mut response).await?;
+        match way {
+            Way::Increment => drop(ask(&mut stream, HTTP, &mut response).await?),
+            Way::Element => element::visit(&mut stream, &mut response).await?,
+            Way::Redis { .. } => drop(ask(&mut stream, REDIS, &mut response).await?),
+        }
         delays.add(sent.elapsed());
     }
     Ok(delays)
