@@ -53,7 +53,7 @@ const THREADS: &str = "--test-threads 512";
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
 /// What some stories need besides Chromium: its name, parts of those stories' names, and how it is provided.
-const NEEDS: [(&str, &[&str], Provide); 7] = [
+const NEEDS: [(&str, &[&str], Provide); 8] = [
     ("Firefox", &["firefox"], |step, workspace, stories| {
         Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(stories))
     }),
@@ -68,6 +68,10 @@ const NEEDS: [(&str, &[&str], Provide); 7] = [
     ("PeerJS", &["peerjs::", "static_hosting::"], |step, workspace, stories| {
         stories.env("PEER_SERVER", tools::obtain_peer_server(step, workspace)?);
         stories.env("PEERJS", tools::obtain_peerjs(step, workspace)?);
+        Ok(())
+    }),
+    ("React, Vue and Turbo", &["counter_sites::"], |step, workspace, stories| {
+        stories.env("SEESAW_SITES", bundle_sites(step, workspace)?);
         Ok(())
     }),
     ("zip", &["static_hosting::", "links::"], |_, workspace, stories| {
@@ -165,6 +169,16 @@ pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> R
         }
     }
     Ok(Stories { command, left_out })
+}
+
+/// Bundles the sites that embed the counter, each with its framework, and returns the folder with their scripts.
+fn bundle_sites(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+    let toolbox = tools::Toolbox::obtain(step, workspace, &[&tools::ESBUILD, &tools::FRAMEWORKS])?;
+    let folder = workspace.scratch().join("sites");
+    let mut esbuild = toolbox.command("esbuild", "e2e/tests/sites/* --bundle --jsx=automatic")?;
+    esbuild.current_dir(workspace.root()).arg(format!("--outdir={}", folder.display()));
+    esbuild.env("NODE_PATH", toolbox.packages(&tools::FRAMEWORKS)?);
+    run_quietly(step, esbuild).map(|_| folder)
 }
 
 /// Compiles the app's tests that run in a browser, and returns the folder with their modules and JavaScript.

@@ -132,6 +132,13 @@ const PEER_SERVER: Tool = Tool { name: "peer", source: Source::Npm(&[]), program
 /// The official client, which must work with our server: a script to be loaded into a page.
 const PEERJS: Tool = Tool { name: "peerjs", source: Source::Npm(&[]), programs: &[] };
 
+/// The frameworks in which `<seesaw-counter>` must work.
+pub(crate) const FRAMEWORKS: Tool = Tool {
+    name: "react",
+    source: Source::Npm(&["react-dom", "react-router", "vue", "vue-router", "@hotwired/turbo"]),
+    programs: &[],
+};
+
 /// The tools that make the released app small. It can be built without them.
 pub(crate) const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
 
@@ -487,6 +494,7 @@ mod tests {
             &AXE_CORE,
             &PEER_SERVER,
             &PEERJS,
+            &FRAMEWORKS,
         ]) {
             let version = tool.version(&workspace).unwrap();
             let numbers = version.split('.').filter(|number| number.parse::<u32>().is_ok());

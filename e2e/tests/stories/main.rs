@@ -5,6 +5,7 @@ mod appearance;
 mod challenge;
 mod clocks;
 mod console;
+mod counter_sites;
 mod devices;
 mod failure_page;
 mod faults;

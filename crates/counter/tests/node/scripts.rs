@@ -17,6 +17,7 @@ const CLIENT: ClientId = ClientId(1_000);
 /// What a script needs of a browser to be loaded.
 const BROWSER: &str = "globalThis.HTMLElement = class {};
     globalThis.customElements = { define() {}, get() {} };
+    globalThis.history = {};
     globalThis.addEventListener = () => {};
     globalThis.document = { baseURI: 'http://localhost/', currentScript: { src: 'http://localhost/' } };";
 

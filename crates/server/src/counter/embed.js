@@ -19,9 +19,9 @@
  */
 
 /** The server is where this script comes from. A module has no current script. */
-const SERVER = /** @type {HTMLScriptElement} */ (
+const SERVER = /** @type {HTMLScriptElement | null} */ (
   document.currentScript ?? document.querySelector('script[src*="/embed.js"]')
-).src;
+)?.src;
 
 /**
  * The limits of the server: presses of one hand-off to a public tally, tokens of one client, names of one
@@ -62,20 +62,42 @@ function whenSeen(action) {
 }
 
 /**
- * The name for the visits of a page. `page_name` in `table.rs` follows the same rule.
- * @param {string} address A URL, or a path.
+ * A text keeps its escapes if they are not UTF-8, or stand for a control character.
+ * @param {string} text
  */
-function pageName(address) {
-  let path = new URL(address, location.href).pathname;
+function decoded(text) {
   try {
-    const decoded = path.replace(/(%[\da-f]{2})+/gi, decodeURIComponent);
-    if (!/\p{Cc}/u.test(decoded)) path = decoded;
+    const plain = text.replace(/(%[\da-f]{2})+/gi, decodeURIComponent);
+    return /\p{Cc}/u.test(plain) ? text : plain;
   } catch {
-    // A path that is not UTF-8 keeps its escapes.
+    return text;
   }
-  const parts = path.split('/').filter(Boolean);
+}
+
+/**
+ * The one spelling of a path and of the kept parameters of its query.
+ * @param {string} text
+ * @param {string[]} kept
+ */
+function route(text, kept) {
+  const [path, query = ''] = text.split(/\?(.*)/);
+  const parts = decoded(path).split('/').filter(Boolean);
   if (/^index\.(html?|php)$/.test(parts[parts.length - 1])) parts.pop();
-  return `page-/${parts.join('/')}`;
+  const all = query.replace(/\+/g, ' ').split('&').map(decoded);
+  const pairs = all.filter((pair) => kept.includes(pair.split('=')[0])).sort();
+  return `/${parts.join('/')}${pairs.length > 0 ? '?' : ''}${pairs.join('&')}`;
+}
+
+/**
+ * The name for the visits of a page. `table/page.rs` follows the same rule.
+ * @param {string} address A URL, or a path.
+ * @param {string} keep The parameters that tell pages apart, and `#` if the fragment does.
+ */
+function pageName(address, keep) {
+  const { pathname, search, hash } = new URL(address, location.href);
+  const kept = keep.split(/[\s,?&=]/).filter(Boolean);
+  const inner = kept.includes('#') ? route(hash.split(/#!?/)[1] ?? '', kept) : '/';
+  return `page-${route(pathname + search, kept)}${inner === '/' ? '' : `#${inner}`}`;
 }
 
 /**
@@ -84,7 +106,8 @@ function pageName(address) {
  */
 function shortened(name) {
   const bytes = new TextEncoder().encode(name);
-  if (bytes.length <= MOST.bytes) return name;
+  // Decoding replaces half a surrogate pair, which no URL can hold.
+  if (bytes.length <= MOST.bytes) return new TextDecoder().decode(bytes);
   const hash = bytes.reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193), 0x811c9dc5) >>> 0;
   // As a part of a stream, a letter that is cut in two is left out.
   const beginning = new TextDecoder().decode(bytes.slice(0, MOST.bytes - 11), { stream: true });
@@ -224,7 +247,7 @@ class Client {
   }
 
   showPressed() {
-    for (const element of feed.elements) if (element.begun === this.name) element.showPressed(true);
+    for (const display of feed.displays) if (display.name === this.name) display.showPressed(true);
   }
 
   /** Hands over what there is, after what is under way, and again later if something is left. */
@@ -268,8 +291,8 @@ class Client {
 
 /** Keeps the numbers of all elements current. It reads them over HTTP, and follows them on sockets. */
 class Feed {
-  /** @type {Set<Counter>} */
-  elements = new Set();
+  /** @type {Set<Display>} */
+  displays = new Set();
   /** @type {Set<string>} The names that the server does not allow. */
   refused = new Set();
   /** @type {WebSocket[]} */
@@ -300,7 +323,7 @@ class Feed {
   queries() {
     /** @type {URLSearchParams[]} */
     const queries = [];
-    for (const name of new Set(Array.from(this.elements, (element) => element.begun))) {
+    for (const name of new Set(Array.from(this.displays, (display) => display.name))) {
       if (!name || this.refused.has(name)) continue;
       const [last] = queries;
       const isFull = !last || [...last].length >= MOST.names || `${last}`.length >= MOST.query;
@@ -354,88 +377,136 @@ class Feed {
 
   /** @param {Reading} reading */
   show(reading) {
-    for (const element of this.elements) if (element.begun === reading.name) element.show(reading);
+    for (const display of this.displays) if (display.name === reading.name) display.show(reading);
   }
 }
 
 const feed = new Feed();
 
-/** The page whose visit was counted last. A site that changes pages without loading them has several. */
-let visited = '';
+/** Knows which counters have the visit of the present page. A router changes pages without loading them. */
+class Visits {
+  /** @type {Map<string, () => boolean>} For each counter, whether the reader is still on that page. */
+  counted = new Map();
 
-/** The element. Pages style its parts `button`, `pressed` and `count`. */
-class Counter extends HTMLElement {
-  static observedAttributes = ['name', 'path'];
+  /**
+   * Returns whether the visit is new to this counter.
+   * @param {string} name
+   * @param {() => string} page Says which page the reader is on.
+   */
+  add(name, page) {
+    this.forgetPast();
+    if (this.counted.has(name)) return false;
+    const visited = page();
+    this.counted.set(name, () => page() === visited);
+    return true;
+  }
 
-  root = this.attachShadow({ mode: 'open' });
+  forgetPast() {
+    for (const [name, isPresent] of this.counted) if (!isPresent()) this.counted.delete(name);
+  }
+}
+
+const visits = new Visits();
+
+/** The address of the page. Its fragment is a part of it only if it looks like a router's. */
+const presentAddress = () => location.href.replace(/#(?![!/]).*/, '');
+
+/**
+ * Whether a boolean attribute is set. Some frameworks write `false` into one that is not.
+ * @param {Element} element
+ * @param {string} flag
+ */
+const isOn = (element, flag) => (element.getAttribute(flag) ?? 'false') !== 'false';
+
+/** Draws one element and counts for it. Pages style its parts `button`, `pressed` and `count`. */
+class Display {
   number = document.createElement('span');
   /** @type {HTMLButtonElement | undefined} */
   button;
-  /** The counter that the element was last set up for. */
-  begun = '';
+  /** The counter that is shown. */
+  name = '';
+  /** The name and the attributes that the content was made for. */
+  drawn = '';
+  /** The counter for which this element has seen a visit since it came into the page. */
+  visited = '';
   /** P + N of the reading that is shown. It only grows, so a late response has less. */
   total = 0n;
 
-  get name() {
-    const page = () => pageName(this.getAttribute('path') ?? location.href);
-    const ending = this.hasAttribute('button') ? '.likes' : '';
-    return shortened(this.getAttribute('name')?.trim() ?? page() + ending);
+  /** @param {HTMLElement} element */
+  constructor(element) {
+    this.element = element;
+    this.root = element.attachShadow({ mode: 'open' });
+    this.number.part.add('count');
   }
 
-  connectedCallback() {
-    feed.elements.add(this);
-    feed.plan(0);
-    // A script may add the element first and its name next.
-    if (this.hasAttribute('name')) this.update();
-    else queueMicrotask(() => this.update());
-  }
-
-  disconnectedCallback() {
-    feed.elements.delete(this);
-    feed.plan(0);
-  }
-
-  attributeChangedCallback() {
-    if (this.isConnected) this.connectedCallback();
-  }
-
-  /** Sets the element up, if its counter has changed. */
+  /** Follows the attributes, the page's address, and whether the element is in the page. */
   update() {
-    const name = this.name;
-    if (name === this.begun || !this.isConnected) return;
-    this.begun = name;
+    const { element } = this;
+    // Frameworks set one attribute after the other, and only the result counts.
+    queueMicrotask(() => this.countVisit());
+    if (element.isConnected !== feed.displays.has(this)) feed.plan(0);
+    if (!element.isConnected) {
+      feed.displays.delete(this);
+      return;
+    }
+    feed.displays.add(this);
+    this.name = this.wantedName();
+    const wanted = [this.name, isOn(element, 'button'), isOn(element, 'once')].join();
+    if (wanted !== this.drawn) this.draw();
+    this.drawn = wanted;
+  }
+
+  /** Empty if the attributes name no counter. */
+  wantedName() {
+    const [name, path, keep] = ['name', 'path', 'keep'].map((it) => this.element.getAttribute(it));
+    const ending = isOn(this.element, 'button') ? '.likes' : '';
+    try {
+      return shortened(name?.trim() ?? pageName(path || location.href, keep ?? '') + ending);
+    } catch {
+      report(`\`${path}\` is neither a path nor a URL`);
+      return '';
+    }
+  }
+
+  draw() {
     this.total = 0n;
     this.number.textContent = '';
-    this.number.part.add('count');
-    this.removeAttribute('value');
-    this.removeAttribute('pressed');
+    this.element.removeAttribute('value');
+    this.element.removeAttribute('pressed');
     feed.plan(0);
     const content = [document.createElement('slot'), ' ', this.number];
-    const count = () => Client.of(name).count(this.hasAttribute('once'));
     this.button = undefined;
-    if (name && this.hasAttribute('button')) {
+    if (this.name && isOn(this.element, 'button')) {
       this.button = Object.assign(document.createElement('button'), { type: 'button' });
       this.button.part.add('button');
       this.button.append(...content);
-      this.button.onclick = count;
+      this.button.onclick = () => {
+        followAddress();
+        Client.of(this.name).count(isOn(this.element, 'once'));
+      };
       this.showPressed(false);
       // This reads whether it is pressed, and sends what an earlier page could not hand over.
-      Client.of(name).send();
+      Client.of(this.name).send();
     }
     this.root.replaceChildren(...(this.button ? [this.button] : content));
-    if (!name || !this.hasAttribute('visit') || ROBOT.test(navigator.userAgent)) return;
-    if (!this.hasAttribute('name')) {
-      if (visited === name) return;
-      visited = name;
-    }
-    whenSeen(count);
+  }
+
+  countVisit() {
+    const { element } = this;
+    const name = element.isConnected && isOn(element, 'visit') ? this.name : '';
+    if (name === this.visited) return;
+    this.visited = name;
+    if (!name || ROBOT.test(navigator.userAgent)) return;
+    const keep = element.getAttribute('keep') ?? '';
+    const page = element.matches('[name], [path]') ? presentAddress : () => pageName(location.href, keep);
+    if (visits.add(name, page)) whenSeen(() => Client.of(name).count(isOn(element, 'once')));
   }
 
   /** @param {Reading} reading */
   show({ value, p, n }) {
     if (BigInt(p) + BigInt(n) < this.total) return;
     this.total = BigInt(p) + BigInt(n);
-    this.setAttribute('value', value);
+    this.element.setAttribute('value', value);
     this.number.textContent = BigInt(value).toLocaleString();
   }
 
@@ -444,8 +515,8 @@ class Counter extends HTMLElement {
    * @param {boolean} isPressed
    */
   showPressed(isPressed) {
-    if (!this.button || !this.hasAttribute('once')) return;
-    this.toggleAttribute('pressed', isPressed);
+    if (!this.button || !isOn(this.element, 'once')) return;
+    this.element.toggleAttribute('pressed', isPressed);
     this.button.setAttribute('aria-pressed', String(isPressed));
     this.button.part.toggle('pressed', isPressed);
     // The page's own styles for the part win over this.
@@ -453,14 +524,90 @@ class Counter extends HTMLElement {
   }
 }
 
+/** The attributes with a text, and the boolean ones. The element itself sets `value` and `pressed`. */
+const TEXTS = ['name', 'path', 'keep', 'value'];
+const FLAGS = ['visit', 'button', 'once', 'pressed'];
+
+/** The element. Frameworks assign to any property that it has, so it has only those of its attributes. */
+class Counter extends HTMLElement {
+  static observedAttributes = ['name', 'path', 'keep', 'visit', 'button', 'once'];
+
+  #display = new Display(this);
+
+  connectedCallback() {
+    // A property that was set before this script ran hides the one that reflects.
+    for (const [key, value] of Object.entries(this)) {
+      if (!TEXTS.includes(key) && !FLAGS.includes(key)) continue;
+      Reflect.deleteProperty(this, key);
+      Reflect.set(this, key, value);
+    }
+    this.#display.update();
+  }
+
+  disconnectedCallback() {
+    this.#display.update();
+  }
+
+  attributeChangedCallback() {
+    if (feed.displays.has(this.#display)) this.#display.update();
+  }
+}
+
+/**
+ * Gives the element the property of an attribute.
+ * @param {string} key
+ */
+function reflect(key) {
+  const isFlag = FLAGS.includes(key);
+  Object.defineProperty(Counter.prototype, key, {
+    configurable: true,
+    enumerable: true,
+    /** @this {Counter} */
+    get() {
+      return isFlag ? isOn(this, key) : (this.getAttribute(key) ?? '');
+    },
+    /**
+     * @this {Counter}
+     * @param {unknown} value A template's `visit=""` arrives as the empty text.
+     */
+    set(value) {
+      const isSet = isFlag ? value === '' || (value && value !== 'false') : (value ?? null) !== null;
+      if (isSet) this.setAttribute(key, isFlag ? '' : String(value));
+      else this.removeAttribute(key);
+    },
+  });
+}
+
+function followAddress() {
+  visits.forgetPast();
+  for (const display of feed.displays) display.update();
+}
+
+/** Calls `followAddress` whenever the address changes without a load. */
+function watchAddress() {
+  addEventListener('popstate', followAddress);
+  const navigation = Reflect.get(globalThis, 'navigation');
+  if (navigation?.currentEntry) {
+    navigation.addEventListener('currententrychange', followAddress);
+    return;
+  }
+  // Without the Navigation API, no event says that a script has changed the address.
+  for (const method of /** @type {const} */ (['pushState', 'replaceState'])) {
+    const change = history[method];
+    Reflect.set(history, method, (/** @type {Parameters<typeof change>} */ ...values) => {
+      change.apply(history, values);
+      followAddress();
+    });
+  }
+}
+
 // A page may have the script twice.
 if (!customElements.get('seesaw-counter')) {
-  customElements.define('seesaw-counter', Counter);
-  const follow = () => {
-    for (const element of feed.elements) element.update();
-    if (visited !== shortened(pageName(location.href))) visited = '';
-  };
-  // Only browsers with the Navigation API report that a script has changed the address.
-  Reflect.get(globalThis, 'navigation')?.addEventListener?.('currententrychange', follow);
-  addEventListener('popstate', follow);
+  if (SERVER) {
+    [...TEXTS, ...FLAGS].forEach(reflect);
+    customElements.define('seesaw-counter', Counter);
+    watchAddress();
+  } else {
+    report('load `embed.js` with a <script> element, whose `src` says where the server is');
+  }
 }
