@@ -205,17 +205,17 @@ impl Counters {
         Ok(id)
     }
 
-    /// Queues these corrections for the next commit.
-    ///
-    /// # Errors
-    /// The corrections would create more counters than there is room for. Nothing has changed.
-    pub(crate) fn correct(
-        &mut self,
-        now: Instant,
-        all: BTreeMap<CounterName, Correction>,
+    /// Refuses corrections that would create more counters than there is room for.
+    pub(crate) fn check_room_for(
+        &self,
+        all: &BTreeMap<CounterName, Correction>,
     ) -> Result<(), Refusal> {
         let making = all.iter().filter(|(_, correction)| correction.needs_counter());
-        self.check_room(making.filter(|(name, _)| self.is_vacant(self.id(name))).count())?;
+        self.check_room(making.filter(|(name, _)| self.is_vacant(self.id(name))).count())
+    }
+
+    /// Queues corrections for the next commit. They must have passed [`Counters::check_room_for`].
+    pub(crate) fn correct(&mut self, now: Instant, all: BTreeMap<CounterName, Correction>) {
         for (name, correction) in all {
             let id = match self.id(&name) {
                 Some(id) => id,
@@ -225,7 +225,6 @@ impl Counters {
             self.corrections.insert(id, correction);
             self.changed.insert(id);
         }
-        Ok(())
     }
 
     /// Takes the next step of a client's hand-off. A counter comes into being with its first slot.

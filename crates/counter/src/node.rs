@@ -149,6 +149,19 @@ impl Node {
         corrections: BTreeMap<CounterName, Correction>,
     ) {
         self.clock.advance(now);
+        let checked = self.check_corrections(&corrections);
+        let accepted = checked.map(|()| self.counters.correct(self.clock.now(), corrections));
+        self.accept(request, accepted.map(|()| Reply::Corrected));
+    }
+
+    /// Checks corrections without applying them.
+    ///
+    /// # Errors
+    /// [`Node::correct`] would refuse them now, for this reason.
+    pub fn check_corrections(
+        &self,
+        corrections: &BTreeMap<CounterName, Correction>,
+    ) -> Result<(), Refusal> {
         let admit = |(name, correction): (&CounterName, &Correction)| match self.admit(name) {
             Err(Refusal::UnknownCounter)
                 if *correction == Correction::Retire && self.counters.find(name).is_some() =>
@@ -157,9 +170,8 @@ impl Node {
             }
             admitted => admitted,
         };
-        let admitted = corrections.iter().try_for_each(admit);
-        let accepted = admitted.and_then(|()| self.counters.correct(self.clock.now(), corrections));
-        self.accept(request, accepted.map(|()| Reply::Corrected));
+        corrections.iter().try_for_each(admit)?;
+        self.counters.check_room_for(corrections)
     }
 
     /// The next output, if any. Call this until it returns `None`, after each input or after a batch of inputs. The

@@ -99,7 +99,11 @@ pub(super) fn for_each_parameter(
 }
 
 /// Stores `new` in `known`. A parameter may be repeated, but only with the same value.
-fn agree<T: PartialEq>(known: &mut Option<T>, new: T, name: &'static str) -> Result<(), Problem> {
+pub(super) fn agree<T: PartialEq>(
+    known: &mut Option<T>,
+    new: T,
+    name: &'static str,
+) -> Result<(), Problem> {
     if known.as_ref().is_some_and(|known| *known != new) {
         return Err(Problem::Twice(name));
     }

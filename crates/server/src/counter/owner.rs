@@ -10,7 +10,6 @@ use axum::extract::{Path, RawQuery, Request, State};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{post, put};
-use serde_json::json;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
@@ -68,23 +67,26 @@ async fn retire(
     correct_one(&counting, &name, Correction::Retire).await
 }
 
-/// Sets and retires the counters of a table: all of them, or none.
+/// Sets and retires the counters of a table: all of them, or none. A dry run only answers.
 async fn import(
     State(counting): State<Counting>,
     RawQuery(query): RawQuery,
     body: Body,
 ) -> Result<Response, Problem> {
     let bytes = read_body(body).await?;
-    if let Some((name, _)) = form_urlencoded::parse(query.unwrap_or_default().as_bytes()).next() {
-        return Err(Problem::parameter(&name, "none"));
+    let options = table::Options::read(&query.unwrap_or_default())?;
+    let (names, is_dry_run) = (counting.clone(), options.is_dry_run);
+    let read = spawn_blocking(move || {
+        let report = table::read(&bytes, &options, &|name| names.name(name));
+        report.map(|report| (report.corrections(), report.json(is_dry_run)))
+    });
+    let (corrections, answer) = read.await.map_err(|_| Problem::Stopping)??;
+    if is_dry_run {
+        counting.counter.node().check_corrections(&corrections).map_err(Problem::Refused)?;
+    } else {
+        counting.correct(corrections).await?;
     }
-    let names = counting.clone();
-    let read = spawn_blocking(move || table::read(&bytes, |name| names.name(name)));
-    let corrections = read.await.map_err(|_| Problem::Stopping)??;
-    let retired = corrections.values().filter(|it| **it == Correction::Retire).count();
-    let summary = json!({ "set": corrections.len() - retired, "retired": retired });
-    counting.correct(corrections).await?;
-    Ok((JSON, summary.to_string()).into_response())
+    Ok((JSON, answer).into_response())
 }
 
 /// The name in the path, or else in the query. There is no default, so a forgotten name changes nothing.

@@ -69,8 +69,14 @@ pub(crate) enum Problem {
     Value,
     #[error("the table is not text in UTF-8 or UTF-16; save it as \"CSV UTF-8\"")]
     Encoding,
-    #[error("the table has no row with a name and a count")]
+    #[error(
+        "the table has no row with a name and a count; a name is a path that begins with `/`, a URL or a counter's name"
+    )]
     NoRows,
+    #[error("`{0}` is empty; in a URL, write `#` as `%23`")]
+    Empty(String),
+    #[error("`dry_run` is neither `true` nor `false`")]
+    DryRun,
     #[error("line {line}: {cause}")]
     Row { line: u64, cause: String },
     #[error("the server stops")]

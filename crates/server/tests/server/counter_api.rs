@@ -57,6 +57,7 @@ impl Api {
                 .is_some_and(|items| items.iter().all(|item| self.fits(&schema["items"], item))),
             Some("string") => value.is_string(),
             Some("integer") => value.is_u64(),
+            Some("boolean") => value.is_boolean(),
             Some("null") => value.is_null(),
             other => panic!("the test knows no type {other:?}"),
         }

@@ -24,7 +24,12 @@ impl Blog {
     async fn start() -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let store = format!("--store={}", folder.path().join("counter").display());
-        let options = [&store, "--public-tallies=page-*", "--counter-secret=0123456789abcdef"];
+        let options = [
+            &store,
+            "--public-tallies=page-*",
+            "--counter-secret=0123456789abcdef",
+            "--max-counters=10",
+        ];
         let (process, address) = start_with(&options).await;
         Self { address, api: Api::read(address).await, _running: (process, folder) }
     }
@@ -83,8 +88,8 @@ async fn a_public_tally_only_grows_by_one_on_every_route_unless_the_owner_asks()
 async fn the_owner_imports_sets_and_retires_counters() {
     let blog = Blog::start().await;
     let table = "Path;Views\r\n/茶/;1.200\r\n/茶?a=b;34\r\npage-junk;5\r\npage-old;6\r\n";
-    let imported = blog.ask("POST /counters", OWNER, table).await;
-    assert_eq!(json(&imported), json!({ "set": 3, "retired": 0 }));
+    let imported = json(&blog.ask("POST /counters", OWNER, table).await);
+    assert_eq!([&imported["set"], &imported["retired"]], [3, 0]);
     for (line, body, status) in [
         ("POST /counters", table, 200),
         ("POST /counters", "page-b,1\npage-c,many", 400),
@@ -128,4 +133,38 @@ async fn every_route_that_writes_takes_one_name_in_the_query() {
     assert_eq!(blog.ask("DELETE /counters?name=page-/a", &[], "").await.status, 401);
     assert_eq!(blog.ask("POST /decrement?name=page-/a", &[], "").await.status, 403);
     assert_eq!(blog.list().await, json!({ "page-/a": "7" }));
+}
+
+#[tokio::test]
+async fn a_dry_run_accounts_for_each_row_as_the_import_does_and_changes_nothing() {
+    let blog = Blog::start().await;
+    let table = "Page,Views\n/,1\n/?p=7,20\n/?p=8,300\n(not set),4\n";
+    let note = "`p` in the address is ignored; `?keep=p` keeps such pages apart";
+    let mut expected = json!({
+        "dry_run": true, "set": 1, "retired": 0,
+        "columns": [{
+            "from_line": 2,
+            "name": { "number": 1, "heading": "Page" },
+            "count": { "number": 2, "heading": "Views" },
+        }],
+        "skipped": [
+            { "reason": "headings", "lines": [1] },
+            { "reason": "`(not set)` is neither a page nor a counter", "lines": [5] },
+        ],
+        "notes": [{ "reason": note, "lines": [3, 4] }],
+        "added": [{ "reason": "these rows all mean `page-/`", "lines": [2, 3, 4] }],
+        "counters": [{ "name": "page-/", "value": "321", "lines": [2, 3, 4] }],
+    });
+    assert_eq!(json(&blog.ask("POST /counters?dry_run", OWNER, table).await), expected);
+    let too_many: String = (0..11).map(|page| format!("/{page},1\n")).collect();
+    assert_eq!(blog.ask("POST /counters?dry_run=true", OWNER, &too_many).await.status, 409);
+    assert_eq!(blog.list().await, json!({}));
+
+    expected["dry_run"] = false.into();
+    assert_eq!(json(&blog.ask("POST /counters", OWNER, table).await), expected);
+    blog.ask("POST /counters?keep=p", OWNER, table).await;
+    assert_eq!(
+        blog.list().await,
+        json!({ "page-/": "1", "page-/?p=7": "20", "page-/?p=8": "300" })
+    );
 }

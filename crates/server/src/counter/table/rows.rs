@@ -1,0 +1,96 @@
+//! Splits a text into rows and cells.
+
+use csv::{ReaderBuilder, StringRecord};
+
+/// The candidate cell delimiters. On a tie the later one wins, because a comma may be part of a number.
+const DELIMITERS: [u8; 4] = *b",|;\t";
+
+/// How many rows decide which delimiter a text has.
+const SAMPLE_ROWS: usize = 1_000;
+
+/// A row that is not empty.
+#[derive(Clone, Default)]
+pub(super) struct Row<'a> {
+    pub(super) line: u64,
+    /// Without the spaces around each, and without empty ones at the end.
+    pub(super) cells: Vec<String>,
+    /// Whether an empty row or a comment is above it.
+    pub(super) follows_gap: bool,
+    /// Whether a quote that is not closed has taken in further cells or lines.
+    pub(super) has_open_quote: bool,
+    text: &'a str,
+    delimiter: char,
+}
+
+impl<'a> Row<'a> {
+    pub(super) fn cell(&self, column: usize) -> &str {
+        self.cells.get(column).map_or("", String::as_str)
+    }
+
+    /// The columns whose cells are not empty and pass a test.
+    pub(super) fn find(&self, test: impl Fn(&str) -> bool) -> Vec<usize> {
+        (0..self.cells.len())
+            .filter(|at| !self.cell(*at).is_empty() && test(self.cell(*at)))
+            .collect()
+    }
+
+    /// How many cells are not empty.
+    pub(super) fn filled(&self) -> usize {
+        self.cells.iter().filter(|cell| !cell.is_empty()).count()
+    }
+
+    /// Whether it begins like a comment. A page's title may do so too.
+    pub(super) fn has_hash(&self) -> bool {
+        self.cell(0).starts_with('#')
+    }
+
+    /// If the row has several lines: the cell that each would have in a column if quotes meant nothing.
+    pub(super) fn unquoted(&self, column: usize) -> impl Iterator<Item = &'a str> {
+        let text = if self.text.contains('\n') { self.text } else { "" };
+        text.lines().filter_map(move |line| line.split(self.delimiter).nth(column).map(str::trim))
+    }
+}
+
+/// The delimiter that divides the most rows.
+pub(super) fn delimiter(text: &str) -> u8 {
+    let is_divided = |row: &Row<'_>| row.cells.len() > 1 && !row.has_hash();
+    let fit = |it: &u8| rows(text, *it).take(SAMPLE_ROWS).filter(is_divided).count();
+    DELIMITERS.into_iter().max_by_key(fit).unwrap_or(b',')
+}
+
+/// The rows of a text whose lines end with `\n`.
+pub(super) fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = Row<'_>> {
+    let mut builder = ReaderBuilder::new();
+    builder.has_headers(false).flexible(true).delimiter(delimiter);
+    let (mut reader, mut record) = (builder.from_reader(text.as_bytes()), StringRecord::new());
+    let (delimiter, mut is_gap) = (char::from(delimiter), false);
+    let all = std::iter::from_fn(move || {
+        let start = reader.position().clone();
+        if !reader.read_record(&mut record).expect("a `str` has no error of I/O or encoding") {
+            return None;
+        }
+        let offset = |byte| usize::try_from(byte).expect("the text is in memory");
+        let text = &text[offset(start.byte())..offset(reader.position().byte())];
+        let empty_lines = text.bytes().take_while(|byte| *byte == b'\n').count();
+        let mut cells: Vec<_> = record.iter().map(|cell| cell.trim().to_owned()).collect();
+        cells.truncate(cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1));
+        // The library accepts any quotes. A cell that needs them must stand in the text as CSV writes it.
+        let is_quoted = |cell: &str| text.contains(&format!("\"{}\"", cell.replace('"', "\"\"")));
+        let is_open = |cell: &str| {
+            cell.contains([delimiter, '\n'])
+                && !is_quoted(cell.trim_end_matches(' '))
+                && !is_quoted(cell)
+        };
+        let row = Row {
+            line: start.line() + empty_lines as u64,
+            cells,
+            follows_gap: is_gap || empty_lines > 0,
+            has_open_quote: record.iter().any(is_open),
+            text: text.trim_matches('\n'),
+            delimiter,
+        };
+        is_gap = row.cells.is_empty() || row.has_hash();
+        Some(row)
+    });
+    all.filter(|row| !row.cells.is_empty())
+}
