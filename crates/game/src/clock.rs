@@ -18,6 +18,10 @@ use crate::limits;
 /// this time (50 ppm of 16 s).
 const WINDOW: usize = 16;
 
+/// A sample's age counts against it like a round trip that is this many times shorter. That is far more than clocks
+/// drift, so a sample outlasts the window only if the later ones are slower by a tenth of a second or more.
+const AGEING: u32 = 100;
+
 /// How far two samples may lie apart although both are right. Some browsers round their clocks to a sixtieth of
 /// a second, against fingerprinting. The drift within the window is small beside that.
 const TOLERANCE: Duration = Duration::from_millis(20);
@@ -127,13 +131,22 @@ impl Clock {
             self.samples.clear();
         }
         if self.samples.len() == WINDOW {
-            self.samples.remove(0);
+            self.drop_worst(received);
         }
         self.samples.push(sample);
         self.taken += 1;
         self.offset = Offset::between(received, self.middle(received));
         self.furthest = core::cmp::max_by_key(self.furthest, self.offset, |it| it.as_micros());
         Ok(())
+    }
+
+    /// Drops the sample that tells least: usually the oldest. But after either page was deaf, a whole window of slow
+    /// pongs arrives at once, and must not replace the quick ones.
+    fn drop_worst(&mut self, now: Instant) {
+        let doubt = |it: &Sample| it.round_trip + now.saturating_since(it.sent) / AGEING;
+        if let Some((worst, _)) = self.samples.iter().enumerate().max_by_key(|(_, it)| doubt(it)) {
+            self.samples.remove(worst);
+        }
     }
 
     /// The middle of the times that all samples allow the game's clock to read at `now`.
@@ -355,5 +368,17 @@ mod tests {
         assert!(!is_taken(9_000, 77_000), "no sleep puts a clock ahead");
         assert!(!is_taken(9_000, 55_000), "no sleep turns a clock back");
         assert!(!is_taken(3_400, 59_000), "a short silence explains nothing");
+    }
+
+    #[test]
+    fn the_late_pongs_of_a_deaf_host_do_not_move_the_clock() {
+        let at = |millis: u64| Instant::from_micros(millis * 1_000);
+        let game = |millis: u64| GameTime::from_micros(millis * 1_000);
+        let mut clock = Clock::default();
+        clock.sample(at(0), game(5), at(10)).unwrap();
+        for sent in (1_000..9_000).step_by(250) {
+            clock.sample(at(sent), game(9_000), at(9_005)).unwrap();
+            assert_eq!(clock.game(at(9_005)), game(9_005));
+        }
     }
 }

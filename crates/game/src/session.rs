@@ -33,6 +33,7 @@ mod statistics;
 mod tests;
 
 use alloc::collections::VecDeque;
+use core::time::Duration;
 
 use protocol::id::Replica;
 use protocol::peer::Channel;
@@ -128,7 +129,7 @@ impl Session {
         if self.election.ending().is_some() {
             return;
         }
-        self.handle_time(now, matches!(input, Input::Resumed));
+        self.handle_time(now, &input);
         let is_live = matches!(input, Input::Received { channel: Channel::Live, .. });
         self.route_input(input);
         let may_wait = is_live
@@ -150,7 +151,7 @@ impl Session {
     /// ended.
     #[must_use]
     pub fn next_wake(&self) -> Option<Instant> {
-        self.election.ending().map_or(self.outbox.next_wake(), |_| None)
+        self.election.ending().map_or(self.page.next_wake(self.outbox.next_wake()), |_| None)
     }
 
     fn route_input(&mut self, input: Input) {
@@ -196,11 +197,15 @@ impl Session {
         }
     }
 
-    /// If the page has slept, the silence of its peers proves nothing, and its clock may have stood still.
-    fn handle_time(&mut self, now: Instant, is_resumed: bool) {
+    /// If the page was deaf or has slept, the silence of its peers proves nothing. In a sleep its clock may have stood
+    /// still too.
+    fn handle_time(&mut self, now: Instant, input: &Input) {
         self.now = now;
-        let waking = self.page.record_call(now, self.outbox.next_wake(), is_resumed);
-        if waking.was_deaf {
+        let waking = self.page.record_call(now, self.outbox.next_wake(), input);
+        if !waking.deaf_for.is_zero() {
+            self.excuse(waking.deaf_for);
+        }
+        if waking.was_stopped {
             self.peers.forgive_silence(now);
             self.clock.resample();
         }
@@ -210,6 +215,15 @@ impl Session {
         if waking.was_away {
             self.elect(election::Input::Woke);
         }
+    }
+
+    /// Extends every wait for a peer or the server by a span in which this page could not listen.
+    fn excuse(&mut self, span: Duration) {
+        self.connections.excuse(span);
+        self.peers.excuse(self.now, span);
+        self.membership.excuse(span);
+        self.election.excuse(span);
+        self.with_rounds(|it, facts, _| it.excuse(span, facts));
     }
 
     fn handle_control(&mut self, control: Control) {

@@ -1,9 +1,11 @@
 //! A token bucket, which limits how often something may happen and allows a burst. RFC 2697 calls its two numbers the
 //! committed information rate and the committed burst size.
 
+use core::time::Duration;
+
 use protocol::time::Instant;
 
-use crate::limits::Rate;
+use crate::limits::{BACKLOG, Rate};
 
 const MICROS: u64 = 1_000_000;
 
@@ -36,11 +38,25 @@ impl TokenBucket {
         rest.is_some()
     }
 
+    /// Keeps the tokens of the `span` before `now` even beyond the burst, up to those of [`BACKLOG`].
+    pub(crate) fn overfill(&mut self, now: Instant, span: Duration) {
+        let tokens = self.level(now - span).saturating_add(self.inflow(span));
+        (self.tokens, self.filled_at) = (tokens.min(self.burst() + self.inflow(BACKLOG)), now);
+    }
+
     fn level(&self, now: Instant) -> u64 {
-        let micros = now.saturating_since(self.filled_at).as_micros();
-        let filled = u64::try_from(micros).unwrap_or(u64::MAX);
-        let filled = filled.saturating_mul(u64::from(self.rate.per_second));
-        self.tokens.saturating_add(filled).min(u64::from(self.rate.burst) * MICROS)
+        let inflow = self.inflow(now.saturating_since(self.filled_at));
+        self.tokens.saturating_add(inflow).min(self.burst()).max(self.tokens)
+    }
+
+    fn inflow(&self, span: Duration) -> u64 {
+        u64::try_from(span.as_micros())
+            .unwrap_or(u64::MAX)
+            .saturating_mul(u64::from(self.rate.per_second))
+    }
+
+    fn burst(&self) -> u64 {
+        u64::from(self.rate.burst) * MICROS
     }
 }
 
@@ -68,5 +84,15 @@ mod tests {
         let mut bucket = TokenBucket::new(rate, Instant::from_micros(0));
         assert!(bucket.take(Instant::from_micros(u64::MAX), u32::MAX));
         assert!(!bucket.take(Instant::from_micros(u64::MAX), 1));
+    }
+
+    #[test]
+    fn a_bucket_is_overfilled_by_a_bounded_backlog() {
+        for (secs, tokens) in [(8, 19), (600, 123)] {
+            let (start, span) = (Instant::default(), Duration::from_secs(secs));
+            let mut bucket = TokenBucket::new(Rate { burst: 3, per_second: 2 }, start);
+            bucket.overfill(start + span, span);
+            assert!(bucket.take(start + 2 * span, tokens) && !bucket.holds(start + 2 * span, 1));
+        }
     }
 }

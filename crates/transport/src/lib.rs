@@ -53,6 +53,7 @@
 //! | `cipher.rs` | the keys and nonces of a link |
 //! | `direct.rs` | the attempts at a direct path |
 //! | `hearing.rs` | whether the peer is heard, and on which path |
+//! | `clock.rs` | the time of all these, which stands still while the page is deaf |
 //! | [`door`] | the way into a game by its code |
 //!
 //! The wire formats are [`protocol::relay`] and [`protocol::transport`].
@@ -61,6 +62,7 @@
 extern crate alloc;
 
 mod cipher;
+mod clock;
 mod direct;
 pub mod door;
 mod echoes;

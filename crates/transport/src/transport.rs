@@ -13,6 +13,7 @@ use protocol::time::Instant;
 use protocol::transport::{Introduction, Record};
 
 use crate::cipher::KeyPair;
+use crate::clock::Clock;
 use crate::io::{Incoming, Output, WebRtc};
 use crate::limits;
 use crate::link::{Context, Link};
@@ -31,6 +32,7 @@ pub struct Transport {
     /// The session bounds their number.
     links: LiteMap<LinkId, Carrier>,
     shell: Shell,
+    clock: Clock,
 }
 
 /// How a link of the session is carried.
@@ -56,11 +58,13 @@ impl Transport {
             socket: None,
             links: LiteMap::new(),
             shell: Shell::new(webrtc),
+            clock: Clock::default(),
         }
     }
 
     /// Takes a command of the session. Those that do not concern the network pass through.
     pub fn carry_out(&mut self, now: Instant, command: Command) {
+        let now = self.clock.read(now);
         match command {
             Command::OpenSocket { socket, address, ref token }
                 if address.player() == Some(self.me) =>
@@ -95,6 +99,8 @@ impl Transport {
 
     /// Handles an input from the shell. Ticks, and inputs that do not concern the network, pass through to the session.
     pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
+        self.clock.record(now, self.next_wake(), &incoming);
+        let now = self.clock.read(now);
         let input = match incoming {
             Incoming::Input(input) => input,
             Incoming::Frame { socket, bytes } => return self.handle_frame(now, socket, &bytes),
@@ -132,12 +138,13 @@ impl Transport {
     #[must_use]
     pub fn next_wake(&self) -> Option<Instant> {
         let links = self.links.values().filter_map(Carrier::next_wake);
-        links.chain(self.socket.as_ref().and_then(Socket::next_wake)).min()
+        self.clock.next_wake(links.chain(self.socket.as_ref().and_then(Socket::next_wake)).min())
     }
 
     /// Whether a link has had time for a direct path, and leads through the server's relay.
     #[must_use]
     pub fn is_relayed(&self, now: Instant, link: LinkId) -> bool {
+        let now = self.clock.read(now);
         matches!(self.links.get(&link), Some(Carrier::Open(link)) if link.is_relayed(now))
     }
 

@@ -52,6 +52,8 @@ pub(crate) enum FaultKind {
     Sleep { span: Duration, stands_still: bool },
     /// The page's main thread is busy.
     Stall { span: Duration },
+    /// The page is overloaded: it takes presses, while messages and timers wait.
+    Deafness { span: Duration },
     /// The page is hidden and frozen, while its connections stay open.
     Freeze { span: Duration },
     /// The machine has no network.
@@ -112,6 +114,7 @@ impl FaultKind {
             Self::Cache { .. } => "page cached and shown again",
             Self::Sleep { .. } => "machine slept",
             Self::Stall { .. } => "page stalled",
+            Self::Deafness { .. } => "page deaf",
             Self::Freeze { .. } => "page frozen",
             Self::Offline { .. } => "network lost",
             Self::OneWay { .. } => "one-way link",

@@ -81,7 +81,7 @@ use simulation::Simulation;
 /// Runs a seed.
 #[must_use]
 pub fn run(seed: u64) -> Report {
-    play(seed, false, None, |rng| Plan::new(rng).with_paths(seed).with_late_stalls(seed)).0
+    play(seed, false, None, |rng| Plan::with_everything(rng, seed)).0
 }
 
 /// Runs a seed with the same players and faults at a server without a relay, where all have direct paths.
@@ -99,7 +99,7 @@ pub fn run_without_faults(seed: u64) -> Report {
 /// As [`run`], and also returns a log with a line for everything that happened.
 #[must_use]
 pub fn replay(seed: u64) -> (Report, Vec<String>) {
-    play(seed, true, None, |rng| Plan::new(rng).with_paths(seed).with_late_stalls(seed))
+    play(seed, true, None, |rng| Plan::with_everything(rng, seed))
 }
 
 /// Runs a seed in which packets are delayed and lost as in any run, but nothing else goes wrong. Three to six
@@ -109,6 +109,13 @@ pub fn replay(seed: u64) -> (Report, Vec<String>) {
 #[must_use]
 pub fn run_with_only_bad_links(seed: u64, verbose: bool) -> (Report, Vec<String>) {
     play(seed, verbose, None, Plan::with_only_bad_links)
+}
+
+/// Runs a seed in which one page takes presses, but no messages or timers, for up to 8 s of a round. Nothing else goes
+/// wrong. The observer is called as in [`run_observed`].
+#[must_use]
+pub fn run_with_deaf_page(seed: u64, observer: &mut dyn FnMut(&Observation<'_>)) -> Report {
+    play(seed, false, Some(observer), |rng| Plan::with_one_deaf_page(rng, seed)).0
 }
 
 /// As [`run`], and calls an observer whenever a tab has changed: a page was opened, its session
@@ -126,8 +133,7 @@ pub fn run_with_only_bad_links(seed: u64, verbose: bool) -> (Report, Vec<String>
 /// ```
 #[must_use]
 pub fn run_observed(seed: u64, observer: &mut dyn FnMut(&Observation<'_>)) -> Report {
-    play(seed, false, Some(observer), |rng| Plan::new(rng).with_paths(seed).with_late_stalls(seed))
-        .0
+    play(seed, false, Some(observer), |rng| Plan::with_everything(rng, seed)).0
 }
 
 fn play(

@@ -66,6 +66,24 @@ impl Plan {
         }
     }
 
+    /// The plan of a seed with every kind of path and fault.
+    pub(crate) fn with_everything(rng: &mut Rng, seed: u64) -> Self {
+        Self::new(rng).with_paths(seed).with_late_stalls(seed).with_deaf_pages(seed)
+    }
+
+    /// One round in which everybody presses twelve times a second, and one page is deaf for up to 8 s. Nothing else
+    /// goes wrong.
+    pub(crate) fn with_one_deaf_page(rng: &mut Rng, seed: u64) -> Self {
+        let mut plan = Self::with_only_bad_links(rng).with_paths(seed).without_faults();
+        for player in &mut plan.players {
+            (player.pace, player.spectates) = (Duration::from_millis(83), false);
+        }
+        let when = When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 4_000) };
+        let kind = FaultKind::Deafness { span: rng.millis(1_000, 8_000) };
+        let faults = vec![Fault { when, victim: victim(rng, plan.players.len()), kind }];
+        Self { settings: plan.settings.with_round_secs(15), is_played_out: true, faults, ..plan }
+    }
+
     /// The same players and delays, but no faults, losses or byzantine players.
     pub(crate) fn without_faults(mut self) -> Self {
         self.quality = Quality { loss_ppm: 0, double_ppm: 0, ..self.quality };
@@ -168,6 +186,19 @@ impl Plan {
             let (victim, span) = (victim(rng, self.players.len()), rng.millis(1_000, 8_000));
             let kind = rng.pick(&[FaultKind::Freeze { span }, FaultKind::Offline { span }]);
             self.faults.push(Fault { when, victim, kind });
+        }
+        self
+    }
+
+    /// The same plan. In a fifth of the runs one or two pages are also deaf for up to 8 s, from the first round on.
+    /// These draws have a stream of their own too.
+    pub(crate) fn with_deaf_pages(mut self, seed: u64) -> Self {
+        let rng = &mut Rng::new(seed.rotate_left(16) ^ 1 << 62);
+        for _ in 0..rng.pick(&[0, 0, 0, 0, 0, 0, 0, 0, 1, 2]) {
+            let when =
+                When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 5_000) };
+            let (victim, span) = (victim(rng, self.players.len()), rng.millis(300, 8_000));
+            self.faults.push(Fault { when, victim, kind: FaultKind::Deafness { span } });
         }
         self
     }

@@ -10,7 +10,7 @@ use crate::faults::Faults;
 use crate::ids::{MachineId, TabId};
 use crate::network::{Path, Quality};
 use crate::scene::Scene;
-use crate::tab::Tab;
+use crate::tab::{Activity, Tab};
 use crate::world::World;
 
 /// The time after joining by which a page has saved the game.
@@ -111,8 +111,9 @@ impl Strike<'_, '_> {
             FaultKind::Close { back_after } => self.close(tab, back_after),
             FaultKind::Cache { span } => self.cache(tab, span),
             FaultKind::Sleep { span, stands_still } => self.sleep(tab, span, stands_still),
-            FaultKind::Stall { span } => self.suspend(tab, span, true),
-            FaultKind::Freeze { span } => self.suspend(tab, span, false),
+            FaultKind::Stall { span } => self.suspend(tab, span, Activity::Busy),
+            FaultKind::Deafness { span } => self.suspend(tab, span, Activity::Deaf),
+            FaultKind::Freeze { span } => self.suspend(tab, span, Activity::Suspended),
             FaultKind::Offline { span } => self.disconnect_machine(tab, span),
             FaultKind::OneWay { to, span } => self.cut_one_way(tab, to, span),
             FaultKind::Partition { groups, server, span } => {
@@ -223,17 +224,20 @@ impl Strike<'_, '_> {
             return false;
         }
         self.world.step(tab, Input::Unloading);
-        self.suspend(tab, span, false)
+        self.suspend(tab, span, Activity::Suspended)
     }
 
-    fn suspend(&mut self, tab: TabId, span: Duration, busy: bool) -> bool {
+    fn suspend(&mut self, tab: TabId, span: Duration, activity: Activity) -> bool {
         if !self.runs(tab) {
             return false;
         }
         let page = &mut self.world.scene_mut().tabs[tab];
-        page.stop_running(busy);
+        page.stop_running(activity);
         let life = page.lives();
-        self.repair_after(span, Repair::Thaw { tab, life, resumed: !busy })
+        self.repair_after(
+            span,
+            Repair::Thaw { tab, life, resumed: activity == Activity::Suspended },
+        )
     }
 
     fn sleep(&mut self, tab: TabId, span: Duration, stands_still: bool) -> bool {
@@ -241,7 +245,7 @@ impl Strike<'_, '_> {
             return false;
         }
         let Scene { env, tabs, .. } = self.world.scene_mut();
-        tabs[tab].stop_running(false);
+        tabs[tab].stop_running(Activity::Suspended);
         let life = tabs[tab].lives();
         let cuts = env.network.paths_of(tab);
         self.world.scene_mut().cut(&cuts);

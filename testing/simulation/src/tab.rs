@@ -78,8 +78,10 @@ pub(crate) struct Alarm {
 
 /// Whether a page runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Activity {
+pub(crate) enum Activity {
     Running,
+    /// It handles presses at once, and everything else waits.
+    Deaf,
     /// Its main thread is busy: presses wait until it is free.
     Busy,
     /// It is hidden, or its machine sleeps: it gets no presses.
@@ -330,10 +332,14 @@ impl Tab {
         self.page.as_ref().is_some_and(|page| page.activity != Activity::Suspended)
     }
 
-    /// The page stops running. If it is only `busy`, it gets the key presses of that time later.
-    pub(crate) fn stop_running(&mut self, busy: bool) {
+    pub(crate) fn is_deaf(&self) -> bool {
+        self.page.as_ref().is_some_and(|page| page.activity == Activity::Deaf)
+    }
+
+    /// The page stops running.
+    pub(crate) fn stop_running(&mut self, activity: Activity) {
         if let Some(page) = &mut self.page {
-            page.activity = if busy { Activity::Busy } else { Activity::Suspended };
+            page.activity = activity;
         }
     }
 

@@ -369,10 +369,12 @@ impl World<'_> {
     /// The user of a tab presses a key.
     pub(crate) fn press(&mut self, tab: TabId, run: u32) {
         let page = &self.scene.tabs[tab];
-        let gets_keys = page.gets_keys();
+        let (is_deaf, gets_keys) = (page.is_deaf(), page.gets_keys());
         let Some((input, next)) = self.users.press(page, run, self.scene.env.now()) else { return };
         self.plan_press(tab, &next);
-        if gets_keys {
+        if is_deaf {
+            self.step(tab, input);
+        } else if gets_keys {
             self.deliver(Delivery::new(tab, input));
         }
     }

@@ -12,6 +12,7 @@ use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use litemap::LiteMap;
 use proof::key::Statement;
@@ -214,6 +215,12 @@ impl Connections {
 
     pub(super) fn handle_socket_closed(&mut self, now: Instant, socket: SocketId) {
         self.signalling.handle_closed(now, socket);
+    }
+
+    /// Extends all time-outs by a span in which this page was deaf.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.signalling.excuse(span);
+        self.links.iter_mut().for_each(|(_, link)| link.excuse(span));
     }
 
     /// The session was woken late, so the page has slept.

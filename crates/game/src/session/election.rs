@@ -23,6 +23,7 @@ mod tests;
 
 use alloc::vec::Vec;
 use core::cmp::Ordering;
+use core::time::Duration;
 
 use protocol::id::{PlayerId, Replica};
 use protocol::peer::{DecodeError, Refusal};
@@ -201,6 +202,13 @@ impl Election {
     /// Stops the election: for good if there is an `ending`, and otherwise while the page is hidden.
     pub(super) fn stop(&mut self, ending: Option<Ending>) {
         self.role = ending.map_or(Role::Unloaded, Role::Ended);
+    }
+
+    /// Extends the wait for another's claim by a span in which this page was deaf.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        if let Role::Searching(discovery) = &mut self.role {
+            discovery.excuse(span);
+        }
     }
 
     /// Records the link that was dialled for an [`Event::Search`].

@@ -222,6 +222,11 @@ impl Membership {
         self.awaited.record_loss(player);
     }
 
+    /// Extends the wait for lost players by a span in which this page was deaf.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.awaited.excuse(span);
+    }
+
     /// The players for whom this host waits before it calls a stage by itself, and until when.
     pub(super) fn awaited(&self, now: Instant) -> Option<(&[PlayerId], Instant)> {
         self.awaited.awaited(now)

@@ -1,13 +1,20 @@
 //! The sleep of the page that the session runs in (the browser's page lifecycle).
 
+use core::time::Duration;
+
 use protocol::time::Instant;
 
+use crate::deafness::Deafness;
+use crate::input::Input;
 use crate::limits;
 
 /// The state of the page, as far as the session knows it.
 #[derive(Clone, Debug)]
 pub(super) struct PageLifecycle {
     called_at: Instant,
+    /// When the last timer or message came.
+    listened_at: Instant,
+    deafness: Deafness,
     woke_at: Option<Instant>,
 }
 
@@ -15,7 +22,9 @@ pub(super) struct PageLifecycle {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Waking {
     /// The session may have missed messages: it was resumed, or the gap was too long for a session with peers.
-    pub(super) was_deaf: bool,
+    pub(super) was_stopped: bool,
+    /// For how long the page could not listen.
+    pub(super) deaf_for: Duration,
     /// The call comes long after the time that the session had asked for, so the page has slept.
     pub(super) is_late: bool,
     /// The page has slept, or has said that it was hidden or offline.
@@ -23,8 +32,8 @@ pub(super) struct Waking {
 }
 
 impl PageLifecycle {
-    pub(super) const fn new(now: Instant) -> Self {
-        Self { called_at: now, woke_at: None }
+    pub(super) fn new(now: Instant) -> Self {
+        Self { called_at: now, listened_at: now, deafness: Deafness::default(), woke_at: None }
     }
 
     /// The shell calls the session, which had asked to be woken at `wake`.
@@ -32,15 +41,26 @@ impl PageLifecycle {
         &mut self,
         now: Instant,
         wake: Option<Instant>,
-        is_resumed: bool,
+        input: &Input,
     ) -> Waking {
+        let (is_resumed, listens) = (matches!(input, Input::Resumed), input.shows_listening());
+        let is_long_ago = |at| at + limits::SLEEP_THRESHOLD < now;
         let called_at = core::mem::replace(&mut self.called_at, now);
-        let was_deaf = is_resumed || now.saturating_since(called_at) > limits::SLEEP_THRESHOLD;
-        if was_deaf {
+        let was_stopped = is_resumed || is_long_ago(called_at);
+        if is_resumed || is_long_ago(self.listened_at) {
             self.woke_at = Some(now);
         }
-        let is_late = wake.is_some_and(|at| at + limits::SLEEP_THRESHOLD < now);
-        Waking { was_deaf, is_late, was_away: is_late || is_resumed }
+        if listens {
+            self.listened_at = now;
+        }
+        let deaf_for = self.deafness.record(now, wake.map(|at| at.max(called_at)), listens);
+        let is_late = wake.is_some_and(is_long_ago);
+        Waking { was_stopped, deaf_for, is_late, was_away: is_late || is_resumed }
+    }
+
+    /// When to wake a session whose next work is due at `wake`.
+    pub(super) fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
+        self.deafness.next_wake(wake)
     }
 
     /// Whether the page has only just woken up, so that inputs from the time of its sleep may still arrive.
@@ -51,7 +71,6 @@ impl PageLifecycle {
 
 #[cfg(test)]
 mod tests {
-    use core::time::Duration;
 
     use super::*;
 
@@ -61,8 +80,9 @@ mod tests {
     #[test]
     fn a_long_time_between_two_calls_is_a_sleep() {
         let call = |time, wake, is_resumed| {
-            let waking = PageLifecycle::new(START).record_call(START + time, wake, is_resumed);
-            [waking.was_deaf, waking.is_late, waking.was_away]
+            let input = if is_resumed { Input::Resumed } else { Input::Tick };
+            let waking = PageLifecycle::new(START).record_call(START + time, wake, &input);
+            [waking.was_stopped, waking.is_late, waking.was_away]
         };
         assert_eq!(call(limits::SLEEP_THRESHOLD, Some(START), false), [false; 3]);
         assert_eq!(call(limits::SLEEP_THRESHOLD + MICRO, Some(START), false), [true; 3]);
@@ -73,8 +93,19 @@ mod tests {
     #[test]
     fn a_page_is_waking_for_some_seconds() {
         let mut page = PageLifecycle::new(START);
-        page.record_call(START, None, true);
+        page.record_call(START, None, &Input::Resumed);
         let end = START + limits::WAKING;
         assert!(page.is_waking(end - MICRO) && !page.is_waking(end));
+    }
+
+    #[test]
+    fn a_page_that_only_takes_presses_is_waking_too() {
+        let press = Input::Press { direction: crate::Direction::Left, at: START };
+        for (input, is_waking) in [(press, true), (Input::Tick, false)] {
+            let (mut page, end) = (PageLifecycle::new(START), START + 2 * limits::SLEEP_THRESHOLD);
+            page.record_call(START + limits::SLEEP_THRESHOLD, None, &input);
+            assert!(!page.record_call(end, None, &Input::Tick).was_stopped);
+            assert_eq!(page.is_waking(end), is_waking);
+        }
     }
 }

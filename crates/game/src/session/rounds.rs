@@ -14,6 +14,7 @@ mod tests;
 mod writers;
 
 use alloc::boxed::Box;
+use core::time::Duration;
 
 use proof::key::{SignedBy, Statement};
 use protocol::id::PlayerId;
@@ -235,6 +236,12 @@ impl Rounds {
                 + since_start
                 + waits.into_iter().flatten().filter(|it| !it.is_zero()).min()?,
         )
+    }
+
+    /// Extends the waits for the others' counts by a span in which this page was deaf.
+    pub(super) fn excuse(&mut self, span: Duration, facts: &Facts) {
+        self.sealing.excuse(span, facts);
+        self.finality.excuse(span);
     }
 
     /// Gives a signature to the commitment that waits for it.

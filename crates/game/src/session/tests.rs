@@ -3,6 +3,7 @@
 //! broken one.
 
 mod connections;
+mod deafness;
 mod handshakes;
 mod hosts;
 mod owners;

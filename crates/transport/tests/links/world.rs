@@ -133,6 +133,20 @@ impl World {
         }
     }
 
+    /// For this long a page takes presses, while its messages and ticks wait. A tick comes first after that.
+    pub(crate) fn be_deaf_ms(&mut self, at: usize, millis: u64) {
+        let end = self.now + Duration::from_millis(millis);
+        while self.now < end {
+            self.now = self.now + STEP;
+            for (to, incoming) in std::mem::take(&mut self.on_their_way) {
+                if to == at { self.send(to, incoming) } else { self.feed(to, incoming) }
+            }
+            self.feed(1 - at, Input::Tick);
+            self.feed(at, Input::Press { direction: game::Direction::Left, at: self.now });
+        }
+        self.feed(at, Input::Tick);
+    }
+
     pub(crate) fn is_joined(&self) -> bool {
         matches!(
             self.pages[GUEST].session.snapshot(self.now).connection,

@@ -3,6 +3,7 @@
 
 use core::time::Duration;
 
+use protocol::stage::{Stage, StageRecord};
 use simulation::{
     Change, Death, Failure, HostLosses, Tally, replay, run, run_observed, run_with_lossy_crowd,
     run_with_only_bad_links, run_with_silent_host, run_without_faults,
@@ -29,7 +30,7 @@ fn no_fault_leads_to_a_violation() {
     }
     let (lies, faults): (Vec<_>, Vec<_>) =
         tally.faults.iter().partition(|(kind, _)| kind.starts_with("byzantine"));
-    assert_eq!(faults.len(), 18, "every kind of fault strikes: {faults:?}");
+    assert_eq!(faults.len(), 19, "every kind of fault strikes: {faults:?}");
     assert!(lies.len() > 20, "{lies:?}");
     assert!(faults.iter().all(|(_, times)| **times > 2), "{faults:?}");
     assert!(tally.relayed > 0 && tally.lost > 0 && tally.doubled > 0 && tally.contradicted > 0);
@@ -80,6 +81,35 @@ fn most_hosts_that_die_in_a_round_are_replaced_within_a_second_and_none_that_liv
     let soon = losses.deaths.iter().filter(is_soon).count();
     assert!(soon > 10 && soon * 2 > losses.deaths.len(), "{losses:?}");
     assert_eq!(losses.false_alarms, 0);
+}
+
+#[test]
+fn a_deaf_page_loses_no_player_and_changes_no_host() {
+    for seed in 0..SEEDS / 4 {
+        let mut first_term = None;
+        let report = simulation::run_with_deaf_page(seed, &mut |observation| {
+            let tab = observation.tabs().nth(observation.changed().0).expect("a tab has changed");
+            let Some(session) = tab.session() else { return };
+            let (state, presence) = (session.state(), session.leadership().presence);
+            if let Some(StageRecord { round, stage: Stage::Round { roster, .. }, .. }) =
+                state.stage()
+                && state.counts(*round).next().is_some()
+            {
+                assert_eq!(
+                    *first_term.get_or_insert(state.host_term()),
+                    state.host_term(),
+                    "seed {seed}"
+                );
+                assert!(roster.iter().all(|it| presence.contains(it)), "seed {seed}");
+            }
+        });
+        assert_no_violation(seed, report.failure);
+        assert!(
+            first_term.is_some() && report.tally.faults.contains_key("page deaf"),
+            "seed {seed}"
+        );
+        assert_eq!((report.tally.refused, report.tally.destroyed), (0, 0), "seed {seed}");
+    }
 }
 
 /// In seed 3259 the host hands over, and its request waits behind a verification. That is no false alarm.

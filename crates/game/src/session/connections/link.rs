@@ -1,6 +1,7 @@
 //! A connection to a peer, from the first offer until it is closed.
 
 use alloc::string::String;
+use core::time::Duration;
 
 use proof::key::Statement;
 use protocol::handshake::{PartHash, Side, hash_description, number_of_restart, prove_restart};
@@ -180,6 +181,12 @@ impl Link {
     /// Whether the link has existed for as long as an attempt at it may take.
     pub(crate) fn is_older_than_an_attempt(&self, now: Instant) -> bool {
         now >= self.started_at + limits::LINK_TIMEOUT
+    }
+
+    /// Extends the time-out by a span in which this page was deaf. The start of the peer's silence moves as far.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.started_at = self.started_at + span;
+        self.restarted_for = self.restarted_for.map(|since| since + span);
     }
 
     /// The time at which the link times out; `None` once its channels are open.

@@ -44,8 +44,8 @@ struct Socket {
     /// Whether the server has registered the player's own address. It is not set for a host address.
     is_open: bool,
     heartbeat_at: Instant,
-    /// Whether the server has sent anything since the last heartbeat.
-    is_heard: bool,
+    /// When the first heartbeat was sent since the server was last heard.
+    silent_since: Option<Instant>,
 }
 
 impl Socket {
@@ -213,14 +213,21 @@ impl Signalling {
         }
         self.retry_host_address(now);
         for socket in self.sockets_mut() {
-            socket.is_heard = true;
+            socket.silent_since = None;
             socket.heartbeat_at = now;
+        }
+    }
+
+    /// Extends the wait for each heartbeat by a span in which this page was deaf.
+    pub(crate) fn excuse(&mut self, span: Duration) {
+        for since in self.sockets_mut().filter_map(|it| it.silent_since.as_mut()) {
+            *since = *since + span;
         }
     }
 
     /// After a late wake-up, treats every socket as alive: silence during sleep proves nothing.
     pub(crate) fn forgive_silence(&mut self) {
-        self.sockets_mut().for_each(|socket| socket.is_heard = true);
+        self.sockets_mut().for_each(|socket| socket.silent_since = None);
     }
 
     /// The page has slept, so the server may have given its host address to another. The address counts as held
@@ -248,7 +255,7 @@ impl Signalling {
         envelope: Envelope<Payload>,
     ) -> Notice {
         for socket in self.sockets_mut().filter(|socket| socket.id == id) {
-            socket.is_heard = true;
+            socket.silent_since = None;
         }
         match envelope.kind {
             Kind::Open => {
@@ -310,7 +317,7 @@ impl Signalling {
         let (mut beats, mut silent) = (Vec::new(), Vec::new());
         for socket in self.sockets_mut().filter(|socket| socket.heartbeat_at <= now) {
             socket.heartbeat_at = now + SIGNAL_HEARTBEAT;
-            if core::mem::take(&mut socket.is_heard) {
+            if now < *socket.silent_since.get_or_insert(now) + SIGNAL_HEARTBEAT {
                 beats.push((socket.id, socket.address));
             } else {
                 silent.push(socket.id);
@@ -435,7 +442,7 @@ impl Signalling {
         // `PeerServer` sends no `OPEN` if it believes that the client's earlier socket is still open.
         self.commands.push(Command::Signal { socket: id, envelope: sign_of_life(address) });
         let heartbeat_at = now + SIGNAL_HEARTBEAT;
-        Socket { id, address, is_open: false, heartbeat_at, is_heard: true }
+        Socket { id, address, is_open: false, heartbeat_at, silent_since: None }
     }
 }
 

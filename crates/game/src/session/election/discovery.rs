@@ -2,6 +2,7 @@
 //! host's place meanwhile.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use protocol::id::PlayerId;
 use protocol::limits::PROTOCOL_VERSION;
@@ -170,6 +171,10 @@ impl Discovery {
             self.patience_until = now + limits::CLAIM_PATIENCE;
         }
         self.line.first() == Some(&me)
+    }
+
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.patience_until = self.patience_until + span;
     }
 
     /// The step that is due, if any.

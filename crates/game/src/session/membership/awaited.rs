@@ -1,6 +1,7 @@
 //! The players for whom a host waits, because they may be about to find it.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
@@ -33,6 +34,10 @@ impl Awaited {
     pub(super) fn wait_for_lost(&mut self, now: Instant) {
         core::mem::take(&mut self.players).into_iter().for_each(|it| self.record_loss(it));
         *self = Self::new(core::mem::take(&mut self.lost), now);
+    }
+
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.until = self.until + span;
     }
 
     pub(super) fn awaited(&self, now: Instant) -> Option<(&[PlayerId], Instant)> {

@@ -4,6 +4,8 @@
 //! The bursts are what an honest peer sends at most during a stall. Its link is closed after some seconds of
 //! silence ([`limits::RELAYED_TIMEOUT`] at most), and everything that it has sent in that time may arrive at once.
 
+use core::time::Duration;
+
 use protocol::gesture::Gesture;
 use protocol::peer::Message;
 use protocol::time::Instant;
@@ -38,6 +40,26 @@ impl Allowance {
             votes: TokenBucket::new(limits::VOTES, now),
             gestures: TokenBucket::new(limits::GESTURES, now),
             reactions: TokenBucket::new(limits::REACTIONS, now),
+        }
+    }
+
+    /// Makes room for what the peer may have sent while this page was deaf.
+    pub(super) fn excuse(&mut self, now: Instant, span: Duration) {
+        let Self {
+            messages,
+            pings,
+            digests,
+            pulls,
+            claims,
+            suspicions,
+            votes,
+            gestures,
+            reactions,
+        } = self;
+        for bucket in
+            [messages, pings, digests, pulls, claims, suspicions, votes, gestures, reactions]
+        {
+            bucket.overfill(now, span);
         }
     }
 

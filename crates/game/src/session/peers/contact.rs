@@ -2,6 +2,7 @@
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use protocol::time::Instant;
 
@@ -108,6 +109,16 @@ impl Contact {
         match &mut self.progress {
             Progress::Established(peer) => Some(peer),
             _ => None,
+        }
+    }
+
+    /// Extends the time-out and the allowances by a span in which this page was deaf.
+    pub(super) fn excuse(&mut self, now: Instant, span: Duration) {
+        self.allowance.excuse(now, span);
+        match &mut self.progress {
+            Progress::Negotiating(_) => {}
+            Progress::Greeting(greeting) => greeting.excuse(span),
+            Progress::Established(peer) => peer.liveness.excuse(span),
         }
     }
 

@@ -1,6 +1,7 @@
 //! The state of a handshake: the hellos and proofs that the two ends of a link have exchanged so far.
 
 use alloc::boxed::Box;
+use core::time::Duration;
 
 use proof::key::Statement;
 use protocol::handshake::{PartHash, Side, Transcript, hash_hello};
@@ -41,6 +42,11 @@ impl Greeting {
     /// Since when the channels have been open.
     pub(crate) fn since(&self) -> Instant {
         self.since
+    }
+
+    /// Extends the time for the handshake by a span in which this page was deaf.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.since = self.since + span;
     }
 
     /// The player that the peer's address names; `None` for a host address.

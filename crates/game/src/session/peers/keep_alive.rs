@@ -85,6 +85,11 @@ impl Peers {
         }
     }
 
+    /// Extends all time-outs and allowances by a span in which this page was deaf.
+    pub(crate) fn excuse(&mut self, now: Instant, span: Duration) {
+        self.contacts.iter_mut().for_each(|(_, contact)| contact.excuse(now, span));
+    }
+
     /// Restarts every peer's timeout, because silence while the machine slept or the page was hidden proves nothing.
     pub(crate) fn forgive_silence(&mut self, now: Instant) {
         for peer in self.contacts.iter_mut().filter_map(|(_, contact)| contact.peer_mut()) {

@@ -131,6 +131,11 @@ impl Liveness {
         self.pinged_at = None;
     }
 
+    /// Leaves a span in which this page was deaf out of the peer's silence.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.silent_since = self.silent_since.map(|since| since + span);
+    }
+
     /// Begins anew, as if the peer had been heard just now. This page woke up, and the peer may be gone.
     pub(crate) fn restart(&mut self, now: Instant) {
         self.record_message(now);

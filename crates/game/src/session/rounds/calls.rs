@@ -103,7 +103,7 @@ impl Rounds {
             return None;
         }
         let record = facts.state().stage()?;
-        let (now, deadline) = (facts.game_time(), span.ends_at + limits::TALLY);
+        let (now, deadline) = (facts.game_time(), self.sealing.deadline(span, limits::TALLY));
         if now < deadline && !stages::unsealed(facts.state(), facts.presence()).is_empty() {
             out.wake_at(facts.clock.local(deadline));
             return None;

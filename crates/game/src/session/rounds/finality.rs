@@ -9,6 +9,7 @@
 //! itself. If such a player returns with presses, the host declares the new scores.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use protocol::commitment::SealHash;
 use protocol::delta::Section;
@@ -54,6 +55,13 @@ impl Finality {
     pub(super) fn record_roster(&mut self, round: RoundId, roster: &[PlayerId]) {
         if self.roster.as_ref().is_none_or(|(of, held)| (*of, held.as_slice()) != (round, roster)) {
             self.roster = Some((round, roster.to_vec()));
+        }
+    }
+
+    /// Extends the wait for missing counts by a span in which this page was deaf.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        if let Some(Shown { last: (_, since), .. }) = &mut self.shown {
+            *since = *since + span;
         }
     }
 

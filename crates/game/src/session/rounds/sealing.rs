@@ -9,6 +9,7 @@
 //! match its hash. The host checks that for all players, and each guest for its host.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use protocol::commitment::SealHash;
 use protocol::id::{PlayerId, Replica};
@@ -36,6 +37,8 @@ pub(super) struct Sealing {
     /// As a guest: the link on which it has sent its hash.
     sent_on: Option<LinkId>,
     revealed: Option<Revealed>,
+    /// As the host: for how long it was deaf since the round's end.
+    deaf_for: Duration,
 }
 
 /// The counts and the host at the moment when this page revealed its count.
@@ -54,6 +57,19 @@ impl Sealing {
             *self = Self { round, ends_at, ..Self::default() };
         }
         self
+    }
+
+    /// A host that was deaf waits longer for hashes and seals. A guest does not, because the others wait for its count.
+    pub(super) fn excuse(&mut self, deaf_for: Duration, facts: &Facts) {
+        if let Some(span) = facts.state().round_span().filter(|_| facts.part.is_host()) {
+            self.of(span).deaf_for +=
+                deaf_for.min(facts.game_time().saturating_since(span.ends_at));
+        }
+    }
+
+    /// When this page will have listened for `wait` after the end of a round.
+    pub(super) fn deadline(&self, span: Span, wait: Duration) -> GameTime {
+        span.ends_at + self.deaf_for + wait
     }
 
     fn has_heard(&self, player: PlayerId) -> bool {
@@ -110,7 +126,7 @@ impl Rounds {
                 self.sealing.sent_on = host_link;
                 out.send(id, Message::SealHash { round, hash });
             }
-            let deadline = facts.clock.local(span.ends_at + limits::REVEAL_AFTER);
+            let deadline = facts.clock.local(self.sealing.deadline(span, limits::REVEAL_AFTER));
             if deadline > facts.now && !self.has_all_hashes(facts) {
                 out.wake_at(deadline);
                 return None;

@@ -1,0 +1,100 @@
+//! A page that takes presses, but no messages or timers, does not count that time against others.
+
+use core::time::Duration;
+
+use protocol::handshake::Side;
+use protocol::peer::Message;
+use protocol::stage::Stage;
+
+use super::script::count;
+use super::{SECOND, Script, address, calling, record, replica, writer};
+use crate::{Command, Direction, Input, Output, Phase, limits};
+
+/// The player presses ten times a second, and nothing is answered. Then the overdue tick comes.
+fn be_deaf(script: &mut Script, secs: u32) {
+    for _ in 0..10 * secs {
+        script.now = script.now + SECOND / 10;
+        script
+            .session
+            .handle_input(script.now, Input::Press { direction: Direction::Left, at: script.now });
+        while let Some(output) = script.session.poll_output() {
+            if let Output::Command(command) = output {
+                script.commands.push(command);
+            }
+        }
+    }
+    script.input(Input::Tick);
+}
+
+#[test]
+fn a_deaf_page_closes_nothing_and_still_notices_a_dead_peer_afterwards() {
+    for (script, peer) in [(Script::host(3), 1), (Script::guest(1, 3), 0)] {
+        let mut script = script.in_round();
+        let link = script.link(peer);
+        script.silent.push(link);
+        let attempts = [7, 8].map(|it| script.attempt(Side::Answerer, address(it)));
+        script.input(Input::LinkUp { link: attempts[1] });
+        be_deaf(&mut script, 12);
+        assert_eq!(count!(script.commands, Command::Close { .. } | Command::CloseSocket { .. }), 0);
+        script.pass(limits::PING_TIMEOUT);
+        assert!(!script.is_open(link));
+        script.pass(limits::LINK_TIMEOUT);
+        assert_eq!(attempts.map(|it| script.is_open(it)), [false; 2]);
+    }
+}
+
+#[test]
+fn deafness_restarts_ice_no_second_time() {
+    let mut script = Script::guest(1, 2);
+    script.silent.push(script.link(0));
+    script.pass(limits::CLOCK_INTERVAL + limits::ICE_RESTART_AFTER);
+    be_deaf(&mut script, 3);
+    assert_eq!(count!(script.commands, Command::MakeOffer { .. }), 1);
+}
+
+#[test]
+fn the_pings_that_waited_for_a_deaf_host_are_no_flood() {
+    let mut script = Script::host(2).in_round();
+    let link = script.link(1);
+    be_deaf(&mut script, 8);
+    (0..300).for_each(|nonce| script.receive(link, Message::Ping { nonce, round_trip_ms: None }));
+    assert_eq!(script.refusals(), []);
+}
+
+#[test]
+fn a_deaf_guest_does_not_skip_the_turn_of_the_successor() {
+    let mut script = Script::guest(2, 3).in_round();
+    script.lose(0);
+    be_deaf(&mut script, 8);
+    assert!(!script.session.is_host());
+    script.pass(limits::CLAIM_PATIENCE);
+    assert!(script.session.is_host());
+}
+
+#[test]
+fn a_deaf_host_listens_for_seals_before_it_calls_the_result() {
+    let mut script = Script::host(2).in_round();
+    script.pass(12 * SECOND);
+    be_deaf(&mut script, 8);
+    script.pass(limits::TALLY - Duration::from_millis(1));
+    assert!(matches!(script.snapshot().phase, Phase::Tally { .. }));
+    script.pass(Duration::from_millis(1));
+    assert!(matches!(script.snapshot().phase, Phase::Result { .. }));
+}
+
+#[test]
+fn a_deaf_host_does_not_lose_patience_with_a_missing_count() {
+    let mut script = Script::host(2);
+    script.merge(&writer(replica(1), 1).entries());
+    script.merge(&calling(record(1, Stage::Result)));
+    be_deaf(&mut script, 13);
+    assert!(script.session.is_result_provisional());
+}
+
+#[test]
+fn a_deaf_new_host_still_waits_for_the_other_guests() {
+    let mut script = Script::guest(1, 3);
+    script.lose(0);
+    be_deaf(&mut script, 8);
+    assert!(script.session.membership.awaited(script.now).is_some());
+}
