@@ -32,9 +32,9 @@ pub(crate) use language::{
 pub(crate) use name::{isolated, name};
 pub(crate) use number::{decimal, team_numbers};
 pub(crate) use pause::{settings, twist_rule, waiting_in_pause};
-pub(crate) use place::{Step, matches_won, own_place, steps, team, team_scores};
+pub(crate) use place::{Step, matches_won, own_place, place_in_a_line, steps, team, team_scores};
 pub(crate) use result::{
-    against_best, award, challenged, in_words, left_out, new_best, why, won_alone,
+    against_best, award, best_before, challenged, in_words, left_out, new_best, why, won_alone,
 };
 pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_summary};
@@ -72,10 +72,13 @@ pub(crate) const fn arrow(side: Direction) -> &'static str {
     }
 }
 
-/// The number of the round, and how many there are.
+/// The number of the round, and how many there are. A single round is named by its length.
 #[must_use]
-pub(crate) fn round_of(round: u8, rounds: u8) -> String {
-    fill_in(words().round_of(), &[], &[round.into(), rounds.into()])
+pub(crate) fn round_of(snapshot: &Snapshot) -> String {
+    match snapshot.settings.rounds() {
+        1 => fill_in(words().single_round(), &[], &[snapshot.round_length().as_secs()]),
+        rounds => fill_in(words().round_of(), &[], &[snapshot.round.into(), rounds.into()]),
+    }
 }
 
 /// The heading that names the winners of the round or the match that has just ended.
@@ -219,6 +222,14 @@ mod tests {
         assert_eq!(listing(&names[..1]), "Ana");
         assert_eq!(listing(&names[..4]), "Ana, Ben, Cid and Dan");
         assert_eq!(listing(&names), "Ana, Ben, Cid and 2 others");
+    }
+
+    #[test]
+    fn a_single_round_is_not_counted() {
+        let mut snapshot = view_model::tests::snapshot(&[("Ana", 4)]);
+        assert_eq!(round_of(&snapshot), "Round 1 of 3");
+        snapshot.settings = snapshot.settings.with_rounds(1);
+        assert_eq!(round_of(&snapshot), "15-second race");
     }
 
     #[test]

@@ -18,6 +18,7 @@ mod pasted;
 mod place;
 mod player;
 mod press_log;
+mod progress;
 mod race;
 mod ranking;
 mod reach;
@@ -46,6 +47,7 @@ pub(crate) use player::{
     all_left, has_won, keep_rows, on_podium, taken_colours, waited_for, winners,
 };
 pub(crate) use press_log::{PlayedRound, PressLog};
+pub(crate) use progress::{Achievement, Progress, course, heavier_side, recent_after};
 pub(crate) use race::{Mood, Race};
 pub(crate) use ranking::{Feat, Row, feat, ranking, standing};
 pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};

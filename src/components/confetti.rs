@@ -14,13 +14,18 @@ const PIECES: u16 = 36;
 pub(crate) fn confetti(snapshot: &Snapshot) -> Html {
     let winners = view_model::winners(snapshot);
     let is_display = snapshot.player(snapshot.me).is_none() && !winners.is_empty();
+    confetti_if(is_display || view_model::has_won(snapshot, winners, snapshot.me))
+}
+
+/// The same for any other reason to celebrate.
+pub(crate) fn confetti_if(is_due: bool) -> Html {
     let piece = |piece: u16| {
         // Multipliers that are coprime to 100 scatter the pieces.
         let style = format!("--x: {}; --t: {}", piece * 37 % 100, piece * 61 % 100);
         html! { <i {style} data-colour={(piece % u16::from(COLOURS)).to_string()} /> }
     };
     html! {
-        if is_display || view_model::has_won(snapshot, winners, snapshot.me) {
+        if is_due {
             <div class="confetti" aria-hidden="true">{ for (0..PIECES).map(piece) }</div>
         }
     }

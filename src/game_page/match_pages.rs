@@ -11,7 +11,7 @@ use super::{GamePage, Msg, entry, sharing};
 use crate::browser::address;
 use crate::memory::person;
 use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
-use crate::view_model::{Company, Page};
+use crate::view_model::{Company, Page, Route};
 
 pub(super) fn draw(
     game: &GamePage,
@@ -40,7 +40,8 @@ pub(super) fn draw(
             html! { <Undecided {snapshot} {on_control} /> }
         }
         Page::Result if shown.company() == Company::Bots => html! {
-            <SoloResult {snapshot} recording={records.recording().clone()} best={records.best()}
+            <SoloResult {snapshot} recording={records.recording().clone()} progress={records.progress().clone()}
+                is_challenge={matches!(address::route(), Route::Challenge(_))}
                 challenge={challenge()} on_again={ctx.link().callback(|_| Msg::Entry(entry::Msg::Again))}
                 friends_label={friends_label(props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
         },
@@ -55,7 +56,8 @@ pub(super) fn draw(
             html! { <Duel {snapshot} on_press={driver.on_press_in_seats()} /> }
         }
         _ => {
-            html! { <Round {snapshot} emphasis={shown.emphasis()} on_press={driver.on_press()} /> }
+            let is_solo = shown.company() == Company::Bots;
+            html! { <Round {snapshot} {is_solo} emphasis={shown.emphasis()} on_press={driver.on_press()} /> }
         }
     }
 }

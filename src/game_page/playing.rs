@@ -104,6 +104,9 @@ impl Playing {
     }
 
     pub(super) fn record(&mut self, score: Option<Score>) {
+        if let (Some(score), Company::Bots) = (score, self.shown.company()) {
+            self.records.compare(score);
+        }
         self.records.record(score, &self.identity.profile);
     }
 

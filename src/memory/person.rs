@@ -17,6 +17,9 @@ const BEST_KEY: &str = "seesaw.best";
 /// Followed by the length of the rounds in seconds.
 const BEST_ROUND_KEY: &str = "seesaw.best-round";
 
+/// Followed by the length of the rounds in seconds. The value is numbers with blanks between them.
+const RECENT_KEY: &str = "seesaw.recent-scores";
+
 /// The profile that this person had last; a suggested name and a random colour if there is none.
 #[must_use]
 pub(crate) fn suggestion() -> Profile {
@@ -69,6 +72,17 @@ pub(crate) fn record_score(secs: u64, balanced: u64) -> Option<Best> {
         Memory::Person.save(&format!("{BEST_KEY}.{secs}"), &balanced.to_string());
     }
     best
+}
+
+/// This person's last scores alone in rounds of `secs` seconds, oldest first.
+pub(crate) fn recent_scores(secs: u64) -> Vec<u64> {
+    let text = Memory::Person.load(&format!("{RECENT_KEY}.{secs}")).unwrap_or_default();
+    text.split(' ').filter_map(|score| score.parse().ok()).collect()
+}
+
+pub(crate) fn remember_recent_scores(secs: u64, scores: &[u64]) {
+    let scores: Vec<_> = scores.iter().map(u64::to_string).collect();
+    Memory::Person.save(&format!("{RECENT_KEY}.{secs}"), &scores.join(" "));
 }
 
 /// Stores the best round of `secs` seconds, packed as a ghost.

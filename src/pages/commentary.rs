@@ -51,10 +51,7 @@ fn playing(snapshot: &Snapshot, is_swapped: bool) -> Html {
         let word = if side == Direction::Left { words().left() } else { words().right() };
         return html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ word }</strong> };
     }
-    let place = text::team_scores(snapshot).or_else(|| {
-        let (place, distance) = text::own_place(snapshot)?;
-        Some(distance.map_or_else(|| place.clone(), |distance| format!("{place}, {distance}")))
-    });
+    let place = text::team_scores(snapshot).or_else(|| text::place_in_a_line(snapshot));
     match place {
         _ if is_swapped => html! { <strong>{ words().sides_swapped() }</strong> },
         Some(place) if !view_model::is_blind(snapshot) => place.into(),

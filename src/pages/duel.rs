@@ -22,7 +22,7 @@ pub(crate) fn Duel(DuelProps { snapshot, on_press }: &DuelProps) -> Html {
     use_language();
     let title = match snapshot.phase {
         Phase::Lobby => words().duel_start().into(),
-        _ => text::round_of(snapshot.round, snapshot.settings.rounds()),
+        _ => text::round_of(snapshot),
     };
     let clock = match snapshot.phase {
         Phase::Countdown { left } => Some((words().countdown(), view_model::count(left))),

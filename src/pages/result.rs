@@ -74,7 +74,7 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
 }
 
 /// The sheet with all numbers of a round.
-pub(super) fn round_details(snapshot: &Rc<Snapshot>, recording: &Recording) -> Html {
+fn round_details(snapshot: &Rc<Snapshot>, recording: &Recording) -> Html {
     let Phase::Result { winners, last } = &snapshot.phase else { return Html::default() };
     html! {
         <Sheet name={words().all_scores()} class="numbers" button_class="quiet">

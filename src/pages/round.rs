@@ -19,11 +19,16 @@ pub(crate) struct RoundProps {
     pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) emphasis: Emphasis,
     pub(crate) on_press: Callback<Press>,
+    /// Whether the opponents are bots or ghosts, against whom nobody plays for a pot.
+    #[prop_or_default]
+    pub(crate) is_solo: bool,
 }
 
 /// The clock, the race, this player's seesaw and the paddles.
 #[component]
-pub(crate) fn Round(&RoundProps { ref snapshot, emphasis, ref on_press }: &RoundProps) -> Html {
+pub(crate) fn Round(
+    &RoundProps { ref snapshot, emphasis, ref on_press, is_solo }: &RoundProps,
+) -> Html {
     use_language();
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);
@@ -41,7 +46,9 @@ pub(crate) fn Round(&RoundProps { ref snapshot, emphasis, ref on_press }: &Round
                     }
                 </p>
                 <Clock {time} />
-                { stake(snapshot) }
+                if !is_solo {
+                    { stake(snapshot) }
+                }
             </div>
             <Sand left={time.remaining_permille(snapshot.round_length())} />
             <Stage ..StageProps::of(snapshot, emphasis.race) />
@@ -93,7 +100,7 @@ pub(super) fn round_on_tv(snapshot: &Snapshot, race: Race) -> Html {
 
 /// The heading with the number of the round, and this player's team.
 fn title(snapshot: &Snapshot, team: Option<&str>) -> Html {
-    let mut round = text::round_of(snapshot.round, snapshot.settings.rounds());
+    let mut round = text::round_of(snapshot);
     round.extend(team.into_iter().flat_map(|team| [" · ", team]));
     html! { <div class="title"><h1 tabindex="-1">{ round }</h1>{ dots(snapshot) }</div> }
 }

@@ -2,20 +2,23 @@
 
 use std::rc::Rc;
 
-use game::{Phase, Snapshot};
+use game::{Phase, PlayerSnapshot, Snapshot};
 use yew::prelude::*;
 
-use super::result::round_details;
-use crate::components::{Frame, Standing, character, confetti, use_language};
+use crate::components::{
+    Column, Frame, ScoreTable, Sheet, character, confetti_if, course_beside_best, facts, keycaps,
+    recent_scores, round_chart, use_language,
+};
 use crate::text::{self, words};
-use crate::view_model::{Best, Mood, Page, Recording};
+use crate::view_model::{self, Achievement, Mood, Page, Progress, Recording};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct SoloResultProps {
     pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) recording: Recording,
-    /// This person's best score; `None` if the person has never scored.
-    pub(crate) best: Option<Best>,
+    pub(crate) progress: Progress,
+    /// Whether the opponent was a friend's round. Bots follow the player's pace, so who wins against them says little.
+    pub(crate) is_challenge: bool,
     /// The way to challenge a friend with this round.
     pub(crate) challenge: Html,
     pub(crate) on_again: Callback<MouseEvent>,
@@ -28,34 +31,79 @@ pub(crate) struct SoloResultProps {
 #[component]
 pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
     use_language();
-    let SoloResultProps { snapshot, recording, best, .. } = props;
+    let SoloResultProps { snapshot, recording, progress, .. } = props;
     let (Phase::Result { winners, .. }, Some(me)) = (&snapshot.phase, snapshot.player(snapshot.me))
     else {
         return Html::default();
     };
-    let mood = if winners.contains(&me.id) { Mood::Glad } else { Mood::Calm };
-    let line = match best {
-        Some(best) if me.balanced > 0 => text::against_best(me.balanced, *best),
-        _ => words().smaller_counts().into(),
+    let (achievement, has_won) = (progress.achievement(), winners.contains(&me.id));
+    let celebrates = has_won || matches!(achievement, Achievement::NewBest(_));
+    let mood = match achievement {
+        Achievement::NoScore => Mood::Worried,
+        Achievement::Lacks(_) if !has_won => Mood::Calm,
+        _ => Mood::Glad,
     };
+    let heading = match props.is_challenge {
+        true => text::won_alone(snapshot, winners),
+        false => text::against_best(progress),
+    };
+    let place = text::place_in_a_line(snapshot).filter(|_| me.balanced > 0);
     html! {
         <Frame page={Page::Result}>
-            <div class="title"><h1 tabindex="-1">{ text::won_alone(snapshot, winners) }</h1></div>
-            <p class="own-score">
-                { character(me.colour, mood) }
-                <span>{ words().score() }{ " " }<strong>{ me.balanced }</strong></span>
-            </p>
-            <div class="verdict"><p class="feat">{ line }</p></div>
-            <div class="actions">
-                <button class="primary" onclick={&props.on_again}>{ words().play_again() }</button>
-                <button onclick={&props.on_friends}>{ props.friends_label }</button>
-                <div class="links">
-                    { round_details(snapshot, recording) }
-                    { props.challenge.clone() }
+            <div class="solo" data-colour={u8::from(me.colour).to_string()}>
+                <div class="title"><h1 tabindex="-1">{ heading }</h1></div>
+                <div class="own-score">
+                    { character(me.colour, mood) }
+                    <p>
+                        <span class="said">{ words().score() }{ " " }</span>
+                        <strong>{ me.balanced }</strong>
+                        if let Achievement::NewBest(by) = achievement {
+                            <b>{ format!("+{by}") }</b>
+                        }
+                        <span class="best">{ text::best_before(progress) }</span>
+                    </p>
                 </div>
+                <p class="hint">{ place.unwrap_or_else(|| words().smaller_counts().into()) }</p>
+                { figures(snapshot, me, progress) }
+                <div class="actions">
+                    <button class="primary" onclick={&props.on_again}>{ words().play_again() }</button>
+                    <button onclick={&props.on_friends}>{ props.friends_label }</button>
+                    <div class="links">
+                        { all_scores(snapshot, recording) }
+                        { props.challenge.clone() }
+                    </div>
+                </div>
+                { course_beside_best(progress, snapshot.round_length().as_secs()) }
             </div>
-            <Standing {snapshot} />
-            { confetti(snapshot) }
+            { confetti_if(celebrates) }
         </Frame>
+    }
+}
+
+/// The pace, the presses without a partner, and the last scores.
+fn figures(snapshot: &Snapshot, me: &PlayerSnapshot, progress: &Progress) -> Html {
+    let pace = view_model::pace_tenths(me, snapshot.round_length());
+    let wasted = match view_model::heavier_side(me) {
+        None => words().wasted()[0].into(),
+        Some(side) => text::fill(words().wasted()[1], &[text::arrow(side)]),
+    };
+    html! {
+        <dl class="figures">
+            <div><dt>{ words().pace() }</dt><dd>{ text::decimal(pace) }</dd></div>
+            <div><dt>{ keycaps(&wasted) }</dt><dd>{ me.value.unsigned_abs() }</dd></div>
+            <div><dt>{ words().last_scores() }</dt><dd>{ recent_scores(&progress.recent) }</dd></div>
+        </dl>
+    }
+}
+
+/// The sheet with everybody's numbers. No match follows, so it has neither pot nor points.
+fn all_scores(snapshot: &Rc<Snapshot>, recording: &Recording) -> Html {
+    let columns: &[_] = &[Column::Left, Column::Right, Column::Balanced];
+    html! {
+        <Sheet name={words().all_scores()} class="numbers" button_class="quiet">
+            <ScoreTable {snapshot} label={words().results()} {columns} />
+            { facts(snapshot) }
+            { round_chart(snapshot, recording) }
+        </Sheet>
     }
 }

@@ -46,6 +46,13 @@ pub(crate) fn own_place(snapshot: &Snapshot) -> Option<(String, Option<String>)>
     Some((said, distance(snapshot, me, &place)))
 }
 
+/// Both parts of [`own_place`] in one line.
+#[must_use]
+pub(crate) fn place_in_a_line(snapshot: &Snapshot) -> Option<String> {
+    let (place, distance) = own_place(snapshot)?;
+    Some(distance.map_or_else(|| place.clone(), |distance| format!("{place}, {distance}")))
+}
+
 /// A player's distance to its nearest rival, "4 behind Ana", or what has decided a tie between them.
 pub(super) fn distance(
     snapshot: &Snapshot,
@@ -170,8 +177,7 @@ mod tests {
     use crate::view_model::tests::snapshot;
 
     fn own(snapshot: &Snapshot) -> String {
-        let (place, distance) = own_place(snapshot).unwrap_or_default();
-        [place].into_iter().chain(distance).collect::<Vec<_>>().join(", ")
+        place_in_a_line(snapshot).unwrap_or_default()
     }
 
     fn ranked(players: &[(&str, u64)], ranks: &[u32]) -> Snapshot {

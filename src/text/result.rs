@@ -6,7 +6,7 @@ use protocol::id::PlayerId;
 use super::place::names;
 use super::{fill, fill_in, isolated, name, round_won, words};
 use crate::view_model::chart::Leader;
-use crate::view_model::{Award, Best};
+use crate::view_model::{Achievement, Award, Best, Progress};
 
 /// The sentences for the details of a round: why its winners won, what they won, and how many presses came late.
 #[must_use]
@@ -29,7 +29,7 @@ pub(crate) fn left_out(snapshot: &Snapshot) -> Option<String> {
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-/// The heading after a round against bots. It says "you" for the player, who may not know their generated name.
+/// The heading after a challenge. It says "you" for the player, who may not know their generated name.
 #[must_use]
 pub(crate) fn won_alone(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     match &names(snapshot, winners)[..] {
@@ -41,12 +41,22 @@ pub(crate) fn won_alone(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
 
 /// How a score compares with the person's best one.
 #[must_use]
-pub(crate) fn against_best(score: u64, best: Best) -> String {
-    match best.balanced.saturating_sub(score) {
-        _ if best.new => words().new_best().into(),
-        0 => fill_in(words().your_best(), &[], &[best.balanced]),
-        short => fill_in(words().to_beat_best(), &[], &[best.balanced, short + 1]),
+pub(crate) fn against_best(progress: &Progress) -> String {
+    match progress.achievement() {
+        Achievement::NoScore => words().takes_both_sides().into(),
+        Achievement::FirstScore => words().first_score().into(),
+        Achievement::NewBest(_) => words().new_best().into(),
+        Achievement::Matched => words().best_matched().into(),
+        Achievement::Lacks(more) => fill_in(words().to_beat_best(), &[], &[more]),
     }
+}
+
+/// The best score that a round is compared with; `None` if there is none.
+#[must_use]
+pub(crate) fn best_before(progress: &Progress) -> Option<String> {
+    let &Progress { score, best_before, .. } = progress;
+    let template = if score > best_before { words().best_before() } else { words().your_best() };
+    (best_before > 0).then(|| fill_in(template, &[], &[best_before]))
 }
 
 /// The sentence of an award for the player of this name.
@@ -167,9 +177,16 @@ mod tests {
 
     #[test]
     fn a_lone_player_is_told_what_beats_its_best() {
-        let best = Best { balanced: 47, new: false };
-        assert_eq!(against_best(41, best), "Your best is 47: 7 more beats it");
-        assert_eq!(against_best(47, best), "Your best: 47");
-        assert_eq!(against_best(47, Best { new: true, ..best }), "New personal best");
+        for (score, before, heading, best) in [
+            (41, 47, "7 more beats your best", Some("Your best: 47")),
+            (47, 47, "You matched your best", Some("Your best: 47")),
+            (48, 47, "New personal best", Some("Old best: 47")),
+            (0, 47, "It takes both sides", Some("Your best: 47")),
+            (31, 0, "Your first score. Now beat it!", None),
+        ] {
+            let progress = Progress { score, best_before: before, ..Progress::default() };
+            assert_eq!(against_best(&progress), heading);
+            assert_eq!(best_before(&progress).as_deref(), best);
+        }
     }
 }

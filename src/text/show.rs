@@ -61,7 +61,7 @@ pub(crate) fn title(snapshot: Option<&Snapshot>, knocker: Option<&str>) -> Strin
             words().you_start_late().into()
         }
         (Some((snapshot, Phase::Playing { .. })), _) => {
-            format!("{} {}", words().go(), round_of(snapshot.round, snapshot.settings.rounds()))
+            format!("{} {}", words().go(), round_of(snapshot))
         }
         (_, Some(knocker)) => fill(words().knocks(), &[knocker]),
         _ => return words().title().into(),

@@ -186,6 +186,8 @@ catalogue::catalogue! {
         you_chose_to_watch: "You are watching. After the round you can choose to play",
         /// 0 is a round, 1 how many there are.
         round_of: "Round {0} of {1}",
+        /// In place of that, in a match of one round; 0 is a number.
+        single_round: "{0}-second race",
         /// In the title of the tab; 0 is a number.
         round_starts_in: "The round starts in {0}",
         results: "Results",
@@ -226,7 +228,7 @@ catalogue::catalogue! {
         one_wins_round: "{0} wins round {1}",
         /// 0 are names.
         several_win_round: "{0} win round {1}",
-        /// The heading after a round against bots; 0 is a name.
+        /// The heading after a challenge; 0 is a name.
         one_wins: "{0} wins",
         /// Why a player won; 0 is the balanced count, 1 the count of ←, 2 of →, 3 the pot.
         one_takes_pot: "A score of {0} (←\u{202f}{1},\u{a0}→\u{202f}{2}) takes the pot of {3} as points.",
@@ -251,8 +253,21 @@ catalogue::catalogue! {
         mechanical: "Presses a second, as regular as a machine’s",
         most_even: "Most even player",
         new_best: "New personal best",
-        /// 0 is the best score, 1 how much more it takes to beat it.
-        to_beat_best: "Your best is {0}: {1} more beats it",
+        /// 0 is how much more it takes to beat the best score.
+        to_beat_best: "{0} more beats your best",
+        first_score: "Your first score. Now beat it!",
+        best_matched: "You matched your best",
+        /// The heading above a score of 0.
+        takes_both_sides: "It takes both sides",
+        /// 0 is the best score before a new one.
+        best_before: "Old best: {0}",
+        /// Below a number.
+        pace: "presses a second",
+        /// Below a number of presses without a partner: if it is 0, and with the arrow of their side.
+        wasted: ["presses wasted", "wasted on {0}"],
+        last_scores: "your last scores",
+        /// The name of a line in a chart.
+        this_round: "This round",
         /// One thing about a player’s round. The placeholders are numbers; in the second text 0 is an arrow.
         feats: [
             "Presses on red: {0}",

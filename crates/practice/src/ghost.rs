@@ -117,7 +117,8 @@ impl Ghost {
     }
 
     /// The press with this index, and its time since the round began; `None` after the last.
-    pub(crate) fn press(&self, index: usize) -> Option<(Duration, Direction)> {
+    #[must_use]
+    pub fn press(&self, index: usize) -> Option<(Duration, Direction)> {
         let Press { tick, direction } = *self.presses.get(index)?;
         Some((Duration::from_millis(u64::from(tick) * TICK_MS), direction))
     }

@@ -22,7 +22,7 @@ fn a_lone_visitor_plays(device: Device) -> Result<()> {
         let rows = ana.result().await?.rows().await?;
         let bots = rows.iter().filter(|row| row.player.starts_with("Bot ")).count();
         ensure!((rows.len(), bots) == (4, 3), "{rows:?}");
-        ana.wait_for_text("Your best: 4").await?;
+        ana.wait_for_text("Your first score").await?;
 
         ana.browser().click(Role::Button, "Play again").await?;
         ana.countdown().await?;

@@ -23,7 +23,7 @@ fn keys_count_wherever_the_focus_is() -> Result<()> {
         ana.press(Left, 1).await?;
         round.wait_for_score("Ana", Score::of(2, 2)).await?;
         for (role, name) in [
-            (Role::Heading, "Round 1 of 1"),
+            (Role::Heading, "15-second race"),
             (Role::Image, "Seesaw"),
             (Role::List, "Scores"),
             (Role::Timer, "Time left"),
