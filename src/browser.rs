@@ -21,6 +21,7 @@ pub(crate) mod lab;
 pub(crate) mod language;
 pub(crate) mod motion;
 pub(crate) mod online;
+pub(crate) mod onward;
 mod paddles;
 pub(crate) mod page_lifecycle;
 pub(crate) mod random;

@@ -35,6 +35,7 @@ use self::door::Door;
 use self::entry::Entry;
 use self::guards::Guards;
 use self::notices::Notices;
+use self::playing::Playing;
 use self::surroundings::Surroundings;
 use crate::browser::focus::PageFocus;
 use crate::browser::{self, address};
@@ -202,7 +203,11 @@ impl Component for GamePage {
         self.page_focus.after_drawing(page);
         browser::set_title(&text::title(snapshot, knock.as_ref().map(|it| it.name.as_str())));
         if let Some(guards) = &mut self.guards {
-            guards.page_drawn(page, snapshot, knock.map(|it| it.number));
+            guards.page_drawn(
+                page,
+                self.entry.playing().map(Playing::shown),
+                knock.map(|it| it.number),
+            );
         }
     }
 

@@ -13,6 +13,7 @@ mod facts;
 mod fingers;
 mod movement;
 mod news;
+mod onward;
 mod page;
 mod pasted;
 mod place;
@@ -40,6 +41,7 @@ pub(crate) use facts::{even_permille, fastest, is_faster_than_hands, most_even, 
 pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
 pub(crate) use movement::{Motion, Movement};
 pub(crate) use news::News;
+pub(crate) use onward::{Onward, PAUSE_MS};
 pub(crate) use page::Page;
 pub(crate) use pasted::{Pasted, has_relay_parameter};
 pub(crate) use place::{Gap, Place, TieBreak, place_of};

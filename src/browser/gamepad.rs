@@ -25,6 +25,9 @@ const LEFT: [usize; 4] = [14, 4, 6, 2];
 /// the right.
 const RIGHT: [usize; 4] = [15, 5, 7, 1];
 
+/// The buttons with which games go on: the lowest of the four on the right, and Start.
+const CONFIRM: [usize; 2] = [0, 9];
+
 /// The dead zone: an axis counts as pushed once it is further than this from zero.
 const PUSHED: f64 = 0.5;
 
@@ -38,6 +41,15 @@ struct Reading {
     buttons: Vec<bool>,
     axes: Vec<f64>,
     is_standard: bool,
+}
+
+impl Reading {
+    /// Lets a button of [`CONFIRM`] stand for both sides.
+    fn confirm_with_both_sides(&mut self) {
+        if CONFIRM.iter().any(|&at| self.buttons.get(at) == Some(&true)) {
+            self.buttons.fill(true);
+        }
+    }
 }
 
 /// What is known of one gamepad from its earlier readings.
@@ -80,13 +92,39 @@ impl Pad {
     }
 }
 
-/// A callback that receives a gamepad's index among the connected gamepads, and its press.
+/// What tells a gamepad from the others: its index in the browser's list, and its model.
+type Device = (usize, String);
+
+/// The gamepads by their numbers. A gamepad keeps its number, and so its player, whichever others come and go.
+#[derive(Default)]
+struct Pads(Vec<(Device, Pad)>);
+
+impl Pads {
+    /// The number of one of the `connected` gamepads. A new one replaces one that is gone, if possible of its model.
+    fn number(&mut self, device: &Device, connected: &[Device]) -> usize {
+        if let Some(number) = self.0.iter().position(|(known, _)| known == device) {
+            return number;
+        }
+        let gone =
+            self.0.iter_mut().enumerate().filter(|(_, (known, _))| !connected.contains(known));
+        let new = (device.clone(), Pad::default());
+        if let Some((number, place)) = gone.min_by_key(|(_, ((_, model), _))| *model != device.1) {
+            *place = new;
+            return number;
+        }
+        self.0.push(new);
+        self.0.len() - 1
+    }
+}
+
+/// A callback that receives a gamepad's number, and its press.
 type OnPress = Rc<dyn Fn((usize, Press))>;
 
 /// Listens to the gamepads only while they are wanted. While a page listens, Chromium polls the system hundreds of
 /// times a second, which costs more than an idle page does.
 pub(crate) struct Gamepads {
     press: OnPress,
+    confirms: bool,
     listeners: RefCell<Option<[EventListener; 2]>>,
 }
 
@@ -94,7 +132,12 @@ impl Gamepads {
     /// `press` will get the number of the gamepad, from 0, and its press.
     #[must_use]
     pub(crate) fn new(press: impl Fn((usize, Press)) + 'static) -> Self {
-        Self { press: Rc::new(press), listeners: RefCell::default() }
+        Self { press: Rc::new(press), confirms: false, listeners: RefCell::default() }
+    }
+
+    /// Also reports the buttons with which games go on, as a press of both sides.
+    pub(crate) fn confirming(self) -> Self {
+        Self { confirms: true, ..self }
     }
 
     /// Starts to listen, or stops.
@@ -108,6 +151,7 @@ impl Gamepads {
     fn listen(&self) -> [EventListener; 2] {
         let (reading, press) =
             (Rc::new(RefCell::<Option<Interval>>::default()), Rc::clone(&self.press));
+        let (pads, confirms) = (Rc::default(), self.confirms);
         let update = move || {
             let mut reading = reading.borrow_mut();
             if connected().next().is_none() {
@@ -117,7 +161,7 @@ impl Gamepads {
                 paddles::set_held(Direction::Right, false);
             } else if reading.is_none() {
                 // One reading covers all gamepads.
-                *reading = Some(read(Rc::clone(&press)));
+                *reading = Some(read(Rc::clone(&pads), confirms, Rc::clone(&press)));
             }
         };
         // The connection event fires only once per gamepad, and may have fired before this listener existed.
@@ -127,13 +171,17 @@ impl Gamepads {
 }
 
 /// Reads the buttons until the interval is dropped.
-fn read(press: OnPress) -> Interval {
-    let mut pads: Vec<Pad> = Vec::new();
+fn read(pads: Rc<RefCell<Pads>>, confirms: bool, press: OnPress) -> Interval {
     Interval::new(INTERVAL_MS, move || {
-        let readings: Vec<_> = connected().map(|gamepad| reading(&gamepad)).collect();
-        pads.resize(readings.len(), Pad::default());
-        for (number, (pad, reading)) in pads.iter_mut().zip(&readings).enumerate() {
-            for (direction, down) in pad.read(reading) {
+        let (devices, gamepads): (Vec<_>, Vec<_>) = connected().unzip();
+        let mut pads = pads.borrow_mut();
+        for (device, mut reading) in devices.iter().zip(gamepads.iter().map(reading)) {
+            if confirms {
+                reading.confirm_with_both_sides();
+            }
+            let number = pads.number(device, &devices);
+            let (_, pad) = &mut pads.0[number];
+            for (direction, down) in pad.read(&reading) {
                 paddles::set_held(direction, down);
                 if down {
                     press((number, (direction, clock::time_stamp())));
@@ -144,9 +192,12 @@ fn read(press: OnPress) -> Interval {
 }
 
 /// The gamepads that are connected. The browser's list has empty places.
-fn connected() -> impl Iterator<Item = JsValue> {
+fn connected() -> impl Iterator<Item = (Device, JsValue)> {
     let gamepads = browser::window().navigator().get_gamepads().unwrap_or_default();
-    gamepads.iter().filter(JsValue::is_object).collect::<Vec<_>>().into_iter()
+    let model =
+        |gamepad: &JsValue| browser::property(gamepad, "id").as_string().unwrap_or_default();
+    let present = gamepads.into_iter().enumerate().filter(|(_, gamepad)| gamepad.is_object());
+    present.map(move |(index, gamepad)| ((index, model(&gamepad)), gamepad))
 }
 
 fn reading(gamepad: &JsValue) -> Reading {
@@ -181,6 +232,20 @@ mod tests {
         assert_eq!(of_buttons(&[&[14], &[14, 4], &[4], &[], &[4]]), [Left, Left]);
         assert_eq!(of_buttons(&[&[6, 7]]), [Left, Right]);
         assert_eq!(of_buttons(&[&[0, 3, 8, 9]]), [], "buttons for other things");
+    }
+
+    #[test]
+    fn a_gamepad_keeps_its_player_when_others_drop_out_and_return() {
+        let mut pads = Pads::default();
+        let mut numbers = |connected: &[(usize, &str)]| {
+            let all: Vec<Device> =
+                connected.iter().map(|&(at, model)| (at, model.into())).collect();
+            all.iter().map(|device| pads.number(device, &all)).collect::<Vec<_>>()
+        };
+        assert_eq!(numbers(&[(0, "grey"), (2, "red")]), [0, 1]);
+        assert_eq!(numbers(&[(2, "red")]), [1]);
+        assert_eq!(numbers(&[(2, "red"), (3, "spare")]), [1, 0]);
+        assert_eq!(numbers(&[(0, "red")]), [1], "both were gone, and the second is back first");
     }
 
     #[test]

@@ -24,6 +24,8 @@ struct KeyDown {
     /// Whether Ctrl, Alt or Meta is held, so that the key is a shortcut of the browser or the
     /// system.
     shortcut: bool,
+    /// Whether the key writes a visible character, with which Firefox may begin a search.
+    writes: bool,
     focus: Focus,
 }
 
@@ -49,6 +51,7 @@ impl KeyDown {
             code: code_of(event),
             repeat: event.repeat(),
             shortcut: event.ctrl_key() || event.alt_key() || event.meta_key(),
+            writes: event.key().trim().chars().count() == 1,
             focus: target.map_or(Focus::Free, |target| Focus::of(target, by_pointer)),
         }
     }
@@ -114,10 +117,14 @@ impl HeldKeys {
     /// A key went down; `in_round` says whether a round runs.
     fn down(&mut self, key: KeyDown, in_round: bool) -> Verdict {
         const NOTHING: Verdict = Verdict { press: None, prevent_default: false };
-        let Some(direction) = key.direction else { return NOTHING };
         if key.shortcut || (key.focus == Focus::Field && !in_round) {
             return NOTHING;
         }
+        let Some(direction) = key.direction else {
+            // A finger that slips to the next letter must not lose the keyboard to a search.
+            let prevent_default = in_round && key.writes && key.focus != Focus::Field;
+            return Verdict { press: None, prevent_default };
+        };
         // Some systems repeat a held key without setting `repeat`. Only the last key repeats, so a `keydown` of an
         // earlier key is a new press whose `keyup` was lost.
         let is_last = self.0.last().is_some_and(|held| is_same(held, &key.code, Some(direction)));
@@ -126,7 +133,7 @@ impl HeldKeys {
             self.up(&key.code, Some(direction));
             self.0.push((key.code, direction));
         }
-        let prevent_default = in_round || key.focus == Focus::ClickedChoice;
+        let prevent_default = in_round || key.writes || key.focus == Focus::ClickedChoice;
         Verdict { press: first.then_some(direction), prevent_default }
     }
 
@@ -253,6 +260,7 @@ mod tests {
             code: "ArrowRight".into(),
             repeat: false,
             shortcut: false,
+            writes: false,
             focus: Focus::Free,
         }
     }
@@ -304,7 +312,19 @@ mod tests {
     }
 
     #[test]
-    fn the_default_action_is_prevented_only_while_a_round_runs() {
+    fn a_letter_that_plays_starts_no_search_nor_does_any_letter_in_a_round() {
+        let is_prevented = |direction, focus, in_round| {
+            let letter = KeyDown { direction, focus, writes: true, ..right() };
+            HeldKeys::default().down(letter, in_round).prevent_default
+        };
+        assert!(is_prevented(Some(Direction::Right), Focus::Free, false));
+        assert!(!is_prevented(Some(Direction::Right), Focus::Field, false));
+        assert!(is_prevented(None, Focus::Free, true));
+        assert!(!is_prevented(None, Focus::Free, false));
+    }
+
+    #[test]
+    fn the_default_action_of_an_arrow_is_prevented_only_while_a_round_runs() {
         for in_round in [true, false] {
             let verdict = HeldKeys::default().down(right(), in_round);
             assert_eq!(verdict.prevent_default, in_round);

@@ -9,12 +9,10 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 
 use crate::browser::{self, clock};
+use crate::view_model::PAUSE_MS;
 
 /// The attribute of the root element that the style sheet obeys.
 const ASLEEP: &str = "data-asleep";
-
-/// The pause after which the page wakes, in milliseconds. The slowest players tap twice a second.
-const PAUSE_MS: u32 = 700;
 
 /// The events that show a busy pointer. An iPhone may report a tap by its end alone.
 const INPUT: [&str; 3] = ["pointerdown", "pointerup", "touchend"];
@@ -37,11 +35,15 @@ impl Sleep {
         let watcher = Rc::clone(&shared);
         let listeners = browser::listen(INPUT, move || {
             watcher.last_input_ms.set(Some(clock::time_stamp()));
-            if browser::root().has_attribute(ASLEEP) {
-                watcher.sleep();
-            }
+            watcher.prolong();
         });
         Self { shared, _listeners: listeners }
+    }
+
+    /// A function that keeps a sleeping page asleep, for other input than that of pointers.
+    pub(crate) fn prolonger(&self) -> impl Fn() + Clone + use<> {
+        let shared = Rc::clone(&self.shared);
+        move || shared.prolong()
     }
 
     /// Call this when controls have appeared or moved. The page sleeps if a pointer was active a moment ago. It also
@@ -55,6 +57,12 @@ impl Sleep {
 }
 
 impl Shared {
+    fn prolong(&self) {
+        if browser::root().has_attribute(ASLEEP) {
+            self.sleep();
+        }
+    }
+
     fn sleep(&self) {
         browser::mark_root(ASLEEP, true);
         self.wakes.replace(Some(Timeout::new(PAUSE_MS, || browser::mark_root(ASLEEP, false))));

@@ -1,11 +1,14 @@
-//! Guards against unintended input: a tap on a button that has just appeared, and Back during a match.
+//! Guards against unintended input: a tap on a button that has just appeared, presses that run on after a round, and
+//! Back during a match.
 
-use game::{Snapshot, StartGate};
+use game::StartGate;
 use yew::Callback;
 
 use crate::browser::back::BackGuard;
+use crate::browser::onward::OnwardKeys;
 use crate::browser::sleep::Sleep;
-use crate::view_model::Page;
+use crate::memory::preferences;
+use crate::view_model::{Company, Page, Shown};
 
 /// The state that determines which buttons a page has, and where they are.
 #[derive(Clone, Copy, PartialEq)]
@@ -21,6 +24,7 @@ struct Controls {
 /// The guards of a player's page.
 pub(super) struct Guards {
     sleep: Sleep,
+    onward: OnwardKeys,
     back: BackGuard,
     controls: Option<Controls>,
     /// Whether the player has pressed Back during a match, and has not yet confirmed or cancelled leaving.
@@ -30,7 +34,13 @@ pub(super) struct Guards {
 impl Guards {
     pub(super) fn new(on_back: Callback<()>) -> Self {
         let back = BackGuard::new(move || on_back.emit(()));
-        Self { sleep: Sleep::new(), back, controls: None, asks_to_leave: false }
+        Self {
+            sleep: Sleep::new(),
+            onward: OnwardKeys::new(),
+            back,
+            controls: None,
+            asks_to_leave: false,
+        }
     }
 
     pub(super) const fn asks_to_leave(&self) -> bool {
@@ -42,14 +52,19 @@ impl Guards {
     }
 
     /// To be called after each drawing.
-    pub(super) fn page_drawn(
-        &mut self,
-        page: Page,
-        snapshot: Option<&Snapshot>,
-        knock: Option<u32>,
-    ) {
+    pub(super) fn page_drawn(&mut self, page: Page, shown: Option<&Shown>, knock: Option<u32>) {
         let page = page.heading_of();
         self.back.set_armed(matches!(page, Page::Playing | Page::Result));
+        if self.controls.is_none_or(|before| before.page != page) {
+            let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
+            let extra_keys = if is_duel { || true } else { preferences::wants_extra_keys };
+            self.onward.page_appears(
+                matches!(page, Page::Result | Page::Podium),
+                extra_keys,
+                &self.sleep,
+            );
+        }
+        let snapshot = shown.and_then(Shown::snapshot);
         let has_pause = snapshot.is_some_and(|snapshot| snapshot.next_in.is_some());
         let start = snapshot.map(|snapshot| snapshot.start);
         let now = Controls { page, start, has_pause, knock, asks_to_leave: self.asks_to_leave };

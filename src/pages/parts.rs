@@ -6,7 +6,7 @@ use game::{Control, Phase, Snapshot};
 use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
-use crate::components::{Lasting, SnapshotProps, use_language};
+use crate::components::{Lasting, SnapshotProps, keycaps, use_language};
 use crate::text::{self, words};
 use crate::view_model;
 
@@ -47,10 +47,19 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
     let voters = view_model::waited_for(snapshot).count();
     let me = view_model::waited_for(snapshot).find(|player| player.id == snapshot.me);
     let spectator = profile(snapshot).filter(|it| it.participation == Participation::Spectator);
+    // In the lobby the keys warm up.
+    let shortcut = (snapshot.phase != Phase::Lobby).then_some("Enter");
     let button = |label: &'static str, is_pressed: Option<bool>, control: Control| {
         let onclick = on_control.reform(move |_| control.clone());
         let is_pressed = is_pressed.map(|it| it.to_string());
-        html! { <button class="primary" aria-pressed={is_pressed} {onclick}>{ label }</button> }
+        html! {
+            <>
+                <button class="primary" aria-pressed={is_pressed} aria-keyshortcuts={shortcut} {onclick}>{ label }</button>
+                if shortcut.is_some() {
+                    { how_to_go_on(snapshot) }
+                }
+            </>
+        }
     };
     let button = match (next, me, spectator) {
         (Some((label, control)), ..) if snapshot.is_host() => button(label, None, control.clone()),
@@ -71,6 +80,12 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
             }
         </div>
     }
+}
+
+/// Names the keys that press the button before it, which has `aria-keyshortcuts="Enter"`.
+pub(super) fn how_to_go_on(snapshot: &Snapshot) -> Html {
+    let is_duel = snapshot.player(snapshot.me).is_none();
+    html! { <p class="onward hint">{ keycaps(words().how_to_go_on()[usize::from(is_duel)]) }</p> }
 }
 
 /// The host's action after a round's result. `None` if another round is due but fewer than two players remain.

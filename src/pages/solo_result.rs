@@ -5,6 +5,7 @@ use std::rc::Rc;
 use game::{Phase, PlayerSnapshot, Snapshot};
 use yew::prelude::*;
 
+use super::parts::how_to_go_on;
 use crate::components::{
     Column, Frame, ScoreTable, Sheet, character, confetti_if, course_beside_best, facts, keycaps,
     recent_scores, round_chart, use_language,
@@ -66,7 +67,10 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
                 <p class="hint">{ place.unwrap_or_else(|| words().smaller_counts().into()) }</p>
                 { figures(snapshot, me, progress) }
                 <div class="actions">
-                    <button class="primary" onclick={&props.on_again}>{ words().play_again() }</button>
+                    <button class="primary" aria-keyshortcuts="Enter" onclick={&props.on_again}>
+                        { words().play_again() }
+                    </button>
+                    { how_to_go_on(snapshot) }
                     <button onclick={&props.on_friends}>{ props.friends_label }</button>
                     <div class="links">
                         { all_scores(snapshot, recording) }

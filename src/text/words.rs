@@ -305,6 +305,8 @@ catalogue::catalogue! {
         /// The name of an opponent that plays the person’s own best round again.
         your_ghost: "Your best round",
         play_again: "Play again",
+        /// Below the button that continues: for one player, and for the two of a duel.
+        how_to_go_on: ["Hit ← and →, or Enter", "Hit A and D, ← and →, or Enter"],
         other_rules: "Other rules",
         /// Stands between the last two names of a list.
         and: " and ",
