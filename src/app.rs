@@ -206,6 +206,9 @@ impl App {
 
     /// Shows the content for the page's current address. Returns whether the content has changed.
     fn follow_address(&mut self, ctx: &Context<Self>) -> bool {
+        if address::route().key() != self.key {
+            address::skip_played_practice();
+        }
         let content = Content::of_page(self.is_named);
         self.is_named &= matches!(content, Content::Knock { .. });
         if content.is_game() && matches!(self.second_part, SecondPart::Missing) {

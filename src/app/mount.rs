@@ -21,6 +21,9 @@ const TEXTS_TIMEOUT_MS: u32 = 2_000;
 /// If the page has no element with the id `app`.
 pub fn mount() {
     address::mend();
+    if !address::is_reloaded() {
+        address::skip_played_practice();
+    }
     let shell = browser::shell();
     let broken = shell.clone();
     crash::on_trap(move || {

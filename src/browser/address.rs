@@ -4,8 +4,11 @@ use gloo::events::EventListener;
 use protocol::invitation::Invitation;
 use wasm_bindgen::JsValue;
 
-use crate::browser;
+use crate::browser::{self, back};
 use crate::view_model::{self, Pasted, Route};
+
+/// The state of a history entry at which a practice has begun. The next page takes its place.
+const PLAYED: &str = "played";
 
 /// The route of the page's current address.
 #[must_use]
@@ -71,7 +74,8 @@ fn keeping_relay(query: &str, is_wanted: bool) -> String {
     }
 }
 
-/// Changes the page's address to that of a route, and adds an entry to the history.
+/// Changes the page's address to that of a route, and adds an entry to the history unless the present one is
+/// of no use to go back to.
 pub(crate) fn go(route: &Route) {
     push(route, false);
 }
@@ -82,9 +86,36 @@ fn push(route: &Route, wants_relay: bool) {
     let page = location.pathname().unwrap_or_default() + &query;
     if let Ok(history) = browser::window().history() {
         // Some browsers refuse hundreds of changes in a minute. Then the page stays where it is.
-        let _ =
-            history.push_state_with_url(&JsValue::NULL, "", Some(&(page + &route.to_fragment())));
+        let url = page + &route.to_fragment();
+        let _ = if is_played() || back::is_on_guard() {
+            // The landing page inherits the mark, so that many practices take one entry.
+            let state = (is_played() && *route == Route::Landing).then_some(PLAYED);
+            history.replace_state_with_url(&state.into(), "", Some(&url))
+        } else {
+            history.push_state_with_url(&JsValue::NULL, "", Some(&url))
+        };
     }
+}
+
+/// Call this on arrival at an address. A practice begins at once, so if Back or Forward has led to one, this goes on to
+/// the landing page.
+pub(crate) fn skip_played_practice() {
+    let (Route::Practice, Ok(history)) = (route(), browser::window().history()) else { return };
+    if is_played() {
+        go(&Route::Landing);
+    } else {
+        let _ = history.replace_state(&PLAYED.into(), "");
+    }
+}
+
+fn is_played() -> bool {
+    browser::window().history().and_then(|it| it.state()).is_ok_and(|state| state == PLAYED)
+}
+
+/// Whether this page was loaded by a reload.
+pub(crate) fn is_reloaded() -> bool {
+    let loads = browser::window().performance().map(|it| it.get_entries_by_type("navigation"));
+    loads.is_some_and(|loads| browser::property(&loads.get(0), "type") == "reload")
 }
 
 /// Navigates to a pasted link. Returns `true` if the link stays on this page, and `false` if it leads to another site.

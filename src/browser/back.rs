@@ -52,7 +52,7 @@ impl BackGuard {
     }
 }
 
-fn is_on_guard() -> bool {
+pub(super) fn is_on_guard() -> bool {
     let state = browser::window().history().and_then(|history| history.state());
     state.is_ok_and(|state| state == GUARD)
 }

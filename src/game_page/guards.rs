@@ -54,7 +54,7 @@ impl Guards {
     /// To be called after each drawing.
     pub(super) fn page_drawn(&mut self, page: Page, shown: Option<&Shown>, knock: Option<u32>) {
         let page = page.heading_of();
-        self.back.set_armed(matches!(page, Page::Playing | Page::Result));
+        self.back.set_armed(shown.is_some_and(Shown::is_needed_by_others));
         if self.controls.is_none_or(|before| before.page != page) {
             let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
             let extra_keys = if is_duel { || true } else { preferences::wants_extra_keys };

@@ -121,6 +121,19 @@ impl Shown {
         }
     }
 
+    /// Whether leaving now would affect the match of other people.
+    #[must_use]
+    pub(crate) fn is_needed_by_others(&self) -> bool {
+        let Some(snapshot) = self.snapshot() else { return false };
+        // A page that is cut off does not know who is still there.
+        let is_informed = snapshot.connection == Connection::Connected { server: true };
+        let mut others = snapshot.players.iter().filter(|player| player.id != snapshot.me);
+        self.company != Company::Bots
+            && matches!(self.page().heading_of(), Page::Playing | Page::Result)
+            && (snapshot.is_host() || snapshot.player(snapshot.me).is_some_and(|me| me.plays))
+            && others.any(|player| player.connected || !is_informed)
+    }
+
     /// From now on an absent host is a failure. The page still joins if the host comes.
     pub(crate) const fn end_patience(&mut self) {
         self.is_out_of_patience = true;
@@ -421,5 +434,18 @@ mod tests {
         let mut shown = Shown::default();
         shown.show(Rc::new(guest(Phase::Lobby)));
         assert_eq!(shown.effect_of_event(&refused), Some(Effect::LogRefusal(reason)));
+    }
+
+    #[test]
+    fn back_asks_only_if_other_people_are_affected() {
+        let asks = |company, is_ben_there| {
+            let (mut shown, mut game) = (Shown::new(company), snapshot(&[("Ana", 1), ("Ben", 1)]));
+            game.phase = Phase::Result { winners: Vec::new(), last: false };
+            game.players[1].connected = is_ben_there;
+            shown.show(Rc::new(game));
+            shown.is_needed_by_others()
+        };
+        assert!(asks(Company::Online, true) && asks(Company::Partner, true));
+        assert!(!asks(Company::Bots, true) && !asks(Company::Online, false));
     }
 }
