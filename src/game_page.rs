@@ -213,6 +213,9 @@ impl Component for GamePage {
 
     fn destroy(&mut self, _ctx: &Context<Self>) {
         browser::set_title(words().title());
+        if let Some(playing) = self.entry.playing() {
+            playing.keep_way_back();
+        }
     }
 }
 

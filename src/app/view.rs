@@ -14,7 +14,7 @@ use super::{App, Msg};
 use crate::browser::address;
 use crate::components::{NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
 use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
-use crate::memory::{last_game, person, preferences};
+use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, Join};
 use crate::text::{self, Language, Remedy, words};
 use crate::view_model::Route;
@@ -103,11 +103,10 @@ impl App {
                 on_start={link.callback(Msg::GameStarted)} on_join={&on_join}
                 on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
         };
-        let way_back = match (self.second_part, last_game::recent()) {
-            (SecondPart::Loaded(code), Some(invitation)) => (code.way_back)(WayBackProps {
-                invitation,
+        let way_back = match self.second_part {
+            SecondPart::Loaded(code) => (code.way_back)(WayBackProps {
                 language: text::current_language(),
-                onclick: link.callback(move |_| Msg::GameResumed(invitation)),
+                on_resume: link.callback(Msg::GameResumed),
             }),
             _ => Html::default(),
         };

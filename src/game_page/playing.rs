@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use game::{Config, Control, Snapshot};
+use game::{Config, Connection, Control, Snapshot};
 use proof::key::PublicKey;
 use protocol::delta::Colour;
 use protocol::id::GameId;
@@ -14,7 +14,7 @@ use crate::browser::{address, random};
 use crate::driver::{self, BackendChoice, Driver};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, TabResponder};
-use crate::memory::{person, preferences};
+use crate::memory::{last_game, person, preferences};
 use crate::view_model::{Company, Effect, Page, Reach, Score, Shown};
 
 pub(super) struct Callbacks {
@@ -91,7 +91,26 @@ impl Playing {
         if self.shown.page() == Page::Lobby && Page::of(new) == Page::Countdown {
             preferences::close_sound_offer();
         }
+        let hosts = |it: &Rc<Snapshot>| it.is_host() && !has_ended(it);
+        if self.is_online_player() && self.shown.snapshot().map(hosts) != Some(hosts(new)) {
+            last_game::set_hosting(&self.identity.token, hosts(new));
+        }
         self.shown.show(Rc::clone(new));
+    }
+
+    /// Lets the landing page lead back into a game from which the person navigates away.
+    pub(super) fn keep_way_back(&self) {
+        if let Some(snapshot) = self.shown.snapshot()
+            && self.is_online_player()
+            && !has_ended(snapshot)
+        {
+            identity::park(self.game);
+            last_game::remember(snapshot.invitation);
+        }
+    }
+
+    fn is_online_player(&self) -> bool {
+        self.shown.company() == Company::Online && !self.identity.profile.is_display()
     }
 
     pub(super) fn set_reach(&mut self, reach: Reach) -> Option<Effect<'static>> {
@@ -140,4 +159,8 @@ impl Playing {
         drop(self.driver);
         other_tabs::hand_over(self.game, &self.identity.token);
     }
+}
+
+const fn has_ended(snapshot: &Snapshot) -> bool {
+    matches!(snapshot.connection, Connection::Ended(_))
 }

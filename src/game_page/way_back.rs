@@ -6,20 +6,21 @@ use yew::prelude::*;
 
 use crate::browser::{clock, random};
 use crate::driver::DoorDriver;
+use crate::memory::last_game;
 use crate::text::{Language, words};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct WayBackProps {
-    /// The game that this browser has played in last.
-    pub(crate) invitation: Invitation,
     /// The component is drawn again when the language changes.
     pub(crate) language: &'static Language,
-    pub(crate) onclick: Callback<MouseEvent>,
+    pub(crate) on_resume: Callback<Invitation>,
 }
 
-/// A button that appears once a host has proved that the game goes on.
+/// A button that appears once a host has proved that the game goes on. A host gets it at once: friends who have only
+/// opened its link are waiting for it, and can prove nothing.
 pub(crate) struct WayBack {
-    finder: DoorDriver<Finder>,
+    /// The game that this browser has played in last, and the search for its host.
+    game: Option<(Invitation, DoorDriver<Finder>)>,
 }
 
 impl Component for WayBack {
@@ -28,19 +29,26 @@ impl Component for WayBack {
     type Properties = WayBackProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let finder = Finder::glance(clock::now(), ctx.props().invitation, random::secret());
-        Self { finder: DoorDriver::start(finder, ctx.link().callback(|()| ())) }
+        let search = |invitation| {
+            let finder = Finder::glance(clock::now(), invitation, random::secret());
+            (invitation, DoorDriver::start(finder, ctx.link().callback(|()| ())))
+        };
+        Self { game: last_game::recent().map(search) }
     }
 
     fn update(&mut self, _ctx: &Context<Self>, (): ()) -> bool {
-        self.finder.work();
+        if let Some((_, finder)) = &mut self.game {
+            finder.work();
+        }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
+        let Some((invitation, ref finder)) = self.game else { return Html::default() };
+        let onclick = ctx.props().on_resume.reform(move |_| invitation);
         html! {
-            if self.finder.side().code().is_some() {
-                <button class="yes" onclick={&ctx.props().onclick}>{ words().back_to_game() }</button>
+            if finder.side().code().is_some() || last_game::was_hosted_here(invitation.game) {
+                <button class="yes" {onclick}>{ words().back_to_game() }</button>
             }
         }
     }

@@ -1,5 +1,6 @@
 //! The game in which this browser has played last, so that the landing page can lead back into it.
 
+use protocol::id::GameId;
 use protocol::invitation::Invitation;
 
 use super::identity;
@@ -7,6 +8,9 @@ use crate::browser::clock;
 use crate::browser::storage::Memory;
 
 const KEY: &str = "seesaw.last-game";
+
+/// The key of the token of the player who has hosted last.
+const HOST_KEY: &str = "seesaw.last-host";
 
 /// How long the last game is offered, in milliseconds: six hours, which is longer than a party.
 const LOOKED_FOR_MS: u64 = 6 * 3_600_000;
@@ -24,4 +28,22 @@ pub(crate) fn recent() -> Option<Invitation> {
     let (at, invitation): (u64, Invitation) = (at.parse().ok()?, invitation.parse().ok()?);
     let is_recent = clock::wall_millis() < at.saturating_add(LOOKED_FOR_MS);
     (is_recent && identity::parked(invitation.game).is_some()).then_some(invitation)
+}
+
+/// Notes that the player with this token has begun to host, or has stopped.
+pub(crate) fn set_hosting(token: &str, is_hosting: bool) {
+    if is_hosting {
+        Memory::Person.save(HOST_KEY, token);
+    } else if has_hosted(token) {
+        Memory::Person.forget(HOST_KEY);
+    }
+}
+
+/// Whether the parked player of a game was its host.
+pub(crate) fn was_hosted_here(game: GameId) -> bool {
+    identity::parked(game).is_some_and(|(player, _)| has_hosted(&player.token))
+}
+
+fn has_hosted(token: &str) -> bool {
+    Memory::Person.load(HOST_KEY).is_some_and(|host| host == token)
 }
