@@ -102,6 +102,12 @@ impl Driver {
         }
     }
 
+    /// See [`Session::set_busy`].
+    pub(crate) fn set_busy(&self, is_busy: bool) {
+        self.core.engine.borrow_mut().set_busy(is_busy);
+        self.core.feed(Input::Tick);
+    }
+
     /// A function that returns the statistics up to the time of its call, or `None` once the driver is dropped.
     pub(crate) fn meter(&self) -> Callback<(), Option<Statistics>> {
         let core = Rc::downgrade(&self.core);

@@ -49,11 +49,11 @@ pub(crate) use knock::{KnockPage, KnockPageProps};
 pub(crate) use way_back::{WayBack, WayBackProps};
 
 /// The lobby of a host who plays against bots meanwhile.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq)]
 pub(crate) enum WaitingLobby {
     Empty,
-    /// A friend has arrived, so the practice ends with its round.
-    HasGuest,
+    /// A friend has arrived, so the practice ends with its round. The callback gets the host's score.
+    HasGuest(Callback<u64>),
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -87,6 +87,8 @@ pub(crate) enum Msg {
     Control(Control),
     /// A host who is alone in the lobby starts (`true`) or stops playing against bots.
     Meanwhile(bool),
+    /// That host's last round has ended with this score, and a friend is waiting.
+    ScoredMeanwhile(u64),
     /// Shows or hides the question whether the player wants to leave the match.
     AskToLeave(bool),
     Entry(entry::Msg),
@@ -162,7 +164,11 @@ impl Component for GamePage {
                 let Some(playing) = self.entry.playing_mut() else { return false };
                 playing.control(control);
             }
-            Msg::Meanwhile(plays) => self.plays_meanwhile = plays,
+            Msg::Meanwhile(plays) => self.play_meanwhile(plays),
+            Msg::ScoredMeanwhile(score) => {
+                self.play_meanwhile(false);
+                self.notices.toast(text::fill_in(words().your_score(), &[], &[score]).into());
+            }
             Msg::AskToLeave(asks) => {
                 let Some(guards) = &mut self.guards else { return false };
                 guards.set_asks_to_leave(asks);
@@ -196,8 +202,10 @@ impl Component for GamePage {
             return;
         }
         let page = self.entry.page();
-        if ctx.props().lobby == Some(WaitingLobby::HasGuest) && page == Page::Result {
-            return ctx.props().on_leave.emit(());
+        if let (Some(WaitingLobby::HasGuest(on_score)), Page::Result) = (&ctx.props().lobby, page)
+            && let Some(playing) = self.entry.playing()
+        {
+            return on_score.emit(playing.records().progress().score);
         }
         let (snapshot, knock) = (self.entry.snapshot().map(Rc::as_ref), self.door.question(page));
         self.page_focus.after_drawing(page);
@@ -220,6 +228,14 @@ impl Component for GamePage {
 }
 
 impl GamePage {
+    /// Shows a practice in place of the lobby, or the lobby again. No match starts over the practice.
+    fn play_meanwhile(&mut self, plays: bool) {
+        self.plays_meanwhile = plays;
+        if let Some(playing) = self.entry.playing() {
+            playing.driver().set_busy(plays);
+        }
+    }
+
     /// Carries out an effect of a new snapshot or of an event. Returns whether the page must be
     /// drawn again.
     fn carry_out(
@@ -234,9 +250,12 @@ impl GamePage {
             Effect::StartMatch => playing.control(Control::Start),
             Effect::Draw => {
                 let Some(new) = new else { return false };
-                self.plays_meanwhile &= matches!(Page::of(new), Page::Lobby | Page::Connecting);
                 playing.show(new);
                 self.door.follow(Some(playing));
+                if self.plays_meanwhile && !matches!(Page::of(new), Page::Lobby | Page::Connecting)
+                {
+                    self.play_meanwhile(false);
+                }
                 return true;
             }
             Effect::RecordScore(score) => playing.record(score),

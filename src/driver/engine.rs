@@ -58,6 +58,10 @@ impl Engine {
         }
     }
 
+    pub(super) const fn set_busy(&mut self, is_busy: bool) {
+        self.session.set_busy(is_busy);
+    }
+
     pub(super) fn set_alarm(&mut self) {
         let wakes = [self.session.next_wake(), self.backend.next_wake()];
         self.alarm.set(wakes.into_iter().flatten().min(), clock::now());

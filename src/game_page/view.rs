@@ -72,7 +72,11 @@ impl GamePage {
         let has_guest = self.entry.snapshot().is_some_and(|it| it.start != StartGate::Alone);
         let props = GamePageProps {
             game: None,
-            lobby: Some(if has_guest { WaitingLobby::HasGuest } else { WaitingLobby::Empty }),
+            lobby: Some(if has_guest {
+                WaitingLobby::HasGuest(ctx.link().callback(Msg::ScoredMeanwhile))
+            } else {
+                WaitingLobby::Empty
+            }),
             on_leave: ctx.link().callback(|()| Msg::Meanwhile(false)),
             on_start: ctx.link().callback(|_| Msg::Meanwhile(false)),
             ..ctx.props().clone()

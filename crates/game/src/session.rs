@@ -140,6 +140,12 @@ impl Session {
         }
     }
 
+    /// Says whether this player is in the middle of something else. When all others are ready, they wait for a busy
+    /// host without [a deadline](crate::limits::HOST_PATIENCE). It takes effect with the next input.
+    pub const fn set_busy(&mut self, is_busy: bool) {
+        self.rounds.set_busy(is_busy);
+    }
+
     /// The next output: a command that the shell must carry out, or an event that it may show.
     /// `None` once there are no more. The shell calls it until then after [`Session::new`] and
     /// after every input.

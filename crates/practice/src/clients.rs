@@ -352,6 +352,12 @@ impl Clients {
         self.input(client, Input::Control(control));
     }
 
+    /// See [`Session::set_busy`].
+    pub fn set_busy(&mut self, client: usize, is_busy: bool) {
+        self.clients[client].session.set_busy(is_busy);
+        self.input(client, Input::Tick);
+    }
+
     /// Presses a key `times` times, now.
     pub fn press(&mut self, client: usize, direction: Direction, times: usize) {
         for _ in 0..times {

@@ -98,6 +98,17 @@ fn the_lobby_waits_for_an_idle_host_only_so_long() {
 }
 
 #[test]
+fn no_match_starts_while_the_host_is_busy() {
+    let mut clients = Clients::connected(2);
+    clients.set_busy(0, true);
+    ready(&mut clients, &[1]);
+    clients.pass(3 * limits::HOST_PATIENCE);
+    assert_eq!(clients.snapshot(1).phase, Phase::Lobby);
+    clients.set_busy(0, false);
+    assert_eq!(clients.snapshot(1).next_in, Some(limits::HOST_PATIENCE));
+}
+
+#[test]
 fn the_next_host_goes_on_with_the_pause() {
     let mut clients = at_result(3);
     clients.pass(2 * SECOND);

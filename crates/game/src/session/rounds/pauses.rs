@@ -31,6 +31,8 @@ pub(super) struct Votes {
     ready: Vec<PlayerId>,
     /// The last pause that somebody has held.
     held: Option<RoundId>,
+    /// Whether this player is in the middle of something, so that as the host it is waited for without a deadline.
+    is_busy: bool,
     /// How many votes this player may still send.
     allowance: TokenBucket,
 }
@@ -38,7 +40,7 @@ pub(super) struct Votes {
 impl Votes {
     pub(super) const fn new(now: Instant) -> Self {
         let allowance = TokenBucket::new(limits::OWN_VOTES, now);
-        Self { pause: None, ready: Vec::new(), held: None, allowance }
+        Self { pause: None, ready: Vec::new(), held: None, is_busy: false, allowance }
     }
 
     /// Counts a vote. Returns whether it changes anything.
@@ -73,6 +75,10 @@ enum Step {
 }
 
 impl Rounds {
+    pub(crate) const fn set_busy(&mut self, is_busy: bool) {
+        self.votes.is_busy = is_busy;
+    }
+
     /// The player wants the pause to end, or to go on.
     pub(super) fn vote(&mut self, vote: Vote, facts: &Facts, out: &mut Outbox) -> Vec<Event> {
         if let Some(pause) = facts.state().stage().and_then(StageRecord::pause_id)
@@ -172,13 +178,13 @@ impl Rounds {
         if missing.is_empty() && !players.is_empty() {
             return Some(Step::End);
         }
-        let is_only_host_missing = players.len() > 1 && missing == [facts.me()];
+        let hurries_host = players.len() > 1 && missing == [facts.me()] && !self.votes.is_busy;
         let keeps_deadline = is_timed(record) && !self.holds_pause(facts.state());
         let game = facts.game_time();
         match record.next_at {
-            None => is_only_host_missing.then_some(Step::SetDeadline),
+            None => hurries_host.then_some(Step::SetDeadline),
             Some(at) if at > game + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),
-            Some(_) if !is_only_host_missing && !keeps_deadline => Some(Step::ClearDeadline),
+            Some(_) if !hurries_host && !keeps_deadline => Some(Step::ClearDeadline),
             Some(at) if players.len() > 1 && at + limits::DEADLINE_MISSED_AFTER < game => {
                 Some(Step::Postpone)
             }
