@@ -19,7 +19,6 @@ use protocol::delta::Profile;
 use protocol::id::GameId;
 use protocol::invitation::Invitation;
 use protocol::join_code;
-use yew::html::Scope;
 use yew::prelude::*;
 
 use self::content::Content;
@@ -37,6 +36,12 @@ pub use mount::mount;
 /// The delay between showing the landing page and loading the second part, in milliseconds. It is long enough to paint
 /// the page, and shorter than anybody needs to start a game.
 const PAINT_FIRST_MS: u32 = 100;
+
+/// The wait before a failed download is tried again grows by this many milliseconds with each failure.
+const RETRY_STEP_MS: u32 = 500;
+
+/// The page tells of a failed download after this many attempts, which take five seconds. It goes on trying.
+const QUIET_ATTEMPTS: u32 = 5;
 
 enum Msg {
     /// The address has changed, or the identity that this tab stores for the game in the address.
@@ -83,7 +88,9 @@ struct App {
     /// Whether the statistics are open. They are shown in a game only.
     statistics: bool,
     page_focus: PageFocus,
-    _second_part_due: Option<Timeout>,
+    /// How often the download of the second part has failed.
+    failures: u32,
+    _download: Timeout,
     _address: [EventListener; 2],
     _shortcuts: [EventListener; 2],
 }
@@ -96,13 +103,7 @@ impl Component for App {
         let on_address = ctx.link().callback(|()| Msg::AddressChanged);
         let on_shortcut = ctx.link().callback(Msg::Shortcut);
         let content = Content::of_page(false);
-        let link = ctx.link().clone();
-        let second_part_due = if content == Content::Landing {
-            Some(Timeout::new(PAINT_FIRST_MS, move || load_second_part(&link)))
-        } else {
-            load_second_part(&link);
-            None
-        };
+        let delay_ms = if content == Content::Landing { PAINT_FIRST_MS } else { 0 };
         // Store the suggested name, so that every form suggests the same name.
         let suggestion = person::suggestion();
         person::remember(&suggestion);
@@ -115,7 +116,8 @@ impl Component for App {
             is_named: false,
             statistics: false,
             page_focus: PageFocus::default(),
-            _second_part_due: second_part_due,
+            failures: 0,
+            _download: load_second_part(ctx, delay_ms),
             _address: address::listen(move || on_address.emit(())),
             _shortcuts: shortcuts::listen(
                 move |shortcut| on_shortcut.emit(shortcut),
@@ -129,6 +131,13 @@ impl Component for App {
         match msg {
             Msg::AddressChanged => return self.follow_address(ctx),
             Msg::Go(route) => return self.go(ctx, &route),
+            Msg::SecondPart(SecondPart::Missing) => {
+                self.failures += 1;
+                self._download = load_second_part(ctx, self.failures * RETRY_STEP_MS);
+                if self.failures == QUIET_ATTEMPTS {
+                    self.second_part = SecondPart::Missing;
+                }
+            }
             Msg::SecondPart(part) => {
                 self.second_part = part;
                 self.prepare();
@@ -212,8 +221,8 @@ impl App {
         let content = Content::of_page(self.is_named);
         self.is_named &= matches!(content, Content::Knock { .. });
         if content.is_game() && matches!(self.second_part, SecondPart::Missing) {
-            self.second_part = SecondPart::Coming;
-            load_second_part(ctx.link());
+            (self.second_part, self.failures) = (SecondPart::Coming, 0);
+            self._download = load_second_part(ctx, 0);
         }
         let key = address::route().key();
         let is_new = (self.content, &self.key) != (content, &key);
@@ -272,8 +281,11 @@ impl App {
     }
 }
 
-fn load_second_part(link: &Scope<App>) {
-    link.send_future(async { Msg::SecondPart(second_part::load().await) });
+fn load_second_part(ctx: &Context<App>, delay_ms: u32) -> Timeout {
+    let link = ctx.link().clone();
+    Timeout::new(delay_ms, move || {
+        link.send_future(async { Msg::SecondPart(second_part::load().await) });
+    })
 }
 
 fn newcomer(ctx: &Context<App>, content: Content) -> Option<Newcomer> {

@@ -44,7 +44,7 @@ pub(super) enum SecondPart {
     /// It is being loaded.
     Coming,
     Loaded(GameCode),
-    /// The last attempt to load it has failed.
+    /// It could not be loaded so far.
     Missing,
 }
 
