@@ -1,12 +1,13 @@
 //! Plays notes through Web Audio. The tones are synthesised, so that no file is loaded.
+//!
+//! The audio session keeps its default type, which mixes with other audio. The type `playback` would sound despite an
+//! iPhone's silent switch, but stop the party's music.
 
 use core::cell::RefCell;
 
-use js_sys::Reflect;
 use wasm_bindgen::JsValue;
 use web_sys::{AudioContext, AudioContextState, OscillatorType};
 
-use crate::browser;
 use crate::view_model::Note;
 
 /// The gain at which a note begins: loud enough for a party, and not so loud that it startles.
@@ -23,11 +24,6 @@ thread_local! {
 /// Makes the audio context, or resumes it. To be called within a gesture (a key or a touch):
 /// browsers refuse it at any other time.
 pub(crate) fn unlock() {
-    // An iPhone's silent switch mutes every session type but `playback`, and this person has asked for sounds.
-    let session = browser::property(&browser::window().navigator(), "audioSession");
-    if session.is_object() {
-        let _ = Reflect::set(&session, &"type".into(), &"playback".into());
-    }
     CONTEXT.with_borrow_mut(|context| {
         match context {
             // Only a closed context can't be resumed, and nothing here closes it.

@@ -34,7 +34,7 @@ fn a_guest_in_another_tab_hears_the_countdown_and_reads_it_in_the_title() -> Res
         ben.browser().click(Role::Button, "Sound on").await?;
         until_page(
             ben,
-            "navigator.audioSession.type === 'playback' && !document.querySelector('.offer')",
+            "navigator.audioSession.type === 'auto' && !document.querySelector('.offer')",
         )
         .await?;
 
