@@ -4,7 +4,7 @@ use protocol::delta::Colour;
 use protocol::settings::Settings;
 use yew::prelude::*;
 
-use crate::browser::key_sets;
+use crate::browser::{focus, key_sets};
 use crate::memory::{person, preferences};
 use crate::pages::Landing;
 use crate::view_model::{Lesson, Press, Trial};
@@ -31,6 +31,8 @@ pub(super) fn Home(props: &HomeProps) -> Html {
             if before.after(direction).lesson() != Lesson::Learned {
                 redraw.force_update();
             } else if before.lesson() != Lesson::Learned {
+                // A paddle takes no focus, and a name is stored only when its field loses it.
+                focus::focus_heading(false);
                 on_play.emit(());
             }
         }

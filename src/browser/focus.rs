@@ -75,7 +75,7 @@ fn focused() -> Option<Element> {
 }
 
 /// `scrolls` says whether the browser scrolls to the heading.
-fn focus_heading(scrolls: bool) {
+pub(crate) fn focus_heading(scrolls: bool) {
     let heading = browser::document().query_selector("main h1").ok().flatten();
     if let Some(heading) = heading.and_then(|heading| heading.dyn_into::<HtmlElement>().ok()) {
         // It fails only for a hidden heading, which needs no focus.

@@ -3,13 +3,13 @@
 use wasm_bindgen::JsCast;
 use web_sys::{DomRect, Element, HtmlElement, HtmlInputElement, KeyboardEvent};
 
-use crate::browser;
+use crate::browser::{self, focus};
 
 /// The elements that can be reached.
 const CONTROLS: &str = "a[href], button:not(.paddle), input";
 
 /// Moves the focus to the nearest control in the direction of an arrow key. Does nothing on pages where ← and → count
-/// as presses. On the landing page they count as presses until a control has the focus.
+/// as presses. On the landing page they count as presses until a control has the focus, and again after Escape.
 pub(super) fn steer(event: &KeyboardEvent) {
     let document = browser::document();
     let find = |selector| document.query_selector(selector).ok().flatten();
@@ -33,6 +33,7 @@ pub(super) fn steer(event: &KeyboardEvent) {
         "ArrowDown" => (0.0, 1.0),
         "ArrowLeft" if is_at_start && !plays => (-1.0, 0.0),
         "ArrowRight" if is_at_end && !plays => (1.0, 0.0),
+        "Escape" if find("dialog[open]").is_none() => return focus::focus_heading(false),
         _ => return,
     };
     let Some(scope) = find("dialog[open]").or_else(|| find("body")) else { return };

@@ -96,9 +96,12 @@ pub(super) struct NameFieldProps {
 pub(super) fn NameField(NameFieldProps { field, suggestion }: &NameFieldProps) -> Html {
     use_language();
     html! {
-        <input ref={field} type="text" name="name" ~defaultValue={suggestion.to_string()}
-            aria-label={words().your_name()} placeholder={words().your_name()} autocomplete="nickname"
-            spellcheck="false" dir="auto" onfocus={select_suggestion} oninput={accept_again} />
+        <label class="named">
+            <span>{ words().your_name() }</span>
+            <input ref={field} type="text" name="name" ~defaultValue={suggestion.to_string()}
+                aria-label={words().your_name()} autocomplete="nickname" spellcheck="false" dir="auto"
+                onfocus={select_suggestion} oninput={accept_again} />
+        </label>
     }
 }
 

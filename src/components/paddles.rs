@@ -63,6 +63,24 @@ pub(crate) fn Paddles(PaddlesProps { on_press }: &PaddlesProps) -> Html {
     }
 }
 
+/// A listener for the element `.round` that counts a touch beside its paddles for the nearer one.
+pub(crate) fn taps_beside_paddles(on_press: &Callback<(Direction, f64)>) -> Callback<PointerEvent> {
+    let on_press = on_press.clone();
+    Callback::from(move |event| press_beside(&event).into_iter().for_each(|it| on_press.emit(it)))
+}
+
+fn press_beside(event: &PointerEvent) -> Option<(Direction, f64)> {
+    if !event.is_trusted() || event.pointer_type() != "touch" || side_of(event.target()).is_some() {
+        return None;
+    }
+    let left = closest(event.target(), ".round")?.query_selector(".paddle").ok()??;
+    let right = left.next_element_sibling()?.get_bounding_client_rect();
+    let middle = left.get_bounding_client_rect().right().midpoint(right.left());
+    let side =
+        if f64::from(event.client_x()) < middle { Direction::Left } else { Direction::Right };
+    Some((side, event.time_stamp()))
+}
+
 fn of_pointer(event: &PointerEvent, moment: Moment) -> Option<Sighting> {
     // The button must not take the focus, and the browser must not start a gesture.
     event.prevent_default();

@@ -4,7 +4,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::{Checkbox, QrCode, use_language, use_room};
-use crate::text::words;
+use crate::text::{self, words};
 use crate::view_model::display_link;
 
 /// The id of the text field with the link to the game.
@@ -27,6 +27,14 @@ pub struct SharedLink {
     pub on_share: Option<Callback<String>>,
 }
 
+impl SharedLink {
+    /// The address of the game's site as people type it: without scheme, fragment or trailing slash.
+    pub(crate) fn site(&self) -> &str {
+        let address = self.url.split('#').next().unwrap_or_default();
+        address.split_once("//").map_or(address, |(_, rest)| rest).trim_end_matches('/')
+    }
+}
+
 #[derive(PartialEq, Properties)]
 pub(crate) struct InvitationProps {
     pub(crate) link: SharedLink,
@@ -44,9 +52,9 @@ pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &Invitatio
     use_language();
     let room = use_room();
     let sentence = match is_closed {
-        true => words().door_is_closed(),
-        false if link.local => words().local_hint(),
-        false => words().share_sentence(),
+        true => words().door_is_closed().into(),
+        false if link.local => words().local_hint().into(),
+        false => text::fill(words().share_sentence(), &[link.site()]),
     };
     // The big screen's window has no opener, so it gets no copy of this tab's identity. It opens at the page's origin
     // rather than the link's, because at `localhost` the wake lock works and the chosen language is stored.

@@ -26,6 +26,9 @@ pub(crate) struct SheetProps {
     /// The strokes of an icon that the button shows in place of the name.
     #[prop_or_default]
     pub(crate) icon: Option<&'static str>,
+    /// For a page that also opens the sheet itself, with [`show_sheet`].
+    #[prop_or_default]
+    pub(crate) dialog: Option<NodeRef>,
     pub(crate) children: Html,
 }
 
@@ -33,8 +36,9 @@ pub(crate) struct SheetProps {
 #[component]
 pub(crate) fn Sheet(props: &SheetProps) -> Html {
     use_language();
-    let (name, dialog) = (&props.name, use_node_ref());
-    let onclick = use_callback(dialog.clone(), |_, dialog| open(dialog));
+    let (name, own) = (&props.name, use_node_ref());
+    let dialog = props.dialog.clone().unwrap_or(own);
+    let onclick = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
     let (class, label, face) = match props.icon {
         Some(strokes) => (Some("icon"), Some(name.clone()), icon(strokes)),
         None => (props.button_class, None, name.clone().into()),
@@ -73,7 +77,7 @@ pub(crate) fn AboveSheets(ChildrenProps { children }: &ChildrenProps) -> Html {
     }
 }
 
-fn open(dialog: &NodeRef) {
+pub(crate) fn show_sheet(dialog: &NodeRef) {
     if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
         // Discards changes that were not saved.
         if let Ok(Some(form)) = dialog.query_selector(":scope > .name-form") {

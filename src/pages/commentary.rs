@@ -30,7 +30,7 @@ pub(super) fn commentary(snapshot: &Snapshot, penalty: Penalty) -> Html {
             html! { <strong>{ words().go() }</strong> }
         }
         Phase::Playing { .. } => playing(snapshot, is_swapped),
-        Phase::Countdown { .. } => keycaps(words().tagline()),
+        Phase::Countdown { .. } => keycaps(words().wait_for_go()),
         _ => Html::default(),
     };
     let missing = view_model::missing_side(snapshot).map(|side| match side {

@@ -22,6 +22,7 @@ pub(crate) fn Duel(DuelProps { snapshot, on_press }: &DuelProps) -> Html {
     use_language();
     let title = match snapshot.phase {
         Phase::Lobby => words().duel_start().into(),
+        Phase::Countdown { .. } => words().get_ready().into(),
         _ => text::round_of(snapshot),
     };
     let clock = match snapshot.phase {

@@ -37,9 +37,9 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
                 <PlainSeesaw rider={Rider::at_rest(*colour, Mood::Glad)} />
                 if let Some(dare) = dare {
                     <p class="tagline">{ dare }</p>
-                    <p class="hint">{ keycaps(words().tagline()) }{ " " }{ words().smaller_counts() }</p>
+                    <p class="hint">{ keycaps(words().what_follows()) }{ " " }{ words().smaller_counts() }</p>
                 } else {
-                    <p class="tagline">{ keycaps(words().tagline()) }</p>
+                    <p class="tagline">{ keycaps(words().what_follows()) }</p>
                 }
             </div>
             <div class="actions">

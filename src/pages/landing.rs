@@ -29,6 +29,11 @@ pub(crate) struct LandingProps {
 pub(crate) fn Landing(props: &LandingProps) -> Html {
     use_language();
     let &LandingProps { trial, colour, best, .. } = props;
+    let is_in_form = use_state_eq(|| false);
+    let on_focus = |is_in| {
+        let is_in_form = is_in_form.setter();
+        move |_: FocusEvent| is_in_form.set(is_in)
+    };
     let lesson = trial.lesson();
     let mood = if matches!(lesson, Lesson::ScoreStaysZero(_)) { Mood::Worried } else { Mood::Glad };
     html! {
@@ -36,10 +41,15 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
             <div class="hero" data-tried={(lesson != Lesson::Rule).then_some("")}>
                 <h1 tabindex="-1">{ words().title() }</h1>
                 <PlainSeesaw balance={trial.balance()} rider={Rider { colour, mood, presses: trial.presses() }} />
-                <p class="tagline" role="status"><span>{ keycaps(&text::lesson(lesson)) }</span></p>
+                <p class="tagline" role="status">
+                    if *is_in_form {
+                        <span class="for-keys">{ keycaps(words().leave_the_form()) }</span>
+                    }
+                    <span>{ keycaps(&text::lesson(lesson)) }</span>
+                </p>
                 <Paddles on_press={&props.on_press} />
             </div>
-            <div class="actions">
+            <div class="actions" onfocusin={on_focus(true)} onfocusout={on_focus(false)}>
                 <div class="corner">
                     { props.way_back.clone() }
                     <p class="best">{ best.map(|best| text::fill_in(words().your_best(), &[], &[best])) }</p>

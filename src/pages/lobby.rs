@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::parts::{MainAction, Waiting, profile, trouble};
 use crate::components::{
     Checkbox, Crowd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, icon, keycaps,
-    party_card, use_language,
+    party_card, show_sheet, use_language,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Balance, Page, Press};
@@ -40,13 +40,15 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
     let LobbyProps { snapshot, on_control, .. } = props;
     let is_alone = snapshot.start == StartGate::Alone;
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
+    let dialog = use_node_ref();
+    let invite = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
     let next = (!is_alone).then(|| (words().start(), Control::Start));
     html! {
         <Frame page={Page::Lobby}>
             <div class="said"><h1 tabindex="-1">{ words().lobby() }</h1></div>
-            <div class="bar">
+            <div class="bar" data-alone={is_alone.then_some("")}>
                 <GameCode />
-                <Sheet name={words().invite()} class="unfolds invite" button_class={is_alone.then_some("yes")}>
+                <Sheet name={words().invite()} class="unfolds invite" {dialog}>
                     { props.invitation.clone() }
                 </Sheet>
                 { props.sound_offer.clone().unwrap_or_default() }
@@ -64,7 +66,10 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
                     }
                 </div>
                 if is_alone && is_player {
-                    <button class="primary" onclick={&props.on_bots}>{ words().bots_meanwhile() }</button>
+                    <div class="alone">
+                        <button onclick={&props.on_bots}>{ words().bots_meanwhile() }</button>
+                        <button class="primary" aria-haspopup="dialog" onclick={invite}>{ words().invite_friends() }</button>
+                    </div>
                 } else {
                     <MainAction {snapshot} {next} {on_control} />
                 }

@@ -9,7 +9,7 @@ use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::{
     Clock, Paddles, Pot, Rider, Sand, Seesaw, Stage, StageProps, TrafficLight, dots, keycaps,
-    use_language,
+    taps_beside_paddles, use_language,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Balance, Emphasis, Page, Press, Race, Time};
@@ -33,9 +33,12 @@ pub(crate) fn Round(
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);
     let must_wait = snapshot.starts_late || emphasis.penalty.is_held;
+    let is_start = matches!(time, Time::UntilStart(_)) && text::special(snapshot).is_none();
+    // The thumbs come from the landing page, whose paddles are higher up.
+    let onpointerdown = is_solo.then(|| taps_beside_paddles(on_press));
     // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
     let content = html! {
-        <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")}>
+        <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")} {onpointerdown}>
             { title(snapshot, me.and_then(|me| text::team(me.team))) }
             { trouble(snapshot) }
             <div class="board">
@@ -45,7 +48,11 @@ pub(crate) fn Round(
                         <strong class={emphasis.is_enlarged.then_some("enlarged")}>{ me.balanced }</strong>
                     }
                 </p>
-                <Clock {time} />
+                if is_start {
+                    <div class="timer" />
+                } else {
+                    <Clock {time} />
+                }
                 if !is_solo {
                     { stake(snapshot) }
                 }
@@ -58,6 +65,9 @@ pub(crate) fn Round(
                 }
                 <Seesaw balance={Balance::of(snapshot)} rider={me.map(|me| Rider::of(me, emphasis.race.mood(me, snapshot)))} />
             </div>
+            if is_start {
+                <div class="start"><h2>{ words().get_ready() }</h2><Clock {time} /></div>
+            }
             { commentary(snapshot, emphasis.penalty) }
             if me.is_some() {
                 <Paddles {on_press} />

@@ -52,7 +52,7 @@ pub(crate) fn Tv(TvProps { snapshot, race, link }: &TvProps) -> Html {
                 if page != Page::Lobby && !can_be_joined(snapshot) {
                     <p role="status"><Lasting warning={text::trouble(snapshot)} /></p>
                 } else if page != Page::Lobby && !snapshot.door_closed {
-                    <p class="way-in">{ site(link) }{ " " }<GameCode /></p>
+                    <p class="way-in">{ link.site() }{ " " }<GameCode /></p>
                 }
             </footer>
         </main>
@@ -62,12 +62,6 @@ pub(crate) fn Tv(TvProps { snapshot, race, link }: &TvProps) -> Html {
 /// Whether a newcomer can reach the game, which takes the server and the host.
 fn can_be_joined(snapshot: &Snapshot) -> bool {
     snapshot.connection == Connection::Connected { server: true }
-}
-
-/// The address of the game's site as people type it: without scheme, fragment or trailing slash.
-fn site(link: &SharedLink) -> String {
-    let address = link.url.split('#').next().unwrap_or_default();
-    address.split_once("//").map_or(address, |(_, rest)| rest).trim_end_matches('/').into()
 }
 
 fn lobby(snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
@@ -82,7 +76,7 @@ fn lobby(snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
                         <p class="how">{ words().door_is_closed() }</p>
                     } else {
                         if has_code {
-                            <p class="how">{ text::fill(words().go_and_type(), &[&site(link)]) }</p>
+                            <p class="how">{ text::fill(words().go_and_type(), &[link.site()]) }</p>
                         } else {
                             // A host of an older version holds no code, and then the link is all there is.
                             <p class="how">{ words().scan() }<small>{ &link.url }</small></p>

@@ -13,6 +13,8 @@ catalogue::catalogue! {
         title: "Seesaw",
         /// The game in one line.
         tagline: "Hit ← and → as fast as you can. In balance.",
+        /// In its place while a control of the landing page takes the arrow keys.
+        leave_the_form: "To race the bots, hit Esc, then ← and →.",
         /// On the landing page after a first press; 0 is the other arrow.
         now_hit: "Now hit {0} to race the bots.",
         /// After several presses on one side alone; 0 is the other arrow.
@@ -47,6 +49,8 @@ catalogue::catalogue! {
             "You have a few seconds to hit ←\u{a0}and\u{a0}→. Your score is the smaller of your two counts.",
             "Everybody fills the pot. The best score takes it as points, and the most points win.",
         ],
+        /// The game in one line, on a page that takes no presses.
+        what_follows: "Once it starts, hit ← and → as fast as you can. In balance.",
         join_the_game: "Join the game",
         join: "Join",
         /// Said to somebody who opens a game that another tab of this browser is in, or was in lately.
@@ -121,6 +125,7 @@ catalogue::catalogue! {
         back_to_game: "Back to your game",
         lobby: "Lobby",
         invite: "Invite",
+        invite_friends: "Invite friends",
         /// Above the code on a big screen; 0 is the site’s address.
         go_and_type: "Go to {0} and type",
         /// 0 is a name.
@@ -139,7 +144,8 @@ catalogue::catalogue! {
         /// Above the QR code on a big screen.
         scan: "Scan to play",
         qr_code: "QR code of the link",
-        share_sentence: "Friends type the code on this site, or open the link.",
+        /// 0 is the site’s address.
+        share_sentence: "Friends type the code at {0}, or open the link.",
         local_hint: "This address works on this computer only. To invite others, open the page at the \
             network address that the server prints.",
         players: "Players",
@@ -506,8 +512,10 @@ catalogue::catalogue! {
         takes_the_lead: "takes the lead",
         /// Beside a green light, for a player whose presses do not count yet.
         wait: "Wait…",
-        /// Above the countdown on a big screen.
+        /// Above the countdown.
         get_ready: "Get ready!",
+        /// In a countdown, when presses do not count yet.
+        wait_for_go: "Wait for the start. Then ← and →",
         /// The name of the lane of all who have none; 0 is their number.
         more_players: "{0} more",
         /// The name of the other rules.
