@@ -47,7 +47,7 @@ impl Sleep {
     }
 
     /// Call this when controls have appeared or moved. The page sleeps if a pointer was active a moment ago. It also
-    /// sleeps if a round has just ended, because the player may only have paused.
+    /// sleeps if a round or a match has just ended, because the player may only have paused.
     pub(crate) fn controls_change(&self, after_round: bool) {
         let is_recent = |then| clock::time_stamp() - then < f64::from(PAUSE_MS);
         if after_round || self.shared.last_input_ms.get().is_some_and(is_recent) {

@@ -69,7 +69,9 @@ impl Guards {
         let start = snapshot.map(|snapshot| snapshot.start);
         let now = Controls { page, start, has_pause, knock, asks_to_leave: self.asks_to_leave };
         if let Some(before) = self.controls.replace(now).filter(|&before| before != now) {
-            self.sleep.controls_change(before.page == Page::Playing && page != Page::Playing);
+            self.sleep.controls_change(
+                before.page != page && (before.page == Page::Playing || page == Page::Podium),
+            );
         }
     }
 }

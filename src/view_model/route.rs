@@ -137,8 +137,10 @@ impl Route {
     pub(crate) fn key(&self) -> String {
         match self {
             Self::Game(invitation) | Self::Display(invitation) => invitation.to_string(),
-            Self::Challenge(_) | Self::Code { .. } | Self::Duel => self.to_fragment(),
-            Self::Landing | Self::Practice | Self::Lab(_) | Self::Wrong => String::new(),
+            Self::Challenge(_) | Self::Code { .. } | Self::Duel | Self::Practice => {
+                self.to_fragment()
+            }
+            Self::Landing | Self::Lab(_) | Self::Wrong => String::new(),
         }
     }
 }

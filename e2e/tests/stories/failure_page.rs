@@ -78,9 +78,23 @@ fn a_game_that_can_not_be_loaded_is_explained() -> Result<()> {
         failure.wait_for_heading("The game could not be loaded").await?;
         ana.inspect("7-not-loaded").await?;
         // After a reload the player is in the game that it has started.
-        ana.browser().script::<()>("sessionStorage.works = 'yes'", vec![]).await?;
+        let mend = "onpagehide = () => { sessionStorage.works = 'yes'; }";
+        ana.browser().script::<()>(mend, vec![]).await?;
         failure.click("Reload").await?;
         ana.lobby().await?.wait_for_players(&["Ana"]).await
+    })
+}
+
+#[test]
+fn a_download_that_is_cut_off_for_a_moment_is_fetched_again() -> Result<()> {
+    story(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        lose_requests(ben, "/game-").await?;
+        ben.request_to_join(&ana.start_game().await?).await?;
+        ben.failure().await?.wait_for_heading("The game could not be loaded").await?;
+        ana.lobby().await?.wait_for_players(&["Ana"]).await?;
+        ben.browser().script::<()>("sessionStorage.works = 'yes'", vec![]).await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
     })
 }
 

@@ -72,11 +72,13 @@ fn a_host_plays_bots_until_the_round_in_which_a_friend_arrives_is_over() -> Resu
         let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         let link = ana.start_game().await?;
         ben.browser().open(&link).await?;
+        ben.browser().fill(Role::Textbox, "Your name", "Ben").await?;
         ana.browser().click(Role::Button, "Play against bots meanwhile").await?;
-        ana.countdown().await?;
-        ben.join_as("Ben").await?;
+        ben.browser().click(Role::Button, "Join").await?;
+        ben.lobby().await?.ready().await?;
         ana.wait_for_announcement("Ben joined").await?;
-        ana.lobby().await?.wait_for_players(&["Ana", "Ben"]).await
+        ana.wait_for_announcement("You scored 0").await?;
+        ana.wait_for_text("Round 1 of 3").await
     })
 }
 

@@ -22,6 +22,7 @@ mod membership;
 mod names;
 mod networks;
 mod old_browsers;
+mod one_more_round;
 mod page_checks;
 mod party_flow;
 mod party_rules;

@@ -45,7 +45,7 @@ fn a_guest_in_another_tab_hears_the_countdown_and_reads_it_in_the_title() -> Res
             ben.browser().script("return [notes, titles]", vec![]).await?;
         let go = notes.iter().position(|&hertz| hertz == 880.0);
         ensure!(go.is_some_and(|go| go >= 2), "no countdown and no start among {notes:?}");
-        for title in ["The round starts in 1 · Seesaw", "Go! Round 1 of 1 · Seesaw"] {
+        for title in ["The round starts in 1 · Seesaw", "Go! 15-second race · Seesaw"] {
             ensure!(titles.iter().any(|seen| seen == title), "“{title}” is not among {titles:?}");
         }
         Ok(())
