@@ -171,6 +171,11 @@ mod tests {
             ("name_column=頁&count_column=回数", "元,頁,回数\n/x,/a,1200\n/x,/b,7"),
             ("count_column=2024", "Page,2023,2024\n/a,1,1200\n/b,2024,7"),
             ("count_column=Visitors", "Page,Views,Visitors\n/a,1,1200\n/b,2,7"),
+            (
+                "",
+                "Views,Page\n1200,/a\n# 3,/c\n7,/b\n1207,grand total\n\n% of views,Source\n3,bing",
+            ),
+            ("count_column=%23+of+views", "# of views,Page,Users\n1200,/a,1\n7,/b,2"),
             ("name_column=2&count_column=3", "2,/a,1200\n3,/b,7"),
         ] {
             let report = report(query, table.as_bytes()).expect(table);
@@ -192,6 +197,7 @@ mod tests {
             (&b"/a,12x\n/b,1"[..], "line 1: the count `12x`"),
             (b"name;count\n\n/a;", "line 3: the count ``"),
             (b"Title,URL,Views\n#1,/a,n/a\nB,/b,1", "line 2: the count `n/a`"),
+            (b"Views,Page\n#N/A,/a\n2,/b", "line 2: the count `#N/A`"),
             (b"pgae-a,1\n/b,1", "line 1: there is no counter of the name `pgae-a`"),
             (b"/b,1\nwrold,1", "line 2: there is no counter of the name `wrold`"),
             (b"/a,1\n/b,1,234", "line 2: the row has more cells"),

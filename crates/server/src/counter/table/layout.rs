@@ -141,19 +141,20 @@ impl<'a> Layout<'a> {
             return Err(OPEN_QUOTE.into());
         }
         let name = row.cell(columns.name);
-        if row.has_hash()
-            && (columns.name == 0 || columns.count == 0 || row.find(self.is_name).is_empty())
-        {
+        // A title or a spreadsheet's `#N/A` begins like a comment, but not like a row that was commented out.
+        let is_out = columns.name == 0
+            || (columns.count == 0 && is_count(row.cell(0).trim_start_matches(['#', ' '])));
+        if row.has_hash() && (is_out || row.find(self.is_name).is_empty()) {
             return Ok(Kind::Skipped("a comment".into()));
         }
         let has_name = (self.is_name)(name);
         // A missing or an extra separator moves the name to another column.
         let is_shifted = || row.cells.len() != columns.width && !row.find(self.is_name).is_empty();
         if !has_name && !is_shifted() {
-            let has_only_words = row.filled() > 1
-                && row
-                    .find(|cell| !cell.starts_with(char::is_alphabetic) || is_count(cell))
-                    .is_empty();
+            let is_word = |cell: &str| {
+                cell.contains(char::is_alphabetic) && !cell.starts_with('(') && !is_count(cell)
+            };
+            let has_only_words = row.filled() > 1 && row.find(is_word).len() == row.filled();
             if has_only_words && (row.follows_gap || is_label(name)) {
                 self.place =
                     Place::Other { line: row.line, is_apart: row.follows_gap, read: columns };
@@ -182,7 +183,7 @@ fn other_table(line: u64) -> Kind {
 /// Whether a row has known or chosen headings, and no path.
 fn is_known(choice: &Choice, row: &Row<'_>) -> bool {
     choice.has_both(row)
-        && !is_comment(row)
+        && (!is_comment(row) || choice.count.as_deref() == Some(row.cell(0)))
         && row.find(|cell| cell.starts_with('/') || cell.contains("://")).is_empty()
 }
 
@@ -195,5 +196,5 @@ fn is_comment(row: &Row<'_>) -> bool {
 fn is_label(cell: &str) -> bool {
     let is_like_name = cell.starts_with(|it: char| it.is_ascii_lowercase() || it.is_ascii_digit())
         || cell.contains(['/', '-', '_']);
-    !is_like_name || cell.starts_with('(') || cell == "total"
+    !is_like_name || cell.starts_with('(') || cell.trim_end_matches('s').ends_with("total")
 }
