@@ -18,7 +18,7 @@ use crate::{
     browser::{Firefox, WebKit},
     counterparts,
     e2e::Setup,
-    process::{capture, command, run_openly},
+    process::{capture, command, run_openly, run_quietly},
     program::{self, Build, SERVER},
     progress::{self, Step},
     suite::Suite,
