@@ -23,7 +23,7 @@ const REDIS: Counterpart = (&["redis-server"], "redis-server redis-tools");
 
 /// What the tests of the server run.
 const FOR_SERVER: [Counterpart; 5] =
-    [NATS, (&["nginx"], "nginx-light"), PEBBLE, (&["promtool"], "prometheus"), IP];
+    [NATS, (&["nginx"], "nginx nginx-light"), PEBBLE, (&["promtool"], "prometheus"), IP];
 
 /// The programs with which stories build networks.
 const FOR_NETWORKS: [Counterpart; 3] = [IP, (&["nft"], "nftables"), (&["sysctl"], "procps")];

@@ -22,14 +22,18 @@ use crate::{
 /// # Errors
 /// This system has no apt, a download fails, or the packages lack one of the programs.
 pub(crate) fn unpack(step: &Step, packages: &str, programs: &[&str], home: &Path) -> Result<()> {
-    let simulate = format!("install --simulate --reinstall --no-install-recommends {packages}");
-    let plan = capture(apt_get(step, &simulate)?)?;
+    fs::create_dir_all(launchers(home))?;
+    // Images of containers switch apt's index off, and each call would take seconds to build it.
+    let index = format!("-oDir::Cache::pkgcache={}", home.join("index").display());
+    let line = format!("install --simulate --reinstall --no-install-recommends {packages}");
+    let mut simulate = apt_get(step, &line)?;
+    simulate.arg(&index);
+    let plan = capture(simulate)?;
     step.begin(&format!("unpacking {packages} into {}", home.display()));
     let (archives, root) = (tempfile::tempdir()?, home.join("root"));
     let mut download = apt_get(step, "download")?;
-    download.args(planned(&plan)).current_dir(archives.path());
+    download.arg(&index).args(planned(&plan)).current_dir(archives.path());
     run_quietly(step, download)?;
-    fs::create_dir_all(launchers(home))?;
     for archive in files_below(archives.path())? {
         let mut extract = command("dpkg-deb", "--extract");
         extract.arg(archive).arg(&root);

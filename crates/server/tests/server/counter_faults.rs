@@ -12,11 +12,11 @@ use counter_store::{Disk, Files, LOG_BYTES, Part, Store};
 use redb::StorageBackend;
 use serde_json::Value;
 use tokio::io::AsyncWriteExt;
-use tokio::process::{Child, Command};
+use tokio::process::Child;
 use tokio::task::JoinSet;
 
 use crate::nodes::Nats;
-use crate::program::{program, start_at, started};
+use crate::program::{program, start_at};
 use crate::support::{request, try_request, within};
 
 /// The promise: when nodes can reach each other, they are equal within this time. It is longer than a
@@ -279,6 +279,8 @@ async fn the_database_alone_soon_has_what_was_counted() {
 #[cfg(target_os = "linux")]
 #[tokio::test]
 async fn without_room_on_the_disk_nothing_is_acknowledged_until_there_is_room() {
+    use tokio::process::Command;
+
     let folder = tempfile::tempdir().expect("a temporary folder");
     let store = format!("--store={}", folder.path().join("counter").display());
     // A limit for the size of files stands for a full disk. Its signal would end the program.
@@ -287,7 +289,7 @@ async fn without_room_on_the_disk_nothing_is_acknowledged_until_there_is_room() 
     command.args(["-c", r#"trap '' XFSZ; exec "$0" "$@""#, server, "--port=0", &store]);
     command.args(WITHOUT_LIMITS).kill_on_drop(true);
     command.stdout(Stdio::piped()).stderr(Stdio::null());
-    let (process, address) = started(command).await;
+    let (process, address) = crate::program::started(command).await;
     let id = process.id().expect("it runs").to_string();
     let limit = async |bytes: &str| {
         let limit = format!("--fsize={bytes}:unlimited");

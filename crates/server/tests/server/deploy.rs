@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command};
 
 use clap::CommandFactory;
 use futures_util::{SinkExt, StreamExt};
@@ -195,12 +195,12 @@ async fn nginx(server: SocketAddr, change: impl Fn(String) -> String) -> Option<
     let (pid, log) = (path("pid").display().to_string(), path("log").display().to_string());
     let config = format!(
         "daemon off; pid {pid}; error_log {log}; worker_processes 1;\n\
-         events {{}}\nhttp {{\n{temporary}{site}\n}}\n"
+         events {{}}\nhttp {{\naccess_log {log};\n{temporary}{site}\n}}\n"
     );
     fs::write(path("nginx.conf"), config).expect("the folder is writable");
     let mut command = Command::new(program);
     command.arg("-c").arg(path("nginx.conf")).arg("-p").arg(folder.path());
-    let process = command.stderr(Stdio::null()).spawn().expect("it was found");
+    let process = command.spawn().expect("it was found");
     let certificate = path("crt");
     let nginx = Nginx { process, address, certificate, folder };
     within(async { while TcpStream::connect(nginx.address).await.is_err() {} }).await;

@@ -53,8 +53,8 @@ struct Public {
 impl World {
     /// `None`, with a message, if there is no pebble.
     fn new() -> Option<Self> {
-        if std::process::Command::new("pebble").arg("-h").output().is_err() {
-            left_out::because("there is no pebble on PATH");
+        if !cfg!(unix) || std::process::Command::new("pebble").arg("-h").output().is_err() {
+            left_out::because("there is no pebble for Unix on PATH");
             return None;
         }
         Some(Self::without_pebble())

@@ -10,7 +10,6 @@ mod counter_on_demand;
 mod counter_owner;
 mod counter_released;
 mod deploy;
-#[cfg(unix)]
 mod domain;
 mod files;
 mod http;
