@@ -185,7 +185,8 @@ mod tests {
     /// A certificate and its key.
     fn pair() -> (String, String) {
         let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
-        (made.cert.pem(), made.signing_key.serialize_pem())
+        // On Windows they come with CRLF.
+        (made.cert.pem().replace('\r', ""), made.signing_key.serialize_pem().replace('\r', ""))
     }
 
     /// How many certificates the files have.
