@@ -27,9 +27,9 @@ const CODE: [&str; 6] = ["html", "css", "js", "wasm", "webmanifest", "woff2"];
 /// The only text file that is not the texts of a language.
 const ROBOTS: &str = "robots.txt";
 
-/// The beginnings of the names of code that a lobby does not need. The app installs the service worker only when all of
+/// The beginnings of the names of code that a lobby does not need. The app installs the service worker only when both of
 /// its parts have arrived.
-const OPTIONAL: [&str; 6] = ["match-", "sw.js", "ed25519", "lab", "counter-", "404"];
+const OPTIONAL: [&str; 5] = ["sw.js", "ed25519", "lab", "counter-", "404"];
 
 /// The name prefixes of the files that the lobby needs but the first page does not.
 const LOBBY: [&str; 3] = ["game-", "keys-", "fredoka-"];
@@ -41,7 +41,7 @@ enum Stage {
     FirstPage,
     /// After that, and before the lobby.
     Lobby,
-    /// Later, or only if it is needed: the pages of a match, the service worker, the texts of a language, Ed25519 for browsers that lack
+    /// Later, or only if it is needed: the service worker, the texts of a language, Ed25519 for browsers that lack
     /// it, the script of the world counter, the lab, and the page for wrong addresses.
     Optional,
 }

@@ -137,15 +137,13 @@ impl Bundle<'_> {
         let (wasm, script) = self.files_of(name);
         let mut html = String::new();
         if split::is_possible(self.tools) {
-            let mut later = split::split(self.step, self.tools, &compiled, name, self.folder)?;
-            for module in &mut later {
-                shrink::module(self.step, self.tools, &module.file)?;
-                let hashed = with_hash(&module.file)?;
-                module.file.set_file_name(&hashed);
-                // The service worker finds the file by this element. A browser does not load a script of this type.
-                html += &format!("<script type=\"text/plain\" src=\"./{hashed}\"></script>\n");
-            }
-            split::add_loaders(&script, &later)?;
+            let second = split::split(self.step, self.tools, &compiled, name, self.folder)?;
+            shrink::module(self.step, self.tools, &second)?;
+            // The loader and the service worker find the file by this element, which a browser does not load.
+            html = format!(
+                "<script type=\"text/plain\" id=\"second-part\" src=\"./{}\"></script>\n",
+                with_hash(&second)?
+            );
         } else {
             bindgen(&compiled, name).omit_default_module_path(true).generate(self.folder)?;
         }
