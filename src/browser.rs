@@ -6,11 +6,11 @@
 
 pub(crate) mod address;
 pub(crate) mod alarm;
-pub(crate) mod animator;
 pub(crate) mod back;
 pub(crate) mod clipboard;
 pub(crate) mod clock;
 pub(crate) mod crash;
+pub(crate) mod fingers;
 pub(crate) mod focus;
 pub(crate) mod gamepad;
 pub(crate) mod grace;
@@ -34,13 +34,13 @@ pub(crate) mod sheets;
 pub(crate) mod shortcuts;
 pub(crate) mod sleep;
 pub(crate) mod sound;
+pub(crate) mod stage;
 pub mod storage;
 pub(crate) mod tab_channel;
 pub(crate) mod vibration;
 pub(crate) mod wake_lock;
 
 use gloo::events::EventListener;
-use gloo::timers::callback::Timeout;
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -55,15 +55,6 @@ use web_sys::{Document, Element, Window};
 #[must_use]
 pub(crate) fn window() -> Window {
     web_sys::window().expect("the app runs in a window, never in a worker")
-}
-
-/// Calls `act` in a task of its own, after all messages and timers that are due.
-///
-/// On a slow device, an input handler must change the page through this function. If the handler changes the page
-/// directly, Chromium defers messages and timers until the change is painted (`DeferRendererTasksAfterInput`). If
-/// painting lasts until the next key press, hardly any message ever arrives.
-pub(crate) fn soon(act: impl FnOnce() + 'static) -> Timeout {
-    Timeout::new(0, act)
 }
 
 /// The page's document.

@@ -29,12 +29,13 @@ use crate::browser::key_sets;
 use crate::browser::keyboard::Keyboard;
 use crate::browser::keys::KeyPair;
 use crate::browser::page_lifecycle;
+use crate::browser::stage::Stage;
 use crate::browser::wake_lock::WakeLock;
 use crate::driver::backend::Backend;
 use crate::driver::engine::Engine;
 use crate::driver::online::Online;
 use crate::driver::queue::InputQueue;
-use crate::driver::screen::{Due, Screen};
+use crate::driver::screen::Screen;
 use crate::driver::unseen::Unseen;
 use crate::memory::preferences;
 use crate::net;
@@ -113,8 +114,13 @@ impl Driver {
         let core = Rc::downgrade(&self.core);
         Callback::from(move |()| {
             let core = core.upgrade()?;
-            Some(core.engine.borrow().statistics(clock::now(), core.screen.drawings()))
+            Some(core.engine.borrow().statistics(clock::now(), core.screen.frames()))
         })
+    }
+
+    /// The stage, which gets each snapshot before the page does.
+    pub(crate) fn stage(&self) -> Stage {
+        self.core.screen.stage().clone()
     }
 
     /// The callback for this player's presses. It never changes, so the paddles are rendered only once.
@@ -144,7 +150,7 @@ struct Core {
     /// Whether [`Core::work`] runs. Inputs that come meanwhile wait in the queue.
     busy: Cell<bool>,
     engine: RefCell<Engine>,
-    screen: Screen,
+    screen: Rc<Screen>,
     /// Schedules drawings instead of `screen` while the page is hidden. Created when the page is first hidden.
     unseen: RefCell<Option<Unseen>>,
     /// The last `Reach` that was sent to the page.
@@ -185,7 +191,7 @@ impl Core {
                     backend,
                     alarm,
                 )),
-                screen: Screen::default(),
+                screen: Screen::new(weak_task(this, Self::draw)),
                 unseen: RefCell::default(),
                 reach: RefCell::default(),
                 gamepads: Gamepads::new(weak_callback(this, Self::press_on_gamepad)),
@@ -217,7 +223,7 @@ impl Core {
 
     fn press(&self, (direction, time_stamp_ms): Press) {
         let at = clock::of_event(time_stamp_ms, clock::now());
-        self.screen.press_comes(self.task(Self::frame_begins));
+        self.screen.draw_next();
         self.feed(Input::Press { direction, at });
     }
 
@@ -227,7 +233,7 @@ impl Core {
         }
         let (direction, time_stamp_ms) = press;
         let at = clock::of_event(time_stamp_ms, clock::now());
-        self.screen.press_comes(self.task(Self::frame_begins));
+        self.screen.draw_next();
         self.engine.borrow_mut().press_for_partner(direction, at);
         self.work();
     }
@@ -277,17 +283,13 @@ impl Core {
     /// Schedules a drawing with the newest snapshot, for when the screen is ready.
     fn publish(&self) {
         if page_lifecycle::is_visible() {
-            return self.screen.change_comes(self.task(Self::draw_in_turn));
+            return self.screen.draw_soon();
         }
         let mut unseen = self.unseen.borrow_mut();
         unseen.get_or_insert_with(|| Unseen::new(self.task(Self::draw))).change_comes();
     }
 
-    fn draw_in_turn(&self) {
-        self.screen.turn_comes();
-        self.draw();
-    }
-
+    /// Takes a snapshot, and hands it to the stage and the page if they look different with it.
     fn draw(&self) {
         let now = clock::now();
         let (mut snapshot, reach) = self.engine.borrow().look(now);
@@ -308,25 +310,20 @@ impl Core {
         self.gamepads.set_wanted(self.is_duel || preferences::wants_extra_keys());
 
         let change = view_model::next_change(&snapshot).map(|wait| now + wait);
-        let on_change = self.task(|core| {
-            core.screen.rang();
-            core.publish();
-        });
-        self.screen.set_timer(change, on_change);
+        self.screen.draw_at(change);
         if let Some(unseen) = self.unseen.borrow_mut().as_mut() {
             unseen.drawn(if page_lifecycle::is_visible() { None } else { change });
         }
-        if let Some(snapshot) = self.screen.draw(snapshot, self.task(Self::frame_begins)) {
-            self.callbacks.on_snapshot.emit(snapshot);
+        let stage = self.screen.stage();
+        if let Some(shown) = stage.snapshot() {
+            view_model::keep_rows(&mut snapshot, &shown);
+            if view_model::look_alike(&shown, &mut snapshot) {
+                return;
+            }
         }
-    }
-
-    fn frame_begins(&self) {
-        match self.screen.frame_begins() {
-            Due::Nothing => {}
-            Due::AfterMessages => self.publish(),
-            Due::Now => self.draw(),
-        }
+        let snapshot = Rc::new(snapshot);
+        stage.advance(Rc::clone(&snapshot));
+        self.callbacks.on_snapshot.emit(snapshot);
     }
 
     /// Handles `pagehide`: the page is unloaded or enters the back/forward cache. The other players must be told at

@@ -16,7 +16,6 @@ mod knock;
 mod match_pages;
 mod notices;
 mod playing;
-mod prompt;
 mod records;
 mod sharing;
 mod statistics;
@@ -27,6 +26,7 @@ mod way_back;
 use std::rc::Rc;
 
 use game::{Control, Event, Snapshot};
+use gloo::timers::callback::Timeout;
 use protocol::delta::Profile;
 use protocol::id::GameId;
 use yew::prelude::*;
@@ -43,10 +43,14 @@ use crate::components::Preference;
 use crate::driver;
 use crate::memory::identity;
 use crate::text::{self, words};
-use crate::view_model::{Effect, Page, Reach};
+use crate::view_model::{self, Effect, Page, Reach};
 
 pub(crate) use knock::{KnockPage, KnockPageProps};
 pub(crate) use way_back::{WayBack, WayBackProps};
+
+/// How long new counts wait for the document while the stage shows them, in milliseconds. With the longest rest between
+/// two frames, the document is at most half a second old.
+const COUNTS_WAIT_MS: u32 = 280;
 
 /// The lobby of a host who plays against bots meanwhile.
 #[derive(Clone, PartialEq)]
@@ -81,6 +85,8 @@ pub(crate) struct GamePageProps {
 /// The messages of a [`GamePage`]: from the driver, from the player, and for the owners of its state.
 pub(crate) enum Msg {
     Snapshot(Rc<Snapshot>),
+    /// New counts have waited long enough for the document.
+    CountsDue,
     Reach(Reach),
     Event(Event),
     /// The player has used a control.
@@ -105,6 +111,8 @@ pub(crate) struct GamePage {
     /// `None` on a display, which nobody touches.
     guards: Option<Guards>,
     page_focus: PageFocus,
+    /// Set while the document lags behind the stage.
+    counts_due: Option<Timeout>,
     /// Whether a practice is drawn in place of the lobby, which stays open behind it.
     plays_meanwhile: bool,
 }
@@ -120,7 +128,7 @@ impl Component for GamePage {
             on_identity_lost: ctx.props().on_identity_lost.clone(),
             playing: playing::Callbacks {
                 driver: driver::Callbacks {
-                    on_snapshot: prompt::drawn_at_once(link.callback(Msg::Snapshot)),
+                    on_snapshot: link.callback(Msg::Snapshot),
                     on_reach: link.callback(Msg::Reach),
                     on_event: link.callback(Msg::Event),
                 },
@@ -134,6 +142,7 @@ impl Component for GamePage {
             notices: Notices::new(link.callback(Msg::Notices)),
             guards: (!is_display).then(|| Guards::new(link.callback(|()| Msg::AskToLeave(true)))),
             page_focus: PageFocus::default(),
+            counts_due: None,
             plays_meanwhile: false,
         }
     }
@@ -149,6 +158,7 @@ impl Component for GamePage {
                 }
                 return draw;
             }
+            Msg::CountsDue => self.counts_due = None,
             Msg::Reach(reach) => {
                 let Some(playing) = self.entry.playing_mut() else { return false };
                 if let Some(effect) = playing.set_reach(reach) {
@@ -250,13 +260,19 @@ impl GamePage {
             Effect::StartMatch => playing.control(Control::Start),
             Effect::Draw => {
                 let Some(new) = new else { return false };
+                let old = playing.shown().snapshot();
+                let can_wait = old.is_some_and(|old| view_model::can_wait(old, new));
                 playing.show(new);
                 self.door.follow(Some(playing));
                 if self.plays_meanwhile && !matches!(Page::of(new), Page::Lobby | Page::Connecting)
                 {
                     self.play_meanwhile(false);
                 }
-                return true;
+                let link = ctx.link().clone();
+                let wait =
+                    || Timeout::new(COUNTS_WAIT_MS, move || link.send_message(Msg::CountsDue));
+                self.counts_due = can_wait.then(|| self.counts_due.take().unwrap_or_else(wait));
+                return !can_wait;
             }
             Effect::RecordScore(score) => playing.record(score),
             Effect::Announce(news) => self.notices.announce(news, playing),

@@ -5,13 +5,15 @@
 //! snapshot to find its [`Effect`]s, such as a sound when a round starts.
 
 mod awards;
+mod character;
 pub(crate) mod chart;
 mod connection;
 mod duel;
 mod effect;
+mod emphasis;
 mod facts;
 mod fingers;
-mod movement;
+mod frame_budget;
 mod news;
 mod onward;
 mod page;
@@ -29,17 +31,20 @@ mod round;
 mod route;
 mod shortcut;
 mod sounds;
+pub(crate) mod stage;
 mod statistics;
 mod trial;
 
 pub(crate) use awards::{Award, awards};
+pub(crate) use character::{Character, Mood, Stroke};
 pub(crate) use connection::ConnectionQuality;
-pub(crate) use duel::{Seat, has_tried_both_sides, share_screen};
+pub(crate) use duel::{Duellist, Seat, share_screen};
 pub(crate) use effect::{Company, Effect, Score, Shown};
+pub use emphasis::Emphasis;
 pub use facts::Best;
 pub(crate) use facts::{even_permille, fastest, is_faster_than_hands, most_even, pace_tenths};
 pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
-pub(crate) use movement::{Motion, Movement};
+pub(crate) use frame_budget::FrameBudget;
 pub(crate) use news::News;
 pub(crate) use onward::{Onward, PAUSE_MS};
 pub(crate) use page::Page;
@@ -50,15 +55,14 @@ pub(crate) use player::{
 };
 pub(crate) use press_log::{PlayedRound, PressLog};
 pub(crate) use progress::{Achievement, Progress, course, heavier_side, recent_after};
-pub(crate) use race::{Mood, Race};
+pub(crate) use race::Race;
 pub(crate) use ranking::{Feat, Row, feat, ranking, standing};
 pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};
 pub use recording::Recording;
-pub use rhythm::Emphasis;
 pub(crate) use rhythm::Feedback;
 pub(crate) use round::{
-    Balance, Time, count, is_blind, is_running, is_swapped, look_alike, missing_side, next_change,
-    pot_permille, seconds, takes_presses,
+    Balance, Time, can_wait, count, is_blind, is_running, is_swapped, look_alike, missing_side,
+    next_change, pot_permille, seconds, takes_presses,
 };
 pub(crate) use route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,

@@ -49,6 +49,15 @@ impl Build {
         }
     }
 
+    /// The name of a case in a table. Only another build is named in it.
+    #[must_use]
+    pub fn label(&self, case: &str) -> String {
+        match self {
+            Self::This => case.to_owned(),
+            Self::Other(_) => format!("{case} ({})", self.name()),
+        }
+    }
+
     /// Starts a server with this build and these options. Further players open its page.
     pub async fn serve(&self, testbed: &Testbed, options: &[&str]) -> Result<Rc<Server>> {
         let mut options: Vec<String> = options.iter().map(|&option| option.into()).collect();

@@ -31,7 +31,12 @@ const RECORD_PRESSES: &str = "window.presses = { made: [], painted: {} };
     const paint = count => afterFrame(() => {
         presses.painted[count] ??= performance.timeOrigin + performance.now();
     });
-    new MutationObserver(() => {
+    let drawn = 0;
+    window.seesawDrawn = (name, left, right) => {
+        if (name === arguments[0] && left + right > drawn) paint(drawn = left + right);
+    };
+    // A page without a canvas shows its counts as text.
+    if (!document.querySelector('canvas')) new MutationObserver(() => {
         const row = document.querySelector(`[data-player-name='${arguments[0]}']`);
         const counts = row?.querySelector('.counts') ?? row;
         if (!counts) return;
@@ -40,17 +45,6 @@ const RECORD_PRESSES: &str = "window.presses = { made: [], painted: {} };
     }).observe(document.body, {
         subtree: true, childList: true, characterData: true,
     });";
-
-/// Defines `stillShare`, which returns the percentage of the time since now in which the calm version was on.
-const RECORD_STILLNESS: &str = "const root = document.documentElement, began = performance.now();
-    let still = 0, noted = began, wasStill = 'still' in root.dataset;
-    window.stillShare = () => {
-        const now = performance.now();
-        if (wasStill) still += now - noted;
-        [noted, wasStill] = [now, 'still' in root.dataset];
-        return 100 * still / (now - began);
-    };
-    new MutationObserver(stillShare).observe(root, { attributeFilter: ['data-still'] });";
 
 /// The work of a browser since its start.
 #[derive(Clone, Copy, Debug)]
@@ -91,17 +85,6 @@ impl Player {
             layouts: whole(metric("LayoutCount")?),
             styles: whole(metric("RecalcStyleCount")?),
         })
-    }
-
-    /// Records from now on for how long the page has no animations.
-    pub async fn record_stillness(&self) -> Result<()> {
-        self.browser().script(RECORD_STILLNESS, vec![]).await
-    }
-
-    /// The percentage of the time since [`record_stillness`](Self::record_stillness) in which the page had no
-    /// animations.
-    pub async fn still_share(&self) -> Result<f64> {
-        self.browser().script("return stillShare()", vec![]).await
     }
 
     /// Records presses on this screen from now on, and when it shows those of `name`.

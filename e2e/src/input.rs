@@ -2,6 +2,7 @@
 //! ([`Device`]): a mouse and a keyboard, a keyboard only, or fingers on a touch screen.
 
 mod keyboard;
+mod thumbs;
 mod touch;
 
 use anyhow::{Result, bail, ensure};

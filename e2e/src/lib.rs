@@ -29,6 +29,7 @@
 mod accessibility;
 mod bare_pages;
 mod browser;
+mod canvas;
 mod comparison;
 mod console;
 mod coturn;

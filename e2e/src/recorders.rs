@@ -1,6 +1,6 @@
 //! Recorders of what changes on a screen, by the page's own clock and frames.
 
-use std::{collections::BTreeMap, fmt, time::Duration};
+use std::{fmt, time::Duration};
 
 use anyhow::{Context, Result};
 use serde::Deserialize;
@@ -37,14 +37,12 @@ impl Player {
             let frame = 0;
             const count = () => { frame += 1; requestAnimationFrame(count); };
             requestAnimationFrame(count);
-            const changed = records => {
-                const row = ({ target }) => target.parentElement?.closest('[data-player-name]');
-                if (records.some(record => arguments[0].includes(row(record)?.dataset.playerName)))
+            const shown = {};
+            window.seesawDrawn = (name, left, right) => {
+                if (arguments[0].includes(name) && left + right > (shown[name] ?? 0))
                     scoreChanges.push({ at: performance.now(), frame });
-            };
-            new MutationObserver(changed).observe(document.body, {
-                subtree: true, characterData: true,
-            });";
+                shown[name] = left + right;
+            };";
         self.browser().script::<()>(script, vec![players.into()]).await
     }
 
@@ -81,37 +79,5 @@ impl Player {
     /// Everything that the timer has shown during countdowns, in order.
     pub async fn countdown_texts(&self) -> Result<Vec<String>> {
         self.browser().script("return countdown", vec![]).await
-    }
-}
-
-impl Player {
-    /// Records from now on which parts of this screen are redrawn.
-    pub async fn record_redraws(&self) -> Result<()> {
-        let script = "window.redraws = {};
-            window.redrawObserver?.disconnect();
-            const part = node => {
-                const element = node instanceof Element ? node : node.parentElement;
-                const row = element.closest('.lane');
-                return row ? row.dataset.playerName
-                    : (element.closest('.timer, .sand') ? 'timer' : element.outerHTML.slice(0, 80));
-            };
-            // Text for screen readers only is outside the screen, so it is not drawn.
-            const isHidden = node =>
-                (node instanceof Element ? node : node.parentElement)?.closest('.said');
-            const changed = records => {
-                for (const { target } of records)
-                    if (!isHidden(target)) redraws[part(target)] = (redraws[part(target)] ?? 0) + 1;
-            };
-            window.redrawObserver = new MutationObserver(changed);
-            redrawObserver.observe(document.body, {
-                subtree: true, attributes: true, childList: true, characterData: true,
-            });";
-        self.browser().script(script, vec![]).await
-    }
-
-    /// How often each part was redrawn since [`Player::record_redraws`]: a player's row under the
-    /// player's name, the clock under `timer`, anything else under the beginning of its HTML.
-    pub async fn redraws(&self) -> Result<BTreeMap<String, u64>> {
-        self.browser().script("return redraws", vec![]).await
     }
 }

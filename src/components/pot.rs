@@ -1,39 +1,14 @@
-//! The pot: it fills in a round, and at the result it pours to the winners.
+//! The pot at a result, where it pours to the winners.
 
 use game::Snapshot;
 use yew::prelude::*;
 
 use super::mark::character;
-use super::use_language;
-use crate::text::words;
 use crate::view_model::{self, Mood};
 
 /// The number of flying coins, and the maximum number of winners shown.
 const COINS: usize = 9;
 const WINNERS: usize = 3;
-
-#[derive(PartialEq, Properties)]
-pub(crate) struct PotProps {
-    pub(crate) count: u64,
-    /// How full it is, in thousandths.
-    pub(crate) filled: u32,
-}
-
-/// The pot of a running round.
-#[component]
-pub(crate) fn Pot(&PotProps { count, filled }: &PotProps) -> Html {
-    use_language();
-    // A hundredth is about a pixel, so the level rises smoothly without an animation.
-    let level = filled / 10 * 10;
-    jar(
-        level,
-        html! { <><span class="said">{ words().pot() }{ " " }</span><strong>{ count }</strong></> },
-    )
-}
-
-fn jar(filled: u32, label: Html) -> Html {
-    html! { <div class="pot"><div class="jar"><i style={format!("--filled: {filled}")} /></div>{ label }</div> }
-}
 
 /// The winners of a round, with the pot that pours to them. Between teams there is no pot. The heading says the same
 /// to a screen reader.
@@ -46,7 +21,9 @@ pub(crate) fn pouring(snapshot: &Snapshot) -> Html {
     html! {
         <div class="scene" aria-hidden="true" data-pot={snapshot.pot.to_string()} data-pours={gain.map(|_| "")}>
             if snapshot.teams.is_none() {
-                { jar(view_model::pot_permille(snapshot), Html::default()) }
+                <div class="pot">
+                    <div class="jar"><i style={format!("--filled: {}", view_model::pot_permille(snapshot))} /></div>
+                </div>
             }
             <div class="winners" style={format!("--of: {}", won.len())}>
                 { for won.iter().map(|(player, _)| character(player.colour, Mood::Glad)) }

@@ -1,14 +1,12 @@
-//! The drawing of a seesaw, with a character on it.
+//! A seesaw with a character on it, for the pages outside of a round. The style sheet draws and moves it.
 
-use game::PlayerSnapshot;
 use protocol::delta::Colour;
 use yew::prelude::*;
 
 use super::mark::character;
-use super::movement::use_movement;
 use super::use_language;
 use crate::text::words;
-use crate::view_model::{Balance, Mood, Motion};
+use crate::view_model::{Balance, Mood};
 
 /// The character on a seesaw.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -20,15 +18,6 @@ pub(crate) struct Rider {
 }
 
 impl Rider {
-    /// The character of a player in a round.
-    pub(crate) const fn of(player: &PlayerSnapshot, mood: Mood) -> Self {
-        Self {
-            colour: player.colour,
-            mood,
-            presses: player.positive.saturating_add(player.negative),
-        }
-    }
-
     /// A character that nobody moves.
     pub(crate) const fn at_rest(colour: Colour, mood: Mood) -> Self {
         Self { colour, mood, presses: 0 }
@@ -48,42 +37,6 @@ pub(crate) struct SeesawProps {
 
 /// A plank on a fulcrum that tilts to the side with more presses. Its weights show the counts, and the weight on the
 /// side to press next is marked.
-#[component]
-pub(crate) fn Seesaw(&SeesawProps { balance, rider, is_small }: &SeesawProps) -> Html {
-    use_language();
-    let plank = use_movement(Motion::Swing, balance.tilt);
-    let presses = rider.and_then(|rider| i32::try_from(rider.presses).ok());
-    let toy = use_movement(Motion::Hop, presses.unwrap_or_default());
-    let is_large = !is_small;
-    html! {
-        <div class={if is_large { "seesaw moved large" } else { "seesaw moved" }} role={is_large.then_some("img")}
-            aria-label={is_large.then(|| words().seesaw())} data-press={balance.press}>
-            <div class="plank" ref={plank}>
-                <b class="weight">{ balance.counts.map(|[left, _]| left) }</b>
-                <span class="toy" ref={toy}>
-                    if let Some(Rider { colour, mood, .. }) = rider {
-                        <Character {colour} {mood} />
-                    }
-                </span>
-                <b class="weight">{ balance.counts.map(|[_, right]| right) }</b>
-            </div>
-        </div>
-    }
-}
-
-#[derive(PartialEq, Properties)]
-pub(super) struct CharacterProps {
-    pub(super) colour: Colour,
-    pub(super) mood: Mood,
-}
-
-/// A character that is drawn again only when its face changes.
-#[component]
-pub(super) fn Character(&CharacterProps { colour, mood }: &CharacterProps) -> Html {
-    character(colour, mood)
-}
-
-/// A [`Seesaw`] for the pages outside of a round. The style sheet moves it, so it needs none of the stage's code.
 #[component]
 pub(crate) fn PlainSeesaw(&SeesawProps { balance, rider, is_small }: &SeesawProps) -> Html {
     use_language();

@@ -1,69 +1,57 @@
-//! The stage of a round: the race, and what covers it.
+//! The page's side of the [`Stage`]: its canvas, and the elements that mark the places of its parts. These hold the
+//! numbers as text too, for screen readers.
 
-use game::{Phase, Snapshot};
+use game::PlayerSnapshot;
 use yew::prelude::*;
 
-use super::race::{Racetrack, RacetrackProps};
-use super::use_language;
-use crate::text::{self, words};
-use crate::view_model::{self, Race};
+pub(crate) use crate::browser::stage::Stage;
+use crate::text::words;
+use crate::view_model::Balance;
+use crate::view_model::stage::Part;
 
-#[derive(PartialEq, Properties)]
-pub(crate) struct StageProps {
-    /// `None` in a blind finish.
-    racetrack: Option<RacetrackProps>,
-    announcement: Option<Announcement>,
+/// Returns the canvas of a stage. It must be the first child of the element that contains all the stage's parts.
+#[hook]
+pub(crate) fn use_canvas(stage: &Stage) -> Html {
+    let node = use_node_ref();
+    use_effect_with(stage.clone(), |stage| {
+        let stage = stage.clone();
+        move || stage.draw_on(None)
+    });
+    let (stage, canvas) = (stage.clone(), node.clone());
+    use_effect(move || stage.draw_on(canvas.cast()));
+    html! { <canvas ref={node} aria-hidden="true" /> }
 }
 
-/// What the countdown says about a special round.
-#[derive(PartialEq)]
-struct Announcement {
-    name: AttrValue,
-    rule: AttrValue,
-    late_start: Option<AttrValue>,
+/// The place of a large seesaw.
+pub(crate) fn seesaw(part: Part) -> Html {
+    html! { <div class="seesaw large" role="img" aria-label={words().seesaw()} data-draws={part.to_string()} /> }
 }
 
-impl StageProps {
-    pub(crate) fn of(snapshot: &Snapshot, so_far: Race) -> Self {
-        // A page that has not tracked the race yet assigns the lanes now.
-        let race = if so_far == Race::default() { so_far.after(None, snapshot) } else { so_far };
-        let is_countdown = matches!(snapshot.phase, Phase::Countdown { .. });
-        let special = if is_countdown { text::special(snapshot) } else { None };
-        Self {
-            racetrack: (!view_model::is_blind(snapshot))
-                .then(|| RacetrackProps::of(snapshot, race)),
-            announcement: special.map(|(name, rule)| Announcement {
-                name: name.into(),
-                rule: rule.into(),
-                late_start: text::late_start(snapshot).map(Into::into),
-            }),
-        }
-    }
-
-    /// Whether the rule of a special round covers the race.
-    pub(crate) const fn announces(&self) -> bool {
-        self.announcement.is_some()
-    }
-}
-
-/// The race, or the curtain of a blind finish. In the countdown, the rule of a special round lies over it.
-#[component]
-pub(crate) fn Stage(props: &StageProps) -> Html {
-    use_language();
+/// The place of a player's score.
+pub(crate) fn score(player: &PlayerSnapshot) -> Html {
     html! {
-        <div class="stage" data-announces={props.announces().then_some("")}>
-            if let Some(racetrack) = &props.racetrack {
-                <Racetrack ..racetrack.clone() />
-            } else {
-                <p class="curtain" role="status">{ words().scores_are_hidden() }</p>
-            }
-            if let Some(Announcement { name, rule, late_start }) = &props.announcement {
-                <div class="announcement">
-                    <h2>{ name }</h2>
-                    <p>{ rule }</p>
-                    <p class="late">{ late_start.clone() }</p>
-                </div>
-            }
+        <strong class="score" data-draws={Part::Score(player.id).to_string()}>
+            <span class="balanced said">{ player.balanced }</span>
+        </strong>
+    }
+}
+
+/// The place of the pot.
+pub(crate) fn pot(count: u64) -> Html {
+    html! {
+        <div class="pot" data-draws={Part::Pot.to_string()}>
+            <span class="said">{ words().pot() }{ " " }<strong>{ count }</strong></span>
         </div>
     }
+}
+
+/// The groove for the bar of the time that is left.
+pub(crate) fn sand() -> Html {
+    html! { <div class="sand" data-draws={Part::Sand.to_string()} /> }
+}
+
+/// The presses of both sides.
+pub(crate) fn counts(balance: Balance) -> Html {
+    let [left, right] = balance.counts.unwrap_or_default();
+    html! { <span class="counts said">{ format!("←\u{202f}{left} →\u{202f}{right}") }</span> }
 }

@@ -4,10 +4,9 @@ use game::Snapshot;
 use game::party::Light;
 use yew::prelude::*;
 
-use super::movement::use_movement;
 use super::use_language;
 use crate::text::words;
-use crate::view_model::{Motion, Time};
+use crate::view_model::Time;
 
 /// The timer is highlighted when at most this many seconds are left.
 const LAST: u64 = 3;
@@ -33,19 +32,6 @@ pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
             <div class="digits" role="timer" aria-label={label}>{ seconds }</div>
         </div>
     }
-}
-
-#[derive(PartialEq, Properties)]
-pub(crate) struct SandProps {
-    /// The part of the round that is left at the end of the present second, in thousandths.
-    pub(crate) left: u32,
-}
-
-/// A bar of the time that is left.
-#[component]
-pub(crate) fn Sand(SandProps { left }: &SandProps) -> Html {
-    let bar = use_movement(Motion::Drain, left.cast_signed() - 1_000);
-    html! { <div class="sand"><div ref={bar} /></div> }
 }
 
 #[derive(PartialEq, Properties)]

@@ -5,21 +5,24 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::prelude::*;
 
-use crate::components::{Paddles, Rider, Seesaw, keycaps, use_language};
+use crate::components::{Paddles, Stage, keycaps, stage, use_canvas, use_language};
 use crate::text::{self, words};
-use crate::view_model::{self, Balance, Mood, Press, Seat};
+use crate::view_model::stage::Part;
+use crate::view_model::{self, Duellist, Press, Seat};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct DuelProps {
     pub(crate) snapshot: Rc<Snapshot>,
+    pub(crate) stage: Stage,
     /// Takes the touches of each seat's paddles, in the order of [`Seat::ALL`].
     pub(crate) on_press: [Callback<Press>; 2],
 }
 
 /// The two halves, with the clock between them. The match starts when both players have pressed both sides.
 #[component]
-pub(crate) fn Duel(DuelProps { snapshot, on_press }: &DuelProps) -> Html {
+pub(crate) fn Duel(DuelProps { snapshot, stage, on_press }: &DuelProps) -> Html {
     use_language();
+    let canvas = use_canvas(stage);
     let title = match snapshot.phase {
         Phase::Lobby => words().duel_start().into(),
         Phase::Countdown { .. } => words().get_ready().into(),
@@ -35,6 +38,7 @@ pub(crate) fn Duel(DuelProps { snapshot, on_press }: &DuelProps) -> Html {
         <div class="frame">
             <main data-layout="duel">
                 <div class="duel" role="application">
+                    { canvas }
                     <div class="referee">
                         <h1 tabindex="-1">{ title }</h1>
                         if let Some((label, seconds)) = clock {
@@ -50,15 +54,7 @@ pub(crate) fn Duel(DuelProps { snapshot, on_press }: &DuelProps) -> Html {
 
 fn half(snapshot: &Snapshot, seat: Seat, on_press: &Callback<Press>) -> Html {
     let Some(player) = seat.player(snapshot) else { return Html::default() };
-    let is_waiting = snapshot.phase == Phase::Lobby;
-    let balance = match is_waiting {
-        true => Balance::of_warm_up(player.warm_up),
-        false => Balance::of_player(player, snapshot),
-    };
-    let [left, right] = balance.counts.unwrap_or_default();
-    let is_ready = is_waiting && view_model::has_tried_both_sides(player);
-    let leads = snapshot.players.iter().any(|other| other.balanced < player.balanced);
-    let mood = Mood::of(player.value, is_ready || leads);
+    let Duellist { balance, is_ready, .. } = Duellist::of(player, snapshot);
     html! {
         <section class="half" data-colour={u8::from(player.colour).to_string()} aria-label={player.name.to_string()}
             data-player-name={player.name.to_string()}>
@@ -66,12 +62,12 @@ fn half(snapshot: &Snapshot, seat: Seat, on_press: &Callback<Press>) -> Html {
                 <span class="name">{ player.name.as_str() }</span>
                 if is_ready {
                     <span class="ready">{ words().is_ready() }</span>
-                } else if !is_waiting {
-                    <strong class="balanced">{ player.balanced }</strong>
+                } else if snapshot.phase != Phase::Lobby {
+                    { stage::score(player) }
                 }
             </h2>
-            <span class="counts said">{ format!("←\u{202f}{left} →\u{202f}{right}") }</span>
-            <Seesaw {balance} rider={Rider { colour: player.colour, mood, presses: left + right }} />
+            { stage::counts(balance) }
+            { stage::seesaw(Part::Duellist(player.id)) }
             <p class="hint">{ keycaps(words().duel_keys()[seat as usize]) }</p>
             <Paddles {on_press} />
         </section>

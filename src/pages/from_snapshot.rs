@@ -6,7 +6,7 @@ use game::{Control, Direction, Snapshot};
 use yew::prelude::*;
 
 use super::{GameMenu, Lobby, Podium, Round, RoundResult};
-use crate::components::{Invitation, SharedLink};
+use crate::components::{Invitation, SharedLink, Stage};
 use crate::view_model::{Best, Emphasis, Recording};
 
 /// The lobby. `sounds` and `reactions` are the switches for those preferences. `on_press` receives the direction of the
@@ -32,7 +32,9 @@ pub fn round(
     emphasis: Emphasis,
     on_press: &Callback<(Direction, f64)>,
 ) -> Html {
-    html! { <Round snapshot={Rc::new(snapshot.clone())} {emphasis} {on_press} /> }
+    let snapshot = Rc::new(snapshot.clone());
+    let stage = Stage::still(Rc::clone(&snapshot), emphasis);
+    html! { <Round {snapshot} {stage} {on_press} /> }
 }
 
 /// The result of a round. `best` is this person's best score, `more` holds further links, and `reactions` is the switch

@@ -8,16 +8,19 @@ use yew::prelude::*;
 use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::{
-    Clock, Paddles, Pot, Rider, Sand, Seesaw, Stage, StageProps, TrafficLight, dots, keycaps,
-    taps_beside_paddles, use_language,
+    Clock, Paddles, Stage, TrafficLight, dots, is_announcing, keycaps, racetrack, stage,
+    taps_beside_paddles, use_canvas, use_language,
 };
 use crate::text::{self, words};
-use crate::view_model::{self, Balance, Emphasis, Page, Press, Race, Time};
+use crate::view_model::stage::Part;
+use crate::view_model::{self, Page, Penalty, Press, Race, Time};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct RoundProps {
     pub(crate) snapshot: Rc<Snapshot>,
-    pub(crate) emphasis: Emphasis,
+    pub(crate) stage: Stage,
+    #[prop_or_default]
+    pub(crate) penalty: Penalty,
     pub(crate) on_press: Callback<Press>,
     /// Whether the opponents are bots or ghosts, against whom nobody plays for a pot.
     #[prop_or_default]
@@ -27,25 +30,27 @@ pub(crate) struct RoundProps {
 /// The clock, the race, this player's seesaw and the paddles.
 #[component]
 pub(crate) fn Round(
-    &RoundProps { ref snapshot, emphasis, ref on_press, is_solo }: &RoundProps,
+    &RoundProps { ref snapshot, ref stage, penalty, ref on_press, is_solo }: &RoundProps,
 ) -> Html {
     use_language();
+    let canvas = use_canvas(stage);
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);
-    let must_wait = snapshot.starts_late || emphasis.penalty.is_held;
+    let must_wait = snapshot.starts_late || penalty.is_held;
     let is_start = matches!(time, Time::UntilStart(_)) && text::special(snapshot).is_none();
     // The thumbs come from the landing page, whose paddles are higher up.
     let onpointerdown = is_solo.then(|| taps_beside_paddles(on_press));
     // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
     let content = html! {
         <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")} {onpointerdown}>
+            { canvas }
             { title(snapshot, me.and_then(|me| text::team(me.team))) }
             { trouble(snapshot) }
             <div class="board">
-                <p class="own" style={format!("--glow: {}", emphasis.glow)}>
+                <p class="own">
                     if let Some(me) = me && !view_model::is_blind(snapshot) {
                         { words().score() }
-                        <strong class={emphasis.is_enlarged.then_some("enlarged")}>{ me.balanced }</strong>
+                        { stage::score(me) }
                     }
                 </p>
                 if is_start {
@@ -57,32 +62,32 @@ pub(crate) fn Round(
                     { stake(snapshot) }
                 }
             </div>
-            <Sand left={time.remaining_permille(snapshot.round_length())} />
-            <Stage ..StageProps::of(snapshot, emphasis.race) />
-            <div class="play" data-swapped={view_model::is_swapped(snapshot).then_some("")}>
+            { stage::sand() }
+            { racetrack(snapshot, stage.race()) }
+            <div class="play">
                 if let Some(signal) = snapshot.light() {
                     <TrafficLight light={signal.light} {must_wait} />
                 }
-                <Seesaw balance={Balance::of(snapshot)} rider={me.map(|me| Rider::of(me, emphasis.race.mood(me, snapshot)))} />
+                { stage::seesaw(Part::Seesaw) }
             </div>
             if is_start {
                 <div class="start"><h2>{ words().get_ready() }</h2><Clock {time} /></div>
             }
-            { commentary(snapshot, emphasis.penalty) }
+            { commentary(snapshot, penalty) }
             if me.is_some() {
                 <Paddles {on_press} />
             }
         </div>
     };
-    // This page is rendered in most frames of a round, and a `Frame` would compare all of its content each time.
+    // The stage measures its slots when this component has rendered, and a `Frame` could render them later.
     html! { <div class="frame"><main data-layout={Page::Playing.name()}>{ content }</main></div> }
 }
 
 /// A round on a big screen, which has no player of its own. The countdown is shown in front of the lanes, unless the
 /// rule of a special round is shown there.
 pub(super) fn round_on_tv(snapshot: &Snapshot, race: Race) -> Html {
-    let (time, stage) = (Time::of(snapshot), StageProps::of(snapshot, race));
-    let is_start = matches!(time, Time::UntilStart(_)) && !stage.announces();
+    let time = Time::of(snapshot);
+    let is_start = matches!(time, Time::UntilStart(_)) && !is_announcing(snapshot);
     html! {
         <>
             <div class="board">
@@ -95,8 +100,8 @@ pub(super) fn round_on_tv(snapshot: &Snapshot, race: Race) -> Html {
                     <TrafficLight light={signal.light} />
                 }
             </div>
-            <Sand left={time.remaining_permille(snapshot.round_length())} />
-            <Stage ..stage />
+            { stage::sand() }
+            { racetrack(snapshot, race) }
             if is_start {
                 <div class="start">
                     <h2>{ words().get_ready() }</h2>
@@ -119,7 +124,7 @@ fn title(snapshot: &Snapshot, team: Option<&str>) -> Html {
 fn stake(snapshot: &Snapshot) -> Html {
     html! {
         if !view_model::is_blind(snapshot) && snapshot.teams.is_none() {
-            <Pot count={snapshot.pot} filled={view_model::pot_permille(snapshot)} />
+            { stage::pot(snapshot.pot) }
         }
     }
 }

@@ -8,11 +8,11 @@ use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    Crowd, GameCode, Lasting, QrCode, SharedLink, Standing, Verdict, awards, confetti, dots,
-    keycaps, pouring, steps, use_language, use_room,
+    Crowd, GameCode, Lasting, QrCode, SharedLink, Stage, Standing, Verdict, awards, confetti, dots,
+    keycaps, pouring, steps, use_canvas, use_language, use_room,
 };
 use crate::text::{self, words};
-use crate::view_model::{self, Page, Race};
+use crate::view_model::{self, Page};
 
 /// The awards beside the podium.
 const AWARDS: usize = 4;
@@ -20,19 +20,20 @@ const AWARDS: usize = 4;
 #[derive(PartialEq, Properties)]
 pub(crate) struct TvProps {
     pub(crate) snapshot: Rc<Snapshot>,
-    pub(crate) race: Race,
+    pub(crate) stage: Stage,
     pub(crate) link: SharedLink,
 }
 
 /// The page of a display, for each page that players see.
 #[component]
-pub(crate) fn Tv(TvProps { snapshot, race, link }: &TvProps) -> Html {
+pub(crate) fn Tv(TvProps { snapshot, stage, link }: &TvProps) -> Html {
     use_language();
+    let canvas = use_canvas(stage);
     let has_code = use_room().code.is_some();
     let content = match &snapshot.phase {
         Phase::Unknown | Phase::Lobby => lobby(snapshot, link, has_code),
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
-            round_on_tv(snapshot, *race)
+            html! { <>{ canvas }{ round_on_tv(snapshot, stage.race()) }</> }
         }
         Phase::Result { .. } => result(snapshot),
         Phase::Podium { .. } => podium(snapshot),

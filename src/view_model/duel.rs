@@ -1,8 +1,11 @@
 //! A duel: two people at one device, each with a session of its own.
 
-use game::{PlayerSnapshot, Snapshot};
+use game::{Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::Colour;
 use protocol::id::PlayerId;
+
+use super::character::Mood;
+use super::round::Balance;
 
 /// The place of a player at the device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,6 +32,25 @@ impl Seat {
     #[must_use]
     pub(crate) fn player(self, snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
         snapshot.players.iter().find(|player| player.colour == self.colour())
+    }
+}
+
+/// What its half of the screen shows of a player.
+pub(crate) struct Duellist {
+    pub(crate) balance: Balance,
+    pub(crate) mood: Mood,
+    /// Whether the player only waits for the other one to press both sides too.
+    pub(crate) is_ready: bool,
+}
+
+impl Duellist {
+    pub(crate) fn of(player: &PlayerSnapshot, snapshot: &Snapshot) -> Self {
+        let (balance, is_ready) = match snapshot.phase {
+            Phase::Lobby => (Balance::of_warm_up(player.warm_up), has_tried_both_sides(player)),
+            _ => (Balance::of_player(player, snapshot), false),
+        };
+        let leads = snapshot.players.iter().any(|other| other.balanced < player.balanced);
+        Self { balance, mood: Mood::of(player.value, is_ready || leads), is_ready }
     }
 }
 

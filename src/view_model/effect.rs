@@ -15,9 +15,8 @@ use super::duel::has_tried_both_sides;
 use super::news::{News, news};
 use super::page::Page;
 use super::player::colour_to_take;
-use super::race::Race;
 use super::reach::Reach;
-use super::rhythm::{Emphasis, Feedback, Rhythm};
+use super::rhythm::{Feedback, Rhythm};
 use super::sounds::{Note, beat, notes};
 
 /// Something that the game page does.
@@ -82,7 +81,6 @@ pub(crate) struct Shown {
     /// The last round whose result was shown.
     scored: Option<RoundId>,
     rhythm: Rhythm,
-    race: Race,
     reach: Reach,
     /// Whether the page has waited so long that an absent host is a failure.
     is_out_of_patience: bool,
@@ -154,12 +152,6 @@ impl Shown {
         news(None, self.snapshot()?).filter(|news| news.names_winners()).map(Effect::Announce)
     }
 
-    /// What a round shows besides its snapshot.
-    #[must_use]
-    pub(crate) fn emphasis(&self) -> Emphasis {
-        Emphasis { race: self.race, penalty: self.reach.penalty, ..self.rhythm.emphasis() }
-    }
-
     /// The effects of a new snapshot.
     #[must_use]
     pub(crate) fn effects(&self, new: &Snapshot) -> Vec<Effect<'static>> {
@@ -215,7 +207,6 @@ impl Shown {
     pub(crate) fn show(&mut self, new: Rc<Snapshot>) {
         self.connection = self.connection.after(new.connection);
         self.rhythm = self.rhythm.after(self.snapshot.as_deref(), &new);
-        self.race = self.race.after(self.snapshot.as_deref(), &new);
         if Page::of(&new) == Page::Result {
             self.scored = Some(new.round_id());
         }

@@ -8,6 +8,7 @@ use protocol::delta::Team;
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
 
+use super::character::Mood;
 use super::round::{FAST_PACE, Time, permille};
 
 /// The number of lanes: as many names as a TV shows readably. Two teams have half of them each.
@@ -28,29 +29,6 @@ const CLEAR_LEAD: (u64, u64) = (2, 5);
 
 /// How long a character cheers, and a change of the lead is called out.
 const CHEER: Duration = Duration::from_millis(1_200);
-
-/// The `|P − N|` at which a character starts to look worried.
-const TIPPING: u64 = 4;
-
-/// The face of a character.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Mood {
-    #[default]
-    Calm,
-    Glad,
-    Worried,
-}
-
-impl Mood {
-    /// The face of a player who leans by `P − N`.
-    pub(crate) const fn of(lean: i64, is_glad: bool) -> Self {
-        match is_glad {
-            _ if lean.unsigned_abs() >= TIPPING => Self::Worried,
-            true => Self::Glad,
-            false => Self::Calm,
-        }
-    }
-}
 
 /// A player, and the time left in the round when it last had a reason to cheer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use game::party::Light;
 use game::{Direction, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use protocol::settings::Twist;
 
-use super::ConnectionQuality;
+use super::{ConnectionQuality, Page};
 
 /// The greatest tilt of the seesaw, in hundredths of a degree: the plank's end touches the ground.
 const STEEPEST: i64 = 1_600;
@@ -76,8 +76,8 @@ fn time_left(snapshot: &Snapshot) -> Option<Duration> {
     }
 }
 
-/// The time until the page changes without any input, because the clock ticks or the sides swap. `None` if no clock
-/// runs.
+/// The time until the page changes without any input, because the clock ticks, the light changes or the sides swap.
+/// `None` if no clock runs.
 #[must_use]
 pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
     let left = time_left(snapshot).filter(|left| !left.is_zero())?;
@@ -86,7 +86,8 @@ pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
     let swaps = snapshot.settings.twist() == Some(Twist::SwappedSides)
         && matches!(snapshot.phase, Phase::Playing { .. })
         && (second..left).contains(&half_time);
-    Some(left.saturating_sub(if swaps { half_time } else { second }))
+    let next = left.saturating_sub(if swaps { half_time } else { second });
+    Some(snapshot.light().map_or(next, |signal| signal.left.min(next)))
 }
 
 /// Whether a page looks the same with both snapshots. The clock shows only whole seconds. Round-trip times change
@@ -94,8 +95,7 @@ pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
 #[must_use]
 pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
     let (old_time, new_time) = (time_left(old), time_left(new));
-    let staged = |it: &Snapshot| (is_swapped(it), light(it), it.late_start().is_some());
-    if old_time.map(seconds) != new_time.map(seconds) || staged(old) != staged(new) {
+    if !show_the_same_time(old, new) {
         return false;
     }
     for (player, old) in new.players.iter_mut().zip(&old.players) {
@@ -108,6 +108,22 @@ pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
     let are_equal = *new == *old;
     set_time(&mut new.phase, new_time);
     are_equal
+}
+
+/// Whether the document may show a new snapshot a little later than the stage does. In a running round it may, unless
+/// there is something that a player must act on.
+#[must_use]
+pub(crate) fn can_wait(old: &Snapshot, new: &Snapshot) -> bool {
+    let is_playing = |it| Page::of(it) == Page::Playing;
+    is_playing(old) && is_playing(new) && show_the_same_time(old, new)
+}
+
+/// Whether the clock, and all that follows the clock, is the same in both snapshots.
+fn show_the_same_time(old: &Snapshot, new: &Snapshot) -> bool {
+    let timed = |it: &Snapshot| {
+        (time_left(it).map(seconds), is_swapped(it), light(it), it.late_start().is_some())
+    };
+    timed(old) == timed(new)
 }
 
 /// Sets the time left in a countdown or a round. A pause needs no change, because its time is in whole seconds.
@@ -451,6 +467,18 @@ mod tests {
         assert_eq!([next(8_000), next(7_900), next(7_500), next(7_200)], [500, 400, 500, 200]);
         assert!(!look_alike(&round(7_501), &mut round(7_500)));
         assert!(look_alike(&round(7_900), &mut round(7_501)));
+    }
+
+    #[test]
+    fn counts_can_wait_for_the_document_but_the_clock_and_the_light_can_not() {
+        assert!(can_wait(&playing(2_900), &Snapshot { pot: 9, ..playing(2_100) }));
+        assert!(!can_wait(&playing(2_100), &playing(2_000)));
+        assert!(!can_wait(&snapshot(&[]), &snapshot(&[("Ana", 0)])), "a lobby has no stage");
+        let settings = snapshot(&[]).settings.with_party(true);
+        let of_final = |left| Snapshot { settings, round: settings.rounds(), ..playing(left) };
+        let amber = 15_000 - millis(of_final(15_000).light().unwrap().left);
+        assert_eq!(next_change(&of_final(amber + 1)), Some(Duration::from_millis(1)));
+        assert!(!can_wait(&of_final(amber + 1), &of_final(amber)));
     }
 
     #[test]

@@ -74,15 +74,6 @@ fn letters_count_and_the_paddles_move_while_keys_are_held() {
     assert_eq!(held(), [false, true]);
     send(&body(), "keyup", "ArrowRight", false);
     assert_eq!(held(), [false; 2]);
-
-    send(&body(), "keydown", "KeyA", false);
-    assert_eq!(held(), [true, false]);
-    root.set_attribute("data-still", "").unwrap();
-    send(&body(), "keydown", "ArrowRight", false);
-    assert_eq!(held(), [false; 2], "a slow device has no time for it");
-    send(&body(), "keyup", "KeyA", false);
-    assert_eq!(held(), [false; 2], "no paddle stays down");
-    root.remove_attribute("data-still").unwrap();
 }
 
 #[wasm_bindgen_test]

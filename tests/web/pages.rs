@@ -434,25 +434,28 @@ async fn the_screen_stays_on_while_a_person_waits_to_be_let_in() {
 
 #[wasm_bindgen_test]
 async fn a_round_shows_the_time_and_all_counts() {
+    script(
+        "globalThis.drawn = {};
+        globalThis.seesawDrawn = (name, left, right) => { drawn[name] = `${left} ${right}`; };
+        globalThis.slots = document.head.appendChild(document.createElement('style'));
+        slots.textContent = 'canvas { position: absolute } .course { height: 40px }'",
+    );
     let round = Shown::of(Phase::Playing { left: Duration::from_millis(12_001) }).await;
     assert_eq!(round.text("h1"), "Round 1 of 3");
     assert_eq!(round.text("[role=timer][aria-label='Time left']"), "13");
     assert_eq!(round.text("[data-player-name='Ben'] .counts"), "←\u{202f}4 →\u{202f}5");
     assert_eq!(round.text("[data-player-name='Ben'] .balanced"), "4");
     assert_eq!(round.text(".pot strong"), "7");
-    // Ana leans to the left.
-    assert_eq!(
-        round.attribute(".play .plank", "style").as_deref(),
-        Some("transform: rotate(-4deg);")
-    );
+    let drawn = || script("+(drawn.Ana === '4 2' && drawn.Ben === '4 5')") == Some(1.0);
+    until("the counts on the canvas", drawn).await;
+    script("delete globalThis.seesawDrawn; slots.remove()");
 }
 
 #[wasm_bindgen_test]
-async fn with_swapped_sides_the_own_lane_and_the_own_seesaw_agree() {
+async fn with_swapped_sides_the_counts_of_a_lane_are_swapped_too() {
     let mut round = snapshot(Phase::Playing { left: Duration::from_secs(3) });
     round.settings = round.settings.with_twist(Some(Twist::SwappedSides));
     let round = Shown::at(round).await;
-    assert_eq!(round.text(".play .plank"), "24");
     assert_eq!(round.text("[data-me] .counts"), "←\u{202f}2 →\u{202f}4");
 }
 

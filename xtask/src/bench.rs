@@ -5,7 +5,7 @@ pub(crate) mod callgrind;
 pub(crate) mod counts;
 mod crdt;
 
-use std::path::PathBuf;
+use std::{num::NonZeroUsize, path::PathBuf};
 
 use anyhow::Result;
 use clap::{Args, ValueEnum};
@@ -28,16 +28,19 @@ pub(crate) struct Options {
     /// Write the tables into docs/PERFORMANCE.md too; those of `crdt` into crates/crdt/BENCHMARKS.md
     #[arg(long)]
     record: bool,
-    /// The `dist` folder of another build, which `loading`, `frames`, `drawing`, `show` and `players` measure in turns
-    /// with this one
+    /// The `dist` folder of another build, which `loading`, `frames`, `drawing`, `show`, `phone` and `players` measure
+    /// in turns with this one
     #[arg(long, value_name = "FOLDER")]
     beside: Option<PathBuf>,
-    /// Let these five measure only the cases that have a goal, and each of them once
+    /// Let these six measure only the cases that have a goal, and each of them once
     #[arg(long)]
     brief: bool,
+    /// Take each measurement this often, and keep the median of each figure
+    #[arg(long, default_value = "1")]
+    runs: NonZeroUsize,
     /// Only count instructions and allocations, and compare them with the committed counts, as the test
     /// command does
-    #[arg(long, conflicts_with_all = ["measurements", "record", "beside", "brief"])]
+    #[arg(long, conflicts_with_all = ["measurements", "record", "beside", "brief", "runs"])]
     short: bool,
     /// Write the counts into the repository
     #[arg(long, requires = "short")]
@@ -57,6 +60,8 @@ enum Measurement {
     Latency,
     /// The time from a key to the other screen, with two pages and up to 14 bots (2 minutes)
     Show,
+    /// Whether a slow phone keeps up, as host and as guest, direct and relayed (3 minutes)
+    Phone,
     /// Games of up to a hundred players, with real connections (6 minutes)
     Players,
     /// The server's work for games of bots that are all relayed (2 minutes)
@@ -95,7 +100,12 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     for (measurement, name) in chosen.iter().zip(&names) {
         let name = name.get_name();
         suite.open(name, || {
-            let tables = measurement.take(&workspace, name, options)?;
+            let runs = (0..options.runs.get()).map(|_| measurement.take(&workspace, name, options));
+            let tables = Table::medians(&runs.collect::<Result<Vec<_>>>()?);
+            if options.runs.get() > 1 {
+                println!("The medians of {} runs:", options.runs);
+                report::print(&tables);
+            }
             report::keep(&workspace, name, &tables, options.record)
         });
     }
@@ -108,7 +118,12 @@ impl Measurement {
         let server = if matches!(self, Self::Relay) { Build::Release } else { Build::Tested };
         let mut program = match self {
             Self::Loading | Self::Latency | Self::Drawing => e2e::program(workspace, name, server)?,
-            Self::Show | Self::Frames | Self::Players | Self::Relay | Self::Memory => {
+            Self::Show
+            | Self::Phone
+            | Self::Frames
+            | Self::Players
+            | Self::Relay
+            | Self::Memory => {
                 let mut program = e2e::program(workspace, name, server)?;
                 program.env("SEESAW_BOT", program::build(workspace, BOT, Build::Release)?);
                 program
@@ -128,8 +143,10 @@ impl Measurement {
             }
             Self::Abuse => load::measurement(workspace, name, &[])?,
         };
-        if matches!(self, Self::Loading | Self::Frames | Self::Drawing | Self::Show | Self::Players)
-        {
+        if matches!(
+            self,
+            Self::Loading | Self::Frames | Self::Drawing | Self::Show | Self::Phone | Self::Players
+        ) {
             program.args(options.brief.then_some("--brief"));
             program.args(options.beside.as_ref().map(|folder| folder.canonicalize()).transpose()?);
         }

@@ -11,6 +11,25 @@ pub(crate) struct Table {
 }
 
 impl Table {
+    /// The tables of the first run, with each number replaced by its median over all runs.
+    pub(crate) fn medians(runs: &[Vec<Self>]) -> Vec<Self> {
+        let mut tables = runs.first().cloned().unwrap_or_default();
+        for (table, Self { rows, .. }) in tables.iter_mut().enumerate() {
+            for (row, cells) in rows.iter_mut().enumerate() {
+                for (column, cell) in cells.iter_mut().enumerate() {
+                    let number =
+                        |run: &Vec<Self>| run.get(table)?.rows.get(row)?.get(column)?.as_f64();
+                    let mut numbers: Vec<f64> = runs.iter().filter_map(number).collect();
+                    numbers.sort_by(f64::total_cmp);
+                    if let Some(&median) = numbers.get(numbers.len() / 2) {
+                        *cell = median.into();
+                    }
+                }
+            }
+        }
+        tables
+    }
+
     /// The table in Markdown, with numbers on the right.
     pub(crate) fn markdown(&self) -> String {
         let line = |cells: Vec<String>| format!("| {} |\n", cells.join(" | "));
@@ -55,6 +74,18 @@ fn with_commas(digits: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn each_number_has_a_median_of_its_own() {
+        let run = |[one, other]: [f64; 2]| {
+            vec![Table {
+                columns: Vec::new(),
+                rows: vec![vec!["a".into(), one.into(), other.into()]],
+            }]
+        };
+        let medians = Table::medians(&[[9.0, 1.0], [2.0, 7.0], [1.0, 3.0]].map(run));
+        assert_eq!(medians[0].rows, run([2.0, 3.0])[0].rows);
+    }
 
     #[test]
     fn a_line_of_json_becomes_markdown() {

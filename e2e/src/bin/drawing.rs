@@ -22,7 +22,7 @@ const SECONDS: u32 = 10;
 const PRESSES_A_SECOND: u32 = 5;
 
 /// The rows of the table.
-const ROWS: [&str; 9] = [
+const ROWS: [&str; 8] = [
     "nobody presses: processor of a browser, in % of a core",
     "nobody presses: thread of a page, in % of a core",
     "nobody presses: layouts a second",
@@ -31,7 +31,6 @@ const ROWS: [&str; 9] = [
     "5 presses a second: computations of styles for a press, own screen",
     "key to own screen, in ms",
     "key to the host's screen, in ms",
-    "5 presses a second: time without animations, in %",
 ];
 
 fn main() -> Result<()> {
@@ -43,9 +42,8 @@ fn main() -> Result<()> {
             runs.push(measure(build)?);
         }
     }
-    let heading = format!("median of {} rounds of two players", runs[0].len());
     let names = subjects.iter().map(|build| build.map_or("bare pages", Build::name));
-    let columns: Vec<&str> = [&*heading].into_iter().chain(names).collect();
+    let columns: Vec<&str> = ["two players"].into_iter().chain(names).collect();
     let rows = ROWS.iter().enumerate().map(|(row, name)| {
         let median = |runs: &Vec<[f64; ROWS.len()]>| {
             json!(percentile(&runs.iter().map(|run| run[row]).collect::<Vec<_>>(), 50))
@@ -76,7 +74,6 @@ fn measure(build: Option<&Build>) -> Result<[f64; ROWS.len()]> {
         let idle = ben.work().await?.since(before);
 
         for_each_player(players, async |player| player.record_presses("Ben").await).await?;
-        ben.record_stillness().await?;
         let before = [ana.work().await?, ben.work().await?];
         let mut pace = interval(Duration::from_secs(1) / PRESSES_A_SECOND);
         for pair in 0..SECONDS * PRESSES_A_SECOND {
@@ -84,20 +81,14 @@ fn measure(build: Option<&Build>) -> Result<[f64; ROWS.len()]> {
             ben.press_all([[Left, Right][pair as usize % 2]]).await?;
         }
         let pressing = [ana.work().await?.since(before[0]), ben.work().await?.since(before[1])];
-        let still = ben.still_share().await?;
         let keys = ben.keys_pressed().await?;
         let delays = [ben.delays_after(&keys).await?, ana.delays_after(&keys).await?];
-        Ok(summary(idle, pressing, delays.map(|delays| percentile(&delays, 50)), still))
+        Ok(summary(idle, pressing, delays.map(|delays| percentile(&delays, 50))))
     })
 }
 
 #[expect(clippy::cast_precision_loss, reason = "there are a few thousand layouts")]
-fn summary(
-    idle: Work,
-    pressing: [Work; 2],
-    [own, hosts]: [f64; 2],
-    still: f64,
-) -> [f64; ROWS.len()] {
+fn summary(idle: Work, pressing: [Work; 2], [own, hosts]: [f64; 2]) -> [f64; ROWS.len()] {
     let share = |time: Duration| time.as_secs_f64() / f64::from(SECONDS) * 100.0;
     let a_press = |count: u64| count as f64 / f64::from(SECONDS * PRESSES_A_SECOND);
     let [host, presser] = pressing;
@@ -110,6 +101,5 @@ fn summary(
         a_press(presser.styles),
         own,
         hosts,
-        still,
     ]
 }

@@ -33,7 +33,7 @@ const GOAL: (Device, usize, u8) = (Desktop, 30, 6);
 /// The length of a round, in seconds.
 const ROUND_SECS: &str = "10";
 
-const COLUMNS: [&str; 10] = [
+const COLUMNS: [&str; 9] = [
     "build",
     "screen",
     "players",
@@ -43,7 +43,6 @@ const COLUMNS: [&str; 10] = [
     "page's work for a frame: median, in ms",
     "95 %, in ms",
     "changes to the document for a frame, median",
-    "time without animations, in %",
 ];
 
 fn main() -> Result<()> {
@@ -77,21 +76,15 @@ fn measure(build: &Build, device: Device, players: usize, slowdown: u8) -> Resul
         ana.browser().slow_processor_down(slowdown).await?;
         ana.record_frames().await?;
         ana.round().await?;
-        ana.record_stillness().await?;
         ana.press_all(repeat_n([Left, Right], times).flatten()).await?;
-        let still = ana.still_share().await?;
         ana.result().await?;
         let frames = ana.frames().await?;
         let processor = if slowdown == 1 { "full".to_owned() } else { format!("1/{slowdown}") };
-        Ok(row(
-            [json!(build.name()), json!(screen), json!(players), json!(processor)],
-            &frames,
-            still,
-        ))
+        Ok(row([json!(build.name()), json!(screen), json!(players), json!(processor)], &frames))
     })
 }
 
-fn row(round: [Value; 4], frames: &[Frame], still: f64) -> Value {
+fn row(round: [Value; 4], frames: &[Frame]) -> Value {
     let intervals: Vec<f64> = frames.windows(2).map(|pair| pair[1].stamp - pair[0].stamp).collect();
     let busy: Vec<f64> = frames.iter().filter_map(|frame| frame.busy).collect();
     let changes: Vec<f64> = frames.iter().filter_map(|frame| frame.changes).collect();
@@ -102,7 +95,6 @@ fn row(round: [Value; 4], frames: &[Frame], still: f64) -> Value {
         percentile(&busy, 50),
         percentile(&busy, 95),
         percentile(&changes, 50),
-        still,
     ];
     round.into_iter().chain(numbers.map(Value::from)).collect()
 }

@@ -7,14 +7,14 @@ use anyhow::Result;
 use e2e::{Build, Comparison, Crowd, CrowdReport, Device, named_story, print_table};
 use serde_json::{Value, json};
 
-/// The numbers of bots. A hundred play three times, because their delays depend most on the machine's other work.
-const BOTS: [usize; 6] = [8, 32, 64, 100, 100, 100];
+/// The numbers of bots.
+const BOTS: [usize; 4] = [8, 32, 64, 100];
 
 /// The length of the measured round, in seconds.
 const ROUND_SECS: u8 = 15;
 
 /// The columns of the table.
-const COLUMNS: [&str; 13] = [
+const COLUMNS: [&str; 12] = [
     "bots, host",
     "presses made",
     "presses counted",
@@ -27,7 +27,6 @@ const COLUMNS: [&str; 13] = [
     "processor of the host's browser, in %",
     "processor of all bots, in %",
     "host's frames a second",
-    "host's time without animations, in %",
 ];
 
 fn main() -> Result<()> {
@@ -57,14 +56,13 @@ fn host_by_page(build: &Build, bots: usize) -> Result<Value> {
         ana.record_frames().await?;
         ana.lobby().await?.start().await?;
         ana.round().await?;
-        ana.record_stillness().await?;
         let (before, began) = (ana.work().await?, Instant::now());
         ana.result().await?;
         let processor = ana.work().await?.since(before).processor;
         let processor = processor.as_secs_f64() / began.elapsed().as_secs_f64();
         let frames = ana.frames().await?.len() as f64 / f64::from(ROUND_SECS);
-        let page = [processor, frames, ana.still_share().await?];
-        Ok(row(&format!("{bots}, a page of {}", build.name()), &crowd.report().await?, Some(page)))
+        let page = [processor, frames];
+        Ok(row(&build.label(&format!("{bots}, a page")), &crowd.report().await?, Some(page)))
     })
 }
 
@@ -78,9 +76,8 @@ fn host_by_bot(bots: usize) -> Result<Value> {
     })
 }
 
-/// A row of the table. `page` is the part of a processor that the host's browser used, its frames a
-/// second, and the percentage of the time in which it had no animations.
-fn row(name: &str, report: &CrowdReport, page: Option<[f64; 3]>) -> Value {
+/// A row of the table. `page` is the part of a processor that the host's browser used, and its frames a second.
+fn row(name: &str, report: &CrowdReport, page: Option<[f64; 2]>) -> Value {
     json!([
         name,
         report.made,
@@ -93,7 +90,6 @@ fn row(name: &str, report: &CrowdReport, page: Option<[f64; 3]>) -> Value {
         report.guest.bytes / 1_000.0,
         page.map(|[processor, ..]| processor * 100.0),
         report.processor_seconds / report.seconds * 100.0,
-        page.map(|[_, frames, _]| frames),
-        page.map(|[.., still]| still),
+        page.map(|[_, frames]| frames),
     ])
 }

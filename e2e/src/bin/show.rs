@@ -16,16 +16,13 @@ use tokio::time::{Instant, interval};
 /// guest may have no lane to show its count.
 const ROUNDS: [(usize, u8); 4] = [(2, 1), (8, 1), (8, 3), (16, 1)];
 
-/// The lanes of the release cadd9f0d. Another build is not measured with more players.
-const RELEASED_LANES: usize = 14;
-
 /// For how many seconds the players press.
 const SECONDS: u32 = 10;
 
 /// How often each player presses.
 const PRESSES_A_SECOND: u32 = 7;
 
-const COLUMNS: [&str; 8] = [
+const COLUMNS: [&str; 7] = [
     "pages",
     "players",
     "guest's processor",
@@ -33,33 +30,36 @@ const COLUMNS: [&str; 8] = [
     "key to the other screen, median in ms",
     "the same, 95 %",
     "processor of both browsers, in cores",
-    "time without animations, in %",
 ];
 
 fn main() -> Result<()> {
-    let builds = Comparison::from_arguments().builds;
+    let comparison = Comparison::from_arguments();
     let mut rows = vec![named_story("show", async |testbed| {
         let players = &testbed.players(["Ana", "Ben"]).await?;
         connect_bare_pages(players).await?;
         Ok(row("bare pages", 2, 1, press(players).await?))
     })?];
-    for (count, slowdown) in ROUNDS {
-        for build in builds.iter().filter(|it| count <= RELEASED_LANES || matches!(it, Build::This))
-        {
-            rows.push(row(build.name(), count, slowdown, measure(build, count, slowdown)?));
+    for &(count, slowdown) in comparison.choose(&ROUNDS[..], &ROUNDS[1..2]) {
+        for build in &comparison.builds {
+            rows.push(row(
+                &build.label("Seesaw"),
+                count,
+                slowdown,
+                measure(build, count, slowdown)?,
+            ));
         }
     }
     print_table(&COLUMNS, &rows);
     Ok(())
 }
 
-fn row(pages: &str, players: usize, slowdown: u8, numbers: [f64; 5]) -> Value {
+fn row(pages: &str, players: usize, slowdown: u8, numbers: [f64; 4]) -> Value {
     let processor = if slowdown == 1 { "full".to_owned() } else { format!("1/{slowdown}") };
     let round = [json!(pages), json!(players), json!(processor)];
     round.into_iter().chain(numbers.map(Value::from)).collect()
 }
 
-fn measure(build: &Build, count: usize, slowdown: u8) -> Result<[f64; 5]> {
+fn measure(build: &Build, count: usize, slowdown: u8) -> Result<[f64; 4]> {
     named_story("show", async |testbed| {
         build.serve(testbed, &[]).await?;
         let players @ [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
@@ -76,23 +76,21 @@ fn measure(build: &Build, count: usize, slowdown: u8) -> Result<[f64; 5]> {
 }
 
 /// Both pages press for a while. Returns the numbers of a row; the delays are those of the guest's keys.
-async fn press(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<[f64; 5]> {
+async fn press(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<[f64; 4]> {
     for_each_player(players, async |player| player.record_presses("Ben").await).await?;
     let began = Instant::now();
     let costs = for_each_player(players, async |player| {
-        player.record_stillness().await?;
         let before = player.work().await?;
         let mut pace = interval(Duration::from_secs(1) / PRESSES_A_SECOND);
         for arrow in [Left, Right].into_iter().cycle().take((SECONDS * PRESSES_A_SECOND) as usize) {
             pace.tick().await;
             player.press_all([arrow]).await?;
         }
-        Ok((player.work().await?.since(before).processor, player.still_share().await?))
+        Ok(player.work().await?.since(before).processor)
     })
     .await?;
-    let cores = (costs[0].0 + costs[1].0).div_duration_f64(began.elapsed());
+    let cores = (costs[0] + costs[1]).div_duration_f64(began.elapsed());
     let keys = ben.keys_pressed().await?;
     let [own, other] = [ben.delays_after(&keys).await?, ana.delays_after(&keys).await?];
-    let still = costs[0].1.max(costs[1].1);
-    Ok([percentile(&own, 50), percentile(&other, 50), percentile(&other, 95), cores, still])
+    Ok([percentile(&own, 50), percentile(&other, 50), percentile(&other, 95), cores])
 }

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use anyhow::{Result, ensure};
-use e2e::{Arrow::Left, ColorScheme, Device, Player, Role, story, wait::until_page};
+use e2e::{ColorScheme, Device, Player, Role, story, wait::until_page};
 
 /// The picture of a round in forced colours.
 const FORCED: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/forced-colours.png");
@@ -35,13 +35,10 @@ const INVISIBLE: &str = "
     document.documentElement.toggleAttribute('data-held-left');
     const visible = {
         heading: style('h1').color !== paper,
-        score: style('.own').color !== paper && style('.own strong').color !== paper,
+        score: style('.own').color !== paper,
         paddle: parseFloat(style('.paddle').borderTopWidth) > 0,
         pressed: style('.paddle').backgroundColor !== released
             && style('.paddle .pen').stroke !== style('.paddle').backgroundColor,
-        time: style('.sand div').backgroundColor !== style('.sand').backgroundColor,
-        plank: style('.play .plank').backgroundColor !== paper,
-        trail: style('[data-me] .racer', '::before').backgroundImage !== 'none',
         me: style('[data-me] .name').textDecorationLine === 'underline',
     };
     return Object.keys(visible).filter(part => !visible[part])";
@@ -83,26 +80,9 @@ fn forced_colours_hide_nothing_and_fields_have_visible_edges() -> Result<()> {
         check_plates(&ana).await?;
         ana.start_practice(3).await?;
         ana.round().await?;
+        ana.wait_for_stage().await?;
         let invisible: Vec<String> = browser.script(INVISIBLE, vec![]).await?;
         ensure!(invisible.is_empty(), "invisible in forced colours: {invisible:?}");
         browser.screenshot(Path::new(FORCED)).await
-    })
-}
-
-#[test]
-fn a_raised_weight_is_drawn_whole() -> Result<()> {
-    const CUT: &str = "
-        const [drawing, ...weights] = ['.play', '.play .weight', '.play .toy + .weight']
-            .map(selector => document.querySelector(selector).getBoundingClientRect().top);
-        return Math.max(0, drawing - Math.min(...weights))";
-    story(async |testbed| {
-        let ana = testbed.player("Ana", Device::Desktop).await?;
-        ana.start_practice(1).await?;
-        ana.round().await?;
-        ana.press(Left, 50).await?;
-        ana.browser().wait_for_animations().await?;
-        let cut: f64 = ana.browser().script(CUT, vec![]).await?;
-        ensure!(cut == 0.0, "{cut} px of the weight are cut");
-        Ok(())
     })
 }

@@ -97,6 +97,7 @@ async fn play_worked_example(players @ [ana, ben]: &[Rc<Player>; 2]) -> Result<(
     tokio::try_join!(ana.press(Left, 4), ben.press(Left, 4))?;
     for_each_player(players, async |player| {
         let round = player.round().await?;
+        player.wait_for_paint(&[(".pot", "--glass"), (".lane .course", "--body")]).await?;
         round.wait_for_score("Ana", Score::of(2, 4)).await?;
         round.wait_for_score("Ben", Score::of(5, 4)).await
     })

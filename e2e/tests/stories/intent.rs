@@ -57,8 +57,7 @@ fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
         ana.browser().set_viewport(Viewport { width: 390, height: 780, touch: true }).await?;
         let link = ana.start_game().await?;
         ana.press_all([Left, Right]).await?;
-        // A paddle stays down for a moment after a tap.
-        until_page(&ana, "!document.querySelector('.paddle:active')").await?;
+        until_page(&ana, "!document.querySelector('.paddle:active, [data-touched]')").await?;
         ana.browser().wait_for_animations().await?;
         let alone: Vec<String> = ana.browser().script(BOXES, vec![]).await?;
         ben.join_game(&link).await?;

@@ -90,7 +90,8 @@ fn the_own_character_and_score_are_visible_among_many() -> Result<()> {
         ana.stop_clock().await?;
         for size in SIZES {
             resize(&ana, size).await?;
-            let own = ["[data-me] .toy", ".round > .hint", ".digits", ".paddle:first-child"];
+            let own = [".play .seesaw", ".round > .hint", ".digits", ".paddle:first-child"];
+            ana.wait_for_stage().await?;
             wait_until_visible(&ana, &own)
                 .await
                 .with_context(|| format!("in the round, {size:?}"))?;

@@ -1,32 +1,28 @@
-//! The parts of a screen that are redrawn during a round, and in which frame. `cargo xtask bench drawing` measures
-//! what that costs.
+//! When the stage and the document are drawn during a round. `cargo xtask bench phone` measures what that costs.
 
 use anyhow::{Result, ensure};
-use e2e::{Arrow, pages::Score, round_length, start_match, story, wait::until_page};
+use e2e::{
+    Arrow, ColorScheme, Device, Viewport, pages::Score, round_length, start_match, story,
+    wait::until_page,
+};
 
 #[test]
-fn a_round_redraws_the_clock_and_the_rows_that_change() -> Result<()> {
-    const IDLE_SECONDS: u64 = 4;
+fn the_document_follows_fast_presses_a_few_times_a_second() -> Result<()> {
+    const COUNT_CHANGES: &str = "window.changes = 0;
+        window.began = performance.now();
+        new MutationObserver(() => { changes += 1; }).observe(document.querySelector('.race'), {
+            subtree: true, attributes: true, childList: true, characterData: true,
+        })";
     story(async |testbed| {
-        let players @ [ana, ben, _] = &testbed.game(["Ana", "Ben", "Cat"]).await?;
+        testbed.animate();
+        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
         start_match(players, 1, round_length::LONGEST).await?;
-        let round = ana.round().await?;
-        // The first second has a text of its own.
-        round.wait_for_time_left(round.time_left().await? - 1).await?;
-        ana.record_redraws().await?;
-        round.wait_for_time_left(round.time_left().await? - IDLE_SECONDS).await?;
-        let redraws = ana.redraws().await?;
-        ensure!(redraws.keys().eq(["timer"]), "without presses: {redraws:?}");
-
-        // After these presses Ben is the first, and no rank changes any more.
-        ben.press_alternately(3).await?;
-        round.wait_for_score("Ben", Score::of(3, 3)).await?;
-        ana.record_redraws().await?;
-        ben.press_alternately(5).await?;
-        round.wait_for_score("Ben", Score::of(8, 8)).await?;
-        let redraws = ana.redraws().await?;
-        let rows = redraws.keys().filter(|part| players.iter().any(|one| one.name() == *part));
-        ensure!(rows.eq(["Ben"]), "after presses of Ben: {redraws:?}");
+        ana.browser().script::<()>(COUNT_CHANGES, vec![]).await?;
+        ana.press_alternately(30).await?;
+        ana.round().await?.wait_for_score("Ana", Score::of(30, 30)).await?;
+        let rate = "return 1000 * changes / (performance.now() - began)";
+        let rate: f64 = ana.browser().script(rate, vec![]).await?;
+        ensure!(rate <= 5.0, "the lanes changed {rate} times a second");
         Ok(())
     })
 }
@@ -37,8 +33,9 @@ fn a_players_own_press_is_shown_by_the_next_frame() -> Result<()> {
     const RECORD_NEXT_FRAMES: &str = "window.shown = [];
         const spin = () => requestAnimationFrame(spin);
         spin();
-        addEventListener('keydown', () => requestAnimationFrame(() =>
-            shown.push(Number(document.querySelector('.play .weight').textContent))))";
+        let drawn = 0;
+        window.seesawDrawn = (name, left) => { if (name === 'Ana') drawn = left; };
+        addEventListener('keydown', () => requestAnimationFrame(() => shown.push(drawn)))";
     /// Yew times its work by this clock, so every drawing seems as slow as on a weak device.
     const SEEM_SLOW: &str = "let now = Date.now(); Date.now = () => now += 20";
     story(async |testbed| {
@@ -57,24 +54,29 @@ fn a_players_own_press_is_shown_by_the_next_frame() -> Result<()> {
 }
 
 #[test]
-fn the_stage_comes_to_rest_where_the_counts_say_and_starts_no_css_animation() -> Result<()> {
-    const WATCH_ANIMATIONS: &str = "window.animated = [];
-        for (const kind of ['animationstart', 'transitionrun'])
-            addEventListener(kind, ({ target }) => animated.push(target.className));";
-    const MOVED: &str = "return animated.filter(name => ['racer', 'plank', 'toy'].includes(name))";
-    const AT_REST: &str = "[...document.querySelectorAll('.play .plank, [data-me] .plank')]
-            .map(plank => plank.style.transform).join() === 'rotate(4deg),rotate(4deg)'
-        && new DOMMatrix(document.querySelector('[data-me] .racer').style.transform).e > 0";
+fn a_resting_stage_follows_the_theme_a_rotation_and_a_lost_context() -> Result<()> {
+    /// A restored context is blank, and has forgotten its settings.
+    const LOSE_CONTEXT: &str = "const canvas = document.querySelector('canvas');
+        canvas.getContext('2d').reset();
+        canvas.dispatchEvent(new Event('contextrestored'))";
+    const IS_SHARP: &str = "[document.querySelector('canvas')].every(canvas =>
+        Math.abs(canvas.width - canvas.getBoundingClientRect().width * devicePixelRatio) < 0.1)";
     story(async |testbed| {
-        testbed.animate();
-        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
-        start_match(players, 1, round_length::LONGEST).await?;
-        ana.browser().script::<()>(WATCH_ANIMATIONS, vec![]).await?;
-        ana.press_alternately(5).await?;
-        ana.press(Arrow::Right, 2).await?;
-        until_page(ana, AT_REST).await?;
-        let moved: Vec<String> = ana.browser().script(MOVED, vec![]).await?;
-        ensure!(moved.is_empty(), "the style sheet has moved {moved:?}");
-        Ok(())
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        let browser = ana.browser();
+        ana.make_clock_stoppable().await?;
+        ana.start_practice(3).await?;
+        ana.round().await?;
+        ana.stop_clock().await?;
+        for scheme in [ColorScheme::Dark, ColorScheme::Light] {
+            browser.set_color_scheme(scheme).await?;
+            ana.wait_for_stage().await?;
+        }
+        until_page(&ana, IS_SHARP).await?;
+        browser.set_viewport(Viewport { width: 740, height: 340, touch: true }).await?;
+        ana.wait_for_stage().await?;
+        until_page(&ana, IS_SHARP).await?;
+        browser.script::<()>(LOSE_CONTEXT, vec![]).await?;
+        ana.wait_for_stage().await
     })
 }

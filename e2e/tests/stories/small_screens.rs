@@ -57,7 +57,7 @@ fn each_page_of_a_match_fits_a_small_phone() -> Result<()> {
 #[test]
 fn a_round_has_its_paddles_and_its_clock_with_text_of_twice_the_size() -> Result<()> {
     /// The parts that are not whole in the window, are tiny, or are covered.
-    const LOST: &str = "return ['h1', '.own', '.digits', '.play .toy', '.paddle:first-child', '.paddle:last-child']
+    const LOST: &str = "return ['h1', '.own', '.digits', '.play .seesaw', '.paddle:first-child', '.paddle:last-child']
         .filter(selector => {
             const part = document.querySelector(selector);
             const { left, top, right, bottom, height } = part.getBoundingClientRect();

@@ -43,6 +43,9 @@ async fn check(player: &Player, page: &str) -> Result<()> {
     let browser = player.browser();
     until_page(player, &format!("document.documentElement.dataset.page === '{page}'")).await?;
     browser.wait_for_animations().await?;
+    if page == "playing" {
+        player.wait_for_paint(&[(".lane .course", "--body")]).await?;
+    }
     let width: u32 = browser.script("return innerWidth", vec![]).await?;
     until(format!("a right layout of “{page}” at {width} px"), async || {
         let faults: Vec<String> = browser.script(FAULTS, vec![page.into()]).await?;

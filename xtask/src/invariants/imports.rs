@@ -69,7 +69,6 @@ const ROWS: &[Row] = &[
             "transport::door",
             "yew::Callback",
             "yew::prelude",
-            "yew::scheduler",
         ],
     ),
     // Views touch no network, storage or clock.
@@ -87,9 +86,10 @@ const ROWS: &[Row] = &[
     (
         "components",
         &[
-            "crate::browser::animator",
+            "crate::browser::fingers",
             "crate::browser::grace",
             "crate::browser::sheets",
+            "crate::browser::stage",
             "crate::browser::wake_lock",
             "crate::text",
             "crate::view_model",
@@ -103,7 +103,6 @@ const ROWS: &[Row] = &[
             "web_sys::HtmlDialogElement",
             "web_sys::HtmlFormElement",
             "web_sys::HtmlInputElement",
-            "web_sys::TouchList",
             "yew::html::ChildrenProps",
             "yew::prelude",
         ],
@@ -167,8 +166,8 @@ const ROWS: &[Row] = &[
         &[
             "crate::view_model",
             "game::Direction",
+            "game::Snapshot",
             "getrandom",
-            "gloo::render",
             "gloo::events",
             "gloo::timers",
             "js_sys",

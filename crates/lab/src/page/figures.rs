@@ -5,34 +5,34 @@ use yew::prelude::*;
 use crate::model::Id;
 
 /// For each replica, one of the game's characters: its colour, its shape, and the place of its face.
-const CHARACTERS: [(&str, &str, &str); 5] = [
-    ("1", "M12 3l10 18.5H2z", "translate(12 15.5)scale(.85)"),
+const CHARACTERS: [(&str, &str, [f64; 3]); 5] = [
+    ("1", "M12 3l10 18.5H2z", [12.0, 15.5, 0.85]),
     (
         "2",
         "M6 4.5h12q2.5 0 2.5 2.5v12q0 2.5-2.5 2.5H6q-2.5 0-2.5-2.5V7q0-2.5 2.5-2.5z",
-        "translate(12 13)",
+        [12.0, 13.0, 1.0],
     ),
     (
         "6",
         "M12 21.5C5 16 2.5 12.5 2.5 8.7A5 5 0 0 1 12 6.7a5 5 0 0 1 9.5 2c0 3.8-2.5 7.3-9.5 12.8z",
-        "translate(12 12.5)scale(.9)",
+        [12.0, 12.5, 0.9],
     ),
-    ("8", "M7 4.5h10l5 8.5l-5 8.5H7L2 13z", "translate(12 13)"),
+    ("8", "M7 4.5h10l5 8.5l-5 8.5H7L2 13z", [12.0, 13.0, 1.0]),
     (
         "4",
         "M12 2.5l3.4 5.9l6.6 1.4l-4.5 5l.7 6.7l-6.2-2.7l-6.2 2.7l.7-6.7l-4.5-5l6.6-1.4z",
-        "translate(12 13)scale(.75)",
+        [12.0, 13.0, 0.75],
     ),
 ];
 
 const EYES: &str = "M-2.7-1.8h.01M2.7-1.8h.01";
 
-/// A mood's name in the style sheet, and its mouth.
-pub(super) type Mood = (&'static str, &'static str);
+/// A mood's mouth.
+pub(super) type Mood = &'static str;
 
-pub(super) const CALM: Mood = ("calm", "M-2.4 1.6q2.4 2.2 4.8 0");
-pub(super) const GLAD: Mood = ("glad", "M-2.4 1.2h4.8a2.4 2.4 0 0 1-4.8 0z");
-pub(super) const WORRIED: Mood = ("worried", "M0 1.6a1 1.2 0 1 0 .01 0M-4-3.7l2-.9M4-3.7l-2-.9");
+pub(super) const CALM: Mood = "M-2.4 1.6q2.4 2.2 4.8 0";
+pub(super) const GLAD: Mood = "M-2.4 1.2h4.8a2.4 2.4 0 0 1-4.8 0z";
+pub(super) const WORRIED: Mood = "M0 1.6a1 1.2 0 1 0 .01 0M-4-3.7l2-.9M4-3.7l-2-.9";
 
 pub(super) const BEFORE: &str = "M15 5l-7 7l7 7";
 pub(super) const LEFT: &str = "M20 12H4m7-7l-7 7l7 7";
@@ -55,12 +55,15 @@ pub(super) struct CharacterProps {
 
 /// A replica's character. It is hidden from screen readers: the name is beside it.
 #[component]
-pub(super) fn Character(&CharacterProps { id, mood: (mood, mouth) }: &CharacterProps) -> Html {
-    let (colour, shape, face) = CHARACTERS[id];
+pub(super) fn Character(&CharacterProps { id, mood }: &CharacterProps) -> Html {
+    let (colour, shape, [x, y, size]) = CHARACTERS[id];
     html! {
-        <svg class="mark" data-colour={colour} data-mood={mood} viewBox="0 0 24 24" aria-hidden="true">
-            <path d={shape} />
-            <g transform={face}><path class="eyes" d={EYES} /><path class="mouth" d={mouth} /></g>
+        <svg class="mark" data-colour={colour} viewBox="0 0 24 24" aria-hidden="true">
+            <path d={shape} stroke-width="1.2" />
+            <g transform={format!("translate({x} {y})scale({size})")}>
+                <path d={EYES} stroke-width="2.1" />
+                <path d={mood} stroke-width="0.9" fill={(mood == CALM).then_some("none")} />
+            </g>
         </svg>
     }
 }
@@ -76,10 +79,12 @@ mod tests {
     /// The lab is a module of its own, and can't call the app's code.
     #[test]
     fn the_characters_are_those_of_the_game() {
-        let game = include_str!("../../../../src/components/mark.rs");
-        let shapes = CHARACTERS.into_iter().flat_map(|(_, shape, face)| [shape, face]);
-        for part in shapes.chain([EYES, CALM.1, GLAD.1, WORRIED.1]) {
-            assert!(game.contains(&format!("\"{part}\"")), "{part}");
+        let game = include_str!("../../../../src/view_model/character.rs");
+        let shapes = CHARACTERS
+            .into_iter()
+            .flat_map(|(_, shape, face)| [format!("{shape:?}"), format!("{face:?}")]);
+        for part in shapes.chain([EYES, CALM, GLAD, WORRIED].map(|it| format!("{it:?}"))) {
+            assert!(game.contains(&part), "{part}");
         }
     }
 }

@@ -1,0 +1,175 @@
+//! Draws the [stage](crate::view_model::stage) of a round on a canvas.
+//!
+//! The driver gives it snapshots and frames, and the page lends it the canvas. A press therefore reaches the screen
+//! without a render of Yew, and without any change to the document.
+
+mod layout;
+mod painter;
+mod watch;
+
+use core::cell::RefCell;
+use std::rc::Rc;
+
+use game::Snapshot;
+use js_sys::Function;
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::HtmlCanvasElement;
+
+use self::layout::Layout;
+use self::painter::Painter;
+use self::watch::Watch;
+use crate::browser::{self, motion};
+use crate::view_model::stage::{Scene, Show};
+use crate::view_model::{Emphasis, Race};
+
+/// The global function that a measuring script may define; see `docs/PERFORMANCE.md`.
+const DRAWN: &str = "seesawDrawn";
+
+/// A handle of a stage. Two handles are equal if they lead to the same one.
+#[derive(Clone, Default)]
+pub(crate) struct Stage(Rc<RefCell<State>>);
+
+#[derive(Default)]
+struct State {
+    show: Show,
+    /// The time of the last frame.
+    now_ms: f64,
+    surface: Option<Surface>,
+}
+
+/// A canvas, and what is on it.
+struct Surface {
+    canvas: HtmlCanvasElement,
+    layout: Layout,
+    /// `None` if the browser refuses a context.
+    painter: Option<Painter>,
+    painted: Scene,
+    _watch: Watch,
+}
+
+impl PartialEq for Stage {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl Stage {
+    /// A stage without a driver, which shows one snapshot.
+    pub(crate) fn still(snapshot: Rc<Snapshot>, emphasis: Emphasis) -> Self {
+        let mut show = Show::new(emphasis);
+        show.advance(snapshot);
+        Self(Rc::new(RefCell::new(State { show, ..State::default() })))
+    }
+
+    /// The newest snapshot.
+    pub(crate) fn snapshot(&self) -> Option<Rc<Snapshot>> {
+        self.0.borrow().show.snapshot().cloned()
+    }
+
+    /// The race so far, which says who has a lane.
+    pub(crate) fn race(&self) -> Race {
+        self.0.borrow().show.emphasis().race
+    }
+
+    /// Takes the snapshot for the next frame.
+    pub(crate) fn advance(&self, snapshot: Rc<Snapshot>) {
+        self.0.borrow_mut().show.advance(snapshot);
+    }
+
+    /// Whether the stage needs another frame, even without a new snapshot.
+    pub(crate) fn is_moving(&self) -> bool {
+        let state = self.0.borrow();
+        state.surface.is_some() && state.show.is_moving()
+    }
+
+    /// Draws the frame that has this time stamp.
+    pub(crate) fn draw_frame(&self, now_ms: f64) {
+        self.0.borrow_mut().now_ms = now_ms;
+        self.paint();
+    }
+
+    /// Draws the present picture, unless the canvas has it.
+    fn paint(&self) {
+        let State { show, now_ms, surface: Some(surface) } = &mut *self.0.borrow_mut() else {
+            return;
+        };
+        let scene = show.scene(&surface.layout.slots, *now_ms, motion::is_reduced());
+        if let (Some(painter), Some(snapshot)) = (&mut surface.painter, show.snapshot())
+            && scene != surface.painted
+        {
+            // A canvas throws only if it has no memory. The next frame tries again.
+            if painter.paint(&scene.figures).is_ok() {
+                report(&scene, snapshot);
+                surface.painted = scene;
+            }
+        }
+    }
+
+    /// To be called after each render of the page, with its canvas if it has one. The slots are the elements beside the
+    /// canvas, and below those, that have the attribute `data-draws`.
+    pub(crate) fn draw_on(&self, canvas: Option<HtmlCanvasElement>) {
+        let mut state = self.0.borrow_mut();
+        if state.surface.as_ref().map(|it| &it.canvas) != canvas.as_ref() {
+            state.surface = canvas.map(|canvas| Surface {
+                _watch: Watch::start(
+                    &canvas,
+                    self.task(Self::lay_out),
+                    self.task(Self::start_over),
+                ),
+                canvas,
+                layout: Layout::default(),
+                painter: None,
+                painted: Scene::default(),
+            });
+        }
+        drop(state);
+        self.lay_out();
+    }
+
+    /// Finds the slots, and draws again if they have changed.
+    fn lay_out(&self) {
+        let mut state = self.0.borrow_mut();
+        let Some(surface) = &mut state.surface else { return };
+        let Some(new) = Layout::around(&surface.canvas).filter(|it| *it != surface.layout) else {
+            return;
+        };
+        if (new.cover, new.pixel_ratio) != (surface.layout.cover, surface.layout.pixel_ratio) {
+            new.place(&surface.canvas);
+            surface.painter = Painter::new(&surface.canvas, new.cover);
+            surface.painted = Scene::default();
+        }
+        surface.layout = new;
+        drop(state);
+        self.paint();
+    }
+
+    /// Draws with a new painter, because the colours or the font have changed, or the canvas has lost its state.
+    fn start_over(&self) {
+        if let Some(surface) = &mut self.0.borrow_mut().surface {
+            surface.layout = Layout::default();
+        }
+        self.lay_out();
+    }
+
+    /// A function that does nothing once the stage is dropped.
+    fn task(&self, act: fn(&Self)) -> impl Fn() + Clone + 'static {
+        let state = Rc::downgrade(&self.0);
+        move || {
+            if let Some(state) = state.upgrade() {
+                act(&Self(state));
+            }
+        }
+    }
+}
+
+/// Tells a measuring script, if there is one, of the counts in a scene.
+fn report(scene: &Scene, snapshot: &Snapshot) {
+    let Ok(drawn) = browser::property(&browser::window(), DRAWN).dyn_into::<Function>() else {
+        return;
+    };
+    for player in scene.counted.iter().filter_map(|&id| snapshot.player(id)) {
+        let [left, right] = [player.negative, player.positive].map(|it| JsValue::from(it as f64));
+        // A fault of the script must not stop the game.
+        let _ = drawn.call3(&JsValue::UNDEFINED, &player.name.as_str().into(), &left, &right);
+    }
+}

@@ -1,0 +1,168 @@
+//! Paints the figures of a scene with a 2D context, in the colours and the font of the style sheet.
+
+use core::f64::consts::TAU;
+use std::collections::BTreeMap;
+
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{
+    CanvasGradient, CanvasRenderingContext2d, CssStyleDeclaration, HtmlCanvasElement, Path2d,
+};
+
+use crate::browser;
+use crate::view_model::stage::{Area, Figure, Paint, Shape, Transform};
+use crate::view_model::{Character, Stroke};
+
+/// The size of the context's font. Text is scaled from it, because a change of the font is slow.
+const FONT_PX: f64 = 32.0;
+
+/// The distance from the middle of a line of our typeface down to its baseline, in font sizes.
+const BASELINE: f64 = 0.36;
+
+/// A context, with the colours and the paths that it has used.
+pub(super) struct Painter {
+    context: CanvasRenderingContext2d,
+    /// The part of the page that the canvas covers.
+    area: Area,
+    style: CssStyleDeclaration,
+    colours: BTreeMap<Paint, String>,
+    paths: BTreeMap<&'static str, Path2d>,
+}
+
+impl Painter {
+    /// A painter for a canvas that has its final size; `None` if the browser refuses a context.
+    pub(super) fn new(canvas: &HtmlCanvasElement, area: Area) -> Option<Self> {
+        let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.unchecked_into();
+        let style = browser::window().get_computed_style(canvas).ok()??;
+        let [weight, family] =
+            ["font-weight", "font-family"].map(|it| style.get_property_value(it));
+        context.set_font(&format!("{} {FONT_PX}px {}", weight.ok()?, family.ok()?));
+        context.set_line_cap("round");
+        context.set_line_join("round");
+        Some(Self { context, area, style, colours: BTreeMap::new(), paths: BTreeMap::new() })
+    }
+
+    /// Replaces the picture.
+    pub(super) fn paint(&mut self, figures: &[Figure]) -> Result<(), JsValue> {
+        self.context.reset_transform()?;
+        self.context.clear_rect(0.0, 0.0, self.area.width(), self.area.height());
+        figures.iter().try_for_each(|figure| self.figure(figure))
+    }
+
+    fn figure(&mut self, &Figure { at, ref shape }: &Figure) -> Result<(), JsValue> {
+        self.go_to(at)?;
+        match *shape {
+            Shape::Character(character) => self.character(at, character)?,
+            Shape::Disc(paint) => {
+                self.context.begin_path();
+                self.context.arc(0.0, 0.0, 1.0, 0.0, TAU)?;
+                self.filling(paint).fill();
+            }
+            Shape::Bar { paint, width, height, radius } => {
+                let (context, x, y) = (self.filling(paint), width / 2.0, height / 2.0);
+                // `roundRect` is too new for the oldest browsers.
+                context.begin_path();
+                context.move_to(0.0, -y);
+                for [x, y, to_x, to_y] in
+                    [[x, -y, x, y], [x, y, -x, y], [-x, y, -x, -y], [-x, -y, x, -y]]
+                {
+                    context.arc_to(x, y, to_x, to_y, radius)?;
+                }
+                context.fill();
+            }
+            Shape::Outline { paint, path, level } => {
+                let (path, size) = (self.path(path)?, self.area.width());
+                let context = self.filling(paint);
+                context.save();
+                if let Some(level) = level {
+                    context.begin_path();
+                    context.rect(-size / 2.0, level, size, size);
+                    context.clip();
+                }
+                context.fill_with_path_2d(&path);
+                context.restore();
+            }
+            Shape::Text { paint, ref text, is_centred } => {
+                self.go_to(at.moved(0.0, BASELINE).scaled(1.0 / FONT_PX))?;
+                self.context.set_text_align(if is_centred { "center" } else { "left" });
+                self.filling(paint).fill_text(text, 0.0, 0.0)?;
+            }
+            Shape::Trail { paint, length, opacity } => {
+                let gradient = self.context.create_linear_gradient(0.0, 0.0, -1.0, 0.0);
+                self.fade(&gradient, paint, opacity, [-length, -1.0, length, 1.0])?;
+            }
+            Shape::Glow { paint, opacity } => {
+                let gradient = self.context.create_radial_gradient(0.0, 0.0, 0.0, 0.0, 0.0, 1.0)?;
+                self.fade(&gradient, paint, opacity, [-1.0, -1.0, 2.0, 2.0])?;
+            }
+        }
+        Ok(())
+    }
+
+    fn character(&mut self, at: Transform, character: Character) -> Result<(), JsValue> {
+        let corner = at.moved(-0.5, -0.5).scaled(1.0 / Character::SIZE);
+        let colour = character.colour;
+        self.go_to(corner)?;
+        self.stroke(character.body(), Paint::Player(colour), Paint::Body(colour))?;
+        let [x, y, size] = character.place_of_face();
+        self.go_to(corner.moved(x, y).scaled(size))?;
+        character.face().into_iter().try_for_each(|it| self.stroke(it, Paint::FACE, Paint::FACE))
+    }
+
+    fn stroke(&mut self, stroke: Stroke, line: Paint, inside: Paint) -> Result<(), JsValue> {
+        let (path, line) = (self.path(stroke.path)?, self.colour(line));
+        if stroke.is_filled {
+            self.filling(inside).fill_with_path_2d(&path);
+        }
+        self.context.set_stroke_style_str(&line);
+        self.context.set_line_width(stroke.width);
+        self.context.stroke_with_path(&path);
+        Ok(())
+    }
+
+    /// Fills a rectangle with a gradient from a colour to nothing.
+    fn fade(
+        &mut self,
+        gradient: &CanvasGradient,
+        paint: Paint,
+        opacity: f64,
+        [x, y, width, height]: [f64; 4],
+    ) -> Result<(), JsValue> {
+        let colour = self.colour(paint);
+        gradient.add_color_stop(0.0, &colour)?;
+        // On the way to `transparent` a canvas would pass through grey.
+        gradient.add_color_stop(1.0, &format!("{colour}00"))?;
+        self.context.set_fill_style_canvas_gradient(gradient);
+        self.context.set_global_alpha(opacity);
+        self.context.fill_rect(x, y, width, height);
+        self.context.set_global_alpha(1.0);
+        Ok(())
+    }
+
+    fn go_to(&self, Transform([a, b, c, d, x, y]): Transform) -> Result<(), JsValue> {
+        self.context.set_transform(a, b, c, d, x - self.area.left, y - self.area.top)
+    }
+
+    /// The context, ready to fill with this colour.
+    fn filling(&mut self, paint: Paint) -> &CanvasRenderingContext2d {
+        let colour = self.colour(paint);
+        self.context.set_fill_style_str(&colour);
+        &self.context
+    }
+
+    /// A colour as `#rrggbb`, which is how a context returns whatever the style sheet says.
+    fn colour(&mut self, paint: Paint) -> String {
+        let read = || {
+            let value = self.style.get_property_value(&paint.token()).unwrap_or_default();
+            self.context.set_stroke_style_str(value.trim());
+            self.context.stroke_style().as_string().unwrap_or_default()
+        };
+        self.colours.entry(paint).or_insert_with(read).clone()
+    }
+
+    fn path(&mut self, text: &'static str) -> Result<Path2d, JsValue> {
+        if let Some(path) = self.paths.get(text) {
+            return Ok(path.clone());
+        }
+        Ok(self.paths.entry(text).or_insert(Path2d::new_with_path_string(text)?).clone())
+    }
+}

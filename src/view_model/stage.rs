@@ -1,0 +1,80 @@
+//! The stage of a round: all that changes with a press, as a list of shapes for a canvas.
+//!
+//! The page says where each part belongs ([`Slot`]), the snapshot says what it shows, and [`Show::scene`] joins the two
+//! for one instant. `docs/adr/0035-the-stage-is-a-canvas.md` gives the reasons.
+
+mod composition;
+mod movement;
+mod scene;
+mod shape;
+mod slot;
+
+use std::rc::Rc;
+
+use game::Snapshot;
+
+use self::composition::Composition;
+use self::movement::Movements;
+use super::emphasis::Emphasis;
+
+pub(crate) use scene::Scene;
+pub(crate) use shape::{Figure, Paint, Shape, Transform};
+pub(crate) use slot::{Area, Manner, Part, Slot};
+
+/// What is on the stage, and how it moves.
+#[derive(Debug, Default)]
+pub(crate) struct Show {
+    snapshot: Option<Rc<Snapshot>>,
+    emphasis: Emphasis,
+    movements: Movements,
+}
+
+impl Show {
+    /// A show that goes on from this emphasis.
+    pub(crate) fn new(emphasis: Emphasis) -> Self {
+        Self { emphasis, ..Self::default() }
+    }
+
+    pub(crate) const fn snapshot(&self) -> Option<&Rc<Snapshot>> {
+        self.snapshot.as_ref()
+    }
+
+    pub(crate) const fn emphasis(&self) -> Emphasis {
+        self.emphasis
+    }
+
+    /// Shows this snapshot from now on.
+    pub(crate) fn advance(&mut self, new: Rc<Snapshot>) {
+        let old = self.snapshot.as_deref();
+        if old.map(Snapshot::round_id) != Some(new.round_id()) {
+            self.movements = Movements::default();
+        }
+        self.emphasis = self.emphasis.after(old, &new);
+        self.snapshot = Some(new);
+    }
+
+    /// The picture at this time. If the show `is_calm`, everything is at its target at once.
+    pub(crate) fn scene(&mut self, slots: &[Slot], now_ms: f64, is_calm: bool) -> Scene {
+        let Self { snapshot: Some(snapshot), emphasis, movements } = self else {
+            return Scene::default();
+        };
+        if is_calm {
+            *movements = Movements::default();
+        }
+        movements.begin_frame(now_ms);
+        let scene = Scene::default();
+        let mut composition = Composition { snapshot, emphasis, movements, is_calm, scene };
+        for slot in slots {
+            composition.fill(slot);
+        }
+        composition.scene
+    }
+
+    /// Whether something in the last scene had not come to rest.
+    pub(crate) fn is_moving(&self) -> bool {
+        self.movements.go_on()
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,170 @@
+//! Fills each slot of the stage with what a snapshot says of its part.
+
+use core::f64::consts::PI;
+
+use game::{PlayerSnapshot, Snapshot};
+use protocol::delta::Team;
+
+use super::movement::{Motion, Movements};
+use super::scene::{Pose, Scene};
+use super::shape::{Paint, Shape, Transform};
+use super::slot::{Area, Manner, Part, Slot};
+use crate::view_model::character::{Character, Mood};
+use crate::view_model::duel::Duellist;
+use crate::view_model::emphasis::Emphasis;
+use crate::view_model::round::{Balance, Time, is_blind, is_swapped, pot_permille};
+
+/// The height of the slots of a lane, a seesaw and the pot, each in the units in which it is drawn.
+const LANE_HEIGHT: f64 = 2.4;
+const SEESAW_HEIGHT: f64 = 6.1;
+const POT_HEIGHT: f64 = 2.6;
+
+/// The progress, in thousandths, from which a call-out no longer fits ahead of its racer.
+const NEAR_FINISH: u32 = 600;
+
+/// A scene in the making.
+pub(super) struct Composition<'a> {
+    pub(super) snapshot: &'a Snapshot,
+    pub(super) emphasis: &'a Emphasis,
+    pub(super) movements: &'a mut Movements,
+    /// Whether the person has asked for reduced motion.
+    pub(super) is_calm: bool,
+    pub(super) scene: Scene,
+}
+
+impl Composition<'_> {
+    /// Adds the part of a slot. Returns `None` if there is nothing to show, for the page may lag behind the snapshot.
+    pub(super) fn fill(&mut self, slot: &Slot) -> Option<()> {
+        let snapshot = self.snapshot;
+        match slot.part {
+            Part::Sand => self.sand(slot.area),
+            Part::Seesaw => self.large_seesaw(slot),
+            Part::Duellist(id) => self.duellist(slot, snapshot.player(id)?),
+            _ if is_blind(snapshot) => return None,
+            Part::Lane(id) => self.lane(slot, snapshot.player(id)?),
+            Part::Field(team) => self.field(slot, team),
+            Part::Score(id) => self.score(slot, snapshot.player(id)?),
+            Part::Pot => {
+                let filled = f64::from(pot_permille(snapshot)) / 1_000.0;
+                self.scene.pot(middle(slot, POT_HEIGHT), snapshot.pot, filled);
+            }
+        }
+        Some(())
+    }
+
+    fn sand(&mut self, area: Area) {
+        let left = Time::of(self.snapshot).remaining_permille(self.snapshot.round_length());
+        let left = self.movements.follow(Part::Sand, Motion::Drain, left.into()) / 1_000.0;
+        let (width, height) =
+            ((left * area.width()).round(), area.bottom.round() - area.top.round());
+        let at = Transform::at(area.left, area.top, 1.0).moved(width / 2.0, height / 2.0);
+        self.scene.bar(at, Paint::ACCENT, width, height.min(width));
+    }
+
+    fn large_seesaw(&mut self, slot: &Slot) {
+        let snapshot = self.snapshot;
+        let me = snapshot.player(snapshot.me).filter(|me| me.plays);
+        let balance = Balance::of(snapshot);
+        let pose = self.pose(slot.part, balance, me.map(|me| self.racer(me)));
+        let turn = self.movements.follow(slot.part, Motion::Turn, is_swapped(snapshot).into());
+        self.scene.seesaw(ground(slot).stretched((turn * PI).cos(), 1.0), pose, balance);
+    }
+
+    fn duellist(&mut self, slot: &Slot, player: &PlayerSnapshot) {
+        let Duellist { balance, mood, .. } = Duellist::of(player, self.snapshot);
+        let presses = balance.counts.into_iter().flatten().sum();
+        let rider = (Character { colour: player.colour, mood }, presses);
+        let pose = self.pose(slot.part, balance, Some(rider));
+        self.scene.seesaw(ground(slot), pose, balance);
+        self.scene.counted.push(player.id);
+    }
+
+    fn score(&mut self, slot: &Slot, player: &PlayerSnapshot) {
+        let at = middle(slot, 1.0);
+        let glow = self.movements.follow(slot.part, Motion::Glide, self.emphasis.glow() as f64);
+        if glow > 0.0 {
+            let glow = Shape::Glow { paint: Paint::GOLD, opacity: 0.12 * glow };
+            self.scene.add(at.moved(0.0, -0.17), glow);
+        }
+        let size = if self.emphasis.is_enlarged && !self.is_calm { 1.1 } else { 1.0 };
+        self.scene.label(at.scaled(size), Paint::INK, player.balanced.to_string());
+    }
+
+    fn lane(&mut self, slot: &Slot, player: &PlayerSnapshot) {
+        let (at, covered) = self.place_in_lane(slot, player);
+        let is_compact = slot.manner == Manner::Compact;
+        if !is_compact || player.id == self.snapshot.me {
+            let whole = slot.area.width() / slot.area.height() * LANE_HEIGHT;
+            let trail =
+                Shape::Trail { paint: Paint::Body(player.colour), length: covered, opacity: 0.55 };
+            self.scene.add(at.stretched(whole, 0.55), trail);
+        }
+        self.scene.counted.push(player.id);
+        let pose = self.pose(
+            slot.part,
+            Balance::of_player(player, self.snapshot),
+            Some(self.racer(player)),
+        );
+        let toy = at.scaled(0.39);
+        if is_compact {
+            return self.scene.rider(toy.moved(0.0, 0.09), pose);
+        }
+        self.scene.seesaw(toy, pose, Balance::default());
+        // A count is faint while only the host has reported it, and its player's proof has yet to come.
+        let paint = if player.is_proved { Paint::INK } else { Paint::Token("--faint") };
+        let score = Shape::Text { paint, text: player.balanced.to_string(), is_centred: false };
+        self.scene.add(at.moved(2.24, -1.12).scaled(1.4), score);
+        let pop = self.movements.follow(slot.part, Motion::Pop, slot.call.len() as f64);
+        if !slot.call.is_empty() {
+            let fits_ahead = self.emphasis.race.progress(player) < NEAR_FINISH;
+            let foot = if fits_ahead { at.moved(6.5, -0.42) } else { at.moved(-4.1, -0.72) };
+            self.scene.call(foot.scaled(0.6), &slot.call, 1.0 - 0.7 * pop);
+        }
+    }
+
+    fn field(&mut self, slot: &Slot, team: Option<Team>) {
+        for player in self.emphasis.race.field_sample(self.snapshot, team) {
+            let (at, _) = self.place_in_lane(slot, player);
+            let character = Character { colour: player.colour, mood: Mood::Calm };
+            self.scene.add(at.moved(0.0, -0.7).scaled(1.4), Shape::Character(character));
+        }
+    }
+
+    /// The point on which a racer stands, and the part of the slot that lies behind it.
+    fn place_in_lane(&mut self, slot: &Slot, player: &PlayerSnapshot) -> (Transform, f64) {
+        let progress = self.emphasis.race.progress(player).into();
+        let progress = self.movements.follow(Part::Lane(player.id), Motion::Glide, progress);
+        let (area, unit) = (slot.area, slot.area.height() / LANE_HEIGHT);
+        let start = unit * if slot.manner == Manner::Compact { 1.2 } else { 2.0 };
+        let x = start + (area.width() - start) * progress / 1_000.0;
+        (Transform::at(area.left + x, area.bottom, unit), x.round() / area.width())
+    }
+
+    /// A player's character in the race, and its presses.
+    fn racer(&self, player: &PlayerSnapshot) -> (Character, u64) {
+        let mood = self.emphasis.race.mood(player, self.snapshot);
+        (Character { colour: player.colour, mood }, player.positive.saturating_add(player.negative))
+    }
+
+    /// The rider hops whenever its number of presses changes.
+    fn pose(&mut self, part: Part, balance: Balance, rider: Option<(Character, u64)>) -> Pose {
+        let (rider, presses) = rider.unzip();
+        Pose {
+            tilt: self.movements.follow(part, Motion::Swing, balance.tilt.into()) / 100.0,
+            hop: self.movements.follow(part, Motion::Hop, presses.unwrap_or(0) as f64),
+            rider,
+        }
+    }
+}
+
+/// Coordinates around the middle of a slot, in which it has this `height`.
+fn middle(Slot { area, manner, .. }: &Slot, height: f64) -> Transform {
+    let (x, y) = (area.left.midpoint(area.right), area.top.midpoint(area.bottom));
+    let at = Transform::at(x, y, area.height() / height);
+    if *manner == Manner::UpsideDown { at.scaled(-1.0) } else { at }
+}
+
+/// The point on which a large seesaw stands.
+fn ground(slot: &Slot) -> Transform {
+    middle(slot, SEESAW_HEIGHT).moved(0.0, SEESAW_HEIGHT / 2.0)
+}

@@ -1,0 +1,156 @@
+//! The places on the stage. The page has an element for each part, and the style sheet lays these out.
+
+use core::fmt;
+
+use protocol::delta::Team;
+use protocol::id::PlayerId;
+
+/// Something that the stage draws. Its text form is the value of its element's attribute `data-draws`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Part {
+    /// A player's racer, with its trail and its score.
+    Lane(PlayerId),
+    /// The racers without a lane of their own.
+    Field(Option<Team>),
+    /// The large seesaw: this player's, or everybody's for a spectator.
+    Seesaw,
+    /// The seesaw of a player in a duel.
+    Duellist(PlayerId),
+    Score(PlayerId),
+    Pot,
+    /// The bar of the time that is left.
+    Sand,
+}
+
+impl Part {
+    /// Reads the text form.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let (kind, number) = text.split_once(' ').unwrap_or((text, ""));
+        let player = number.parse().ok().map(PlayerId::from_random);
+        match kind {
+            "lane" => player.map(Self::Lane),
+            "field" => Some(Self::Field(
+                number.parse().ok().and_then(|at: usize| Team::ALL.get(at).copied()),
+            )),
+            "seesaw" => Some(player.map_or(Self::Seesaw, Self::Duellist)),
+            "score" => player.map(Self::Score),
+            "pot" => Some(Self::Pot),
+            "sand" => Some(Self::Sand),
+            _ => None,
+        }
+    }
+}
+
+impl fmt::Display for Part {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {
+            Self::Lane(player) => write!(out, "lane {}", player.to_bits()),
+            Self::Field(None) => out.write_str("field"),
+            Self::Field(Some(team)) => write!(out, "field {}", team as usize),
+            Self::Seesaw => out.write_str("seesaw"),
+            Self::Duellist(player) => write!(out, "seesaw {}", player.to_bits()),
+            Self::Score(player) => write!(out, "score {}", player.to_bits()),
+            Self::Pot => out.write_str("pot"),
+            Self::Sand => out.write_str("sand"),
+        }
+    }
+}
+
+/// How the style sheet wants a part to be drawn, by the property `--drawn`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Manner {
+    Usual,
+    /// A racer on a phone is only its character.
+    Compact,
+    /// For the player at the far side of a tablet.
+    UpsideDown,
+}
+
+/// A rectangle, in pixels of the screen.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Area {
+    pub(crate) left: f64,
+    pub(crate) top: f64,
+    pub(crate) right: f64,
+    pub(crate) bottom: f64,
+}
+
+impl Area {
+    pub(crate) fn width(self) -> f64 {
+        self.right - self.left
+    }
+
+    pub(crate) fn height(self) -> f64 {
+        self.bottom - self.top
+    }
+}
+
+/// A part and its place. The size of the place sets the scale of the part.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Slot {
+    pub(crate) part: Part,
+    pub(crate) area: Area,
+    pub(crate) manner: Manner,
+    /// The words beside a racer, such as "takes the lead". Mostly empty.
+    pub(crate) call: String,
+}
+
+impl Slot {
+    /// The area that a canvas needs for these slots: whole pixels, and no more than the `page`.
+    pub(crate) fn cover(slots: &[Self], page: Area) -> Area {
+        let all = slots.iter().map(Self::reach).reduce(|one, other| Area {
+            left: one.left.min(other.left),
+            top: one.top.min(other.top),
+            right: one.right.max(other.right),
+            bottom: one.bottom.max(other.bottom),
+        });
+        all.map_or_else(Area::default, |all| Area {
+            left: all.left.max(page.left).floor(),
+            top: all.top.max(page.top).floor(),
+            right: all.right.ceil().min(page.right.floor()),
+            bottom: all.bottom.ceil().min(page.bottom.floor()),
+        })
+    }
+
+    /// The area with the room for hops, glows, and the score ahead of a racer.
+    fn reach(&self) -> Area {
+        let Area { left, top, right, bottom } = self.area;
+        let [wider, higher] = match self.part {
+            Part::Lane(_) | Part::Field(_) => [2.4, 0.3],
+            Part::Seesaw | Part::Duellist(_) | Part::Pot => [0.1, 0.1],
+            Part::Score(_) => [0.7, 0.7],
+            Part::Sand => [0.0, 0.0],
+        }
+        .map(|heights| heights * self.area.height());
+        Area {
+            left: left - wider,
+            top: top - higher,
+            right: right + wider,
+            bottom: bottom + higher,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_part_is_read_as_it_is_written() {
+        let player = PlayerId::from_random(u64::MAX);
+        let of_player = [Part::Lane(player), Part::Duellist(player), Part::Score(player)];
+        let fields = [None, Some(Team::Left), Some(Team::Right)].map(Part::Field);
+        for part in [of_player, fields, [Part::Seesaw, Part::Pot, Part::Sand]].concat() {
+            assert_eq!(Part::parse(&part.to_string()), Some(part));
+        }
+    }
+
+    #[test]
+    fn a_canvas_lies_on_whole_pixels_and_never_widens_the_page() {
+        let area = Area { left: 5.0, top: 50.5, right: 355.0, bottom: 150.5 };
+        let slot = Slot { part: Part::Seesaw, area, manner: Manner::Usual, call: String::new() };
+        let page = Area { right: 360.5, bottom: 640.0, ..Area::default() };
+        let expected = Area { left: 0.0, top: 40.0, right: 360.0, bottom: 161.0 };
+        assert_eq!(Slot::cover(&[slot], page), expected);
+    }
+}

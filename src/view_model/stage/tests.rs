@@ -1,0 +1,127 @@
+//! Scenes of made-up rounds.
+
+use core::time::Duration;
+
+use game::Phase;
+use protocol::id::PlayerId;
+use protocol::settings::Twist;
+
+use super::*;
+use crate::view_model::tests::snapshot;
+
+const ANA: PlayerId = PlayerId::from_random(0);
+const AREA: Area = Area { left: 500.0, top: 500.0, right: 600.0, bottom: 561.0 };
+
+/// A round with three seconds left, in which Ana has made these presses.
+fn round(left: u32, right: u32, twist: Option<Twist>) -> Rc<Snapshot> {
+    let mut round = snapshot(&[("Ana", left.min(right).into()), ("Ben", 9)]);
+    let ana = &mut round.players[0];
+    (ana.negative, ana.positive) = (left.into(), right.into());
+    ana.value = i64::from(right) - i64::from(left);
+    let phase = Phase::Playing { left: Duration::from_secs(3) };
+    Rc::new(Snapshot { phase, pot: 11, settings: round.settings.with_twist(twist), ..round })
+}
+
+fn slot(part: Part) -> Slot {
+    Slot { part, area: AREA, manner: Manner::Usual, call: String::new() }
+}
+
+fn all_slots() -> [Slot; 5] {
+    [Part::Score(ANA), Part::Pot, Part::Sand, Part::Lane(ANA), Part::Seesaw].map(slot)
+}
+
+fn at_rest(snapshot: Rc<Snapshot>, slots: &[Slot]) -> Scene {
+    let mut show = Show::default();
+    show.advance(snapshot);
+    show.scene(slots, 0.0, false)
+}
+
+fn texts(scene: &Scene) -> Vec<&str> {
+    let texts = scene.figures.iter().filter_map(|figure| match &figure.shape {
+        Shape::Text { text, .. } => Some(text.as_str()),
+        _ => None,
+    });
+    texts.collect()
+}
+
+/// The middle of the blue weight and of the orange one.
+fn weights(scene: &Scene) -> [[f64; 2]; 2] {
+    ["--left", "--right"].map(|token| {
+        let weight = scene.figures.iter().find(|it| it.shape == Shape::Disc(Paint::Token(token)));
+        let [.., x, y] = weight.unwrap().at.0;
+        [x, y]
+    })
+}
+
+#[test]
+fn a_press_is_counted_in_its_first_frame_and_the_stage_comes_to_rest_where_the_counts_say() {
+    for is_calm in [false, true] {
+        let (mut show, slots) = (Show::default(), all_slots());
+        show.advance(round(3, 2, None));
+        show.scene(&slots, 0.0, is_calm);
+        show.advance(round(4, 2, None));
+        let (first, last) = (show.scene(&slots, 10.0, is_calm), at_rest(round(4, 2, None), &slots));
+        assert_eq!((texts(&first), &*first.counted), (vec!["2", "11", "2", "4", "2"], &[ANA][..]));
+        assert_eq!((first == last, show.is_moving()), (is_calm, !is_calm));
+        assert_eq!((show.scene(&slots, 400.0, is_calm), show.is_moving()), (last, false));
+    }
+}
+
+#[test]
+fn the_heavier_weight_is_lower_and_changes_its_side_with_the_keys() {
+    let [plain, swapped] = [None, Some(Twist::SwappedSides)]
+        .map(|twist| at_rest(round(4, 2, twist), &[slot(Part::Seesaw)]));
+    assert_eq!([texts(&plain), texts(&swapped)], [["4", "2"], ["2", "4"]]);
+    let is_left_lower = |scene| weights(scene)[0][1] > weights(scene)[1][1];
+    assert!(is_left_lower(&plain) && !is_left_lower(&swapped));
+}
+
+#[test]
+fn a_blind_finish_shows_no_number_even_before_the_page_has_drawn_its_curtain() {
+    let scene = at_rest(round(4, 2, Some(Twist::Blind)), &all_slots());
+    assert!(texts(&scene).is_empty() && scene.counted.is_empty(), "{scene:?}");
+}
+
+#[test]
+fn a_raised_weight_is_drawn_whole() {
+    let slots = [slot(Part::Seesaw)];
+    let canvas = Slot::cover(&slots, Area { right: 2e3, bottom: 2e3, ..Area::default() });
+    let radius = 12.4;
+    for [x, y] in weights(&at_rest(round(500, 0, None), &slots)) {
+        assert!((canvas.left + radius..canvas.right - radius).contains(&x));
+        assert!((canvas.top + radius..canvas.bottom - radius).contains(&y));
+    }
+}
+
+#[test]
+fn the_far_player_of_a_duel_has_its_left_weight_at_its_own_left() {
+    let far = Slot { manner: Manner::UpsideDown, ..slot(Part::Duellist(ANA)) };
+    assert_eq!(weights(&at_rest(round(2, 2, None), &[far])).map(|[x, _]| x), [587.5, 512.5]);
+}
+
+#[test]
+fn a_call_out_is_broken_between_words_and_a_phone_has_no_room_for_it() {
+    let lane = Slot { call: "takes the lead".into(), ..slot(Part::Lane(ANA)) };
+    let compact = Slot { manner: Manner::Compact, ..lane.clone() };
+    assert_eq!(texts(&at_rest(round(2, 2, None), &[lane])), ["2", "takes the", "lead"]);
+    assert!(texts(&at_rest(round(2, 2, None), &[compact])).is_empty());
+}
+
+#[test]
+fn the_style_sheet_has_every_colour_of_a_scene() {
+    let theme = include_str!("../../../static/style/01-theme.css");
+    let colours = (0..protocol::delta::COLOURS).map(protocol::delta::Colour::from);
+    let figures = at_rest(round(4, 2, None), &all_slots()).figures;
+    let paints = figures.iter().map(|figure| match figure.shape {
+        Shape::Character(_) => Paint::FACE,
+        Shape::Disc(paint)
+        | Shape::Bar { paint, .. }
+        | Shape::Outline { paint, .. }
+        | Shape::Text { paint, .. }
+        | Shape::Trail { paint, .. }
+        | Shape::Glow { paint, .. } => paint,
+    });
+    for paint in paints.chain(colours.flat_map(|it| [Paint::Body(it), Paint::Player(it)])) {
+        assert!(theme.contains(&format!("{}: #", paint.token())), "{paint:?}");
+    }
+}
