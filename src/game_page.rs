@@ -149,6 +149,56 @@ impl Component for GamePage {
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         self.page_focus.before_drawing();
+        let must_draw = self.handle(ctx, msg);
+        // Not in `rendered`: on a slow device, Yew lets taps reach the new buttons before it calls that.
+        if let Some(guards) = &mut self.guards
+            && must_draw
+            && !self.plays_meanwhile
+        {
+            let page = self.entry.page();
+            let knock = self.door.question(page).map(|it| it.number);
+            guards.before_drawing(page, self.entry.playing().map(Playing::shown), knock);
+        }
+        must_draw
+    }
+
+    fn changed(&mut self, _ctx: &Context<Self>, _before: &GamePageProps) -> bool {
+        self.page_focus.before_drawing();
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        self.draw(ctx)
+    }
+
+    fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
+        if self.plays_meanwhile {
+            // The practice has the focus and the title.
+            self.page_focus = PageFocus::default();
+            return;
+        }
+        let page = self.entry.page();
+        if let (Some(WaitingLobby::HasGuest(on_score)), Page::Result) = (&ctx.props().lobby, page)
+            && let Some(playing) = self.entry.playing()
+        {
+            return on_score.emit(playing.records().progress().score);
+        }
+        let (snapshot, knock) = (self.entry.snapshot().map(Rc::as_ref), self.door.question(page));
+        self.page_focus.after_drawing(page);
+        browser::set_title(&text::title(snapshot, knock.as_ref().map(|it| it.name.as_str())));
+    }
+
+    fn destroy(&mut self, _ctx: &Context<Self>) {
+        browser::set_title(words().title());
+        if let Some(playing) = self.entry.playing() {
+            playing.keep_way_back();
+        }
+    }
+}
+
+impl GamePage {
+    /// Returns whether the page must be drawn again.
+    fn handle(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Snapshot(new) => {
                 let Some(playing) = self.entry.playing() else { return false };
@@ -196,48 +246,6 @@ impl Component for GamePage {
         true
     }
 
-    fn changed(&mut self, _ctx: &Context<Self>, _before: &GamePageProps) -> bool {
-        self.page_focus.before_drawing();
-        true
-    }
-
-    fn view(&self, ctx: &Context<Self>) -> Html {
-        self.draw(ctx)
-    }
-
-    fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
-        if self.plays_meanwhile {
-            // The practice has the focus, the title and the guards.
-            self.page_focus = PageFocus::default();
-            return;
-        }
-        let page = self.entry.page();
-        if let (Some(WaitingLobby::HasGuest(on_score)), Page::Result) = (&ctx.props().lobby, page)
-            && let Some(playing) = self.entry.playing()
-        {
-            return on_score.emit(playing.records().progress().score);
-        }
-        let (snapshot, knock) = (self.entry.snapshot().map(Rc::as_ref), self.door.question(page));
-        self.page_focus.after_drawing(page);
-        browser::set_title(&text::title(snapshot, knock.as_ref().map(|it| it.name.as_str())));
-        if let Some(guards) = &mut self.guards {
-            guards.page_drawn(
-                page,
-                self.entry.playing().map(Playing::shown),
-                knock.map(|it| it.number),
-            );
-        }
-    }
-
-    fn destroy(&mut self, _ctx: &Context<Self>) {
-        browser::set_title(words().title());
-        if let Some(playing) = self.entry.playing() {
-            playing.keep_way_back();
-        }
-    }
-}
-
-impl GamePage {
     /// Shows a practice in place of the lobby, or the lobby again. No match starts over the practice.
     fn play_meanwhile(&mut self, plays: bool) {
         self.plays_meanwhile = plays;

@@ -3,7 +3,7 @@
 //! While the page sleeps, the style sheet makes its controls ignore pointers. The page wakes once the tapping pauses.
 
 use core::cell::{Cell, RefCell};
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
@@ -16,6 +16,11 @@ const ASLEEP: &str = "data-asleep";
 
 /// The events that show a busy pointer. An iPhone may report a tap by its end alone.
 const INPUT: [&str; 3] = ["pointerdown", "pointerup", "touchend"];
+
+thread_local! {
+    /// The page has one state, also while a practice is shown in front of a lobby.
+    static SHARED: RefCell<Weak<Shared>> = const { RefCell::new(Weak::new()) };
+}
 
 /// Watches the pointers until it is dropped.
 pub(crate) struct Sleep {
@@ -31,7 +36,8 @@ struct Shared {
 
 impl Sleep {
     pub(crate) fn new() -> Self {
-        let shared = Rc::new(Shared::default());
+        let shared = SHARED.with_borrow(Weak::upgrade).unwrap_or_default();
+        SHARED.set(Rc::downgrade(&shared));
         let watcher = Rc::clone(&shared);
         let listeners = browser::listen(INPUT, move || {
             watcher.last_input_ms.set(Some(clock::time_stamp()));
@@ -69,7 +75,7 @@ impl Shared {
     }
 }
 
-impl Drop for Sleep {
+impl Drop for Shared {
     fn drop(&mut self) {
         browser::mark_root(ASLEEP, false);
     }

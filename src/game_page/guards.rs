@@ -51,8 +51,7 @@ impl Guards {
         self.asks_to_leave = asks;
     }
 
-    /// To be called after each drawing.
-    pub(super) fn page_drawn(&mut self, page: Page, shown: Option<&Shown>, knock: Option<u32>) {
+    pub(super) fn before_drawing(&mut self, page: Page, shown: Option<&Shown>, knock: Option<u32>) {
         let page = page.heading_of();
         self.back.set_armed(shown.is_some_and(Shown::is_needed_by_others));
         if self.controls.is_none_or(|before| before.page != page) {
