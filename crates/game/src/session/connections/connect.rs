@@ -35,10 +35,17 @@ impl Connections {
         if !self.signalling.knows(socket) {
             return None;
         }
+        let was_reached = self.signalling.was_reached();
         match self.signalling.handle_message(now, socket, envelope) {
             Notice::Nothing => None,
             Notice::Registered { replaces } => {
                 self.give_up_offers(self.find_all(&|it| replaces && !it.is_answered()), out);
+                // A guest may have taken over while this host was away, and looks for it only now and then.
+                if was_reached && state.remembered() > 1 {
+                    for index in self.signalling.rival_addresses() {
+                        self.dial_host(now, index, state, out);
+                    }
+                }
                 Some(Event::Beacon)
             }
             // A session with links needs no server, so it goes on even if its address is taken.
@@ -46,15 +53,20 @@ impl Connections {
                 self.links.values().all(Link::is_attempt).then_some(Event::Replaced)
             }
             Notice::HostAddressTaken(index) => {
-                let address = Address::Host { game: self.game, index };
-                if !self.links.values().any(|it| it.is_attempt() && it.address() == address) {
-                    self.dial(now, address, state, out);
-                }
+                self.dial_host(now, index, state, out);
                 None
             }
             Notice::FromPeer(envelope) => {
                 self.handle_peer_signal(now, socket, envelope, state, out)
             }
+        }
+    }
+
+    /// Dials a host address, unless a dial is under way.
+    fn dial_host(&mut self, now: Instant, index: u8, state: &GameState, out: &mut Outbox) {
+        let address = Address::Host { game: self.game, index };
+        if !self.links.values().any(|it| it.is_attempt() && it.address() == address) {
+            self.dial(now, address, state, out);
         }
     }
 

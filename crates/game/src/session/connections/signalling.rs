@@ -9,6 +9,7 @@ mod tests;
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::Range;
 use core::time::Duration;
 
 use protocol::id::{Address, GameId, PlayerId};
@@ -89,6 +90,12 @@ impl Signalling {
     /// slept since.
     pub(crate) fn has_first_host_address(&self) -> bool {
         self.host.as_ref().is_some_and(HostSockets::has_first)
+    }
+
+    /// As the host: the indices of the host addresses after its own. It meets the holders of earlier ones when it tries
+    /// to register there.
+    pub(crate) fn rival_addresses(&self) -> Range<u8> {
+        self.host.as_ref().map_or(0..0, HostSockets::later_addresses)
     }
 
     /// Whether the server was reached at any time.

@@ -202,3 +202,16 @@ fn between_rounds_a_relayed_guest_confirms_a_silence_and_follows_the_successor()
     script.receive(successor, Message::Claim(claim(term(2, 1))));
     assert_eq!(script.snapshot().host, Some(player(1)));
 }
+
+/// The successor has found the first address taken, because the other nodes had not missed the host's node yet.
+#[test]
+fn a_host_that_is_back_at_the_server_looks_for_a_rival_at_once() {
+    let later = [1, 2].map(|index| Address::Host { game: super::GAME, index });
+    for (mut script, looks) in
+        [(host(3, true), true), (Script::incumbent(1), false), (Script::guest(1, 3), false)]
+    {
+        script.input(Input::SocketClosed { socket: SocketId(1) });
+        script.pass(limits::BACKOFF.0);
+        assert_eq!(script.dialled, if looks { &later[..] } else { &[] });
+    }
+}

@@ -1,5 +1,7 @@
 //! The further sockets of a host: one under the lowest host address that it can get, and two for beacons.
 
+use core::ops::Range;
+
 use protocol::id::{Address, GameId, PlayerId};
 use protocol::time::Instant;
 
@@ -49,6 +51,11 @@ impl HostSockets {
 
     pub(super) const fn retry_at(&self) -> Option<Instant> {
         self.retry_at
+    }
+
+    /// The indices after that of the address which is held, or else after the first.
+    pub(super) fn later_addresses(&self) -> Range<u8> {
+        self.held.as_ref().and_then(host_index).unwrap_or(0) + 1..limits::HOST_ADDRESSES
     }
 
     /// The server may have given the address to another. It counts as held again when a heartbeat comes back.
