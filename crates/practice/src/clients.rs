@@ -270,7 +270,7 @@ impl Clients {
         &self.clients[client].events
     }
 
-    /// The messages that a client has sent since the last [`Self::forget`].
+    /// The messages that a client has sent since the last [`Self::forget`], without extension frames.
     #[must_use]
     pub fn sent(&self, client: usize) -> &[Sent] {
         &self.clients[client].sent

@@ -1,6 +1,6 @@
 //! The wire formats of Seesaw.
 //!
-//! - [`peer`] has the binary messages between players.
+//! - [`peer`] has the binary messages between players, [`extension`] the later additions, and [`wire`] reads both.
 //! - [`signalling`] has the JSON messages between a browser and the signalling server.
 //! - [`relay`] and [`transport`] have the frames that carry players' messages through the server.
 //! - [`limits`] has the numbers that both ends must agree on.
@@ -23,8 +23,10 @@ extern crate alloc;
 
 mod base32;
 pub mod commitment;
+mod compatibility;
 pub mod delta;
 mod encoding;
+pub mod extension;
 pub mod gesture;
 pub mod handshake;
 pub mod id;
@@ -41,3 +43,4 @@ pub mod stage;
 mod team;
 pub mod time;
 pub mod transport;
+pub mod wire;

@@ -3,8 +3,8 @@
 
 use core::time::Duration;
 
-/// The version of the peer protocol. It rises with every change that an older page would misread. A peer of another
-/// version is refused, and its page shows the reason.
+/// The version of the peer protocol. A peer of another version is refused, and its page shows the reason. So
+/// additions are [`Feature`](crate::extension::Feature)s, and leave it as it is.
 pub const PROTOCOL_VERSION: u32 = 14;
 
 /// The version that a host names when it refuses a peer that does not know the Party rules. It is later than

@@ -165,15 +165,12 @@ pub enum Message {
     },
     /// Two hashes of the sender's state. On the control channel.
     Checksum(Checksum),
-    /// After a round, on the control channel. A guest sends it once its count is closed. The host sends it once it has
-    /// every player's hash, and then all players reveal their last presses and their seals.
-    ///
-    /// At a result and on the podium, a host of [`Revision::Crowds`] sends it with the hash of the
-    /// [scores](SealHash::of_scores) that are final. Earlier peers ignore it there.
+    /// The form in which some [`Notice`](crate::extension::Notice)s travel. Use [`wire`](crate::wire) to read and write
+    /// them by their names.
     SealHash {
         /// The round.
         round: RoundId,
-        /// The hash of the sender's final count; `None` if it has not played.
+        /// The notice's hash, if it has one.
         hash: Option<SealHash>,
     },
 }
@@ -256,15 +253,8 @@ pub struct Hello {
 /// Bytes that are used once.
 pub type Nonce = serde_bytes::ByteArray<16>;
 
-/// The suffix by which a peer's nonce shows that it knows the Party rules. A new field would make the hello unreadable
-/// to older peers; TLS 1.3 marks its random bytes for the same reason (RFC 8446 section 4.1.3). The handshake's proofs
-/// cover the mark. An older peer's nonce ends in it by chance with a probability of 2⁻³².
-const PARTY_MARK: [u8; 4] = *b"prty";
-
-/// The bytes before [`PARTY_MARK`] in the nonce of a peer of [`Revision::Crowds`]. Nine random bytes remain.
-const CROWDS_MARK: [u8; 3] = *b"crw";
-
-/// The additions to protocol 14 that a peer understands. Each revision includes those before it.
+/// The additions to protocol 14 that a peer's hello shows. Each revision includes those before it. Later additions are
+/// [`Feature`](crate::extension::Feature)s only.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Revision {
@@ -272,41 +262,11 @@ pub enum Revision {
     Classic,
     /// The [Party rules](crate::settings::Settings::party).
     Party,
-    /// [Graded shares](crate::settings::Settings::graded), and [final scores](Message::SealHash).
+    /// [Graded shares](crate::settings::Settings::graded), and [final scores](crate::extension::Notice::FinalScores).
     Crowds,
 }
 
 impl Hello {
-    /// The nonce of a peer of the latest [`Revision`]. It keeps the first nine of these bytes.
-    #[must_use]
-    pub fn latest_nonce(mut random: [u8; 16]) -> Nonce {
-        random[9..12].copy_from_slice(&CROWDS_MARK);
-        Self::marked_nonce(random)
-    }
-
-    /// The sender's revision, as its nonce shows it.
-    #[must_use]
-    pub fn revision(&self) -> Revision {
-        match self.nonce.strip_suffix(&PARTY_MARK) {
-            Some(rest) if rest.ends_with(&CROWDS_MARK) => Revision::Crowds,
-            Some(_) => Revision::Party,
-            None => Revision::Classic,
-        }
-    }
-
-    /// The nonce of a peer that knows the Party rules. It keeps the first twelve of these bytes.
-    #[must_use]
-    pub fn marked_nonce(mut random: [u8; 16]) -> Nonce {
-        random[16 - PARTY_MARK.len()..].copy_from_slice(&PARTY_MARK);
-        Nonce::new(random)
-    }
-
-    /// Whether the sender can read and play a match with the [Party rules](crate::settings::Settings::party).
-    #[must_use]
-    pub fn knows_party(&self) -> bool {
-        self.revision() >= Revision::Party
-    }
-
     /// The sender's replica. The receiver can trust it only after verifying the sender's proof.
     #[must_use]
     pub fn replica(&self) -> Replica {
@@ -416,7 +376,7 @@ pub fn encode_into(message: &Message, bytes: &mut Vec<u8>) -> Result<(), TooLong
     if bytes.len() > MESSAGE_BYTES { Err(TooLongError { len: bytes.len() }) } else { Ok(()) }
 }
 
-/// Decodes a message.
+/// Decodes a message. [`wire::decode`](crate::wire::decode) also reads extensions.
 ///
 /// # Errors
 ///

@@ -34,15 +34,8 @@ pub struct Settings {
     graded: Reverse<bool>,
 }
 
-/// The settings as they are encoded, not validated yet.
-type Fields = (u8, u8, Option<u8>, bool, Option<Twist>);
-
-/// The flag for the Party rules, encoded in the number of rounds. Classic settings thus keep the encoding that every
-/// peer of protocol 14 reads, and a peer that does not know Party can't mistake a Party match for a classic one.
-const PARTY: u8 = 0x80;
-
-/// The flag for [graded shares](Settings::graded), encoded in the number of rounds.
-const GRADED: u8 = 0x40;
+/// The settings as they are encoded, not validated yet. The module `compatibility` converts them.
+pub(crate) type Fields = (u8, u8, Option<u8>, bool, Option<Twist>);
 
 /// The settings are outside the rules' bounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -65,9 +58,9 @@ impl Settings {
     ///
     /// [`SettingsError`] outside 1 to 9 rounds or 5 to 60 seconds.
     pub fn new(rounds: u8, round_secs: u8) -> Result<Self, SettingsError> {
-        let Self { pause_secs, teams, twist, .. } = Self::default();
-        let settings = Self::try_from((rounds, round_secs, pause_secs, teams, twist))?;
-        if settings.party { Err(SettingsError) } else { Ok(settings) }
+        let settings = Self::default().with_rounds(rounds).with_round_secs(round_secs);
+        let is_valid = (settings.rounds, settings.round_secs) == (rounds, round_secs);
+        if is_valid { Ok(settings) } else { Err(SettingsError) }
     }
 
     /// The number of rounds in the match.
@@ -94,6 +87,10 @@ impl Settings {
         self.pause_secs.map(|secs| Duration::from_secs(secs.into()))
     }
 
+    pub(crate) const fn pause_secs(self) -> Option<u8> {
+        self.pause_secs
+    }
+
     /// Whether two teams play against each other.
     #[must_use]
     pub const fn teams(self) -> bool {
@@ -113,7 +110,7 @@ impl Settings {
     }
 
     /// Whether the last places of a large Party match get different shares, and not one point each. This is not a
-    /// choice of the players: the host sets it while all its guests [know that rule](crate::peer::Revision::Crowds).
+    /// choice of the players: the host sets it while all its guests [know that rule](crate::extension::Feature::GradedShares).
     #[must_use]
     pub const fn graded(self) -> bool {
         self.graded.0
@@ -153,7 +150,7 @@ impl Settings {
         Self { twist, ..self }
     }
 
-    /// With the Party rules, or the classic ones. Only a peer that [knows them](crate::peer::Hello::knows_party)
+    /// With the Party rules, or the classic ones. Only a peer that [knows them](crate::extension::Feature::Party)
     /// can read such settings.
     #[must_use]
     pub const fn with_party(self, party: bool) -> Self {
@@ -186,29 +183,6 @@ impl Default for Settings {
     }
 }
 
-impl TryFrom<Fields> for Settings {
-    type Error = SettingsError;
-
-    fn try_from(fields: Fields) -> Result<Self, SettingsError> {
-        let (rounds, round_secs, pause_secs, teams, twist) = fields;
-        let (party, graded) = (rounds & PARTY != 0, Reverse(rounds & GRADED != 0));
-        let rounds = rounds & !(if party { PARTY | GRADED } else { 0 });
-        let is_valid = (1..=ROUNDS).contains(&rounds)
-            && Self::ROUND_SECS.contains(&round_secs)
-            && pause_secs.is_none_or(|secs| Self::PAUSE_SECS.contains(&secs));
-        let settings = Self { rounds, round_secs, pause_secs, teams, twist, party, graded };
-        if is_valid { Ok(settings) } else { Err(SettingsError) }
-    }
-}
-
-impl From<Settings> for Fields {
-    fn from(settings: Settings) -> Self {
-        let Settings { rounds, round_secs, pause_secs, teams, twist, party, graded } = settings;
-        let bits = if party { PARTY } else { 0 } | if graded.0 { GRADED } else { 0 };
-        (rounds | bits, round_secs, pause_secs, teams, twist)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -216,9 +190,7 @@ mod tests {
     #[test]
     fn bounds_are_kept() {
         assert!(Settings::new(1, 5).is_ok() && Settings::new(9, 60).is_ok());
-        for (rounds, secs) in
-            [(0, 15), (10, 15), (3, 4), (3, 61), (PARTY | 3, 15), (GRADED | 3, 15)]
-        {
+        for (rounds, secs) in [(0, 15), (10, 15), (3, 4), (3, 61), (0x83, 15), (0x43, 15)] {
             assert_eq!(Settings::new(rounds, secs), Err(SettingsError), "{rounds} × {secs} s");
         }
         for pause in [0, 2, 61] {

@@ -6,6 +6,7 @@ use protocol::id::{Address, GameId, PlayerId};
 use protocol::name::Name;
 use protocol::peer;
 use protocol::signalling::{Envelope, Payload};
+use protocol::wire::{self, Decoded};
 
 /// Up to 512 bytes. Without a length the engine offers a handful at most when no fuzzer drives it.
 fn bytes() -> impl bolero::ValueGenerator<Output = Vec<u8>> {
@@ -18,6 +19,11 @@ fn peer_message() {
         if let Ok(message) = peer::decode(bytes) {
             let again = peer::encode(&message).expect("no longer than it was");
             assert_eq!(peer::decode(&again), Ok(message));
+        }
+        if let Ok(Decoded::Notices(notices)) = wire::decode(bytes, false)
+            && let [notice] = &notices[..]
+        {
+            assert_eq!(wire::decode(&wire::encode(notice), false), Ok(Decoded::Notices(notices)));
         }
     });
 }

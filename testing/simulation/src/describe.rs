@@ -11,7 +11,7 @@ use crate::tab::Tab;
 pub(crate) fn input(tab: TabId, input: &Input) -> String {
     match input {
         Input::Received { link, channel, bytes } => {
-            format!("{tab} ← {link:?} {channel:?} {:?}", protocol::peer::decode(bytes))
+            format!("{tab} ← {link:?} {channel:?} {:?}", message(bytes))
         }
         input => format!("{tab} ← {input:?}"),
     }
@@ -21,7 +21,7 @@ pub(crate) fn input(tab: TabId, input: &Input) -> String {
 pub(crate) fn command(tab: TabId, command: &Command) -> String {
     match command {
         Command::Send { link, channel, bytes } => {
-            format!("{tab} → {link:?} {channel:?} {:?}", protocol::peer::decode(bytes))
+            format!("{tab} → {link:?} {channel:?} {:?}", message(bytes))
         }
         Command::Save(bytes) => format!("{tab} → saves {} bytes", bytes.len()),
         command => format!("{tab} → {command:?}"),
@@ -59,4 +59,11 @@ fn describe_tab(scene: &Scene, tab: &Tab) -> String {
         tab.is_removed(),
         tab.is_byzantine(),
     )
+}
+
+fn message(bytes: &[u8]) -> Box<dyn core::fmt::Debug> {
+    match protocol::peer::decode(bytes) {
+        Ok(message) => Box::new(message),
+        Err(_) => Box::new(protocol::wire::decode(bytes, false)),
+    }
 }

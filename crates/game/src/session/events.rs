@@ -213,7 +213,7 @@ impl Session {
 
     fn send_declaration(&mut self, link: LinkId) {
         if let Some(declaration) = self.rounds.finality().declaration() {
-            self.outbox.send(link, declaration);
+            self.peers.notify(link, &declaration, &mut self.outbox);
         }
     }
 

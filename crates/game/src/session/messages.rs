@@ -3,9 +3,11 @@
 
 use proof::chain::Element;
 use protocol::delta::{Delta, LiveCount, Section};
+use protocol::extension::{Feature, Notice};
 use protocol::peer::{Channel, Hello, Message};
 use protocol::stage::{Claim, StageTag};
 use protocol::time::GameTime;
+use protocol::wire::Decoded;
 
 use super::Session;
 use super::election::{Input, Via};
@@ -65,10 +67,15 @@ impl Session {
             game: self.identity.game,
             state: self.replication.state(),
             guests,
+            host_link: self.election.part().host_link(),
         };
         let read = self.peers.read(link, channel, bytes, &facts, &mut self.outbox);
-        if let Some(message) = self.or_refuse(link, read).flatten() {
-            self.dispatch(link, message);
+        match self.or_refuse(link, read).flatten() {
+            Some(Decoded::Message(message)) => self.dispatch(link, message),
+            Some(Decoded::Notices(notices)) => {
+                notices.into_iter().for_each(|it| self.route_notice(link, it));
+            }
+            None => {}
         }
     }
 
@@ -144,11 +151,28 @@ impl Session {
             Message::Gestures(gestures) => {
                 self.with_rounds(|it, facts, out| it.receive_gestures(&gestures, facts, out));
             }
-            Message::SealHash { round, hash } => {
-                self.with_rounds(|it, facts, _| it.receive_seal_hash(link, round, hash, facts));
-            }
+            // It is decoded as notices.
+            Message::SealHash { .. } => {}
         }
         Ok(())
+    }
+
+    /// A notice from a peer in another relation is ignored, as [a message is](Relation::may_send).
+    fn route_notice(&mut self, link: LinkId, notice: Notice) {
+        match (notice, self.election.part().relation_to(link)) {
+            (Notice::Understands(feature), _) => {
+                self.peers.record_feature(link, feature);
+                self.replication.record_feature(link, feature);
+            }
+            (Notice::CountClosed { round, hash }, Relation::Guest)
+            | (Notice::Reveal { round, hash }, Relation::Host) => {
+                self.with_rounds(|it, facts, _| it.receive_seal_hash(link, round, hash, facts));
+            }
+            (Notice::FinalScores { hash, .. }, Relation::Host) => {
+                self.rounds.finality_mut().record_declaration(hash);
+            }
+            _ => {}
+        }
     }
 
     fn receive_goodbye(&mut self, link: LinkId) {
@@ -203,6 +227,10 @@ impl Session {
                     }
                 }
             }
+        }
+        // Not earlier: a peer may take any message but a refusal as the sign that it was accepted.
+        for &feature in Feature::ANNOUNCED {
+            self.peers.notify(link, &Notice::Understands(feature), &mut self.outbox);
         }
     }
 

@@ -27,12 +27,21 @@ pub(super) struct Outbox {
     /// How many of the outputs are events.
     events: usize,
     /// The control messages that wait for a signature, in order.
-    waiting: Vec<(LinkId, Message)>,
+    waiting: Vec<(LinkId, Waiting)>,
     /// The encoding buffer, which is reused for each message.
     encoded: Vec<u8>,
     /// The earliest of the times at which something is due.
     wake: Option<Instant>,
     pub(super) saving: SaveTimer,
+}
+
+/// A control message that has not left yet.
+#[derive(Clone, Debug)]
+#[allow(clippy::large_enum_variant, reason = "a few wait for a few milliseconds")]
+enum Waiting {
+    Unsigned(Message),
+    /// It is complete, and only keeps its place in the order.
+    Behind(Bytes),
 }
 
 impl Outbox {
@@ -71,27 +80,39 @@ impl Outbox {
 
     /// Sends a message on the control channel.
     pub(super) fn send(&mut self, link: LinkId, mut message: Message) {
-        if lacks_signature(&mut message) || self.waiting.iter().any(|(other, _)| *other == link) {
-            self.waiting.push((link, message));
+        if lacks_signature(&mut message) {
+            self.waiting.push((link, Waiting::Unsigned(message)));
+        } else if let Some(bytes) = self.encode(&message) {
+            self.send_encoded(link, bytes);
+        }
+    }
+
+    /// As [`send`](Self::send), for a message that is encoded already.
+    pub(super) fn send_encoded(&mut self, link: LinkId, bytes: Bytes) {
+        if self.waiting.iter().any(|(other, _)| *other == link) {
+            self.waiting.push((link, Waiting::Behind(bytes)));
         } else {
-            self.send_now(link, Channel::Control, &message);
+            self.command(Command::Send { link, channel: Channel::Control, bytes });
         }
     }
 
     /// Sends a message on the live channel.
     pub(super) fn send_live(&mut self, link: LinkId, message: &Message) {
-        self.send_now(link, Channel::Live, message);
-    }
-
-    fn send_now(&mut self, link: LinkId, channel: Channel, message: &Message) {
         if let Some(bytes) = self.encode(message) {
-            self.command(Command::Send { link, channel, bytes });
+            self.command(Command::Send { link, channel: Channel::Live, bytes });
         }
     }
 
     /// Adds a signature to the messages that wait for it, and sends those that need no other.
     pub(super) fn sign(&mut self, statement: Statement, signed_by: SignedBy) {
-        for (link, mut message) in core::mem::take(&mut self.waiting) {
+        for (link, waiting) in core::mem::take(&mut self.waiting) {
+            let mut message = match waiting {
+                Waiting::Unsigned(message) => message,
+                Waiting::Behind(bytes) => {
+                    self.send_encoded(link, bytes);
+                    continue;
+                }
+            };
             if let Some(claim) = message.claim_mut().filter(|it| it.term.statement() == statement) {
                 claim.signed_by = Some(signed_by);
             }
@@ -107,11 +128,11 @@ impl Outbox {
     /// Closes a link. First sends those of its waiting messages that need no signature themselves, such as the last
     /// presses and a goodbye.
     pub(super) fn close(&mut self, link: LinkId) {
-        for (other, mut message) in core::mem::take(&mut self.waiting) {
+        for (other, message) in core::mem::take(&mut self.waiting) {
             if other != link {
                 self.waiting.push((other, message));
-            } else if !lacks_signature(&mut message) {
-                self.send_now(link, Channel::Control, &message);
+            } else if let Waiting::Behind(bytes) = message {
+                self.command(Command::Send { link, channel: Channel::Control, bytes });
             }
         }
         self.command(Command::Close { link });

@@ -19,11 +19,13 @@ mod verification;
 use alloc::vec::Vec;
 
 use litemap::LiteMap;
+use protocol::extension::{Feature, Notice};
 use protocol::id::{PlayerId, Replica};
 use protocol::membership::Removal;
 use protocol::stage::Claim;
 use protocol::time::Instant;
 
+use super::outbox::Outbox;
 use super::part::Part;
 use crate::input::LinkId;
 use crate::limits;
@@ -108,6 +110,20 @@ impl Peers {
         let followed = peer.follows(me);
         peer.claim = Some(claim);
         part.is_host() && !followed && peer.follows(me)
+    }
+
+    /// A peer announces that it understands a feature.
+    pub(super) fn record_feature(&mut self, id: LinkId, feature: Feature) {
+        if let Some(peer) = self.get_mut(id) {
+            peer.features = peer.features.with(feature);
+        }
+    }
+
+    /// Sends a notice on an established link, if its peer understands it.
+    pub(super) fn notify(&self, id: LinkId, notice: &Notice, out: &mut Outbox) {
+        if self.get(id).is_some_and(|peer| notice.needs().is_none_or(|it| peer.understands(it))) {
+            out.send_encoded(id, protocol::wire::encode(notice).into());
+        }
     }
 
     /// A peer says that it leaves. Returns its player.

@@ -18,8 +18,9 @@ use core::time::Duration;
 use litemap::LiteMap;
 use proof::key::{SignedBy, Statement};
 use protocol::delta::{Delta, Section};
+use protocol::extension::{Feature, Features};
 use protocol::id::PlayerId;
-use protocol::peer::{Message, Revision};
+use protocol::peer::Message;
 use protocol::stage::{Claim, RoundId, Term};
 use protocol::time::Instant;
 
@@ -78,7 +79,7 @@ pub(super) struct Replication {
 #[derive(Clone, Debug)]
 struct Remote {
     player: PlayerId,
-    revision: Revision,
+    features: Features,
     deltas: DeltaQueue,
     anti_entropy: AntiEntropy,
 }
@@ -220,7 +221,7 @@ impl Replication {
                 out.wake_at(at);
             }
             if let Some(keys) = due.control {
-                out.send_delta(id, readable(state.delta(&keys), remote.revision));
+                out.send_delta(id, remote.features.readable(state.delta(&keys)));
             }
             if let Some(keys) = due.live {
                 live_counts::send(id, state, keys.as_slice(), out);
@@ -251,7 +252,7 @@ impl Replication {
             let counts = state.section(Section::Counts(span.round));
             keys.extend(&counts.written_by(&|player| part.is_host() || player == self.me));
         }
-        out.send_delta(id, readable(state.delta(&keys), remote.revision));
+        out.send_delta(id, remote.features.readable(state.delta(&keys)));
     }
 }
 
@@ -261,8 +262,14 @@ impl Replication {
         let (deltas, anti_entropy) = (DeltaQueue::new(now), AntiEntropy::default());
         self.remotes.insert(
             id,
-            Remote { player: peer.player(), revision: peer.revision(), deltas, anti_entropy },
+            Remote { player: peer.player(), features: peer.features(), deltas, anti_entropy },
         );
+    }
+
+    pub(super) fn record_feature(&mut self, id: LinkId, feature: Feature) {
+        if let Some(remote) = self.remotes.get_mut(&id) {
+            remote.features = remote.features.with(feature);
+        }
     }
 
     pub(super) fn remove(&mut self, id: LinkId) {
@@ -312,18 +319,6 @@ impl Replication {
     pub(super) fn is_congested(&self, id: LinkId) -> bool {
         self.remotes.get(&id).is_some_and(|remote| remote.deltas.is_congested())
     }
-}
-
-/// The part of a delta that a peer of this revision can decode. A peer without the Party rules would treat a Party
-/// stage as misconduct. A peer without graded shares gets the stage ungraded, and that form wins every merge.
-fn readable(mut delta: Delta, revision: Revision) -> Delta {
-    delta.stage.take_if(|record| record.settings.party() && revision < Revision::Party);
-    if let Some(record) = &mut delta.stage
-        && revision < Revision::Crowds
-    {
-        record.settings = record.settings.with_graded(false);
-    }
-    delta
 }
 
 /// The shortest time between two live messages on one link, for a host of `players` players.

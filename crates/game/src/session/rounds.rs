@@ -258,6 +258,10 @@ impl Rounds {
         &self.finality
     }
 
+    pub(super) const fn finality_mut(&mut self) -> &mut Finality {
+        &mut self.finality
+    }
+
     /// This replica's own entries of a round.
     pub(super) fn writer(&self, round: RoundId) -> Option<&Writer> {
         self.writers.get(round)

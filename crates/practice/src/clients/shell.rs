@@ -85,12 +85,13 @@ impl Clients {
     fn send(&mut self, client: usize, link: LinkId, channel: Channel, mut bytes: Vec<u8>) {
         let is_cut = self.is_cut(client, link) || self.offline.contains(&client);
         let record = &mut self.clients[client];
-        let message = peer::decode(&bytes).expect("a session sends what it can read");
-        if let (Some(version), Message::Hello(hello)) = (record.version, &message) {
+        protocol::wire::decode(&bytes, false).expect("a session sends what it can read");
+        let message = peer::decode(&bytes).ok();
+        if let (Some(version), Some(Message::Hello(hello))) = (record.version, &message) {
             let hello = Message::Hello(Hello { version, ..hello.clone() });
             bytes = peer::encode(&hello).expect("as long as before");
         }
-        record.sent.push(Sent { link, channel, message });
+        record.sent.extend(message.map(|message| Sent { link, channel, message }));
         let times = match (record.mute || is_cut, channel, self.live) {
             (true, ..) | (_, Channel::Live, LiveDelivery::Never) => 0,
             (_, Channel::Live, LiveDelivery::Twice) => 2,

@@ -1,5 +1,6 @@
 //! The wire formats: golden bytes, round trips, and bytes that are not valid.
 
+mod extensions;
 mod handshake;
 mod peer_wire;
 mod signalling;

@@ -177,7 +177,7 @@ fn golden() -> Vec<(Message, String)> {
 }
 
 /// Its golden bytes were computed with Python's hashlib.
-fn seal_hash() -> SealHash {
+pub(crate) fn seal_hash() -> SealHash {
     SealHash::new(ROUND, (2, 200), Seal { replica: REPLICA, unused: 98, element: element(0x33) })
 }
 
@@ -203,7 +203,7 @@ fn react() -> Gesture {
     Gesture::React(Reaction::try_from(5).expect("below the bound"))
 }
 
-fn hex(text: &str) -> Vec<u8> {
+pub(crate) fn hex(text: &str) -> Vec<u8> {
     let digits: Vec<u32> = text.chars().filter_map(|c| c.to_digit(16)).collect();
     digits.chunks(2).filter_map(|pair| u8::try_from(pair[0] * 16 + pair[1]).ok()).collect()
 }

@@ -4,6 +4,7 @@
 mod absences;
 mod attacks;
 mod connections;
+mod extensions;
 mod gestures;
 mod host_change;
 mod idle_traffic;

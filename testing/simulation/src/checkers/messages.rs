@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 use game::LinkId;
 use game::limits::{self, Rate};
 use protocol::gesture::Gesture;
-use protocol::peer::{self, Message};
+use protocol::peer::Message;
+use protocol::wire::{self, Decoded};
 
 use crate::ids::TabId;
 use crate::scene::Scene;
@@ -44,10 +45,21 @@ impl MessageChecker {
     ) -> Result<(), Violation> {
         let peer = scene.peer(tab, link);
         let (Some(to), false) = (peer, scene.tabs[tab].is_byzantine()) else { return Ok(()) };
-        let message = peer::decode(bytes).expect("an honest session's message is valid");
+        let message =
+            match wire::decode(bytes, false).expect("an honest session's message is valid") {
+                Decoded::Message(message) => Some(message),
+                Decoded::Notices(_) => None,
+            };
         // A byzantine player that floods a session with digests gets a claim for each.
-        let of_kind = if scene.tabs[to].is_byzantine() { None } else { rate_of_kind(&message) };
-        let answer = is_answer(&message).then_some(("bytes of answers", limits::ANSWER_BYTES));
+        let of_kind = if scene.tabs[to].is_byzantine() {
+            None
+        } else {
+            message.as_ref().and_then(rate_of_kind)
+        };
+        let answer = message
+            .as_ref()
+            .is_some_and(is_answer)
+            .then_some(("bytes of answers", limits::ANSWER_BYTES));
         let charges = [
             (Some(link), Some(("messages", limits::MESSAGES)), 1),
             (Some(link), of_kind, 1),

@@ -3,10 +3,11 @@
 use alloc::vec::Vec;
 
 use protocol::delta::Delta;
+use protocol::extension::Feature;
 use protocol::invitation::InviteCode;
 use protocol::limits::PLAYERS;
 use protocol::membership::Member;
-use protocol::peer::{Hello, Message, Revision};
+use protocol::peer::{Hello, Message};
 
 use super::{Facts, Membership};
 use crate::input::{Control, LinkId};
@@ -61,7 +62,7 @@ impl Membership {
         let was_member = facts.state.is_member(player);
         let is_known = was_member || is_invited;
         let reception = match facts.part {
-            Part::Host if hello.revision() < needed_revision(facts) => {
+            Part::Host if hosts_party(facts) && !hello.features().contains(Feature::Party) => {
                 Reception::Refused(RefusalReason::Outdated)
             }
             Part::Neither if !is_known => Reception::Stranger,
@@ -125,14 +126,12 @@ impl Membership {
 
 /// The links of the guests that can't play this host's match.
 pub(crate) fn outdated_guests(facts: &Facts) -> Vec<LinkId> {
-    match needed_revision(facts) {
-        Revision::Classic => Vec::new(),
-        needed => facts.peers.find_all(&|peer| peer.revision() < needed),
+    if !hosts_party(facts) {
+        return Vec::new();
     }
+    facts.peers.find_all(&|peer| !peer.understands(Feature::Party))
 }
 
-/// The revision that this player demands of its peers.
-fn needed_revision(facts: &Facts) -> Revision {
-    let is_party = facts.state.stage().is_some_and(|record| record.settings.party());
-    if is_party && facts.part.is_host() { Revision::Party } else { Revision::Classic }
+fn hosts_party(facts: &Facts) -> bool {
+    facts.part.is_host() && facts.state.stage().is_some_and(|record| record.settings.party())
 }

@@ -1,9 +1,10 @@
 //! The peer of an established link.
 
 use proof::key::SignedBy;
+use protocol::extension::{Feature, Features};
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::InviteCode;
-use protocol::peer::{Hello, Revision};
+use protocol::peer::Hello;
 use protocol::stage::Claim;
 use protocol::time::Instant;
 
@@ -17,7 +18,7 @@ pub(crate) struct Peer {
     request: Option<SignedBy>,
     said_it_hosts: bool,
     hosted_alone: bool,
-    revision: Revision,
+    pub(super) features: Features,
     /// The invite code of the game that the peer has proved to know.
     proved_code: Option<InviteCode>,
     /// Whether the peer has sent anything after the handshake, which shows that it has accepted our hello.
@@ -45,7 +46,7 @@ impl Peer {
             request: hello.request,
             said_it_hosts: is_member && hosts,
             hosted_alone: hosts && !hello.has_guests,
-            revision: hello.revision(),
+            features: hello.features(),
             proved_code,
             has_answered: false,
             is_confirmed: false,
@@ -72,8 +73,12 @@ impl Peer {
         self.hosted_alone
     }
 
-    pub(crate) fn revision(&self) -> Revision {
-        self.revision
+    pub(crate) fn features(&self) -> Features {
+        self.features
+    }
+
+    pub(crate) fn understands(&self, feature: Feature) -> bool {
+        self.features.contains(feature)
     }
 
     pub(crate) fn replica(&self) -> Replica {

@@ -7,8 +7,9 @@
 //! 5. The shell verifies its signatures ([`verification`]).
 
 use protocol::id::GameId;
-use protocol::peer::{self, Channel, Message};
+use protocol::peer::{Channel, Message};
 use protocol::time::Instant;
+use protocol::wire::{self, Decoded};
 
 use super::contact::Contact;
 use super::unverified::Unverified;
@@ -27,6 +28,7 @@ pub(crate) struct Facts<'a> {
     pub(crate) state: &'a GameState,
     /// How many guests this player has.
     pub(crate) guests: usize,
+    pub(crate) host_link: Option<LinkId>,
 }
 
 impl Peers {
@@ -52,7 +54,7 @@ impl Peers {
         bytes: &[u8],
         facts: &Facts,
         out: &mut Outbox,
-    ) -> Result<Option<Message>, RefusalReason> {
+    ) -> Result<Option<Decoded>, RefusalReason> {
         let Facts { now, state, .. } = *facts;
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
         if let Some(is_relayed) = path_notice(channel, bytes) {
@@ -74,7 +76,16 @@ impl Peers {
                 None => {}
             },
         }
-        let mut message = peer::decode(bytes)?;
+        let mut message = match wire::decode(bytes, facts.host_link == Some(id))? {
+            Decoded::Message(message) => message,
+            // An extension of a later version may use either channel.
+            Decoded::Notices(known)
+                if player.is_some() && (channel == Channel::Control || known.is_empty()) =>
+            {
+                return Ok(Some(Decoded::Notices(known)));
+            }
+            Decoded::Notices(_) => return Err(RefusalReason::OutOfPlace),
+        };
         if let Message::Presence { players, .. } = &mut message {
             players.truncate(limits::LINKS);
         }
@@ -93,7 +104,7 @@ impl Peers {
             return Err(RefusalReason::Flood);
         }
         if checks.is_empty() {
-            return Ok(Some(message));
+            return Ok(Some(Decoded::Message(message)));
         }
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
         contact.unverified = Some(Unverified::new(message));

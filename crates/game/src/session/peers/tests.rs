@@ -2,6 +2,7 @@
 
 use proof::key::Statement;
 use protocol::peer::{self, Channel, Hello, Message};
+use protocol::wire::Decoded;
 
 use super::*;
 use crate::RefusalReason;
@@ -29,8 +30,14 @@ fn read(
     owners: &mut Owners,
     channel: Channel,
     message: &Message,
-) -> Result<Option<Message>, RefusalReason> {
-    let facts = Facts { now: owners.now, game: GAME, state: owners.replication.state(), guests: 0 };
+) -> Result<Option<Decoded>, RefusalReason> {
+    let facts = Facts {
+        now: owners.now,
+        game: GAME,
+        state: owners.replication.state(),
+        guests: 0,
+        host_link: None,
+    };
     let bytes = peer::encode(message).expect("it is small");
     owners.peers.read(LINK, channel, &bytes, &facts, &mut Outbox::default())
 }
@@ -45,7 +52,7 @@ fn a_signed_message_waits_for_the_shell_and_holds_up_only_its_channel() {
     }
     assert_eq!(read(&mut owners, Channel::Control, &signed), Ok(None));
     assert_eq!(read(&mut owners, Channel::Control, &Message::Bye), Ok(None));
-    assert_eq!(read(&mut owners, Channel::Live, &ping), Ok(Some(ping)));
+    assert_eq!(read(&mut owners, Channel::Live, &ping), Ok(Some(Decoded::Message(ping))));
     let (first, behind) =
         owners.peers.end_verification(LINK, true).unwrap().unwrap().into_messages();
     assert_eq!((first, peer::decode(&behind[0])), (signed, Ok(Message::Bye)));

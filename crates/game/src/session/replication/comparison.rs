@@ -10,7 +10,7 @@ use protocol::peer::Message;
 use protocol::time::Instant;
 
 use super::replicated::Replicated;
-use super::{Facts, Replication, readable};
+use super::{Facts, Replication};
 use crate::changes::Changes;
 use crate::chunks::chunks;
 use crate::input::LinkId;
@@ -192,7 +192,7 @@ impl Replication {
                 keys.written_by(&|player| player == self.me || !facts.presence().contains(player));
         }
         let parts =
-            chunks(readable(state.delta(&keys), remote.revision), limits::ENTRIES_PER_MESSAGE);
+            chunks(remote.features.readable(state.delta(&keys)), limits::ENTRIES_PER_MESSAGE);
         let last = parts.len().saturating_sub(1);
         Some(
             parts

@@ -117,5 +117,10 @@ fn a_link_is_congested_until_it_has_drained() {
 fn a_peer_that_knows_graded_shares_gets_them() {
     let settings = Settings::default().with_party(true).with_graded(true);
     let delta = calling(StageRecord { settings, ..record(1, Stage::Result) });
-    assert_eq!(readable(delta.clone(), Revision::Crowds), delta);
+    let (mut owners, link) = (Owners::new(0, 2), LinkId(1));
+    for feature in [Feature::Party, Feature::GradedShares] {
+        owners.replication.record_feature(link, feature);
+    }
+    let features = owners.replication.remotes.get(&link).expect("it is linked").features;
+    assert_eq!(features.readable(delta.clone()), delta);
 }

@@ -4,8 +4,9 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use protocol::extension::Feature;
 use protocol::id::PlayerId;
-use protocol::peer::{Revision, Vote};
+use protocol::peer::Vote;
 use protocol::stage::{Stage, StageRecord};
 
 use super::scores::Scores;
@@ -143,7 +144,7 @@ fn is_graded(record: &StageRecord, facts: &Facts) -> bool {
         Stage::Round { roster, .. } if record.round.round_no == 1 => roster.len() >= party::CROWD,
         Stage::Round { .. } | Stage::Result | Stage::Podium { .. } => record.settings.graded(),
     };
-    is_wanted && facts.peers.iter().all(|(_, peer)| peer.revision() >= Revision::Crowds)
+    is_wanted && facts.peers.iter().all(|(_, peer)| peer.understands(Feature::GradedShares))
 }
 
 /// Whether the host may call a stage automatically. It waits for a moment after it took over or was alone, because

@@ -13,8 +13,9 @@ use core::time::Duration;
 
 use protocol::commitment::SealHash;
 use protocol::delta::Section;
+use protocol::extension::{Feature, Notice};
 use protocol::id::PlayerId;
-use protocol::peer::{Message, Revision, plain_bytes};
+use protocol::peer::plain_bytes;
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Instant;
 
@@ -65,8 +66,8 @@ impl Finality {
         }
     }
 
-    /// As a guest: the host has sent a hash, which may be that of its scores.
-    pub(super) const fn record_declaration(&mut self, hash: SealHash) {
+    /// As a guest: the host declares the scores with this hash final.
+    pub(crate) const fn record_declaration(&mut self, hash: SealHash) {
         self.declared = Some(hash);
     }
 
@@ -76,9 +77,9 @@ impl Finality {
     }
 
     /// The message that tells a guest that the scores which are shown are final, if they are.
-    pub(crate) fn declaration(&self) -> Option<Message> {
+    pub(crate) fn declaration(&self) -> Option<Notice> {
         let shown = self.shown.as_ref().filter(|shown| self.declared == Some(shown.hash))?;
-        Some(Message::SealHash { round: shown.stage_round, hash: self.declared })
+        Some(Notice::FinalScores { round: shown.stage_round, hash: shown.hash })
     }
 
     /// Updates the shown scores from the state, and marks them as final if this page may decide that and it is time.
@@ -96,7 +97,7 @@ impl Finality {
         let is_final = match facts.part {
             Part::Host => !shown.may_be_parted(facts) && !shown.awaits_counts(facts, out),
             // An older host declares nothing, so its guest judges by what it can see.
-            Part::Guest(link) if facts.peers.get(link)?.revision() < Revision::Crowds => {
+            Part::Guest(link) if !facts.peers.get(link)?.understands(Feature::FinalScores) => {
                 (shown.is_as_called || facts.replication.is_equal_to(link))
                     && !shown.awaits_counts(facts, out)
             }

@@ -12,8 +12,8 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use protocol::commitment::SealHash;
+use protocol::extension::Notice;
 use protocol::id::{PlayerId, Replica};
-use protocol::peer::Message;
 use protocol::stage::RoundId;
 use protocol::time::GameTime;
 
@@ -21,7 +21,6 @@ use super::{Event, Facts, Rounds, stages};
 use crate::input::LinkId;
 use crate::limits;
 use crate::session::outbox::Outbox;
-use crate::session::part::Relation;
 use crate::session::peers::Peer;
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
@@ -124,7 +123,7 @@ impl Rounds {
             let host_link = hash.and(facts.part.host_link());
             if let Some(id) = host_link.filter(|&id| self.sealing.sent_on != Some(id)) {
                 self.sealing.sent_on = host_link;
-                out.send(id, Message::SealHash { round, hash });
+                facts.peers.notify(id, &Notice::CountClosed { round, hash }, out);
             }
             let deadline = facts.clock.local(self.sealing.deadline(span, limits::REVEAL_AFTER));
             if deadline > facts.now && !self.has_all_hashes(facts) {
@@ -134,15 +133,14 @@ impl Rounds {
             self.record_reveal(round, facts);
             if facts.part.is_host() {
                 for id in facts.peers.links() {
-                    out.send(id, Message::SealHash { round, hash });
+                    facts.peers.notify(id, &Notice::Reveal { round, hash }, out);
                 }
             }
         }
         self.reveal(None, facts)
     }
 
-    /// Handles a hash. From a guest, it means that the guest has closed its count. From the host, it means that the
-    /// host has all players' hashes, or declares the scores final.
+    /// Records the hash of the final count of a guest, or of this player's host.
     pub(crate) fn receive_seal_hash(
         &mut self,
         id: LinkId,
@@ -150,13 +148,8 @@ impl Rounds {
         hash: Option<SealHash>,
         facts: &Facts,
     ) {
-        if let (Some(hash), Relation::Host) = (hash, facts.part.relation_to(id)) {
-            self.finality.record_declaration(hash);
-        }
         let span = facts.state().round_span().filter(|span| span.round == round);
-        if let (Some(span), Some(sender)) = (span, facts.peers.get(id))
-            && facts.part.relation_to(id) != Relation::Other
-        {
+        if let (Some(span), Some(sender)) = (span, facts.peers.get(id)) {
             self.sealing.of(span).record(sender.player(), hash);
         }
     }

@@ -1,0 +1,82 @@
+//! What was added to protocol 14: the [`Feature`]s that a peer may understand, and the [`Notice`]s, which are the
+//! messages that [`Message`](crate::peer::Message) has no variant for. `docs/PROTOCOL.md` says how to add to them.
+
+use crate::commitment::SealHash;
+use crate::stage::RoundId;
+
+/// Something that not every peer of protocol 14 understands. Its number names it on the wire, and never changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Feature {
+    /// The [Party rules](crate::settings::Settings::party).
+    Party = 0,
+    /// [Graded shares](crate::settings::Settings::graded).
+    GradedShares = 1,
+    /// [`Notice::FinalScores`].
+    FinalScores = 2,
+}
+
+impl Feature {
+    /// The features that this version announces after the handshake. Its hello implies the others.
+    pub const ANNOUNCED: &[Self] = &[];
+}
+
+/// The features that a peer understands, as far as this version knows them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Features(u64);
+
+impl Features {
+    /// The same set with one more.
+    #[must_use]
+    pub const fn with(self, feature: Feature) -> Self {
+        Self(self.0 | 1 << feature as u8)
+    }
+
+    /// Whether the peer understands a feature.
+    #[must_use]
+    pub fn contains(self, feature: Feature) -> bool {
+        self.with(feature) == self
+    }
+}
+
+/// A message on the control channel of an established link. [`wire`](crate::wire) encodes it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Notice {
+    /// The sender understands a feature.
+    Understands(Feature),
+    /// From a guest, after a round: its count is closed.
+    CountClosed {
+        /// The round.
+        round: RoundId,
+        /// The hash of the guest's final count.
+        hash: Option<SealHash>,
+    },
+    /// From the host: it has every player's hash, so all reveal their last presses and their seals.
+    Reveal {
+        /// The round.
+        round: RoundId,
+        /// The hash of the host's final count; `None` if it has not played.
+        hash: Option<SealHash>,
+    },
+    /// From the host, at a result and on the podium: these scores are final.
+    FinalScores {
+        /// The round of the stage.
+        round: RoundId,
+        /// The [hash of the scores](SealHash::of_scores).
+        hash: SealHash,
+    },
+}
+
+impl Notice {
+    /// The feature that a peer must understand to be sent this notice; `None` if every peer may get it.
+    #[must_use]
+    pub const fn needs(&self) -> Option<Feature> {
+        match self {
+            Self::Understands(_)
+            | Self::CountClosed { .. }
+            | Self::Reveal { .. }
+            | Self::FinalScores { .. } => None,
+        }
+    }
+}
