@@ -87,7 +87,8 @@ pub use pace::most_presses;
 pub use session::claims;
 pub use session::{Leadership, LeadershipRole, LinkStatistics, Session, SessionStatistics};
 pub use snapshot::{
-    Connection, Ending, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot,
+    Caveats, Connection, Ending, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate,
+    TeamSnapshot,
 };
 pub use state::GameState;
 pub use writer::Writer;

@@ -45,7 +45,7 @@ use crate::config::Config;
 use crate::input::{Control, Input, LinkId};
 use crate::output::Output;
 use crate::party::{Fouls, Lights};
-use crate::snapshot::{Ending, Snapshot};
+use crate::snapshot::{Caveats, Ending, Snapshot};
 use crate::state::GameState;
 use crate::writer::Writer;
 use connections::Connections;
@@ -394,6 +394,15 @@ impl Session {
     #[must_use]
     pub fn is_result_provisional(&self) -> bool {
         self.rounds.finality().is_provisional()
+    }
+
+    /// What the result or the podium lacks although it is final, and what has been corrected. Empty at other times.
+    #[must_use]
+    pub fn caveats(&self) -> Caveats {
+        self.state()
+            .stage()
+            .map(|record| self.rounds.finality().caveats(record))
+            .unwrap_or_default()
     }
 
     /// The traffic light of the round that is played or shown, if it is a final.

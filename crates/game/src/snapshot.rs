@@ -97,6 +97,17 @@ impl Snapshot {
     }
 }
 
+/// What a page should say beside a final result or podium; see [`Session::caveats`](crate::Session::caveats).
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Caveats {
+    /// The players whose last presses have not arrived: those of the round, or on the podium of any round.
+    pub missing: Vec<PlayerId>,
+    /// The rounds whose counts have changed since this page showed them as final, with their new outcomes. They are
+    /// listed until the next round begins.
+    pub corrected: Vec<(RoundId, Outcome)>,
+}
+
 /// How this player is connected to the game.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Connection {

@@ -1,7 +1,10 @@
 //! What was added to protocol 14: the [`Feature`]s that a peer may understand, and the [`Notice`]s, which are the
 //! messages that [`Message`](crate::peer::Message) has no variant for. `docs/PROTOCOL.md` says how to add to them.
 
+use alloc::vec::Vec;
+
 use crate::commitment::SealHash;
+use crate::id::PlayerId;
 use crate::stage::RoundId;
 
 /// Something that not every peer of protocol 14 understands. Its number names it on the wire, and never changes.
@@ -14,11 +17,13 @@ pub enum Feature {
     GradedShares = 1,
     /// [`Notice::FinalScores`].
     FinalScores = 2,
+    /// [`Notice::CompleteCounts`].
+    CompleteCounts = 3,
 }
 
 impl Feature {
     /// The features that this version announces after the handshake. Its hello implies the others.
-    pub const ANNOUNCED: &[Self] = &[];
+    pub const ANNOUNCED: &[Self] = &[Self::CompleteCounts];
 }
 
 /// The features that a peer understands, as far as this version knows them.
@@ -66,6 +71,9 @@ pub enum Notice {
         /// The [hash of the scores](SealHash::of_scores).
         hash: SealHash,
     },
+    /// From the host, with its final scores: these counts have no seal, and lack no presses all the same. Their players
+    /// have left with a goodbye, or have since told the host all that they know.
+    CompleteCounts(Vec<(RoundId, PlayerId)>),
 }
 
 impl Notice {
@@ -77,6 +85,7 @@ impl Notice {
             | Self::CountClosed { .. }
             | Self::Reveal { .. }
             | Self::FinalScores { .. } => None,
+            Self::CompleteCounts(_) => Some(Feature::CompleteCounts),
         }
     }
 }

@@ -13,6 +13,9 @@ use crate::peer::{self, DecodeError, Message};
 /// The first byte of an extension frame. No [`Message`] begins with it.
 pub const EXTENSION: u8 = 0x40;
 
+/// The kinds of extension frames. A number is never used again.
+const COMPLETE_COUNTS: u16 = 0;
+
 /// What a peer has sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "nearly all are messages, which must not allocate")]
@@ -53,9 +56,16 @@ pub fn encode(notice: &Notice) -> Vec<u8> {
             compatibility::carrier(round, hash)
         }
         Notice::FinalScores { round, hash } => compatibility::carrier(round, Some(hash)),
+        Notice::CompleteCounts(ref counts) => {
+            peer::plain_bytes(&(EXTENSION, COMPLETE_COUNTS, counts))
+        }
     }
 }
 
 fn decode_extension(frame: &[u8]) -> postcard::Result<Option<Notice>> {
-    postcard::take_from_bytes::<u16>(frame).map(|_| None)
+    let (kind, fields) = postcard::take_from_bytes(frame)?;
+    Ok(match kind {
+        COMPLETE_COUNTS => Some(Notice::CompleteCounts(postcard::from_bytes(fields)?)),
+        _ => None,
+    })
 }

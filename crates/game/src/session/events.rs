@@ -211,8 +211,8 @@ impl Session {
         self.send_declaration(link);
     }
 
-    fn send_declaration(&mut self, link: LinkId) {
-        if let Some(declaration) = self.rounds.finality().declaration() {
+    pub(super) fn send_declaration(&mut self, link: LinkId) {
+        for declaration in self.rounds.finality().declaration() {
             self.peers.notify(link, &declaration, &mut self.outbox);
         }
     }

@@ -163,6 +163,9 @@ impl Session {
             (Notice::Understands(feature), _) => {
                 self.peers.record_feature(link, feature);
                 self.replication.record_feature(link, feature);
+                if self.is_host() {
+                    self.send_declaration(link);
+                }
             }
             (Notice::CountClosed { round, hash }, Relation::Guest)
             | (Notice::Reveal { round, hash }, Relation::Host) => {
@@ -170,6 +173,9 @@ impl Session {
             }
             (Notice::FinalScores { hash, .. }, Relation::Host) => {
                 self.rounds.finality_mut().record_declaration(hash);
+            }
+            (Notice::CompleteCounts(counts), Relation::Host) => {
+                self.rounds.finality_mut().record_complete(counts);
             }
             _ => {}
         }

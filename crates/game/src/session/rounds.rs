@@ -2,7 +2,9 @@
 //! stages that a host calls. It changes the replicated state only through its events.
 
 mod calls;
+mod corrections;
 mod finality;
+mod gaps;
 mod gestures;
 mod pauses;
 mod rhythm;

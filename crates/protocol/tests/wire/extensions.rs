@@ -1,6 +1,7 @@
 //! Notices have golden bytes, and what a later version adds is skipped.
 
-use protocol::extension::Notice;
+use protocol::extension::{Feature, Notice};
+use protocol::id::PlayerId;
 use protocol::limits::MESSAGE_BYTES;
 use protocol::peer::{self, DecodeError};
 use protocol::stage::RoundId;
@@ -17,6 +18,12 @@ fn golden() -> Vec<(Notice, bool, &'static str)> {
         (Notice::Reveal { round, hash: Some(hash) }, true, hashed),
         (Notice::Reveal { round, hash: None }, true, "14 0102 00"),
         (Notice::FinalScores { round, hash }, true, hashed),
+        (Notice::Understands(Feature::CompleteCounts), false, "14 03ff 00"),
+        (
+            Notice::CompleteCounts(vec![(round, PlayerId::from_random(7))]),
+            true,
+            "40 00 01 0102 0000000000000007",
+        ),
     ]
 }
 
@@ -48,4 +55,11 @@ fn an_extension_frame_has_a_kind_and_is_bounded() {
     assert_eq!(decode(&[EXTENSION], true), Err(DecodeError::Malformed));
     let len = MESSAGE_BYTES + 1;
     assert_eq!(decode(&vec![EXTENSION; len], true), Err(DecodeError::TooLong { len }));
+}
+
+#[test]
+fn a_known_extension_may_gain_fields_but_not_lose_any() {
+    let empty = Decoded::Notices(vec![Notice::CompleteCounts(Vec::new())]);
+    assert_eq!(decode(&hex("40 00 00 c0ffee"), true), Ok(empty));
+    assert_eq!(decode(&hex("40 00 ffffffff0f"), true), Err(DecodeError::Malformed));
 }

@@ -86,3 +86,104 @@ fn a_result_is_final_at_once_if_a_minority_of_those_who_stayed_has_vanished() {
         assert_eq!(winner(&clients, 0), expected, "of {players} players");
     }
 }
+
+/// The rounds that a page shows as corrected, each with its pot.
+fn corrected(clients: &Clients, client: usize) -> Vec<(u8, u64)> {
+    let rounds = clients.session(client).caveats().corrected;
+    rounds.iter().map(|(round, outcome)| (round.round_no, outcome.pot)).collect()
+}
+
+/// The first three pages show final scores that lack the presses of these players.
+fn assert_missing(clients: &Clients, players: &[usize]) {
+    let expected: Vec<_> = players.iter().copied().map(player).collect();
+    for client in 0..3 {
+        assert!(!clients.session(client).is_result_provisional(), "client {client}");
+        assert_eq!(clients.session(client).caveats().missing, expected, "client {client}");
+    }
+}
+
+/// A result of four players, the last of whom sleeps with so many hidden pairs of presses.
+fn without_the_last(hidden: usize) -> Clients {
+    let mut clients = near_the_end(4);
+    score(&mut clients, 3, hidden);
+    clients.fall_asleep(3);
+    clients.pass(5 * SECOND);
+    clients
+}
+
+fn play_next_round(clients: &mut Clients) {
+    clients.control(0, Control::Next);
+    clients.pass(10 * SECOND);
+}
+
+#[test]
+fn a_result_says_whose_presses_it_lacks_and_that_it_was_corrected() {
+    for (hidden, expected) in [(4, vec![(1, 5)]), (0, vec![])] {
+        let mut clients = without_the_last(hidden);
+        assert_missing(&clients, &[3]);
+        assert_eq!((winner(&clients, 1), corrected(&clients, 1)), (Some(0), vec![]));
+        clients.wake_up(3);
+        clients.pass(5 * SECOND);
+        assert_missing(&clients, &[]);
+        (0..3).for_each(|client| assert_eq!(corrected(&clients, client), expected));
+        assert_eq!(corrected(&clients, 3), [], "it has shown no other result");
+        play_next_round(&mut clients);
+        assert_eq!(corrected(&clients, 1), []);
+    }
+}
+
+#[test]
+fn the_podium_tells_of_an_earlier_round_too() {
+    let mut clients = without_the_last(4);
+    play_next_round(&mut clients);
+    assert_missing(&clients, &[]);
+    clients.control(0, Control::EndMatch);
+    assert_missing(&clients, &[3]);
+    clients.wake_up(3);
+    clients.pass(5 * SECOND);
+    assert_missing(&clients, &[]);
+    assert_eq!(corrected(&clients, 2), [(1, 5)]);
+}
+
+#[test]
+fn a_correction_during_the_next_round_is_told_with_its_result() {
+    let mut clients = without_the_last(4);
+    clients.control(0, Control::Next);
+    clients.wake_up(3);
+    clients.pass(10 * SECOND);
+    assert_eq!((clients.snapshot(2).round, corrected(&clients, 2)), (2, vec![(1, 5)]));
+}
+
+#[test]
+fn a_player_who_said_goodbye_is_not_missing_even_under_the_next_host() {
+    let mut clients = near_the_end(4);
+    clients.control(3, Control::Leave);
+    await_result(&mut clients, 0, 1);
+    assert_missing(&clients, &[]);
+    clients.control(0, Control::HandOver(player(2)));
+    clients.pass(5 * SECOND);
+    assert_missing(&clients, &[]);
+}
+
+#[test]
+fn a_player_who_is_back_without_a_seal_is_not_missing() {
+    let mut clients = without_the_last(0);
+    clients.reload(3, game::Opening::Join, Duration::ZERO);
+    clients.pass(3 * SECOND);
+    assert_missing(&clients, &[]);
+}
+
+#[test]
+fn only_the_host_says_that_a_count_is_complete() {
+    let mut clients = without_the_last(4);
+    let notice = protocol::extension::Notice::CompleteCounts(vec![(crate::ROUND, player(3))]);
+    for to in [0, 1] {
+        clients.forge_bytes(
+            2,
+            to,
+            protocol::peer::Channel::Control,
+            protocol::wire::encode(&notice),
+        );
+    }
+    assert_missing(&clients, &[3]);
+}

@@ -6,30 +6,35 @@
 //!
 //! The host declares the scores when every player of the last round has sealed its count, has told the host all that it
 //! knows, or is gone. Players who vanished count as gone only if they are a minority and the host is not cut off
-//! itself. If such a player returns with presses, the host declares the new scores.
+//! itself. If such a player returns with presses, the host declares the new scores. Until then the scores have
+//! [gaps](super::gaps), and afterwards [corrections](super::corrections).
 
 use alloc::vec::Vec;
 use core::time::Duration;
 
 use protocol::commitment::SealHash;
-use protocol::delta::Section;
 use protocol::extension::{Feature, Notice};
 use protocol::id::PlayerId;
 use protocol::peer::plain_bytes;
 use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::Instant;
 
+use super::corrections::Corrections;
+use super::gaps::Gaps;
 use super::scores::Scores;
 use super::{Event, Facts};
 use crate::limits;
 use crate::session::outbox::Outbox;
 use crate::session::part::Part;
+use crate::snapshot::Caveats;
 
 /// The scores that this page shows, and those that were declared final.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Finality {
-    /// The last round whose end this page has seen, and its roster, which the stage of a result no longer holds.
-    roster: Option<(RoundId, Vec<PlayerId>)>,
+    gaps: Gaps,
+    corrections: Corrections,
+    /// The hash of the scores that `corrections` has last seen.
+    recorded: Option<SealHash>,
     /// `None` except at a result and on the podium.
     shown: Option<Shown>,
     declared: Option<SealHash>,
@@ -54,9 +59,7 @@ struct Shown {
 impl Finality {
     /// A round is over, and its counts are being sealed.
     pub(super) fn record_roster(&mut self, round: RoundId, roster: &[PlayerId]) {
-        if self.roster.as_ref().is_none_or(|(of, held)| (*of, held.as_slice()) != (round, roster)) {
-            self.roster = Some((round, roster.to_vec()));
-        }
+        self.gaps.record_roster(round, roster);
     }
 
     /// Extends the wait for missing counts by a span in which this page was deaf.
@@ -76,10 +79,36 @@ impl Finality {
         self.shown.as_ref().is_some_and(|shown| self.declared != Some(shown.hash))
     }
 
-    /// The message that tells a guest that the scores which are shown are final, if they are.
-    pub(crate) fn declaration(&self) -> Option<Notice> {
-        let shown = self.shown.as_ref().filter(|shown| self.declared == Some(shown.hash))?;
-        Some(Notice::FinalScores { round: shown.stage_round, hash: shown.hash })
+    /// As a guest: the host says which counts are complete without a seal.
+    pub(crate) fn record_complete(&mut self, counts: Vec<(RoundId, PlayerId)>) {
+        self.gaps.record_complete(counts);
+    }
+
+    /// The notices that tell a guest that the scores which are shown are final, if they are.
+    pub(crate) fn declaration(&self) -> impl Iterator<Item = Notice> {
+        self.final_scores().into_iter().flat_map(|shown| {
+            let scores = Notice::FinalScores { round: shown.stage_round, hash: shown.hash };
+            self.gaps.notice().into_iter().chain([scores])
+        })
+    }
+
+    /// What there is to say about the final scores of this stage.
+    pub(crate) fn caveats(&self, record: &StageRecord) -> Caveats {
+        if self.final_scores().is_none() {
+            return Caveats::default();
+        }
+        let missing = self
+            .gaps
+            .missing()
+            .filter(|&(round, _)| round == record.round || record.stage != Stage::Result);
+        Caveats {
+            missing: missing.map(|(_, player)| player).collect(),
+            corrected: self.corrections.rounds().to_vec(),
+        }
+    }
+
+    fn final_scores(&self) -> Option<&Shown> {
+        self.shown.as_ref().filter(|shown| self.declared == Some(shown.hash))
     }
 
     /// Updates the shown scores from the state, and marks them as final if this page may decide that and it is time.
@@ -88,43 +117,34 @@ impl Finality {
             |it: &&StageRecord| matches!(it.stage, Stage::Result | Stage::Podium { .. });
         let Some(record) = facts.state().stage().filter(has_scores) else {
             self.shown = None;
+            self.corrections.dismiss();
             return None;
         };
         if self.shown.as_ref().is_none_or(|shown| shown.version != facts.replication.version()) {
             self.shown = Some(self.look(record, facts));
         }
-        let shown = self.shown.as_ref().filter(|shown| self.declared != Some(shown.hash))?;
-        let is_final = match facts.part {
-            Part::Host => !shown.may_be_parted(facts) && !shown.awaits_counts(facts, out),
-            // An older host declares nothing, so its guest judges by what it can see.
-            Part::Guest(link) if !facts.peers.get(link)?.understands(Feature::FinalScores) => {
-                (shown.is_as_called || facts.replication.is_equal_to(link))
-                    && !shown.awaits_counts(facts, out)
-            }
-            Part::Guest(_) | Part::Neither => false,
-        };
-        if is_final {
+        let shown = self.shown.as_ref()?;
+        let is_new = self.declared != Some(shown.hash) && shown.may_be_declared(facts, out);
+        if is_new {
             self.declared = Some(shown.hash);
         }
-        (is_final && facts.part.is_host()).then_some(Event::Declared)
+        let hash = self.final_scores()?.hash;
+        if self.recorded.replace(hash) != Some(hash) {
+            self.corrections.record(facts.state());
+        }
+        let has_news = self.gaps.judge(facts) || is_new;
+        (has_news && facts.part.is_host()).then_some(Event::Declared)
     }
 
-    fn look(&self, record: &StageRecord, facts: &Facts) -> Shown {
+    fn look(&mut self, record: &StageRecord, facts: &Facts) -> Shown {
         let (state, scores) = (facts.state(), Scores::of(facts.state()));
-        let round =
+        let rounds =
             (1..=record.round.round_no).map(|round_no| RoundId { round_no, ..record.round });
-        let round = round.rev().find(|&round| record.has_result(round));
+        let mut rounds = rounds.filter(|&round| record.has_result(round));
+        self.gaps.find(rounds.clone(), state);
+        let round = rounds.next_back();
         let known = self.shown.as_ref().map(|shown| shown.last).filter(|&(it, _)| it == round);
-        let mut players = Vec::new();
-        if let Some(round) = round {
-            let roster = self.roster.as_ref().filter(|(of, _)| *of == round);
-            let committed = state.section(Section::Commitments(round)).commitments;
-            players = state.members();
-            players.retain(|player| {
-                roster.is_some_and(|(_, roster)| roster.contains(player))
-                    || committed.iter().any(|(_, replica)| replica.player == *player)
-            });
-        }
+        let players = round.map(|round| self.gaps.players(round, state)).unwrap_or_default();
         let is_open = |&it: &PlayerId| {
             it != facts.me() && round.is_some_and(|round| !state.is_sealed(round, it))
         };
@@ -144,6 +164,20 @@ impl Finality {
 }
 
 impl Shown {
+    /// Whether this page may decide that these scores are final, and it is time.
+    fn may_be_declared(&self, facts: &Facts, out: &mut Outbox) -> bool {
+        match facts.part {
+            Part::Host => !self.may_be_parted(facts) && !self.awaits_counts(facts, out),
+            // An older host declares nothing, so its guest judges by what it can see.
+            Part::Guest(link) => {
+                facts.peers.get(link).is_some_and(|host| !host.understands(Feature::FinalScores))
+                    && (self.is_as_called || facts.replication.is_equal_to(link))
+                    && !self.awaits_counts(facts, out)
+            }
+            Part::Neither => false,
+        }
+    }
+
     /// Whether a connected player may still bring presses. A player that missed the round's end never seals its count,
     /// so it is not awaited once it holds the same state. A guest that is catching up may bring whole rounds, and the
     /// stage of their result arrives first.
