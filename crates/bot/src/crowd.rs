@@ -10,7 +10,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
 
-use game::limits::INPUT_QUEUE;
+use game::limits::{FINAL_PATIENCE, INPUT_QUEUE};
 use game::{Control, Ending, Input, Opening, Session};
 use practice::random::Rng;
 use protocol::settings::Settings;
@@ -77,7 +77,7 @@ pub enum News {
         /// The number of rounds in the match.
         rounds: u8,
     },
-    /// A round is over.
+    /// A round is over. It is reported once more if presses that arrive later change its winners.
     Finished(RoundReport),
     /// A bot is no longer in the game, or could not join it.
     Ended {
@@ -124,7 +124,7 @@ pub async fn play(
     while let Some(event) = crowd.next(leave.as_mut()).await {
         match event {
             Event::News(number, news) => crowd.handle(number, news, &mut on_news),
-            Event::Settled => crowd.report(true, &mut on_news),
+            Event::Settled => crowd.conclude(&mut on_news),
             Event::Leave => crowd.leave(),
         }
     }
@@ -165,6 +165,7 @@ struct Crowd {
     /// The deadline for reporting the finished round.
     settled_at: Option<Instant>,
     reported: u32,
+    is_match_over: bool,
     is_leaving: bool,
     /// The first reason why a bot dropped out or could not join. Cleared when the bots choose to leave.
     error: Option<CrowdError>,
@@ -201,6 +202,7 @@ impl Crowd {
             started: None,
             settled_at: None,
             reported: 0,
+            is_match_over: false,
             is_leaving: false,
             error: None,
         };
@@ -274,6 +276,7 @@ impl Crowd {
                 self.connecting.remove(&number);
                 self.start(CONNECTING);
             }
+            PlayerNews::Started { .. } if self.is_match_over => self.conclude(on_news),
             PlayerNews::Started { round, rounds } => {
                 if self.started.replace(news.clone()) != Some(news) {
                     self.report(true, on_news);
@@ -284,9 +287,13 @@ impl Crowd {
                 self.settled_at.get_or_insert_with(|| Instant::now() + SETTLING);
                 self.report(false, on_news);
             }
-            PlayerNews::Podium => {
-                self.report(true, on_news);
-                self.leave();
+            PlayerNews::Podium { is_settled } => {
+                if !std::mem::replace(&mut self.is_match_over, true) {
+                    self.settled_at = Some(Instant::now() + FINAL_PATIENCE);
+                }
+                if is_settled {
+                    self.conclude(on_news);
+                }
             }
             // Once a bot is in the game, somebody hosts it, and the others find the host.
             PlayerNews::HostAbsent if self.has_joined || self.is_leaving => {}
@@ -310,19 +317,31 @@ impl Crowd {
         }
     }
 
+    /// Waits for no more presses, and leaves if the match is over.
+    fn conclude(&mut self, on_news: &mut impl FnMut(News)) {
+        self.report(true, on_news);
+        if self.is_match_over {
+            self.leave();
+        }
+    }
+
     /// Reports the finished round once every bot knows all presses, or at once if `is_last_chance` is set.
     fn report(&mut self, is_last_chance: bool, on_news: &mut impl FnMut(News)) {
         if is_last_chance {
             self.settled_at = None;
         }
+        let corrections = self.recorder.borrow_mut().take_corrections();
+        corrections.into_iter().map(News::Finished).for_each(&mut *on_news);
         let playing = self.tasks.len();
         let are_final = |agreeing| is_last_chance || agreeing >= playing;
-        let Some(report) = self.recorder.borrow_mut().take_report(are_final) else { return };
-        self.settled_at = None;
-        self.reported += 1;
-        on_news(News::Finished(report));
-        if self.options.rounds.is_some_and(|rounds| self.reported >= rounds) {
-            self.leave();
+        let recorder = Rc::clone(&self.recorder);
+        while let Some(report) = recorder.borrow_mut().take_report(are_final) {
+            self.settled_at.take_if(|_| !self.is_match_over);
+            self.reported += 1;
+            on_news(News::Finished(report));
+            if self.options.rounds.is_some_and(|rounds| self.reported >= rounds) {
+                return self.leave();
+            }
         }
     }
 

@@ -42,7 +42,7 @@ struct Cli {
     /// The seed of the bots' presses
     #[arg(long, default_value_t = 0)]
     seed: u64,
-    /// Write a line of JSON for each round to this file
+    /// Write a line of JSON for each round to this file, and another if late presses change its winners
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
     /// The URL of the signalling server's WebSocket, if the page has none beside it

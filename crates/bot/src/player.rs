@@ -17,7 +17,7 @@ use crate::clock::Clock;
 use crate::hands::Hands;
 use crate::keys::KeyPair;
 use crate::network::Network;
-use crate::recorder::Recorder;
+use crate::recorder::{Recorder, is_settled};
 use crate::traffic::Meter;
 
 /// How many inputs a player handles before it takes a snapshot and lets other tasks run.
@@ -32,8 +32,8 @@ pub(crate) enum PlayerNews {
     Started { round: u8, rounds: u8 },
     /// It knows a round's result, or more of it than before.
     Result,
-    /// The match is over.
-    Podium,
+    /// The match is over. Unless it `is_settled`, presses may still arrive.
+    Podium { is_settled: bool },
     /// Nobody hosts the game.
     HostAbsent,
     /// Its session is over.
@@ -159,7 +159,9 @@ impl Player {
     /// Records the snapshot, and sends any news to the crowd.
     fn look(&mut self, now: Instant, snapshot: &Snapshot) {
         let traffic = self.meter.traffic();
-        let has_result = self.recorder.borrow_mut().look(self.number, now, snapshot, traffic);
+        self.recorder.borrow_mut().look(self.number, now, snapshot, traffic);
+        let has_result =
+            self.recorder.borrow_mut().look_at_results(self.number, &self.session, snapshot);
         let news = match &snapshot.phase {
             _ if snapshot.connection == Connection::HostAbsent => {
                 return self.tell(PlayerNews::HostAbsent);
@@ -169,7 +171,7 @@ impl Player {
                 PlayerNews::Started { round: snapshot.round, rounds: snapshot.settings.rounds() }
             }
             Phase::Result { .. } if has_result => PlayerNews::Result,
-            Phase::Podium { .. } => PlayerNews::Podium,
+            Phase::Podium { .. } => PlayerNews::Podium { is_settled: is_settled(&self.session) },
             _ if self.told.is_none() => PlayerNews::Joined,
             _ => return,
         };

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use game::limits::HIDDEN_FINISH;
-use game::{Phase, PlayerSnapshot, Snapshot};
+use game::rules::Tally;
+use game::{Phase, PlayerSnapshot, Session, Snapshot};
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
 use protocol::time::Instant;
@@ -13,11 +14,16 @@ use protocol::time::Instant;
 use crate::report::{Delays, PlayerReport, Rate, RoundReport};
 use crate::traffic::{HostTraffic, Traffic};
 
-/// The records of all rounds that have no report yet.
+/// The records of the rounds.
 pub(crate) struct Recorder {
     names: Vec<String>,
     numbers: BTreeMap<PlayerId, usize>,
+    /// The rounds that have no report yet.
     rounds: BTreeMap<RoundId, Round>,
+    /// The last report of each other round, and how many presses of all players it rests on.
+    reported: BTreeMap<RoundId, (RoundReport, u64)>,
+    /// The reports whose winners have changed since they were taken.
+    corrections: Vec<RoundReport>,
 }
 
 /// One round. Players are named by their numbers.
@@ -32,7 +38,11 @@ struct Round {
     delays: Delays,
     /// The final counts, as each player knows them.
     counted: Vec<Option<Vec<u64>>>,
+    /// Whether each player's result is [settled](is_settled).
+    settled: Vec<bool>,
+    /// The winners according to the player who knows the most presses, and (below) the number of those.
     winners: Vec<String>,
+    presses: u64,
     /// For each guest: its total traffic with the host when the round began, and (below) its traffic during the round.
     began: Vec<Option<HostTraffic>>,
     traffic: Vec<Option<HostTraffic>>,
@@ -45,7 +55,13 @@ impl Recorder {
     pub(crate) fn new(players: impl IntoIterator<Item = (PlayerId, String)>) -> Self {
         let (ids, names): (Vec<_>, Vec<_>) = players.into_iter().unzip();
         let numbers = ids.into_iter().enumerate().map(|(number, id)| (id, number)).collect();
-        Self { names, numbers, rounds: BTreeMap::new() }
+        Self {
+            names,
+            numbers,
+            rounds: BTreeMap::new(),
+            reported: BTreeMap::new(),
+            corrections: Vec::new(),
+        }
     }
 
     /// Whether this is one of the players.
@@ -61,45 +77,81 @@ impl Recorder {
     }
 
     /// Compares a player's snapshot with the recorded presses. `traffic` is the player's traffic with the host so far.
-    /// Returns whether the snapshot has the result of a round that is not reported yet.
     pub(crate) fn look(
         &mut self,
         player: usize,
         now: Instant,
         snapshot: &Snapshot,
         traffic: Option<HostTraffic>,
-    ) -> bool {
+    ) {
         let players = self.names.len();
         let id = snapshot.round_id();
         let round = match snapshot.phase {
             Phase::Playing { .. } => self.rounds.entry(id).or_insert_with(|| Round::new(players)),
             Phase::Tally { .. } | Phase::Result { .. } => match self.rounds.get_mut(&id) {
                 Some(round) => round,
-                None => return false,
+                None => return,
             },
-            _ => return false,
+            _ => return,
         };
         round.length = snapshot.round_length();
         let counts = snapshot.players.iter();
         let counts = counts.filter_map(|of| Some((*self.numbers.get(&of.id)?, presses(of))));
-        for (pressing, count) in counts.clone() {
+        for (pressing, count) in counts {
             round.see(player, pressing, count, now);
         }
         if let Phase::Playing { left } = snapshot.phase {
             round.hidden_from = Some(now + left - HIDDEN_FINISH);
             round.begin(player, traffic);
+        } else {
+            round.end(player, traffic);
+        }
+    }
+
+    /// Records the results that a player shows between rounds or on the podium. Returns whether there may be something
+    /// to report.
+    pub(crate) fn look_at_results(
+        &mut self,
+        player: usize,
+        session: &Session,
+        snapshot: &Snapshot,
+    ) -> bool {
+        if !matches!(snapshot.phase, Phase::Result { .. } | Phase::Podium { .. }) {
             return false;
         }
-        round.end(player, traffic);
-        let Phase::Result { winners, .. } = &snapshot.phase else { return false };
-        let mut counted = vec![0; players];
-        for (pressing, count) in counts {
-            counted[pressing] = count;
+        let state = session.state();
+        for (id, outcome) in &snapshot.outcomes {
+            let (tallies, sum) = (state.tallies(*id), |it: &Tally| it.positive + it.negative);
+            let presses = tallies.values().map(sum).sum();
+            let winners = || -> Vec<String> {
+                let winners = state.members().into_iter().filter(|it| outcome.winners.contains(it));
+                winners.filter_map(|it| Some(snapshot.player(it)?.name.to_string())).collect()
+            };
+            if let Some(round) = self.rounds.get_mut(id) {
+                let counted = round.counted[player].insert(vec![0; self.names.len()]);
+                for (bot, &number) in &self.numbers {
+                    counted[number] = tallies.get(bot).map_or(0, sum);
+                }
+                round.settled[player] = is_settled(session);
+                if presses >= round.presses {
+                    (round.winners, round.presses) = (winners(), presses);
+                }
+            } else if let Some((report, known)) = self.reported.get_mut(id)
+                && presses > *known
+                && !session.is_result_provisional()
+            {
+                *known = presses;
+                if std::mem::replace(&mut report.winners, winners()) != report.winners {
+                    self.corrections.push(report.clone());
+                }
+            }
         }
-        round.counted[player] = Some(counted);
-        let winners = winners.iter().filter_map(|&winner| snapshot.player(winner));
-        round.winners = winners.map(|winner| winner.name.to_string()).collect();
-        true
+        self.rounds.contains_key(&snapshot.round_id()) || !self.corrections.is_empty()
+    }
+
+    /// The reports of rounds that late presses have given to other winners.
+    pub(crate) fn take_corrections(&mut self) -> Vec<RoundReport> {
+        std::mem::take(&mut self.corrections)
     }
 
     /// Removes the oldest round and returns its report, if the round has a result and `are_final` accepts the number of
@@ -111,7 +163,10 @@ impl Recorder {
             return None;
         }
         let round = self.rounds.remove(&id)?;
-        Some(round.report(id, &self.names))
+        let presses = round.presses;
+        let report = round.report(id, &self.names);
+        self.reported.insert(id, (report.clone(), presses));
+        Some(report)
     }
 }
 
@@ -125,6 +180,8 @@ impl Round {
             delays: Delays::default(),
             counted: vec![None; players],
             winners: Vec::new(),
+            presses: 0,
+            settled: vec![false; players],
             began: vec![None; players],
             traffic: vec![None; players],
             processor: (None, None),
@@ -169,10 +226,13 @@ impl Round {
         }
     }
 
-    /// How many players know all presses.
+    /// How many players know all presses of the bots, and wait for no others.
     fn agreeing(&self) -> usize {
         let made: Vec<u64> = self.made.iter().map(|made| made.len() as u64).collect();
-        self.counted.iter().filter(|counted| counted.as_ref() == Some(&made)).count()
+        let results = self.counted.iter().zip(&self.settled);
+        results
+            .filter(|&(counted, &is_settled)| is_settled && counted.as_ref() == Some(&made))
+            .count()
     }
 
     fn report(self, id: RoundId, names: &[String]) -> RoundReport {
@@ -214,6 +274,11 @@ impl Round {
     }
 }
 
+/// Whether the scores that a session shows are final, and lack nobody's presses.
+pub(crate) fn is_settled(session: &Session) -> bool {
+    !session.is_result_provisional() && session.caveats().missing.is_empty()
+}
+
 fn presses(player: &PlayerSnapshot) -> u64 {
     player.positive + player.negative
 }
@@ -227,4 +292,42 @@ fn processor_time() -> Option<Duration> {
     }
     #[cfg(not(unix))]
     None
+}
+
+#[cfg(test)]
+mod tests {
+    use game::{Control, Direction};
+    use practice::Clients;
+    use practice::clients::player;
+
+    use super::*;
+
+    /// Lets time pass, and shows the recorder what the first client has then.
+    fn watch(recorder: &mut Recorder, clients: &mut Clients, millis: u64) {
+        clients.pass(Duration::from_millis(millis));
+        recorder.look(0, clients.now(), &clients.snapshot(0), None);
+        recorder.look_at_results(0, clients.session(0), &clients.snapshot(0));
+    }
+
+    #[test]
+    fn a_report_waits_for_a_missing_player_or_is_corrected() {
+        for can_wait in [true, false] {
+            let (mut clients, mut recorder) =
+                (Clients::connected(3), Recorder::new([(player(0), "P0".into())]));
+            clients.control(0, Control::Start);
+            watch(&mut recorder, &mut clients, 18_300);
+            for key in [Direction::Left, Direction::Right] {
+                clients.press(2, key, 3);
+            }
+            clients.fall_asleep(2);
+            watch(&mut recorder, &mut clients, 4_000);
+            let early = recorder.take_report(|agreeing| agreeing == 1 || !can_wait);
+            assert_eq!(early.map(|it| it.winners), (!can_wait).then(Vec::new));
+            clients.wake_up(2);
+            watch(&mut recorder, &mut clients, 4_000);
+            let mut reports = recorder.take_corrections();
+            reports.extend(recorder.take_report(|agreeing| agreeing == 1));
+            assert_eq!(reports.into_iter().map(|it| it.winners).collect::<Vec<_>>(), [["P2"]]);
+        }
+    }
 }
