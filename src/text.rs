@@ -34,7 +34,8 @@ pub(crate) use number::{decimal, team_numbers};
 pub(crate) use pause::{settings, twist_rule, waiting_in_pause};
 pub(crate) use place::{Step, matches_won, own_place, place_in_a_line, steps, team, team_scores};
 pub(crate) use result::{
-    against_best, award, best_before, challenged, in_words, left_out, new_best, why, won_alone,
+    against_best, award, best_before, caveats, challenged, in_words, left_out, new_best, why,
+    won_alone,
 };
 pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_summary};

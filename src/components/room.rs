@@ -14,6 +14,8 @@ pub(crate) struct Room {
     pub(crate) door: Option<(bool, Callback<bool>)>,
     /// The latest toast. An open sheet covers the toasts, so the sheet repeats this text.
     pub(crate) notice: Option<AttrValue>,
+    /// What the result lacks, and what was corrected.
+    pub(crate) caveats: Option<String>,
 }
 
 /// The room that the game page provides. Outside of a game it is empty.
@@ -27,4 +29,11 @@ pub(crate) fn use_room() -> Rc<Room> {
 pub(crate) fn GameCode() -> Html {
     let code = use_room().code;
     html! { <strong class="code" data-code={code.map(|it| it.to_string())}>{ code.map(JoinCode::grouped) }</strong> }
+}
+
+/// The line that says whose last presses a result lacks, or that it was corrected. It is nearly always empty.
+#[component]
+pub(crate) fn Caveats() -> Html {
+    let room = use_room();
+    html! { <p class="caveats">{ room.caveats.clone() }</p> }
 }

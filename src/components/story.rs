@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use super::mark::character;
 use super::reactions::floating;
+use super::room::Caveats;
 use super::{SnapshotProps, use_language};
 use crate::text::{self, words};
 use crate::view_model::{self, Mood, Row};
@@ -35,6 +36,7 @@ pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) 
     html! {
         <div class="verdict">
             { children.clone() }
+            <Caveats />
             <p class="summary">{ text::round_summary(snapshot) }</p>
             <p class="feat">{ feat.clone() }</p>
             <p class="outlook">{ outlook }</p>

@@ -1,6 +1,6 @@
 //! Connects the session to its backend and its alarm.
 
-use game::{Command, Connection, Direction, Event, Input, Output, Session, Snapshot};
+use game::{Caveats, Command, Connection, Direction, Event, Input, Output, Session, Snapshot};
 use protocol::delta::Profile;
 use protocol::time::Instant;
 use transport::Incoming;
@@ -88,12 +88,15 @@ impl Engine {
             *server &= !transport.is_server_silent();
         }
         let is_undecided = self.session.is_result_provisional();
+        let Caveats { missing, corrected, .. } = self.session.caveats();
+        let with_name = |player| Some((player, state.profile(player)?.name.clone()));
+        let missing = missing.into_iter().filter_map(with_name).collect();
         let mut linked =
             transport.links().filter_map(|(link, _)| self.session.linked_replica(link));
         let has_display =
             linked.any(|peer| state.profile(peer.player).is_some_and(Profile::is_display));
         let obstacle = online.obstacle();
-        (snapshot, Reach { obstacle, is_undecided, has_display, penalty })
+        (snapshot, Reach { obstacle, is_undecided, missing, corrected, has_display, penalty })
     }
 
     pub(super) fn statistics(&self, at: Instant, frames: u64) -> Statistics {

@@ -64,6 +64,11 @@ impl Notices {
         if matches!(news, News::RoundOver { .. }) {
             text.extend(playing.records().best().and_then(text::new_best));
         }
+        if let Some(caveats) = text::caveats(snapshot, playing.shown().reach())
+            && news.names_winners()
+        {
+            text = format!("{caveats} {text}");
+        }
         self.announcement = text.into();
     }
 

@@ -32,7 +32,9 @@ impl GamePage {
         let presses_are_lost = !self.surroundings.has_focus
             && snapshot.is_some_and(|it| view_model::takes_presses(it));
         let (code, door) = (self.door.code(), self.door.switch());
-        let room = Rc::new(Room { code, door, notice: self.notices.latest_toast() });
+        let caveats =
+            self.entry.playing().and_then(|it| text::caveats(snapshot?, it.shown().reach()));
+        let room = Rc::new(Room { code, door, caveats, notice: self.notices.latest_toast() });
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.

@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, trouble};
 use crate::components::{
-    Column, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards, confetti, match_chart,
-    steps, use_language,
+    Caveats, Column, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards, confetti,
+    match_chart, steps, use_language,
 };
 use crate::text::{self, words};
 use crate::view_model::Page;
@@ -40,6 +40,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
             { steps(snapshot) }
             <div class="verdict">
                 { trouble(snapshot) }
+                <Caveats />
                 if let Some((place, distance)) = text::own_place(snapshot) {
                     <p class="outlook">{ place }</p>
                     <p class="summary">{ distance }</p>

@@ -8,8 +8,8 @@ use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    Crowd, GameCode, Lasting, QrCode, SharedLink, Stage, Standing, Verdict, awards, confetti, dots,
-    keycaps, pouring, steps, use_canvas, use_language, use_room,
+    Caveats, Crowd, GameCode, Lasting, QrCode, SharedLink, Stage, Standing, Verdict, awards,
+    confetti, dots, keycaps, pouring, steps, use_canvas, use_language, use_room,
 };
 use crate::text::{self, words};
 use crate::view_model::{self, Page};
@@ -118,7 +118,7 @@ fn podium(snapshot: &Rc<Snapshot>) -> Html {
         <>
             <div class={classes!("title", layout)}><h1 tabindex="-1">{ text::who_won(snapshot) }</h1></div>
             { steps(snapshot) }
-            <div class="verdict"><p class="why">{ text::matches_won(snapshot) }</p></div>
+            <div class="verdict"><Caveats /><p class="why">{ text::matches_won(snapshot) }</p></div>
             <div class="honours">{ awards(snapshot, AWARDS) }</div>
             { confetti(snapshot) }
         </>

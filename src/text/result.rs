@@ -4,9 +4,9 @@ use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
 
 use super::place::names;
-use super::{fill, fill_in, isolated, name, round_won, words};
+use super::{fill, fill_in, isolated, listing, name, round_won, words};
 use crate::view_model::chart::Leader;
-use crate::view_model::{Achievement, Award, Best, Progress};
+use crate::view_model::{Achievement, Award, Best, Progress, Reach};
 
 /// The sentences for the details of a round: why its winners won, what they won, and how many presses came late.
 #[must_use]
@@ -27,6 +27,26 @@ pub(crate) fn left_out(snapshot: &Snapshot) -> Option<String> {
     let names = names(snapshot, &snapshot.contradicted);
     let sentences: Vec<_> = names.iter().map(|it| fill(words().contradicted(), &[it])).collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+/// The sentences that tell of corrected rounds and of missing presses. `None` if there are neither, as nearly always.
+#[must_use]
+pub(crate) fn caveats(snapshot: &Snapshot, reach: &Reach) -> Option<String> {
+    let corrected = match &reach.corrected[..] {
+        [] => None,
+        [(round, outcome)] if snapshot.teams.is_none() => {
+            let won = round_won(&names(snapshot, &outcome.winners), round.round_no);
+            Some(fill_in(words().corrected_round(), &[&won], &[outcome.pot]))
+        }
+        _ => Some(words().corrected_scores().into()),
+    };
+    let missing = reach.missing.iter().map(|(id, plain)| {
+        snapshot.player(*id).map_or_else(|| isolated(plain), |player| name(snapshot, player))
+    });
+    let missing: Vec<_> = missing.collect();
+    let missing =
+        (!missing.is_empty()).then(|| fill(words().presses_missing(), &[&listing(&missing)]));
+    corrected.into_iter().chain(missing).reduce(|first, second| first + " " + &second)
 }
 
 /// The heading after a challenge. It says "you" for the player, who may not know their generated name.
@@ -188,5 +208,21 @@ mod tests {
             assert_eq!(against_best(&progress), heading);
             assert_eq!(best_before(&progress).as_deref(), best);
         }
+    }
+
+    #[test]
+    fn a_result_names_who_is_missing_and_what_was_corrected() {
+        let snapshot = snapshot(&[("Ana", 3), ("Ben", 4)]);
+        let mut reach = Reach::default();
+        assert_eq!(caveats(&snapshot, &reach), None);
+        reach.missing =
+            vec![(PlayerId::from_random(9), protocol::name::Name::clean("Cleo").unwrap())];
+        let outcome = game::rules::Outcome { winners: vec![PlayerId::from_random(1)], pot: 51 };
+        reach.corrected = vec![(snapshot.round_id(), outcome)];
+        let expected =
+            "Corrected: Ben wins round 1, and the pot is 51. The last presses of Cleo are missing.";
+        assert_eq!(caveats(&snapshot, &reach).unwrap(), expected);
+        reach.corrected.extend_from_within(..);
+        assert!(caveats(&snapshot, &reach).unwrap().starts_with("The scores were corrected."));
     }
 }

@@ -248,6 +248,12 @@ catalogue::catalogue! {
         late: "A player was cut off for a while, so {0} of the presses arrived late.",
         /// Said of a player whose page has said two different things; 0 is its name.
         contradicted: "The presses of {0} don’t count: that player’s browser sent contradictory numbers.",
+        /// Beside a final result; 0 is a list of names.
+        presses_missing: "The last presses of {0} are missing.",
+        /// Said when a final result has changed; 0 says who wins which round, and 1 is a number.
+        corrected_round: "Corrected: {0}, and the pot is {1}.",
+        /// The same for teams, or for several rounds.
+        corrected_scores: "The scores were corrected.",
         course_of_round: "Score, second by second",
         course_of_match: "Points, round by round",
         /// A mark on the time axis; 0 is a number of seconds.

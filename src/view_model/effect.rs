@@ -143,13 +143,15 @@ impl Shown {
         &self.reach
     }
 
-    /// Stores the new `Reach`. Returns an announcement of the winners if the result has just become final.
+    /// Stores the new `Reach`. Returns an announcement of the winners if the result has just become final, or
+    /// was corrected.
     pub(crate) fn set_reach(&mut self, reach: Reach) -> Option<Effect<'static>> {
-        let was_undecided = core::mem::replace(&mut self.reach, reach).is_undecided;
-        if !was_undecided || self.reach.is_undecided {
+        let before = core::mem::replace(&mut self.reach, reach);
+        let is_corrected = self.reach.corrected.iter().any(|it| !before.corrected.contains(it));
+        if !(before.is_undecided || is_corrected) || self.reach.is_undecided {
             return None;
         }
-        news(None, self.snapshot()?).filter(|news| news.names_winners()).map(Effect::Announce)
+        announce_winners(self.snapshot()?)
     }
 
     /// The effects of a new snapshot.
@@ -184,6 +186,8 @@ impl Shown {
             if !notes.is_empty() {
                 effects.push(Effect::Play(notes));
             }
+        } else if !self.reach.is_undecided && old.is_some_and(|old| old.outcomes != new.outcomes) {
+            effects.extend(announce_winners(new));
         }
         if let Some(notes) = beat(old, new) {
             effects.push(Effect::Play(notes));
@@ -227,6 +231,11 @@ impl Shown {
     }
 }
 
+/// The announcement of a result or the podium, if the snapshot has one.
+fn announce_winners(snapshot: &Snapshot) -> Option<Effect<'static>> {
+    news(None, snapshot).filter(|news| news.names_winners()).map(Effect::Announce)
+}
+
 /// This player's score of the round that the snapshot is about; `None` if it did not play.
 fn score(snapshot: &Snapshot) -> Option<Score> {
     let me = snapshot.player(snapshot.me).filter(|me| me.plays)?;
@@ -267,6 +276,24 @@ mod tests {
 
     fn result() -> Snapshot {
         guest(Phase::Result { winners: vec![PlayerId::from_random(1)], last: false })
+    }
+
+    #[test]
+    fn a_corrected_result_is_announced_with_its_new_winner() {
+        let mut shown = Shown::default();
+        shown.show(Rc::new(result()));
+        let winners = vec![PlayerId::from_random(0)];
+        let outcomes =
+            vec![(result().round_id(), game::rules::Outcome { winners: winners.clone(), pot: 51 })];
+        let reach = Reach { corrected: outcomes.clone(), ..Reach::default() };
+        assert!(shown.set_reach(reach.clone()).is_some());
+        assert_eq!(shown.set_reach(reach), None);
+        let corrected = Snapshot { outcomes, ..guest(Phase::Result { winners, last: false }) };
+        assert_eq!(
+            shown.effects(&corrected),
+            [Effect::Draw, Effect::Announce(News::RoundOver { won: false })]
+        );
+        assert_eq!(shown.set_reach(Reach::default()), None);
     }
 
     /// The effects of the last of these snapshots, after the others were shown.

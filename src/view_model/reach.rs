@@ -1,6 +1,10 @@
 //! What a page knows beyond the session's snapshot, mostly about whether it can reach the other players.
 
+use game::rules::Outcome;
 use game::{Connection, Phase, Snapshot};
+use protocol::id::PlayerId;
+use protocol::name::Name;
+use protocol::stage::RoundId;
 
 use super::page::Page;
 
@@ -10,6 +14,10 @@ pub(crate) struct Reach {
     pub(crate) obstacle: Option<Obstacle>,
     /// Whether the result that is shown is not final, because some presses may still be on their way.
     pub(crate) is_undecided: bool,
+    /// The players whose last presses a final result lacks. One of whom no press has arrived is not in the snapshot.
+    pub(crate) missing: Vec<(PlayerId, Name)>,
+    /// The rounds whose results have changed since they were shown as final.
+    pub(crate) corrected: Vec<(RoundId, Outcome)>,
     /// Whether a display is linked with this page.
     pub(crate) has_display: bool,
     pub(crate) penalty: Penalty,

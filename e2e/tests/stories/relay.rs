@@ -163,6 +163,33 @@ fn a_page_that_is_cut_off_says_so_and_names_no_winner_until_it_is_back() -> Resu
     })
 }
 
+#[test]
+fn a_result_says_whose_presses_it_lacks_and_announces_its_correction() -> Result<()> {
+    story(async |testbed| {
+        let proxy = testbed.keep(FlakyProxy::start(testbed.server().port()?).await?);
+        let players @ [ana, ben, cleo] = &testbed.players(["Ana", "Ben", "Cleo"]).await?;
+        cleo.browser().ignore_console("WebSocket connection to");
+        let link = ana.start_game().await?;
+        ben.join_game(&link).await?;
+        let through_proxy = format!("http://{}/?relay", proxy.address());
+        cleo.join_game(&link.replace(testbed.server().address(), &through_proxy)).await?;
+        start_match(players, 1, round_length::INSPECTED).await?;
+        proxy.set_blocked(true)?;
+        try_join!(ben.press_alternately(2), cleo.press_alternately(3))?;
+        for player in [ana, ben] {
+            player.wait_for_text("The last presses of Cleo are missing").await?;
+        }
+        ben.inspect("5-presses-missing").await?;
+
+        proxy.set_blocked(false)?;
+        let correction = "Corrected: Cleo wins round 1, and the pot is 5";
+        for player in [ana, ben] {
+            player.wait_for_announcement(correction).await?;
+        }
+        ben.inspect("5-corrected").await
+    })
+}
+
 /// A television hosts, and loses its network. Then a player closes its tab behind a closed door.
 #[test]
 fn the_code_works_after_an_outage_and_for_a_known_player_at_a_closed_door() -> Result<()> {
