@@ -1,7 +1,7 @@
 //! One player's session in a game, as the host or as a guest.
 //!
-//! [`Session`] only routes. Its state is divided among six *owners*, which make the decisions. Each owner may read
-//! those before it in this list, and none of them sees the session:
+//! [`Session`] routes inputs, and orders the steps that concern several parts of its state, such as admitting a guest.
+//! That state is divided among six *owners*. Each may read those before it in this list, and none sees the session:
 //!
 //! 1. [`connections`] has the sockets, and each link until its channels are open.
 //! 2. [`peers`] knows who is at the other end of a link, and whether that player is still there.

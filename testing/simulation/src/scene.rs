@@ -37,7 +37,7 @@ impl Scene {
         self.signalling.abandon(&mut self.env, tab, power);
     }
 
-    /// The link that the users know: that of the latest stage on a page of an honest player.
+    /// The invitation that the users know: that of the latest stage on a page of an honest player.
     pub(crate) fn invitation(&self) -> Invitation {
         let honest = self.tabs.iter().filter(|tab| !tab.is_byzantine());
         let stages = honest.filter_map(|tab| tab.session()?.state().stage());

@@ -258,8 +258,8 @@ impl Users {
             user.waits_since = None;
             return Some(next);
         }
-        // Players who never met and have different links are in different games. So a host replaces
-        // the link only when all have heard of each other.
+        // Players who never met and have different invitations are in different games. So a host replaces
+        // the invitation only when all have heard of each other.
         let knows_all = |tab: &Tab| {
             let state = tab.session().map(Session::state);
             state.is_some_and(|state| scene.tabs.stayers().all(|tab| state.remembers(tab.player())))
@@ -292,7 +292,7 @@ impl Users {
         Reaction::try_from(reaction).ok().map(Control::React)
     }
 
-    /// In a pause a host sometimes closes the door for a while, hands over, or replaces the link.
+    /// In a pause a host sometimes closes the door for a while, hands over, or replaces the invitation.
     fn host_a_pause(
         &mut self,
         snapshot: &Snapshot,

@@ -1,7 +1,7 @@
 //! Attacks by dishonest players: messages forged against real sessions. Each test is
 //! named for what the attacker wants.
 //!
-//! A *stranger* knows only the game's link. A *guest* is a member, connected or away. What only
+//! A *stranger* knows only the game's invitation. A *guest* is a member, connected or away. What only
 //! signatures can prevent is not here; ADR 0017 lists it.
 
 mod catch_up;

@@ -297,7 +297,7 @@ fn a_page_whose_session_ends_has_saved_the_last_presses() {
 
 /// It would refuse everybody who knows only the new link.
 #[test]
-fn a_host_that_crashes_after_it_has_replaced_the_link_comes_back_with_the_new_one() {
+fn a_host_that_crashes_after_it_has_replaced_the_invitation_comes_back_with_the_new_one() {
     let mut clients = Clients::connected(2);
     clients.control(0, Control::ReplaceLink);
     let invitation = clients.snapshot(0).invitation;

@@ -32,7 +32,7 @@ impl RefusalChecker {
         let term = sender.session().and_then(|session| session.state().host_term());
         let has_byzantine_host = term.is_some_and(|term| scene.tabs.is_byzantine(term.host.player));
         match refusal {
-            // The host's user has closed the door, and opens it again; or has replaced the link, and the
+            // The host's user has closed the door, and opens it again; or has replaced the invitation, and the
             // sender gets the new one.
             None | Some(Refusal::Closed | Refusal::Uninvited) => Ok(()),
             // The sender no longer hosts, and passes on the time of a dishonest host. Its claim is on its way.

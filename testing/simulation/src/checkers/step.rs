@@ -215,7 +215,7 @@ fn check_end(page: &Tab, session: &Session, scene: &Scene) -> Result<(), Violati
         _ if page.removal_was_ordered() => true,
         // A newcomer may come at a bad time. Its user tries again.
         Ending::NoRoute => !session.state().is_member(page.player()),
-        // The host's user has closed the door, and opens it again; or has replaced the link, and this
+        // The host's user has closed the door, and opens it again; or has replaced the invitation, and this
         // player gets the new one.
         Ending::Closed | Ending::Uninvited => true,
         // The same holds for a player who waits in the lobby when the server cannot be reached.

@@ -1,6 +1,6 @@
-//! Attacks on the entrance of a game: joining it, hosting it for others, and learning its new link. The attackers
-//! have a link that the host has replaced, or the game's id alone, which the signalling server knows. Honest players
-//! with an old link must still come back.
+//! Attacks on the entrance of a game: joining it, hosting it for others, and learning its new invitation. The attackers
+//! have an invitation that the host has replaced, or the game's id alone, which the signalling server knows. Honest players
+//! with an old invitation must still come back.
 
 use std::time::Duration;
 
@@ -32,8 +32,8 @@ fn connection(clients: &Clients, client: usize) -> Connection {
     clients.snapshot(client).connection
 }
 
-/// The host replaces the game's link. Returns the old code and the new one.
-fn replace_link(clients: &mut Clients) -> (InviteCode, InviteCode) {
+/// The host replaces the game's invitation. Returns the old code and the new one.
+fn replace_invitation(clients: &mut Clients) -> (InviteCode, InviteCode) {
     let old = clients.snapshot(0).invitation.code;
     clients.control(0, Control::ReplaceLink);
     clients.pass(SECOND);
@@ -44,9 +44,9 @@ fn replace_link(clients: &mut Clients) -> (InviteCode, InviteCode) {
 }
 
 #[test]
-fn to_join_with_a_link_that_was_replaced() {
+fn to_join_with_an_invitation_that_was_replaced() {
     let mut clients = Clients::connected(2);
-    let (old, new) = replace_link(&mut clients);
+    let (old, new) = replace_invitation(&mut clients);
     clients.forget(0);
     let before = state(&clients, 0);
 
@@ -83,7 +83,7 @@ fn to_use_up_the_places_by_joining_again_and_again() {
     assert_eq!(come_and_go(&mut clients, old), Ending::Closed);
     assert_eq!(state(&clients, 0).remembered(), limits::CROWDED + PLAYERS);
 
-    let new = replace_link(&mut clients).1;
+    let new = replace_invitation(&mut clients).1;
     clients.control(0, Control::CloseDoor(false));
     assert_eq!(come_and_go(&mut clients, old), Ending::Uninvited);
     let friend = join(&mut clients, 1_000, new);
@@ -91,19 +91,19 @@ fn to_use_up_the_places_by_joining_again_and_again() {
 }
 
 #[test]
-fn a_member_comes_back_with_the_old_link() {
+fn a_member_comes_back_with_the_old_invitation() {
     let mut clients = Clients::connected(3);
     clients.vanish(2);
-    let new = replace_link(&mut clients).1;
+    let new = replace_invitation(&mut clients).1;
     let returned = clients.reload(2, Opening::Join, Duration::ZERO);
     clients.pass(SECOND);
     assert_eq!(connection(&clients, returned), Connection::Connected { server: true });
     assert_eq!(clients.snapshot(returned).invitation.code, new);
 }
 
-/// Another player has come by the new link, and hosts now.
+/// Another player has come by the new invitation, and hosts now.
 fn hosted_by_a_newcomer(clients: &mut Clients) -> usize {
-    let new = replace_link(clients).1;
+    let new = replace_invitation(clients).1;
     let newcomer = join(clients, 7, new);
     clients.control(0, Control::HandOver(player(7)));
     clients.pass(SECOND);
@@ -112,7 +112,7 @@ fn hosted_by_a_newcomer(clients: &mut Clients) -> usize {
 }
 
 #[test]
-fn a_member_comes_back_with_the_old_link_to_a_host_that_it_does_not_know() {
+fn a_member_comes_back_with_the_old_invitation_to_a_host_that_it_does_not_know() {
     let mut clients = Clients::connected(4);
     clients.vanish(3);
     hosted_by_a_newcomer(&mut clients);
@@ -122,7 +122,7 @@ fn a_member_comes_back_with_the_old_link_to_a_host_that_it_does_not_know() {
 }
 
 #[test]
-fn a_member_that_hosts_alone_by_the_old_link_does_not_end_the_game_of_the_others() {
+fn a_member_that_hosts_alone_by_the_old_invitation_does_not_end_the_game_of_the_others() {
     let mut clients = Clients::connected(4);
     clients.lose_network(3);
     clients.pass_until("it hosts alone", 20 * SECOND, |clients| clients.snapshot(3).is_host());
@@ -134,9 +134,9 @@ fn a_member_that_hosts_alone_by_the_old_link_does_not_end_the_game_of_the_others
 }
 
 #[test]
-fn a_lone_host_that_returns_by_the_old_link_keeps_the_new_one() {
+fn a_lone_host_that_returns_by_the_old_invitation_keeps_the_new_one() {
     let mut clients = Clients::connected(2);
-    let (old, new) = replace_link(&mut clients);
+    let (old, new) = replace_invitation(&mut clients);
     clients.control(1, Control::Leave);
     clients.pass(SECOND);
     let returned = clients.reload(0, Opening::Join, Duration::ZERO);
@@ -162,7 +162,7 @@ fn to_stay_after_a_removal_on_a_second_link() {
 }
 
 #[test]
-fn to_replace_the_link_as_a_guest() {
+fn to_replace_the_invitation_as_a_guest() {
     let mut clients = Clients::connected(2);
     let before = [0, 1].map(|client| clients.snapshot(client).invitation);
     clients.control(1, Control::ReplaceLink);
@@ -171,9 +171,9 @@ fn to_replace_the_link_as_a_guest() {
 }
 
 #[test]
-fn the_next_host_knows_the_new_link() {
+fn the_next_host_knows_the_new_invitation() {
     let mut clients = Clients::connected(2);
-    let (old, new) = replace_link(&mut clients);
+    let (old, new) = replace_invitation(&mut clients);
     clients.control(0, Control::Leave);
     clients.pass(SECOND);
     assert!(clients.snapshot(1).is_host());
@@ -199,21 +199,21 @@ fn to_host_for_newcomers_by_the_games_id() {
 /// link that was replaced while player 2 was there, or with none.
 #[test]
 fn to_pass_for_the_host_when_a_member_comes_back() {
-    for has_old_link in [true, false] {
+    for has_old_invitation in [true, false] {
         let mut clients = Clients::connected(3);
-        let (old, new) = replace_link(&mut clients);
+        let (old, new) = replace_invitation(&mut clients);
         clients.pass(10 * SECOND);
         for client in [2, 1, 0] {
             clients.vanish(client);
         }
-        let code = if has_old_link { old } else { InviteCode::from_random(5) };
+        let code = if has_old_invitation { old } else { InviteCode::from_random(5) };
         let attacker = clients.join(page(9, Opening::Create, code), Duration::ZERO);
         let returned = clients.reload(2, Opening::Join, Duration::ZERO);
         clients.pass(30 * SECOND);
-        assert_eq!(clients.snapshot(returned).host, Some(player(2)), "{has_old_link}");
+        assert_eq!(clients.snapshot(returned).host, Some(player(2)), "{has_old_invitation}");
         assert_eq!(clients.snapshot(attacker).invitation.code, code);
         let friend = join(&mut clients, 7, new);
-        assert_eq!(clients.snapshot(friend).host, Some(player(2)), "{has_old_link}");
+        assert_eq!(clients.snapshot(friend).host, Some(player(2)), "{has_old_invitation}");
     }
 }
 
@@ -234,7 +234,7 @@ fn to_make_the_host_leave() {
 
 /// Its page keeps its link with the next host, and asks there.
 #[test]
-fn to_read_the_new_link_after_a_removal() {
+fn to_read_the_new_invitation_after_a_removal() {
     let mut clients = Clients::connected(3);
     clients.vanish(2);
     assert!(clients.link(1, 2).is_some());
@@ -264,7 +264,7 @@ fn to_read_the_link_from_a_guest() {
     }
 }
 
-/// It has come by the old link, and not become a member yet.
+/// It has come by the old invitation, and not become a member yet.
 #[test]
 fn to_wait_at_a_guest_until_the_guest_hosts() {
     let mut clients = Clients::connected(2);
@@ -272,7 +272,7 @@ fn to_wait_at_a_guest_until_the_guest_hosts() {
     clients.dial(stranger, 1);
     let host_term = Some(term(&clients));
     clients.greet(stranger, 1, &hello(key(7), 0, host_term));
-    replace_link(&mut clients);
+    replace_invitation(&mut clients);
     assert!(clients.link(1, stranger).is_some());
     clients.control(0, Control::Leave);
     assert!(clients.snapshot(1).is_host());
