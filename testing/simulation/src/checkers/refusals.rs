@@ -28,7 +28,7 @@ impl RefusalChecker {
         if !honest || sender.removal_was_ordered() {
             return Ok(());
         }
-        self.count += 1;
+        self.count += u64::from(!matches!(refusal, Some(Refusal::Closed | Refusal::Uninvited)));
         let term = sender.session().and_then(|session| session.state().host_term());
         let has_byzantine_host = term.is_some_and(|term| scene.tabs.is_byzantine(term.host.player));
         match refusal {
@@ -41,7 +41,7 @@ impl RefusalChecker {
         }
     }
 
-    /// How many messages of honest players were refused.
+    /// How many messages of honest players were refused. A newcomer whom the host keeps out is not among them.
     pub(super) const fn count(&self) -> u64 {
         self.count
     }

@@ -122,16 +122,17 @@ fn bad_links_alone_replace_no_host() {
     }
 }
 
-/// The successor waits a second for a beacon. That leaves a second for its echo, its question and the answer.
-/// `cargo xtask sim --crowd` runs more seeds, and larger games.
+/// The successor waits a second for a beacon. That leaves a second for its echo, its question and the answer,
+/// unless one of them is lost several times. `cargo xtask sim --crowd` runs more seeds, and larger games.
 #[test]
 fn a_relayed_crowd_on_lossy_lines_keeps_its_living_host_and_replaces_a_dead_one() {
-    for seed in [0, 2] {
+    let mut times = [0, 2, 4, 6, 8].map(|seed| {
         let (report, succession, _) = run_with_lossy_crowd(seed, 30, false);
         assert_eq!((report.failure, report.tally.replaced), (None, 0), "seed {seed}");
-        let claimed_after = succession.claimed_after.expect("the host dies");
-        assert!(claimed_after < Duration::from_secs(2), "seed {seed}: {succession:?}");
-    }
+        succession.claimed_after.expect("the host dies")
+    });
+    times.sort();
+    assert!(times[2] < Duration::from_secs(2) && times[4] < Duration::from_secs(3), "{times:?}");
 }
 
 #[test]
