@@ -59,6 +59,11 @@ impl Hands {
             let micros = u64::try_from(self.pause.as_micros()).unwrap_or(u64::MAX);
             self.press_at = Some(starts + MARGIN + Duration::from_micros(self.rng.below(micros)));
         }
+        // A bot that has only just joined learns of the round before it has read the host's clock.
+        let countdown = starts_at.saturating_since(session.game_time(now));
+        if !countdown.is_zero() {
+            self.press_at = self.press_at.map(|at| at.min(now + countdown + MARGIN + self.pause));
+        }
         while let Some(at) = self.press_at.filter(|&at| at <= now) {
             if session.game_time(now) + MARGIN >= ends_at {
                 self.press_at = None;
@@ -83,5 +88,27 @@ impl Hands {
             }
         }
         None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use game::{Control, limits};
+    use practice::Clients;
+
+    use super::*;
+
+    #[test]
+    fn a_bot_whose_clock_was_behind_does_not_start_late() {
+        let mut clients = Clients::connected(2);
+        clients.control(0, Control::Start);
+        let (session, now, pause) =
+            (clients.session(1), clients.local(1), Duration::from_millis(100));
+        let mut hands = Hands::new(pause, Rng::new(1));
+        hands.press(session, now);
+        hands.press_at = hands.press_at.map(|at| at + Duration::from_secs(2));
+        hands.press(session, now);
+        let start = now + limits::COUNTDOWN_LEAD + limits::COUNTDOWN;
+        assert_eq!(hands.next_wake(), Some(start + MARGIN + pause));
     }
 }
