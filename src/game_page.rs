@@ -1,7 +1,7 @@
 //! The component that runs a game in this tab: an online game, its display on a big screen, a practice or a duel.
 //!
 //! [`GamePage`] passes each snapshot and event of the session to the view model, which returns [`Effect`]s such as
-//! "draw" or "play a sound", and carries these out. Each part of its state has an owner in a child module. For example,
+//! "draw" or "record the score", and carries these out. Each part of its state has an owner in a child module. For example,
 //! `entry` gets the player into the game, `playing` holds the running session, and `door` admits players who have the
 //! join code. `view` chooses the page to show.
 
@@ -284,8 +284,6 @@ impl GamePage {
             }
             Effect::RecordScore(score) => playing.record(score),
             Effect::Announce(news) => self.notices.announce(news, playing),
-            Effect::Play(notes) => feedback::play(notes),
-            Effect::Answer(answer) => feedback::answer_press(answer),
             Effect::React(player, reaction) => feedback::show_reaction(player, reaction),
             Effect::SayConnectedAgain => {
                 self.notices.toast(words().connected_again().into());

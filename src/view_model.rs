@@ -2,12 +2,13 @@
 //!
 //! The driver publishes a [`Snapshot`](game::Snapshot) of the session at most once a frame. The functions here derive
 //! from it the values that components display, such as the tilt of a seesaw. They also compare it with the previous
-//! snapshot to find its [`Effect`]s, such as a sound when a round starts.
+//! snapshot to find its [`Effect`]s, such as an announcement when a round starts.
 
 mod awards;
 mod character;
 pub(crate) mod chart;
 mod connection;
+mod cues;
 mod duel;
 mod effect;
 mod emphasis;
@@ -38,6 +39,7 @@ mod trial;
 pub(crate) use awards::{Award, awards};
 pub(crate) use character::{Character, Mood, Stroke};
 pub(crate) use connection::ConnectionQuality;
+pub(crate) use cues::{Cue, Cues};
 pub(crate) use duel::{Duellist, Seat, share_screen};
 pub(crate) use effect::{Company, Effect, Score, Shown};
 pub use emphasis::Emphasis;
@@ -59,7 +61,6 @@ pub(crate) use race::Race;
 pub(crate) use ranking::{Feat, Row, feat, ranking, standing};
 pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};
 pub use recording::Recording;
-pub(crate) use rhythm::Feedback;
 pub(crate) use round::{
     Balance, Time, can_wait, count, is_blind, is_running, is_swapped, look_alike, missing_side,
     next_change, pot_permille, seconds, takes_presses,

@@ -9,6 +9,7 @@ use protocol::id::GameId;
 use protocol::invitation::Invitation;
 use yew::Callback;
 
+use super::feedback;
 use super::records::Records;
 use crate::browser::{address, random};
 use crate::driver::{self, BackendChoice, Driver};
@@ -68,7 +69,7 @@ impl Playing {
             seed: random::bits(),
             secret: random::secret(),
         };
-        let driver = Driver::start(config, backend, callbacks.driver.clone());
+        let driver = Driver::start(config, backend, feedback::ahead_of(callbacks.driver.clone()));
         let (shown, records) = (Shown::new(company), Records::default());
         Box::new(Self { game, identity, driver, shown, records, _responder })
     }

@@ -16,8 +16,6 @@ use super::news::{News, news};
 use super::page::Page;
 use super::player::colour_to_take;
 use super::reach::Reach;
-use super::rhythm::{Feedback, Rhythm};
-use super::sounds::{Note, beat, notes};
 
 /// Something that the game page does.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -33,10 +31,6 @@ pub(crate) enum Effect<'event> {
     RecordScore(Option<Score>),
     /// Put this into the live region, for a screen reader.
     Announce(News),
-    /// Play these notes, if the person wants sounds.
-    Play(&'static [Note]),
-    /// Answer a press of this player, if the person wants sounds.
-    Answer(Feedback),
     /// Show a player's reaction for some seconds.
     React(PlayerId, Reaction),
     /// Say for some seconds that an interrupted connection is complete again.
@@ -80,7 +74,6 @@ pub(crate) struct Shown {
     connection: ConnectionHistory,
     /// The last round whose result was shown.
     scored: Option<RoundId>,
-    rhythm: Rhythm,
     reach: Reach,
     /// Whether the page has waited so long that an absent host is a failure.
     is_out_of_patience: bool,
@@ -182,18 +175,8 @@ impl Shown {
             news(old, new).filter(|it| !(it.names_winners() && self.reach.is_undecided))
         {
             effects.push(Effect::Announce(news));
-            let notes = notes(news);
-            if !notes.is_empty() {
-                effects.push(Effect::Play(notes));
-            }
         } else if !self.reach.is_undecided && old.is_some_and(|old| old.outcomes != new.outcomes) {
             effects.extend(announce_winners(new));
-        }
-        if let Some(notes) = beat(old, new) {
-            effects.push(Effect::Play(notes));
-        }
-        if let Some(feedback) = self.rhythm.after(old, new).feedback(old, new) {
-            effects.push(Effect::Answer(feedback));
         }
         if old.is_some_and(|old| old.invitation != new.invitation) {
             effects.push(Effect::ReplaceLink(new.invitation));
@@ -210,7 +193,6 @@ impl Shown {
     /// To be called for each [`Effect::Draw`]: this snapshot is shown from now on.
     pub(crate) fn show(&mut self, new: Rc<Snapshot>) {
         self.connection = self.connection.after(new.connection);
-        self.rhythm = self.rhythm.after(self.snapshot.as_deref(), &new);
         if Page::of(&new) == Page::Result {
             self.scored = Some(new.round_id());
         }
@@ -352,23 +334,19 @@ mod tests {
     }
 
     #[test]
-    fn a_result_records_the_score_then_announces_the_winner_and_plays_notes() {
+    fn a_result_records_the_score_then_announces_the_winner() {
         let won = News::RoundOver { won: true };
-        let expected = [
-            Effect::RecordScore(Some(Score { secs: 15, balanced: 4 })),
-            Effect::Announce(won),
-            Effect::Play(notes(won)),
-        ];
+        let expected =
+            [Effect::RecordScore(Some(Score { secs: 15, balanced: 4 })), Effect::Announce(won)];
         let tally = guest(Phase::Tally { waiting_for: Vec::new() });
         assert_eq!(effects(&[tally, result()]), expected);
     }
 
     #[test]
-    fn a_lost_round_is_announced_without_notes() {
+    fn a_lost_round_is_announced() {
         let lost = guest(Phase::Result { winners: Vec::new(), last: false });
         let effects = effects(&[lost]);
         assert!(effects.contains(&Effect::Announce(News::RoundOver { won: false })));
-        assert!(!effects.iter().any(|effect| matches!(effect, Effect::Play(_))));
     }
 
     #[test]
@@ -392,10 +370,10 @@ mod tests {
     }
 
     #[test]
-    fn the_countdown_is_announced_and_played() {
+    fn the_countdown_is_announced() {
         let phase = Phase::Countdown { left: Duration::from_millis(2_900) };
         let three = News::Count(3);
-        let expected = [Effect::Announce(three), Effect::Play(notes(three))];
+        let expected = [Effect::Announce(three)];
         assert_eq!(effects(&[guest(Phase::Lobby), guest(phase)]), expected);
     }
 
@@ -431,18 +409,6 @@ mod tests {
         shown.show(Rc::new(guest(Phase::Lobby)));
         let effect = Some(Effect::React(player, reaction));
         assert_eq!(shown.effect_of_event(&Event::Reacted { player, reaction }), effect);
-    }
-
-    #[test]
-    fn a_balanced_press_is_answered_once() {
-        let playing = guest(Phase::Playing { left: Duration::from_secs(9) });
-        let mut pressed = playing.clone();
-        pressed.players[1].balanced += 1;
-        let effects = |snapshots: &[Snapshot]| effects(snapshots);
-        let answer = effects(&[playing.clone(), pressed.clone()]);
-        assert!(matches!(answer[..], [Effect::Answer(_)]), "{answer:?}");
-        let later = Snapshot { pot: 1, ..pressed.clone() };
-        assert_eq!(effects(&[playing, pressed, later]), []);
     }
 
     #[test]

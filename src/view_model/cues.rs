@@ -1,0 +1,82 @@
+//! What a player hears and feels of each new snapshot.
+
+use std::rc::Rc;
+
+use game::Snapshot;
+
+use super::news::news;
+use super::rhythm::{Feedback, Rhythm};
+use super::sounds::{Note, beat, notes};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum Cue {
+    Play(&'static [Note]),
+    /// The answer to a press of this player.
+    Answer(Feedback),
+}
+
+/// What a new snapshot is compared with.
+#[derive(Debug, Default)]
+pub(crate) struct Cues {
+    last: Option<Rc<Snapshot>>,
+    rhythm: Rhythm,
+    is_undecided: bool,
+}
+
+impl Cues {
+    /// Nobody is cheered while the result is undecided.
+    pub(crate) const fn set_undecided(&mut self, is_undecided: bool) {
+        self.is_undecided = is_undecided;
+    }
+
+    /// Takes the next snapshot, and returns its cues.
+    pub(crate) fn follow(&mut self, new: &Rc<Snapshot>) -> Vec<Cue> {
+        let old = self.last.replace(Rc::clone(new));
+        let old = old.as_deref();
+        self.rhythm = self.rhythm.after(old, new);
+        let news = news(old, new).filter(|it| !(it.names_winners() && self.is_undecided));
+        let tunes = news.map(notes).into_iter().chain(beat(old, new)).filter(|it| !it.is_empty());
+        tunes.map(Cue::Play).chain(self.rhythm.feedback(old, new).map(Cue::Answer)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use game::Phase;
+
+    use super::*;
+    use crate::view_model::News;
+    use crate::view_model::rhythm::tests::playing;
+
+    fn first_cues(phase: Phase, is_undecided: bool) -> Vec<Cue> {
+        Cues { is_undecided, ..Cues::default() }
+            .follow(&Rc::new(Snapshot { phase, ..playing(0, 1, 0) }))
+    }
+
+    #[test]
+    fn the_countdown_is_played() {
+        let phase = Phase::Countdown { left: Duration::from_millis(2_900) };
+        assert_eq!(first_cues(phase, false), [Cue::Play(notes(News::Count(3)))]);
+    }
+
+    #[test]
+    fn only_a_win_that_is_decided_is_cheered() {
+        let won = Phase::Result { winners: vec![playing(0, 1, 0).me], last: false };
+        assert_eq!(
+            first_cues(won.clone(), false),
+            [Cue::Play(notes(News::RoundOver { won: true }))]
+        );
+        assert_eq!(first_cues(won, true), []);
+        assert_eq!(first_cues(Phase::Result { winners: Vec::new(), last: false }, false), []);
+    }
+
+    #[test]
+    fn a_balanced_press_is_answered_once() {
+        let mut cues = Cues::default();
+        let [_, pressed, later] = [playing(900, 1, 0), playing(800, 2, 0), playing(700, 2, 0)]
+            .map(|it| cues.follow(&Rc::new(it)));
+        assert!(matches!((&*pressed, &*later), ([Cue::Answer(_)], [])), "{pressed:?}, {later:?}");
+    }
+}
