@@ -1,8 +1,7 @@
 //! The Yew components that pages are made of. They show the view model in the reader's language, and use no network,
 //! storage or clock.
 //!
-//! Yew does not render a component again while its properties are unchanged. A component that shows words therefore
-//! calls [`use_language`]. A small fragment without state, such as an icon, is a function of one or two values.
+//! A component gets its texts from [`use_words`]. A small fragment without state, such as an icon, is a function.
 
 mod chart;
 mod checkbox;
@@ -40,7 +39,7 @@ use std::rc::Rc;
 use game::{Control, Snapshot};
 use yew::prelude::*;
 
-use crate::text::Language;
+use crate::text::{self, Language, Words};
 
 pub(crate) use chart::{match_chart, round_chart};
 pub(crate) use checkbox::Checkbox;
@@ -86,8 +85,9 @@ pub(crate) struct ControlProps {
     pub(crate) on_control: Callback<Control>,
 }
 
-/// Renders the calling component again when the language changes.
+/// Returns the texts in the reader's language, and renders the calling component again when that changes.
 #[hook]
-pub(crate) fn use_language() {
-    use_context::<&'static Language>();
+pub(crate) fn use_words() -> &'static Words {
+    // A program that draws single pages provides no language.
+    use_context::<&'static Language>().unwrap_or_else(text::current_language).words()
 }

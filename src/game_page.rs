@@ -42,7 +42,7 @@ use crate::browser::{self, address};
 use crate::components::Preference;
 use crate::driver;
 use crate::memory::identity;
-use crate::text::{self, words};
+use crate::text;
 use crate::view_model::{self, Effect, Page, Reach};
 
 pub(crate) use knock::{KnockPage, KnockPageProps};
@@ -172,6 +172,7 @@ impl Component for GamePage {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
+        let words = ctx.props().language.words();
         if self.plays_meanwhile {
             // The practice has the focus and the title.
             self.page_focus = PageFocus::default();
@@ -185,11 +186,15 @@ impl Component for GamePage {
         }
         let (snapshot, knock) = (self.entry.snapshot().map(Rc::as_ref), self.door.question(page));
         self.page_focus.after_drawing(page);
-        browser::set_title(&text::title(snapshot, knock.as_ref().map(|it| it.name.as_str())));
+        browser::set_title(&text::title(
+            words,
+            snapshot,
+            knock.as_ref().map(|it| it.name.as_str()),
+        ));
     }
 
-    fn destroy(&mut self, _ctx: &Context<Self>) {
-        browser::set_title(words().title());
+    fn destroy(&mut self, ctx: &Context<Self>) {
+        browser::set_title(ctx.props().language.words().title());
         if let Some(playing) = self.entry.playing() {
             playing.keep_way_back();
         }
@@ -199,6 +204,7 @@ impl Component for GamePage {
 impl GamePage {
     /// Returns whether the page must be drawn again.
     fn handle(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+        let words = ctx.props().language.words();
         match msg {
             Msg::Snapshot(new) => {
                 let Some(playing) = self.entry.playing() else { return false };
@@ -227,7 +233,7 @@ impl GamePage {
             Msg::Meanwhile(plays) => self.play_meanwhile(plays),
             Msg::ScoredMeanwhile(score) => {
                 self.play_meanwhile(false);
-                self.notices.toast(text::fill_in(words().your_score(), &[], &[score]).into());
+                self.notices.toast(text::fill_in(words.your_score(), &[], &[score]).into());
             }
             Msg::AskToLeave(asks) => {
                 let Some(guards) = &mut self.guards else { return false };
@@ -262,6 +268,7 @@ impl GamePage {
         effect: Effect<'_>,
         new: Option<&Rc<Snapshot>>,
     ) -> bool {
+        let words = ctx.props().language.words();
         let Some(playing) = self.entry.playing_mut() else { return false };
         match effect {
             Effect::TakeColour(colour) => playing.take_colour(colour),
@@ -286,18 +293,18 @@ impl GamePage {
             Effect::Announce(news) => self.notices.announce(news, playing),
             Effect::React(player, reaction) => feedback::show_reaction(player, reaction),
             Effect::SayConnectedAgain => {
-                self.notices.toast(words().connected_again().into());
+                self.notices.toast(words.connected_again().into());
                 return true;
             }
             Effect::SayEvent(event) => {
-                let text = playing.shown().snapshot().and_then(|it| text::event(event, it));
+                let text = playing.shown().snapshot().and_then(|it| text::event(words, event, it));
                 let Some(text) = text else { return false };
                 self.notices.toast(text.into());
                 return true;
             }
             Effect::ReplaceLink(invitation) => {
                 address::replace(invitation, ctx.props().is_display);
-                self.notices.toast(words().link_replaced().into());
+                self.notices.toast(words.link_replaced().into());
                 return true;
             }
             Effect::Leave(game) => {

@@ -27,7 +27,7 @@ pub(crate) use failure::{
     unreadable_challenge, wrong_link,
 };
 pub(crate) use language::{
-    Language, current_language, language_of_tag, languages, offer, use_language, words,
+    Language, current_language, language_of_tag, languages, offer, set_language,
 };
 pub(crate) use name::{isolated, name};
 pub(crate) use number::{decimal, team_numbers};
@@ -40,14 +40,14 @@ pub(crate) use result::{
 pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_summary};
 pub(crate) use statistics::statistics;
+pub(crate) use words::Words;
 
 /// A suggested name for a new player, from random bits.
 #[must_use]
-pub(crate) fn suggested_name(random: u64) -> Name {
+pub(crate) fn suggested_name(words: &Words, random: u64) -> Name {
     let pick = |words: &[&'static str], bits: u64| {
         words[usize::try_from(bits % 16).expect("a remainder of sixteen is small")]
     };
-    let words = words();
     let adjective = pick(words.adjectives(), random);
     let animal = pick(words.animals(), random >> 32);
     let name = fill(words.suggested_name(), &[adjective, animal]);
@@ -56,11 +56,11 @@ pub(crate) fn suggested_name(random: u64) -> Name {
 
 /// The line that teaches the rule.
 #[must_use]
-pub(crate) fn lesson(lesson: Lesson) -> String {
+pub(crate) fn lesson(words: &Words, lesson: Lesson) -> String {
     match lesson {
-        Lesson::Rule | Lesson::Learned => words().tagline().into(),
-        Lesson::NowHit(side) => fill(words().now_hit(), &[arrow(side)]),
-        Lesson::ScoreStaysZero(side) => fill(words().score_stays_zero(), &[arrow(side)]),
+        Lesson::Rule | Lesson::Learned => words.tagline().into(),
+        Lesson::NowHit(side) => fill(words.now_hit(), &[arrow(side)]),
+        Lesson::ScoreStaysZero(side) => fill(words.score_stays_zero(), &[arrow(side)]),
     }
 }
 
@@ -75,84 +75,84 @@ pub(crate) const fn arrow(side: Direction) -> &'static str {
 
 /// The number of the round, and how many there are. A single round is named by its length.
 #[must_use]
-pub(crate) fn round_of(snapshot: &Snapshot) -> String {
+pub(crate) fn round_of(words: &Words, snapshot: &Snapshot) -> String {
     match snapshot.settings.rounds() {
-        1 => fill_in(words().single_round(), &[], &[snapshot.round_length().as_secs()]),
-        rounds => fill_in(words().round_of(), &[], &[snapshot.round.into(), rounds.into()]),
+        1 => fill_in(words.single_round(), &[], &[snapshot.round_length().as_secs()]),
+        rounds => fill_in(words.round_of(), &[], &[snapshot.round.into(), rounds.into()]),
     }
 }
 
 /// The heading that names the winners of the round or the match that has just ended.
 #[must_use]
-pub(crate) fn who_won(snapshot: &Snapshot) -> String {
-    let names = place::winners(snapshot, view_model::winners(snapshot));
+pub(crate) fn who_won(words: &Words, snapshot: &Snapshot) -> String {
+    let names = place::winners(words, snapshot, view_model::winners(snapshot));
     match snapshot.phase {
-        Phase::Podium { .. } => match_won(&names),
-        _ => round_won(&names, snapshot.round),
+        Phase::Podium { .. } => match_won(words, &names),
+        _ => round_won(words, &names, snapshot.round),
     }
 }
 
-fn round_won(names: &[impl AsRef<str>], round: u8) -> String {
+fn round_won(words: &Words, names: &[impl AsRef<str>], round: u8) -> String {
     let template = match names {
-        [] => return fill_in(words().nobody_scores(), &[], &[round.into()]),
-        [_] => words().one_wins_round(),
-        _ => words().several_win_round(),
+        [] => return fill_in(words.nobody_scores(), &[], &[round.into()]),
+        [_] => words.one_wins_round(),
+        _ => words.several_win_round(),
     };
-    fill_in(template, &[&listing(names)], &[round.into()])
+    fill_in(template, &[&listing(words, names)], &[round.into()])
 }
 
-fn match_won(names: &[impl AsRef<str>]) -> String {
+fn match_won(words: &Words, names: &[impl AsRef<str>]) -> String {
     match names {
-        [] => words().nobody_wins_match().into(),
-        [one] => fill(words().one_wins_match(), &[one.as_ref()]),
-        several => fill(words().several_win_match(), &[&listing(several)]),
+        [] => words.nobody_wins_match().into(),
+        [one] => fill(words.one_wins_match(), &[one.as_ref()]),
+        several => fill(words.several_win_match(), &[&listing(words, several)]),
     }
 }
 
 /// The sentence that says what the session waits for before it can show anything.
 #[must_use]
-pub(crate) fn waiting_for(connection: Connection) -> &'static str {
+pub(crate) fn waiting_for(words: &Words, connection: Connection) -> &'static str {
     match connection {
-        Connection::ReachingServer => words().reaching_server(),
-        Connection::Reconnecting => words().reconnecting(),
-        Connection::HostAbsent => words().host_absent().heading,
+        Connection::ReachingServer => words.reaching_server(),
+        Connection::Reconnecting => words.reconnecting(),
+        Connection::HostAbsent => words.host_absent().heading,
         Connection::FindingHost | Connection::Connected { .. } | Connection::Ended(_) => {
-            words().finding_host()
+            words.finding_host()
         }
     }
 }
 
 /// The sentence that says what is wrong with the connection while the game goes on, if anything is.
 #[must_use]
-pub(crate) fn trouble(snapshot: &Snapshot) -> Option<&'static str> {
+pub(crate) fn trouble(words: &Words, snapshot: &Snapshot) -> Option<&'static str> {
     match snapshot.connection {
-        _ if view_model::is_cut_off(snapshot) => Some(words().cut_off()),
-        Connection::Connected { server: false } => Some(words().no_new_players()),
+        _ if view_model::is_cut_off(snapshot) => Some(words.cut_off()),
+        Connection::Connected { server: false } => Some(words.no_new_players()),
         Connection::Connected { server: true } | Connection::Ended(_) => None,
-        _ => Some(words().reconnecting()),
+        _ => Some(words.reconnecting()),
     }
 }
 
 /// The sentence for an event, if the player should read of it.
 #[must_use]
-pub(crate) fn event(event: &Event, snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option<String> {
     let (template, name) = match event {
-        Event::Joined { name } => (words().joined(), name),
-        Event::Left { name } => (words().left_the_game(), name),
-        Event::Removed { name, by: None } => (words().removed(), name),
+        Event::Joined { name } => (words.joined(), name),
+        Event::Left { name } => (words.left_the_game(), name),
+        Event::Removed { name, by: None } => (words.removed(), name),
         Event::Removed { name, by: Some(by) } => {
-            return Some(fill(words().removed_by(), &[&isolated(name), &isolated(by)]));
+            return Some(fill(words.removed_by(), &[&isolated(name), &isolated(by)]));
         }
         Event::HostChanged { host } if *host == snapshot.me => {
-            return Some(words().you_host().into());
+            return Some(words.you_host().into());
         }
         Event::HostChanged { host } => {
-            return Some(fill(words().hosts(), &[&name(snapshot, snapshot.player(*host)?)]));
+            return Some(fill(words.hosts(), &[&name(words, snapshot, snapshot.player(*host)?)]));
         }
-        Event::StartedOver => return Some(words().started_over().into()),
-        Event::Crowded => return Some(words().crowded().into()),
+        Event::StartedOver => return Some(words.started_over().into()),
+        Event::Crowded => return Some(words.crowded().into()),
         Event::Refused { reason: RefusalReason::Outdated, .. } => {
-            return Some(words().outdated().into());
+            return Some(words.outdated().into());
         }
         Event::Reacted { .. } | Event::Refused { .. } => return None,
     };
@@ -161,51 +161,52 @@ pub(crate) fn event(event: &Event, snapshot: &Snapshot) -> Option<String> {
 
 /// The sentence that a screen reader says about news of the game.
 #[must_use]
-pub(crate) fn news(news: News, snapshot: &Snapshot) -> String {
+pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
     match news {
         News::Count(count) => count.to_string(),
-        News::Go | News::Light(Light::Green) => words().go().into(),
+        News::Go | News::Light(Light::Green) => words.go().into(),
         // Amber says "stop" too, because speaking the word takes as long as the amber light lasts.
-        News::Light(Light::Amber | Light::Red) => words().stop().into(),
-        News::SoonOver => words().soon_over().into(),
-        News::SidesSwapped => words().sides_swapped().into(),
-        News::TimeUp => words().time_up().into(),
-        News::RoundOver { .. } | News::MatchOver { .. } => outcome(snapshot),
-        News::StartsLate => words().you_start_late().into(),
-        News::PauseEnds => waiting_in_pause(snapshot).unwrap_or_default(),
+        News::Light(Light::Amber | Light::Red) => words.stop().into(),
+        News::SoonOver => words.soon_over().into(),
+        News::SidesSwapped => words.sides_swapped().into(),
+        News::TimeUp => words.time_up().into(),
+        News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot),
+        News::StartsLate => words.you_start_late().into(),
+        News::PauseEnds => waiting_in_pause(words, snapshot).unwrap_or_default(),
     }
 }
 
 /// The sentences that name the winners, this player's score and the end of the pause; empty before there is a
 /// result.
-fn outcome(snapshot: &Snapshot) -> String {
+fn outcome(words: &Words, snapshot: &Snapshot) -> String {
     let (template, score): (_, fn(&PlayerSnapshot) -> u64) = match &snapshot.phase {
-        Phase::Result { .. } => (words().you_got(), |me| me.balanced),
-        Phase::Podium { .. } => (words().you_end_with(), |me| me.points),
+        Phase::Result { .. } => (words.you_got(), |me| me.balanced),
+        Phase::Podium { .. } => (words.you_end_with(), |me| me.points),
         _ => return String::new(),
     };
     // Between teams a player's points decide nothing.
     let has_points = snapshot.teams.is_none() || matches!(snapshot.phase, Phase::Result { .. });
     let me = snapshot.player(snapshot.me).filter(|me| me.rank > 0 && has_points);
     let own = me.map(|me| fill_in(template, &[], &[score(me), me.rank.into()]));
-    let next = snapshot.next_in.and(waiting_in_pause(snapshot)).map(|next| format!(" {next}."));
-    format!("{}. {}{}", who_won(snapshot), own.unwrap_or_default(), next.unwrap_or_default())
+    let next =
+        snapshot.next_in.and(waiting_in_pause(words, snapshot)).map(|next| format!(" {next}."));
+    format!("{}. {}{}", who_won(words, snapshot), own.unwrap_or_default(), next.unwrap_or_default())
 }
 
 /// The most names in a list. A longer list names three and counts the rest, so that a heading stays short.
 const MOST_LISTED: usize = 4;
 
 /// Names as a list in a sentence.
-fn listing(names: &[impl AsRef<str>]) -> String {
+fn listing(words: &Words, names: &[impl AsRef<str>]) -> String {
     let told = if names.len() > MOST_LISTED { MOST_LISTED - 1 } else { names.len() };
     let mut listed = String::new();
     for (at, name) in names[..told].iter().enumerate() {
-        let between = if at + 1 == names.len() { words().and() } else { ", " };
+        let between = if at + 1 == names.len() { words.and() } else { ", " };
         listed += if at == 0 { "" } else { between };
         listed += name.as_ref();
     }
     if told < names.len() {
-        listed += &fill_in(words().and_others(), &[], &[(names.len() - told) as u64]);
+        listed += &fill_in(words.and_others(), &[], &[(names.len() - told) as u64]);
     }
     listed
 }
@@ -214,64 +215,68 @@ fn listing(names: &[impl AsRef<str>]) -> String {
 mod tests {
     use core::time::Duration;
 
-    use super::language::tests::{load_all, load_and_use};
+    use super::language::tests::{load_all, words_of};
     use super::*;
 
     #[test]
     fn a_long_list_of_names_ends_with_the_number_of_the_others() {
+        let words = &Words::english();
         let names = ["Ana", "Ben", "Cid", "Dan", "Eva"];
-        assert_eq!(listing(&names[..1]), "Ana");
-        assert_eq!(listing(&names[..4]), "Ana, Ben, Cid and Dan");
-        assert_eq!(listing(&names), "Ana, Ben, Cid and 2 others");
+        assert_eq!(listing(words, &names[..1]), "Ana");
+        assert_eq!(listing(words, &names[..4]), "Ana, Ben, Cid and Dan");
+        assert_eq!(listing(words, &names), "Ana, Ben, Cid and 2 others");
     }
 
     #[test]
     fn a_single_round_is_not_counted() {
+        let words = &Words::english();
         let mut snapshot = view_model::tests::snapshot(&[("Ana", 4)]);
-        assert_eq!(round_of(&snapshot), "Round 1 of 3");
+        assert_eq!(round_of(words, &snapshot), "Round 1 of 3");
         snapshot.settings = snapshot.settings.with_rounds(1);
-        assert_eq!(round_of(&snapshot), "15-second race");
+        assert_eq!(round_of(words, &snapshot), "15-second race");
     }
 
     #[test]
     fn any_number_of_winners_is_named() {
-        assert_eq!(round_won(&[""; 0], 1), "Nobody scores in round 1");
-        assert_eq!(round_won(&["Ana"], 1), "Ana wins round 1");
-        assert_eq!(round_won(&["Ana", "Ben"], 2), "Ana and Ben win round 2");
-        assert_eq!(match_won(&["Ana", "Ben", "Cid"]), "Ana, Ben and Cid win the match");
-        assert_eq!(match_won(&[""; 0]), "Nobody wins the match");
-        load_and_use("es");
-        assert_eq!(match_won(&["Ana", "Ben", "Cid"]), "Ana, Ben y Cid ganan la partida");
+        let words = &Words::english();
+        assert_eq!(round_won(words, &[""; 0], 1), "Nobody scores in round 1");
+        assert_eq!(round_won(words, &["Ana"], 1), "Ana wins round 1");
+        assert_eq!(round_won(words, &["Ana", "Ben"], 2), "Ana and Ben win round 2");
+        assert_eq!(match_won(words, &["Ana", "Ben", "Cid"]), "Ana, Ben and Cid win the match");
+        assert_eq!(match_won(words, &[""; 0]), "Nobody wins the match");
+        let words = words_of("es");
+        assert_eq!(match_won(words, &["Ana", "Ben", "Cid"]), "Ana, Ben y Cid ganan la partida");
     }
 
     #[test]
     fn a_screen_reader_says_who_won_and_the_own_score() {
+        let words = &Words::english();
         let mut snapshot = view_model::tests::snapshot(&[("Ana", 4), ("Ben", 2)]);
         snapshot.players[0].points = 7;
         let winners = vec![snapshot.me];
         snapshot.phase = Phase::Result { winners: winners.clone(), last: false };
         snapshot.next_in = Some(Duration::from_secs(8));
-        let round = news(News::RoundOver { won: true }, &snapshot);
+        let round = news(words, News::RoundOver { won: true }, &snapshot);
         let expected = "Ana wins round 1. Your score is 4, place 1. Next round in 8 s.";
         assert_eq!(round, expected);
         snapshot.next_in = None;
         snapshot.phase = Phase::Podium { winners };
-        let over = news(News::MatchOver { won: true }, &snapshot);
+        let over = news(words, News::MatchOver { won: true }, &snapshot);
         assert_eq!(over, "Ana wins the match. You have 7 points, place 1.");
         snapshot.players[0].rank = 0;
-        assert_eq!(news(News::MatchOver { won: false }, &snapshot), "Ana wins the match. ");
-        assert_eq!(news(News::Count(3), &snapshot), "3");
+        assert_eq!(news(words, News::MatchOver { won: false }, &snapshot), "Ana wins the match. ");
+        assert_eq!(news(words, News::Count(3), &snapshot), "3");
     }
 
     #[test]
     fn every_suggested_name_is_a_name() {
         load_all();
         for language in languages() {
-            use_language(language);
-            for (low, adjective) in (0_u64..).zip(words().adjectives()) {
-                for (high, animal) in (0_u64..).zip(words().animals()) {
-                    let whole = fill(words().suggested_name(), &[adjective, animal]);
-                    assert_eq!(suggested_name(low | high << 32).as_str(), whole);
+            let words = language.words();
+            for (low, adjective) in (0_u64..).zip(words.adjectives()) {
+                for (high, animal) in (0_u64..).zip(words.animals()) {
+                    let whole = fill(words.suggested_name(), &[adjective, animal]);
+                    assert_eq!(suggested_name(words, low | high << 32).as_str(), whole);
                 }
             }
         }

@@ -3,8 +3,7 @@
 use yew::prelude::*;
 
 use crate::browser::lab;
-use crate::components::{Frame, PlainSeesaw, use_language};
-use crate::text::words;
+use crate::components::{Frame, PlainSeesaw, use_words};
 use crate::view_model::Page;
 
 #[derive(PartialEq, Properties)]
@@ -16,10 +15,10 @@ pub(super) struct LabPageProps {
 /// Shows the lab while this component is mounted. The component's own markup is a placeholder until the lab has loaded.
 #[component]
 pub(super) fn LabPage(props: &LabPageProps) -> Html {
-    use_language();
+    let words = use_words();
     let on_missing = props.on_missing.clone();
     // Each call draws the lab in the present language.
     use_effect(move || lab::show(true, move || on_missing.emit(())));
     use_effect_with((), |()| || lab::show(false, || {}));
-    html! { <Frame page={Page::Lab}><PlainSeesaw /><h1 tabindex="-1">{ words().how_it_works() }</h1></Frame> }
+    html! { <Frame page={Page::Lab}><PlainSeesaw /><h1 tabindex="-1">{ words.how_it_works() }</h1></Frame> }
 }

@@ -8,7 +8,7 @@ use gloo::timers::callback::Timeout;
 use super::{App, Msg};
 use crate::browser::{self, address, crash};
 use crate::memory::preferences;
-use crate::text::words;
+use crate::text;
 
 /// How long the first page waits for the texts of its language, in milliseconds.
 const TEXTS_TIMEOUT_MS: u32 = 2_000;
@@ -29,7 +29,7 @@ pub fn mount() {
     crash::on_trap(move || {
         // `set_attribute` throws only for an invalid attribute name.
         let _ = broken.set_attribute("role", "alert");
-        broken.set_text_content(Some(words().broken()));
+        broken.set_text_content(Some(text::current_language().words().broken()));
     });
     let app = RefCell::new(None);
     let draw = Rc::new(move || {

@@ -17,7 +17,7 @@ use super::update_notice::{UpdateNotice, UpdateNoticeProps};
 use crate::components::{Preferences, PreferencesProps, TvChoice, TvChoiceProps};
 use crate::driver::prepare;
 use crate::game_page::{GamePage, GamePageProps, KnockPage, KnockPageProps, WayBack, WayBackProps};
-use crate::text::words;
+use crate::text::Words;
 
 /// The functions of the second part.
 #[derive(Clone, Copy)]
@@ -50,11 +50,11 @@ pub(super) enum SecondPart {
 
 impl SecondPart {
     /// The content of a sheet, or a message that the code is still loading or has failed to load.
-    pub(super) fn sheet(self, content: impl FnOnce(GameCode) -> Html) -> Html {
+    pub(super) fn sheet(self, words: &Words, content: impl FnOnce(GameCode) -> Html) -> Html {
         let reason = match self {
             Self::Loaded(code) => return content(code),
-            Self::Coming => words().loading_game(),
-            Self::Missing => words().not_loaded().heading,
+            Self::Coming => words.loading_game(),
+            Self::Missing => words.not_loaded().heading,
         };
         html! { <p class="hint">{ reason }</p> }
     }

@@ -4,8 +4,7 @@ use yew::prelude::*;
 
 use crate::browser::address;
 use crate::browser::service_worker::UpdateWatch;
-use crate::components::use_language;
-use crate::text::words;
+use crate::components::use_words;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct UpdateNoticeProps {
@@ -17,7 +16,7 @@ pub(super) struct UpdateNoticeProps {
 /// offer during a match.
 #[component]
 pub(super) fn UpdateNotice(props: &UpdateNoticeProps) -> Html {
-    use_language();
+    let words = use_words();
     let is_ready = use_state_eq(|| false);
     let setter = is_ready.setter();
     use_effect_with((), move |()| {
@@ -29,8 +28,8 @@ pub(super) fn UpdateNotice(props: &UpdateNoticeProps) -> Html {
         <div class="renewal" role="status">
             if *is_ready && !props.is_display {
                 <div>
-                    <p>{ words().newer_version() }</p>
-                    <button class="quiet" onclick={|_| address::reload()}>{ words().reload() }</button>
+                    <p>{ words.newer_version() }</p>
+                    <button class="quiet" onclick={|_| address::reload()}>{ words.reload() }</button>
                 </div>
             }
         </div>

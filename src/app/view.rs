@@ -16,11 +16,12 @@ use crate::components::{NameForm, PreferencesProps, StartForm, TvChoiceProps, me
 use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, Join};
-use crate::text::{self, Language, Remedy, words};
+use crate::text::{self, Language, Remedy};
 use crate::view_model::Route;
 
 impl App {
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
+        let words = text::current_language().words();
         let has_own_menu = matches!(
             (self.content, self.second_part),
             (Content::Game { .. }, SecondPart::Loaded(_))
@@ -38,7 +39,7 @@ impl App {
             <ContextProvider<&'static Language> context={text::current_language()}>
                 { self.page(ctx) }
                 if !has_own_menu {
-                    { menu("outside of a game", self.second_part.sheet(|code| (code.preferences)(preferences))) }
+                    { menu(words, "outside of a game", self.second_part.sheet(words, |code| (code.preferences)(preferences))) }
                 }
                 if let SecondPart::Loaded(code) = self.second_part {
                     { (code.update_notice)(notice) }
@@ -48,6 +49,7 @@ impl App {
     }
 
     fn page(&self, ctx: &Context<Self>) -> Html {
+        let words = text::current_language().words();
         let link = ctx.link();
         let on_leave = link.callback(|()| Msg::Go(Route::Landing));
         let failure = |failure| {
@@ -61,14 +63,14 @@ impl App {
         match (self.content, self.second_part) {
             (Content::Landing, _) => self.landing(ctx),
             (Content::Code(_) | Content::Join(_), _) => self.join(ctx),
-            (Content::WrongLink, _) => failure(text::wrong_link()),
+            (Content::WrongLink, _) => failure(text::wrong_link(words)),
             (Content::Lab, _) => {
                 html! { <LabPage on_missing={link.callback(|()| Msg::LabMissing)} /> }
             }
-            (Content::MissingLab, _) | (_, SecondPart::Missing) => failure(text::not_loaded()),
-            (_, SecondPart::Coming) => html! { <Connecting status={words().loading_game()} /> },
+            (Content::MissingLab, _) | (_, SecondPart::Missing) => failure(text::not_loaded(words)),
+            (_, SecondPart::Coming) => html! { <Connecting status={words.loading_game()} /> },
             (Content::Knock { code, is_display }, SecondPart::Loaded(GameCode { knock, .. })) => {
-                let name = if is_display { Name::clean(words().tv()).ok() } else { None };
+                let name = if is_display { Name::clean(words.tv()).ok() } else { None };
                 let name = name.unwrap_or_else(|| self.suggestion.name.clone());
                 let profile = Profile::new(name, self.suggestion.colour);
                 let on_admitted = link.callback(Msg::Admitted);
@@ -96,6 +98,7 @@ impl App {
     }
 
     fn landing(&self, ctx: &Context<Self>) -> Html {
+        let words = text::current_language().words();
         let link = ctx.link();
         let on_join = link.callback(|link| Msg::LinkEntered(link, true));
         let form = html! {
@@ -118,7 +121,7 @@ impl App {
         });
         let tv = self
             .second_part
-            .sheet(|code| (code.tv_choice)(TvChoiceProps { on_screen, on_link: on_join }));
+            .sheet(words, |code| (code.tv_choice)(TvChoiceProps { on_screen, on_link: on_join }));
         html! {
             <Home colour={self.suggestion.colour} {way_back} {form} {tv}
                 on_play={link.callback(|()| Msg::Go(Route::Practice))} />
@@ -127,22 +130,23 @@ impl App {
 
     /// The form that asks for a name, before joining the game in the address or before a knock.
     fn join(&self, ctx: &Context<Self>) -> Html {
+        let words = text::current_language().words();
         let link = ctx.link();
         let (hint, on_continue) = match self.newcomer.as_ref().and_then(Newcomer::other_tab) {
             Some(OtherTab::HandsOver) => {
-                return html! { <Connecting status={words().loading_game()} /> };
+                return html! { <Connecting status={words.loading_game()} /> };
             }
             Some(OtherTab::HasPlayer) => {
-                (Some(words().in_another_tab()), Some(link.callback(|_| Msg::ContinueHere)))
+                (Some(words.in_another_tab()), Some(link.callback(|_| Msg::ContinueHere)))
             }
-            Some(OtherTab::Closed) => (Some(words().other_tab_closed()), None),
+            Some(OtherTab::Closed) => (Some(words.other_tab_closed()), None),
             None => (None, None),
         };
         // A player who opens the link a second time mostly wants to go on.
         let is_secondary = on_continue.is_some();
         html! {
-            <Join title={words().join_the_game()} colour={self.suggestion.colour} {hint} {on_continue}>
-                <NameForm suggestion={self.suggestion.clone()} label={words().join()} {is_secondary}
+            <Join title={words.join_the_game()} colour={self.suggestion.colour} {hint} {on_continue}>
+                <NameForm suggestion={self.suggestion.clone()} label={words.join()} {is_secondary}
                     on_submit={link.callback(Msg::Named)} on_change={link.callback(Msg::ProfileChosen)}
                     on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
             </Join>

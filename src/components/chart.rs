@@ -5,7 +5,7 @@ use game::Snapshot;
 use yew::prelude::*;
 
 use super::mark::shape;
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::Recording;
 use crate::view_model::chart::{self, Chart, Line};
 
@@ -17,15 +17,15 @@ const LEADS: u64 = 12;
 const MARKS: usize = 3;
 
 /// The scores of a round, second by second.
-pub(crate) fn round_chart(snapshot: &Snapshot, recording: &Recording) -> Html {
+pub(crate) fn round_chart(words: &Words, snapshot: &Snapshot, recording: &Recording) -> Html {
     let Some(course) = chart::of_round(snapshot, recording) else { return Html::default() };
-    figure(words().course_of_round(), words().after_seconds(), &course)
+    figure(words.course_of_round(), words.after_seconds(), &course)
 }
 
 /// The points of a match, round by round.
-pub(crate) fn match_chart(snapshot: &Snapshot) -> Html {
+pub(crate) fn match_chart(words: &Words, snapshot: &Snapshot) -> Html {
     let Some(course) = chart::of_match(snapshot) else { return Html::default() };
-    figure(words().course_of_match(), "{0}", &course)
+    figure(words.course_of_match(), "{0}", &course)
 }
 
 /// A chart with its title. `mark` is the template for the labels of the horizontal axis, with `{0}` for the number.

@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use super::icon::{LEFT, icon_button};
 use super::name_form::{NameField, accept_again, entered, handle_no_name, refuse};
-use super::use_language;
-use crate::text::words;
+use super::use_words;
+use crate::text::Words;
 use crate::view_model::{Pasted, Route};
 
 #[derive(PartialEq, Properties)]
@@ -29,7 +29,7 @@ pub(crate) struct StartFormProps {
 /// otherwise starts a game. The button's label says which.
 #[component]
 pub(crate) fn StartForm(props: &StartFormProps) -> Html {
-    use_language();
+    let words = use_words();
     let (name, code, has_code) = (use_node_ref(), use_node_ref(), use_state_eq(|| false));
     let onchange = {
         let (name, profile, on_change) =
@@ -47,11 +47,11 @@ pub(crate) fn StartForm(props: &StartFormProps) -> Html {
         move |event: SubmitEvent| {
             event.prevent_default();
             match entered(&name, &profile) {
-                Err(link) => handle_no_name(&name, link, Some(&on_link)),
+                Err(link) => handle_no_name(words, &name, link, Some(&on_link)),
                 Ok(profile) if text_of(&code).trim().is_empty() => on_start.emit(profile),
                 Ok(profile) => {
                     on_change.emit(profile);
-                    follow(&code, &on_join);
+                    follow(words, &code, &on_join);
                 }
             }
         }
@@ -59,8 +59,8 @@ pub(crate) fn StartForm(props: &StartFormProps) -> Html {
     html! {
         <form class="name-form" novalidate=true {onsubmit} {onchange} {oninput}>
             <NameField field={name} suggestion={props.suggestion.name.clone()} />
-            <CodeField field={code} placeholder={words().code_to_join()} />
-            <button class="primary">{ if *has_code { words().join() } else { words().start_a_game() } }</button>
+            <CodeField field={code} placeholder={words.code_to_join()} />
+            <button class="primary">{ if *has_code { words.join() } else { words.start_a_game() } }</button>
         </form>
     }
 }
@@ -77,7 +77,7 @@ pub(crate) struct TvChoiceProps {
 /// control enter the code.
 #[component]
 pub(crate) fn TvChoice(TvChoiceProps { on_screen, on_link }: &TvChoiceProps) -> Html {
-    use_language();
+    let words = use_words();
     let field = use_node_ref();
     let edit = |letter: Option<char>| {
         let field = field.clone();
@@ -98,21 +98,21 @@ pub(crate) fn TvChoice(TvChoiceProps { on_screen, on_link }: &TvChoiceProps) -> 
         let field = field.clone();
         move |event: SubmitEvent| {
             event.prevent_default();
-            follow(&field, &on_link);
+            follow(words, &field, &on_link);
         }
     };
     html! {
         <>
-            <p class="hint">{ words().tv_sentence() }</p>
-            <button class="primary" onclick={on_screen}>{ words().start_on_tv() }</button>
-            <h3>{ words().tv_has_game() }</h3>
+            <p class="hint">{ words.tv_sentence() }</p>
+            <button class="primary" onclick={on_screen}>{ words.start_on_tv() }</button>
+            <h3>{ words.tv_has_game() }</h3>
             <form class="code-form" novalidate=true {onsubmit}>
-                <CodeField field={field.clone()} placeholder={words().code_or_link()} />
-                <button>{ words().show_the_game() }</button>
+                <CodeField field={field.clone()} placeholder={words.code_or_link()} />
+                <button>{ words.show_the_game() }</button>
             </form>
             <div class="keypad">
                 { for ALPHABET.chars().map(key) }
-                { icon_button(LEFT, words().delete(), edit(None)) }
+                { icon_button(LEFT, words.delete(), edit(None)) }
             </div>
         </>
     }
@@ -126,9 +126,9 @@ struct CodeFieldProps {
 
 #[component]
 fn CodeField(CodeFieldProps { field, placeholder }: &CodeFieldProps) -> Html {
-    use_language();
+    let words = use_words();
     html! {
-        <input ref={field} type="text" name="code" aria-label={words().code_or_link()} placeholder={*placeholder}
+        <input ref={field} type="text" name="code" aria-label={words.code_or_link()} placeholder={*placeholder}
             autocomplete="off" autocapitalize="characters" spellcheck="false" enterkeyhint="go"
             oninput={accept_again} />
     }
@@ -139,9 +139,9 @@ fn text_of(field: &NodeRef) -> String {
 }
 
 /// Emits the code or link in `field`, or shows a validation error if the field holds neither.
-fn follow(field: &NodeRef, on_link: &Callback<Pasted>) {
+fn follow(words: &Words, field: &NodeRef, on_link: &Callback<Pasted>) {
     match Pasted::read(&text_of(field)) {
-        Pasted { route: Route::Wrong, .. } => refuse(field, words().no_code()),
+        Pasted { route: Route::Wrong, .. } => refuse(field, words.no_code()),
         link => on_link.emit(link),
     }
 }

@@ -6,8 +6,8 @@ use yew::prelude::*;
 use super::icon::{HOURGLASS, TICK, icon};
 use super::reactions::floating;
 use super::seesaw::{PlainSeesaw, Rider};
-use super::{SnapshotProps, use_language};
-use crate::text::{self, words};
+use super::{SnapshotProps, use_words};
+use crate::text::{self, Words};
 use crate::view_model::{Balance, ConnectionQuality, Mood};
 
 /// The player counts at which the characters shrink by one size.
@@ -23,23 +23,23 @@ fn warming_up(player: &PlayerSnapshot) -> Rider {
 /// Everybody who is in the game.
 #[component]
 pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
-    use_language();
+    let words = use_words();
     let size = SIZES.iter().filter(|&&from| snapshot.players.len() >= from).count();
     html! {
-        <ul class="crowd" role="list" aria-label={words().players()} data-size={size.to_string()} tabindex="0">
-            { for snapshot.players.iter().map(|player| member(player, snapshot)) }
+        <ul class="crowd" role="list" aria-label={words.players()} data-size={size.to_string()} tabindex="0">
+            { for snapshot.players.iter().map(|player| member(words, player, snapshot)) }
         </ul>
     }
 }
 
-fn member(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
+fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
     let &PlayerSnapshot { id, host, connected, plays, ready, team, .. } = player;
     let tags = [
-        (id == snapshot.me).then(|| words().you()),
-        host.then(|| words().host()),
-        (!plays).then(|| words().watching()),
-        (!connected).then(|| words().away()),
-        text::team(team),
+        (id == snapshot.me).then(|| words.you()),
+        host.then(|| words.host()),
+        (!plays).then(|| words.watching()),
+        (!connected).then(|| words.away()),
+        text::team(words, team),
     ];
     let sign = |strokes, name| html! { <span class="sign">{ icon(strokes) }<span class="said">{ name }</span></span> };
     let balance = Balance { tilt: Balance::of_warm_up(player.warm_up).tilt, ..Balance::default() };
@@ -52,9 +52,9 @@ fn member(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
                 { floating(id) }
             </div>
             <p>
-                <span class="name">{ text::name(snapshot, player) }</span>
-                { ready.then(|| sign(TICK, words().is_ready())) }
-                { is_slow.then(|| sign(HOURGLASS, words().slow_connection())) }
+                <span class="name">{ text::name(words, snapshot, player) }</span>
+                { ready.then(|| sign(TICK, words.is_ready())) }
+                { is_slow.then(|| sign(HOURGLASS, words.slow_connection())) }
             </p>
             <p class="tags">
                 { for tags.into_iter().flatten().map(|tag| html! { <span class="tag">{ tag }</span> }) }

@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use super::icon::{AFTER, BEFORE, icon_button};
 use super::mark::character;
-use super::use_language;
-use crate::text::words;
+use super::use_words;
+use crate::text::Words;
 use crate::view_model::{Mood, Pasted, Route};
 
 #[derive(PartialEq, Properties)]
@@ -36,7 +36,7 @@ pub(crate) struct NameFormProps {
 /// input survives a re-render.
 #[component]
 pub(crate) fn NameForm(props: &NameFormProps) -> Html {
-    use_language();
+    let words = use_words();
     let (field, chosen) = (use_node_ref(), use_state(|| None));
     let profile =
         Profile { colour: chosen.unwrap_or(props.suggestion.colour), ..props.suggestion.clone() };
@@ -65,18 +65,18 @@ pub(crate) fn NameForm(props: &NameFormProps) -> Html {
             }
             match entry {
                 Ok(profile) => on_submit.emit(profile),
-                Err(pasted_link) => handle_no_name(&field, pasted_link, on_link.as_ref()),
+                Err(pasted_link) => handle_no_name(words, &field, pasted_link, on_link.as_ref()),
             }
         }
     };
-    let symbol = words().symbols()[usize::from(u8::from(profile.colour))];
+    let symbol = words.symbols()[usize::from(u8::from(profile.colour))];
     // `novalidate`, because the form checks the name itself. The browser's stored error would outlast a new name.
     html! {
         <form class="name-form" method="dialog" novalidate=true {onsubmit} {onchange}>
             <div class="who">
-                { icon_button(BEFORE, words().previous_character(), step(COLOURS - 1)) }
+                { icon_button(BEFORE, words.previous_character(), step(COLOURS - 1)) }
                 <span role="status"><span class="said">{ symbol }</span>{ character(profile.colour, Mood::Calm) }</span>
-                { icon_button(AFTER, words().next_character(), step(1)) }
+                { icon_button(AFTER, words.next_character(), step(1)) }
                 <NameField {field} suggestion={props.suggestion.name.clone()} />
             </div>
             <button class={(!props.is_secondary).then_some("primary")}>{ props.label }</button>
@@ -94,12 +94,12 @@ pub(super) struct NameFieldProps {
 /// The field for a name.
 #[component]
 pub(super) fn NameField(NameFieldProps { field, suggestion }: &NameFieldProps) -> Html {
-    use_language();
+    let words = use_words();
     html! {
         <label class="named">
-            <span>{ words().your_name() }</span>
+            <span>{ words.your_name() }</span>
             <input ref={field} type="text" name="name" ~defaultValue={suggestion.to_string()}
-                aria-label={words().your_name()} autocomplete="nickname" spellcheck="false" dir="auto"
+                aria-label={words.your_name()} autocomplete="nickname" spellcheck="false" dir="auto"
                 onfocus={select_suggestion} oninput={accept_again} />
         </label>
     }
@@ -107,14 +107,15 @@ pub(super) fn NameField(NameFieldProps { field, suggestion }: &NameFieldProps) -
 
 /// Handles a name field without a valid name: emits its link if the form accepts links, and otherwise shows an error.
 pub(super) fn handle_no_name(
+    words: &Words,
     field: &NodeRef,
     link: Option<Pasted>,
     on_link: Option<&Callback<Pasted>>,
 ) {
     match (link, on_link) {
         (Some(link), Some(on_link)) if link.route != Route::Wrong => on_link.emit(link),
-        (Some(_), _) => refuse(field, words().link_is_no_name()),
-        (None, _) => refuse(field, words().name_needed()),
+        (Some(_), _) => refuse(field, words.link_is_no_name()),
+        (None, _) => refuse(field, words.name_needed()),
     }
 }
 

@@ -6,9 +6,8 @@ use web_sys::{Element, EventTarget};
 use yew::prelude::*;
 
 use super::icon::{LEFT, RIGHT, icon};
-use super::use_language;
+use super::use_words;
 use crate::browser::fingers;
-use crate::text::words;
 use crate::view_model::{Fingers, Sighting};
 
 #[derive(PartialEq, Properties)]
@@ -21,7 +20,7 @@ pub(crate) struct PaddlesProps {
 /// press at the same time.
 #[component]
 pub(crate) fn Paddles(PaddlesProps { on_press }: &PaddlesProps) -> Html {
-    use_language();
+    let words = use_words();
     let fingers = use_mut_ref(Fingers::default);
     let pair = use_node_ref();
     // A parent may pass a new callback with each render, and the listeners must not miss a touch meanwhile.
@@ -55,8 +54,8 @@ pub(crate) fn Paddles(PaddlesProps { on_press }: &PaddlesProps) -> Html {
     };
     html! {
         <div class="paddles" ref={pair} {onclick} {onkeydown} oncontextmenu={|event: MouseEvent| event.prevent_default()}>
-            <button type="button" class="paddle" aria-label={words().left()} tabindex="-1">{ icon(LEFT) }</button>
-            <button type="button" class="paddle" aria-label={words().right()} tabindex="-1">{ icon(RIGHT) }</button>
+            <button type="button" class="paddle" aria-label={words.left()} tabindex="-1">{ icon(LEFT) }</button>
+            <button type="button" class="paddle" aria-label={words.right()} tabindex="-1">{ icon(RIGHT) }</button>
         </div>
     }
 }

@@ -4,8 +4,8 @@ use yew::prelude::*;
 
 use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, icon};
 use super::sheet::Sheet;
-use super::use_language;
-use crate::text::{self, Language, words};
+use super::use_words;
+use crate::text::{self, Language, Words};
 use crate::view_model::STATISTICS_KEY;
 
 /// A choice of the person.
@@ -23,8 +23,8 @@ pub(crate) enum Preference {
 }
 
 /// The button in the corner, and its sheet. The sheet closes when `key` changes.
-pub(crate) fn menu(key: &'static str, content: Html) -> Html {
-    html! { <nav {key} class="menu"><Sheet name={words().menu()} icon={MENU}>{ content }</Sheet></nav> }
+pub(crate) fn menu(words: &Words, key: &'static str, content: Html) -> Html {
+    html! { <nav {key} class="menu"><Sheet name={words.menu()} icon={MENU}>{ content }</Sheet></nav> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -40,7 +40,7 @@ pub(crate) struct PreferencesProps {
 /// The last part of every menu: the switches, the other languages, and the rules.
 #[component]
 pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
-    use_language();
+    let words = use_words();
     let &PreferencesProps { sounds, extra_keys, statistics, ref on_choice } = props;
     let current = text::current_language();
     let others = text::languages().into_iter().filter(|language| *language != current);
@@ -48,28 +48,28 @@ pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
         let onclick = on_choice.reform(move |_| Preference::Language(language));
         html! { <button type="button" lang={language.code} {onclick}>{ language.name }</button> }
     };
-    let keys = Switch { name: words().extra_keys(), strokes: KEYS, shortcut: None };
-    let bars = Switch { name: words().statistics(), strokes: BARS, shortcut: Some(STATISTICS_KEY) };
+    let keys = Switch { name: words.extra_keys(), strokes: KEYS, shortcut: None };
+    let bars = Switch { name: words.statistics(), strokes: BARS, shortcut: Some(STATISTICS_KEY) };
     html! {
         <>
             <div class="preferences">
-                { sound_switch(sounds, on_choice) }
+                { sound_switch(words, sounds, on_choice) }
                 { keys.view(extra_keys, &on_choice.reform(Preference::ExtraKeys)) }
                 if let Some(is_open) = statistics {
                     { bars.view(is_open, &on_choice.reform(Preference::Statistics)) }
                 }
             </div>
             <div class="row">{ for others.map(language) }</div>
-            <h3>{ words().how_to_play() }</h3>
-            <ol class="rules">{ for words().rules().iter().map(|rule| html! { <li>{ *rule }</li> }) }</ol>
+            <h3>{ words.how_to_play() }</h3>
+            <ol class="rules">{ for words.rules().iter().map(|rule| html! { <li>{ *rule }</li> }) }</ol>
         </>
     }
 }
 
 /// The button that turns the sounds on and off.
-pub(crate) fn sound_switch(is_on: bool, on_choice: &Callback<Preference>) -> Html {
+pub(crate) fn sound_switch(words: &Words, is_on: bool, on_choice: &Callback<Preference>) -> Html {
     let strokes = if is_on { LOUD } else { SILENT };
-    let switch = Switch { name: words().sounds(), strokes, shortcut: None };
+    let switch = Switch { name: words.sounds(), strokes, shortcut: None };
     switch.view(is_on, &on_choice.reform(Preference::Sounds))
 }
 

@@ -5,24 +5,24 @@ use core::ops::RangeInclusive;
 
 use yew::prelude::*;
 
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::Progress;
 
 /// The score during a round of `secs` seconds, in front of that of the best round.
-pub(crate) fn course_beside_best(progress: &Progress, secs: u64) -> Html {
+pub(crate) fn course_beside_best(words: &Words, progress: &Progress, secs: u64) -> Html {
     let range = 0..=progress.score.max(progress.best_before).max(1);
     let own = points(&progress.course, &range);
     let best = progress.best_course.as_ref().map(|course| points(course, &range));
-    let time = |secs| text::fill_in(words().after_seconds(), &[], &[secs]);
+    let time = |secs| text::fill_in(words.after_seconds(), &[], &[secs]);
     html! {
         <figure class="curves">
             <figcaption>
-                <span>{ words().this_round() }</span>
+                <span>{ words.this_round() }</span>
                 if best.is_some() {
-                    <span class="record">{ text::best_before(progress) }</span>
+                    <span class="record">{ text::best_before(words, progress) }</span>
                 }
             </figcaption>
-            <svg viewBox="0 0 1000 1000" preserveAspectRatio="none" role="img" aria-label={words().course_of_round()}>
+            <svg viewBox="0 0 1000 1000" preserveAspectRatio="none" role="img" aria-label={words.course_of_round()}>
                 <path class="grid" d="M0 1000H1000V0M0 667H1000M0 333H1000" />
                 <path class="area" d={line(&own) + "V1000H0"} />
                 if let Some(best) = best {

@@ -4,8 +4,7 @@ use qrcode::QrCode as Code;
 use qrcode::render::svg;
 use yew::prelude::*;
 
-use super::use_language;
-use crate::text::words;
+use super::use_words;
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct QrCodeProps {
@@ -15,9 +14,9 @@ pub(crate) struct QrCodeProps {
 /// The picture; nothing for an address that is too long for one.
 #[component]
 pub(crate) fn QrCode(QrCodeProps { url }: &QrCodeProps) -> Html {
-    use_language();
+    let words = use_words();
     let Ok(code) = Code::new(url.as_bytes()) else { return Html::default() };
     let picture = code.render::<svg::Color<'_>>().module_dimensions(1, 1).build();
     let src = format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&picture));
-    html! { <img {src} alt={words().qr_code()} width="160" height="160" /> }
+    html! { <img {src} alt={words.qr_code()} width="160" height="160" /> }
 }

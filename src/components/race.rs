@@ -5,30 +5,30 @@ use protocol::delta::Team;
 use yew::prelude::*;
 
 use super::stage;
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::stage::Part;
 use crate::view_model::{self, Balance, Race};
 
 /// Whether the rule of a special round covers the lanes.
-pub(crate) fn is_announcing(snapshot: &Snapshot) -> bool {
-    matches!(snapshot.phase, Phase::Countdown { .. }) && text::special(snapshot).is_some()
+pub(crate) fn is_announcing(words: &Words, snapshot: &Snapshot) -> bool {
+    matches!(snapshot.phase, Phase::Countdown { .. }) && text::special(words, snapshot).is_some()
 }
 
 /// The lanes, or the curtain of a blind finish. In the countdown, the rule of a special round lies over them.
-pub(crate) fn racetrack(snapshot: &Snapshot, race: Race) -> Html {
-    let announces = is_announcing(snapshot);
+pub(crate) fn racetrack(words: &Words, snapshot: &Snapshot, race: Race) -> Html {
+    let announces = is_announcing(words, snapshot);
     html! {
         <div class="stage" data-announces={announces.then_some("")}>
             if view_model::is_blind(snapshot) {
-                <p class="curtain" role="status">{ words().scores_are_hidden() }</p>
+                <p class="curtain" role="status">{ words.scores_are_hidden() }</p>
             } else {
-                { sides(snapshot, race) }
+                { sides(words, snapshot, race) }
             }
-            if announces && let Some((name, rule)) = text::special(snapshot) {
+            if announces && let Some((name, rule)) = text::special(words, snapshot) {
                 <div class="announcement">
                     <h2>{ name }</h2>
                     <p>{ rule }</p>
-                    <p class="late">{ text::late_start(snapshot) }</p>
+                    <p class="late">{ text::late_start(words, snapshot) }</p>
                 </div>
             }
         </div>
@@ -36,61 +36,62 @@ pub(crate) fn racetrack(snapshot: &Snapshot, race: Race) -> Html {
 }
 
 /// One side for all players, or one for each team.
-fn sides(snapshot: &Snapshot, race: Race) -> Html {
+fn sides(words: &Words, snapshot: &Snapshot, race: Race) -> Html {
     let teams = if snapshot.teams.is_some() { &Team::ALL.map(Some)[..] } else { &[None] };
-    let sides: Vec<_> = teams.iter().map(|&team| (team, lanes(snapshot, race, team))).collect();
+    let sides: Vec<_> =
+        teams.iter().map(|&team| (team, lanes(words, snapshot, race, team))).collect();
     // Both sides have lanes of one height.
     let rows = sides.iter().map(|(_, lanes)| lanes.len()).max();
     html! {
         <div class={if sides.len() > 1 { "race sides" } else { "race" }} style={rows.map(|it| format!("--lanes: {it}"))}>
-            { for sides.into_iter().map(|(team, lanes)| side(snapshot, team, lanes)) }
+            { for sides.into_iter().map(|(team, lanes)| side(words, snapshot, team, lanes)) }
         </div>
     }
 }
 
-fn side(snapshot: &Snapshot, team: Option<Team>, lanes: Vec<Html>) -> Html {
-    let name = text::team(team).unwrap_or(words().scores());
+fn side(words: &Words, snapshot: &Snapshot, team: Option<Team>, lanes: Vec<Html>) -> Html {
+    let name = text::team(words, team).unwrap_or(words.scores());
     let list = html! { <ul class="scores" role="list" aria-label={name}>{ for lanes }</ul> };
     let Some((team, teams)) = team.zip(snapshot.teams) else { return list };
     let [own, other] = [teams[team as usize], teams[1 - team as usize]];
     html! {
         <section data-team={(team as usize).to_string()} data-leads={(own.won && !other.won).then_some("")}>
-            <h2>{ name }{ " " }<strong>{ text::decimal(own.per_head / 100_000) }</strong></h2>
+            <h2>{ name }{ " " }<strong>{ text::decimal(words, own.per_head / 100_000) }</strong></h2>
             { list }
         </section>
     }
 }
 
 /// A lane for each of the best players, and one that all others share.
-fn lanes(snapshot: &Snapshot, race: Race, team: Option<Team>) -> Vec<Html> {
+fn lanes(words: &Words, snapshot: &Snapshot, race: Race, team: Option<Team>) -> Vec<Html> {
     let runners = race.runners(snapshot).filter(|player| player.team == team);
     let others = race.field(snapshot).filter(|player| player.team == team).count() as u64;
     let field = (others > 0).then(|| {
         html! {
             <li key="field" class="lane field">
-                <span class="name">{ text::fill_in(words().more_players(), &[], &[others]) }</span>
+                <span class="name">{ text::fill_in(words.more_players(), &[], &[others]) }</span>
                 <div class="track"><div class="course" data-draws={Part::Field(team).to_string()} /></div>
             </li>
         }
     });
-    runners.map(|player| lane(player, snapshot, race)).chain(field).collect()
+    runners.map(|player| lane(words, player, snapshot, race)).chain(field).collect()
 }
 
-fn lane(player: &PlayerSnapshot, snapshot: &Snapshot, race: Race) -> Html {
+fn lane(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot, race: Race) -> Html {
     let is_me = player.id == snapshot.me;
     let call = if !player.connected {
-        Some(words().away())
+        Some(words.away())
     } else if snapshot.late_start().is_some_and(|late| late.players.contains(&player.id)) {
-        Some(words().waits())
+        Some(words.waits())
     } else {
-        (race.new_leader(snapshot) == Some(player.id)).then(|| words().takes_the_lead())
+        (race.new_leader(snapshot) == Some(player.id)).then(|| words.takes_the_lead())
     };
     html! {
         <li key={player.id.to_bits()} class="lane" data-colour={u8::from(player.colour).to_string()}
             data-me={is_me.then_some("")} data-player-name={player.name.to_string()}>
-            <span class="name">{ text::name(snapshot, player) }</span>
+            <span class="name">{ text::name(words, snapshot, player) }</span>
             if is_me {
-                <span class="said">{ words().you() }</span>
+                <span class="said">{ words.you() }</span>
             }
             { stage::counts(Balance::of_player(player, snapshot)) }
             <strong class="balanced said">{ player.balanced }</strong>

@@ -8,8 +8,7 @@ use yew::prelude::*;
 
 use super::icon::SMILE;
 use super::sheet::Sheet;
-use super::use_language;
-use crate::text::words;
+use super::use_words;
 
 /// The picture of each reaction.
 const PICTURES: [&str; REACTIONS as usize] = ["👏", "😂", "😮", "🔥", "😭", "❤️"];
@@ -31,15 +30,15 @@ pub(crate) struct ReactionSheetProps {
 pub(crate) fn ReactionSheet(
     ReactionSheetProps { switch, on_control }: &ReactionSheetProps,
 ) -> Html {
-    use_language();
+    let words = use_words();
     let button = |(index, (picture, name)): (u8, (&&'static str, &&'static str))| {
         let reaction = Reaction::try_from(index).ok()?;
         let onclick = on_control.reform(move |_: MouseEvent| Control::React(reaction));
         Some(html! { <button aria-label={*name} title={*name} {onclick}>{ *picture }</button> })
     };
-    let buttons = (0..).zip(PICTURES.iter().zip(words().reactions())).filter_map(button);
+    let buttons = (0..).zip(PICTURES.iter().zip(words.reactions())).filter_map(button);
     html! {
-        <Sheet name={words().react()} class="unfolds react" icon={SMILE}>
+        <Sheet name={words.react()} class="unfolds react" icon={SMILE}>
             <form class="reactions" method="dialog">{ for buttons }</form>
             { switch.clone() }
         </Sheet>

@@ -4,8 +4,7 @@ use protocol::delta::Colour;
 use yew::prelude::*;
 
 use super::mark::character;
-use super::use_language;
-use crate::text::words;
+use super::use_words;
 use crate::view_model::{Balance, Mood};
 
 /// The character on a seesaw.
@@ -39,13 +38,13 @@ pub(crate) struct SeesawProps {
 /// side to press next is marked.
 #[component]
 pub(crate) fn PlainSeesaw(&SeesawProps { balance, rider, is_small }: &SeesawProps) -> Html {
-    use_language();
+    let words = use_words();
     // The style sheet has one animation under three names. A new name restarts it, even after two presses at once.
     let hop = rider.filter(|it| it.presses > 0).map(|it| (it.presses % 3).to_string());
     let is_large = !is_small;
     html! {
         <div class={if is_large { "seesaw large" } else { "seesaw" }} role={is_large.then_some("img")}
-            aria-label={is_large.then(|| words().seesaw())} data-press={balance.press}>
+            aria-label={is_large.then(|| words.seesaw())} data-press={balance.press}>
             <div class="plank" style={format!("--tilt: {}", balance.tilt)}>
                 <b class="weight">{ balance.counts.map(|[left, _]| left) }</b>
                 <span class="toy" data-hop={hop}>{ rider.map(|it| character(it.colour, it.mood)) }</span>

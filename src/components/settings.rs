@@ -8,8 +8,8 @@ use protocol::settings::{Settings, Twist};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::{Checkbox, ControlProps, Sheet, use_language, use_room};
-use crate::text::{self, words};
+use super::{Checkbox, ControlProps, Sheet, use_room, use_words};
+use crate::text::{self, Words};
 use crate::view_model;
 
 /// The pauses after a round that can be chosen, in seconds. `None`: the host goes on by hand.
@@ -22,53 +22,52 @@ const TWISTS: [Option<Twist>; 2] = [None, Some(Twist::Blind)];
 /// The minimum number of players for which teams are suggested.
 const TEAMS: usize = 4;
 
-fn twist_name(twist: Option<Twist>) -> &'static str {
-    words().twists()[twist.map_or(0, |twist| twist as usize + 1)]
+fn twist_name(words: &Words, twist: Option<Twist>) -> &'static str {
+    words.twists()[twist.map_or(0, |twist| twist as usize + 1)]
 }
 
 /// The host's sheet for a rematch under other rules. It starts one at once with Party, a twist, teams or the usual
 /// rules, or returns to the lobby to change the settings.
 #[component]
 pub(crate) fn OtherRules(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
-    use_language();
+    let words = use_words();
     let now = snapshot.settings;
-    let try_out = |name| text::fill(words().try_twist(), &[name]);
-    let mut offers =
-        vec![(now.with_party(true), try_out(words().party()), Some(words().party_rule()))];
+    let try_out = |name| text::fill(words.try_twist(), &[name]);
+    let mut offers = vec![(now.with_party(true), try_out(words.party()), Some(words.party_rule()))];
     for &twist in &TWISTS[1..] {
         let twisted = now.with_twist(twist);
-        offers.push((twisted, try_out(twist_name(twist)), text::twist_rule(twisted)));
+        offers.push((twisted, try_out(twist_name(words, twist)), text::twist_rule(words, twisted)));
     }
     if view_model::waited_for(snapshot).count() >= TEAMS {
-        offers.push((
-            now.with_teams(true),
-            try_out(words().two_teams()),
-            Some(words().team_rule()),
-        ));
+        offers.push((now.with_teams(true), try_out(words.two_teams()), Some(words.team_rule())));
     }
     let usual = now.with_party(false).with_twist(None).with_teams(false);
-    offers.push((usual, words().without_twist().into(), None));
+    offers.push((usual, words.without_twist().into(), None));
     offers.retain(|(settings, ..)| *settings != now);
     html! {
-        <Sheet name={words().other_rules()} button_class="quiet">
+        <Sheet name={words.other_rules()} button_class="quiet">
             <div class="entries">
                 for (settings, label, rule) in offers {
                     <button onclick={on_control.reform(move |_| Control::Rematch(settings))}>{ label }</button>
                     <p class="hint">{ rule }</p>
                 }
-                <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words().change_settings() }</button>
+                <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words.change_settings() }</button>
             </div>
         </Sheet>
     }
 }
 
 /// The card that turns the Party rules on and off.
-pub(crate) fn party_card(settings: Settings, on_change: &Callback<Settings>) -> Html {
+pub(crate) fn party_card(
+    words: &Words,
+    settings: Settings,
+    on_change: &Callback<Settings>,
+) -> Html {
     let onclick = on_change.reform(move |_| settings.with_party(!settings.party()));
     html! {
         <button class="switch card" aria-pressed={settings.party().to_string()}
-            title={words().party_rule()} {onclick}>
-            <span>{ words().party() }{ " " }<small>{ words().party_in_short() }</small></span>
+            title={words.party_rule()} {onclick}>
+            <span>{ words.party() }{ " " }<small>{ words.party_in_short() }</small></span>
         </button>
     }
 }
@@ -84,7 +83,7 @@ pub(crate) struct SettingsProps {
 /// The fields for the number and length of rounds, and for the variants of the rules.
 #[component]
 pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
-    use_language();
+    let words = use_words();
     let (&SettingsProps { settings, ref on_change, ref children }, room) = (props, use_room());
     let on_rounds = on_change.reform(move |rounds| settings.with_rounds(rounds));
     let on_secs = on_change.reform(move |secs| settings.with_round_secs(secs));
@@ -93,20 +92,20 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
         let (checked, onclick) = (chosen == settings, on_change.reform(move |_| chosen));
         html! { <label><input type="radio" {name} {checked} {onclick} /><span>{ label }</span></label> }
     };
-    let twist = |twist| radio("twist", twist_name(twist).into(), settings.with_twist(twist));
-    let pause = |secs| radio("pause", pause_name(secs), settings.with_pause_secs(secs));
+    let twist = |twist| radio("twist", twist_name(words, twist).into(), settings.with_twist(twist));
+    let pause = |secs| radio("pause", pause_name(words, secs), settings.with_pause_secs(secs));
     html! {
         <div class="settings">
-            { number(words().rounds(), settings.rounds(), 1..=ROUNDS, on_rounds) }
-            { number(words().seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
-            <fieldset class="choices"><legend>{ words().twist() }</legend>{ for TWISTS.map(twist) }</fieldset>
-            <p class="hint" role="status">{ text::twist_rule(settings) }</p>
-            <Checkbox label={words().party()} checked={settings.party()}
+            { number(words.rounds(), settings.rounds(), 1..=ROUNDS, on_rounds) }
+            { number(words.seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
+            <fieldset class="choices"><legend>{ words.twist() }</legend>{ for TWISTS.map(twist) }</fieldset>
+            <p class="hint" role="status">{ text::twist_rule(words, settings) }</p>
+            <Checkbox label={words.party()} checked={settings.party()}
                 on_change={on_change.reform(move |party| settings.with_party(party))} />
-            <Checkbox label={words().two_teams()} checked={settings.teams()}
+            <Checkbox label={words.two_teams()} checked={settings.teams()}
                 on_change={on_change.reform(move |teams| settings.with_teams(teams))} />
             <fieldset class="choices">
-                <legend>{ words().pause_after_round() }</legend>
+                <legend>{ words.pause_after_round() }</legend>
                 { for PAUSES.map(pause) }
             </fieldset>
             { children.clone() }
@@ -115,10 +114,10 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
     }
 }
 
-fn pause_name(secs: Option<u8>) -> String {
+fn pause_name(words: &Words, secs: Option<u8>) -> String {
     match secs {
-        None => words().by_hand().into(),
-        Some(secs) => text::fill_in(words().after_seconds(), &[], &[secs.into()]),
+        None => words.by_hand().into(),
+        Some(secs) => text::fill_in(words.after_seconds(), &[], &[secs.into()]),
     }
 }
 

@@ -3,8 +3,8 @@
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::{Checkbox, QrCode, use_language, use_room};
-use crate::text::{self, words};
+use super::{Checkbox, QrCode, use_room, use_words};
+use crate::text;
 use crate::view_model::display_link;
 
 /// The id of the text field with the link to the game.
@@ -49,12 +49,12 @@ pub(crate) struct InvitationProps {
 /// host's choice about the code.
 #[component]
 pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &InvitationProps) -> Html {
-    use_language();
+    let words = use_words();
     let room = use_room();
     let sentence = match is_closed {
-        true => words().door_is_closed().into(),
-        false if link.local => words().local_hint().into(),
-        false => text::fill(words().share_sentence(), &[link.site()]),
+        true => words.door_is_closed().into(),
+        false if link.local => words.local_hint().into(),
+        false => text::fill(words.share_sentence(), &[link.site()]),
     };
     // The big screen's window has no opener, so it gets no copy of this tab's identity. It opens at the page's origin
     // rather than the link's, because at `localhost` the wake lock works and the chosen language is stored.
@@ -65,11 +65,11 @@ pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &Invitatio
                 <QrCode url={link.url.clone()} />
             }
             <p class="hint">{ sentence }</p>
-            <LinkButtons id={LINK_FIELD} label={words().link_to_this_game()} link={link.clone()} notice={*notice}>
-                <a class="button tv-link" href={big_screen} target="_blank" rel="noopener">{ words().show_on_tv() }</a>
+            <LinkButtons id={LINK_FIELD} label={words.link_to_this_game()} link={link.clone()} notice={*notice}>
+                <a class="button tv-link" href={big_screen} target="_blank" rel="noopener">{ words.show_on_tv() }</a>
             </LinkButtons>
             if let Some((checked, on_change)) = room.door.clone() {
-                <Checkbox label={words().let_all_in()} {checked} {on_change} />
+                <Checkbox label={words.let_all_in()} {checked} {on_change} />
             }
         </section>
     }
@@ -96,16 +96,16 @@ pub(crate) struct LinkButtonsProps {
 /// browser refuses to copy.
 #[component]
 pub(crate) fn LinkButtons(props: &LinkButtonsProps) -> Html {
-    use_language();
+    let words = use_words();
     let &LinkButtonsProps { id, label, ref link, message, notice, ref children } = props;
     let onfocus = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     html! {
         <>
             <div class="row">
-                <button onclick={&link.on_copy}>{ words().copy_link() }</button>
+                <button onclick={&link.on_copy}>{ words.copy_link() }</button>
                 if let Some(on_share) = &link.on_share {
                     <button onclick={on_share.reform(move |_| message.unwrap_or_default().into())}>
-                        { words().send() }
+                        { words.send() }
                     </button>
                 }
                 { children.clone() }

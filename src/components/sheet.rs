@@ -10,9 +10,8 @@ use yew::html::ChildrenProps;
 use yew::prelude::*;
 
 use super::icon::{CLOSE, icon};
-use super::use_language;
+use super::use_words;
 use crate::browser::sheets::{self, open_sheet};
-use crate::text::words;
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct SheetProps {
@@ -35,7 +34,7 @@ pub(crate) struct SheetProps {
 /// A button, and the sheet that it opens.
 #[component]
 pub(crate) fn Sheet(props: &SheetProps) -> Html {
-    use_language();
+    let words = use_words();
     let (name, own) = (&props.name, use_node_ref());
     let dialog = props.dialog.clone().unwrap_or(own);
     let onclick = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
@@ -50,7 +49,7 @@ pub(crate) fn Sheet(props: &SheetProps) -> Html {
             <dialog ref={dialog} closedby="any" aria-label={name}>
                 <form class="top" method="dialog">
                     <h2>{ name }</h2>
-                    <button class="icon" aria-label={words().close()}>{ icon(CLOSE) }</button>
+                    <button class="icon" aria-label={words.close()}>{ icon(CLOSE) }</button>
                 </form>
                 { props.children.clone() }
             </dialog>

@@ -5,7 +5,7 @@ use game::PlayerSnapshot;
 use yew::prelude::*;
 
 pub(crate) use crate::browser::stage::Stage;
-use crate::text::words;
+use crate::text::Words;
 use crate::view_model::Balance;
 use crate::view_model::stage::Part;
 
@@ -23,8 +23,8 @@ pub(crate) fn use_canvas(stage: &Stage) -> Html {
 }
 
 /// The place of a large seesaw.
-pub(crate) fn seesaw(part: Part) -> Html {
-    html! { <div class="seesaw large" role="img" aria-label={words().seesaw()} data-draws={part.to_string()} /> }
+pub(crate) fn seesaw(words: &Words, part: Part) -> Html {
+    html! { <div class="seesaw large" role="img" aria-label={words.seesaw()} data-draws={part.to_string()} /> }
 }
 
 /// The place of a player's score.
@@ -37,10 +37,10 @@ pub(crate) fn score(player: &PlayerSnapshot) -> Html {
 }
 
 /// The place of the pot.
-pub(crate) fn pot(count: u64) -> Html {
+pub(crate) fn pot(words: &Words, count: u64) -> Html {
     html! {
         <div class="pot" data-draws={Part::Pot.to_string()}>
-            <span class="said">{ words().pot() }{ " " }<strong>{ count }</strong></span>
+            <span class="said">{ words.pot() }{ " " }<strong>{ count }</strong></span>
         </div>
     }
 }

@@ -8,8 +8,8 @@ use protocol::delta::Participation;
 use yew::prelude::*;
 
 use super::mark::character;
-use super::use_language;
-use crate::text::{self, words};
+use super::use_words;
+use crate::text::{self, Words};
 use crate::view_model::Mood;
 
 /// A column after that of the player.
@@ -26,21 +26,21 @@ pub(crate) enum Column {
 
 impl Column {
     /// The visible heading. The narrow columns that count a key show its arrow.
-    fn sign(self) -> &'static str {
+    fn sign(self, words: &Words) -> &'static str {
         match self {
             Self::Right => "→",
             Self::Left => "←",
-            other => other.heading(),
+            other => other.heading(words),
         }
     }
 
-    fn heading(self) -> &'static str {
+    fn heading(self, words: &Words) -> &'static str {
         match self {
-            Self::Place => words().place(),
-            Self::Right => words().right(),
-            Self::Left => words().left(),
-            Self::Balanced | Self::Total => words().score(),
-            Self::Points => words().points(),
+            Self::Place => words.place(),
+            Self::Right => words.right(),
+            Self::Left => words.left(),
+            Self::Balanced | Self::Total => words.score(),
+            Self::Points => words.points(),
         }
     }
 
@@ -75,10 +75,10 @@ pub(crate) struct ScoreTableProps {
 /// A table with a row for each player who has a rank, sorted by rank, and the spectators below it.
 #[component]
 pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTableProps) -> Html {
-    use_language();
+    let words = use_words();
     let is_over = matches!(snapshot.phase, Phase::Podium { .. });
     let heading = |column: &Column| {
-        html! { <th scope="col" aria-label={column.heading()}>{ column.sign() }</th> }
+        html! { <th scope="col" aria-label={column.heading(words)}>{ column.sign(words) }</th> }
     };
     let (mut ranked, mut others): (Vec<_>, Vec<_>) =
         snapshot.players.iter().partition(|player| player.rank > 0);
@@ -89,7 +89,7 @@ pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTab
     let row = |player: &PlayerSnapshot| {
         html! {
             <tr key={player.id.to_bits()} data-me={(player.id == snapshot.me).then_some("")}>
-                <th scope="row">{ who(player, snapshot) }</th>
+                <th scope="row">{ who(words, player, snapshot) }</th>
                 { for columns.iter().map(|column| html! { <td>{ column.of(player) }</td> }) }
             </tr>
         }
@@ -97,14 +97,14 @@ pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTab
     html! {
         <>
             <table class="standings" aria-label={*label}>
-                <thead><tr><th scope="col">{ words().player() }</th>{ for columns.iter().map(heading) }</tr></thead>
+                <thead><tr><th scope="col">{ words.player() }</th>{ for columns.iter().map(heading) }</tr></thead>
                 <tbody>{ for ranked.into_iter().map(row) }</tbody>
             </table>
             if !others.is_empty() {
                 <div class="watching">
                     // On the podium, players without a rank may wait for the next match. A tag marks the spectators.
-                    <span>{ (!is_over).then(|| words().also_watching()) }</span>
-                    { for others.into_iter().map(|player| who(player, snapshot)) }
+                    <span>{ (!is_over).then(|| words.also_watching()) }</span>
+                    { for others.into_iter().map(|player| who(words, player, snapshot)) }
                 </div>
             }
         </>
@@ -112,19 +112,19 @@ pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTab
 }
 
 /// A player's character, name and team.
-fn who(player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
+fn who(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
     let is_over = matches!(snapshot.phase, Phase::Podium { .. });
     html! {
         <div>
             { character(player.colour, Mood::Calm) }
-            <span class="name">{ text::name(snapshot, player) }</span>
+            <span class="name">{ text::name(words, snapshot, player) }</span>
             if player.id == snapshot.me {
-                <span class="tag you">{ words().you() }</span>
+                <span class="tag you">{ words.you() }</span>
             }
             if is_over && player.rank == 0 && player.participation == Participation::Spectator {
-                <span class="tag">{ words().watching() }</span>
+                <span class="tag">{ words.watching() }</span>
             }
-            if let Some(team) = text::team(player.team) {
+            if let Some(team) = text::team(words, player.team) {
                 <span class="tag">{ team }</span>
             }
         </div>

@@ -4,14 +4,14 @@ use game::Snapshot;
 use yew::prelude::*;
 
 use super::mark::character;
-use crate::text::{self, Step, words};
+use crate::text::{self, Step, Words};
 use crate::view_model::Mood;
 
 /// The maximum number of steps. Ties can make more than three.
 const STEPS: usize = 5;
 
 /// The players of the first three ranks, or the teams, each on a step; equal ranks are equally high.
-pub(crate) fn steps(snapshot: &Snapshot) -> Html {
+pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Html {
     let step = |Step { place, name, number, tie_break, colours }| {
         let mood = if place == 1 { Mood::Glad } else { Mood::Calm };
         html! {
@@ -22,6 +22,6 @@ pub(crate) fn steps(snapshot: &Snapshot) -> Html {
             </li>
         }
     };
-    let steps = text::steps(snapshot).into_iter().take(STEPS).map(step);
-    html! { <ol class="steps" role="list" aria-label={words().podium()}>{ for steps }</ol> }
+    let steps = text::steps(words, snapshot).into_iter().take(STEPS).map(step);
+    html! { <ol class="steps" role="list" aria-label={words.podium()}>{ for steps }</ol> }
 }

@@ -10,8 +10,8 @@ use yew::prelude::*;
 use super::mark::character;
 use super::reactions::floating;
 use super::room::Caveats;
-use super::{SnapshotProps, use_language};
-use crate::text::{self, words};
+use super::{SnapshotProps, use_words};
+use crate::text::{self, Words};
 use crate::view_model::{self, Mood, Row};
 
 /// The most characters that stand for a team.
@@ -31,17 +31,18 @@ pub(crate) struct VerdictProps {
 /// A one-line summary of the round, and the outlook for the match or, after the last round, the reader's place.
 #[component]
 pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) -> Html {
-    use_language();
-    let outlook = text::outlook(snapshot).or_else(|| Some(text::own_place(snapshot)?.0));
+    let words = use_words();
+    let outlook =
+        text::outlook(words, snapshot).or_else(|| Some(text::own_place(words, snapshot)?.0));
     html! {
         <div class="verdict">
             { children.clone() }
             <Caveats />
-            <p class="summary">{ text::round_summary(snapshot) }</p>
+            <p class="summary">{ text::round_summary(words, snapshot) }</p>
             <p class="feat">{ feat.clone() }</p>
             <p class="outlook">{ outlook }</p>
-            <p class="hint">{ text::coming_up(snapshot) }</p>
-            <p class="hint">{ text::left_out(snapshot) }</p>
+            <p class="hint">{ text::coming_up(words, snapshot) }</p>
+            <p class="hint">{ text::left_out(words, snapshot) }</p>
         </div>
     }
 }
@@ -50,24 +51,25 @@ pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) 
 /// round's scores, because the podium follows.
 #[component]
 pub(crate) fn Standing(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
-    use_language();
+    let words = use_words();
     let after_round = |template| text::fill_in(template, &[], &[snapshot.round.into()]);
     let goes_on = snapshot.next_round_kind().is_some();
-    let players = |rows: &[Row<'_>]| rows.iter().map(|row| player(snapshot, row)).collect();
+    let players = |rows: &[Row<'_>]| rows.iter().map(|row| player(words, snapshot, row)).collect();
     let (title, rows): (String, Html) = match (snapshot.teams, view_model::standing(snapshot)) {
-        (Some(both), _) if goes_on => {
-            (after_round(words().match_after()), teams(snapshot, both.map(|it| it.match_per_head)))
-        }
+        (Some(both), _) if goes_on => (
+            after_round(words.match_after()),
+            teams(words, snapshot, both.map(|it| it.match_per_head)),
+        ),
         (Some(both), _) => {
-            (words().score().into(), teams(snapshot, both.map(|it: TeamSnapshot| it.per_head)))
+            (words.score().into(), teams(words, snapshot, both.map(|it: TeamSnapshot| it.per_head)))
         }
-        (None, Some(rows)) => (after_round(words().points_after()), players(&rows)),
-        (None, None) => (words().score().into(), players(&view_model::ranking(snapshot))),
+        (None, Some(rows)) => (after_round(words.points_after()), players(&rows)),
+        (None, None) => (words.score().into(), players(&view_model::ranking(snapshot))),
     };
     html! { <section class="ranking"><h2>{ title }</h2><ol role="list">{ rows }</ol></section> }
 }
 
-fn player(snapshot: &Snapshot, row: &Row<'_>) -> Html {
+fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>) -> Html {
     let &Row { player, place, number, gain, is_near } = row;
     let mood = if place == 1 && number > 0 { Mood::Glad } else { Mood::Calm };
     html! {
@@ -76,7 +78,7 @@ fn player(snapshot: &Snapshot, row: &Row<'_>) -> Html {
             data-player-name={player.name.to_string()}>
             <span class="rank">{ place }</span>
             <div class="figure">{ character(player.colour, mood) }{ floating(player.id) }</div>
-            <span class="name">{ text::name(snapshot, player) }</span>
+            <span class="name">{ text::name(words, snapshot, player) }</span>
             if let Some(gain) = gain {
                 <span class="gain">{ format!("+{gain}") }</span>
             }
@@ -86,8 +88,8 @@ fn player(snapshot: &Snapshot, row: &Row<'_>) -> Html {
 }
 
 /// The rows of both teams, the better one first.
-fn teams(snapshot: &Snapshot, per_head: [u64; 2]) -> Html {
-    let numbers = text::team_numbers(per_head);
+fn teams(words: &Words, snapshot: &Snapshot, per_head: [u64; 2]) -> Html {
+    let numbers = text::team_numbers(words, per_head);
     let own = snapshot.player(snapshot.me).and_then(|me| me.team);
     let row = |team: Team| {
         let at = team as usize;
@@ -95,7 +97,7 @@ fn teams(snapshot: &Snapshot, per_head: [u64; 2]) -> Html {
         let members = snapshot.players.iter().filter(|it| it.team == Some(team) && it.rank > 0);
         html! {
             <li key={at} data-team={at.to_string()} data-me={(own == Some(team)).then_some("")} data-near="">
-                <span class="name">{ words().teams()[at] }</span>
+                <span class="name">{ words.teams()[at] }</span>
                 <div class="figure">{ for members.take(FACES).map(|it| character(it.colour, mood)) }</div>
                 <strong>{ &numbers[at] }</strong>
             </li>

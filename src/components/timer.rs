@@ -4,8 +4,7 @@ use game::Snapshot;
 use game::party::Light;
 use yew::prelude::*;
 
-use super::use_language;
-use crate::text::words;
+use super::use_words;
 use crate::view_model::Time;
 
 /// The timer is highlighted when at most this many seconds are left.
@@ -19,12 +18,12 @@ pub(crate) struct ClockProps {
 /// The seconds of the countdown or the round in large digits, or that the round is being counted.
 #[component]
 pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
-    use_language();
+    let words = use_words();
     let (label, seconds, is_running) = match *time {
-        Time::UntilStart(seconds) => (words().countdown(), seconds, false),
-        Time::Left(seconds) => (words().time_left(), seconds, true),
+        Time::UntilStart(seconds) => (words.countdown(), seconds, false),
+        Time::Left(seconds) => (words.time_left(), seconds, true),
         Time::Up => {
-            return html! { <p class="timer waiting" role="status">{ words().counting() }</p> };
+            return html! { <p class="timer waiting" role="status">{ words.counting() }</p> };
         }
     };
     html! {
@@ -45,12 +44,12 @@ pub(crate) struct TrafficLightProps {
 /// The light of a final: a band with a word, and a tint over the page. The live region announces its changes.
 #[component]
 pub(crate) fn TrafficLight(&TrafficLightProps { light, must_wait }: &TrafficLightProps) -> Html {
-    use_language();
+    let words = use_words();
     let (colour, word) = match light {
-        Light::Green if must_wait => ("green", words().wait()),
-        Light::Green => ("green", words().go()),
-        Light::Amber => ("amber", words().watch_out()),
-        Light::Red => ("red", words().stop()),
+        Light::Green if must_wait => ("green", words.wait()),
+        Light::Green => ("green", words.go()),
+        Light::Amber => ("amber", words.watch_out()),
+        Light::Red => ("red", words.stop()),
     };
     html! { <p class="light" data-light={colour}><i /><i /><i />{ word }</p> }
 }

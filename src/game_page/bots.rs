@@ -3,15 +3,16 @@
 use protocol::delta::{Colour, Profile};
 use protocol::name::Name;
 
-use crate::text::{self, words};
+use crate::text;
 
 /// The profiles of `count` bots, with distinct names that mark them as bots. While there are enough colours, each bot's
 /// colour differs from the player's and from the other bots'.
 pub(super) fn profiles(count: u8, seed: u64, players: Colour) -> impl Iterator<Item = Profile> {
+    let words = text::current_language().words();
     (0..count).map(move |index| {
-        let (animals, at) = (words().animals(), usize::from(index));
+        let (animals, at) = (words.animals(), usize::from(index));
         let animal = animals[(usize::from(seed.to_le_bytes()[0]) + at) % animals.len()];
-        let name = match (text::fill(words().bot_name(), &[animal]), at / animals.len()) {
+        let name = match (text::fill(words.bot_name(), &[animal]), at / animals.len()) {
             (name, 0) => name,
             (name, lap) => format!("{name} {}", lap + 1),
         };

@@ -7,7 +7,7 @@ use protocol::settings::Settings;
 use super::bots;
 use crate::browser::address;
 use crate::memory::person;
-use crate::text::words;
+use crate::text;
 use crate::view_model::{PlayedRound, Route};
 
 /// The other side of a practice.
@@ -30,6 +30,7 @@ fn one_round(secs: u8) -> Settings {
 
 /// The opponents of a practice: bots, and the ghost of the person's own best round.
 pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
+    let words = text::current_language().words();
     let (count, settings) = (address::bots(), one_round(Settings::default().round_secs()));
     let mut opponents: Vec<_> =
         bots::profiles(count, seed, me.colour).map(Opponent::Simulated).collect();
@@ -37,7 +38,7 @@ pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
     let own = own.and_then(|packed| Ghost::decode(&packed).ok());
     opponents.extend(own.map(|ghost| {
         let colour = Colour::from(u8::from(me.colour).wrapping_add(count + 1));
-        Opponent::Recorded(ghost.renamed(words().your_ghost(), colour))
+        Opponent::Recorded(ghost.renamed(words.your_ghost(), colour))
     }));
     Opposition { opponents, settings }
 }

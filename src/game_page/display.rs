@@ -5,9 +5,8 @@ use gloo::timers::callback::Interval;
 use yew::prelude::*;
 
 use crate::browser::{address, sound};
-use crate::components::{Preference, sound_switch, use_language, use_wake_lock};
+use crate::components::{Preference, sound_switch, use_wake_lock, use_words};
 use crate::memory::preferences;
-use crate::text::words;
 
 /// The interval for polling whether sound is allowed, in milliseconds. The browser's own event would fire in the middle
 /// of a click, and the rest of that click would then turn the sound off again.
@@ -27,7 +26,7 @@ pub(super) struct UnattendedProps {
 /// The one control of a display. It asks for a press until the browser allows sound, and is then the sound switch.
 #[component]
 pub(super) fn Unattended(props: &UnattendedProps) -> Html {
-    use_language();
+    let words = use_words();
     use_wake_lock(true);
     let &UnattendedProps { has_failed, wants_sounds, ref on_choice } = props;
     use_memo(has_failed, |failed| {
@@ -44,9 +43,9 @@ pub(super) fn Unattended(props: &UnattendedProps) -> Html {
         <nav class="menu on-tv">
             if wants_sounds && !*is_allowed {
                 <button key="request" type="button" class="request"
-                    onclick={on_choice.reform(|_| Preference::Sounds(true))}>{ words().press_for_sound() }</button>
+                    onclick={on_choice.reform(|_| Preference::Sounds(true))}>{ words.press_for_sound() }</button>
             } else {
-                { sound_switch(wants_sounds, on_choice) }
+                { sound_switch(words, wants_sounds, on_choice) }
             }
         </nav>
     }

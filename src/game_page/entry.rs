@@ -20,7 +20,7 @@ use crate::driver::BackendChoice;
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, Probe};
 use crate::memory::{last_game, person};
-use crate::text::words;
+use crate::text;
 use crate::view_model::{Page, Route, Seat};
 
 /// How long the page waits for an absent host before it says that the link may be wrong, in milliseconds. A host's
@@ -224,11 +224,12 @@ fn be_a_stranger(game: GameId, callbacks: &Callbacks) -> State {
 
 /// Enters a game as a display. Reuses the display identity from before a reload if possible.
 fn display(game: GameId, callbacks: &Callbacks) -> State {
+    let words = text::current_language().words();
     let stored = Identity::load(game).filter(|identity| identity.profile.is_display());
     // A duplicate of the tab is another display.
     let stored =
         if identity::is_held(game) { None } else { stored.and_then(Identity::next_incarnation) };
-    let name = Name::clean(words().tv()).expect("the word is visible");
+    let name = Name::clean(words.tv()).expect("the word is visible");
     let participation = Participation::Display;
     let profile = Profile { participation, ..Profile::new(name, Colour::default()) };
     let identity = if let Some(identity) = stored {
@@ -279,8 +280,9 @@ fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
 
 /// Makes a game of two people at this device. Each is named after its character.
 fn duel(callbacks: &Callbacks) -> State {
+    let words = text::current_language().words();
     let [partner, host] = Seat::ALL.map(|seat| {
-        let symbol = words().symbols()[usize::from(u8::from(seat.colour()))];
+        let symbol = words.symbols()[usize::from(u8::from(seat.colour()))];
         Profile::new(Name::clean(symbol).expect("the word is visible"), seat.colour())
     });
     let (game, seed) = (GameId::from_random(random::bits()), random::bits());

@@ -27,7 +27,8 @@ pub(super) fn ahead_of(page: Callbacks) -> Callbacks {
     let on_snapshot = page.on_snapshot.reform(move |snapshot| {
         cues.borrow_mut().follow(&snapshot).into_iter().for_each(give);
         if view_model::is_running(&snapshot) && !page_lifecycle::is_visible() {
-            browser::set_title(&text::title(Some(&snapshot), None));
+            let words = text::current_language().words();
+            browser::set_title(&text::title(words, Some(&snapshot), None));
         }
         snapshot
     });

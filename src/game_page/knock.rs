@@ -76,7 +76,8 @@ impl Component for KnockPage {
 
 impl KnockPage {
     fn failure(&self) -> Option<Failure> {
-        text::failure_of_knock(self.knocker.side().answer(), online::is_online())
+        let words = text::current_language().words();
+        text::failure_of_knock(words, self.knocker.side().answer(), online::is_online())
     }
 }
 

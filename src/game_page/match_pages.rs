@@ -19,6 +19,7 @@ pub(super) fn draw(
     snapshot: &Rc<Snapshot>,
     playing: &Playing,
 ) -> Html {
+    let words = ctx.props().language.words();
     let (shown, records, driver) = (playing.shown(), playing.records(), playing.driver());
     let (props, reach, origin) = (ctx.props(), shown.reach(), game.surroundings.origin.as_deref());
     let on_control = ctx.link().callback(Msg::Control);
@@ -32,7 +33,7 @@ pub(super) fn draw(
         }
     };
     match shown.page() {
-        _ if props.is_display && reach.is_undecided => undecided_on_tv(snapshot),
+        _ if props.is_display && reach.is_undecided => undecided_on_tv(words, snapshot),
         _ if props.is_display => html! {
             <Tv {snapshot} stage={driver.stage()} link={sharing::game_link(snapshot.invitation, origin)} />
         },
@@ -43,7 +44,7 @@ pub(super) fn draw(
             <SoloResult {snapshot} recording={records.recording().clone()} progress={records.progress().clone()}
                 is_challenge={matches!(address::route(), Route::Challenge(_))}
                 challenge={challenge()} on_again={ctx.link().callback(|_| Msg::Entry(entry::Msg::Again))}
-                friends_label={friends_label(props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
+                friends_label={friends_label(words, props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
         },
         Page::Result => html! {
             <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}

@@ -59,12 +59,13 @@ impl Notices {
     }
 
     pub(super) fn announce(&mut self, news: News, playing: &Playing) {
+        let words = text::current_language().words();
         let Some(snapshot) = playing.shown().snapshot() else { return };
-        let mut text = text::news(news, snapshot);
+        let mut text = text::news(words, news, snapshot);
         if matches!(news, News::RoundOver { .. }) {
-            text.extend(playing.records().best().and_then(text::new_best));
+            text.extend(playing.records().best().and_then(|it| text::new_best(words, it)));
         }
-        if let Some(caveats) = text::caveats(snapshot, playing.shown().reach())
+        if let Some(caveats) = text::caveats(words, snapshot, playing.shown().reach())
             && news.names_winners()
         {
             text = format!("{caveats} {text}");

@@ -6,9 +6,8 @@ use yew::prelude::*;
 use crate::browser::clipboard::{self, Copied};
 use crate::browser::{address, share_sheet};
 use crate::components::{
-    CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons, SharedLink, Sheet, use_language,
+    CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons, SharedLink, Sheet, use_words,
 };
-use crate::text::words;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct InviteProps {
@@ -22,7 +21,6 @@ pub(super) struct InviteProps {
 /// The ways to invite somebody to the game.
 #[component]
 pub(super) fn Invite(props: &InviteProps) -> Html {
-    use_language();
     let (link, notice) =
         use_sharing(LINK_FIELD, game_link(props.invitation, props.origin.as_deref()));
     html! { <Invitation {link} is_closed={props.is_closed} {notice} /> }
@@ -36,13 +34,13 @@ pub(super) struct ChallengeProps {
 /// The sheet with the link of a challenge.
 #[component]
 pub(super) fn Challenge(ChallengeProps { url }: &ChallengeProps) -> Html {
-    use_language();
+    let words = use_words();
     let (link, notice) = use_sharing(CHALLENGE_FIELD, link_to(url.to_string(), false));
     html! {
-        <Sheet name={words().challenge()} button_class="quiet">
-            <p class="hint">{ words().challenge_sentence() }</p>
-            <LinkButtons id={CHALLENGE_FIELD} label={words().challenge_link()} {link}
-                message={words().challenge_text()} {notice} />
+        <Sheet name={words.challenge()} button_class="quiet">
+            <p class="hint">{ words.challenge_sentence() }</p>
+            <LinkButtons id={CHALLENGE_FIELD} label={words.challenge_link()} {link}
+                message={words.challenge_text()} {notice} />
         </Sheet>
     }
 }
@@ -60,11 +58,12 @@ fn link_to(url: String, local: bool) -> SharedLink {
 /// available. Returns the link, and the message about its last copy.
 #[hook]
 fn use_sharing(field: &'static str, link: SharedLink) -> (SharedLink, Option<&'static str>) {
+    let words = use_words();
     let last_copy = use_state(|| None::<(String, Copied)>);
     let notice =
         last_copy.as_ref().filter(|(url, _)| *url == link.url).map(|(_, copied)| match copied {
-            Copied::Yes => words().link_copied(),
-            Copied::OnlySelected => words().selected(),
+            Copied::Yes => words.link_copied(),
+            Copied::OnlySelected => words.selected(),
         });
     let url = link.url.clone();
     let on_copy = Callback::from(move |_| {
@@ -72,8 +71,7 @@ fn use_sharing(field: &'static str, link: SharedLink) -> (SharedLink, Option<&'s
         clipboard::copy_field(field, move |copied| last_copy.set(Some((url, copied))));
     });
     let url = link.url.clone();
-    let on_share = share_sheet::is_available().then(|| {
-        Callback::from(move |text: String| share_sheet::open(words().title(), &text, &url))
-    });
+    let on_share = share_sheet::is_available()
+        .then(|| Callback::from(move |text: String| share_sheet::open(words.title(), &text, &url)));
     (SharedLink { on_copy, on_share, ..link }, notice)
 }

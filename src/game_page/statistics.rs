@@ -7,7 +7,7 @@ use gloo::timers::callback::Interval;
 use yew::prelude::*;
 
 use crate::browser::clipboard::{self, Copied};
-use crate::text::{self, words};
+use crate::text;
 use crate::view_model::Statistics;
 
 /// The interval of the measurements. Rates are those of the last interval.
@@ -18,6 +18,7 @@ const FIELD: &str = "statistics";
 
 #[derive(PartialEq, Properties)]
 pub(super) struct StatisticsProps {
+    pub(super) language: &'static text::Language,
     pub(super) snapshot: Option<Rc<Snapshot>>,
     /// Measures the running session.
     pub(super) meter: Option<Callback<(), Option<Statistics>>>,
@@ -46,30 +47,33 @@ impl Component for StatisticsPanel {
     }
 
     fn update(&mut self, ctx: &Context<Self>, (): ()) -> bool {
+        let words = ctx.props().language.words();
         let StatisticsProps { snapshot, meter, .. } = ctx.props();
         let now = meter.as_ref().and_then(|meter| meter.emit(()));
         let (Some(snapshot), Some(now)) = (snapshot, now) else { return false };
-        self.text = text::statistics(self.last.as_ref().unwrap_or(&now), &now, snapshot).into();
+        self.text =
+            text::statistics(words, self.last.as_ref().unwrap_or(&now), &now, snapshot).into();
         self.last = Some(now);
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
+        let words = ctx.props().language.words();
         let on_copied = ctx.props().on_notice.reform(|copied| match copied {
-            Copied::Yes => words().copied(),
-            Copied::OnlySelected => words().selected(),
+            Copied::Yes => words.copied(),
+            Copied::OnlySelected => words.selected(),
         });
         let copy = move |_| {
             let on_copied = on_copied.clone();
             clipboard::copy_field(FIELD, move |copied| on_copied.emit(copied));
         };
-        let (label, rows) = (words().statistics(), self.text.lines().count().to_string());
+        let (label, rows) = (words.statistics(), self.text.lines().count().to_string());
         html! {
             <aside class="statistics" aria-label={label}>
                 <textarea id={FIELD} readonly=true {rows} value={&self.text} aria-label={label} />
                 <div class="row">
-                    <button onclick={copy}>{ words().copy() }</button>
-                    <button onclick={&ctx.props().on_close}>{ words().close() }</button>
+                    <button onclick={copy}>{ words.copy() }</button>
+                    <button onclick={&ctx.props().on_close}>{ words.close() }</button>
                 </div>
             </aside>
         }

@@ -18,12 +18,13 @@ use crate::components::{
 };
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, GameMenu, Join, Lobby};
-use crate::text::{self, Failure, Remedy, words};
+use crate::text::{self, Failure, Remedy, Words};
 use crate::view_model::{self, Company, Page};
 
 impl GamePage {
     /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
     pub(super) fn draw(&self, ctx: &Context<Self>) -> Html {
+        let words = ctx.props().language.words();
         if self.plays_meanwhile {
             return self.practice_meanwhile(ctx);
         }
@@ -33,13 +34,13 @@ impl GamePage {
             && snapshot.is_some_and(|it| view_model::takes_presses(it));
         let (code, door) = (self.door.code(), self.door.switch());
         let caveats =
-            self.entry.playing().and_then(|it| text::caveats(snapshot?, it.shown().reach()));
+            self.entry.playing().and_then(|it| text::caveats(words, snapshot?, it.shown().reach()));
         let room = Rc::new(Room { code, door, caveats, notice: self.notices.latest_toast() });
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
                 <p class={classes!("offline", props.is_display.then_some("on-tv"))} role="status">
-                    <Lasting warning={is_offline.then(|| words().no_network())} />
+                    <Lasting warning={is_offline.then(|| words.no_network())} />
                 </p>
                 { self.question(ctx).unwrap_or_default() }
                 <ContextProvider<Rc<Room>> context={room}>
@@ -53,11 +54,11 @@ impl GamePage {
                         on_choice={&props.on_preference} />
                 } else {
                     <p class="elsewhere" role="alert">
-                        <Lasting warning={presses_are_lost.then(|| words().keys_go_elsewhere())} />
+                        <Lasting warning={presses_are_lost.then(|| words.keys_go_elsewhere())} />
                     </p>
                     { self.notices.view_announcement() }
                     if props.statistics {
-                        <StatisticsPanel snapshot={snapshot.cloned()}
+                        <StatisticsPanel language={props.language} snapshot={snapshot.cloned()}
                             meter={self.entry.playing().map(|it| it.driver().meter())}
                             on_notice={ctx.link().callback(|text| Msg::Notices(notices::Msg::Toast(text)))}
                             on_close={props.on_preference.reform(|_| Preference::Statistics(false))} />
@@ -88,26 +89,25 @@ impl GamePage {
 
     /// The question whether the player leaves the match, or else whether somebody who knocks is let in.
     fn question(&self, ctx: &Context<Self>) -> Option<Html> {
+        let words = ctx.props().language.words();
         let link = ctx.link();
         if self.guards.as_ref()?.asks_to_leave() {
-            let stay = (words().stay(), link.callback(|_| Msg::AskToLeave(false)));
-            let leave = (words().leave(), link.callback(|_| Msg::Control(Control::Leave)));
-            return Some(question(words().leave_the_match().into(), [stay, leave]));
+            let stay = (words.stay(), link.callback(|_| Msg::AskToLeave(false)));
+            let leave = (words.leave(), link.callback(|_| Msg::Control(Control::Leave)));
+            return Some(question(words.leave_the_match().into(), [stay, leave]));
         }
         let Knock { number, name, more } = self.door.question(self.entry.page())?;
-        let mut asked = text::fill(words().knocks(), &[&name]);
+        let mut asked = text::fill(words.knocks(), &[&name]);
         if more > 0 {
             asked += &format!(" (+{more})");
         }
         let answer =
             |admits| link.callback(move |_| Msg::Door(door::Msg::Answer { number, admits }));
-        Some(question(
-            asked,
-            [(words().let_in(), answer(true)), (words().not_now(), answer(false))],
-        ))
+        Some(question(asked, [(words.let_in(), answer(true)), (words.not_now(), answer(false))]))
     }
 
     fn menu(&self, ctx: &Context<Self>) -> Html {
+        let words = ctx.props().language.words();
         let (props, page) = (ctx.props(), self.entry.page().heading_of());
         let entries = match self.entry.snapshot() {
             _ if matches!(page, Page::Connecting | Page::Failure) => Html::default(),
@@ -118,9 +118,9 @@ impl GamePage {
             }
             _ => html! {
                 <div class="entries">
-                    <button onclick={props.on_start.reform(|_| person::suggestion())}>{ friends_label(props) }</button>
+                    <button onclick={props.on_start.reform(|_| person::suggestion())}>{ friends_label(words, props) }</button>
                     if props.lobby.is_none() {
-                        <button class="alarm" onclick={props.on_leave.reform(|_| ())}>{ words().leave() }</button>
+                        <button class="alarm" onclick={props.on_leave.reform(|_| ())}>{ words.leave() }</button>
                     }
                 </div>
             },
@@ -129,40 +129,44 @@ impl GamePage {
             <Preferences sounds={preferences::wants_sounds()} extra_keys={preferences::wants_extra_keys()}
                 statistics={props.statistics} on_choice={&props.on_preference} />
         };
-        menu(page.name(), html! { <>{ entries }{ preferences }</> })
+        menu(words, page.name(), html! { <>{ entries }{ preferences }</> })
     }
 
     fn content(&self, ctx: &Context<Self>) -> Html {
+        let words = ctx.props().language.words();
         let failure = match self.entry.state() {
             State::CheckingTab(_) | State::Stranger => {
-                return connecting(words().checking_tab());
+                return connecting(words.checking_tab());
             }
-            State::OpeningKey => return connecting(words().reaching_server()),
+            State::OpeningKey => return connecting(words.reaching_server()),
             State::Challenged(ghost) => {
                 let name = text::isolated(&ghost.profile().name);
                 return html! {
-                    <Join title={text::fill(words().challenges_you(), &[&name])} colour={ghost.profile().colour}
-                        dare={text::challenged(&name, ghost.balanced())}>
-                        <NameForm suggestion={person::suggestion()} label={words().start_challenge()}
+                    <Join title={text::fill(words.challenges_you(), &[&name])} colour={ghost.profile().colour}
+                        dare={text::challenged(words, &name, ghost.balanced())}>
+                        <NameForm suggestion={person::suggestion()} label={words.start_challenge()}
                             on_submit={ctx.link().callback(|it| Msg::Entry(entry::Msg::ChallengeAccepted(it)))} />
                     </Join>
                 };
             }
             State::Playing(playing) => {
                 return match playing.shown().snapshot() {
-                    None => connecting(words().reaching_server()),
+                    None => connecting(words.reaching_server()),
                     Some(snapshot) => self.page(ctx, snapshot, playing),
                 };
             }
-            State::Keyless => text::failure(Ending::ServerUnreachable, self.surroundings.is_online),
-            State::Elsewhere => text::failure(Ending::Replaced, self.surroundings.is_online),
-            State::Unreadable => text::unreadable_challenge(),
+            State::Keyless => {
+                text::failure(words, Ending::ServerUnreachable, self.surroundings.is_online)
+            }
+            State::Elsewhere => text::failure(words, Ending::Replaced, self.surroundings.is_online),
+            State::Unreadable => text::unreadable_challenge(words),
         };
         page_of_failure(ctx, failure)
     }
 
     /// The page of a running session.
     fn page(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>, playing: &Playing) -> Html {
+        let words = ctx.props().language.words();
         let reach = playing.shown().reach();
         let is_shared = ctx.props().is_display || playing.shown().company() == Company::Partner;
         match playing.shown().page() {
@@ -171,18 +175,23 @@ impl GamePage {
                     reaction_switch={reactions(ctx)} on_control={ctx.link().callback(Msg::Control)}
                     on_press={playing.driver().on_press()} on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
             },
-            Page::Connecting if !self.surroundings.is_online => connecting(words().no_network()),
+            Page::Connecting if !self.surroundings.is_online => connecting(words.no_network()),
             Page::Connecting if snapshot.connection == Connection::HostAbsent => {
                 let on_cancel = ctx.props().on_leave.reform(|_| ());
-                html! { <Connecting status={words().awaiting_host()} {on_cancel} /> }
+                html! { <Connecting status={words.awaiting_host()} {on_cancel} /> }
             }
-            Page::Connecting => connecting(text::waiting_for(snapshot.connection)),
+            Page::Connecting => connecting(text::waiting_for(words, snapshot.connection)),
             Page::Failure if reach.lacks_web_rtc(snapshot) => {
-                page_of_failure(ctx, text::no_web_rtc())
+                page_of_failure(ctx, text::no_web_rtc(words))
             }
             Page::Failure => page_of_failure(
                 ctx,
-                text::failure_of(snapshot.connection, self.surroundings.is_online, reach.obstacle),
+                text::failure_of(
+                    words,
+                    snapshot.connection,
+                    self.surroundings.is_online,
+                    reach.obstacle,
+                ),
             ),
             // The player has left, and the landing page follows.
             Page::Landing => Html::default(),
@@ -216,11 +225,12 @@ fn question(asked: String, answers: [(&'static str, Callback<MouseEvent>); 2]) -
 
 /// The offer to turn the sounds on, while it is due.
 fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
+    let words = ctx.props().language.words();
     let onclick = ctx.props().on_preference.reform(|_| Preference::Sounds(true));
     preferences::is_sound_offer_due().then(|| {
         html! {
             <button type="button" class="offer" {onclick}>
-                { icon::icon(icon::LOUD) }<span>{ words().sound_on() }</span>
+                { icon::icon(icon::LOUD) }<span>{ words.sound_on() }</span>
             </button>
         }
     })
@@ -228,13 +238,14 @@ fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
 
 /// The switch for the reactions of others.
 pub(super) fn reactions(ctx: &Context<GamePage>) -> Html {
+    let words = ctx.props().language.words();
     let on_change = ctx.props().on_preference.reform(Preference::Reactions);
-    html! { <Checkbox label={words().show_reactions()} checked={preferences::wants_reactions()} {on_change} /> }
+    html! { <Checkbox label={words.show_reactions()} checked={preferences::wants_reactions()} {on_change} /> }
 }
 
 /// The label of the button that leads from a practice to a game with people.
-pub(super) fn friends_label(props: &GamePageProps) -> &'static str {
-    if props.lobby.is_some() { words().back_to_lobby() } else { words().play_with_friends() }
+pub(super) fn friends_label(words: &Words, props: &GamePageProps) -> &'static str {
+    if props.lobby.is_some() { words.back_to_lobby() } else { words.play_with_friends() }
 }
 
 fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::browser::{clock, random};
 use crate::driver::DoorDriver;
 use crate::memory::last_game;
-use crate::text::{Language, words};
+use crate::text::Language;
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct WayBackProps {
@@ -44,11 +44,12 @@ impl Component for WayBack {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
+        let words = ctx.props().language.words();
         let Some((invitation, ref finder)) = self.game else { return Html::default() };
         let onclick = ctx.props().on_resume.reform(move |_| invitation);
         html! {
             if finder.side().code().is_some() || last_game::was_hosted_here(invitation.game) {
-                <button class="yes" {onclick}>{ words().back_to_game() }</button>
+                <button class="yes" {onclick}>{ words.back_to_game() }</button>
             }
         }
     }

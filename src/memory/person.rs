@@ -23,10 +23,11 @@ const RECENT_KEY: &str = "seesaw.recent-scores";
 /// The profile that this person had last; a suggested name and a random colour if there is none.
 #[must_use]
 pub(crate) fn suggestion() -> Profile {
+    let words = text::current_language().words();
     let name = Memory::Person.load(NAME_KEY).and_then(|text| Name::clean(&text).ok());
     let colour = Memory::Person.load(COLOUR_KEY).and_then(|text| text.parse::<u8>().ok());
     Profile::new(
-        name.unwrap_or_else(|| text::suggested_name(random::bits())),
+        name.unwrap_or_else(|| text::suggested_name(words, random::bits())),
         Colour::from(colour.unwrap_or_else(|| random::bits().to_be_bytes()[0])),
     )
 }

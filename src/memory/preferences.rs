@@ -131,7 +131,7 @@ fn set_language(language: &'static Language, done: impl FnOnce() + 'static) {
         }
         // The person may have chosen another language while the texts were loading.
         if chosen_language().is_none_or(|chosen| chosen == language) {
-            text::use_language(language);
+            text::set_language(language);
             language::mark_page(text::current_language().code);
         }
         done();

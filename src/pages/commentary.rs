@@ -7,30 +7,30 @@ use protocol::delta::Participation;
 use yew::prelude::*;
 
 use crate::components::keycaps;
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::{self, Lesson, Penalty};
 
-pub(super) fn commentary(snapshot: &Snapshot, penalty: Penalty) -> Html {
+pub(super) fn commentary(words: &Words, snapshot: &Snapshot, penalty: Penalty) -> Html {
     let me = snapshot.player(snapshot.me);
     let plays = me.is_some_and(|me| me.plays);
     let is_swapped = view_model::is_swapped(snapshot);
     let is_red = snapshot.light().is_some_and(|signal| signal.light == Light::Red);
     let line = match snapshot.phase {
         _ if me.is_some_and(|me| me.participation == Participation::Spectator) => {
-            words().you_chose_to_watch().into()
+            words.you_chose_to_watch().into()
         }
         _ if !plays && snapshot.round >= snapshot.settings.rounds() => {
-            words().you_watch_the_last().into()
+            words.you_watch_the_last().into()
         }
-        _ if !plays => words().you_watch().into(),
-        _ if snapshot.starts_late => html! { <strong>{ words().you_start_late() }</strong> },
-        _ if is_red => html! { <strong class="alarm">{ words().stop() }</strong> },
-        _ if penalty.is_held => html! { <strong class="alarm">{ words().held_back() }</strong> },
+        _ if !plays => words.you_watch().into(),
+        _ if snapshot.starts_late => html! { <strong>{ words.you_start_late() }</strong> },
+        _ if is_red => html! { <strong class="alarm">{ words.stop() }</strong> },
+        _ if penalty.is_held => html! { <strong class="alarm">{ words.held_back() }</strong> },
         Phase::Playing { .. } if me.is_some_and(|me| me.positive + me.negative == 0) => {
-            html! { <strong>{ words().go() }</strong> }
+            html! { <strong>{ words.go() }</strong> }
         }
-        Phase::Playing { .. } => playing(snapshot, is_swapped),
-        Phase::Countdown { .. } => keycaps(words().wait_for_go()),
+        Phase::Playing { .. } => playing(words, snapshot, is_swapped),
+        Phase::Countdown { .. } => keycaps(words.wait_for_go()),
         _ => Html::default(),
     };
     let missing = view_model::missing_side(snapshot).map(|side| match side {
@@ -43,18 +43,19 @@ pub(super) fn commentary(snapshot: &Snapshot, penalty: Penalty) -> Html {
     }
 }
 
-fn playing(snapshot: &Snapshot, is_swapped: bool) -> Html {
+fn playing(words: &Words, snapshot: &Snapshot, is_swapped: bool) -> Html {
     if let Some(side) = view_model::missing_side(snapshot) {
         if snapshot.player(snapshot.me).is_some_and(|me| me.balanced == 0) {
-            return keycaps(&text::lesson(Lesson::ScoreStaysZero(side)));
+            return keycaps(&text::lesson(words, Lesson::ScoreStaysZero(side)));
         }
-        let word = if side == Direction::Left { words().left() } else { words().right() };
+        let word = if side == Direction::Left { words.left() } else { words.right() };
         return html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ word }</strong> };
     }
-    let place = text::team_scores(snapshot).or_else(|| text::place_in_a_line(snapshot));
+    let place =
+        text::team_scores(words, snapshot).or_else(|| text::place_in_a_line(words, snapshot));
     match place {
-        _ if is_swapped => html! { <strong>{ words().sides_swapped() }</strong> },
+        _ if is_swapped => html! { <strong>{ words.sides_swapped() }</strong> },
         Some(place) if !view_model::is_blind(snapshot) => place.into(),
-        _ => keycaps(words().tagline()),
+        _ => keycaps(words.tagline()),
     }
 }

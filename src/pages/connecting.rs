@@ -4,8 +4,7 @@ use protocol::delta::Colour;
 use protocol::join_code::JoinCode;
 use yew::prelude::*;
 
-use crate::components::{Frame, PlainSeesaw, Rider, use_language, use_wake_lock};
-use crate::text::words;
+use crate::components::{Frame, PlainSeesaw, Rider, use_wake_lock, use_words};
 use crate::view_model::{Mood, Page};
 
 #[derive(PartialEq, Properties)]
@@ -20,15 +19,15 @@ pub(crate) struct ConnectingProps {
 /// The page before there is a snapshot to show.
 #[component]
 pub(crate) fn Connecting(ConnectingProps { status, on_cancel }: &ConnectingProps) -> Html {
-    use_language();
+    let words = use_words();
     use_wake_lock(on_cancel.is_some());
     html! {
         <Frame page={Page::Connecting}>
             <PlainSeesaw />
-            <h1 tabindex="-1">{ words().connecting() }</h1>
+            <h1 tabindex="-1">{ words.connecting() }</h1>
             <p class="waiting" role="status">{ *status }</p>
             if let Some(onclick) = on_cancel {
-                <button class="quiet" {onclick}>{ words().cancel() }</button>
+                <button class="quiet" {onclick}>{ words.cancel() }</button>
             }
         </Frame>
     }
@@ -50,15 +49,15 @@ pub struct KnockingProps {
 /// The page of a person who waits to be let into a game. It keeps the screen on.
 #[component]
 pub fn Knocking(props: &KnockingProps) -> Html {
-    use_language();
+    let words = use_words();
     use_wake_lock(true);
-    let status = if props.is_heard { words().host_decides() } else { words().finding_host() };
+    let status = if props.is_heard { words.host_decides() } else { words.finding_host() };
     html! {
         <Frame page={Page::Connecting}>
             <PlainSeesaw rider={Rider::at_rest(props.colour, Mood::Calm)} />
             <h1 class="code" tabindex="-1">{ props.code.grouped() }</h1>
             <p class="waiting" role="status">{ status }</p>
-            <button class="quiet" onclick={&props.on_cancel}>{ words().cancel() }</button>
+            <button class="quiet" onclick={&props.on_cancel}>{ words.cancel() }</button>
         </Frame>
     }
 }

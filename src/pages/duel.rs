@@ -5,8 +5,8 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::prelude::*;
 
-use crate::components::{Paddles, Stage, keycaps, stage, use_canvas, use_language};
-use crate::text::{self, words};
+use crate::components::{Paddles, Stage, keycaps, stage, use_canvas, use_words};
+use crate::text::{self, Words};
 use crate::view_model::stage::Part;
 use crate::view_model::{self, Duellist, Press, Seat};
 
@@ -21,16 +21,16 @@ pub(crate) struct DuelProps {
 /// The two halves, with the clock between them. The match starts when both players have pressed both sides.
 #[component]
 pub(crate) fn Duel(DuelProps { snapshot, stage, on_press }: &DuelProps) -> Html {
-    use_language();
+    let words = use_words();
     let canvas = use_canvas(stage);
     let title = match snapshot.phase {
-        Phase::Lobby => words().duel_start().into(),
-        Phase::Countdown { .. } => words().get_ready().into(),
-        _ => text::round_of(snapshot),
+        Phase::Lobby => words.duel_start().into(),
+        Phase::Countdown { .. } => words.get_ready().into(),
+        _ => text::round_of(words, snapshot),
     };
     let clock = match snapshot.phase {
-        Phase::Countdown { left } => Some((words().countdown(), view_model::count(left))),
-        Phase::Playing { left } => Some((words().time_left(), view_model::seconds(left))),
+        Phase::Countdown { left } => Some((words.countdown(), view_model::count(left))),
+        Phase::Playing { left } => Some((words.time_left(), view_model::seconds(left))),
         _ => None,
     };
     // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
@@ -45,14 +45,14 @@ pub(crate) fn Duel(DuelProps { snapshot, stage, on_press }: &DuelProps) -> Html 
                             <strong role="timer" aria-label={label}>{ seconds }</strong>
                         }
                     </div>
-                    { for Seat::ALL.map(|seat| half(snapshot, seat, &on_press[seat as usize])) }
+                    { for Seat::ALL.map(|seat| half(words, snapshot, seat, &on_press[seat as usize])) }
                 </div>
             </main>
         </div>
     }
 }
 
-fn half(snapshot: &Snapshot, seat: Seat, on_press: &Callback<Press>) -> Html {
+fn half(words: &Words, snapshot: &Snapshot, seat: Seat, on_press: &Callback<Press>) -> Html {
     let Some(player) = seat.player(snapshot) else { return Html::default() };
     let Duellist { balance, is_ready, .. } = Duellist::of(player, snapshot);
     html! {
@@ -61,14 +61,14 @@ fn half(snapshot: &Snapshot, seat: Seat, on_press: &Callback<Press>) -> Html {
             <h2>
                 <span class="name">{ player.name.as_str() }</span>
                 if is_ready {
-                    <span class="ready">{ words().is_ready() }</span>
+                    <span class="ready">{ words.is_ready() }</span>
                 } else if snapshot.phase != Phase::Lobby {
                     { stage::score(player) }
                 }
             </h2>
             { stage::counts(balance) }
-            { stage::seesaw(Part::Duellist(player.id)) }
-            <p class="hint">{ keycaps(words().duel_keys()[seat as usize]) }</p>
+            { stage::seesaw(words, Part::Duellist(player.id)) }
+            <p class="hint">{ keycaps(words.duel_keys()[seat as usize]) }</p>
             <Paddles {on_press} />
         </section>
     }

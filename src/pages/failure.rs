@@ -3,7 +3,7 @@
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{Frame, PlainSeesaw, Rider, use_language};
+use crate::components::{Frame, PlainSeesaw, Rider, use_words};
 use crate::text::{Failure, Remedy};
 use crate::view_model::{Balance, Mood, PRACTICE_LINK, Page};
 
@@ -19,12 +19,14 @@ pub(crate) struct FailurePageProps {
 /// Shows what happened, and a button or link for each remedy.
 #[component]
 pub(crate) fn FailurePage(FailurePageProps { failure, on_remedy }: &FailurePageProps) -> Html {
-    use_language();
+    let words = use_words();
     let Failure { problem, remedies } = failure;
     let remedy = |&remedy: &Remedy| match remedy {
-        Remedy::Practise => html! { <a class="button" href={PRACTICE_LINK}>{ remedy.label() }</a> },
+        Remedy::Practise => {
+            html! { <a class="button" href={PRACTICE_LINK}>{ remedy.label(words) }</a> }
+        }
         _ => {
-            html! { <button onclick={on_remedy.reform(move |_| remedy)}>{ remedy.label() }</button> }
+            html! { <button onclick={on_remedy.reform(move |_| remedy)}>{ remedy.label(words) }</button> }
         }
     };
     html! {

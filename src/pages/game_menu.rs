@@ -8,8 +8,8 @@ use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use super::parts::{end_match, profile};
-use crate::components::{Checkbox, GameCode, NameForm, Sheet, use_language};
-use crate::text::{self, words};
+use crate::components::{Checkbox, GameCode, NameForm, Sheet, use_words};
+use crate::text::{self, Words};
 use crate::view_model::{self, Page, taken_colours};
 
 #[derive(PartialEq, Properties)]
@@ -26,7 +26,7 @@ pub(crate) struct GameMenuProps {
 /// The entries of a game with people. A round has only the invitation and the way out.
 #[component]
 pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
-    use_language();
+    let words = use_words();
     let GameMenuProps { snapshot, invitation, reaction_switch, on_control } = props;
     let page = Page::of(snapshot).heading_of();
     let is_host = snapshot.is_host();
@@ -41,53 +41,58 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
                 <GameCode />
                 { invitation.clone() }
                 if is_host {
-                    <Checkbox label={words().close_door()} checked={snapshot.door_closed}
+                    <Checkbox label={words.close_door()} checked={snapshot.door_closed}
                         on_change={on_control.reform(Control::CloseDoor)} />
                 }
             }
             if let Some(profile) = profile(snapshot) {
                 if page == Page::Lobby {
-                    <Sheet name={words().change_profile()}>
+                    <Sheet name={words.change_profile()}>
                         // If the player had to take another colour, the form starts again.
-                        <NameForm key={u8::from(profile.colour)} suggestion={profile.clone()} label={words().save()}
+                        <NameForm key={u8::from(profile.colour)} suggestion={profile.clone()} label={words.save()}
                             taken={taken_colours(snapshot)} on_submit={on_control.reform(Control::Profile)} />
                     </Sheet>
                 }
                 if page != Page::Playing {
-                    { watch_instead(profile, on_control) }
+                    { watch_instead(words, profile, on_control) }
                     { reaction_switch.clone() }
                 }
             }
             if is_host && page == Page::Lobby {
-                <div class="managed">{ for others.map(|player| manage(snapshot, player, on_control)) }</div>
+                <div class="managed">{ for others.map(|player| manage(words, snapshot, player, on_control)) }</div>
             }
-            if can_end { { end_match(on_control) } }
-            <button class="alarm" onclick={on_control.reform(|_| Control::Leave)}>{ words().leave() }</button>
+            if can_end { { end_match(words, on_control) } }
+            <button class="alarm" onclick={on_control.reform(|_| Control::Leave)}>{ words.leave() }</button>
         </div>
     }
 }
 
-fn watch_instead(profile: Profile, on_control: &Callback<Control>) -> Html {
+fn watch_instead(words: &Words, profile: Profile, on_control: &Callback<Control>) -> Html {
     let checked = profile.participation == Participation::Spectator;
     let on_change = on_control.reform(move |watches| {
         let participation = if watches { Participation::Spectator } else { Participation::Player };
         Control::Profile(Profile { participation, ..profile.clone() })
     });
-    html! { <Checkbox label={words().watch_instead()} {checked} {on_change} /> }
+    html! { <Checkbox label={words.watch_instead()} {checked} {on_change} /> }
 }
 
 /// The sheet in which the host hands over to a player, or removes it.
-fn manage(snapshot: &Snapshot, player: &PlayerSnapshot, on_control: &Callback<Control>) -> Html {
+fn manage(
+    words: &Words,
+    snapshot: &Snapshot,
+    player: &PlayerSnapshot,
+    on_control: &Callback<Control>,
+) -> Html {
     let id = player.id;
     let on_remove = on_control.reform(move |_| Control::Remove(id));
     html! {
         // The key keeps an open sheet from becoming another player's.
         <div key={id.to_bits()}>
-            <Sheet name={text::fill(words().manage(), &[&text::name(snapshot, player)])}>
+            <Sheet name={text::fill(words.manage(), &[&text::name(words, snapshot, player)])}>
                 <form class="entries" method="dialog">
-                    <button onclick={on_control.reform(move |_| Control::HandOver(id))}>{ words().make_host() }</button>
-                    <button class="alarm" onclick={on_remove}>{ words().remove_now() }</button>
-                    <p class="hint">{ words().removal_hint() }</p>
+                    <button onclick={on_control.reform(move |_| Control::HandOver(id))}>{ words.make_host() }</button>
+                    <button class="alarm" onclick={on_remove}>{ words.remove_now() }</button>
+                    <p class="hint">{ words.removal_hint() }</p>
                 </form>
             </Sheet>
         </div>

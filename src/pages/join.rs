@@ -3,8 +3,7 @@
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{Frame, PlainSeesaw, Rider, keycaps, use_language};
-use crate::text::words;
+use crate::components::{Frame, PlainSeesaw, Rider, keycaps, use_words};
 use crate::view_model::{Mood, Page};
 
 #[derive(PartialEq, Properties)]
@@ -28,7 +27,7 @@ pub(crate) struct JoinProps {
 /// The rule of the game, and the form.
 #[component]
 pub(crate) fn Join(props: &JoinProps) -> Html {
-    use_language();
+    let words = use_words();
     let JoinProps { title, colour, dare, hint, on_continue, children } = props;
     html! {
         <Frame page={Page::Join}>
@@ -37,15 +36,15 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
                 <PlainSeesaw rider={Rider::at_rest(*colour, Mood::Glad)} />
                 if let Some(dare) = dare {
                     <p class="tagline">{ dare }</p>
-                    <p class="hint">{ keycaps(words().what_follows()) }{ " " }{ words().smaller_counts() }</p>
+                    <p class="hint">{ keycaps(words.what_follows()) }{ " " }{ words.smaller_counts() }</p>
                 } else {
-                    <p class="tagline">{ keycaps(words().what_follows()) }</p>
+                    <p class="tagline">{ keycaps(words.what_follows()) }</p>
                 }
             </div>
             <div class="actions">
                 <p class="hint" role="status">{ *hint }</p>
                 if let Some(onclick) = on_continue {
-                    <button class="primary" {onclick}>{ words().continue_here() }</button>
+                    <button class="primary" {onclick}>{ words.continue_here() }</button>
                 }
                 { children.clone() }
             </div>

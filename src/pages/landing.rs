@@ -3,8 +3,8 @@
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_language};
-use crate::text::{self, words};
+use crate::components::{Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_words};
+use crate::text;
 use crate::view_model::{DUEL_LINK, LAB_LINK, Lesson, Mood, Page, Press, Trial};
 
 #[derive(PartialEq, Properties)]
@@ -27,7 +27,7 @@ pub(crate) struct LandingProps {
 /// The page at an address without a game. `index.html` has a copy of it, which is shown until the app has arrived.
 #[component]
 pub(crate) fn Landing(props: &LandingProps) -> Html {
-    use_language();
+    let words = use_words();
     let &LandingProps { trial, colour, best, .. } = props;
     let is_in_form = use_state_eq(|| false);
     let on_focus = |is_in| {
@@ -39,29 +39,29 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
     html! {
         <Frame page={Page::Landing}>
             <div class="hero" data-tried={(lesson != Lesson::Rule).then_some("")}>
-                <h1 tabindex="-1">{ words().title() }</h1>
+                <h1 tabindex="-1">{ words.title() }</h1>
                 <PlainSeesaw balance={trial.balance()} rider={Rider { colour, mood, presses: trial.presses() }} />
                 <p class="tagline" role="status">
                     if *is_in_form {
-                        <span class="for-keys">{ keycaps(words().leave_the_form()) }</span>
+                        <span class="for-keys">{ keycaps(words.leave_the_form()) }</span>
                     }
-                    <span>{ keycaps(&text::lesson(lesson)) }</span>
+                    <span>{ keycaps(&text::lesson(words, lesson)) }</span>
                 </p>
                 <Paddles on_press={&props.on_press} />
             </div>
             <div class="actions" onfocusin={on_focus(true)} onfocusout={on_focus(false)}>
                 <div class="corner">
                     { props.way_back.clone() }
-                    <p class="best">{ best.map(|best| text::fill_in(words().your_best(), &[], &[best])) }</p>
+                    <p class="best">{ best.map(|best| text::fill_in(words.your_best(), &[], &[best])) }</p>
                 </div>
                 { props.form.clone() }
                 <div class="links">
-                    <a href={DUEL_LINK}>{ words().two_players() }</a>
-                    <Sheet name={words().tv()} button_class="quiet">{ props.tv.clone() }</Sheet>
-                    <a href={LAB_LINK}>{ words().how_it_works() }</a>
+                    <a href={DUEL_LINK}>{ words.two_players() }</a>
+                    <Sheet name={words.tv()} button_class="quiet">{ props.tv.clone() }</Sheet>
+                    <a href={LAB_LINK}>{ words.how_it_works() }</a>
                 </div>
                 // `static/counter.js` fills this in where the server has a world counter.
-                <seesaw-world text={words().world()} />
+                <seesaw-world text={words.world()} />
             </div>
         </Frame>
     }

@@ -9,9 +9,9 @@ use yew::prelude::*;
 use super::parts::{MainAction, Waiting, profile, trouble};
 use crate::components::{
     Checkbox, Crowd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, icon, keycaps,
-    party_card, show_sheet, use_language,
+    party_card, show_sheet, use_words,
 };
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::{self, Balance, Page, Press};
 
 /// From this number of players on, the host is offered Party with one tap.
@@ -36,65 +36,65 @@ pub(crate) struct LobbyProps {
 /// The invitation, the players, the rules, the start of the match, and paddles to warm up.
 #[component]
 pub(crate) fn Lobby(props: &LobbyProps) -> Html {
-    use_language();
+    let words = use_words();
     let LobbyProps { snapshot, on_control, .. } = props;
     let is_alone = snapshot.start == StartGate::Alone;
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
     let dialog = use_node_ref();
     let invite = use_callback(dialog.clone(), |_, dialog| show_sheet(dialog));
-    let next = (!is_alone).then(|| (words().start(), Control::Start));
+    let next = (!is_alone).then(|| (words.start(), Control::Start));
     html! {
         <Frame page={Page::Lobby}>
-            <div class="said"><h1 tabindex="-1">{ words().lobby() }</h1></div>
+            <div class="said"><h1 tabindex="-1">{ words.lobby() }</h1></div>
             <div class="bar" data-alone={is_alone.then_some("")}>
                 <GameCode />
-                <Sheet name={words().invite()} class="unfolds invite" {dialog}>
+                <Sheet name={words.invite()} class="unfolds invite" {dialog}>
                     { props.invitation.clone() }
                 </Sheet>
                 { props.sound_offer.clone().unwrap_or_default() }
             </div>
-            { trouble(snapshot) }
+            { trouble(words, snapshot) }
             <Crowd {snapshot} />
             <div class="actions">
-                <p class="hint">{ text::matches_won(snapshot) }</p>
+                <p class="hint">{ text::matches_won(words, snapshot) }</p>
                 <Waiting {snapshot} />
                 <div class="rules-row">
-                    { rules(snapshot, on_control) }
-                    { team(snapshot, on_control).unwrap_or_default() }
+                    { rules(words, snapshot, on_control) }
+                    { team(words, snapshot, on_control).unwrap_or_default() }
                     if snapshot.players.len() > 1 {
                         <ReactionSheet switch={props.reaction_switch.clone()} {on_control} />
                     }
                 </div>
                 if is_alone && is_player {
                     <div class="alone">
-                        <button onclick={&props.on_bots}>{ words().bots_meanwhile() }</button>
-                        <button class="primary" aria-haspopup="dialog" onclick={invite}>{ words().invite_friends() }</button>
+                        <button onclick={&props.on_bots}>{ words.bots_meanwhile() }</button>
+                        <button class="primary" aria-haspopup="dialog" onclick={invite}>{ words.invite_friends() }</button>
                     </div>
                 } else {
                     <MainAction {snapshot} {next} {on_control} />
                 }
             </div>
-            { warm_up(snapshot, &props.on_press) }
+            { warm_up(words, snapshot, &props.on_press) }
         </Frame>
     }
 }
 
 /// The paddles, which move this player's character in the crowd. Nothing counts here.
-fn warm_up(snapshot: &Snapshot, on_press: &Callback<Press>) -> Html {
+fn warm_up(words: &Words, snapshot: &Snapshot, on_press: &Callback<Press>) -> Html {
     let Some(me) = snapshot.player(snapshot.me) else { return Html::default() };
     let hint = match Balance::of_warm_up(me.warm_up).counts {
-        None => words().warm_up().into(),
+        None => words.warm_up().into(),
         Some([left, right]) => {
-            text::fill_in(words().score_is_smaller(), &[], &[left, right, left.min(right)])
+            text::fill_in(words.score_is_smaller(), &[], &[left, right, left.min(right)])
         }
     };
     html! { <section class="warm-up"><p class="hint">{ keycaps(&hint) }</p><Paddles {on_press} /></section> }
 }
 
 /// A sentence about the rules, and for the host the ways to change them.
-fn rules(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
+fn rules(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
     let settings = snapshot.settings;
-    let sentence = html! { <p class="hint" role="status">{ text::settings(settings) }</p> };
+    let sentence = html! { <p class="hint" role="status">{ text::settings(words, settings) }</p> };
     if !snapshot.is_host() {
         return sentence;
     }
@@ -102,15 +102,15 @@ fn rules(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
     html! {
         <>
             if view_model::waited_for(snapshot).count() >= PARTY_FROM {
-                { party_card(settings, on_change) }
+                { party_card(words, settings, on_change) }
             } else {
                 { sentence }
             }
-            <Sheet name={words().settings()} icon={icon::SLIDERS}>
+            <Sheet name={words.settings()} icon={icon::SLIDERS}>
                 <SettingsForm {settings} {on_change}>
-                    <Checkbox label={words().close_door()} checked={snapshot.door_closed}
+                    <Checkbox label={words.close_door()} checked={snapshot.door_closed}
                         on_change={on_control.reform(Control::CloseDoor)} />
-                    <button onclick={on_control.reform(|_| Control::ReplaceLink)}>{ words().replace_link() }</button>
+                    <button onclick={on_control.reform(|_| Control::ReplaceLink)}>{ words.replace_link() }</button>
                 </SettingsForm>
             </Sheet>
         </>
@@ -118,10 +118,10 @@ fn rules(snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
 }
 
 /// The button that changes this player's team; `None` in a match without teams.
-fn team(snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
+fn team(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let team = snapshot.player(snapshot.me)?.team?;
     let other = if team == Team::Left { Team::Right } else { Team::Left };
     let control = Control::Profile(Profile { team: Some(other), ..profile(snapshot)? });
     let onclick = on_control.reform(move |_| control.clone());
-    Some(html! { <button class="team" {onclick}>{ words().change_team() }</button> })
+    Some(html! { <button class="team" {onclick}>{ words.change_team() }</button> })
 }

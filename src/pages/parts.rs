@@ -6,13 +6,13 @@ use game::{Control, Phase, Snapshot};
 use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
-use crate::components::{Lasting, SnapshotProps, keycaps, use_language};
-use crate::text::{self, words};
+use crate::components::{Lasting, SnapshotProps, keycaps, use_words};
+use crate::text::{self, Words};
 use crate::view_model;
 
 /// A message about the connection, if something is wrong with it.
-pub(super) fn trouble(snapshot: &Snapshot) -> Html {
-    html! { <p class="trouble" role="status"><Lasting warning={text::trouble(snapshot)} /></p> }
+pub(super) fn trouble(words: &Words, snapshot: &Snapshot) -> Html {
+    html! { <p class="trouble" role="status"><Lasting warning={text::trouble(words, snapshot)} /></p> }
 }
 
 /// This player's current profile; `None` before it is in the game.
@@ -25,10 +25,10 @@ pub(super) fn profile(snapshot: &Snapshot) -> Option<Profile> {
 /// What a pause waits for.
 #[component]
 pub(super) fn Waiting(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
-    use_language();
+    let words = use_words();
     // Screen readers would say each second of a countdown.
     let role = snapshot.next_in.is_none().then_some("status");
-    html! { <p class="waiting" {role}>{ text::waiting_in_pause(snapshot) }</p> }
+    html! { <p class="waiting" {role}>{ text::waiting_in_pause(words, snapshot) }</p> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -43,7 +43,7 @@ pub(super) struct MainActionProps {
 /// applies, a placeholder reserves the space.
 #[component]
 pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainActionProps) -> Html {
-    use_language();
+    let words = use_words();
     let voters = view_model::waited_for(snapshot).count();
     let me = view_model::waited_for(snapshot).find(|player| player.id == snapshot.me);
     let spectator = profile(snapshot).filter(|it| it.participation == Participation::Spectator);
@@ -56,7 +56,7 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
             <>
                 <button class="primary" aria-pressed={is_pressed} aria-keyshortcuts={shortcut} {onclick}>{ label }</button>
                 if shortcut.is_some() {
-                    { how_to_go_on(snapshot) }
+                    { how_to_go_on(words, snapshot) }
                 }
             </>
         }
@@ -64,38 +64,38 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
     let button = match (next, me, spectator) {
         (Some((label, control)), ..) if snapshot.is_host() => button(label, None, control.clone()),
         (_, Some(me), _) if voters > 1 => {
-            button(words().ready(), Some(me.ready), Control::Ready(!me.ready))
+            button(words.ready(), Some(me.ready), Control::Ready(!me.ready))
         }
         (.., Some(profile)) => {
             let player = Profile { participation: Participation::Player, ..profile };
-            button(words().join(), None, Control::Profile(player))
+            button(words.join(), None, Control::Profile(player))
         }
-        _ => html! { <p class="vacant">{ (voters < 2).then(|| words().waiting_for_player()) }</p> },
+        _ => html! { <p class="vacant">{ (voters < 2).then(|| words.waiting_for_player()) }</p> },
     };
     html! {
         <div class="main-action">
             { button }
             if snapshot.next_in.is_some() {
-                <button onclick={on_control.reform(|_| Control::Hold)}>{ words().pause() }</button>
+                <button onclick={on_control.reform(|_| Control::Hold)}>{ words.pause() }</button>
             }
         </div>
     }
 }
 
 /// Names the keys that press the button before it, which has `aria-keyshortcuts="Enter"`.
-pub(super) fn how_to_go_on(snapshot: &Snapshot) -> Html {
+pub(super) fn how_to_go_on(words: &Words, snapshot: &Snapshot) -> Html {
     let is_duel = snapshot.player(snapshot.me).is_none();
-    html! { <p class="onward hint">{ keycaps(words().how_to_go_on()[usize::from(is_duel)]) }</p> }
+    html! { <p class="onward hint">{ keycaps(words.how_to_go_on()[usize::from(is_duel)]) }</p> }
 }
 
 /// The host's action after a round's result. `None` if another round is due but fewer than two players remain.
-pub(super) fn after_result(snapshot: &Snapshot) -> Option<(&'static str, Control)> {
+pub(super) fn after_result(words: &Words, snapshot: &Snapshot) -> Option<(&'static str, Control)> {
     let Phase::Result { last, .. } = snapshot.phase else { return None };
-    let label = if last { words().to_the_podium() } else { words().next_round() };
+    let label = if last { words.to_the_podium() } else { words.next_round() };
     (last || view_model::waited_for(snapshot).count() > 1).then_some((label, Control::Next))
 }
 
 /// A button that ends the match, for its host.
-pub(super) fn end_match(on_control: &Callback<Control>) -> Html {
-    html! { <button onclick={on_control.reform(|_| Control::EndMatch)}>{ words().end_match() }</button> }
+pub(super) fn end_match(words: &Words, on_control: &Callback<Control>) -> Html {
+    html! { <button onclick={on_control.reform(|_| Control::EndMatch)}>{ words.end_match() }</button> }
 }

@@ -8,9 +8,9 @@ use yew::prelude::*;
 use super::parts::{MainAction, Waiting, trouble};
 use crate::components::{
     Caveats, Column, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards, confetti,
-    match_chart, steps, use_language,
+    match_chart, steps, use_words,
 };
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::Page;
 
 /// The awards that the page has room for. The sheet of the scores has all.
@@ -29,32 +29,32 @@ pub(crate) struct PodiumProps {
 /// The winners of the match and the next step; nothing outside of [`Phase::Podium`].
 #[component]
 pub(crate) fn Podium(props: &PodiumProps) -> Html {
-    use_language();
+    let words = use_words();
     let PodiumProps { snapshot, reaction_switch, challenge, on_control } = props;
     let Phase::Podium { .. } = &snapshot.phase else { return Html::default() };
     let is_online = reaction_switch.is_some();
-    let again = (words().play_again(), Control::Rematch(snapshot.settings));
+    let again = (words.play_again(), Control::Rematch(snapshot.settings));
     html! {
         <Frame page={Page::Podium}>
-            <div class="title"><h1 tabindex="-1">{ text::who_won(snapshot) }</h1></div>
-            { steps(snapshot) }
+            <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
+            { steps(words, snapshot) }
             <div class="verdict">
-                { trouble(snapshot) }
+                { trouble(words, snapshot) }
                 <Caveats />
-                if let Some((place, distance)) = text::own_place(snapshot) {
+                if let Some((place, distance)) = text::own_place(words, snapshot) {
                     <p class="outlook">{ place }</p>
                     <p class="summary">{ distance }</p>
                 }
-                <p class="hint">{ text::left_out(snapshot) }</p>
+                <p class="hint">{ text::left_out(words, snapshot) }</p>
             </div>
             <div class="actions">
                 <MainAction {snapshot} next={Some(again)} {on_control} />
                 if is_online {
-                    { party_offer(snapshot, on_control).unwrap_or_default() }
+                    { party_offer(words, snapshot, on_control).unwrap_or_default() }
                     <Waiting {snapshot} />
                 }
                 <div class="links">
-                    { numbers(snapshot) }
+                    { numbers(words, snapshot) }
                     { challenge.clone() }
                     if is_online && snapshot.is_host() {
                         <OtherRules {snapshot} {on_control} />
@@ -65,8 +65,8 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                 </div>
             </div>
             <div class="honours">
-                { awards(snapshot, AWARDS) }
-                <p class="hint">{ text::matches_won(snapshot) }</p>
+                { awards(words, snapshot, AWARDS) }
+                <p class="hint">{ text::matches_won(words, snapshot) }</p>
                 if is_online {
                     { count_for_world(snapshot) }
                 }
@@ -76,30 +76,30 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
     }
 }
 
-fn numbers(snapshot: &Rc<Snapshot>) -> Html {
+fn numbers(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
     // Between teams the points decide nothing.
     let columns: &[_] = match snapshot.teams {
         Some(_) => &[Column::Total],
         None => &[Column::Place, Column::Total, Column::Points],
     };
     html! {
-        <Sheet name={words().all_scores()} class="numbers" button_class="quiet">
-            <ScoreTable {snapshot} label={words().final_standings()} {columns} />
+        <Sheet name={words.all_scores()} class="numbers" button_class="quiet">
+            <ScoreTable {snapshot} label={words.final_standings()} {columns} />
             if snapshot.late > 0 {
-                <p class="why">{ text::fill_in(words().late(), &[], &[snapshot.late]) }</p>
+                <p class="why">{ text::fill_in(words.late(), &[], &[snapshot.late]) }</p>
             }
-            { awards(snapshot, usize::MAX) }
-            { match_chart(snapshot) }
+            { awards(words, snapshot, usize::MAX) }
+            { match_chart(words, snapshot) }
         </Sheet>
     }
 }
 
 /// After a one-sided classic match, offers the host a rematch with Party rules, which make it closer.
-fn party_offer(snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
+fn party_offer(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> Option<Html> {
     let is_due = snapshot.is_host() && !snapshot.settings.party() && snapshot.was_one_sided();
     let party = snapshot.settings.with_party(true);
     let onclick = on_control.reform(move |_| Control::Rematch(party));
-    is_due.then(|| html! { <button class="party" {onclick}>{ words().try_party() }</button> })
+    is_due.then(|| html! { <button class="party" {onclick}>{ words.try_party() }</button> })
 }
 
 /// An invisible element by which `static/counter.js` adds this player's presses to the world counter, once a match.

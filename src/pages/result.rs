@@ -8,9 +8,9 @@ use yew::prelude::*;
 use super::parts::{MainAction, Waiting, after_result, end_match, trouble};
 use crate::components::{
     Frame, ReactionSheet, ScoreTable, Sheet, Standing, Verdict, columns_of_result, confetti, dots,
-    facts, pouring, round_chart, use_language,
+    facts, pouring, round_chart, use_words,
 };
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::{self, Best, Page, Recording};
 
 #[derive(PartialEq, Properties)]
@@ -33,7 +33,7 @@ pub(crate) struct RoundResultProps {
 /// The winners, the match so far and the next step; nothing outside of [`Phase::Result`].
 #[component]
 pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
-    use_language();
+    let words = use_words();
     let RoundResultProps { snapshot, recording, reaction_switch, on_control, .. } = props;
     let Phase::Result { .. } = &snapshot.phase else { return Html::default() };
     // A page without the server has probably lost its own network while the others play on, so it can't end the match.
@@ -43,24 +43,24 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
     let feat = me.and_then(|me| view_model::feat(snapshot, me, props.best, props.fouls));
     html! {
         <Frame page={Page::Result}>
-            <div class="title"><h1 tabindex="-1">{ text::who_won(snapshot) }</h1>{ dots(snapshot) }</div>
+            <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
             { pouring(snapshot) }
-            <Verdict {snapshot} feat={feat.map(|feat| AttrValue::from(text::feat(feat)))}>
-                { trouble(snapshot) }
+            <Verdict {snapshot} feat={feat.map(|feat| AttrValue::from(text::feat(words, feat)))}>
+                { trouble(words, snapshot) }
                 if view_model::all_left(snapshot) {
                     <div class="trouble" role="alert">
-                        <p>{ words().all_left() }</p>
-                        { can_end.then(|| end_match(on_control)) }
+                        <p>{ words.all_left() }</p>
+                        { can_end.then(|| end_match(words, on_control)) }
                     </div>
                 }
             </Verdict>
             <div class="actions">
-                <MainAction {snapshot} next={after_result(snapshot)} {on_control} />
+                <MainAction {snapshot} next={after_result(words, snapshot)} {on_control} />
                 if reaction_switch.is_some() || snapshot.next_in.is_some() {
                     <Waiting {snapshot} />
                 }
                 <div class="links">
-                    { round_details(snapshot, recording) }
+                    { round_details(words, snapshot, recording) }
                     { props.children.clone() }
                     if let Some(switch) = reaction_switch {
                         <ReactionSheet switch={switch.clone()} {on_control} />
@@ -74,14 +74,14 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
 }
 
 /// The sheet with all numbers of a round.
-fn round_details(snapshot: &Rc<Snapshot>, recording: &Recording) -> Html {
+fn round_details(words: &Words, snapshot: &Rc<Snapshot>, recording: &Recording) -> Html {
     let Phase::Result { winners, last } = &snapshot.phase else { return Html::default() };
     html! {
-        <Sheet name={words().all_scores()} class="numbers" button_class="quiet">
-            <p class="why" data-pot={snapshot.pot.to_string()}>{ text::why(snapshot, winners) }</p>
-            <ScoreTable {snapshot} label={words().results()} columns={columns_of_result(snapshot, *last)} />
-            { facts(snapshot) }
-            { round_chart(snapshot, recording) }
+        <Sheet name={words.all_scores()} class="numbers" button_class="quiet">
+            <p class="why" data-pot={snapshot.pot.to_string()}>{ text::why(words, snapshot, winners) }</p>
+            <ScoreTable {snapshot} label={words.results()} columns={columns_of_result(snapshot, *last)} />
+            { facts(words, snapshot) }
+            { round_chart(words, snapshot, recording) }
         </Sheet>
     }
 }

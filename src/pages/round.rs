@@ -9,9 +9,9 @@ use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::{
     Clock, Paddles, Stage, TrafficLight, dots, is_announcing, keycaps, racetrack, stage,
-    taps_beside_paddles, use_canvas, use_language,
+    taps_beside_paddles, use_canvas, use_words,
 };
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::stage::Part;
 use crate::view_model::{self, Page, Penalty, Press, Race, Time};
 
@@ -32,24 +32,24 @@ pub(crate) struct RoundProps {
 pub(crate) fn Round(
     &RoundProps { ref snapshot, ref stage, penalty, ref on_press, is_solo }: &RoundProps,
 ) -> Html {
-    use_language();
+    let words = use_words();
     let canvas = use_canvas(stage);
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);
     let must_wait = snapshot.starts_late || penalty.is_held;
-    let is_start = matches!(time, Time::UntilStart(_)) && text::special(snapshot).is_none();
+    let is_start = matches!(time, Time::UntilStart(_)) && text::special(words, snapshot).is_none();
     // The thumbs come from the landing page, whose paddles are higher up.
     let onpointerdown = is_solo.then(|| taps_beside_paddles(on_press));
     // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
     let content = html! {
         <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")} {onpointerdown}>
             { canvas }
-            { title(snapshot, me.and_then(|me| text::team(me.team))) }
-            { trouble(snapshot) }
+            { title(words, snapshot, me.and_then(|me| text::team(words, me.team))) }
+            { trouble(words, snapshot) }
             <div class="board">
                 <p class="own">
                     if let Some(me) = me && !view_model::is_blind(snapshot) {
-                        { words().score() }
+                        { words.score() }
                         { stage::score(me) }
                     }
                 </p>
@@ -59,21 +59,21 @@ pub(crate) fn Round(
                     <Clock {time} />
                 }
                 if !is_solo {
-                    { stake(snapshot) }
+                    { stake(words, snapshot) }
                 }
             </div>
             { stage::sand() }
-            { racetrack(snapshot, stage.race()) }
+            { racetrack(words, snapshot, stage.race()) }
             <div class="play">
                 if let Some(signal) = snapshot.light() {
                     <TrafficLight light={signal.light} {must_wait} />
                 }
-                { stage::seesaw(Part::Seesaw) }
+                { stage::seesaw(words, Part::Seesaw) }
             </div>
             if is_start {
-                <div class="start"><h2>{ words().get_ready() }</h2><Clock {time} /></div>
+                <div class="start"><h2>{ words.get_ready() }</h2><Clock {time} /></div>
             }
-            { commentary(snapshot, penalty) }
+            { commentary(words, snapshot, penalty) }
             if me.is_some() {
                 <Paddles {on_press} />
             }
@@ -85,28 +85,28 @@ pub(crate) fn Round(
 
 /// A round on a big screen, which has no player of its own. The countdown is shown in front of the lanes, unless the
 /// rule of a special round is shown there.
-pub(super) fn round_on_tv(snapshot: &Snapshot, race: Race) -> Html {
+pub(super) fn round_on_tv(words: &Words, snapshot: &Snapshot, race: Race) -> Html {
     let time = Time::of(snapshot);
-    let is_start = matches!(time, Time::UntilStart(_)) && !is_announcing(snapshot);
+    let is_start = matches!(time, Time::UntilStart(_)) && !is_announcing(words, snapshot);
     html! {
         <>
             <div class="board">
-                { title(snapshot, None) }
+                { title(words, snapshot, None) }
                 if !is_start {
                     <Clock {time} />
                 }
-                { stake(snapshot) }
+                { stake(words, snapshot) }
                 if let Some(signal) = snapshot.light() {
                     <TrafficLight light={signal.light} />
                 }
             </div>
             { stage::sand() }
-            { racetrack(snapshot, race) }
+            { racetrack(words, snapshot, race) }
             if is_start {
                 <div class="start">
-                    <h2>{ words().get_ready() }</h2>
+                    <h2>{ words.get_ready() }</h2>
                     <Clock {time} />
-                    <p>{ keycaps(words().tagline()) }</p>
+                    <p>{ keycaps(words.tagline()) }</p>
                 </div>
             }
         </>
@@ -114,17 +114,17 @@ pub(super) fn round_on_tv(snapshot: &Snapshot, race: Race) -> Html {
 }
 
 /// The heading with the number of the round, and this player's team.
-fn title(snapshot: &Snapshot, team: Option<&str>) -> Html {
-    let mut round = text::round_of(snapshot);
+fn title(words: &Words, snapshot: &Snapshot, team: Option<&str>) -> Html {
+    let mut round = text::round_of(words, snapshot);
     round.extend(team.into_iter().flat_map(|team| [" · ", team]));
     html! { <div class="title"><h1 tabindex="-1">{ round }</h1>{ dots(snapshot) }</div> }
 }
 
 /// The pot, unless it is hidden or, between teams, decides nothing.
-fn stake(snapshot: &Snapshot) -> Html {
+fn stake(words: &Words, snapshot: &Snapshot) -> Html {
     html! {
         if !view_model::is_blind(snapshot) && snapshot.teams.is_none() {
-            { stage::pot(snapshot.pot) }
+            { stage::pot(words, snapshot.pot) }
         }
     }
 }

@@ -8,9 +8,9 @@ use yew::prelude::*;
 use super::parts::how_to_go_on;
 use crate::components::{
     Column, Frame, ScoreTable, Sheet, character, confetti_if, course_beside_best, facts, keycaps,
-    recent_scores, round_chart, use_language,
+    recent_scores, round_chart, use_words,
 };
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::{self, Achievement, Mood, Page, Progress, Recording};
 
 #[derive(PartialEq, Properties)]
@@ -31,7 +31,7 @@ pub(crate) struct SoloResultProps {
 /// The result; nothing outside of [`Phase::Result`].
 #[component]
 pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
-    use_language();
+    let words = use_words();
     let SoloResultProps { snapshot, recording, progress, .. } = props;
     let (Phase::Result { winners, .. }, Some(me)) = (&snapshot.phase, snapshot.player(snapshot.me))
     else {
@@ -45,10 +45,10 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
         _ => Mood::Glad,
     };
     let heading = match props.is_challenge {
-        true => text::won_alone(snapshot, winners),
-        false => text::against_best(progress),
+        true => text::won_alone(words, snapshot, winners),
+        false => text::against_best(words, progress),
     };
-    let place = text::place_in_a_line(snapshot).filter(|_| me.balanced > 0);
+    let place = text::place_in_a_line(words, snapshot).filter(|_| me.balanced > 0);
     html! {
         <Frame page={Page::Result}>
             <div class="solo" data-colour={u8::from(me.colour).to_string()}>
@@ -56,28 +56,28 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
                 <div class="own-score">
                     { character(me.colour, mood) }
                     <p>
-                        <span class="said">{ words().score() }{ " " }</span>
+                        <span class="said">{ words.score() }{ " " }</span>
                         <strong>{ me.balanced }</strong>
                         if let Achievement::NewBest(by) = achievement {
                             <b>{ format!("+{by}") }</b>
                         }
-                        <span class="best">{ text::best_before(progress) }</span>
+                        <span class="best">{ text::best_before(words, progress) }</span>
                     </p>
                 </div>
-                <p class="hint">{ place.unwrap_or_else(|| words().smaller_counts().into()) }</p>
-                { figures(snapshot, me, progress) }
+                <p class="hint">{ place.unwrap_or_else(|| words.smaller_counts().into()) }</p>
+                { figures(words, snapshot, me, progress) }
                 <div class="actions">
                     <button class="primary" aria-keyshortcuts="Enter" onclick={&props.on_again}>
-                        { words().play_again() }
+                        { words.play_again() }
                     </button>
-                    { how_to_go_on(snapshot) }
+                    { how_to_go_on(words, snapshot) }
                     <button onclick={&props.on_friends}>{ props.friends_label }</button>
                     <div class="links">
-                        { all_scores(snapshot, recording) }
+                        { all_scores(words, snapshot, recording) }
                         { props.challenge.clone() }
                     </div>
                 </div>
-                { course_beside_best(progress, snapshot.round_length().as_secs()) }
+                { course_beside_best(words, progress, snapshot.round_length().as_secs()) }
             </div>
             { confetti_if(celebrates) }
         </Frame>
@@ -85,29 +85,29 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
 }
 
 /// The pace, the presses without a partner, and the last scores.
-fn figures(snapshot: &Snapshot, me: &PlayerSnapshot, progress: &Progress) -> Html {
+fn figures(words: &Words, snapshot: &Snapshot, me: &PlayerSnapshot, progress: &Progress) -> Html {
     let pace = view_model::pace_tenths(me, snapshot.round_length());
     let wasted = match view_model::heavier_side(me) {
-        None => words().wasted()[0].into(),
-        Some(side) => text::fill(words().wasted()[1], &[text::arrow(side)]),
+        None => words.wasted()[0].into(),
+        Some(side) => text::fill(words.wasted()[1], &[text::arrow(side)]),
     };
     html! {
         <dl class="figures">
-            <div><dt>{ words().pace() }</dt><dd>{ text::decimal(pace) }</dd></div>
+            <div><dt>{ words.pace() }</dt><dd>{ text::decimal(words, pace) }</dd></div>
             <div><dt>{ keycaps(&wasted) }</dt><dd>{ me.value.unsigned_abs() }</dd></div>
-            <div><dt>{ words().last_scores() }</dt><dd>{ recent_scores(&progress.recent) }</dd></div>
+            <div><dt>{ words.last_scores() }</dt><dd>{ recent_scores(&progress.recent) }</dd></div>
         </dl>
     }
 }
 
 /// The sheet with everybody's numbers. No match follows, so it has neither pot nor points.
-fn all_scores(snapshot: &Rc<Snapshot>, recording: &Recording) -> Html {
+fn all_scores(words: &Words, snapshot: &Rc<Snapshot>, recording: &Recording) -> Html {
     let columns: &[_] = &[Column::Left, Column::Right, Column::Balanced];
     html! {
-        <Sheet name={words().all_scores()} class="numbers" button_class="quiet">
-            <ScoreTable {snapshot} label={words().results()} {columns} />
-            { facts(snapshot) }
-            { round_chart(snapshot, recording) }
+        <Sheet name={words.all_scores()} class="numbers" button_class="quiet">
+            <ScoreTable {snapshot} label={words.results()} {columns} />
+            { facts(words, snapshot) }
+            { round_chart(words, snapshot, recording) }
         </Sheet>
     }
 }

@@ -9,9 +9,9 @@ use yew::prelude::*;
 use super::round::round_on_tv;
 use crate::components::{
     Caveats, Crowd, GameCode, Lasting, QrCode, SharedLink, Stage, Standing, Verdict, awards,
-    confetti, dots, keycaps, pouring, steps, use_canvas, use_language, use_room,
+    confetti, dots, keycaps, pouring, steps, use_canvas, use_room, use_words,
 };
-use crate::text::{self, words};
+use crate::text::{self, Words};
 use crate::view_model::{self, Page};
 
 /// The awards beside the podium.
@@ -27,23 +27,23 @@ pub(crate) struct TvProps {
 /// The page of a display, for each page that players see.
 #[component]
 pub(crate) fn Tv(TvProps { snapshot, stage, link }: &TvProps) -> Html {
-    use_language();
+    let words = use_words();
     let canvas = use_canvas(stage);
     let has_code = use_room().code.is_some();
     let content = match &snapshot.phase {
-        Phase::Unknown | Phase::Lobby => lobby(snapshot, link, has_code),
+        Phase::Unknown | Phase::Lobby => lobby(words, snapshot, link, has_code),
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
-            html! { <>{ canvas }{ round_on_tv(snapshot, stage.race()) }</> }
+            html! { <>{ canvas }{ round_on_tv(words, snapshot, stage.race()) }</> }
         }
-        Phase::Result { .. } => result(snapshot),
-        Phase::Podium { .. } => podium(snapshot),
+        Phase::Result { .. } => result(words, snapshot),
+        Phase::Podium { .. } => podium(words, snapshot),
     };
     let page = Page::of(snapshot).heading_of();
     let line = match page {
-        Page::Playing if view_model::is_swapped(snapshot) => Some(words().sides_swapped().into()),
+        Page::Playing if view_model::is_swapped(snapshot) => Some(words.sides_swapped().into()),
         Page::Playing => None,
         Page::Lobby if !can_be_joined(snapshot) => None,
-        _ => text::waiting_in_pause(snapshot),
+        _ => text::waiting_in_pause(words, snapshot),
     };
     html! {
         <main key={page.name()} class="tv" data-shows={page.name()}>
@@ -51,7 +51,7 @@ pub(crate) fn Tv(TvProps { snapshot, stage, link }: &TvProps) -> Html {
             <footer>
                 <p class="waiting">{ line }</p>
                 if page != Page::Lobby && !can_be_joined(snapshot) {
-                    <p role="status"><Lasting warning={text::trouble(snapshot)} /></p>
+                    <p role="status"><Lasting warning={text::trouble(words, snapshot)} /></p>
                 } else if page != Page::Lobby && !snapshot.door_closed {
                     <p class="way-in">{ link.site() }{ " " }<GameCode /></p>
                 }
@@ -65,45 +65,45 @@ fn can_be_joined(snapshot: &Snapshot) -> bool {
     snapshot.connection == Connection::Connected { server: true }
 }
 
-fn lobby(snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
+fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bool) -> Html {
     html! {
         <>
             <div class="welcome">
                 <div>
-                    <h1 tabindex="-1">{ words().title() }</h1>
+                    <h1 tabindex="-1">{ words.title() }</h1>
                     if !can_be_joined(snapshot) {
-                        <p class="how" role="status"><Lasting warning={text::trouble(snapshot)} /></p>
+                        <p class="how" role="status"><Lasting warning={text::trouble(words, snapshot)} /></p>
                     } else if snapshot.door_closed {
-                        <p class="how">{ words().door_is_closed() }</p>
+                        <p class="how">{ words.door_is_closed() }</p>
                     } else {
                         if has_code {
-                            <p class="how">{ text::fill(words().go_and_type(), &[link.site()]) }</p>
+                            <p class="how">{ text::fill(words.go_and_type(), &[link.site()]) }</p>
                         } else {
                             // A host of an older version holds no code, and then the link is all there is.
-                            <p class="how">{ words().scan() }<small>{ &link.url }</small></p>
+                            <p class="how">{ words.scan() }<small>{ &link.url }</small></p>
                         }
                         <GameCode />
                     }
                 </div>
                 if can_be_joined(snapshot) && !snapshot.door_closed {
                     if link.local {
-                        <p class="hint">{ words().local_hint() }</p>
+                        <p class="hint">{ words.local_hint() }</p>
                     } else {
                         <QrCode url={link.url.clone()} />
                     }
                 }
             </div>
             <Crowd {snapshot} />
-            <p class="rule">{ keycaps(words().tagline()) }{ " " }{ text::settings(snapshot.settings) }</p>
-            <p class="hint">{ text::matches_won(snapshot) }</p>
+            <p class="rule">{ keycaps(words.tagline()) }{ " " }{ text::settings(words, snapshot.settings) }</p>
+            <p class="hint">{ text::matches_won(words, snapshot) }</p>
         </>
     }
 }
 
-fn result(snapshot: &Rc<Snapshot>) -> Html {
+fn result(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
     html! {
         <>
-            <div class="title"><h1 tabindex="-1">{ text::who_won(snapshot) }</h1>{ dots(snapshot) }</div>
+            <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
             { pouring(snapshot) }
             <Verdict {snapshot} />
             <Standing {snapshot} />
@@ -112,14 +112,14 @@ fn result(snapshot: &Rc<Snapshot>) -> Html {
     }
 }
 
-fn podium(snapshot: &Rc<Snapshot>) -> Html {
+fn podium(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
     let layout = view_model::awards(snapshot).is_empty().then_some("without-awards");
     html! {
         <>
-            <div class={classes!("title", layout)}><h1 tabindex="-1">{ text::who_won(snapshot) }</h1></div>
-            { steps(snapshot) }
-            <div class="verdict"><Caveats /><p class="why">{ text::matches_won(snapshot) }</p></div>
-            <div class="honours">{ awards(snapshot, AWARDS) }</div>
+            <div class={classes!("title", layout)}><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
+            { steps(words, snapshot) }
+            <div class="verdict"><Caveats /><p class="why">{ text::matches_won(words, snapshot) }</p></div>
+            <div class="honours">{ awards(words, snapshot, AWARDS) }</div>
             { confetti(snapshot) }
         </>
     }

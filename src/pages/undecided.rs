@@ -6,15 +6,15 @@ use game::{Control, Phase, Snapshot};
 use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, after_result, end_match, trouble};
-use crate::components::{Column, ControlProps, Frame, ScoreTable, use_language};
-use crate::text::words;
+use crate::components::{Column, ControlProps, Frame, ScoreTable, use_words};
+use crate::text::Words;
 use crate::view_model::{self, Page};
 
 /// The counts that this page knows, and the buttons to continue.
 #[component]
 pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
-    use_language();
-    let (problem, next) = (words().undecided(), after_result(snapshot));
+    let words = use_words();
+    let (problem, next) = (words.undecided(), after_result(words, snapshot));
     let is_round = matches!(snapshot.phase, Phase::Result { .. });
     let columns: &[_] =
         if is_round { &[Column::Left, Column::Right, Column::Balanced] } else { &[Column::Total] };
@@ -25,14 +25,14 @@ pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) ->
             <div class="undecided">
                 <div class="title"><h1 tabindex="-1">{ problem.heading }</h1></div>
                 <p class="why">{ problem.sentence }</p>
-                { trouble(snapshot) }
-                <ScoreTable {snapshot} label={words().results()} {columns} />
+                { trouble(words, snapshot) }
+                <ScoreTable {snapshot} label={words.results()} {columns} />
                 <MainAction {snapshot} {next} {on_control} />
                 <Waiting {snapshot} />
                 if gives_up && is_round {
-                    { end_match(on_control) }
+                    { end_match(words, on_control) }
                 } else if gives_up {
-                    <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words().lobby() }</button>
+                    <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words.lobby() }</button>
                 }
             </div>
         </Frame>
@@ -40,14 +40,14 @@ pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) ->
 }
 
 /// The same for a display.
-pub(crate) fn undecided_on_tv(snapshot: &Rc<Snapshot>) -> Html {
-    let problem = words().undecided();
+pub(crate) fn undecided_on_tv(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
+    let problem = words.undecided();
     html! {
         <main class="tv" data-shows={Page::Result.name()}>
             <div class="undecided">
                 <h1 tabindex="-1">{ problem.heading }</h1>
                 <p class="why">{ problem.sentence }</p>
-                <ScoreTable {snapshot} label={words().results()} columns={[Column::Balanced].as_slice()} />
+                <ScoreTable {snapshot} label={words.results()} columns={[Column::Balanced].as_slice()} />
             </div>
         </main>
     }

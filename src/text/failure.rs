@@ -3,7 +3,7 @@
 use game::{Connection, Ending};
 use transport::door::Answer;
 
-use super::words;
+use super::Words;
 use crate::view_model::Obstacle;
 
 /// A way out of a failure that the page offers.
@@ -24,13 +24,13 @@ pub(crate) enum Remedy {
 impl Remedy {
     /// The button's label.
     #[must_use]
-    pub(crate) fn label(self) -> &'static str {
+    pub(crate) fn label(self, words: &Words) -> &'static str {
         match self {
-            Self::TryAgain => words().try_again(),
-            Self::Reload => words().reload(),
-            Self::StartNew => words().start_a_new_game(),
-            Self::OtherCode => words().other_code(),
-            Self::Practise => words().practise(),
+            Self::TryAgain => words.try_again(),
+            Self::Reload => words.reload(),
+            Self::StartNew => words.start_a_new_game(),
+            Self::OtherCode => words.other_code(),
+            Self::Practise => words.practise(),
         }
     }
 }
@@ -44,40 +44,40 @@ pub(crate) struct Failure {
 
 /// The failure of a browser without WebRTC, at a server without a relay.
 #[must_use]
-pub(crate) fn no_web_rtc() -> Failure {
-    Failure { problem: words().no_web_rtc(), remedies: &[Remedy::Practise] }
+pub(crate) fn no_web_rtc(words: &Words) -> Failure {
+    Failure { problem: words.no_web_rtc(), remedies: &[Remedy::Practise] }
 }
 
 /// The failure of an address that can't name a game.
 #[must_use]
-pub(crate) fn wrong_link() -> Failure {
-    Failure { problem: words().wrong_link(), remedies: &[Remedy::StartNew] }
+pub(crate) fn wrong_link(words: &Words) -> Failure {
+    Failure { problem: words.wrong_link(), remedies: &[Remedy::StartNew] }
 }
 
 /// The failure to load the second part of the app's code.
 #[must_use]
-pub(crate) fn not_loaded() -> Failure {
-    Failure { problem: words().not_loaded(), remedies: &[Remedy::Reload] }
+pub(crate) fn not_loaded(words: &Words) -> Failure {
+    Failure { problem: words.not_loaded(), remedies: &[Remedy::Reload] }
 }
 
 /// The failure of an address whose challenge can't be read.
 #[must_use]
-pub(crate) fn unreadable_challenge() -> Failure {
+pub(crate) fn unreadable_challenge(words: &Words) -> Failure {
     Failure {
-        problem: words().unreadable_challenge(),
+        problem: words.unreadable_challenge(),
         remedies: &[Remedy::Practise, Remedy::StartNew],
     }
 }
 
 /// The failure to show for the answer to a knock; `None` if the knock is pending or admitted.
 #[must_use]
-pub(crate) fn failure_of_knock(answer: Answer, is_online: bool) -> Option<Failure> {
+pub(crate) fn failure_of_knock(words: &Words, answer: Answer, is_online: bool) -> Option<Failure> {
     let problem = match answer {
         Answer::NotYet | Answer::Heard | Answer::Admitted(_) => return None,
-        Answer::Unreachable => return Some(failure(Ending::ServerUnreachable, is_online)),
-        Answer::Unknown => words().unknown_code(),
-        Answer::Refused => words().not_let_in(),
-        Answer::TooManyGuesses => words().too_many_codes(),
+        Answer::Unreachable => return Some(failure(words, Ending::ServerUnreachable, is_online)),
+        Answer::Unknown => words.unknown_code(),
+        Answer::Refused => words.not_let_in(),
+        Answer::TooManyGuesses => words.too_many_codes(),
     };
     Some(Failure { problem, remedies: &[Remedy::OtherCode, Remedy::TryAgain] })
 }
@@ -85,6 +85,7 @@ pub(crate) fn failure_of_knock(answer: Answer, is_online: bool) -> Option<Failur
 /// The failure of a snapshot. While the host is absent, the page goes on looking for it.
 #[must_use]
 pub(crate) fn failure_of(
+    words: &Words,
     connection: Connection,
     is_online: bool,
     obstacle: Option<Obstacle>,
@@ -92,15 +93,15 @@ pub(crate) fn failure_of(
     match connection {
         Connection::Ended(Ending::NoRoute) if is_online => {
             let problem = match obstacle {
-                None => words().no_route(),
-                Some(Obstacle::RelayWanted) => words().no_relay_answers(),
-                Some(Obstacle::NoRelay | Obstacle::NoWebRtc) => words().no_direct_route(),
+                None => words.no_route(),
+                Some(Obstacle::RelayWanted) => words.no_relay_answers(),
+                Some(Obstacle::NoRelay | Obstacle::NoWebRtc) => words.no_direct_route(),
             };
-            Failure { problem, ..failure(Ending::NoRoute, true) }
+            Failure { problem, ..failure(words, Ending::NoRoute, true) }
         }
-        Connection::Ended(ending) => failure(ending, is_online),
+        Connection::Ended(ending) => failure(words, ending, is_online),
         _ => Failure {
-            problem: words().host_absent(),
+            problem: words.host_absent(),
             remedies: &[Remedy::TryAgain, Remedy::StartNew],
         },
     }
@@ -109,9 +110,8 @@ pub(crate) fn failure_of(
 /// The failure that ended a session. A device that is offline is told so, because it can't know whether the server, the
 /// game or the route is gone.
 #[must_use]
-pub(crate) fn failure(ending: Ending, is_online: bool) -> Failure {
+pub(crate) fn failure(words: &Words, ending: Ending, is_online: bool) -> Failure {
     use Remedy::{Practise, Reload, StartNew, TryAgain};
-    let words = words();
     let (problem, remedies): (_, &[Remedy]) = match ending {
         Ending::ServerUnreachable | Ending::NoRoute if !is_online => {
             (words.offline(), &[TryAgain, Practise])
@@ -136,7 +136,9 @@ mod tests {
 
     #[test]
     fn a_failed_connection_is_explained_by_what_stands_in_its_way() {
-        let heading = |it| failure_of(Connection::Ended(Ending::NoRoute), true, it).problem.heading;
+        let words = &Words::english();
+        let heading =
+            |it| failure_of(words, Connection::Ended(Ending::NoRoute), true, it).problem.heading;
         assert_eq!(heading(None), "The connection breaks off");
         assert_eq!(heading(Some(Obstacle::NoRelay)), "No direct connection");
         assert_eq!(heading(Some(Obstacle::RelayWanted)), "No relay answers");
@@ -144,10 +146,11 @@ mod tests {
 
     #[test]
     fn a_player_without_a_network_is_not_told_that_the_game_is_gone() {
+        let words = &Words::english();
         for ending in [Ending::ServerUnreachable, Ending::NoRoute] {
-            assert_eq!(failure(ending, false).problem.heading, "You are offline");
-            assert_ne!(failure(ending, true).problem.heading, "You are offline");
+            assert_eq!(failure(words, ending, false).problem.heading, "You are offline");
+            assert_ne!(failure(words, ending, true).problem.heading, "You are offline");
         }
-        assert_eq!(failure(Ending::Removed, false), failure(Ending::Removed, true));
+        assert_eq!(failure(words, Ending::Removed, false), failure(words, Ending::Removed, true));
     }
 }

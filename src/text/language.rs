@@ -3,8 +3,7 @@
 //! English is part of the app. The page offers the others: each is a catalogue in a file of its own,
 //! which a browser fetches only when its reader needs it. Fetching is `memory::preferences`' job.
 //!
-//! The language is a property of the whole page, like its theme. After a change the page must be
-//! drawn again.
+//! The language is a property of the whole page, like its theme. The root component hands it to the others.
 
 use core::cell::{Cell, OnceCell, RefCell};
 
@@ -43,6 +42,16 @@ impl Language {
     #[must_use]
     pub(crate) fn is_loaded(&self) -> bool {
         self.words.get().is_some()
+    }
+
+    /// The texts.
+    ///
+    /// # Panics
+    ///
+    /// If they are not loaded. Those of the [`current_language`] are.
+    #[must_use]
+    pub(crate) fn words(&self) -> &Words {
+        self.words.get().expect("a language in use is loaded")
     }
 
     /// Loads the texts from the language's catalogue. A file that is no catalogue changes nothing.
@@ -90,7 +99,7 @@ pub(crate) fn language_of_tag(tag: &str) -> Option<&'static Language> {
 }
 
 /// Uses this language from now on, if it [is loaded](Language::is_loaded).
-pub(crate) fn use_language(language: &'static Language) {
+pub(crate) fn set_language(language: &'static Language) {
     if language.is_loaded() {
         LANGUAGES.with(|languages| languages.current.set(language));
     }
@@ -100,16 +109,6 @@ pub(crate) fn use_language(language: &'static Language) {
 #[must_use]
 pub(crate) fn current_language() -> &'static Language {
     LANGUAGES.with(|languages| languages.current.get())
-}
-
-/// The texts in the language that is in use.
-///
-/// # Panics
-///
-/// Never: only a loaded language is in use.
-#[must_use]
-pub(crate) fn words() -> &'static Words {
-    current_language().words.get().expect("a language in use is loaded")
 }
 
 #[cfg(test)]
@@ -157,11 +156,10 @@ pub(crate) mod tests {
         }
     }
 
-    /// Uses a language that the page offers.
-    pub(crate) fn load_and_use(code: &str) {
+    /// The texts of a language that the page offers.
+    pub(crate) fn words_of(code: &str) -> &'static Words {
         load_all();
-        use_language(language_of_tag(code).expect(code));
-        assert_eq!(current_language().code, code);
+        language_of_tag(code).expect(code).words()
     }
 
     #[test]
@@ -185,8 +183,8 @@ pub(crate) mod tests {
         let (_, shorter) = translations()[0].catalogue.split_once('\n').unwrap();
         spanish.load(shorter.to_owned());
         assert!(!spanish.is_loaded());
-        use_language(spanish);
-        assert_eq!((current_language().code, words().join()), ("en", "Join"));
+        set_language(spanish);
+        assert_eq!((current_language().code, current_language().words().join()), ("en", "Join"));
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use game::{PlayerSnapshot, Snapshot};
 use protocol::name::Name;
 
-use super::{fill, fill_in, words};
+use super::{Words, fill, fill_in};
 
 /// Each character of the first string looks like the Latin letter at the same index in the second.
 const LOOKALIKES: [&str; 2] = [
@@ -14,7 +14,7 @@ const LOOKALIKES: [&str; 2] = [
 /// A player's name. If another player's looks the same, the player's symbol follows it: "Alex (Star)". If the
 /// symbols are the same too, a number follows that.
 #[must_use]
-pub(crate) fn name(snapshot: &Snapshot, player: &PlayerSnapshot) -> String {
+pub(crate) fn name(words: &Words, snapshot: &Snapshot, player: &PlayerSnapshot) -> String {
     let name = isolated(&player.name);
     let is_namesake =
         |other: &&PlayerSnapshot| other.id != player.id && look(&other.name).eq(look(&player.name));
@@ -22,7 +22,7 @@ pub(crate) fn name(snapshot: &Snapshot, player: &PlayerSnapshot) -> String {
     if namesakes.is_empty() {
         return name;
     }
-    let symbol = words().symbols()[usize::from(u8::from(player.colour))];
+    let symbol = words.symbols()[usize::from(u8::from(player.colour))];
     let twins = || namesakes.iter().filter(|other| other.colour == player.colour);
     if twins().next().is_none() {
         return fill("{0} ({1})", &[&name, symbol]);
@@ -69,12 +69,13 @@ mod tests {
     use crate::view_model::tests::snapshot;
 
     fn names(players: &[(&str, u8)]) -> Vec<String> {
+        let words = &Words::english();
         let mut snapshot =
             snapshot(&players.iter().map(|&(name, _)| (name, 0)).collect::<Vec<_>>());
         for (player, &(_, colour)) in snapshot.players.iter_mut().zip(players) {
             player.colour = Colour::from(colour);
         }
-        snapshot.players.iter().map(|player| name(&snapshot, player)).collect()
+        snapshot.players.iter().map(|player| name(words, &snapshot, player)).collect()
     }
 
     #[test]

@@ -5,7 +5,7 @@ use core::time::Duration;
 use game::{Phase, Snapshot, StartGate};
 use protocol::settings::Settings;
 
-use super::{fill, fill_in, listing, words};
+use super::{Words, fill, fill_in, listing};
 use crate::view_model;
 
 /// The most players that a pause lists by name when it waits for them.
@@ -13,58 +13,55 @@ const FEW: usize = 2;
 
 /// Says how long a pause lasts, for which players it waits, or both.
 #[must_use]
-pub(crate) fn waiting_in_pause(snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let all = view_model::waited_for(snapshot).count();
     let missing: Vec<_> = view_model::waited_for(snapshot).filter(|player| !player.ready).collect();
     let is_missing = |id| missing.iter().any(|player| player.id == id);
     let ready = all - missing.len();
-    let how_many = || fill_in(words().how_many_ready(), &[], &[ready as u64, all as u64]);
+    let how_many = || fill_in(words.how_many_ready(), &[], &[ready as u64, all as u64]);
     Some(match snapshot.next_in {
-        Some(left) if ready == 0 => next_in(left, &snapshot.phase),
-        Some(left) => next_in(left, &snapshot.phase) + " · " + &how_many(),
+        Some(left) if ready == 0 => next_in(words, left, &snapshot.phase),
+        Some(left) => next_in(words, left, &snapshot.phase) + " · " + &how_many(),
         // The podium needs no second player.
         None if all < 2 && matches!(snapshot.phase, Phase::Result { last: true, .. }) => {
             return None;
         }
-        None if all < 2 && snapshot.start != StartGate::Ready => {
-            words().waiting_for_player().into()
-        }
+        None if all < 2 && snapshot.start != StartGate::Ready => words.waiting_for_player().into(),
         None if ready > 0 && missing.len() == 1 && is_missing(snapshot.me) => {
-            words().waiting_for_you().into()
+            words.waiting_for_you().into()
         }
         None if ready > 0 && (1..=FEW).contains(&missing.len()) => {
             let names: Vec<_> =
-                missing.iter().map(|player| super::name(snapshot, player)).collect();
-            fill(words().waiting_for(), &[&listing(&names)])
+                missing.iter().map(|player| super::name(words, snapshot, player)).collect();
+            fill(words.waiting_for(), &[&listing(words, &names)])
         }
         None => how_many(),
     })
 }
 
 /// The seconds until a pause in this phase ends by itself, as a sentence.
-fn next_in(left: Duration, phase: &Phase) -> String {
+fn next_in(words: &Words, left: Duration, phase: &Phase) -> String {
     let template = match phase {
-        Phase::Result { last: true, .. } => words().podium_in(),
-        Phase::Result { .. } => words().next_round_in(),
-        _ => words().match_starts_in(),
+        Phase::Result { last: true, .. } => words.podium_in(),
+        Phase::Result { .. } => words.next_round_in(),
+        _ => words.match_starts_in(),
     };
     fill_in(template, &[], &[view_model::seconds(left)])
 }
 
 /// The settings of a match as sentences: rounds, teams and twist.
 #[must_use]
-pub(crate) fn settings(settings: Settings) -> String {
-    let rounds =
-        if settings.rounds() == 1 { words().one_round() } else { words().several_rounds() };
+pub(crate) fn settings(words: &Words, settings: Settings) -> String {
+    let rounds = if settings.rounds() == 1 { words.one_round() } else { words.several_rounds() };
     let numbers = [settings.rounds(), settings.round_secs()].map(u64::from);
     let mut text = fill_in(rounds, &[], &numbers) + ".";
     if settings.party() {
-        text = format!("{}: {text}", words().party());
+        text = format!("{}: {text}", words.party());
     }
     if settings.teams() {
-        text = text + " " + words().two_teams() + ".";
+        text = text + " " + words.two_teams() + ".";
     }
-    if let Some(rule) = twist_rule(settings) {
+    if let Some(rule) = twist_rule(words, settings) {
         text = text + " " + rule;
     }
     text
@@ -72,8 +69,8 @@ pub(crate) fn settings(settings: Settings) -> String {
 
 /// The rule of a match's twist, if it has one.
 #[must_use]
-pub(crate) fn twist_rule(settings: Settings) -> Option<&'static str> {
-    settings.twist().map(|twist| words().twist_rules()[twist as usize])
+pub(crate) fn twist_rule(words: &Words, settings: Settings) -> Option<&'static str> {
+    settings.twist().map(|twist| words.twist_rules()[twist as usize])
 }
 
 #[cfg(test)]
@@ -84,42 +81,51 @@ mod tests {
 
     #[test]
     fn a_pause_says_what_it_waits_for() {
+        let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0), ("Cid", 0), ("Dan", 0)]);
-        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "0 of 4 ready");
+        assert_eq!(waiting_in_pause(words, &snapshot).unwrap(), "0 of 4 ready");
         snapshot.players[1].ready = true;
-        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "1 of 4 ready");
+        assert_eq!(waiting_in_pause(words, &snapshot).unwrap(), "1 of 4 ready");
         snapshot.players[2].connected = false;
         assert_eq!(
-            waiting_in_pause(&snapshot).unwrap(),
+            waiting_in_pause(words, &snapshot).unwrap(),
             "Waiting for Ana and Dan",
             "nobody waits for Cid"
         );
         for player in &mut snapshot.players {
             player.ready = true;
         }
-        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "3 of 3 ready", "it ends in a moment");
+        assert_eq!(
+            waiting_in_pause(words, &snapshot).unwrap(),
+            "3 of 3 ready",
+            "it ends in a moment"
+        );
         snapshot.players[0].ready = false;
         snapshot.players[3].ready = false;
         snapshot.next_in = Some(Duration::from_millis(7_100));
-        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "The match starts in 8 s · 1 of 3 ready");
+        assert_eq!(
+            waiting_in_pause(words, &snapshot).unwrap(),
+            "The match starts in 8 s · 1 of 3 ready"
+        );
         snapshot.phase = Phase::Result { winners: Vec::new(), last: true };
         snapshot.players[1].ready = false;
-        assert_eq!(waiting_in_pause(&snapshot).unwrap(), "Podium in 8 s");
+        assert_eq!(waiting_in_pause(words, &snapshot).unwrap(), "Podium in 8 s");
         snapshot.next_in = None;
         snapshot.players.truncate(1);
-        assert_eq!(waiting_in_pause(&snapshot), None, "the podium needs no second player");
+        assert_eq!(waiting_in_pause(words, &snapshot), None, "the podium needs no second player");
     }
 
     #[test]
     fn the_settings_name_what_is_not_as_usual() {
+        let words = &Words::english();
         let usual = Settings::default();
-        assert_eq!(settings(usual), "3 rounds of 15 seconds.");
-        assert_eq!(settings(usual.with_rounds(1)), "1 round of 15 seconds.");
+        assert_eq!(settings(words, usual), "3 rounds of 15 seconds.");
+        assert_eq!(settings(words, usual.with_rounds(1)), "1 round of 15 seconds.");
         let other = usual.with_teams(true).with_twist(Some(Twist::HeadStart));
         assert!(
-            settings(other).contains("seconds. Two teams. Whoever leads"),
+            settings(words, other).contains("seconds. Two teams. Whoever leads"),
             "{}",
-            settings(other)
+            settings(words, other)
         );
     }
 }

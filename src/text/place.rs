@@ -5,7 +5,7 @@ use protocol::delta::{Colour, Team};
 use protocol::id::PlayerId;
 
 use super::number::{points, team_numbers};
-use super::{fill, fill_in, listing, name, words};
+use super::{Words, fill, fill_in, listing, name};
 use crate::view_model::{self, Gap, Place, TieBreak};
 
 /// How many players of a team are shown on its step.
@@ -14,19 +14,23 @@ const BEST: usize = 3;
 /// The winners of the matches so far, each with the number of matches won. `None` in the first match, and if nobody has
 /// won any.
 #[must_use]
-pub(crate) fn matches_won(snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn matches_won(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let winner = |&(player, wins): &(PlayerId, u8)| {
-        Some(fill_in("{0}\u{a0}{1}", &[&name(snapshot, snapshot.player(player)?)], &[wins.into()]))
+        Some(fill_in(
+            "{0}\u{a0}{1}",
+            &[&name(words, snapshot, snapshot.player(player)?)],
+            &[wins.into()],
+        ))
     };
     let winners: Vec<_> = snapshot.wins.iter().filter_map(winner).collect();
     (snapshot.match_no > 1 && !winners.is_empty())
-        .then(|| fill(words().matches_won(), &[&listing(&winners)]))
+        .then(|| fill(words.matches_won(), &[&listing(words, &winners)]))
 }
 
 /// This player's place ("3rd of 8") or victory, and the distance to the nearest rival. `None` if the player has no
 /// place, or is in a team that has not won.
 #[must_use]
-pub(crate) fn own_place(snapshot: &Snapshot) -> Option<(String, Option<String>)> {
+pub(crate) fn own_place(words: &Words, snapshot: &Snapshot) -> Option<(String, Option<String>)> {
     let has_won = match &snapshot.phase {
         Phase::Result { winners, .. } | Phase::Podium { winners } => {
             view_model::has_won(snapshot, winners, snapshot.me)
@@ -35,47 +39,49 @@ pub(crate) fn own_place(snapshot: &Snapshot) -> Option<(String, Option<String>)>
     };
     let is_over = usize::from(matches!(snapshot.phase, Phase::Podium { .. }));
     if snapshot.teams.is_some() {
-        return has_won.then(|| (words().your_team_wins()[is_over].into(), None));
+        return has_won.then(|| (words.your_team_wins()[is_over].into(), None));
     }
     let me = snapshot.player(snapshot.me)?;
     let place = view_model::place_of(snapshot, me)?;
     let said = match has_won {
-        true => words().you_win()[is_over].into(),
-        false => fill_in(words().place_of(), &[&ordinal(place.rank)], &[place.of]),
+        true => words.you_win()[is_over].into(),
+        false => fill_in(words.place_of(), &[&ordinal(words, place.rank)], &[place.of]),
     };
-    Some((said, distance(snapshot, me, &place)))
+    Some((said, distance(words, snapshot, me, &place)))
 }
 
 /// Both parts of [`own_place`] in one line.
 #[must_use]
-pub(crate) fn place_in_a_line(snapshot: &Snapshot) -> Option<String> {
-    let (place, distance) = own_place(snapshot)?;
+pub(crate) fn place_in_a_line(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let (place, distance) = own_place(words, snapshot)?;
     Some(distance.map_or_else(|| place.clone(), |distance| format!("{place}, {distance}")))
 }
 
 /// A player's distance to its nearest rival, "4 behind Ana", or what has decided a tie between them.
 pub(super) fn distance(
+    words: &Words,
     snapshot: &Snapshot,
     me: &PlayerSnapshot,
     place: &Place<'_>,
 ) -> Option<String> {
     let rival = place.rival?;
-    let say =
-        |template, numbers: &[u64]| fill_in(template, &[&name(snapshot, rival.player)], numbers);
+    let say = |template, numbers: &[u64]| {
+        fill_in(template, &[&name(words, snapshot, rival.player)], numbers)
+    };
     let tie = |texts: &[&'static str], by: TieBreak| {
         say(texts[by as usize], &[me.total_balanced, rival.player.total_balanced])
     };
     Some(match rival.gap {
-        Gap::Ahead(by) => say(words().ahead_of(), &[by]),
-        Gap::Behind(by) => say(words().behind(), &[by]),
-        Gap::WinsTie(by) => tie(words().wins_tie(), by),
-        Gap::LosesTie(by) => tie(words().loses_tie(), by),
-        Gap::Level => say(words().level_with(), &[]),
+        Gap::Ahead(by) => say(words.ahead_of(), &[by]),
+        Gap::Behind(by) => say(words.behind(), &[by]),
+        Gap::WinsTie(by) => tie(words.wins_tie(), by),
+        Gap::LosesTie(by) => tie(words.loses_tie(), by),
+        Gap::Level => say(words.level_with(), &[]),
     })
 }
 
 /// A place as an ordinal number.
-fn ordinal(place: u32) -> String {
+fn ordinal(words: &Words, place: u32) -> String {
     // 11th, 12th and 13th; but 21st, 22nd and 23rd.
     let template = match (place % 10, place % 100) {
         (_, 11..=13) => 3,
@@ -84,27 +90,27 @@ fn ordinal(place: u32) -> String {
         (3, _) => 2,
         _ => 3,
     };
-    fill_in(words().ordinals()[template], &[], &[place.into()])
+    fill_in(words.ordinals()[template], &[], &[place.into()])
 }
 
 /// The names of those who won: of the players, or of the teams if there are any.
 #[must_use]
-pub(crate) fn winners(snapshot: &Snapshot, winners: &[PlayerId]) -> Vec<String> {
-    let Some(teams) = &snapshot.teams else { return names(snapshot, winners) };
-    let teams = teams.iter().zip(words().teams()).filter(|(team, _)| team.won);
+pub(crate) fn winners(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> Vec<String> {
+    let Some(teams) = &snapshot.teams else { return names(words, snapshot, winners) };
+    let teams = teams.iter().zip(words.teams()).filter(|(team, _)| team.won);
     teams.map(|(_, &name)| name.into()).collect()
 }
 
 /// The names of these players.
-pub(super) fn names(snapshot: &Snapshot, players: &[PlayerId]) -> Vec<String> {
-    players.iter().filter_map(|&id| Some(name(snapshot, snapshot.player(id)?))).collect()
+pub(super) fn names(words: &Words, snapshot: &Snapshot, players: &[PlayerId]) -> Vec<String> {
+    players.iter().filter_map(|&id| Some(name(words, snapshot, snapshot.player(id)?))).collect()
 }
 
 /// The name of each team with its score in the running round; `None` without teams.
 #[must_use]
-pub(crate) fn team_scores(snapshot: &Snapshot) -> Option<String> {
-    let [left, right, _] = team_numbers(snapshot.teams?.map(|team| team.per_head));
-    Some(format!("{} {left} · {} {right}", words().teams()[0], words().teams()[1]))
+pub(crate) fn team_scores(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let [left, right, _] = team_numbers(words, snapshot.teams?.map(|team| team.per_head));
+    Some(format!("{} {left} · {} {right}", words.teams()[0], words.teams()[1]))
 }
 
 /// A step of the podium, on which a player stands, or a team.
@@ -124,19 +130,21 @@ pub(crate) struct Step {
 /// The steps of the podium. The second one is drawn to the left of the first, so the left team comes
 /// second.
 #[must_use]
-pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step> {
+pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Vec<Step> {
     let Some(teams) = snapshot.teams.filter(|teams| teams.iter().any(|team| team.won)) else {
-        return view_model::on_podium(snapshot).map(|player| step_of(snapshot, player)).collect();
+        return view_model::on_podium(snapshot)
+            .map(|player| step_of(words, snapshot, player))
+            .collect();
     };
-    let scores = team_numbers(teams.map(|team| team.per_head));
+    let scores = team_numbers(words, teams.map(|team| team.per_head));
     let step = |team: Team| {
         let per_head = teams[team as usize].per_head;
         let is_second = teams.iter().any(|other| other.per_head > per_head);
         let members = snapshot.players.iter().filter(|it| it.team == Some(team) && it.rank > 0);
         Step {
             place: 1 + u32::from(is_second),
-            name: words().teams()[team as usize].into(),
-            number: fill(words().score_of(), &[&scores[team as usize]]),
+            name: words.teams()[team as usize].into(),
+            number: fill(words.score_of(), &[&scores[team as usize]]),
             tie_break: None,
             colours: members.take(BEST).map(|player| player.colour).collect(),
         }
@@ -144,18 +152,18 @@ pub(crate) fn steps(snapshot: &Snapshot) -> Vec<Step> {
     Vec::from([Team::Right, Team::Left].map(step))
 }
 
-fn step_of(snapshot: &Snapshot, player: &PlayerSnapshot) -> Step {
-    let score = fill_in(words().score_of(), &[], &[player.total_balanced]);
+fn step_of(words: &Words, snapshot: &Snapshot, player: &PlayerSnapshot) -> Step {
+    let score = fill_in(words.score_of(), &[], &[player.total_balanced]);
     let is_tied = |other: &PlayerSnapshot| {
         other.points == player.points && other.rank > 0 && other.rank != player.rank
     };
     let (number, tie_break) = match snapshot.outcomes.len() {
         1 => (score, None),
-        _ => (points(player.points), snapshot.players.iter().any(is_tied).then_some(score)),
+        _ => (points(words, player.points), snapshot.players.iter().any(is_tied).then_some(score)),
     };
     Step {
         place: player.rank,
-        name: name(snapshot, player),
+        name: name(words, snapshot, player),
         number,
         tie_break,
         colours: Vec::from([player.colour]),
@@ -164,8 +172,8 @@ fn step_of(snapshot: &Snapshot, player: &PlayerSnapshot) -> Step {
 
 /// The name of a player's team; `None` in a match without teams.
 #[must_use]
-pub(crate) fn team(team: Option<Team>) -> Option<&'static str> {
-    team.map(|team| words().teams()[team as usize])
+pub(crate) fn team(words: &Words, team: Option<Team>) -> Option<&'static str> {
+    team.map(|team| words.teams()[team as usize])
 }
 
 #[cfg(test)]
@@ -173,11 +181,12 @@ mod tests {
     use game::TeamSnapshot;
 
     use super::*;
-    use crate::text::language::tests::load_and_use;
+    use crate::text::language::tests::words_of;
     use crate::view_model::tests::snapshot;
 
     fn own(snapshot: &Snapshot) -> String {
-        place_in_a_line(snapshot).unwrap_or_default()
+        let words = &Words::english();
+        place_in_a_line(words, snapshot).unwrap_or_default()
     }
 
     fn ranked(players: &[(&str, u64)], ranks: &[u32]) -> Snapshot {
@@ -188,27 +197,30 @@ mod tests {
 
     #[test]
     fn a_place_is_an_ordinal_with_the_gap_to_the_next() {
+        let words = &Words::english();
         let mut snapshot = ranked(&[("Me", 5), ("Ana", 9), ("Ben", 1)], &[2, 1, 3]);
         assert_eq!(own(&snapshot), "2nd of 3, 4 behind Ana");
         snapshot.players[1].balanced = 5;
         assert_eq!(own(&snapshot), "2nd of 3, level with Ana, who was more even");
         snapshot.players[0].rank = 0;
-        assert_eq!(own_place(&snapshot), None);
+        assert_eq!(own_place(words, &snapshot), None);
         let winners = vec![snapshot.me];
         (snapshot.players[0].rank, snapshot.players[1].rank) = (1, 2);
         (snapshot.players[0].balanced, snapshot.phase) =
             (11, Phase::Result { winners, last: false });
         assert_eq!(own(&snapshot), "You win the round, 6 ahead of Ana");
-        let places: Vec<String> = [1, 3, 11, 12, 13, 21, 22, 104].map(ordinal).into();
+        let places: Vec<String> =
+            [1, 3, 11, 12, 13, 21, 22, 104].map(|it| ordinal(words, it)).into();
         assert_eq!(places, ["1st", "3rd", "11th", "12th", "13th", "21st", "22nd", "104th"]);
     }
 
     #[test]
     fn a_podium_says_what_orders_players_without_points_and_each_step_has_a_number() {
+        let words = &Words::english();
         let mut snapshot = ranked(&[("Me", 86), ("Ana", 107), ("Ben", 120)], &[3, 2, 1]);
         (snapshot.players[2].points, snapshot.phase) = (313, Phase::Podium { winners: Vec::new() });
         assert_eq!(own(&snapshot), "3rd of 3, level on points, but Ana scored 107 to your 86");
-        let steps = steps(&snapshot);
+        let steps = steps(words, &snapshot);
         let numbers = steps.iter().map(|step| (step.number.as_str(), step.tie_break.as_deref()));
         let expected =
             [("0 points", Some("Score 86")), ("0 points", Some("Score 107")), ("313 points", None)];
@@ -219,24 +231,32 @@ mod tests {
 
     #[test]
     fn from_the_second_match_on_the_winners_are_named() {
+        let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
         snapshot.wins = vec![(snapshot.players[1].id, 2), (snapshot.players[0].id, 1)];
-        assert_eq!(matches_won(&snapshot), None);
+        assert_eq!(matches_won(words, &snapshot), None);
         snapshot.match_no = 4;
-        assert_eq!(matches_won(&snapshot).unwrap(), "Matches won: Ben\u{a0}2 and Ana\u{a0}1");
+        assert_eq!(
+            matches_won(words, &snapshot).unwrap(),
+            "Matches won: Ben\u{a0}2 and Ana\u{a0}1"
+        );
     }
 
     #[test]
     fn teams_win_in_place_of_their_players() {
+        let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 5)]);
         let ids = [snapshot.players[0].id];
-        assert_eq!(winners(&snapshot, &ids), ["Ana"]);
+        assert_eq!(winners(words, &snapshot, &ids), ["Ana"]);
         let team = |per_head, won| TeamSnapshot { per_head, won, ..TeamSnapshot::default() };
         snapshot.teams = Some([team(0, false), team(0, false)]);
-        assert!(steps(&snapshot).iter().all(|step| step.name != "Team Fox"), "nobody scored");
+        assert!(
+            steps(words, &snapshot).iter().all(|step| step.name != "Team Fox"),
+            "nobody scored"
+        );
         snapshot.teams = Some([team(4_500_000, false), team(5_000_000, true)]);
-        assert_eq!(winners(&snapshot, &ids), ["Team Owl"]);
-        let steps = steps(&snapshot);
+        assert_eq!(winners(words, &snapshot, &ids), ["Team Owl"]);
+        let steps = steps(words, &snapshot);
         let steps: Vec<_> =
             steps.iter().map(|it| (it.place, it.name.as_str(), it.number.as_str())).collect();
         assert_eq!(steps, [(1, "Team Owl", "Score 5.0"), (2, "Team Fox", "Score 4.5")]);
@@ -244,8 +264,8 @@ mod tests {
         snapshot.players[0].team = Some(Team::Right);
         assert_eq!(own(&snapshot), "Your team wins the match");
         snapshot.players[0].team = Some(Team::Left);
-        assert_eq!(own_place(&snapshot), None);
-        load_and_use("de");
-        assert_eq!(team_scores(&snapshot).unwrap(), "Team Fuchs 4,5 · Team Eule 5,0");
+        assert_eq!(own_place(words, &snapshot), None);
+        let words = words_of("de");
+        assert_eq!(team_scores(words, &snapshot).unwrap(), "Team Fuchs 4,5 · Team Eule 5,0");
     }
 }

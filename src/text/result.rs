@@ -4,118 +4,118 @@ use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
 
 use super::place::names;
-use super::{fill, fill_in, isolated, listing, name, round_won, words};
+use super::{Words, fill, fill_in, isolated, listing, name, round_won};
 use crate::view_model::chart::Leader;
 use crate::view_model::{Achievement, Award, Best, Progress, Reach};
 
 /// The sentences for the details of a round: why its winners won, what they won, and how many presses came late.
 #[must_use]
-pub(crate) fn why(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
+pub(crate) fn why(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     let mut why = match snapshot.teams {
-        Some(_) => words().team_rule().into(),
-        None => reason(snapshot, winners),
+        Some(_) => words.team_rule().into(),
+        None => reason(words, snapshot, winners),
     };
     if snapshot.late > 0 {
-        why = why + " " + &fill_in(words().late(), &[], &[snapshot.late]);
+        why = why + " " + &fill_in(words.late(), &[], &[snapshot.late]);
     }
     why
 }
 
 /// A sentence for each player whose presses are left out. `None` if there is none, as nearly always.
 #[must_use]
-pub(crate) fn left_out(snapshot: &Snapshot) -> Option<String> {
-    let names = names(snapshot, &snapshot.contradicted);
-    let sentences: Vec<_> = names.iter().map(|it| fill(words().contradicted(), &[it])).collect();
+pub(crate) fn left_out(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let names = names(words, snapshot, &snapshot.contradicted);
+    let sentences: Vec<_> = names.iter().map(|it| fill(words.contradicted(), &[it])).collect();
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// The sentences that tell of corrected rounds and of missing presses. `None` if there are neither, as nearly always.
 #[must_use]
-pub(crate) fn caveats(snapshot: &Snapshot, reach: &Reach) -> Option<String> {
+pub(crate) fn caveats(words: &Words, snapshot: &Snapshot, reach: &Reach) -> Option<String> {
     let corrected = match &reach.corrected[..] {
         [] => None,
         [(round, outcome)] if snapshot.teams.is_none() => {
-            let won = round_won(&names(snapshot, &outcome.winners), round.round_no);
-            Some(fill_in(words().corrected_round(), &[&won], &[outcome.pot]))
+            let won = round_won(words, &names(words, snapshot, &outcome.winners), round.round_no);
+            Some(fill_in(words.corrected_round(), &[&won], &[outcome.pot]))
         }
-        _ => Some(words().corrected_scores().into()),
+        _ => Some(words.corrected_scores().into()),
     };
     let missing = reach.missing.iter().map(|(id, plain)| {
-        snapshot.player(*id).map_or_else(|| isolated(plain), |player| name(snapshot, player))
+        snapshot.player(*id).map_or_else(|| isolated(plain), |player| name(words, snapshot, player))
     });
     let missing: Vec<_> = missing.collect();
     let missing =
-        (!missing.is_empty()).then(|| fill(words().presses_missing(), &[&listing(&missing)]));
+        (!missing.is_empty()).then(|| fill(words.presses_missing(), &[&listing(words, &missing)]));
     corrected.into_iter().chain(missing).reduce(|first, second| first + " " + &second)
 }
 
 /// The heading after a challenge. It says "you" for the player, who may not know their generated name.
 #[must_use]
-pub(crate) fn won_alone(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
-    match &names(snapshot, winners)[..] {
-        _ if winners.contains(&snapshot.me) => words().you_win()[0].into(),
-        [winner] => fill(words().one_wins(), &[winner]),
-        names => round_won(names, snapshot.round),
+pub(crate) fn won_alone(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> String {
+    match &names(words, snapshot, winners)[..] {
+        _ if winners.contains(&snapshot.me) => words.you_win()[0].into(),
+        [winner] => fill(words.one_wins(), &[winner]),
+        names => round_won(words, names, snapshot.round),
     }
 }
 
 /// How a score compares with the person's best one.
 #[must_use]
-pub(crate) fn against_best(progress: &Progress) -> String {
+pub(crate) fn against_best(words: &Words, progress: &Progress) -> String {
     match progress.achievement() {
-        Achievement::NoScore => words().takes_both_sides().into(),
-        Achievement::FirstScore => words().first_score().into(),
-        Achievement::NewBest(_) => words().new_best().into(),
-        Achievement::Matched => words().best_matched().into(),
-        Achievement::Lacks(more) => fill_in(words().to_beat_best(), &[], &[more]),
+        Achievement::NoScore => words.takes_both_sides().into(),
+        Achievement::FirstScore => words.first_score().into(),
+        Achievement::NewBest(_) => words.new_best().into(),
+        Achievement::Matched => words.best_matched().into(),
+        Achievement::Lacks(more) => fill_in(words.to_beat_best(), &[], &[more]),
     }
 }
 
 /// The best score that a round is compared with; `None` if there is none.
 #[must_use]
-pub(crate) fn best_before(progress: &Progress) -> Option<String> {
+pub(crate) fn best_before(words: &Words, progress: &Progress) -> Option<String> {
     let &Progress { score, best_before, .. } = progress;
-    let template = if score > best_before { words().best_before() } else { words().your_best() };
+    let template = if score > best_before { words.best_before() } else { words.your_best() };
     (best_before > 0).then(|| fill_in(template, &[], &[best_before]))
 }
 
 /// The sentence of an award for the player of this name.
 #[must_use]
-pub(crate) fn award(award: Award, name: &str) -> String {
-    fill_in(words().award_sentences()[award.deed as usize], &[name], &[award.number])
+pub(crate) fn award(words: &Words, award: Award, name: &str) -> String {
+    fill_in(words.award_sentences()[award.deed as usize], &[name], &[award.number])
 }
 
-fn reason(snapshot: &Snapshot, winners: &[PlayerId]) -> String {
+fn reason(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> String {
     let pot = snapshot.pot;
     if snapshot.settings.party() {
-        return fill_in(words().pot_is_shared(), &[], &[pot]);
+        return fill_in(words.pot_is_shared(), &[], &[pot]);
     }
     let Some(winner) = winners.first().and_then(|&id| snapshot.player(id)) else {
-        return fill_in(words().nobody_takes_pot(), &[], &[pot]);
+        return fill_in(words.nobody_takes_pot(), &[], &[pot]);
     };
     let &PlayerSnapshot { balanced, negative, positive, .. } = winner;
     if winners.len() > 1 {
-        return fill_in(words().each_takes_pot(), &[], &[balanced, pot]);
+        return fill_in(words.each_takes_pot(), &[], &[balanced, pot]);
     }
-    let mut why = fill_in(words().one_takes_pot(), &[], &[balanced, negative, positive, pot]);
+    let mut why = fill_in(words.one_takes_pot(), &[], &[balanced, negative, positive, pot]);
     let is_level = |player: &&PlayerSnapshot| player.id != winner.id && player.balanced == balanced;
     if let Some(other) = snapshot.players.iter().find(is_level) {
         why.push(' ');
-        why.push_str(&fill(words().as_many(), &[&name(snapshot, other)]));
+        why.push_str(&fill(words.as_many(), &[&name(words, snapshot, other)]));
     }
     why
 }
 
 /// The sentence about a new personal best, for screen readers, if there is one.
 #[must_use]
-pub(crate) fn new_best(best: Best) -> Option<String> {
-    best.new.then(|| fill_in(" {0}: {1}.", &[words().new_best()], &[best.balanced]))
+pub(crate) fn new_best(words: &Words, best: Best) -> Option<String> {
+    best.new.then(|| fill_in(" {0}: {1}.", &[words.new_best()], &[best.balanced]))
 }
 
 /// The sentence shown on opening a challenge: who played the round, and with how many balanced presses.
 #[must_use]
-pub(crate) fn challenged(name: &str, balanced: u64) -> String {
-    fill_in(words().challenged(), &[name], &[balanced])
+pub(crate) fn challenged(words: &Words, name: &str, balanced: u64) -> String {
+    fill_in(words.challenged(), &[name], &[balanced])
 }
 
 /// A chart as text, for screen readers: the leader at each mark, with its number. `mark` is the template
@@ -134,69 +134,75 @@ pub(crate) fn in_words(title: &str, mark: &str, leaders: &[Leader<'_>]) -> Strin
 mod tests {
     use super::*;
     use crate::text::decimal;
-    use crate::text::language::tests::load_and_use;
+    use crate::text::language::tests::words_of;
     use crate::view_model::tests::snapshot;
 
     #[test]
     fn the_result_explains_the_winner_and_an_equal_second() {
+        let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 4), ("Cid", 1)]);
         snapshot.pot = 9;
         snapshot.players[0].positive = 5;
         let ana = [snapshot.players[0].id];
         assert_eq!(
-            why(&snapshot, &ana),
+            why(words, &snapshot, &ana),
             "A score of 4 (←\u{202f}4,\u{a0}→\u{202f}5) takes the pot of 9 as points. Ben has the same score, but leans more to one side."
         );
         snapshot.players[1].balanced = 3;
         assert_eq!(
-            why(&snapshot, &ana),
+            why(words, &snapshot, &ana),
             "A score of 4 (←\u{202f}4,\u{a0}→\u{202f}5) takes the pot of 9 as points."
         );
     }
 
     #[test]
     fn the_result_tells_of_presses_that_came_late_or_are_left_out() {
+        let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 0)]);
         snapshot.late = 7;
         snapshot.contradicted = vec![snapshot.players[1].id];
-        assert!(why(&snapshot, &[]).ends_with(" so 7 of the presses arrived late."));
-        assert!(left_out(&snapshot).unwrap().starts_with("The presses of Ben don’t count"));
+        assert!(why(words, &snapshot, &[]).ends_with(" so 7 of the presses arrived late."));
+        assert!(left_out(words, &snapshot).unwrap().starts_with("The presses of Ben don’t count"));
     }
 
     #[test]
     fn the_result_explains_a_tie_and_no_winner() {
+        let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 4)]);
         snapshot.pot = 8;
         let both = [snapshot.players[0].id, snapshot.players[1].id];
         assert_eq!(
-            why(&snapshot, &both),
+            why(words, &snapshot, &both),
             "Each has a score of 4 and the same lean. Each takes the whole pot of 8."
         );
         assert_eq!(
-            why(&snapshot, &[]),
+            why(words, &snapshot, &[]),
             "It takes both ← and → to score. The pot of 8 goes to nobody."
         );
     }
 
     #[test]
     fn decimals_use_the_separator_of_the_language() {
-        assert_eq!([decimal(56), decimal(100), decimal(7)], ["5.6", "10.0", "0.7"]);
-        load_and_use("es");
-        assert_eq!(decimal(56), "5,6");
+        let words = &Words::english();
+        assert_eq!([56, 100, 7].map(|it| decimal(words, it)), ["5.6", "10.0", "0.7"]);
+        let words = words_of("es");
+        assert_eq!(decimal(words, 56), "5,6");
     }
 
     #[test]
     fn a_chart_as_text_names_the_leader_at_each_mark() {
+        let words = &Words::english();
         let snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
         let leader =
             |mark, at: usize, number| Leader { mark, player: &snapshot.players[at], number };
         let leaders = [leader(5, 0, 12), leader(10, 1, 30)];
-        let text = in_words("Score", words().after_seconds(), &leaders);
+        let text = in_words("Score", words.after_seconds(), &leaders);
         assert_eq!(text, "Score; 5 s: Ana 12; 10 s: Ben 30");
     }
 
     #[test]
     fn a_lone_player_is_told_what_beats_its_best() {
+        let words = &Words::english();
         for (score, before, heading, best) in [
             (41, 47, "7 more beats your best", Some("Your best: 47")),
             (47, 47, "You matched your best", Some("Your best: 47")),
@@ -205,24 +211,27 @@ mod tests {
             (31, 0, "Your first score. Now beat it!", None),
         ] {
             let progress = Progress { score, best_before: before, ..Progress::default() };
-            assert_eq!(against_best(&progress), heading);
-            assert_eq!(best_before(&progress).as_deref(), best);
+            assert_eq!(against_best(words, &progress), heading);
+            assert_eq!(best_before(words, &progress).as_deref(), best);
         }
     }
 
     #[test]
     fn a_result_names_who_is_missing_and_what_was_corrected() {
+        let words = &Words::english();
         let snapshot = snapshot(&[("Ana", 3), ("Ben", 4)]);
         let mut reach = Reach::default();
-        assert_eq!(caveats(&snapshot, &reach), None);
+        assert_eq!(caveats(words, &snapshot, &reach), None);
         reach.missing =
             vec![(PlayerId::from_random(9), protocol::name::Name::clean("Cleo").unwrap())];
         let outcome = game::rules::Outcome { winners: vec![PlayerId::from_random(1)], pot: 51 };
         reach.corrected = vec![(snapshot.round_id(), outcome)];
         let expected =
             "Corrected: Ben wins round 1, and the pot is 51. The last presses of Cleo are missing.";
-        assert_eq!(caveats(&snapshot, &reach).unwrap(), expected);
+        assert_eq!(caveats(words, &snapshot, &reach).unwrap(), expected);
         reach.corrected.extend_from_within(..);
-        assert!(caveats(&snapshot, &reach).unwrap().starts_with("The scores were corrected."));
+        assert!(
+            caveats(words, &snapshot, &reach).unwrap().starts_with("The scores were corrected.")
+        );
     }
 }

@@ -4,69 +4,69 @@
 use game::party::RoundKind;
 use game::{Phase, Snapshot};
 
-use super::{arrow, decimal, fill, fill_in, listing, name, round_of, twist_rule, words};
+use super::{Words, arrow, decimal, fill, fill_in, listing, name, round_of, twist_rule};
 use crate::view_model::{self, Feat};
 
 /// The name and the rule of what makes the present round special, if anything does.
 #[must_use]
-pub(crate) fn special(snapshot: &Snapshot) -> Option<(&'static str, &'static str)> {
+pub(crate) fn special(words: &Words, snapshot: &Snapshot) -> Option<(&'static str, &'static str)> {
     let settings = snapshot.settings;
     match snapshot.round_kind() {
-        RoundKind::Final => Some((words().final_round(), words().final_rule())),
-        RoundKind::LeaderLate => Some((words().chase(), words().chase_rule())),
+        RoundKind::Final => Some((words.final_round(), words.final_rule())),
+        RoundKind::LeaderLate => Some((words.chase(), words.chase_rule())),
         RoundKind::Plain if settings.twist().is_none() && settings.teams() => {
-            Some((words().two_teams(), words().team_rule()))
+            Some((words.two_teams(), words.team_rule()))
         }
         RoundKind::Plain => {
-            Some((words().twists()[settings.twist()? as usize + 1], twist_rule(settings)?))
+            Some((words.twists()[settings.twist()? as usize + 1], twist_rule(words, settings)?))
         }
     }
 }
 
 /// The sentence that names who starts late, if anybody does.
 #[must_use]
-pub(crate) fn late_start(snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn late_start(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let late = snapshot.late_start()?;
     let players: Vec<_> = late.players.iter().filter_map(|&id| snapshot.player(id)).collect();
-    let names: Vec<_> = match players.first().and_then(|player| super::team(player.team)) {
+    let names: Vec<_> = match players.first().and_then(|player| super::team(words, player.team)) {
         Some(team) => vec![team.into()],
-        None => players.iter().map(|player| name(snapshot, player)).collect(),
+        None => players.iter().map(|player| name(words, snapshot, player)).collect(),
     };
-    Some(fill_in(words().starts_late(), &[&listing(&names)], &[view_model::seconds(late.by)]))
+    Some(fill_in(words.starts_late(), &[&listing(words, &names)], &[view_model::seconds(late.by)]))
 }
 
 /// The sentence about a player's round.
 #[must_use]
-pub(crate) fn feat(feat: Feat) -> String {
-    let texts = words().feats();
+pub(crate) fn feat(words: &Words, feat: Feat) -> String {
+    let texts = words.feats();
     match feat {
-        Feat::NewBest => words().new_best().into(),
+        Feat::NewBest => words.new_best().into(),
         Feat::Fouls(presses) => fill_in(texts[0], &[], &[presses.into()]),
         Feat::Wasted(side, presses) => fill_in(texts[1], &[arrow(side)], &[presses]),
         Feat::Improved(by) => fill_in(texts[2], &[], &[by]),
         Feat::Fastest => texts[3].into(),
         Feat::Even => texts[4].into(),
-        Feat::Pace(tenths) => fill(texts[5], &[&decimal(tenths)]),
+        Feat::Pace(tenths) => fill(texts[5], &[&decimal(words, tenths)]),
     }
 }
 
 /// The title of the tab, which a player reads while it waits in another one. `knocker` wants to be let in.
 #[must_use]
-pub(crate) fn title(snapshot: Option<&Snapshot>, knocker: Option<&str>) -> String {
+pub(crate) fn title(words: &Words, snapshot: Option<&Snapshot>, knocker: Option<&str>) -> String {
     let news = match (snapshot.map(|snapshot| (snapshot, &snapshot.phase)), knocker) {
         (Some((_, Phase::Countdown { left })), _) => {
-            fill_in(words().round_starts_in(), &[], &[view_model::count(*left)])
+            fill_in(words.round_starts_in(), &[], &[view_model::count(*left)])
         }
         (Some((snapshot, Phase::Playing { .. })), _) if snapshot.starts_late => {
-            words().you_start_late().into()
+            words.you_start_late().into()
         }
         (Some((snapshot, Phase::Playing { .. })), _) => {
-            format!("{} {}", words().go(), round_of(snapshot))
+            format!("{} {}", words.go(), round_of(words, snapshot))
         }
-        (_, Some(knocker)) => fill(words().knocks(), &[knocker]),
-        _ => return words().title().into(),
+        (_, Some(knocker)) => fill(words.knocks(), &[knocker]),
+        _ => return words.title().into(),
     };
-    format!("{news} · {}", words().title())
+    format!("{news} · {}", words.title())
 }
 
 #[cfg(test)]
@@ -80,24 +80,26 @@ mod tests {
 
     #[test]
     fn the_title_says_that_a_round_starts() {
+        let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 0)]);
-        assert_eq!(title(Some(&snapshot), None), "Seesaw");
-        assert_eq!(title(Some(&snapshot), Some("Ben")), "Ben wants to join · Seesaw");
+        assert_eq!(title(words, Some(&snapshot), None), "Seesaw");
+        assert_eq!(title(words, Some(&snapshot), Some("Ben")), "Ben wants to join · Seesaw");
         (snapshot.round, snapshot.phase) = (1, Phase::Countdown { left: Duration::from_secs(2) });
-        assert_eq!(title(Some(&snapshot), Some("Ben")), "The round starts in 2 · Seesaw");
+        assert_eq!(title(words, Some(&snapshot), Some("Ben")), "The round starts in 2 · Seesaw");
         snapshot.phase = Phase::Playing { left: Duration::from_secs(2) };
-        assert_eq!(title(Some(&snapshot), None), "Go! Round 1 of 3 · Seesaw");
+        assert_eq!(title(words, Some(&snapshot), None), "Go! Round 1 of 3 · Seesaw");
         snapshot.starts_late = true;
-        assert!(!title(Some(&snapshot), None).contains("Go!"));
+        assert!(!title(words, Some(&snapshot), None).contains("Go!"));
     }
 
     #[test]
     fn each_special_round_is_announced_by_its_name() {
+        let words = &Words::english();
         let mut snapshot = snapshot(&[("Ana", 0)]);
         let classic = snapshot.settings;
         let mut announced = |settings, round| {
             (snapshot.settings, snapshot.round) = (settings, round);
-            special(&snapshot).map(|(name, _)| name)
+            special(words, &snapshot).map(|(name, _)| name)
         };
         let party = [1, 2, 3].map(|round| announced(classic.with_party(true), round));
         assert_eq!(party, [None, Some("Chase"), Some("Final")]);

@@ -6,72 +6,73 @@ use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
 
 use super::number::{points, team_numbers};
 use super::place::distance;
-use super::{fill, fill_in, late_start, listing, name, words};
+use super::{Words, fill, fill_in, late_start, listing, name};
 use crate::view_model;
 
 /// The reader's score in the round and the distance to the nearest rival. A shared screen shows the winner's instead,
 /// and a team match shows both teams' scores. `None` if nobody has scored.
 #[must_use]
-pub(crate) fn round_summary(snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn round_summary(words: &Words, snapshot: &Snapshot) -> Option<String> {
     if let Some(teams) = snapshot.teams {
         let [left, right] = teams.map(|team| team.per_head);
-        let [better, worse, _] = team_numbers([left.max(right), left.min(right)]);
-        return (left + right > 0).then(|| fill(words().average_scores(), &[&better, &worse]));
+        let [better, worse, _] = team_numbers(words, [left.max(right), left.min(right)]);
+        return (left + right > 0).then(|| fill(words.average_scores(), &[&better, &worse]));
     }
     let (template, player) = match reader(snapshot) {
-        Some(me) => (words().your_score(), me),
-        None => (words().score_of(), snapshot.players.first()?),
+        Some(me) => (words.your_score(), me),
+        None => (words.score_of(), snapshot.players.first()?),
     };
     let score = fill_in(template, &[], &[player.balanced]);
-    let distance = distance(snapshot, player, &view_model::place_of(snapshot, player)?);
+    let distance = distance(words, snapshot, player, &view_model::place_of(snapshot, player)?);
     Some(distance.map_or_else(|| score.clone(), |distance| format!("{score}, {distance}")))
 }
 
 /// Who leads the match, or what the reader needs to take the lead. `None` after the last round.
 #[must_use]
-pub(crate) fn outlook(snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
     snapshot.next_round_kind()?;
     if let Some(teams) = snapshot.teams {
-        return Some(outlook_of_teams(snapshot, &teams));
+        return Some(outlook_of_teams(words, snapshot, &teams));
     }
     let rows = view_model::standing(snapshot)?;
     let [leader, second, ..] = rows[..] else { return None };
-    let leaders_name = name(snapshot, leader.player);
+    let leaders_name = name(words, snapshot, leader.player);
     let lead = leader.number - second.number;
     Some(match reader(snapshot) {
         Some(me) if me.points < leader.number => {
-            fill_in(words().you_need(), &[&leaders_name], &[leader.number - me.points + 1])
+            fill_in(words.you_need(), &[&leaders_name], &[leader.number - me.points + 1])
         }
         _ if lead == 0 => {
             let is_level = |it: &&PlayerSnapshot| it.plays && it.points == leader.number;
-            let level = snapshot.players.iter().filter(is_level).map(|it| name(snapshot, it));
-            fill(words().are_level(), &[&listing(&level.collect::<Vec<_>>())])
+            let level =
+                snapshot.players.iter().filter(is_level).map(|it| name(words, snapshot, it));
+            fill(words.are_level(), &[&listing(words, &level.collect::<Vec<_>>())])
         }
-        Some(_) => fill(words().you_lead_by()[0], &[&points(lead)]),
-        None => fill(words().leads_by(), &[&leaders_name, &points(lead)]),
+        Some(_) => fill(words.you_lead_by()[0], &[&points(words, lead)]),
+        None => fill(words.leads_by(), &[&leaders_name, &points(words, lead)]),
     })
 }
 
-fn outlook_of_teams(snapshot: &Snapshot, teams: &[TeamSnapshot; 2]) -> String {
+fn outlook_of_teams(words: &Words, snapshot: &Snapshot, teams: &[TeamSnapshot; 2]) -> String {
     let sums = teams.map(|team| team.match_per_head);
-    let (leader, [.., lead]) = (usize::from(sums[1] > sums[0]), team_numbers(sums));
+    let (leader, [.., lead]) = (usize::from(sums[1] > sums[0]), team_numbers(words, sums));
     match reader(snapshot).and_then(|me| me.team) {
-        _ if sums[0] == sums[1] => fill(words().are_level(), &[&listing(words().teams())]),
-        Some(own) if own as usize == leader => fill(words().you_lead_by()[1], &[&lead]),
-        Some(_) => fill(words().your_team_trails(), &[&lead]),
-        None => fill(words().leads_by(), &[words().teams()[leader], &lead]),
+        _ if sums[0] == sums[1] => fill(words.are_level(), &[&listing(words, words.teams())]),
+        Some(own) if own as usize == leader => fill(words.you_lead_by()[1], &[&lead]),
+        Some(_) => fill(words.your_team_trails(), &[&lead]),
+        None => fill(words.leads_by(), &[words.teams()[leader], &lead]),
     }
 }
 
 /// What follows this round: the rule of a final, who starts late, or how many rounds are left. `None` after the last
 /// round.
 #[must_use]
-pub(crate) fn coming_up(snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn coming_up(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let left = snapshot.settings.rounds().saturating_sub(snapshot.round);
     Some(match snapshot.next_round_kind()? {
-        RoundKind::Final => fill(words().final_is_next(), &[words().final_rule()]),
-        _ if snapshot.late_start().is_some() => late_start(snapshot)?,
-        _ => fill_in(words().rounds_to_go()[usize::from(left != 1)], &[], &[left.into()]),
+        RoundKind::Final => fill(words.final_is_next(), &[words.final_rule()]),
+        _ if snapshot.late_start().is_some() => late_start(words, snapshot)?,
+        _ => fill_in(words.rounds_to_go()[usize::from(left != 1)], &[], &[left.into()]),
     })
 }
 
@@ -101,7 +102,7 @@ mod tests {
 
     fn story(snapshot: &Snapshot) -> String {
         [round_summary, outlook, coming_up]
-            .map(|tell| tell(snapshot).unwrap_or_default())
+            .map(|tell| tell(&Words::english(), snapshot).unwrap_or_default())
             .join(". ")
     }
 
@@ -120,6 +121,7 @@ mod tests {
 
     #[test]
     fn teams_get_the_same_story_in_whole_numbers() {
+        let words = &Words::english();
         let mut snapshot = result(0);
         let team = |per_head, match_per_head| TeamSnapshot {
             per_head,
@@ -132,6 +134,6 @@ mod tests {
             story(&snapshot),
             "Average score 28 to 24. Your team must make up 4. One round to go"
         );
-        assert_eq!(team_numbers([4_600_000, 5_000_000]), ["4.6", "5.0", "0.4"]);
+        assert_eq!(team_numbers(words, [4_600_000, 5_000_000]), ["4.6", "5.0", "0.4"]);
     }
 }

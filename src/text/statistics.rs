@@ -8,23 +8,30 @@ use protocol::id::PlayerId;
 use protocol::limits::PROTOCOL_VERSION;
 use protocol::peer::Channel;
 
-use super::{failure, fill, words};
+use super::{Words, failure, fill};
 use crate::view_model::{Flow, Statistics, is_blind};
 
 /// The round's counter, and one line each for the page, the connection, the host, the clock, the frames, the channels
 /// and the links. Rates are averages over the time between `before` and `now`.
 #[must_use]
-pub(crate) fn statistics(before: &Statistics, now: &Statistics, snapshot: &Snapshot) -> String {
-    let words = words();
+pub(crate) fn statistics(
+    words: &Words,
+    before: &Statistics,
+    now: &Statistics,
+    snapshot: &Snapshot,
+) -> String {
     let SessionStatistics { me, term, offset, clock_samples, links } = &now.session;
-    let mut lines = counter(snapshot);
+    let mut lines = counter(words, snapshot);
     lines.extend([
         line(words.page_line(), &[&env!("CARGO_PKG_VERSION"), &PROTOCOL_VERSION]),
-        connection(snapshot.connection).into(),
-        line(words.me_line(), &[&name(snapshot, me.player), &me.incarnation]),
+        connection(words, snapshot.connection).into(),
+        line(words.me_line(), &[&name(words, snapshot, me.player), &me.incarnation]),
     ]);
     if let Some(term) = term {
-        lines.push(line(words.host_line(), &[&name(snapshot, term.host.player), &term.number]));
+        lines.push(line(
+            words.host_line(),
+            &[&name(words, snapshot, term.host.player), &term.number],
+        ));
     }
     // The first host's clock is the game's own.
     if *clock_samples > 0 {
@@ -32,9 +39,9 @@ pub(crate) fn statistics(before: &Statistics, now: &Statistics, snapshot: &Snaps
     }
     let frames = now.per_second(before, |statistics| statistics.frames);
     lines.push(line(words.frames_line(), &[&frames]));
-    lines.extend(Channel::ALL.map(|channel| flows(before, now, channel)));
+    lines.extend(Channel::ALL.map(|channel| flows(words, before, now, channel)));
     for link in links {
-        let peer = link.peer.map_or_else(|| "?".into(), |peer| name(snapshot, peer.player));
+        let peer = link.peer.map_or_else(|| "?".into(), |peer| name(words, snapshot, peer.player));
         let millis = link.round_trip.map_or_else(|| "?".into(), tenths);
         let relayed = now.relayed.contains(&link.link);
         let template = if relayed { words.relayed_line() } else { words.link_line() };
@@ -45,7 +52,7 @@ pub(crate) fn statistics(before: &Statistics, now: &Statistics, snapshot: &Snaps
 
 /// The round's counter as this page has it: the sums, and P and N by player. Nothing in the lobby, and in a blind
 /// finish, which hides the counts.
-fn counter(snapshot: &Snapshot) -> Vec<String> {
+fn counter(words: &Words, snapshot: &Snapshot) -> Vec<String> {
     if snapshot.round == 0 || is_blind(snapshot) {
         return Vec::new();
     }
@@ -53,22 +60,22 @@ fn counter(snapshot: &Snapshot) -> Vec<String> {
     for player in snapshot.players.iter().filter(|player| player.plays) {
         positive = positive.saturating_add(player.positive);
         negative = negative.saturating_add(player.negative);
-        let name = name(snapshot, player.id);
+        let name = name(words, snapshot, player.id);
         lines.push(line("  {0}: P {1}, N {2}", &[&name, &player.positive, &player.negative]));
     }
-    lines[0] = line(words().counter_line(), &[&snapshot.round, &positive, &negative]);
+    lines[0] = line(words.counter_line(), &[&snapshot.round, &positive, &negative]);
     lines
 }
 
 /// The line of one channel: messages and bytes a second in each direction.
-fn flows(before: &Statistics, now: &Statistics, channel: Channel) -> String {
+fn flows(words: &Words, before: &Statistics, now: &Statistics, channel: Channel) -> String {
     let rate = |way: usize, of: fn(&Flow) -> u64| {
         now.per_second(before, |statistics| of(&statistics.traffic.on(channel)[way]))
     };
     let [sent, received] = [0, 1].map(|way| [rate(way, |f| f.messages), rate(way, |f| f.bytes)]);
     let values: [&dyn Display; 5] =
         [&channel.label(), &sent[0], &sent[1], &received[0], &received[1]];
-    line(words().channel_line(), &values)
+    line(words.channel_line(), &values)
 }
 
 /// Fills values of any type into a template.
@@ -77,18 +84,20 @@ fn line(template: &str, values: &[&dyn Display]) -> String {
     fill(template, &values.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
-fn connection(connection: Connection) -> &'static str {
+fn connection(words: &Words, connection: Connection) -> &'static str {
     match connection {
-        Connection::Connected { server: true } => words().connected(),
-        Connection::Connected { server: false } => words().no_new_players(),
-        Connection::Ended(ending) => failure(ending, true).problem.heading,
-        waiting => super::waiting_for(waiting),
+        Connection::Connected { server: true } => words.connected(),
+        Connection::Connected { server: false } => words.no_new_players(),
+        Connection::Ended(ending) => failure(words, ending, true).problem.heading,
+        waiting => super::waiting_for(words, waiting),
     }
 }
 
 /// A player's name, or its id if it is not shown.
-fn name(snapshot: &Snapshot, id: PlayerId) -> String {
-    snapshot.player(id).map_or_else(|| id.to_string(), |player| super::name(snapshot, player))
+fn name(words: &Words, snapshot: &Snapshot, id: PlayerId) -> String {
+    snapshot
+        .player(id)
+        .map_or_else(|| id.to_string(), |player| super::name(words, snapshot, player))
 }
 
 /// A time in milliseconds with a tenth.
@@ -108,6 +117,7 @@ mod tests {
 
     #[test]
     fn statistics_have_a_line_for_each_part() {
+        let words = &Words::english();
         let snapshot = Snapshot { round: 0, ..snapshot(&[("Ana", 0), ("Ben", 0)]) };
         let (before, mut now) = (statistics_at(0), statistics_at(1_000));
         now.traffic.sends(Channel::Live, 20);
@@ -126,15 +136,17 @@ mod tests {
             "Ana: 12.3 ms",
             "?: ? ms, relayed",
         ];
-        assert_eq!(statistics(&before, &now, &snapshot), lines.join("\n"));
+        assert_eq!(statistics(words, &before, &now, &snapshot), lines.join("\n"));
     }
 
     #[test]
     fn in_a_round_statistics_begin_with_its_counter_unless_the_finish_is_blind() {
+        let words = &Words::english();
         let mut snapshot = Snapshot { round: 2, ..snapshot(&[("Ana", 4), ("Ben", 4), ("Mei", 0)]) };
         (snapshot.players[0].positive, snapshot.players[1].positive) = (2, 5);
         snapshot.players[2].plays = false;
-        let text = |snapshot: &Snapshot| statistics(&statistics_at(0), &statistics_at(1), snapshot);
+        let text =
+            |snapshot: &Snapshot| statistics(words, &statistics_at(0), &statistics_at(1), snapshot);
         let counter = "Counter of round 2: P 7, N 8\n  Ana: P 2, N 4\n  Ben: P 5, N 4\nSeesaw";
         assert!(text(&snapshot).starts_with(counter), "{}", text(&snapshot));
 
