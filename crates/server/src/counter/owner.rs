@@ -62,7 +62,11 @@ async fn retire(
     RawQuery(query): RawQuery,
 ) -> Result<Response, Problem> {
     let name = name_in(path, query.as_deref())?;
-    let refuse = |other: &str, _: &str| Err(Problem::parameter(other, "`name`"));
+    // Unknown parameters are ignored, but somebody who asks for a dry run must not lose a counter.
+    let refuse = |other: &str, _: &str| match other {
+        "dry_run" | "dry-run" => Err(Problem::parameter(other, "`name`")),
+        _ => Ok(()),
+    };
     for_each_parameter(&name, query.as_deref(), &[], refuse)?;
     correct_one(&counting, &name, Correction::Retire).await
 }

@@ -94,7 +94,7 @@ async fn the_owner_imports_sets_and_retires_counters() {
         ("POST /counters", table, 200),
         ("POST /counters", "page-b,1\npage-c,many", 400),
         ("POST /counters", "page-old,retire", 200),
-        ("DELETE /counters/page-junk", "", 200),
+        ("DELETE /counters/page-junk?reason=spam", "", 200),
         ("DELETE /counters/other", "", 404),
         ("PUT /counters/page-a", "", 400),
         ("PUT /counters/page-a?value=1", "2", 400),
