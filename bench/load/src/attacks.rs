@@ -139,7 +139,7 @@ impl Attack {
 }
 
 fn per_second(count: usize, started: Instant) -> String {
-    format!("{:.0} a second", count as f64 / started.elapsed().as_secs_f64())
+    format!("{:.0}", count as f64 / started.elapsed().as_secs_f64())
 }
 
 /// Runs `work` again and again until the target's time is over. Errors, such as a connection that
@@ -171,7 +171,7 @@ async fn reconnects(target: Target) -> Result<String> {
         Ok(FRAMES_AT_ONCE)
     })
     .await;
-    Ok(format!("{} messages written", per_second(count, started)))
+    Ok(format!("{} messages written a second", per_second(count, started)))
 }
 
 /// Writes one kind of frame as fast as possible, after some first bytes.
@@ -187,7 +187,7 @@ async fn flood(target: Target, frame: Vec<u8>, first: &[u8]) -> Result<String> {
     };
     let ended = timeout(target.time, writing).await.is_ok();
     let outcome = if ended { ", then closed" } else { "" };
-    Ok(format!("{} frames written{outcome}", per_second(count, started)))
+    Ok(format!("{} frames written a second{outcome}", per_second(count, started)))
 }
 
 async fn ids(target: Target) -> Result<String> {
@@ -261,7 +261,7 @@ async fn long_heads(target: Target) -> Result<String> {
         Ok(written)
     })
     .await;
-    Ok(format!("{} bytes written", per_second(count, started)))
+    Ok(format!("{} bytes written a second", per_second(count, started)))
 }
 
 async fn unread_responses(target: Target) -> Result<String> {
@@ -278,7 +278,7 @@ async fn unread_responses(target: Target) -> Result<String> {
         Ok(written)
     })
     .await;
-    Ok(format!("{} requests written", per_second(count, started)))
+    Ok(format!("{} requests written a second", per_second(count, started)))
 }
 
 async fn come_and_go(target: Target, garbage: &[u8]) -> Result<String> {
@@ -296,7 +296,7 @@ async fn come_and_go(target: Target, garbage: &[u8]) -> Result<String> {
         });
     }
     let count: usize = tasks.join_all().await.into_iter().sum();
-    Ok(format!("{} clients registered", per_second(count, started)))
+    Ok(format!("{} clients registered a second", per_second(count, started)))
 }
 
 async fn waiting_messages(target: Target) -> Result<String> {
@@ -372,5 +372,5 @@ async fn victim(target: Target) -> Result<String> {
         tasks.spawn(flood_peer(target, attacker, VICTIM));
     }
     let written: usize = tasks.join_all().await.into_iter().flatten().sum();
-    Ok(format!("{} bytes written", per_second(written, started)))
+    Ok(format!("{} bytes written a second", per_second(written, started)))
 }
