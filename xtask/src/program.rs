@@ -8,7 +8,7 @@ use cargo_metadata::{Artifact, Message};
 use crate::{
     process::capture_with_progress,
     progress::{self, Step},
-    workspace::Workspace,
+    workspace::{USUAL_PACKAGES, Workspace},
 };
 
 /// A package, and the name of its program.
@@ -53,7 +53,7 @@ pub(crate) fn build(
     let options = match build {
         Build::Debug => alone(""),
         // A test among the targets brings in the features of all development dependencies.
-        Build::Tested => "--workspace --test stories".to_owned(),
+        Build::Tested => format!("{USUAL_PACKAGES} --test stories"),
         Build::Release => alone("--release"),
         Build::Static => alone(&format!("--release --target {STATIC_TARGET}")),
     };

@@ -23,7 +23,7 @@ use crate::{
     progress::{self, Step},
     suite::Suite,
     tools,
-    workspace::Workspace,
+    workspace::{USUAL_PACKAGES, Workspace},
     zip,
 };
 
@@ -41,10 +41,6 @@ pub(crate) const CORE: [&str; 10] = [
     "the_pages_before_a_game_pass_inspection",
     "released::",
 ];
-
-/// The arguments with which cargo builds the stories. With the whole workspace selected, their dependencies have
-/// the features of the other tests' builds and are not compiled again.
-const BUILD: &str = "test --workspace --test stories";
 
 /// More threads than stories, so that all stories start at once and the testbed can schedule them itself.
 const THREADS: &str = "--test-threads 512";
@@ -141,7 +137,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
 /// # Errors
 /// They do not compile, or a word selects none.
 pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> Result<Stories> {
-    let built = progress::step("stories", |step| test_programs(step, workspace.cargo(BUILD)))?;
+    let cargo = workspace.cargo(&format!("test {USUAL_PACKAGES} --test stories"));
+    let built = progress::step("stories", |step| test_programs(step, cargo))?;
     let program = built.first().context("cargo has not named the program of the stories")?;
     let mut list = command(program, "--list --format terse");
     list.args(words);
@@ -182,7 +179,10 @@ fn bundle_sites(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
 }
 
 /// Compiles the app's tests that run in a browser, and returns the folder with their modules and JavaScript.
-fn build_web_tests(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+///
+/// # Errors
+/// They do not compile.
+pub(crate) fn build_web_tests(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     let cargo = Profile::Plain.cargo(workspace, "test --package seesaw --lib --test web");
     let folder = workspace.scratch().join("web-tests");
     if folder.exists() {

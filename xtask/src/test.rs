@@ -30,7 +30,7 @@ use crate::{
     rust, sim, size, stories,
     suite::Suite,
     tools::{CARGO_DENY, Toolbox},
-    workspace::Workspace,
+    workspace::{USUAL_PACKAGES, Workspace},
 };
 
 /// The number of simulated matches, and of simulated worlds of counters. The unit tests play the first few hundred.
@@ -42,13 +42,13 @@ pub(crate) struct Options {
     /// Run only these parts
     #[arg(value_name = "PART", value_delimiter = ',', conflicts_with = "quick")]
     parts: Vec<Part>,
-    /// Add the slow checks: every story and browser, the released builds, installations, sizes and licences
+    /// Add the slow checks: every package, story and browser, the released builds, installations, sizes and licences
     #[arg(long)]
     all: bool,
     /// Leave out the browsers
     #[arg(long, conflicts_with = "all")]
     quick: bool,
-    /// Run nothing beside the end-to-end tests
+    /// Run nothing beside the tests
     #[arg(long)]
     serial: bool,
     /// Fail if anything is left out because this machine lacks what it needs
@@ -76,8 +76,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         match part {
             Part::Text => check_text(suite, workspace),
             Part::Scripts => check_scripts(suite, workspace),
-            Part::Clippy => lints::clippy(suite, workspace),
-            Part::Unit => test_natively(suite, workspace),
+            Part::Clippy => lints::clippy(suite, workspace, packages(all)),
+            Part::Unit => test_natively(suite, workspace, all, overlaps && !all),
+            Part::App => build_app(suite, workspace),
             Part::Docs => check_documentation(suite, workspace, all),
             Part::Simulation => simulate(suite),
             Part::Browser => tell_stories(suite, workspace, &["web_tests::"], &[]),
@@ -139,18 +140,36 @@ fn check_dependencies(suite: &mut Suite<'_>, workspace: &Workspace) {
     });
 }
 
-fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace) {
+const fn packages(all: bool) -> &'static str {
+    if all { "--workspace" } else { USUAL_PACKAGES }
+}
+
+/// Many tests wait or use one core, so with `builds_app` the app for the stories is built while they run.
+fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds_app: bool) {
     suite.quiet("programs beside the server", counterparts::obtain_for_server);
+    let line = format!("test {} --tests --no-fail-fast", packages(all));
+    let is_built = suite.cargo("build of the tests", &[], &format!("{line} --no-run"));
+    let background = builds_app.then(|| Background::start(workspace, &[Part::App], all));
     suite.tests("unit and property tests", |list| {
-        let mut tests =
-            workspace.cargo("test --workspace --lib --bins --tests --examples --no-fail-fast");
+        is_built.get()?;
+        let mut tests = workspace.cargo(&line);
         tests.env("PATH", counterparts::path()?).env(left_out::LIST, list);
         run_openly(tests)
+    });
+    if let Some(background) = background {
+        suite.tests("the app beside them", |list| background?.finish(list));
+    }
+}
+
+fn build_app(suite: &mut Suite<'_>, workspace: &Workspace) {
+    let app = suite.open("plain app", || app::build_plain(workspace));
+    suite.quiet("the app's tests", |step| {
+        app.get().and_then(|()| stories::build_web_tests(step, workspace))
     });
 }
 
 fn check_documentation(suite: &mut Suite<'_>, workspace: &Workspace, all: bool) {
-    suite.cargo("doc tests", &[], "test --workspace --doc");
+    suite.cargo("doc tests", &[], &format!("test {} --doc", packages(all)));
     if all {
         suite.quiet("documentation", |step| lints::rustdoc(step, workspace));
     }

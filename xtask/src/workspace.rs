@@ -14,6 +14,11 @@ use crate::process::command;
 /// The variable that tells the server's `build.rs` and the hook in `Trunk.toml` that xtask builds the app.
 pub(crate) const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
 
+/// Selects the packages that the usual run of the tests builds. The others are slow to compile or to run, and neither
+/// the app nor the server contains them. All commands of a run must select the same packages: otherwise the features
+/// of the dependencies differ, and they are compiled again.
+pub(crate) const USUAL_PACKAGES: &str = "--workspace --exclude artwork --exclude bot --exclude crdt-bench --exclude fuzz --exclude load";
+
 /// The repository as cargo describes it.
 pub(crate) struct Workspace {
     metadata: Metadata,

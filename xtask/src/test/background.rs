@@ -47,7 +47,7 @@ impl Background {
         let left_out = NamedTempFile::new()?;
         test.args(all.then_some("--all")).env(left_out::LIST, left_out.path());
         test.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
-        println!("{} run meanwhile and write to {}", Part::names(parts), log.display());
+        println!("Meanwhile: {}, with the output in {}", Part::names(parts), log.display());
         Ok(Self { child: test.spawn().context("can't start the second process")?, log, left_out })
     }
 

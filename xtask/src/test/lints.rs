@@ -21,23 +21,24 @@ const WINDOWS_TARGET: &str = "x86_64-pc-windows-gnu";
 const MINGW_GCC: &str = "x86_64-w64-mingw32-gcc";
 const MINGW_PACKAGE: &str = "gcc-mingw-w64-x86-64-win32";
 
-/// Runs clippy for this machine and for the browser.
-pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace) {
+/// Runs clippy on `packages` for this machine, and on the app for the browser.
+pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace, packages: &str) {
     let clippy = suite.quiet("clippy is installed", |step| {
         rust::ensure_lint_tools(step).and_then(|()| rust::ensure_wasm_target(step))
     });
-    for (name, targets) in [
-        ("clippy", "--workspace --all-targets"),
+    for (name, packages, targets) in [
+        ("clippy", packages, "--all-targets"),
         // `--all-targets` leaves the stories out, because only `--test stories` runs them.
-        ("clippy for the end-to-end tests", "--workspace --test stories"),
+        ("clippy for the end-to-end tests", packages, "--test stories"),
         (
             "clippy for the browser",
-            "--package seesaw --all-targets --target wasm32-unknown-unknown",
+            "--package seesaw",
+            "--all-targets --target wasm32-unknown-unknown",
         ),
     ] {
         suite.quiet(name, |step| {
             clippy.get()?;
-            lint(step, |level| workspace.cargo(&format!("clippy {targets} -- {level}")))
+            lint(step, |level| workspace.cargo(&format!("clippy {packages} {targets} -- {level}")))
         });
     }
 }

@@ -11,8 +11,10 @@ pub(super) enum Part {
     Scripts,
     /// Lints of Rust
     Clippy,
-    /// Unit, property and integration tests, and a short simulation
+    /// Unit, property and integration tests, and a short simulation; with --all, those of bots, fuzz targets and tools
     Unit,
+    /// The plain build of the app, and of its tests for a browser
+    App,
     /// The examples in the documentation; with --all, its links too
     Docs,
     /// More simulated matches and counters, also with broken rules (--all)
@@ -44,10 +46,11 @@ impl Part {
     pub(super) const QUICK: [Self; 5] =
         [Self::Text, Self::Scripts, Self::Clippy, Self::Unit, Self::Docs];
 
-    /// The parts that run if none is named. The stories include [`Self::Browser`].
+    /// The parts that run if none is named. The stories include [`Self::App`] and [`Self::Browser`].
     pub(super) fn defaults(all: bool) -> Vec<Self> {
         let is_usual = |part: &Self| Self::QUICK.contains(part) || *part == Self::Stories;
-        let is_wanted = |part: &Self| is_usual(part) || all && *part != Self::Browser;
+        let is_wanted =
+            |part: &Self| is_usual(part) || all && ![Self::App, Self::Browser].contains(part);
         Self::value_variants().iter().copied().filter(is_wanted).collect()
     }
 
@@ -85,6 +88,6 @@ mod tests {
     #[test]
     fn the_usual_run_ends_with_the_stories_and_all_leaves_nothing_out() {
         assert_eq!(Part::defaults(false), [&Part::QUICK[..], &[Part::Stories]].concat());
-        assert_eq!(Part::defaults(true).len(), Part::value_variants().len() - 1);
+        assert_eq!(Part::defaults(true).len(), Part::value_variants().len() - 2);
     }
 }
