@@ -163,6 +163,10 @@ impl Discovery {
             return false;
         }
         if self.was_answered && core::mem::take(&mut self.has_second_try) {
+            // A dial whose offer was lost would hold the next round back until the patience is over.
+            if matches!(self.dialling, Dialling::Everywhere) {
+                self.dialling = Dialling::From(now);
+            }
             self.patience_until = now + limits::DISCOVERY_RETRY + limits::CLAIM_PATIENCE;
             return false;
         }
@@ -439,5 +443,17 @@ mod tests {
         let search = Discovery::new(START);
         let is_final = |theirs| search.is_final(Ending::Version { theirs }, Searcher::Member);
         assert!(is_final(PROTOCOL_VERSION + 1) && !is_final(PROTOCOL_VERSION));
+    }
+
+    #[test]
+    fn the_second_try_does_not_wait_for_a_dial_without_an_answer() {
+        let (me, start) = (PlayerId::from_random(1), Instant::default());
+        let mut search = Discovery::of_living_host(me, start);
+        search.begin_dials(DiscoveryStep::DialFurther, start);
+        [1, 2].into_iter().for_each(|id| search.record_dial(LinkId(id)));
+        search.end_dial(LinkId(2), DialEnd::Gone(Failure::BrokenOff));
+        let now = start + limits::LINK_TIMEOUT;
+        assert!(!search.advance_line(now, me, &|_| false));
+        assert_eq!(search.next_step(now, true), Some(DiscoveryStep::DialFirst));
     }
 }
