@@ -58,7 +58,7 @@ fn the_pings_that_waited_for_a_deaf_host_are_no_flood() {
     let link = script.link(1);
     be_deaf(&mut script, 8);
     (0..300).for_each(|nonce| script.receive(link, Message::Ping { nonce, round_trip_ms: None }));
-    assert_eq!(script.refusals(), []);
+    assert_eq!(count!(script.sent(link), Message::Pong { .. }), 300);
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn a_deaf_host_does_not_lose_patience_with_a_missing_count() {
     script.merge(&writer(replica(1), 1).entries());
     script.merge(&calling(record(1, Stage::Result)));
     be_deaf(&mut script, 13);
-    assert!(script.session.is_result_provisional());
+    assert!(script.session.is_linked_with(replica(1)) && script.session.is_result_provisional());
 }
 
 #[test]
