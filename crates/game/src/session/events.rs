@@ -85,9 +85,7 @@ impl Session {
     /// Sends the pending changes and a goodbye on every link, and closes all links and sockets. `ending` is `None` if
     /// the page is closed or hidden, and may come back.
     pub(super) fn stop(&mut self, ending: Option<Ending>) {
-        while let Some(event) = self.with_rounds(|it, facts, _| it.reveal(None, facts)) {
-            self.route_rounds(event);
-        }
+        self.reveal(None);
         for link in self.peers.links() {
             self.replication.flush_reliably(link, self.election.part(), &mut self.outbox);
             self.replication.remove(link);
@@ -247,6 +245,13 @@ impl Session {
         act: impl FnOnce(&mut Rounds, &rounds::Facts, &mut Outbox) -> E,
     ) {
         self.with_rounds(act).into_iter().for_each(|event| self.route_rounds(event));
+    }
+
+    /// Reveals this player's hidden presses of all rounds but one.
+    pub(super) fn reveal(&mut self, except: Option<RoundId>) {
+        while let Some(event) = self.with_rounds(|it, facts, _| it.reveal(except, facts)) {
+            self.route_rounds(event);
+        }
     }
 
     pub(super) fn call_again(&mut self) {

@@ -344,6 +344,10 @@ impl Session {
         let is_refuted = self.merge_received(link, delta);
         self.stop_if_removed();
         self.elect(Input::Merged(former));
+        if delta.stage.is_some() {
+            // A digest may follow within this input. An answer without the hidden presses would pass for complete.
+            self.reveal(self.state().round_span().map(|span| span.round));
+        }
         is_refuted
     }
 
