@@ -19,12 +19,14 @@ const COUNT: &str = "const [part, canvas] = [arguments[0], 'canvas'].map(it => d
     const probe = document.head.appendChild(document.createElement('meta'));
     probe.style.forcedColorAdjust = 'none';
     probe.style.color = getComputedStyle(part).getPropertyValue(arguments[1]);
-    const colour = getComputedStyle(probe).color.match(/\\d+/g);
+    // A forced colour may be translucent, and a canvas then rounds it.
+    const [red, green, blue, alpha = 1] = getComputedStyle(probe).color.match(/[0-9.]+/g);
+    const colour = [red, green, blue, 255 * alpha];
     probe.remove();
     const { data } = copy.getImageData(0, 0, width, height);
     let count = 0;
     for (let at = 0; at < data.length; at += 4)
-        count += data[at + 3] === 255 && colour.every((value, channel) => data[at + channel] == value);
+        count += colour.every((value, channel) => Math.abs(data[at + channel] - value) <= 1);
     return count";
 
 /// Fewer pixels could be the edge of something else.
