@@ -22,7 +22,7 @@ pub(crate) mod language;
 pub(crate) mod motion;
 pub(crate) mod online;
 pub(crate) mod onward;
-mod paddles;
+pub(crate) mod paddles;
 pub(crate) mod page_lifecycle;
 pub(crate) mod random;
 pub(crate) mod reachable_origin;

@@ -8,6 +8,7 @@ use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, PointerEvent, TouchEvent, TouchList};
 
+use super::paddles::set_touched;
 use crate::view_model::{Moment, Sighting, Stream};
 
 const EVENTS: [(&str, Stream, Moment); 8] = [
@@ -45,9 +46,7 @@ pub(crate) fn listen(
             let see = |id, side, moment| see(Sighting { stream, id, moment, side, at_ms });
             if stream == Stream::Touch {
                 let is_touched = paddles.see_touches(event.unchecked_ref(), *side, moment, see);
-                // Without a gesture a button is not `:active`. This fails only for an invalid attribute name.
-                let _ = paddle.toggle_attribute_with_force("data-touched", is_touched);
-                return;
+                return set_touched(paddle, is_touched);
             }
             // A finger stays bound to the paddle that it touched. A mouse can move over a paddle or be released on it
             // without having pressed it, so only its start counts.

@@ -1,7 +1,7 @@
 //! Decides when the page is drawn. A change or a movement gets the next frame that the [`FrameBudget`] allows, and one
 //! drawing shows everything that has arrived until then. While nothing changes, the page requests no frames.
 //!
-//! Two things do not wait for the budget, because the player acts on them: an own press, and the clock with its lights.
+//! Two things do not wait for a rest, because the player acts on them: an own press, and the clock with its lights.
 
 use core::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -10,14 +10,15 @@ use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use protocol::time::Instant;
 
-use crate::browser::clock;
 use crate::browser::stage::Stage;
+use crate::browser::{clock, paddles};
 use crate::view_model::FrameBudget;
 
 /// The time after a frame, which belongs to messages.
 enum Pause {
     /// The browser paints the frame, and runs the tasks that were waiting.
     Finishing {
+        began: Instant,
         _timer: Timeout,
     },
     Resting {
@@ -71,10 +72,17 @@ impl Screen {
         }
     }
 
-    /// The page is drawn in the next frame, whatever the budget says.
+    /// The page is drawn in the next frame, unless messages have been waiting for too long.
     pub(super) fn draw_next(self: &Rc<Self>) {
         self.is_stale.set(true);
-        self.request_frame();
+        match *self.pause.borrow() {
+            Some(Pause::Finishing { began, .. })
+                if FrameBudget::is_overdrawn(clock::now().saturating_since(began)) =>
+            {
+                paddles::set_still(true)
+            }
+            _ => self.request_frame(),
+        }
     }
 
     /// The page is drawn in the first frame after this instant, which replaces an earlier one.
@@ -106,7 +114,7 @@ impl Screen {
         self.frames.set(self.frames.get() + 1);
         if !matches!(*self.pause.borrow(), Some(Pause::Finishing { .. })) {
             let _timer = Timeout::new(0, self.task(move |screen| screen.rest(began)));
-            self.pause.replace(Some(Pause::Finishing { _timer }));
+            self.pause.replace(Some(Pause::Finishing { began, _timer }));
         }
         if self.is_stale.take() {
             (self.refresh)();
@@ -116,7 +124,9 @@ impl Screen {
 
     fn rest(self: &Rc<Self>, frame_began: Instant) {
         let now = clock::now();
-        let rest = self.budget.borrow_mut().rest_after(now.saturating_since(frame_began));
+        let cost = now.saturating_since(frame_began);
+        let rest = self.budget.borrow_mut().rest_after(cost);
+        paddles::set_still(FrameBudget::is_overdrawn(cost));
         let _timer = Timeout::new(clock::millis_until(now + rest, now), self.task(Self::wake));
         self.pause.replace(Some(Pause::Resting { _timer }));
     }
@@ -136,5 +146,11 @@ impl Screen {
                 act(&screen);
             }
         }
+    }
+}
+
+impl Drop for Screen {
+    fn drop(&mut self) {
+        paddles::set_still(false);
     }
 }

@@ -71,13 +71,14 @@ const RECORD: &str = "{
     }).observe(document, { subtree: true, childList: true, characterData: true });
 }";
 
-const COLUMNS: [&str; 7] = [
+const COLUMNS: [&str; 8] = [
     "the phone is",
     "processor",
     "its thread is busy, in %",
     "frames a second",
     "deaf, in ms",
-    "presses lost",
+    "taps lost",
+    "bots' presses lost",
     "players away, or hosts replaced",
 ];
 
@@ -101,11 +102,11 @@ async fn measure(testbed: &Testbed, build: &Build, (role, path, slowdown): Case)
     browser.add_preload_script(RECORD).await?;
     let crowd = start_round(testbed, server.address(), &ana, role).await?;
     ana.countdown().await?;
-    browser.slow_processor_down(slowdown).await?;
     e2e::wait::until_page(&ana, "document.documentElement.dataset.page === 'playing'").await?;
 
     browser.script::<()>("beginRecord()", vec![]).await?;
     let (before, began) = (ana.work().await?, Instant::now());
+    browser.slow_processor_down(slowdown).await?;
     browser.tap_steadily(TAPS, TAPS_A_SECOND).await?;
     let [deaf_ms, frames]: [f64; 2] = browser.script("return endRecord()", vec![]).await?;
     let (busy, time) = (ana.work().await?.since(before).page, began.elapsed());
@@ -120,7 +121,8 @@ async fn measure(testbed: &Testbed, build: &Build, (role, path, slowdown): Case)
         100.0 * busy.div_duration_f64(time),
         frames / time.as_secs_f64(),
         deaf_ms,
-        (own.left + own.right).abs_diff(TAPS as u64) + bots.made.abs_diff(bots.counted),
+        (own.left + own.right).abs_diff(TAPS as u64),
+        bots.made.abs_diff(bots.counted),
         browser.script::<u32>("return troubles", vec![]).await?,
     ]))
 }

@@ -1,7 +1,7 @@
 //! Two thumbs that keep their pace however slow the page is. WebDriver would wait until the page has handled each tap,
 //! so they have a connection of their own to Chromium's developer tools.
 
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 use anyhow::{Context, Result, ensure};
 use futures_util::{SinkExt as _, StreamExt as _};
@@ -33,10 +33,12 @@ impl Browser {
         let mut pace = interval(Duration::from_secs(1) / taps_a_second / 2);
         for id in 0..2 * taps {
             pace.tick().await;
-            let params = match id % 2 {
+            let mut params = match id % 2 {
                 0 => json!({ "type": "touchStart", "touchPoints": [paddles[id / 2 % 2]] }),
                 _ => json!({ "type": "touchEnd", "touchPoints": [] }),
             };
+            // A real screen stamps a touch when it happens, however late the browser gets to it.
+            params["timestamp"] = UNIX_EPOCH.elapsed()?.as_secs_f64().into();
             let command =
                 json!({ "id": id, "method": "Input.dispatchTouchEvent", "params": params });
             socket.send(Message::text(command.to_string())).await?;
