@@ -79,7 +79,7 @@ impl Screen {
             Some(Pause::Finishing { began, .. })
                 if FrameBudget::is_overdrawn(clock::now().saturating_since(began)) =>
             {
-                paddles::set_still(true)
+                paddles::set_still(true);
             }
             _ => self.request_frame(),
         }
