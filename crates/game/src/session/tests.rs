@@ -4,6 +4,7 @@
 
 mod connections;
 mod deafness;
+mod features;
 mod handshakes;
 mod hosts;
 mod owners;

@@ -2,17 +2,15 @@
 
 use protocol::commitment::SealHash;
 use protocol::delta::Delta;
-use protocol::extension::{Feature, Notice};
 use protocol::handshake::Side;
-use protocol::peer::{Channel, Hello, Message};
+use protocol::peer::{Hello, Message};
 use protocol::stage::{Stage, StageRecord};
-use protocol::wire;
 
 use super::script::count;
 use super::{
     MICRO, ROUND, SECOND, Script, calling, hello, player, record, renaming, replica, term, writer,
 };
-use crate::{Command, Control, GameState, Input, Phase, limits};
+use crate::{Control, GameState, Phase, limits};
 
 #[test]
 fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {
@@ -76,20 +74,6 @@ fn a_host_declares_no_result_before_the_last_part_of_a_catch_up() {
         script.receive(guest, Message::Push { delta: Delta::default(), last });
         assert_eq!(script.session.is_result_provisional(), !last);
     }
-}
-
-#[test]
-fn a_guest_gets_an_extension_only_after_it_has_announced_the_feature() {
-    let mut script = Script::host(3);
-    script.merge(&writer(replica(2), 1).entries());
-    script.receive(script.link(2), Message::Bye);
-    script.merge(&calling(record(1, Stage::Result)));
-    let is_extension =
-        |it: &Command| matches!(it, Command::Send { bytes, .. } if bytes[0] == wire::EXTENSION);
-    assert!(!script.commands.iter().any(is_extension));
-    let bytes = wire::encode(&Notice::Understands(Feature::CompleteCounts));
-    script.input(Input::Received { link: script.link(1), channel: Channel::Control, bytes });
-    assert!(script.commands.iter().any(is_extension));
 }
 
 #[test]
