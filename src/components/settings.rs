@@ -134,10 +134,7 @@ fn number(
     let take = Callback::from(move |(field, is_left): (HtmlInputElement, bool)| {
         if is_left {
             let number = field.value_as_number().floor();
-            let [least, most] = [min, max].map(f64::from);
-            // `f64::clamp` can panic, and its message would pull in the code that formats floats.
-            let nearest = if number < least { least } else { number };
-            field.set_value_as_number(if nearest > most { most } else { nearest });
+            field.set_value_as_number(number.clamp(min.into(), max.into()));
         }
         // The settings clamp the number themselves.
         if let Ok(chosen) = field.value().parse() {

@@ -1,5 +1,6 @@
 //! The race of a round: who runs in which lane, who has just overtaken somebody, and who has just taken the lead.
 
+use core::cmp::Reverse;
 use core::time::Duration;
 
 use game::party::Light;
@@ -86,11 +87,10 @@ impl Race {
         snapshot: &Snapshot,
         team: Option<Team>,
     ) -> Vec<&PlayerSnapshot> {
-        let mut sample: Vec<&PlayerSnapshot> = Vec::new();
-        for player in self.field(snapshot).filter(|player| player.team == team) {
-            sample.insert(sample.partition_point(|other| other.id < player.id), player);
-            sample.truncate(FIELD);
-        }
+        let mut sample: Vec<_> =
+            self.field(snapshot).filter(|player| player.team == team).collect();
+        sample.sort_unstable_by_key(|player| player.id);
+        sample.truncate(FIELD);
         sample
     }
 
@@ -158,17 +158,15 @@ impl Race {
 
     /// Chooses up to `lanes` players of `team` (`None` without teams): this player, and the best of the others.
     fn best(&self, snapshot: &Snapshot, team: Option<Team>, lanes: usize) -> Vec<PlayerId> {
-        let mut best: Vec<(u64, PlayerId)> = Vec::new();
-        for player in snapshot.players.iter().filter(|it| it.plays && it.team == team) {
-            let claim = match self.runner(player.id) {
-                _ if player.id == snapshot.me => u64::MAX,
-                Some(_) => player.balanced.saturating_add(MARGIN),
-                None => player.balanced,
-            };
-            best.insert(best.partition_point(|&(other, _)| other >= claim), (claim, player.id));
-            best.truncate(lanes);
-        }
-        best.into_iter().map(|(_, id)| id).collect()
+        let claim = |player: &PlayerSnapshot| match self.runner(player.id) {
+            _ if player.id == snapshot.me => u64::MAX,
+            Some(_) => player.balanced.saturating_add(MARGIN),
+            None => player.balanced,
+        };
+        let mut players: Vec<_> =
+            snapshot.players.iter().filter(|it| it.plays && it.team == team).collect();
+        players.sort_by_key(|player| Reverse(claim(player)));
+        players.iter().take(lanes).map(|player| player.id).collect()
     }
 
     fn follow_lead(&mut self, snapshot: &Snapshot, left: Duration) {
@@ -198,8 +196,6 @@ fn has_overtaken(id: PlayerId, before: &Snapshot, after: &Snapshot) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use core::cmp::Reverse;
-
     use super::*;
     use crate::view_model::tests::snapshot;
 

@@ -5,8 +5,7 @@ use core::slice;
 
 /// A set of keys of the replicated state, in order.
 ///
-/// Keys are inserted one after the other, because they come in order and are few. Sorting them would add 4 kB to
-/// the app for each type of key.
+/// Keys are inserted one after the other, because they come in order and are few.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Keys<K>(Vec<K>);
 

@@ -196,7 +196,7 @@ pub fn teams_won(per_head: [u64; 2]) -> [bool; 2] {
 pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> {
     let mut sides = [(0, 0_u64); 2];
     let mut dealt = Vec::new();
-    let mut undecided: Vec<(PlayerId, u64)> = Vec::new();
+    let mut undecided = Vec::new();
     let mut join = |player, team: Team, strength, sides: &mut [(u32, u64); 2]| {
         let (heads, sum) = &mut sides[team as usize];
         (*heads, *sum) = (*heads + 1, sum.saturating_add(strength));
@@ -206,10 +206,10 @@ pub fn deal(players: &[(PlayerId, Option<Team>, u64)]) -> Vec<(PlayerId, Team)> 
         if let Some(team) = team {
             join(player, team, strength, &mut sides);
         } else {
-            let at = undecided.partition_point(|&(_, other)| other >= strength);
-            undecided.insert(at, (player, strength));
+            undecided.push((player, strength));
         }
     }
+    undecided.sort_by_key(|&(_, strength)| Reverse(strength));
     for (player, strength) in undecided {
         let team = if sides[1] < sides[0] { Team::Right } else { Team::Left };
         join(player, team, strength, &mut sides);

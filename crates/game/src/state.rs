@@ -140,7 +140,9 @@ impl GameState {
     #[must_use]
     pub fn members(&self) -> Vec<PlayerId> {
         let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
-        in_order(seats.filter(|&(_, player)| !self.is_removed(player)).collect())
+        let mut seats: Vec<_> = seats.filter(|&(_, player)| !self.is_removed(player)).collect();
+        seats.sort_unstable();
+        seats.into_iter().map(|(_, player)| player).collect()
     }
 
     /// Whether the player has ever been a member, even if it was removed.
@@ -426,16 +428,4 @@ fn insert_least<V>(map: &mut LiteMap<PlayerId, V>, player: PlayerId, value: V) -
     }
     map.insert(player, value);
     true
-}
-
-/// The players sorted by their numbers, and then by id. This crate uses insertion sort, because players are few and the
-/// standard library's sort adds 4 kB of code for each type. So does collecting into an ordered map, which is why this
-/// crate fills maps entry by entry.
-fn in_order(players: Vec<(u32, PlayerId)>) -> Vec<PlayerId> {
-    let mut ordered = Vec::with_capacity(players.len());
-    for player in players {
-        let at = ordered.partition_point(|before| *before < player);
-        ordered.insert(at, player);
-    }
-    ordered.into_iter().map(|(_, player)| player).collect()
 }

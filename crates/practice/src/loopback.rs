@@ -8,7 +8,7 @@
 use std::collections::VecDeque;
 
 use game::{Command, Input, LinkId, SocketId};
-use protocol::id::{Address, PlayerId};
+use protocol::id::Address;
 use protocol::signalling::{Description, Envelope, Kind, Payload};
 
 /// One client's end of a connection.
@@ -28,8 +28,7 @@ struct Socket {
 
 /// The network. The caller chooses the clients' numbers.
 ///
-/// All collections are plain lists. A few dozen sessions put at most a hundred entries in each, and tree maps would add
-/// 2 kB to the compressed app.
+/// All collections are plain lists, because a few dozen sessions put at most a hundred entries in each.
 #[derive(Clone, Debug, Default)]
 pub struct Loopback {
     sockets: Vec<Socket>,
@@ -199,24 +198,22 @@ impl Loopback {
     }
 }
 
-/// An end is written as one number: the client in the upper 32 bits and the link in the lower 32. It uses the text form
-/// of a player's id, because the app has that code anyway; decimal formatting would make the app larger.
+/// An end is written as the numbers of its client and its link.
 impl End {
     fn to_text(self) -> String {
-        PlayerId::from_random((self.client as u64) << 32 | u64::from(self.link.0)).to_string()
+        format!("{} {}", self.client, self.link.0)
     }
 
     fn described(description: &Description) -> Option<Self> {
-        let number = description.sdp.parse::<PlayerId>().ok()?.to_bits();
-        let link = LinkId(u32::try_from(number & u64::from(u32::MAX)).ok()?);
-        Some(Self { client: usize::try_from(number >> 32).ok()?, link })
+        let (client, link) = description.sdp.split_once(' ')?;
+        Some(Self { client: client.parse().ok()?, link: LinkId(link.parse().ok()?) })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::id::GameId;
+    use protocol::id::{GameId, PlayerId};
     use protocol::peer::Channel;
 
     const GAME: GameId = GameId::from_random(77);

@@ -15,11 +15,7 @@ pub fn plain_bytes(data: &impl Serialize) -> Vec<u8> {
 
 /// Appends the encoding of plain data to `bytes`.
 pub(crate) fn append(bytes: Vec<u8>, data: &impl Serialize) -> Vec<u8> {
-    // `expect` would link the names of all postcard errors into the app.
-    let Ok(bytes) = postcard::serialize_with_flavor(data, Appender(bytes)) else {
-        panic!("plain data is always encodable");
-    };
-    bytes
+    postcard::serialize_with_flavor(data, Appender(bytes)).expect("plain data is always encodable")
 }
 
 /// A postcard flavor that appends to a vector. Ids and chain elements are serialised byte by byte, and

@@ -397,11 +397,6 @@ fn ranked(mut snapshots: Vec<PlayerSnapshot>, phase: &Phase) -> Vec<PlayerSnapsh
     for (snapshot, rank) in playing.zip(ranks) {
         snapshot.rank = rank;
     }
-    let place = |snapshot: &PlayerSnapshot| snapshot.rank.wrapping_sub(1);
-    let mut ordered: Vec<PlayerSnapshot> = Vec::new();
-    for snapshot in snapshots {
-        let at = ordered.partition_point(|before| place(before) <= place(&snapshot));
-        ordered.insert(at, snapshot);
-    }
-    ordered
+    snapshots.sort_by_key(|snapshot| (snapshot.rank == 0, snapshot.rank));
+    snapshots
 }

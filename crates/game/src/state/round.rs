@@ -235,15 +235,11 @@ impl Round {
     }
 
     /// Drops the counts for which the condition does not hold. That is rare, so the counter needs no
-    /// operation for it. Collecting the entries would sort them, which takes 9 kB of code.
+    /// operation for it.
     fn retain_counts(&mut self, is_kept: impl Fn(Replica) -> bool) {
-        let mut kept = PnCounter::default();
-        for (&replica, positive, negative) in &self.counts {
-            if is_kept(replica) {
-                kept.raise(replica, positive, negative);
-            }
-        }
-        self.counts = kept;
+        let entries =
+            self.counts.iter().map(|(&replica, positive, negative)| (replica, positive, negative));
+        self.counts = entries.filter(|&(replica, ..)| is_kept(replica)).collect();
     }
 }
 

@@ -107,7 +107,7 @@ impl Clients {
 /// Changes the spelling of a session description, but not the client and link that it names.
 fn swap_description(envelope: &mut Envelope<Payload>) {
     if let Some(description) = envelope.payload.as_mut().and_then(|payload| payload.sdp.as_mut()) {
-        // The loopback's description is a number in base 32, in which a letter O means zero.
-        description.sdp = description.sdp.replacen('0', "o", 1);
+        // The loopback's description begins with a number.
+        description.sdp.insert(0, '0');
     }
 }

@@ -2,6 +2,7 @@
 //! return the record of a stage, which [`Rounds::call`](super::Rounds::call) stamps with the host's term.
 
 use alloc::vec::Vec;
+use core::cmp::Reverse;
 
 use protocol::delta::{Profile, Team};
 use protocol::id::PlayerId;
@@ -157,11 +158,8 @@ fn first_teams(
 /// Even teams for the players of a match that is over, from the strongest player to the weakest.
 fn proposed_teams(state: &GameState, scores: &Scores) -> Vec<(PlayerId, Team)> {
     let wish = |&it: &PlayerId| (it, chosen_team(state, it), scores.strength(it));
-    let mut teams: Vec<(PlayerId, Team)> = Vec::new();
-    for (player, team) in rules::deal(&scores.standings.keys().map(wish).collect::<Vec<_>>()) {
-        let at = teams.partition_point(|&(it, _)| scores.strength(it) >= scores.strength(player));
-        teams.insert(at, (player, team));
-    }
+    let mut teams = rules::deal(&scores.standings.keys().map(wish).collect::<Vec<_>>());
+    teams.sort_by_key(|&(player, _)| Reverse(scores.strength(player)));
     teams.truncate(PLAYERS);
     teams
 }
@@ -216,13 +214,9 @@ pub(crate) fn wins(record: &StageRecord, scores: &Scores) -> Vec<(PlayerId, u8)>
             None => wins.push((winner, 1)),
         }
     }
-    let mut ordered: Vec<(PlayerId, u8)> = Vec::new();
-    for entry in wins {
-        let at = ordered.partition_point(|before| before.1 >= entry.1);
-        ordered.insert(at, entry);
-    }
-    ordered.truncate(PLAYERS);
-    ordered
+    wins.sort_by_key(|&(_, number)| Reverse(number));
+    wins.truncate(PLAYERS);
+    wins
 }
 
 /// Whether a player, or its team, alone leads the match. `scores` are those of the rounds before.
