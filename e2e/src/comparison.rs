@@ -40,21 +40,12 @@ pub enum Build {
 }
 
 impl Build {
-    /// Its name in a table.
-    #[must_use]
-    pub const fn name(&self) -> &'static str {
-        match self {
-            Self::This => "this build",
-            Self::Other(_) => "other build",
-        }
-    }
-
     /// The name of a case in a table. Only another build is named in it.
     #[must_use]
     pub fn label(&self, case: &str) -> String {
         match self {
             Self::This => case.to_owned(),
-            Self::Other(_) => format!("{case} ({})", self.name()),
+            Self::Other(folder) => format!("{case} ({})", folder.display()),
         }
     }
 

@@ -20,12 +20,15 @@ use crate::{
     workspace::Workspace,
 };
 
+/// The document with the tables of [`Measurement::Crdt`].
+const CRDT_PAGE: &str = "crates/crdt/BENCHMARKS.md";
+
 /// The measurements to take, and the place for their tables.
 #[derive(Args)]
 pub(crate) struct Options {
     /// The measurements to take, one after the other; without any, all of them
     measurements: Vec<Measurement>,
-    /// Write the tables into docs/PERFORMANCE.md too; those of `crdt` into crates/crdt/BENCHMARKS.md
+    /// Write the tables of `crdt` into crates/crdt/BENCHMARKS.md; docs/PERFORMANCE.md quotes the others by hand
     #[arg(long)]
     record: bool,
     /// The `dist` folder of another build, which `loading`, `frames`, `drawing`, `show`, `phone` and `players` measure
@@ -47,7 +50,7 @@ pub(crate) struct Options {
     accept: bool,
 }
 
-/// The measurements, in the order in which they are taken. Each keeps its tables in a section with its name.
+/// The measurements, in the order in which they are taken.
 #[derive(Clone, Copy, ValueEnum)]
 enum Measurement {
     /// The time until the first page works and until the lobby is shown (1 minute)
@@ -106,7 +109,11 @@ pub(crate) fn run(options: &Options) -> Result<()> {
                 println!("The medians of {} runs:", options.runs);
                 report::print(&tables);
             }
-            report::keep(&workspace, name, &tables, options.record)
+            let is_recorded = options.record && matches!(measurement, Measurement::Crdt);
+            if options.record && !is_recorded {
+                println!("Copy the headline figures of `{name}` into docs/PERFORMANCE.md.");
+            }
+            report::keep(&workspace, name, &tables, is_recorded.then_some(CRDT_PAGE))
         });
     }
     suite.finish()
@@ -161,13 +168,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_measurement_has_a_section() {
+    fn every_measurement_is_documented() {
         let workspace = Workspace::load().unwrap();
+        let read = |page| fs::read_to_string(workspace.root().join(page)).unwrap();
+        let methods = read("docs/PERFORMANCE.md");
         for measurement in Measurement::value_variants() {
             let value = measurement.to_possible_value().unwrap();
             let name = value.get_name();
-            let page = fs::read_to_string(workspace.root().join(report::page(name))).unwrap();
-            assert!(page.contains(&format!("<!-- {name} -->")), "{name}");
+            assert!(methods.contains(&format!("`{name}`")), "{name}");
         }
+        assert!(read(CRDT_PAGE).contains("<!-- crdt -->"));
     }
 }

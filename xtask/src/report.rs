@@ -1,5 +1,5 @@
 //! Prints measured tables and stores them in `target/bench/report.json`, with the machine and the versions that they
-//! were measured on. With `--record` it writes them into the documents too.
+//! were measured on. `--record` writes them into a document too.
 
 use std::{
     process::{Command, Stdio},
@@ -38,15 +38,15 @@ pub(crate) fn print(tables: &[Table]) {
     println!("\n{}", markdown(tables));
 }
 
-/// Keeps the tables of a section.
+/// Keeps the tables of a section, and writes them into `page` if there is one.
 ///
 /// # Errors
-/// A file can't be written, or the section's [`page`] lacks it.
+/// A file can't be written, or the page lacks the section.
 pub(crate) fn keep(
     workspace: &Workspace,
     section: &str,
     tables: &[Table],
-    record: bool,
+    page: Option<&str>,
 ) -> Result<()> {
     let conditions = conditions();
     let folder = workspace.target().join("bench");
@@ -57,19 +57,14 @@ pub(crate) fn keep(
     report.insert(section.to_owned(), json!({ "conditions": conditions, "tables": tables }));
     fs::write(&file, format!("{:#}\n", Value::from(report)))?;
     println!("Kept in {}.", file.display());
-    if record {
-        let file = workspace.root().join(page(section));
+    if let Some(page) = page {
+        let file = workspace.root().join(page);
         let text = format!("{}\n{conditions}", markdown(tables));
         let updated = replace(&fs::read_to_string(&file)?, section, &text)
             .with_context(|| format!("{} has no section {section}", file.display()))?;
         fs::write(&file, updated)?;
     }
     Ok(())
-}
-
-/// The path of the document that contains `section`, relative to the workspace's root.
-pub(crate) fn page(section: &str) -> &'static str {
-    if section == "crdt" { "crates/crdt/BENCHMARKS.md" } else { "docs/PERFORMANCE.md" }
 }
 
 fn markdown(tables: &[Table]) -> String {

@@ -42,8 +42,9 @@ fn main() -> Result<()> {
             runs.push(measure(build)?);
         }
     }
-    let names = subjects.iter().map(|build| build.map_or("bare pages", Build::name));
-    let columns: Vec<&str> = ["two players"].into_iter().chain(names).collect();
+    let names: Vec<_> = comparison.builds.iter().map(|build| build.label("Seesaw")).collect();
+    let columns: Vec<&str> =
+        ["two players", "bare pages"].into_iter().chain(names.iter().map(String::as_str)).collect();
     let rows = ROWS.iter().enumerate().map(|(row, name)| {
         let median = |runs: &Vec<[f64; ROWS.len()]>| {
             json!(percentile(&runs.iter().map(|run| run[row]).collect::<Vec<_>>(), 50))

@@ -33,8 +33,7 @@ const GOAL: (Device, usize, u8) = (Desktop, 30, 6);
 /// The length of a round, in seconds.
 const ROUND_SECS: &str = "10";
 
-const COLUMNS: [&str; 9] = [
-    "build",
+const COLUMNS: [&str; 8] = [
     "screen",
     "players",
     "processor",
@@ -80,11 +79,11 @@ fn measure(build: &Build, device: Device, players: usize, slowdown: u8) -> Resul
         ana.result().await?;
         let frames = ana.frames().await?;
         let processor = if slowdown == 1 { "full".to_owned() } else { format!("1/{slowdown}") };
-        Ok(row([json!(build.name()), json!(screen), json!(players), json!(processor)], &frames))
+        Ok(row([json!(build.label(screen)), json!(players), json!(processor)], &frames))
     })
 }
 
-fn row(round: [Value; 4], frames: &[Frame]) -> Value {
+fn row(round: [Value; 3], frames: &[Frame]) -> Value {
     let intervals: Vec<f64> = frames.windows(2).map(|pair| pair[1].stamp - pair[0].stamp).collect();
     let busy: Vec<f64> = frames.iter().filter_map(|frame| frame.busy).collect();
     let changes: Vec<f64> = frames.iter().filter_map(|frame| frame.changes).collect();

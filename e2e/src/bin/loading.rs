@@ -69,7 +69,6 @@ fn main() -> Result<()> {
         }
     }
     let columns = [
-        "build",
         "visit",
         "first page is painted, in ms",
         "it works, in ms",
@@ -77,8 +76,7 @@ fn main() -> Result<()> {
         "loaded until the lobby, in kB",
     ];
     print_table(&columns, &visits);
-    let columns =
-        ["build", "invited player", "Join → the host's screen, in ms", "Join → own lobby, in ms"];
+    let columns = ["invited player", "Join → the host's screen, in ms", "Join → own lobby, in ms"];
     print_table(&columns, &joins);
     Ok(())
 }
@@ -86,7 +84,7 @@ fn main() -> Result<()> {
 /// A row of a table, with the median of each of the runs' numbers.
 fn medians<const N: usize>(build: &Build, name: &str, runs: &[[f64; N]]) -> Value {
     let median = |at| json!(percentile(&runs.iter().map(|run| run[at]).collect::<Vec<f64>>(), 50));
-    [json!(build.name()), json!(name)].into_iter().chain((0..N).map(median)).collect()
+    iter::once(json!(build.label(name))).chain((0..N).map(median)).collect()
 }
 
 /// The time from the button "Join" until the host and the new player show that player, in milliseconds.
