@@ -1,4 +1,4 @@
-//! The lanes of a round, and what covers them. The [stage](super::stage) draws the racers on them.
+//! The lanes of a round, and what covers them. The [stage] draws the racers on them.
 
 use game::{Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::Team;
