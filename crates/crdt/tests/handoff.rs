@@ -1,5 +1,5 @@
 //! The handoff counter: whatever the network, the clients and the nodes do, a count is handed over
-//! exactly once, and nothing of a client stays.
+//! exactly once, and nothing of a client stays but a slot that can expire.
 
 use delta_crdt::{Error, HandoffCounter, HandoffParts, HandoffView, Monoid};
 use proptest::collection::vec;
@@ -257,7 +257,9 @@ proptest! {
         let made = world.made();
         for place in &world.places {
             let counter = &place.working.counter;
-            prop_assert_eq!(counter.slots().count(), 0, "slots of {:?}", counter);
+            // Nobody learns that a closed client will not answer a slot, so that one must expire.
+            let has_slot = |open: &Place| counter.slot(open.working.counter.id()).is_some();
+            prop_assert!(!world.places.iter().any(has_slot), "slots of {:?}", counter);
             prop_assert_eq!(counter.tokens().count(), 0, "tokens of {:?}", counter);
             if counter.tier() == 0 {
                 prop_assert_eq!(*counter.value(), made);
@@ -303,6 +305,17 @@ fn a_slot_that_a_late_view_has_made_stays_until_a_newer_view_comes() {
     let views = [late.clone(), late, client.view(&"node", 0)];
     let merges = views.map(|view| (node.merge(&view), node.slots().count()));
     assert_eq!(merges, [(Ok(true), 1), (Ok(false), 1), (Ok(true), 0)]);
+}
+
+#[test]
+fn the_slot_of_a_client_that_handed_over_elsewhere_and_left_expires_without_a_loss() {
+    let (mut node, mut client) = node_and_client();
+    let mut other = Single::new("other", 0);
+    send(&client, &mut other);
+    hand_over(&mut client, &mut node);
+    send(&node, &mut other);
+    assert_eq!(other.expire_slots(other.next_slot()), 1);
+    assert_eq!((*other.value(), other.slots().count()), (5, 0));
 }
 
 #[test]
