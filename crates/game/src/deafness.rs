@@ -10,6 +10,9 @@ use protocol::time::Instant;
 use crate::input::Input;
 use crate::limits;
 
+/// How soon an owed tick is asked for again. Shells rely on a wake-up being later than the last input.
+const SOON: Duration = Duration::from_millis(1);
+
 /// Measures for how long a page is deaf, so that its time-outs can leave that time out.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Deafness {
@@ -32,7 +35,7 @@ impl Deafness {
     /// the tick shows that the page listens.
     #[must_use]
     pub fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
-        self.from.map_or(wake, |from| Some(wake.unwrap_or(from).min(from)))
+        self.from.map(|from| from + SOON).into_iter().chain(wake).min()
     }
 }
 
@@ -58,8 +61,8 @@ mod tests {
         // The time, the wake-up before it, whether the page listens; the deaf time, and the next wake-up.
         for (now, wake, listens, deaf, next) in [
             (90, 100, false, 0, 60_000),
-            (100, 100, false, 0, 150),
-            (200, 900, false, 50, 200),
+            (100, 100, false, 0, 151),
+            (200, 900, false, 50, 201),
             (300, 900, true, 100, 60_000),
             (950, 900, true, 0, 60_000),
             (11_050, 1_000, true, 10_000, 60_000),

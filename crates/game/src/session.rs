@@ -154,7 +154,7 @@ impl Session {
     }
 
     /// When the session next wants an [`Input::Tick`] if nothing else happens; `None` once it has
-    /// ended.
+    /// ended. It is later than the last input.
     #[must_use]
     pub fn next_wake(&self) -> Option<Instant> {
         self.election.ending().map_or(self.page.next_wake(self.outbox.next_wake()), |_| None)

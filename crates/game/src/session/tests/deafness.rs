@@ -17,6 +17,7 @@ fn be_deaf(script: &mut Script, secs: u32) {
         script
             .session
             .handle_input(script.now, Input::Press { direction: Direction::Left, at: script.now });
+        assert!(script.session.next_wake() > Some(script.now), "a wake-up is always ahead");
         while let Some(output) = script.session.poll_output() {
             if let Output::Command(command) = output {
                 script.commands.push(command);
