@@ -18,12 +18,14 @@ const SOON: Duration = Duration::from_millis(1);
 pub struct Deafness {
     /// While a tick is owed: the instant from which further time counts as deaf.
     from: Option<Instant>,
+    last_input: Instant,
 }
 
 impl Deafness {
     /// Records an input of a page that had asked to be woken at `wake`. `listens` is [`Input::shows_listening`].
     /// Returns for how long the page was deaf since the previous input.
     pub fn record(&mut self, now: Instant, wake: Option<Instant>, listens: bool) -> Duration {
+        self.last_input = now;
         let owed = || wake.filter(|&at| at <= now).map(|at| at + limits::LATE_TICK);
         let Some(from) = self.from.or_else(owed) else { return Duration::ZERO };
         self.from = (!listens).then_some(from.max(now));
@@ -35,7 +37,8 @@ impl Deafness {
     /// the tick shows that the page listens.
     #[must_use]
     pub fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
-        self.from.map(|from| from + SOON).into_iter().chain(wake).min()
+        let owed = self.from.map(|from| if from > self.last_input { from } else { from + SOON });
+        owed.into_iter().chain(wake).min()
     }
 }
 
@@ -61,7 +64,7 @@ mod tests {
         // The time, the wake-up before it, whether the page listens; the deaf time, and the next wake-up.
         for (now, wake, listens, deaf, next) in [
             (90, 100, false, 0, 60_000),
-            (100, 100, false, 0, 151),
+            (100, 100, false, 0, 150),
             (200, 900, false, 50, 201),
             (300, 900, true, 100, 60_000),
             (950, 900, true, 0, 60_000),
