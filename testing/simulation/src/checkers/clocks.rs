@@ -120,6 +120,10 @@ impl ClockChecker {
         let now = page.local(scene.env.now());
         let samples = page.running().map_or(0, |session| session.statistics(now).clock_samples);
         let to_host = self.round_trips[page.id().index()].iter().filter(|(peer, ..)| *peer == host);
+        // Samples from before the last disturbance can't show that a clock stood still in it.
+        let steady_since = self.steady_since[page.id().index()];
+        let is_unanswered =
+            to_host.clone().all(|&(_, sent_at, took)| sent_at + took < steady_since);
         // A session that probes its host forgets its pings, so the last pongs need not be its samples.
         let possible = (0..).zip(to_host.rev()).take_while(|&(later, &(_, sent_at, took))| {
             later < samples || (samples > 0 && is_recent(sent_at + took))
@@ -137,7 +141,7 @@ impl ClockChecker {
             .is_some_and(|at| is_recent(at) || Some(at) >= self.last_answered(page.id(), host));
         has_losses
             && (has_no_direct_path || has_relayed_samples)
-            && slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2)
+            && (is_unanswered || slowest.is_none_or(|slowest| by <= CLOCK_ERROR + slowest / 2))
     }
 
     /// Notes which tabs have bad samples of the host's clock now: those that are not its guests,
