@@ -46,7 +46,7 @@ pub(crate) fn check(workspace: &Workspace, server: &Path) -> Result<()> {
     if !cfg!(target_os = "linux") {
         return Err(Skip("the numbers come from Linux".to_owned()).into());
     }
-    let mut command = load(workspace, Build::Tested)?;
+    let mut command = load(workspace, Build::Debug)?;
     command.arg("check").arg(server);
     report::measure(command).map(drop)
 }
