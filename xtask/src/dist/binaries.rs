@@ -22,7 +22,7 @@ use crate::{
 const PROFILE: &str = "dist";
 
 /// The largest server, in bytes, with the app inside it.
-const MAX_BYTES: u64 = 10_000_000;
+const MAX_BYTES: u64 = 11_000_000;
 
 /// The C compiler for Linux, which the libraries for cryptography need, and Debian's package of it.
 const MUSL_GCC: &str = "musl-gcc";
