@@ -7,6 +7,7 @@
 pub(crate) mod address;
 pub(crate) mod alarm;
 pub(crate) mod back;
+pub(crate) mod canvas;
 pub(crate) mod clipboard;
 pub(crate) mod clock;
 pub(crate) mod crash;
@@ -34,7 +35,6 @@ pub(crate) mod sheets;
 pub(crate) mod shortcuts;
 pub(crate) mod sleep;
 pub(crate) mod sound;
-pub(crate) mod stage;
 pub mod storage;
 pub(crate) mod tab_channel;
 pub(crate) mod vibration;

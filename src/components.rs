@@ -3,6 +3,7 @@
 //!
 //! A component gets its texts from [`use_words`]. A small fragment without state, such as an icon, is a function.
 
+pub(crate) mod canvas;
 mod chart;
 mod checkbox;
 mod code_forms;
@@ -27,7 +28,6 @@ mod seesaw;
 mod settings;
 mod share;
 mod sheet;
-pub(crate) mod stage;
 mod standings;
 mod steps;
 mod story;
@@ -41,6 +41,7 @@ use yew::prelude::*;
 
 use crate::text::{self, Language, Words};
 
+pub(crate) use canvas::{Canvas, use_canvas};
 pub(crate) use chart::{match_chart, round_chart};
 pub(crate) use checkbox::Checkbox;
 pub(crate) use code_forms::{StartForm, TvChoice, TvChoiceProps};
@@ -65,7 +66,6 @@ pub(crate) use settings::{OtherRules, SettingsForm, party_card};
 pub use share::SharedLink;
 pub(crate) use share::{CHALLENGE_FIELD, Invitation, LINK_FIELD, LinkButtons};
 pub(crate) use sheet::{AboveSheets, Sheet, show_sheet};
-pub(crate) use stage::{Stage, use_canvas};
 pub(crate) use standings::{Column, ScoreTable, columns_of_result};
 pub(crate) use steps::steps;
 pub(crate) use story::{Standing, Verdict};

@@ -6,10 +6,10 @@
 //! host who switches tabs does not stall the game. `screen` decides when the page gets a new snapshot.
 
 mod backend;
-mod door;
 mod engine;
 mod online;
 mod queue;
+mod reception;
 mod screen;
 mod unseen;
 
@@ -23,13 +23,13 @@ use transport::Incoming;
 use yew::Callback;
 
 use crate::browser::alarm::Alarm;
+use crate::browser::canvas::Canvas;
 use crate::browser::clock;
 use crate::browser::gamepad::Gamepads;
 use crate::browser::key_sets;
 use crate::browser::keyboard::Keyboard;
 use crate::browser::keys::KeyPair;
 use crate::browser::page_lifecycle;
-use crate::browser::stage::Stage;
 use crate::browser::wake_lock::WakeLock;
 use crate::driver::backend::Backend;
 use crate::driver::engine::Engine;
@@ -42,7 +42,7 @@ use crate::net;
 use crate::view_model::{self, Press, Reach, Seat, Statistics};
 
 pub(crate) use backend::prepare;
-pub(crate) use door::DoorDriver;
+pub(crate) use reception::ReceptionDriver;
 
 /// The functions that the driver calls.
 #[derive(Clone)]
@@ -118,9 +118,9 @@ impl Driver {
         })
     }
 
-    /// The stage, which gets each snapshot before the page does.
-    pub(crate) fn stage(&self) -> Stage {
-        self.core.screen.stage().clone()
+    /// The canvas, which gets each snapshot before the page does.
+    pub(crate) fn canvas(&self) -> Canvas {
+        self.core.screen.canvas().clone()
     }
 
     /// The callback for this player's presses. It never changes, so the paddles are rendered only once.
@@ -289,7 +289,7 @@ impl Core {
         unseen.get_or_insert_with(|| Unseen::new(self.task(Self::draw))).change_comes();
     }
 
-    /// Takes a snapshot, and hands it to the stage and the page if they look different with it.
+    /// Takes a snapshot, and hands it to the canvas and the page if they look different with it.
     fn draw(&self) {
         let now = clock::now();
         let (mut snapshot, reach) = self.engine.borrow().look(now);
@@ -314,15 +314,15 @@ impl Core {
         if let Some(unseen) = self.unseen.borrow_mut().as_mut() {
             unseen.drawn(if page_lifecycle::is_visible() { None } else { change });
         }
-        let stage = self.screen.stage();
-        if let Some(shown) = stage.snapshot() {
+        let canvas = self.screen.canvas();
+        if let Some(shown) = canvas.snapshot() {
             view_model::keep_rows(&mut snapshot, &shown);
             if view_model::look_alike(&shown, &mut snapshot) {
                 return;
             }
         }
         let snapshot = Rc::new(snapshot);
-        stage.advance(Rc::clone(&snapshot));
+        canvas.advance(Rc::clone(&snapshot));
         self.callbacks.on_snapshot.emit(snapshot);
     }
 

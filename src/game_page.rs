@@ -2,13 +2,12 @@
 //!
 //! [`GamePage`] passes each snapshot and event of the session to the view model, which returns [`Effect`]s such as
 //! "draw" or "record the score", and carries these out. Each part of its state has an owner in a child module. For example,
-//! `entry` gets the player into the game, `playing` holds the running session, and `door` admits players who have the
-//! join code. `view` chooses the page to show.
+//! `entry` gets the player into the game, `playing` holds the running session, and `reception` admits players who have
+//! the join code. `view` chooses the page to show.
 
 mod bots;
 mod challenge;
 mod display;
-mod door;
 mod entry;
 mod feedback;
 mod guards;
@@ -16,6 +15,7 @@ mod knock;
 mod match_pages;
 mod notices;
 mod playing;
+mod reception;
 mod records;
 mod sharing;
 mod statistics;
@@ -31,11 +31,11 @@ use protocol::delta::Profile;
 use protocol::id::GameId;
 use yew::prelude::*;
 
-use self::door::Door;
 use self::entry::Entry;
 use self::guards::Guards;
 use self::notices::Notices;
 use self::playing::Playing;
+use self::reception::Reception;
 use self::surroundings::Surroundings;
 use crate::browser::focus::PageFocus;
 use crate::browser::{self, address};
@@ -48,8 +48,8 @@ use crate::view_model::{self, Effect, Page, Reach};
 pub(crate) use knock::{KnockPage, KnockPageProps};
 pub(crate) use way_back::{WayBack, WayBackProps};
 
-/// How long new counts wait for the document while the stage shows them, in milliseconds. With the longest rest between
-/// two frames, the document is at most half a second old.
+/// How long new counts wait for the document while the canvas shows them, in milliseconds. With the longest rest
+/// between two frames, the document is at most half a second old.
 const COUNTS_WAIT_MS: u32 = 280;
 
 /// The lobby of a host who plays against bots meanwhile.
@@ -98,20 +98,20 @@ pub(crate) enum Msg {
     /// Shows or hides the question whether the player wants to leave the match.
     AskToLeave(bool),
     Entry(entry::Msg),
-    Door(door::Msg),
+    Reception(reception::Msg),
     Notices(notices::Msg),
     Surroundings(surroundings::Msg),
 }
 
 pub(crate) struct GamePage {
     entry: Entry,
-    door: Door,
+    reception: Reception,
     notices: Notices,
     surroundings: Surroundings,
     /// `None` on a display, which nobody touches.
     guards: Option<Guards>,
     page_focus: PageFocus,
-    /// Set while the document lags behind the stage.
+    /// Set while the document lags behind the canvas.
     counts_due: Option<Timeout>,
     /// Whether a practice is drawn in place of the lobby, which stays open behind it.
     plays_meanwhile: bool,
@@ -138,7 +138,7 @@ impl Component for GamePage {
         Self {
             surroundings: Surroundings::new(game.is_some(), link.callback(Msg::Surroundings)),
             entry: Entry::new(game, is_display, callbacks),
-            door: Door::new(is_display, &link.callback(Msg::Door)),
+            reception: Reception::new(is_display, &link.callback(Msg::Reception)),
             notices: Notices::new(link.callback(Msg::Notices)),
             guards: (!is_display).then(|| Guards::new(link.callback(|()| Msg::AskToLeave(true)))),
             page_focus: PageFocus::default(),
@@ -156,7 +156,7 @@ impl Component for GamePage {
             && !self.plays_meanwhile
         {
             let page = self.entry.page();
-            let knock = self.door.question(page).map(|it| it.number);
+            let knock = self.reception.question(page).map(|it| it.number);
             guards.before_drawing(page, self.entry.playing().map(Playing::shown), knock);
         }
         must_draw
@@ -184,7 +184,8 @@ impl Component for GamePage {
         {
             return on_score.emit(playing.records().progress().score);
         }
-        let (snapshot, knock) = (self.entry.snapshot().map(Rc::as_ref), self.door.question(page));
+        let (snapshot, knock) =
+            (self.entry.snapshot().map(Rc::as_ref), self.reception.question(page));
         self.page_focus.after_drawing(page);
         browser::set_title(&text::title(
             words,
@@ -220,7 +221,7 @@ impl GamePage {
                 if let Some(effect) = playing.set_reach(reach) {
                     self.carry_out(ctx, effect, None);
                 }
-                self.door.follow(self.entry.playing());
+                self.reception.follow(self.entry.playing());
             }
             Msg::Event(event) => {
                 let effect = self.entry.playing().and_then(|it| it.shown().effect_of_event(&event));
@@ -241,11 +242,11 @@ impl GamePage {
             }
             Msg::Entry(msg) => {
                 if matches!(msg, entry::Msg::PlayerRequested) {
-                    self.door.stop();
+                    self.reception.stop();
                 }
                 self.entry.update(msg);
             }
-            Msg::Door(msg) => return self.door.update(msg, self.entry.playing()),
+            Msg::Reception(msg) => return self.reception.update(msg, self.entry.playing()),
             Msg::Notices(msg) => self.notices.update(msg),
             Msg::Surroundings(msg) => return self.surroundings.update(msg),
         }
@@ -278,7 +279,7 @@ impl GamePage {
                 let old = playing.shown().snapshot();
                 let can_wait = old.is_some_and(|old| view_model::can_wait(old, new));
                 playing.show(new);
-                self.door.follow(Some(playing));
+                self.reception.follow(Some(playing));
                 if self.plays_meanwhile && !matches!(Page::of(new), Page::Lobby | Page::Connecting)
                 {
                     self.play_meanwhile(false);

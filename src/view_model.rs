@@ -5,6 +5,7 @@
 //! snapshot to find its [`Effect`]s, such as an announcement when a round starts.
 
 mod awards;
+pub(crate) mod canvas;
 mod character;
 pub(crate) mod chart;
 mod connection;
@@ -32,7 +33,6 @@ mod round;
 mod route;
 mod shortcut;
 mod sounds;
-pub(crate) mod stage;
 mod statistics;
 mod trial;
 

@@ -1,4 +1,4 @@
-//! Looks at the pixels of the stage's canvas.
+//! Looks at the pixels of a round's canvas.
 
 use anyhow::Result;
 
@@ -47,7 +47,7 @@ impl Player {
     }
 
     /// Waits until the canvas shows the parts that every round of a player has.
-    pub async fn wait_for_stage(&self) -> Result<()> {
+    pub async fn wait_for_canvas(&self) -> Result<()> {
         self.wait_for_paint(&[
             (".own .score", "--ink"),
             (".sand", "--accent"),
@@ -55,5 +55,11 @@ impl Player {
             ("[data-me] .course", "--body"),
         ])
         .await
+    }
+
+    /// The former name of [`Self::wait_for_canvas`].
+    #[deprecated(since = "0.1.4", note = "use `wait_for_canvas`")]
+    pub async fn wait_for_stage(&self) -> Result<()> {
+        self.wait_for_canvas().await
     }
 }

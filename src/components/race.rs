@@ -1,12 +1,12 @@
-//! The lanes of a round, and what covers them. The [stage] draws the racers on them.
+//! The lanes of a round, and what covers them. The [canvas] draws the racers on them.
 
 use game::{Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::Team;
 use yew::prelude::*;
 
-use super::stage;
+use super::canvas;
 use crate::text::{self, Words};
-use crate::view_model::stage::Part;
+use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Balance, Race};
 
 /// Whether the rule of a special round covers the lanes.
@@ -18,7 +18,7 @@ pub(crate) fn is_announcing(words: &Words, snapshot: &Snapshot) -> bool {
 pub(crate) fn racetrack(words: &Words, snapshot: &Snapshot, race: Race) -> Html {
     let announces = is_announcing(words, snapshot);
     html! {
-        <div class="stage" data-announces={announces.then_some("")}>
+        <div class="racetrack" data-announces={announces.then_some("")}>
             if view_model::is_blind(snapshot) {
                 <p class="curtain" role="status">{ words.scores_are_hidden() }</p>
             } else {
@@ -70,7 +70,7 @@ fn lanes(words: &Words, snapshot: &Snapshot, race: Race, team: Option<Team>) -> 
         html! {
             <li key="field" class="lane field">
                 <span class="name">{ text::fill_in(words.more_players(), &[], &[others]) }</span>
-                <div class="track"><div class="course" data-draws={Part::Field(team).to_string()} /></div>
+                <div class="track"><div class="course" data-draws={Drawable::Field(team).to_string()} /></div>
             </li>
         }
     });
@@ -93,10 +93,10 @@ fn lane(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot, race: Race)
             if is_me {
                 <span class="said">{ words.you() }</span>
             }
-            { stage::counts(Balance::of_player(player, snapshot)) }
+            { canvas::counts(Balance::of_player(player, snapshot)) }
             <strong class="balanced said">{ player.balanced }</strong>
             <div class="track">
-                <div class="course" data-draws={Part::Lane(player.id).to_string()}>
+                <div class="course" data-draws={Drawable::Lane(player.id).to_string()}>
                     if let Some(call) = call {
                         <span class="call said">{ call }</span>
                     }

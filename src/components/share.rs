@@ -68,7 +68,7 @@ pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &Invitatio
             <LinkButtons id={LINK_FIELD} label={words.link_to_this_game()} link={link.clone()} notice={*notice}>
                 <a class="button tv-link" href={big_screen} target="_blank" rel="noopener">{ words.show_on_tv() }</a>
             </LinkButtons>
-            if let Some((checked, on_change)) = room.door.clone() {
+            if let Some((checked, on_change)) = room.reception.clone() {
                 <Checkbox label={words.let_all_in()} {checked} {on_change} />
             }
         </section>

@@ -10,7 +10,7 @@ use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use protocol::time::Instant;
 
-use crate::browser::stage::Stage;
+use crate::browser::canvas::Canvas;
 use crate::browser::{clock, paddles};
 use crate::view_model::FrameBudget;
 
@@ -28,8 +28,8 @@ enum Pause {
 
 /// The frames of a page.
 pub(super) struct Screen {
-    stage: Stage,
-    /// Gives the stage and the page a new snapshot.
+    canvas: Canvas,
+    /// Gives the canvas and the page a new snapshot.
     refresh: Box<dyn Fn()>,
     /// Whether the session has had an input since the last snapshot.
     is_stale: Cell<bool>,
@@ -44,7 +44,7 @@ pub(super) struct Screen {
 impl Screen {
     pub(super) fn new(refresh: impl Fn() + 'static) -> Rc<Self> {
         Rc::new(Self {
-            stage: Stage::default(),
+            canvas: Canvas::default(),
             refresh: Box::new(refresh),
             is_stale: Cell::default(),
             frame: RefCell::default(),
@@ -55,8 +55,8 @@ impl Screen {
         })
     }
 
-    pub(super) const fn stage(&self) -> &Stage {
-        &self.stage
+    pub(super) const fn canvas(&self) -> &Canvas {
+        &self.canvas
     }
 
     /// The number of frames so far.
@@ -119,7 +119,7 @@ impl Screen {
         if self.is_stale.take() {
             (self.refresh)();
         }
-        self.stage.draw_frame(now_ms);
+        self.canvas.draw_frame(now_ms);
     }
 
     fn rest(self: &Rc<Self>, frame_began: Instant) {
@@ -133,7 +133,7 @@ impl Screen {
 
     fn wake(self: &Rc<Self>) {
         self.pause.take();
-        if self.is_stale.get() || self.stage.is_moving() {
+        if self.is_stale.get() || self.canvas.is_moving() {
             self.request_frame();
         }
     }

@@ -3,12 +3,12 @@
 use protocol::delta::Profile;
 use protocol::invitation::Invitation;
 use protocol::join_code::JoinCode;
-use transport::door::{Answer, Knocker};
+use transport::reception::{Answer, Knocker};
 use yew::prelude::*;
 
 use crate::browser::focus::PageFocus;
 use crate::browser::{clock, online, random};
-use crate::driver::DoorDriver;
+use crate::driver::ReceptionDriver;
 use crate::memory::last_game;
 use crate::pages::{FailurePage, Knocking};
 use crate::text::{self, Failure, Remedy};
@@ -32,7 +32,7 @@ pub(crate) enum Msg {
 
 /// The component that knocks.
 pub(crate) struct KnockPage {
-    knocker: DoorDriver<Knocker>,
+    knocker: ReceptionDriver<Knocker>,
     page_focus: PageFocus,
 }
 
@@ -81,9 +81,9 @@ impl KnockPage {
     }
 }
 
-fn knock(ctx: &Context<KnockPage>) -> DoorDriver<Knocker> {
+fn knock(ctx: &Context<KnockPage>) -> ReceptionDriver<Knocker> {
     let KnockPageProps { code, profile, .. } = ctx.props();
     let (name, former) = (profile.name.clone(), last_game::recent());
     let knocker = Knocker::returning(clock::now(), *code, name, former, random::secret());
-    DoorDriver::start(knocker, ctx.link().callback(|()| Msg::News))
+    ReceptionDriver::start(knocker, ctx.link().callback(|()| Msg::News))
 }

@@ -35,7 +35,7 @@ pub(super) fn draw(
     match shown.page() {
         _ if props.is_display && reach.is_undecided => undecided_on_tv(words, snapshot),
         _ if props.is_display => html! {
-            <Tv {snapshot} stage={driver.stage()} link={sharing::game_link(snapshot.invitation, origin)} />
+            <Tv {snapshot} canvas={driver.canvas()} link={sharing::game_link(snapshot.invitation, origin)} />
         },
         Page::Result | Page::Podium if reach.is_undecided => {
             html! { <Undecided {snapshot} {on_control} /> }
@@ -54,12 +54,12 @@ pub(super) fn draw(
             <Podium {snapshot} reaction_switch={reaction_switch()} challenge={challenge()} {on_control} />
         },
         _ if shown.company() == Company::Partner => {
-            html! { <Duel {snapshot} stage={driver.stage()} on_press={driver.on_press_in_seats()} /> }
+            html! { <Duel {snapshot} canvas={driver.canvas()} on_press={driver.on_press_in_seats()} /> }
         }
         _ => {
             let is_solo = shown.company() == Company::Bots;
             html! {
-                <Round {snapshot} {is_solo} stage={driver.stage()} penalty={reach.penalty} on_press={driver.on_press()} />
+                <Round {snapshot} {is_solo} canvas={driver.canvas()} penalty={reach.penalty} on_press={driver.on_press()} />
             }
         }
     }

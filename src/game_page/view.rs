@@ -6,9 +6,9 @@ use game::{Connection, Control, Ending, Snapshot, StartGate};
 use yew::prelude::*;
 
 use super::display::Unattended;
-use super::door::{self, Knock};
 use super::entry::{self, State};
 use super::playing::Playing;
+use super::reception::{self, Knock};
 use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
 use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices};
@@ -32,10 +32,10 @@ impl GamePage {
         let is_offline = !self.surroundings.is_online && props.game.is_some();
         let presses_are_lost = !self.surroundings.has_focus
             && snapshot.is_some_and(|it| view_model::takes_presses(it));
-        let (code, door) = (self.door.code(), self.door.switch());
+        let (code, reception) = (self.reception.code(), self.reception.switch());
         let caveats =
             self.entry.playing().and_then(|it| text::caveats(words, snapshot?, it.shown().reach()));
-        let room = Rc::new(Room { code, door, caveats, notice: self.notices.latest_toast() });
+        let room = Rc::new(Room { code, reception, caveats, notice: self.notices.latest_toast() });
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
@@ -96,13 +96,14 @@ impl GamePage {
             let leave = (words.leave(), link.callback(|_| Msg::Control(Control::Leave)));
             return Some(question(words.leave_the_match().into(), [stay, leave]));
         }
-        let Knock { number, name, more } = self.door.question(self.entry.page())?;
+        let Knock { number, name, more } = self.reception.question(self.entry.page())?;
         let mut asked = text::fill(words.knocks(), &[&name]);
         if more > 0 {
             asked += &format!(" (+{more})");
         }
-        let answer =
-            |admits| link.callback(move |_| Msg::Door(door::Msg::Answer { number, admits }));
+        let answer = |admits| {
+            link.callback(move |_| Msg::Reception(reception::Msg::Answer { number, admits }))
+        };
         Some(question(asked, [(words.let_in(), answer(true)), (words.not_now(), answer(false))]))
     }
 

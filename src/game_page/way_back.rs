@@ -1,11 +1,11 @@
 //! The landing page's way back into a game whose tab was closed.
 
 use protocol::invitation::Invitation;
-use transport::door::Finder;
+use transport::reception::Finder;
 use yew::prelude::*;
 
 use crate::browser::{clock, random};
-use crate::driver::DoorDriver;
+use crate::driver::ReceptionDriver;
 use crate::memory::last_game;
 use crate::text::Language;
 
@@ -20,18 +20,18 @@ pub(crate) struct WayBackProps {
 /// opened its link are waiting for it, and can prove nothing.
 pub(crate) struct WayBack {
     /// The game that this browser has played in last, and the search for its host.
-    game: Option<(Invitation, DoorDriver<Finder>)>,
+    game: Option<(Invitation, ReceptionDriver<Finder>)>,
 }
 
 impl Component for WayBack {
-    /// Something has happened at the game's door.
+    /// Something has happened at the game's reception.
     type Message = ();
     type Properties = WayBackProps;
 
     fn create(ctx: &Context<Self>) -> Self {
         let search = |invitation| {
             let finder = Finder::glance(clock::now(), invitation, random::secret());
-            (invitation, DoorDriver::start(finder, ctx.link().callback(|()| ())))
+            (invitation, ReceptionDriver::start(finder, ctx.link().callback(|()| ())))
         };
         Self { game: last_game::recent().map(search) }
     }

@@ -5,24 +5,24 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::prelude::*;
 
-use crate::components::{Paddles, Stage, keycaps, stage, use_canvas, use_words};
+use crate::components::{Canvas, Paddles, canvas, keycaps, use_canvas, use_words};
 use crate::text::{self, Words};
-use crate::view_model::stage::Part;
+use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Duellist, Press, Seat};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct DuelProps {
     pub(crate) snapshot: Rc<Snapshot>,
-    pub(crate) stage: Stage,
+    pub(crate) canvas: Canvas,
     /// Takes the touches of each seat's paddles, in the order of [`Seat::ALL`].
     pub(crate) on_press: [Callback<Press>; 2],
 }
 
 /// The two halves, with the clock between them. The match starts when both players have pressed both sides.
 #[component]
-pub(crate) fn Duel(DuelProps { snapshot, stage, on_press }: &DuelProps) -> Html {
+pub(crate) fn Duel(DuelProps { snapshot, canvas, on_press }: &DuelProps) -> Html {
     let words = use_words();
-    let canvas = use_canvas(stage);
+    let canvas_element = use_canvas(canvas);
     let title = match snapshot.phase {
         Phase::Lobby => words.duel_start().into(),
         Phase::Countdown { .. } => words.get_ready().into(),
@@ -38,7 +38,7 @@ pub(crate) fn Duel(DuelProps { snapshot, stage, on_press }: &DuelProps) -> Html 
         <div class="frame">
             <main data-layout="duel">
                 <div class="duel" role="application">
-                    { canvas }
+                    { canvas_element }
                     <div class="referee">
                         <h1 tabindex="-1">{ title }</h1>
                         if let Some((label, seconds)) = clock {
@@ -63,11 +63,11 @@ fn half(words: &Words, snapshot: &Snapshot, seat: Seat, on_press: &Callback<Pres
                 if is_ready {
                     <span class="ready">{ words.is_ready() }</span>
                 } else if snapshot.phase != Phase::Lobby {
-                    { stage::score(player) }
+                    { canvas::score(player) }
                 }
             </h2>
-            { stage::counts(balance) }
-            { stage::seesaw(words, Part::Duellist(player.id)) }
+            { canvas::counts(balance) }
+            { canvas::seesaw(words, Drawable::Duellist(player.id)) }
             <p class="hint">{ keycaps(words.duel_keys()[seat as usize]) }</p>
             <Paddles {on_press} />
         </section>

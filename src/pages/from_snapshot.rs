@@ -6,7 +6,7 @@ use game::{Control, Direction, Snapshot};
 use yew::prelude::*;
 
 use super::{GameMenu, Lobby, Podium, Round, RoundResult};
-use crate::components::{Invitation, SharedLink, Stage};
+use crate::components::{Canvas, Invitation, SharedLink};
 use crate::view_model::{Best, Emphasis, Recording};
 
 /// The lobby. `sounds` and `reactions` are the switches for those preferences. `on_press` receives the direction of the
@@ -33,8 +33,8 @@ pub fn round(
     on_press: &Callback<(Direction, f64)>,
 ) -> Html {
     let snapshot = Rc::new(snapshot.clone());
-    let stage = Stage::still(Rc::clone(&snapshot), emphasis);
-    html! { <Round {snapshot} {stage} {on_press} /> }
+    let canvas = Canvas::still(Rc::clone(&snapshot), emphasis);
+    html! { <Round {snapshot} {canvas} {on_press} /> }
 }
 
 /// The result of a round. `best` is this person's best score, `more` holds further links, and `reactions` is the switch

@@ -8,17 +8,17 @@ use yew::prelude::*;
 use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::{
-    Clock, Paddles, Stage, TrafficLight, dots, is_announcing, keycaps, racetrack, stage,
+    Canvas, Clock, Paddles, TrafficLight, canvas, dots, is_announcing, keycaps, racetrack,
     taps_beside_paddles, use_canvas, use_words,
 };
 use crate::text::{self, Words};
-use crate::view_model::stage::Part;
+use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Page, Penalty, Press, Race, Time};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct RoundProps {
     pub(crate) snapshot: Rc<Snapshot>,
-    pub(crate) stage: Stage,
+    pub(crate) canvas: Canvas,
     #[prop_or_default]
     pub(crate) penalty: Penalty,
     pub(crate) on_press: Callback<Press>,
@@ -30,10 +30,10 @@ pub(crate) struct RoundProps {
 /// The clock, the race, this player's seesaw and the paddles.
 #[component]
 pub(crate) fn Round(
-    &RoundProps { ref snapshot, ref stage, penalty, ref on_press, is_solo }: &RoundProps,
+    &RoundProps { ref snapshot, ref canvas, penalty, ref on_press, is_solo }: &RoundProps,
 ) -> Html {
     let words = use_words();
-    let canvas = use_canvas(stage);
+    let canvas_element = use_canvas(canvas);
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);
     let must_wait = snapshot.starts_late || penalty.is_held;
@@ -43,14 +43,14 @@ pub(crate) fn Round(
     // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
     let content = html! {
         <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")} {onpointerdown}>
-            { canvas }
+            { canvas_element }
             { title(words, snapshot, me.and_then(|me| text::team(words, me.team))) }
             { trouble(words, snapshot) }
             <div class="board">
                 <p class="own">
                     if let Some(me) = me && !view_model::is_blind(snapshot) {
                         { words.score() }
-                        { stage::score(me) }
+                        { canvas::score(me) }
                     }
                 </p>
                 if is_start {
@@ -62,13 +62,13 @@ pub(crate) fn Round(
                     { stake(words, snapshot) }
                 }
             </div>
-            { stage::sand() }
-            { racetrack(words, snapshot, stage.race()) }
+            { canvas::sand() }
+            { racetrack(words, snapshot, canvas.race()) }
             <div class="play">
                 if let Some(signal) = snapshot.light() {
                     <TrafficLight light={signal.light} {must_wait} />
                 }
-                { stage::seesaw(words, Part::Seesaw) }
+                { canvas::seesaw(words, Drawable::Seesaw) }
             </div>
             if is_start {
                 <div class="start"><h2>{ words.get_ready() }</h2><Clock {time} /></div>
@@ -79,7 +79,7 @@ pub(crate) fn Round(
             }
         </div>
     };
-    // The stage measures its slots when this component has rendered, and a `Frame` could render them later.
+    // The canvas measures its slots when this component has rendered, and a `Frame` could render them later.
     html! { <div class="frame"><main data-layout={Page::Playing.name()}>{ content }</main></div> }
 }
 
@@ -100,7 +100,7 @@ pub(super) fn round_on_tv(words: &Words, snapshot: &Snapshot, race: Race) -> Htm
                     <TrafficLight light={signal.light} />
                 }
             </div>
-            { stage::sand() }
+            { canvas::sand() }
             { racetrack(words, snapshot, race) }
             if is_start {
                 <div class="start">
@@ -124,7 +124,7 @@ fn title(words: &Words, snapshot: &Snapshot, team: Option<&str>) -> Html {
 fn stake(words: &Words, snapshot: &Snapshot) -> Html {
     html! {
         if !view_model::is_blind(snapshot) && snapshot.teams.is_none() {
-            { stage::pot(words, snapshot.pot) }
+            { canvas::pot(words, snapshot.pot) }
         }
     }
 }

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    Caveats, Crowd, GameCode, Lasting, QrCode, SharedLink, Stage, Standing, Verdict, awards,
+    Canvas, Caveats, Crowd, GameCode, Lasting, QrCode, SharedLink, Standing, Verdict, awards,
     confetti, dots, keycaps, pouring, steps, use_canvas, use_room, use_words,
 };
 use crate::text::{self, Words};
@@ -20,20 +20,20 @@ const AWARDS: usize = 4;
 #[derive(PartialEq, Properties)]
 pub(crate) struct TvProps {
     pub(crate) snapshot: Rc<Snapshot>,
-    pub(crate) stage: Stage,
+    pub(crate) canvas: Canvas,
     pub(crate) link: SharedLink,
 }
 
 /// The page of a display, for each page that players see.
 #[component]
-pub(crate) fn Tv(TvProps { snapshot, stage, link }: &TvProps) -> Html {
+pub(crate) fn Tv(TvProps { snapshot, canvas, link }: &TvProps) -> Html {
     let words = use_words();
-    let canvas = use_canvas(stage);
+    let canvas_element = use_canvas(canvas);
     let has_code = use_room().code.is_some();
     let content = match &snapshot.phase {
         Phase::Unknown | Phase::Lobby => lobby(words, snapshot, link, has_code),
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
-            html! { <>{ canvas }{ round_on_tv(words, snapshot, stage.race()) }</> }
+            html! { <>{ canvas_element }{ round_on_tv(words, snapshot, canvas.race()) }</> }
         }
         Phase::Result { .. } => result(words, snapshot),
         Phase::Podium { .. } => podium(words, snapshot),

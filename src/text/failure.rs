@@ -1,7 +1,7 @@
 //! Texts about failures, each with the ways out that the page offers.
 
 use game::{Connection, Ending};
-use transport::door::Answer;
+use transport::reception::Answer;
 
 use super::Words;
 use crate::view_model::Obstacle;

@@ -110,7 +110,7 @@ pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
     are_equal
 }
 
-/// Whether the document may show a new snapshot a little later than the stage does. In a running round it may, unless
+/// Whether the document may show a new snapshot a little later than the canvas does. In a running round it may, unless
 /// there is something that a player must act on.
 #[must_use]
 pub(crate) fn can_wait(old: &Snapshot, new: &Snapshot) -> bool {
@@ -473,7 +473,7 @@ mod tests {
     fn counts_can_wait_for_the_document_but_the_clock_and_the_light_can_not() {
         assert!(can_wait(&playing(2_900), &Snapshot { pot: 9, ..playing(2_100) }));
         assert!(!can_wait(&playing(2_100), &playing(2_000)));
-        assert!(!can_wait(&snapshot(&[]), &snapshot(&[("Ana", 0)])), "a lobby has no stage");
+        assert!(!can_wait(&snapshot(&[]), &snapshot(&[("Ana", 0)])), "a lobby has no canvas");
         let settings = snapshot(&[]).settings.with_party(true);
         let of_final = |left| Snapshot { settings, round: settings.rounds(), ..playing(left) };
         let amber = 15_000 - millis(of_final(15_000).light().unwrap().left);

@@ -150,7 +150,7 @@ impl Component for Lab {
                 <style>{ include_str!("page/style.css") }</style>
                 <Header {tools} situation={self.situation.clone()} />
                 <Guide {tools} situation={self.situation.clone()} {world} error={self.error} />
-                <div class="lab-stage">
+                <div class="lab-diagram">
                     <VerdictLine {tools} verdict={Verdict::of(shown)} />
                     <div class="lab-cards">for id in 0..replicas { <Card {tools} {id} world={shown} {before} /> }</div>
                     <Cables {tools} {world} {ending} />

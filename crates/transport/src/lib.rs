@@ -54,7 +54,7 @@
 //! | `direct.rs` | the attempts at a direct path |
 //! | `hearing.rs` | whether the peer is heard, and on which path |
 //! | `clock.rs` | the time of all these, which stands still while the page is deaf |
-//! | [`door`] | the way into a game by its code |
+//! | [`reception`] | the way into a game by its code |
 //!
 //! The wire formats are [`protocol::relay`] and [`protocol::transport`].
 #![no_std]
@@ -64,13 +64,13 @@ extern crate alloc;
 mod cipher;
 mod clock;
 mod direct;
-pub mod door;
 mod echoes;
 mod hearing;
 mod io;
 pub mod limits;
 mod link;
 mod opening;
+pub mod reception;
 mod shell;
 mod socket;
 mod stream;
@@ -78,3 +78,9 @@ mod transport;
 
 pub use io::{Incoming, Output, WebRtc};
 pub use transport::Transport;
+
+/// The former name of [`reception`].
+#[deprecated(since = "0.1.4", note = "use `transport::reception`")]
+pub mod door {
+    pub use crate::reception::*;
+}

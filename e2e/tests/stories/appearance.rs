@@ -80,7 +80,7 @@ fn forced_colours_hide_nothing_and_fields_have_visible_edges() -> Result<()> {
         check_plates(&ana).await?;
         ana.start_practice(3).await?;
         ana.round().await?;
-        ana.wait_for_stage().await?;
+        ana.wait_for_canvas().await?;
         let invisible: Vec<String> = browser.script(INVISIBLE, vec![]).await?;
         ensure!(invisible.is_empty(), "invisible in forced colours: {invisible:?}");
         browser.screenshot(Path::new(FORCED)).await

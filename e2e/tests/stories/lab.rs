@@ -85,17 +85,17 @@ fn a_reader_of_the_lab_is_the_network_and_shares_the_history_by_its_link() -> Re
             "Ben: Decrement",
             "Deliver: message 3",
         ] {
-            tap_beside_stage(&ana, button).await?;
+            tap_beside_diagram(&ana, button).await?;
         }
         ana.wait_for_text("Presses made: 2 · Counted: 0 to 2").await?;
         ana.inspect("9-lab-free-play").await?;
 
         let link: String = browser.script("return location.href", vec![]).await?;
         browser.reload().await?;
-        tap_beside_stage(&ana, "Deliver: message 1").await?;
-        tap_beside_stage(&ana, "Run").await?;
+        tap_beside_diagram(&ana, "Deliver: message 1").await?;
+        tap_beside_diagram(&ana, "Run").await?;
         ana.wait_for_text("Presses made: 2 · Counted: 2").await?;
-        tap_beside_stage(&ana, "Overwrite Lost: 1").await?;
+        tap_beside_diagram(&ana, "Overwrite Lost: 1").await?;
         ana.wait_for_announcement("Lost: 1").await?;
 
         browser.open(&link[..link.len() - 1]).await?;
@@ -129,7 +129,7 @@ fn the_lab_opens_without_the_server_after_one_visit() -> Result<()> {
 }
 
 /// Scrolls to a button as the browser does for the focus, checks that the replicas are in view too, and taps it.
-async fn tap_beside_stage(player: &Player, name: &str) -> Result<()> {
+async fn tap_beside_diagram(player: &Player, name: &str) -> Result<()> {
     let script = "const nameOf = it => it.ariaLabel ?? it.innerText.replace(/\\s+/g, ' ');
         [...document.querySelectorAll('button')].find(it => nameOf(it) === arguments[0])
             .scrollIntoView({ block: 'center' });

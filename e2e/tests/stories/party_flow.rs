@@ -91,7 +91,7 @@ fn the_own_character_and_score_are_visible_among_many() -> Result<()> {
         for size in SIZES {
             resize(&ana, size).await?;
             let own = [".play .seesaw", ".round > .hint", ".digits", ".paddle:first-child"];
-            ana.wait_for_stage().await?;
+            ana.wait_for_canvas().await?;
             wait_until_visible(&ana, &own)
                 .await
                 .with_context(|| format!("in the round, {size:?}"))?;

@@ -1,4 +1,4 @@
-//! When the stage and the document are drawn during a round. `cargo xtask bench phone` measures what that costs.
+//! When the canvas and the document are drawn during a round. `cargo xtask bench phone` measures what that costs.
 
 use anyhow::{Result, ensure};
 use e2e::{
@@ -54,7 +54,7 @@ fn a_players_own_press_is_shown_by_the_next_frame() -> Result<()> {
 }
 
 #[test]
-fn a_resting_stage_follows_the_theme_a_rotation_and_a_lost_context() -> Result<()> {
+fn a_resting_canvas_follows_the_theme_a_rotation_and_a_lost_context() -> Result<()> {
     /// A restored context is blank, and has forgotten its settings.
     const LOSE_CONTEXT: &str = "const canvas = document.querySelector('canvas');
         canvas.getContext('2d').reset();
@@ -70,13 +70,13 @@ fn a_resting_stage_follows_the_theme_a_rotation_and_a_lost_context() -> Result<(
         ana.stop_clock().await?;
         for scheme in [ColorScheme::Dark, ColorScheme::Light] {
             browser.set_color_scheme(scheme).await?;
-            ana.wait_for_stage().await?;
+            ana.wait_for_canvas().await?;
         }
         until_page(&ana, IS_SHARP).await?;
         browser.set_viewport(Viewport { width: 740, height: 340, touch: true }).await?;
-        ana.wait_for_stage().await?;
+        ana.wait_for_canvas().await?;
         until_page(&ana, IS_SHARP).await?;
         browser.script::<()>(LOSE_CONTEXT, vec![]).await?;
-        ana.wait_for_stage().await
+        ana.wait_for_canvas().await
     })
 }

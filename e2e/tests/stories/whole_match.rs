@@ -60,7 +60,7 @@ async fn play_worked_example(players @ [ana, ben, _]: &[Rc<Player>; 3]) -> Resul
     ben.press(Left, 4).await?;
     for_each_player(players, async |player| {
         let round = player.round().await?;
-        player.wait_for_stage().await?;
+        player.wait_for_canvas().await?;
         round.wait_for_score("Ana", Score::of(2, 4)).await?;
         round.wait_for_score("Ben", Score::of(5, 4)).await?;
         round.wait_for_score("Cat", Score::of(0, 0)).await

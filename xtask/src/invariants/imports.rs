@@ -66,7 +66,7 @@ const ROWS: &[Row] = &[
             "practice",
             "proof",
             "protocol",
-            "transport::door",
+            "transport::reception",
             "yew::Callback",
             "yew::prelude",
         ],
@@ -89,7 +89,7 @@ const ROWS: &[Row] = &[
             "crate::browser::fingers",
             "crate::browser::grace",
             "crate::browser::sheets",
-            "crate::browser::stage",
+            "crate::browser::canvas",
             "crate::browser::wake_lock",
             "crate::text",
             "crate::view_model",
@@ -179,7 +179,7 @@ const ROWS: &[Row] = &[
         ],
     ),
     // These know neither the browser nor Yew.
-    ("text", &["catalogue", "crate::view_model", "game", "protocol", "transport::door"]),
+    ("text", &["catalogue", "crate::view_model", "game", "protocol", "transport::reception"]),
     ("view_model", &["game", "protocol"]),
 ];
 

@@ -1,7 +1,7 @@
 //! Links between two real sessions: on changing paths, and through a malicious relay. Also the join code.
 
-mod door;
 mod malicious_relay;
 mod one_code;
 mod paths;
+mod reception;
 mod world;

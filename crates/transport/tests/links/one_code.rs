@@ -18,7 +18,7 @@ use protocol::limits::SIGNAL_LEASE;
 use protocol::name::Name;
 use protocol::signalling::{Envelope, Kind, Payload};
 use protocol::time::Instant;
-use transport::door::{Action, Answer, Heard, Knocker, Member, Policy, Side, Situation};
+use transport::reception::{Action, Answer, Heard, Knocker, Member, Policy, Side, Situation};
 
 const STEP: Duration = Duration::from_millis(100);
 const PAGES: usize = 4;

@@ -1,4 +1,4 @@
-//! The socket of one side of the door: opens it, keeps it alive, and wraps texts as `PeerJS` wraps descriptions.
+//! The socket of one side of the reception: opens it, keeps it alive, and wraps texts as `PeerJS` wraps descriptions.
 
 use alloc::collections::VecDeque;
 use alloc::format;

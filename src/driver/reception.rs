@@ -1,18 +1,18 @@
-//! Runs a [side of the door](transport::door) on a signalling socket of its own.
+//! Runs a [side of the reception](transport::reception) on a signalling socket of its own.
 
 use core::cell::RefCell;
 use std::rc::Rc;
 
 use game::{Input, SocketId};
-use transport::door::{Action, Heard, Side};
+use transport::reception::{Action, Heard, Side};
 use yew::Callback;
 
 use crate::browser::alarm::Alarm;
 use crate::browser::clock;
 use crate::net::Socket;
 
-/// A side of the door with its socket. Dropping it closes the socket.
-pub(crate) struct DoorDriver<S> {
+/// A side of the reception with its socket. Dropping it closes the socket.
+pub(crate) struct ReceptionDriver<S> {
     side: S,
     socket: Option<Socket>,
     /// An alarm rather than a window timer, because a host's tab is hidden while the host sends the code to friends.
@@ -22,7 +22,7 @@ pub(crate) struct DoorDriver<S> {
     on_news: Callback<()>,
 }
 
-impl<S: Side> DoorDriver<S> {
+impl<S: Side> ReceptionDriver<S> {
     /// Starts a side. `on_news` is called for each new event, and must cause a call of [`Self::work`].
     pub(crate) fn start(side: S, on_news: Callback<()>) -> Self {
         let heard = Rc::default();

@@ -1,7 +1,7 @@
-//! The stage of a round: all that changes with a press, as a list of shapes for a canvas.
+//! The content of a round's canvas: all that changes with a press, as a list of shapes.
 //!
 //! The page says where each part belongs ([`Slot`]), the snapshot says what it shows, and [`Show::scene`] joins the two
-//! for one instant. `docs/adr/0035-the-stage-is-a-canvas.md` gives the reasons.
+//! for one instant. `docs/adr/0035-a-round-is-drawn-on-a-canvas.md` gives the reasons.
 
 mod composition;
 mod movement;
@@ -19,9 +19,9 @@ use super::emphasis::Emphasis;
 
 pub(crate) use scene::Scene;
 pub(crate) use shape::{Figure, Paint, Shape, Transform};
-pub(crate) use slot::{Area, Manner, Part, Slot};
+pub(crate) use slot::{Area, Drawable, Manner, Slot};
 
-/// What is on the stage, and how it moves.
+/// What is on the canvas, and how it moves.
 #[derive(Debug, Default)]
 pub(crate) struct Show {
     snapshot: Option<Rc<Snapshot>>,

@@ -1,8 +1,8 @@
-//! The movements on the stage, as functions of time. Times are in milliseconds.
+//! The movements on the canvas, as functions of time. Times are in milliseconds.
 
 use std::collections::BTreeMap;
 
-use super::slot::Part;
+use super::slot::Drawable;
 
 /// The duration of a frame at 60 Hz. A movement is backdated by this much, so that its first frame shows motion.
 const FRAME_MS: f64 = 16.0;
@@ -69,8 +69,8 @@ impl Movement {
 #[derive(Debug, Default)]
 pub(super) struct Movements {
     now_ms: f64,
-    before: BTreeMap<(Part, Motion), Movement>,
-    present: BTreeMap<(Part, Motion), Movement>,
+    before: BTreeMap<(Drawable, Motion), Movement>,
+    present: BTreeMap<(Drawable, Motion), Movement>,
 }
 
 impl Movements {
@@ -80,7 +80,7 @@ impl Movements {
     }
 
     /// The value that a part has in this frame on its way to `target`. A new part is at rest.
-    pub(super) fn follow(&mut self, part: Part, motion: Motion, target: f64) -> f64 {
+    pub(super) fn follow(&mut self, part: Drawable, motion: Motion, target: f64) -> f64 {
         let began_ms = self.now_ms - FRAME_MS;
         let movement = match self.before.get(&(part, motion)) {
             None => Movement { from: target, target, ends_ms: began_ms },
@@ -109,7 +109,7 @@ mod tests {
         let mut movements = Movements::default();
         let values = frames.map(|(at, target)| {
             movements.begin_frame(at.into());
-            (movements.follow(Part::Seesaw, motion, target.into()) * 10.0).round() / 10.0
+            (movements.follow(Drawable::Seesaw, motion, target.into()) * 10.0).round() / 10.0
         });
         (values, movements.go_on())
     }

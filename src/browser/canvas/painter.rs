@@ -9,7 +9,7 @@ use web_sys::{
 };
 
 use crate::browser;
-use crate::view_model::stage::{Area, Figure, Paint, Shape, Transform};
+use crate::view_model::canvas::{Area, Figure, Paint, Shape, Transform};
 use crate::view_model::{Character, Stroke};
 
 /// The size of the context's font. Text is scaled from it, because a change of the font is slow.

@@ -1,6 +1,6 @@
-//! Draws the [stage](crate::view_model::stage) of a round on a canvas.
+//! Draws the [moving parts of a round](crate::view_model::canvas) on a `canvas` element.
 //!
-//! The driver gives it snapshots and frames, and the page lends it the canvas. A press therefore reaches the screen
+//! The driver gives it snapshots and frames, and the page lends it the element. A press therefore reaches the screen
 //! without a render of Yew, and without any change to the document.
 
 mod layout;
@@ -19,15 +19,15 @@ use self::layout::Layout;
 use self::painter::Painter;
 use self::watch::Watch;
 use crate::browser::{self, motion};
-use crate::view_model::stage::{Scene, Show};
+use crate::view_model::canvas::{Scene, Show};
 use crate::view_model::{Emphasis, Race};
 
 /// The global function that a measuring script may define; see `docs/PERFORMANCE.md`.
 const DRAWN: &str = "seesawDrawn";
 
-/// A handle of a stage. Two handles are equal if they lead to the same one.
+/// A handle of a canvas. Two handles are equal if they lead to the same canvas.
 #[derive(Clone, Default)]
-pub(crate) struct Stage(Rc<RefCell<State>>);
+pub(crate) struct Canvas(Rc<RefCell<State>>);
 
 #[derive(Default)]
 struct State {
@@ -37,7 +37,7 @@ struct State {
     surface: Option<Surface>,
 }
 
-/// A canvas, and what is on it.
+/// A `canvas` element, and what is on it.
 struct Surface {
     canvas: HtmlCanvasElement,
     layout: Layout,
@@ -47,14 +47,14 @@ struct Surface {
     _watch: Watch,
 }
 
-impl PartialEq for Stage {
+impl PartialEq for Canvas {
     fn eq(&self, other: &Self) -> bool {
         Rc::ptr_eq(&self.0, &other.0)
     }
 }
 
-impl Stage {
-    /// A stage without a driver, which shows one snapshot.
+impl Canvas {
+    /// A canvas without a driver, which shows one snapshot.
     pub(crate) fn still(snapshot: Rc<Snapshot>, emphasis: Emphasis) -> Self {
         let mut show = Show::new(emphasis);
         show.advance(snapshot);
@@ -76,7 +76,7 @@ impl Stage {
         self.0.borrow_mut().show.advance(snapshot);
     }
 
-    /// Whether the stage needs another frame, even without a new snapshot.
+    /// Whether the canvas needs another frame, even without a new snapshot.
     pub(crate) fn is_moving(&self) -> bool {
         let state = self.0.borrow();
         state.surface.is_some() && state.show.is_moving()
@@ -151,7 +151,7 @@ impl Stage {
         self.lay_out();
     }
 
-    /// A function that does nothing once the stage is dropped.
+    /// A function that does nothing once the canvas is dropped.
     fn task(&self, act: fn(&Self)) -> impl Fn() + Clone + 'static {
         let state = Rc::downgrade(&self.0);
         move || {

@@ -1,4 +1,4 @@
-//! A newcomer's side of the door.
+//! A newcomer's side of the reception.
 
 use alloc::string::String;
 use core::time::Duration;

@@ -1,4 +1,4 @@
-//! The host's side of the door.
+//! The host's side of the reception.
 //!
 //! A game moves on to its next code only if another game holds the code before this game has ever held one. Once
 //! granted, the code is settled: whenever the keeper loses it, the keeper registers it again. This matters when a

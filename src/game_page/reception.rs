@@ -2,19 +2,19 @@
 
 use game::Connection;
 use protocol::join_code::JoinCode;
-use transport::door::{Keeper, Member, Policy, Situation};
+use transport::reception::{Keeper, Member, Policy, Situation};
 use yew::Callback;
 
 use super::playing::Playing;
 use crate::browser::{clock, random};
-use crate::driver::DoorDriver;
+use crate::driver::ReceptionDriver;
 use crate::memory::identity;
 use crate::text;
 use crate::view_model::{Company, Page};
 
 #[derive(Clone, Copy)]
 pub(crate) enum Msg {
-    /// Something has happened at the door's socket.
+    /// Something has happened at the reception's socket.
     News,
     /// The host chooses whether to let in everybody who has the code.
     Open(bool),
@@ -31,21 +31,21 @@ pub(super) struct Knock {
     pub(super) more: usize,
 }
 
-/// The door of a game, as one page sees it.
-pub(super) struct Door {
+/// The reception of a game, as one page sees it.
+pub(super) struct Reception {
     /// Whether this page is a display.
     is_display: bool,
     on_news: Callback<()>,
     /// Created once, so that the components that receive it are not re-rendered.
     on_open: Callback<bool>,
     /// `None` before the first snapshot, and after the end of the session.
-    driver: Option<DoorDriver<Member>>,
+    driver: Option<ReceptionDriver<Member>>,
     /// Whether the host lets in everybody who has the code. If `None`, they are let in while the game has a display.
     chosen: Option<bool>,
     policy: Policy,
 }
 
-impl Door {
+impl Reception {
     /// `send` must forward its messages to [`Self::update`].
     pub(super) fn new(is_display: bool, send: &Callback<Msg>) -> Self {
         let (on_news, on_open) = (send.reform(|()| Msg::News), send.reform(Msg::Open));
@@ -75,7 +75,7 @@ impl Door {
         self.driver = None;
     }
 
-    /// Follows the session: the host holds the code, and other players look it up. Only an online game has a door.
+    /// Follows the session: the host holds the code, and other players look it up. Only an online game has a reception.
     pub(super) fn follow(&mut self, playing: Option<&Playing>) {
         let shown = playing.map(Playing::shown).filter(|it| it.company() == Company::Online);
         let Some(shown) = shown else { return };
@@ -86,7 +86,7 @@ impl Door {
         self.driver.take_if(|driver| driver.side().invitation() != snapshot.invitation);
         let driver = self.driver.get_or_insert_with(|| {
             let member = Member::new(snapshot.invitation, identity::load_code());
-            DoorDriver::start(member, self.on_news.clone())
+            ReceptionDriver::start(member, self.on_news.clone())
         });
         let situation = Situation {
             host: snapshot.host,
@@ -109,7 +109,7 @@ impl Door {
         self.save_code(before);
     }
 
-    /// Handles what has happened at the door. Returns whether the page looks different.
+    /// Handles what has happened at the reception. Returns whether the page looks different.
     fn work(&mut self) -> bool {
         let before = (self.code(), self.knock());
         if let Some(driver) = &mut self.driver {

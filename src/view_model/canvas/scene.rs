@@ -1,4 +1,4 @@
-//! One picture of the stage, and the toys that it is made of. The seesaw and the pot have the measures of those that
+//! One picture of the canvas, and the toys that it is made of. The seesaw and the pot have the measures of those that
 //! the style sheet draws outside of a round.
 
 use protocol::id::PlayerId;
@@ -14,7 +14,7 @@ const JAR: &str = "M-.52-.96H.52A.93 1.24 0 0 1 1.45 .28A1.22 1.02 0 0 1 .23 1.3
 /// The letters in a line of a call-out.
 const CALL_LETTERS: usize = 11;
 
-/// One picture of the stage.
+/// One picture of the canvas.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Scene {
     /// From the back to the front.

@@ -1,4 +1,4 @@
-//! Fills each slot of the stage with what a snapshot says of its part.
+//! Fills each slot of the canvas with what a snapshot says of its part.
 
 use core::f64::consts::PI;
 
@@ -8,7 +8,7 @@ use protocol::delta::Team;
 use super::movement::{Motion, Movements};
 use super::scene::{Pose, Scene};
 use super::shape::{Paint, Shape, Transform};
-use super::slot::{Area, Manner, Part, Slot};
+use super::slot::{Area, Drawable, Manner, Slot};
 use crate::view_model::character::{Character, Mood};
 use crate::view_model::duel::Duellist;
 use crate::view_model::emphasis::Emphasis;
@@ -37,14 +37,14 @@ impl Composition<'_> {
     pub(super) fn fill(&mut self, slot: &Slot) -> Option<()> {
         let snapshot = self.snapshot;
         match slot.part {
-            Part::Sand => self.sand(slot.area),
-            Part::Seesaw => self.large_seesaw(slot),
-            Part::Duellist(id) => self.duellist(slot, snapshot.player(id)?),
+            Drawable::Sand => self.sand(slot.area),
+            Drawable::Seesaw => self.large_seesaw(slot),
+            Drawable::Duellist(id) => self.duellist(slot, snapshot.player(id)?),
             _ if is_blind(snapshot) => return None,
-            Part::Lane(id) => self.lane(slot, snapshot.player(id)?),
-            Part::Field(team) => self.field(slot, team),
-            Part::Score(id) => self.score(slot, snapshot.player(id)?),
-            Part::Pot => {
+            Drawable::Lane(id) => self.lane(slot, snapshot.player(id)?),
+            Drawable::Field(team) => self.field(slot, team),
+            Drawable::Score(id) => self.score(slot, snapshot.player(id)?),
+            Drawable::Pot => {
                 let filled = f64::from(pot_permille(snapshot)) / 1_000.0;
                 self.scene.pot(middle(slot, POT_HEIGHT), snapshot.pot, filled);
             }
@@ -54,7 +54,7 @@ impl Composition<'_> {
 
     fn sand(&mut self, area: Area) {
         let left = Time::of(self.snapshot).remaining_permille(self.snapshot.round_length());
-        let left = self.movements.follow(Part::Sand, Motion::Drain, left.into()) / 1_000.0;
+        let left = self.movements.follow(Drawable::Sand, Motion::Drain, left.into()) / 1_000.0;
         let (width, height) =
             ((left * area.width()).round(), area.bottom.round() - area.top.round());
         let at = Transform::at(area.left, area.top, 1.0).moved(width / 2.0, height / 2.0);
@@ -133,7 +133,7 @@ impl Composition<'_> {
     /// The point on which a racer stands, and the part of the slot that lies behind it.
     fn place_in_lane(&mut self, slot: &Slot, player: &PlayerSnapshot) -> (Transform, f64) {
         let progress = self.emphasis.race.progress(player).into();
-        let progress = self.movements.follow(Part::Lane(player.id), Motion::Glide, progress);
+        let progress = self.movements.follow(Drawable::Lane(player.id), Motion::Glide, progress);
         let (area, unit) = (slot.area, slot.area.height() / LANE_HEIGHT);
         let start = unit * if slot.manner == Manner::Compact { 1.2 } else { 2.0 };
         let x = start + (area.width() - start) * progress / 1_000.0;
@@ -147,7 +147,7 @@ impl Composition<'_> {
     }
 
     /// The rider hops whenever its number of presses changes.
-    fn pose(&mut self, part: Part, balance: Balance, rider: Option<(Character, u64)>) -> Pose {
+    fn pose(&mut self, part: Drawable, balance: Balance, rider: Option<(Character, u64)>) -> Pose {
         let (rider, presses) = rider.unzip();
         Pose {
             tilt: self.movements.follow(part, Motion::Swing, balance.tilt.into()) / 100.0,

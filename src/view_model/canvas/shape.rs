@@ -1,4 +1,4 @@
-//! The shapes that a picture of the stage consists of.
+//! The shapes that a picture of the canvas consists of.
 
 use protocol::delta::Colour;
 

@@ -22,12 +22,13 @@ fn round(left: u32, right: u32, twist: Option<Twist>) -> Rc<Snapshot> {
     Rc::new(Snapshot { phase, pot: 11, settings: round.settings.with_twist(twist), ..round })
 }
 
-fn slot(part: Part) -> Slot {
+fn slot(part: Drawable) -> Slot {
     Slot { part, area: AREA, manner: Manner::Usual, call: String::new() }
 }
 
 fn all_slots() -> [Slot; 5] {
-    [Part::Score(ANA), Part::Pot, Part::Sand, Part::Lane(ANA), Part::Seesaw].map(slot)
+    [Drawable::Score(ANA), Drawable::Pot, Drawable::Sand, Drawable::Lane(ANA), Drawable::Seesaw]
+        .map(slot)
 }
 
 fn at_rest(snapshot: Rc<Snapshot>, slots: &[Slot]) -> Scene {
@@ -54,7 +55,7 @@ fn weights(scene: &Scene) -> [[f64; 2]; 2] {
 }
 
 #[test]
-fn a_press_is_counted_in_its_first_frame_and_the_stage_comes_to_rest_where_the_counts_say() {
+fn a_press_is_counted_in_its_first_frame_and_the_canvas_comes_to_rest_where_the_counts_say() {
     for is_calm in [false, true] {
         let (mut show, slots) = (Show::default(), all_slots());
         show.advance(round(3, 2, None));
@@ -70,7 +71,7 @@ fn a_press_is_counted_in_its_first_frame_and_the_stage_comes_to_rest_where_the_c
 #[test]
 fn the_heavier_weight_is_lower_and_changes_its_side_with_the_keys() {
     let [plain, swapped] = [None, Some(Twist::SwappedSides)]
-        .map(|twist| at_rest(round(4, 2, twist), &[slot(Part::Seesaw)]));
+        .map(|twist| at_rest(round(4, 2, twist), &[slot(Drawable::Seesaw)]));
     assert_eq!([texts(&plain), texts(&swapped)], [["4", "2"], ["2", "4"]]);
     let is_left_lower = |scene| weights(scene)[0][1] > weights(scene)[1][1];
     assert!(is_left_lower(&plain) && !is_left_lower(&swapped));
@@ -84,7 +85,7 @@ fn a_blind_finish_shows_no_number_even_before_the_page_has_drawn_its_curtain() {
 
 #[test]
 fn a_raised_weight_is_drawn_whole() {
-    let slots = [slot(Part::Seesaw)];
+    let slots = [slot(Drawable::Seesaw)];
     let canvas = Slot::cover(&slots, Area { right: 2e3, bottom: 2e3, ..Area::default() });
     let radius = 12.4;
     for [x, y] in weights(&at_rest(round(500, 0, None), &slots)) {
@@ -95,13 +96,13 @@ fn a_raised_weight_is_drawn_whole() {
 
 #[test]
 fn the_far_player_of_a_duel_has_its_left_weight_at_its_own_left() {
-    let far = Slot { manner: Manner::UpsideDown, ..slot(Part::Duellist(ANA)) };
+    let far = Slot { manner: Manner::UpsideDown, ..slot(Drawable::Duellist(ANA)) };
     assert_eq!(weights(&at_rest(round(2, 2, None), &[far])).map(|[x, _]| x), [587.5, 512.5]);
 }
 
 #[test]
 fn a_call_out_is_broken_between_words_and_a_phone_has_no_room_for_it() {
-    let lane = Slot { call: "takes the lead".into(), ..slot(Part::Lane(ANA)) };
+    let lane = Slot { call: "takes the lead".into(), ..slot(Drawable::Lane(ANA)) };
     let compact = Slot { manner: Manner::Compact, ..lane.clone() };
     assert_eq!(texts(&at_rest(round(2, 2, None), &[lane])), ["2", "takes the", "lead"]);
     assert!(texts(&at_rest(round(2, 2, None), &[compact])).is_empty());

@@ -1,13 +1,13 @@
-//! The places on the stage. The page has an element for each part, and the style sheet lays these out.
+//! The places on the canvas. The page has an element for each part, and the style sheet lays these out.
 
 use core::fmt;
 
 use protocol::delta::Team;
 use protocol::id::PlayerId;
 
-/// Something that the stage draws. Its text form is the value of its element's attribute `data-draws`.
+/// Something that the canvas draws. Its text form is the value of its element's attribute `data-draws`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Part {
+pub(crate) enum Drawable {
     /// A player's racer, with its trail and its score.
     Lane(PlayerId),
     /// The racers without a lane of their own.
@@ -22,7 +22,7 @@ pub(crate) enum Part {
     Sand,
 }
 
-impl Part {
+impl Drawable {
     /// Reads the text form.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let (kind, number) = text.split_once(' ').unwrap_or((text, ""));
@@ -41,7 +41,7 @@ impl Part {
     }
 }
 
-impl fmt::Display for Part {
+impl fmt::Display for Drawable {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Lane(player) => write!(out, "lane {}", player.to_bits()),
@@ -88,7 +88,7 @@ impl Area {
 /// A part and its place. The size of the place sets the scale of the part.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Slot {
-    pub(crate) part: Part,
+    pub(crate) part: Drawable,
     pub(crate) area: Area,
     pub(crate) manner: Manner,
     /// The words beside a racer, such as "takes the lead". Mostly empty.
@@ -116,10 +116,10 @@ impl Slot {
     fn reach(&self) -> Area {
         let Area { left, top, right, bottom } = self.area;
         let [wider, higher] = match self.part {
-            Part::Lane(_) | Part::Field(_) => [2.4, 0.3],
-            Part::Seesaw | Part::Duellist(_) | Part::Pot => [0.1, 0.1],
-            Part::Score(_) => [0.7, 0.7],
-            Part::Sand => [0.0, 0.0],
+            Drawable::Lane(_) | Drawable::Field(_) => [2.4, 0.3],
+            Drawable::Seesaw | Drawable::Duellist(_) | Drawable::Pot => [0.1, 0.1],
+            Drawable::Score(_) => [0.7, 0.7],
+            Drawable::Sand => [0.0, 0.0],
         }
         .map(|heights| heights * self.area.height());
         Area {
@@ -138,17 +138,20 @@ mod tests {
     #[test]
     fn each_part_is_read_as_it_is_written() {
         let player = PlayerId::from_random(u64::MAX);
-        let of_player = [Part::Lane(player), Part::Duellist(player), Part::Score(player)];
-        let fields = [None, Some(Team::Left), Some(Team::Right)].map(Part::Field);
-        for part in [of_player, fields, [Part::Seesaw, Part::Pot, Part::Sand]].concat() {
-            assert_eq!(Part::parse(&part.to_string()), Some(part));
+        let of_player =
+            [Drawable::Lane(player), Drawable::Duellist(player), Drawable::Score(player)];
+        let fields = [None, Some(Team::Left), Some(Team::Right)].map(Drawable::Field);
+        for part in [of_player, fields, [Drawable::Seesaw, Drawable::Pot, Drawable::Sand]].concat()
+        {
+            assert_eq!(Drawable::parse(&part.to_string()), Some(part));
         }
     }
 
     #[test]
     fn a_canvas_lies_on_whole_pixels_and_never_widens_the_page() {
         let area = Area { left: 5.0, top: 50.5, right: 355.0, bottom: 150.5 };
-        let slot = Slot { part: Part::Seesaw, area, manner: Manner::Usual, call: String::new() };
+        let slot =
+            Slot { part: Drawable::Seesaw, area, manner: Manner::Usual, call: String::new() };
         let page = Area { right: 360.5, bottom: 640.0, ..Area::default() };
         let expected = Area { left: 0.0, top: 40.0, right: 360.0, bottom: 161.0 };
         assert_eq!(Slot::cover(&[slot], page), expected);

@@ -27,7 +27,7 @@ pub use member::{Member, Situation};
 
 /// An input from the shell.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(clippy::large_enum_variant, reason = "it is moved once, to a side of the door")]
+#[allow(clippy::large_enum_variant, reason = "it is moved once, to a side of the reception")]
 pub enum Heard {
     /// A message on the socket that was opened last.
     Signal(Envelope<Payload>),
@@ -54,7 +54,7 @@ pub enum Action {
     Close,
 }
 
-/// One side of the door, as its shell sees it.
+/// One side of the reception, as its shell sees it.
 pub trait Side {
     /// Handles an input from the shell.
     fn handle_input(&mut self, now: Instant, heard: Heard);

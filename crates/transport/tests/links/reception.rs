@@ -1,4 +1,4 @@
-//! The sides of the door, on a server that behaves as PeerServer does.
+//! The sides of the reception, on a server that behaves as PeerServer does.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use protocol::join_code::JoinCode;
 use protocol::name::Name;
 use protocol::signalling::{Envelope, Kind};
 use protocol::time::Instant;
-use transport::door::{Action, Answer, Finder, Heard, Keeper, Knocker, Policy, Side};
+use transport::reception::{Action, Answer, Finder, Heard, Keeper, Knocker, Policy, Side};
 
 const START: Instant = Instant::from_micros(0);
 

@@ -1,10 +1,10 @@
-//! Reads from the document where the style sheet has put the parts of the stage.
+//! Reads from the document where the style sheet has put the parts that the canvas draws.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement};
 
 use crate::browser;
-use crate::view_model::stage::{Area, Manner, Part, Slot};
+use crate::view_model::canvas::{Area, Drawable, Manner, Slot};
 
 /// The places on a page, in pixels of the screen from the corner of the canvas's offset parent.
 #[derive(Debug, Default, PartialEq)]
@@ -28,14 +28,14 @@ impl Layout {
             Area { left, top, right, bottom }
         };
         let slot = |element: Element| {
-            let part = Part::parse(&element.get_attribute("data-draws")?)?;
+            let part = Drawable::parse(&element.get_attribute("data-draws")?)?;
             let style = window.get_computed_style(&element).ok()??;
             let manner = match style.get_property_value("--drawn").ok()?.trim() {
                 "compact" => Manner::Compact,
                 "upside-down" => Manner::UpsideDown,
                 _ => Manner::Usual,
             };
-            let call = matches!(part, Part::Lane(_)).then(|| element.text_content()).flatten();
+            let call = matches!(part, Drawable::Lane(_)).then(|| element.text_content()).flatten();
             let area =
                 Some(area_of(&element)).filter(|it| it.width() > 0.0 && it.height() > 0.0)?;
             Some(Slot { part, area, manner, call: call.unwrap_or_default() })
