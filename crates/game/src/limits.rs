@@ -472,6 +472,11 @@ pub const GESTURES: Rate = Rate { burst: 140, per_second: 15 };
 /// [`RELAYED_TIMEOUT`]. The rate is twice the sender's, since a network may duplicate messages.
 pub const REACTIONS: Rate = Rate { burst: 18, per_second: 2 };
 
+/// The rate limit on the notices of a peer that does not host. Such a peer announces each feature once, and sends one
+/// notice every few seconds at most. A host repeats notices with its presence reports, so only [`MESSAGES`] bounds
+/// those. No notice of a host is answered.
+pub const NOTICES: Rate = Rate { burst: 64, per_second: 4 };
+
 /// The rate limit on verifying a host's signatures. The burst covers the largest state that a newcomer gets: a match of
 /// nine long rounds with a hundred players. The hashes of seals count too, and are most of that cost. A host with
 /// several guests accepts half as many from each, because it forwards them. A verification takes about 100 µs.

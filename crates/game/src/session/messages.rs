@@ -161,9 +161,9 @@ impl Session {
     fn route_notice(&mut self, link: LinkId, notice: Notice) {
         match (notice, self.election.part().relation_to(link)) {
             (Notice::Understands(feature), _) => {
-                self.peers.record_feature(link, feature);
+                let is_news = self.peers.record_feature(link, feature);
                 self.replication.record_feature(link, feature);
-                if self.is_host() {
+                if is_news && self.is_host() {
                     self.send_declaration(link);
                 }
             }

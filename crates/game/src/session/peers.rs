@@ -112,11 +112,12 @@ impl Peers {
         part.is_host() && !followed && peer.follows(me)
     }
 
-    /// A peer announces that it understands a feature.
-    pub(super) fn record_feature(&mut self, id: LinkId, feature: Feature) {
-        if let Some(peer) = self.get_mut(id) {
-            peer.features = peer.features.with(feature);
-        }
+    /// A peer announces that it understands a feature. Returns whether that is news.
+    pub(super) fn record_feature(&mut self, id: LinkId, feature: Feature) -> bool {
+        let Some(peer) = self.get_mut(id) else { return false };
+        let is_news = !peer.understands(feature);
+        peer.features = peer.features.with(feature);
+        is_news
     }
 
     /// Sends a notice on an established link, if its peer understands it.

@@ -26,6 +26,7 @@ pub(crate) struct Allowance {
     votes: TokenBucket,
     gestures: TokenBucket,
     reactions: TokenBucket,
+    notices: TokenBucket,
 }
 
 impl Allowance {
@@ -40,6 +41,7 @@ impl Allowance {
             votes: TokenBucket::new(limits::VOTES, now),
             gestures: TokenBucket::new(limits::GESTURES, now),
             reactions: TokenBucket::new(limits::REACTIONS, now),
+            notices: TokenBucket::new(limits::NOTICES, now),
         }
     }
 
@@ -55,10 +57,12 @@ impl Allowance {
             votes,
             gestures,
             reactions,
+            notices,
         } = self;
-        for bucket in
-            [messages, pings, digests, pulls, claims, suspicions, votes, gestures, reactions]
-        {
+        for bucket in [
+            messages, pings, digests, pulls, claims, suspicions, votes, gestures, reactions,
+            notices,
+        ] {
             bucket.overfill(now, span);
         }
     }
@@ -66,6 +70,11 @@ impl Allowance {
     /// A message arrived on the link. Returns whether the peer may send it.
     pub(crate) fn admit_any(&mut self, now: Instant) -> bool {
         self.messages.take(now, 1)
+    }
+
+    /// Charges for a notice. Returns `false` if that exceeds the allowance.
+    pub(crate) fn admit_notice(&mut self, now: Instant) -> bool {
+        self.notices.take(now, 1)
     }
 
     /// As [`admit_any`](Self::admit_any), for the kinds of messages that have a bound of their own:

@@ -13,7 +13,7 @@ use protocol::wire::{self, Decoded};
 
 use super::contact::Contact;
 use super::unverified::Unverified;
-use super::{Peers, verification};
+use super::{Peer, Peers, verification};
 use crate::input::{LinkId, path_notice};
 use crate::limits;
 use crate::output::{Command, RefusalReason};
@@ -82,6 +82,11 @@ impl Peers {
             Decoded::Notices(known)
                 if player.is_some() && (channel == Channel::Control || known.is_empty()) =>
             {
+                let is_from_host =
+                    facts.host_link == Some(id) || contact.peer().is_some_and(Peer::claims_to_host);
+                if !is_from_host && !known.is_empty() && !contact.allowance.admit_notice(now) {
+                    return Err(RefusalReason::Flood);
+                }
                 return Ok(Some(Decoded::Notices(known)));
             }
             Decoded::Notices(_) => return Err(RefusalReason::OutOfPlace),

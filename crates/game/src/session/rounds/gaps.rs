@@ -23,6 +23,8 @@ pub(super) struct Gaps {
     /// Only a player's latest round is here. By then it has brought what it had of earlier ones.
     open: Vec<(RoundId, PlayerId)>,
     complete: Vec<(RoundId, PlayerId)>,
+    /// Whether this page has added to `complete` by itself, because it took its host for an older one.
+    has_guessed: bool,
 }
 
 impl Gaps {
@@ -57,6 +59,12 @@ impl Gaps {
 
     /// Marks the counts that this page knows to be complete. Returns whether that changed anything.
     pub(super) fn judge(&mut self, facts: &Facts) -> bool {
+        let host = facts.part.host_link().and_then(|link| facts.peers.get(link));
+        let has_older_host = host.map(|host| !host.understands(Feature::CompleteCounts));
+        // A host announces its features after its final scores, so it may only have seemed older.
+        if has_older_host == Some(false) && core::mem::take(&mut self.has_guessed) {
+            self.complete.clear();
+        }
         let is_complete = |player| match facts.part {
             Part::Host => {
                 player == facts.me()
@@ -67,13 +75,7 @@ impl Gaps {
                         .is_some_and(|it| facts.replication.is_equal_to(it))
             }
             // An older host says nothing, so its guest takes those for complete who are connected.
-            Part::Guest(link) => {
-                facts.presence().contains(player)
-                    && facts
-                        .peers
-                        .get(link)
-                        .is_some_and(|host| !host.understands(Feature::CompleteCounts))
-            }
+            Part::Guest(_) => has_older_host == Some(true) && facts.presence().contains(player),
             Part::Neither => false,
         };
         let found: Vec<_> = self.missing().filter(|&(_, player)| is_complete(player)).collect();
@@ -82,13 +84,14 @@ impl Gaps {
         }
         self.complete.retain(|count| self.open.contains(count));
         self.complete.extend(found);
+        self.has_guessed |= has_older_host == Some(true);
         true
     }
 
     /// As a guest: takes the host's list of complete counts.
     pub(super) fn record_complete(&mut self, mut counts: Vec<(RoundId, PlayerId)>) {
         counts.truncate(limits::MEMBERS);
-        self.complete = counts;
+        (self.complete, self.has_guessed) = (counts, false);
     }
 
     /// As the host: that list, if it has an open count.

@@ -6,8 +6,8 @@ use protocol::peer::{self, Channel, Message};
 use protocol::stage::Stage;
 use protocol::wire;
 
-use super::{Script, calling, config, hello, record, replica, term, writer};
-use crate::{Command, Input, Opening};
+use super::{Script, calling, config, hello, player, record, replica, term, writer};
+use crate::{Command, Input, LinkId, Opening, RefusalReason};
 
 #[test]
 fn a_guest_gets_an_extension_only_after_it_has_announced_the_feature() {
@@ -35,4 +35,46 @@ fn a_guest_announces_its_features_before_its_first_pull() {
         let announcement = peer::decode(&wire::encode(&Notice::Understands(feature))).unwrap();
         assert!(sent[..pull].contains(&announcement), "{feature:?}");
     }
+}
+
+fn announce(script: &mut Script, link: LinkId) {
+    let bytes = wire::encode(&Notice::Understands(Feature::CompleteCounts));
+    script.input(Input::Received { link, channel: Channel::Control, bytes });
+}
+
+/// A host sends its final scores first, and looks like an older host until its announcement follows.
+#[test]
+fn a_guest_misses_a_stalled_count_although_the_scores_came_before_the_announcement() {
+    let mut script = Script::guest(1, 3);
+    script.merge(&writer(replica(2), 1).entries());
+    script.report_presence(&[0, 1]);
+    script.merge(&calling(record(1, Stage::Result)));
+    script.report_presence(&[0, 1, 2]);
+    let host = script.link(0);
+    announce(&mut script, host);
+    assert_eq!(script.session.caveats().missing, [player(2)]);
+}
+
+#[test]
+fn a_repeated_announcement_gets_no_answer_and_a_flood_of_them_ends_the_link() {
+    let mut script = Script::host(2);
+    script.merge(&calling(record(1, Stage::Result)));
+    let guest = script.link(1);
+    let answers = [(); 2].map(|()| {
+        script.clear();
+        announce(&mut script, guest);
+        script.sent(guest).len()
+    });
+    assert_eq!(answers, [1, 0]);
+    (0..100).for_each(|_| announce(&mut script, guest));
+    assert_eq!(script.refusals(), [RefusalReason::Flood]);
+}
+
+/// A host repeats its declaration with every report of who is ready.
+#[test]
+fn the_notices_of_the_host_are_no_flood() {
+    let mut script = Script::guest(1, 2);
+    let host = script.link(0);
+    (0..100).for_each(|_| announce(&mut script, host));
+    assert_eq!(script.refusals(), []);
 }
