@@ -26,6 +26,9 @@ jobs:
       SEESAW_CACHE: /home/runner/.cache/seesaw
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The tests build the last release from its commit.
+          fetch-depth: 0
 
       # The newest stable release could have other lints, counts of instructions and a new rustdoc format.
       - name: Install the Rust version of the committed counts

@@ -2,7 +2,6 @@
 //! programs run in an empty folder outside the repository.
 
 mod pebble;
-mod running;
 
 use std::{
     path::{Path, PathBuf},
@@ -13,10 +12,7 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use clap::{Args, ValueEnum};
 
-use self::{
-    pebble::Pebble,
-    running::{Running, is_open, wait_until_closed},
-};
+use self::pebble::Pebble;
 use crate::{
     app, counterparts, dist,
     e2e::Setup,
@@ -24,6 +20,7 @@ use crate::{
     process::{capture, command, run_openly},
     program::{self, Build, ROUND, SERVER},
     progress,
+    running::{Running, is_open, wait_until_closed},
     suite::Suite,
     tools::{self, Toolbox},
     trunk_hook,

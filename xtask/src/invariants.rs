@@ -1,5 +1,6 @@
 //! The invariants of the design that a program can check: what each package may depend on, that all
-//! packages forbid `unsafe`, what each folder of the app may import, and that links lead somewhere.
+//! packages forbid `unsafe`, what each folder of the app may import, that links lead somewhere, and that
+//! the changelog begins with the packages' version.
 //!
 //! Each check takes its subject as a value and returns a sentence for each violation, so that its
 //! tests can give it a broken repository.
@@ -9,6 +10,7 @@ mod imports;
 mod links;
 mod manifests;
 mod sources;
+pub(crate) mod version;
 
 use anyhow::{Result, bail};
 
@@ -40,6 +42,7 @@ pub(crate) fn check(workspace: &Workspace) -> Result<()> {
     violations.extend(imports::check(workspace)?);
     violations.extend(sources::check(workspace)?);
     violations.extend(links::check(workspace)?);
+    violations.extend(version::check(workspace)?);
     if !violations.is_empty() {
         bail!("{}", violations.join("\n"));
     }

@@ -7,7 +7,7 @@
 //! | `app`, `program` | the builds of the app and of the native programs |
 //! | `tools`, `packages`, `browser`, `counterparts`, `rust` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
-//! | `workspace`, `process`, `serve`, `progress`, `files`, `suite`, `table`, `report` | shared helpers |
+//! | `workspace`, `process`, `running`, `serve`, `progress`, `files`, `suite`, `table`, `report` | shared helpers |
 
 mod app;
 mod bench;
@@ -30,6 +30,7 @@ mod process;
 mod program;
 mod progress;
 mod report;
+mod running;
 mod rust;
 mod serve;
 mod setup;

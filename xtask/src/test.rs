@@ -8,6 +8,7 @@ mod compatibility;
 mod crdt_release;
 mod lints;
 mod part;
+mod released;
 mod scripts;
 
 use std::{env, path::PathBuf, process::Command};
@@ -89,6 +90,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
                 suite.quiet("Windows", |step| lints::check_for_windows(step, workspace));
             }
             Part::Crdt => crdt_release::check(suite, workspace),
+            Part::Api => released::check_api(suite, workspace),
+            Part::Released => released::check(suite, workspace),
             Part::Counts => count(suite, workspace),
             Part::Size => drop(suite.open("size", size::run)),
             Part::Load => attack(suite, workspace),

@@ -6,8 +6,8 @@ use anyhow::Result;
 use fs_err as fs;
 use serde_json::json;
 
-use super::running::{Running, free_port};
 use crate::process::command;
+use crate::running::{Running, free_port};
 
 /// The authority, which ends when this is dropped.
 pub(super) struct Pebble {

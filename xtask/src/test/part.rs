@@ -29,6 +29,10 @@ pub(super) enum Part {
     Windows,
     /// What publishing `delta-crdt` needs (--all)
     Crdt,
+    /// Whether the public API of the last release still compiles; the first half of `released`
+    Api,
+    /// The public API of the last release, and rounds between its bots and today's (--all)
+    Released,
     /// Instructions and allocations of a press and a merge (--all)
     Counts,
     /// The budgets of what a player downloads (--all)
@@ -46,11 +50,12 @@ impl Part {
     pub(super) const QUICK: [Self; 5] =
         [Self::Text, Self::Scripts, Self::Clippy, Self::Unit, Self::Docs];
 
-    /// The parts that run if none is named. The stories include [`Self::App`] and [`Self::Browser`].
+    /// The parts that run if none is named. The stories include [`Self::App`] and [`Self::Browser`], and
+    /// [`Self::Released`] includes [`Self::Api`].
     pub(super) fn defaults(all: bool) -> Vec<Self> {
         let is_usual = |part: &Self| Self::QUICK.contains(part) || *part == Self::Stories;
-        let is_wanted =
-            |part: &Self| is_usual(part) || all && ![Self::App, Self::Browser].contains(part);
+        let is_included = |part: &Self| [Self::App, Self::Browser, Self::Api].contains(part);
+        let is_wanted = |part: &Self| is_usual(part) || all && !is_included(part);
         Self::value_variants().iter().copied().filter(is_wanted).collect()
     }
 
@@ -88,6 +93,6 @@ mod tests {
     #[test]
     fn the_usual_run_ends_with_the_stories_and_all_leaves_nothing_out() {
         assert_eq!(Part::defaults(false), [&Part::QUICK[..], &[Part::Stories]].concat());
-        assert_eq!(Part::defaults(true).len(), Part::value_variants().len() - 2);
+        assert_eq!(Part::defaults(true).len(), Part::value_variants().len() - 3);
     }
 }

@@ -17,14 +17,14 @@ use crate::poll;
 const TIMEOUT: Duration = Duration::from_secs(1_800);
 
 /// The program, which is killed when this is dropped.
-pub(super) struct Running {
+pub(crate) struct Running {
     child: Child,
     log: PathBuf,
 }
 
 impl Running {
     /// Starts `command`. Its output is a file in `folder`.
-    pub(super) fn start(mut command: Command, folder: &Path) -> Result<Self> {
+    pub(crate) fn start(mut command: Command, folder: &Path) -> Result<Self> {
         let name = Path::new(command.get_program()).file_name().context("it has no name")?;
         let log = folder.join(name).with_extension("log");
         let output = File::create(&log)?;
@@ -34,7 +34,7 @@ impl Running {
     }
 
     /// Waits for a line with `text`, and returns the rest of that line.
-    pub(super) fn wait_for_line(&mut self, text: &str) -> Result<String> {
+    pub(crate) fn wait_for_line(&mut self, text: &str) -> Result<String> {
         self.wait(|output| {
             let (_, rest) = output.split_once(text)?;
             Some(rest.split_once('\n')?.0.trim().to_owned())
@@ -42,15 +42,35 @@ impl Running {
     }
 
     /// Waits until a program listens on this port.
-    pub(super) fn wait_for_port(&mut self, port: u16) -> Result<()> {
+    pub(crate) fn wait_for_port(&mut self, port: u16) -> Result<()> {
         self.wait(|_| is_open(port).then_some(()))
+    }
+
+    /// Waits until the program ends.
+    ///
+    /// # Errors
+    /// It fails, or still runs after `timeout`. The error contains its output.
+    pub(crate) fn wait_for_success(&mut self, timeout: Duration) -> Result<()> {
+        let started = Instant::now();
+        let status = poll::until(|| {
+            let status = self.child.try_wait()?;
+            Ok((status.is_some() || started.elapsed() > timeout).then_some(status))
+        })?;
+        let output = self.output()?;
+        let status = status.with_context(|| format!("the program has not ended:\n{output}"))?;
+        ensure!(status.success(), "the program failed ({status}):\n{output}");
+        Ok(())
+    }
+
+    fn output(&self) -> Result<String> {
+        Ok(String::from_utf8_lossy(&fs::read(&self.log)?).into_owned())
     }
 
     fn wait<T>(&mut self, find: impl Fn(&str) -> Option<T>) -> Result<T> {
         let started = Instant::now();
         poll::until(|| {
             let may_come = self.child.try_wait()?.is_none() && started.elapsed() < TIMEOUT;
-            let output = String::from_utf8_lossy(&fs::read(&self.log)?).into_owned();
+            let output = self.output()?;
             let found = find(&output);
             ensure!(found.is_some() || may_come, "the program has not started:\n{output}");
             Ok(found)
@@ -67,12 +87,12 @@ impl Drop for Running {
 }
 
 /// Whether a program listens on a port of this machine.
-pub(super) fn is_open(port: u16) -> bool {
+pub(crate) fn is_open(port: u16) -> bool {
     TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok()
 }
 
 /// Waits until no program listens on a port any more.
-pub(super) fn wait_until_closed(port: u16, timeout: Duration) -> Result<()> {
+pub(crate) fn wait_until_closed(port: u16, timeout: Duration) -> Result<()> {
     let started = Instant::now();
     poll::until(|| {
         ensure!(started.elapsed() < timeout, "a program still listens on port {port}");
@@ -81,6 +101,6 @@ pub(super) fn wait_until_closed(port: u16, timeout: Duration) -> Result<()> {
 }
 
 /// A port on which nobody listens.
-pub(super) fn free_port() -> Result<u16> {
+pub(crate) fn free_port() -> Result<u16> {
     Ok(TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port())
 }

@@ -1,0 +1,64 @@
+//! Checks today's code against the last [release]: programs that use the released [API](api) still compile,
+//! and released bots still [play](round) with today's bots.
+
+mod api;
+mod build;
+mod release;
+mod round;
+
+use std::path::Path;
+
+use anyhow::{Context, Result, bail};
+
+use self::{release::Release, round::Route};
+use crate::{
+    invariants::version,
+    process::{capture, command},
+    program::{BOT, SERVER},
+    suite::Suite,
+    workspace::Workspace,
+};
+
+/// Checks the API, the programs' versions, and a round with each side as the host on each route.
+pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
+    check_api(suite, workspace);
+    let programs = suite.quiet("today's server and bot", |step| {
+        let build = |program| build::program(step, workspace, None, program);
+        Ok([build(SERVER)?, build(BOT)?])
+    });
+    suite.quiet("--version", |_| {
+        programs.get()?.iter().try_for_each(|program| check_version(workspace, program))
+    });
+    let released_bot = suite.quiet("the released bot", |step| Release::find(workspace)?.bot(step));
+    suite.quiet("the released bot as host", |_| {
+        let [server, bot] = programs.get()?;
+        play_on_each_route(server, released_bot.get()?, bot)
+    });
+    suite.quiet("the released bot as guest", |_| {
+        let [server, bot] = programs.get()?;
+        play_on_each_route(server, bot, released_bot.get()?)
+    });
+}
+
+/// Checks only the API.
+pub(super) fn check_api(suite: &mut Suite<'_>, workspace: &Workspace) {
+    suite.quiet("the released API", |step| {
+        api::check(step, workspace, &Release::find(workspace)?.libraries(step)?)
+    });
+}
+
+fn play_on_each_route(server: &Path, host: &Path, guest: &Path) -> Result<()> {
+    [Route::Direct, Route::Relay].into_iter().try_for_each(|route| {
+        round::play(server, host, guest, route).with_context(|| format!("route: {route:?}"))
+    })
+}
+
+/// Checks that `--version` prints the version with which the changelog begins.
+fn check_version(workspace: &Workspace, program: &Path) -> Result<()> {
+    let output = capture(command(program, "--version"))?;
+    let (name, printed) = output.trim().split_once(' ').context("it prints no version")?;
+    match version::compare(name, printed, &version::of_changelog(workspace)?) {
+        Some(violation) => bail!(violation),
+        None => Ok(()),
+    }
+}

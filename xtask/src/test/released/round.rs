@@ -1,0 +1,96 @@
+//! Lets the bots of two programs play one round through a server on this machine.
+
+use std::{
+    path::{Path, PathBuf},
+    time::Duration,
+};
+
+use anyhow::{Context, Result, ensure};
+use fs_err as fs;
+use serde::Deserialize;
+
+use crate::{process::command, running::Running};
+
+/// Far longer than the countdown, the round and the wait for the final counts take.
+const TIMEOUT: Duration = Duration::from_secs(120);
+
+/// A hosting bot and a guest of the same program. They press much faster than the other program's bots, so one of the
+/// two wins.
+const HOSTING: &str = "--host --players 2 --start-with 4 --rounds 1 --round-length 5 --presses 12";
+
+/// Two guests, which learn of each other's presses only through the other program's host.
+const JOINING: &str = "--players 2 --presses 4";
+
+/// The way that the guests' messages take.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Route {
+    /// WebRTC, as soon as it opens.
+    Direct,
+    /// Only the server's relay.
+    Relay,
+}
+
+/// The fields of a line of `--report` that are checked.
+#[derive(Debug, Deserialize)]
+struct Report {
+    winners: Vec<String>,
+    made: u64,
+    counted: u64,
+}
+
+/// A running `seesaw-bot`.
+struct Bots {
+    process: Running,
+    report: PathBuf,
+}
+
+/// Plays the round.
+///
+/// # Errors
+/// A program fails, a press is not counted, or the two programs name different winners.
+pub(super) fn play(server: &Path, host: &Path, guest: &Path, route: Route) -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let mut server = command(server, "--listen 127.0.0.1 --port 0");
+    server.current_dir(folder.path());
+    let mut server = Running::start(server, folder.path())?;
+    let address = server.wait_for_line("listening on")?;
+    let mut hosts =
+        Bots::start(host, &format!("{HOSTING} {address}"), &folder.path().join("host"))?;
+    let link = format!("http{}", hosts.process.wait_for_line("http")?);
+    hosts.process.wait_for_line("has joined")?;
+    let route = match route {
+        Route::Direct => "",
+        Route::Relay => "--relay-only",
+    };
+    let guests =
+        Bots::start(guest, &format!("{JOINING} {route} {link}"), &folder.path().join("guest"))?;
+    let guests = guests.finish().context("the guests")?;
+    let hosts = hosts.finish().context("the host")?;
+    ensure!(
+        !hosts.winners.is_empty() && hosts.winners == guests.winners,
+        "the host and the guests do not agree on a winner: {hosts:?}, {guests:?}"
+    );
+    Ok(())
+}
+
+impl Bots {
+    fn start(program: &Path, line: &str, folder: &Path) -> Result<Self> {
+        fs::create_dir(folder)?;
+        let report = folder.join("report.json");
+        let mut bots = command(program, line);
+        bots.arg("--report").arg(&report);
+        Ok(Self { process: Running::start(bots, folder)?, report })
+    }
+
+    /// Waits for the end of the match, and returns the last report if all presses of these bots were counted.
+    fn finish(mut self) -> Result<Report> {
+        self.process.wait_for_success(TIMEOUT)?;
+        let lines = fs::read_to_string(&self.report)?;
+        let report: Report = serde_json::from_str(lines.lines().last().context("no round ended")?)?;
+        ensure!(
+            report.made > 0 && report.counted == report.made,
+            "presses are missing: {report:?}"
+        );
+        Ok(report)
+    }
+}
