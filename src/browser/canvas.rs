@@ -5,12 +5,14 @@
 
 mod layout;
 mod painter;
+mod palette;
 mod watch;
 
 use core::cell::RefCell;
 use std::rc::Rc;
 
 use game::Snapshot;
+use gloo::render::{AnimationFrame, request_animation_frame};
 use js_sys::Function;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::HtmlCanvasElement;
@@ -41,10 +43,30 @@ struct State {
 struct Surface {
     canvas: HtmlCanvasElement,
     layout: Layout,
-    /// `None` if the browser refuses a context.
+    /// `None` until the browser has granted a context for the present layout.
     painter: Option<Painter>,
     painted: Scene,
+    /// The frame in which a failed painting is tried again.
+    retry: Option<AnimationFrame>,
     _watch: Watch,
+}
+
+impl Surface {
+    /// Paints a scene. Returns `None` if the browser refuses, which it does when canvases have used up their memory.
+    fn paint(&mut self, scene: &Scene) -> Option<()> {
+        if self.painter.is_none() {
+            self.painter = Painter::new(&self.canvas, self.layout.cover);
+        }
+        self.painter.as_mut()?.paint(&scene.figures).ok()
+    }
+}
+
+impl Drop for Surface {
+    /// Releases the pixels. Safari would keep them until it collects the element, and refuse new canvases meanwhile.
+    fn drop(&mut self) {
+        self.canvas.set_width(0);
+        self.canvas.set_height(0);
+    }
 }
 
 impl PartialEq for Canvas {
@@ -94,14 +116,14 @@ impl Canvas {
             return;
         };
         let scene = show.scene(&surface.layout.slots, *now_ms, motion::is_reduced());
-        if let (Some(painter), Some(snapshot)) = (&mut surface.painter, show.snapshot())
-            && scene != surface.painted
-        {
-            // A canvas throws only if it has no memory. The next frame tries again.
-            if painter.paint(&scene.figures).is_ok() {
-                report(&scene, snapshot);
-                surface.painted = scene;
-            }
+        let Some(snapshot) = show.snapshot().filter(|_| scene != surface.painted) else { return };
+        if surface.paint(&scene).is_some() {
+            report(&scene, snapshot);
+            (surface.painted, surface.retry) = (scene, None);
+        } else {
+            let paint = self.task(Self::paint);
+            surface.painted = Scene::default();
+            surface.retry = Some(request_animation_frame(move |_| paint()));
         }
     }
 
@@ -120,6 +142,7 @@ impl Canvas {
                 layout: Layout::default(),
                 painter: None,
                 painted: Scene::default(),
+                retry: None,
             });
         }
         drop(state);
@@ -133,10 +156,9 @@ impl Canvas {
         let Some(new) = Layout::around(&surface.canvas).filter(|it| *it != surface.layout) else {
             return;
         };
-        if (new.cover, new.pixel_ratio) != (surface.layout.cover, surface.layout.pixel_ratio) {
+        if !new.suits_painter_of(&surface.layout) {
             new.place(&surface.canvas);
-            surface.painter = Painter::new(&surface.canvas, new.cover);
-            surface.painted = Scene::default();
+            (surface.painter, surface.painted) = (None, Scene::default());
         }
         surface.layout = new;
         drop(state);

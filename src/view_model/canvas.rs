@@ -3,6 +3,7 @@
 //! The page says where each part belongs ([`Slot`]), the snapshot says what it shows, and [`Show::scene`] joins the two
 //! for one instant. `docs/adr/0035-a-round-is-drawn-on-a-canvas.md` gives the reasons.
 
+mod colour;
 mod composition;
 mod movement;
 mod scene;
@@ -17,6 +18,7 @@ use self::composition::Composition;
 use self::movement::Movements;
 use super::emphasis::Emphasis;
 
+pub(crate) use colour::{Rgb, invisible};
 pub(crate) use scene::Scene;
 pub(crate) use shape::{Figure, Paint, Shape, Transform};
 pub(crate) use slot::{Area, Drawable, Manner, Slot};

@@ -4,12 +4,11 @@ use core::f64::consts::TAU;
 use std::collections::BTreeMap;
 
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{
-    CanvasGradient, CanvasRenderingContext2d, CssStyleDeclaration, HtmlCanvasElement, Path2d,
-};
+use web_sys::{CanvasGradient, CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
 
+use super::palette::Palette;
 use crate::browser;
-use crate::view_model::canvas::{Area, Figure, Paint, Shape, Transform};
+use crate::view_model::canvas::{Area, Figure, Paint, Shape, Transform, invisible};
 use crate::view_model::{Character, Stroke};
 
 /// The size of the context's font. Text is scaled from it, because a change of the font is slow.
@@ -18,13 +17,17 @@ const FONT_PX: f64 = 32.0;
 /// The distance from the middle of a line of our typeface down to its baseline, in font sizes.
 const BASELINE: f64 = 0.36;
 
+/// How far a halo reaches beyond its figure, in CSS pixels.
+const HALO_PX: f64 = 1.5;
+
 /// A context, with the colours and the paths that it has used.
 pub(super) struct Painter {
     context: CanvasRenderingContext2d,
     /// The part of the page that the canvas covers.
     area: Area,
-    style: CssStyleDeclaration,
-    colours: BTreeMap<Paint, String>,
+    palette: Palette,
+    /// The width of a halo's stroke in pixels of the screen. The figure covers the inner half.
+    halo_width: f64,
     paths: BTreeMap<&'static str, Path2d>,
 }
 
@@ -38,7 +41,9 @@ impl Painter {
         context.set_font(&format!("{} {FONT_PX}px {}", weight.ok()?, family.ok()?));
         context.set_line_cap("round");
         context.set_line_join("round");
-        Some(Self { context, area, style, colours: BTreeMap::new(), paths: BTreeMap::new() })
+        let palette = Palette::new(context.clone(), style);
+        let halo_width = 2.0 * HALO_PX * browser::window().device_pixel_ratio();
+        Some(Self { context, area, palette, halo_width, paths: BTreeMap::new() })
     }
 
     /// Replaces the picture.
@@ -55,10 +60,11 @@ impl Painter {
             Shape::Disc(paint) => {
                 self.context.begin_path();
                 self.context.arc(0.0, 0.0, 1.0, 0.0, TAU)?;
-                self.filling(paint).fill();
+                self.fill_path(at, paint);
             }
+            Shape::Bar { width: 0.0, .. } => {}
             Shape::Bar { paint, width, height, radius } => {
-                let (context, x, y) = (self.filling(paint), width / 2.0, height / 2.0);
+                let (context, x, y) = (&self.context, width / 2.0, height / 2.0);
                 // `roundRect` is too new for the oldest browsers.
                 context.begin_path();
                 context.move_to(0.0, -y);
@@ -67,7 +73,7 @@ impl Painter {
                 {
                     context.arc_to(x, y, to_x, to_y, radius)?;
                 }
-                context.fill();
+                self.fill_path(at, paint);
             }
             Shape::Outline { paint, path, level } => {
                 let (path, size) = (self.path(path)?, self.area.width());
@@ -82,8 +88,12 @@ impl Painter {
                 context.restore();
             }
             Shape::Text { paint, ref text, is_centred } => {
-                self.go_to(at.moved(0.0, BASELINE).scaled(1.0 / FONT_PX))?;
+                let at = at.moved(0.0, BASELINE).scaled(1.0 / FONT_PX);
+                self.go_to(at)?;
                 self.context.set_text_align(if is_centred { "center" } else { "left" });
+                if let Some(context) = self.stroking_halo(at, paint) {
+                    context.stroke_text(text, 0.0, 0.0)?;
+                }
                 self.filling(paint).fill_text(text, 0.0, 0.0)?;
             }
             Shape::Trail { paint, length, opacity } => {
@@ -98,6 +108,14 @@ impl Painter {
         Ok(())
     }
 
+    /// Fills the context's path, with a halo if the paint needs one.
+    fn fill_path(&mut self, at: Transform, paint: Paint) {
+        if let Some(context) = self.stroking_halo(at, paint) {
+            context.stroke();
+        }
+        self.filling(paint).fill();
+    }
+
     fn character(&mut self, at: Transform, character: Character) -> Result<(), JsValue> {
         let corner = at.moved(-0.5, -0.5).scaled(1.0 / Character::SIZE);
         let colour = character.colour;
@@ -109,11 +127,11 @@ impl Painter {
     }
 
     fn stroke(&mut self, stroke: Stroke, line: Paint, inside: Paint) -> Result<(), JsValue> {
-        let (path, line) = (self.path(stroke.path)?, self.colour(line));
+        let path = self.path(stroke.path)?;
         if stroke.is_filled {
             self.filling(inside).fill_with_path_2d(&path);
         }
-        self.context.set_stroke_style_str(&line);
+        self.context.set_stroke_style_str(self.palette.colour(line));
         self.context.set_line_width(stroke.width);
         self.context.stroke_with_path(&path);
         Ok(())
@@ -127,10 +145,9 @@ impl Painter {
         opacity: f64,
         [x, y, width, height]: [f64; 4],
     ) -> Result<(), JsValue> {
-        let colour = self.colour(paint);
-        gradient.add_color_stop(0.0, &colour)?;
-        // On the way to `transparent` a canvas would pass through grey.
-        gradient.add_color_stop(1.0, &format!("{colour}00"))?;
+        let colour = self.palette.colour(paint);
+        gradient.add_color_stop(0.0, colour)?;
+        gradient.add_color_stop(1.0, &invisible(colour))?;
         self.context.set_fill_style_canvas_gradient(gradient);
         self.context.set_global_alpha(opacity);
         self.context.fill_rect(x, y, width, height);
@@ -144,19 +161,15 @@ impl Painter {
 
     /// The context, ready to fill with this colour.
     fn filling(&mut self, paint: Paint) -> &CanvasRenderingContext2d {
-        let colour = self.colour(paint);
-        self.context.set_fill_style_str(&colour);
+        self.context.set_fill_style_str(self.palette.colour(paint));
         &self.context
     }
 
-    /// A colour as `#rrggbb`, which is how a context returns whatever the style sheet says.
-    fn colour(&mut self, paint: Paint) -> String {
-        let read = || {
-            let value = self.style.get_property_value(&paint.token()).unwrap_or_default();
-            self.context.set_stroke_style_str(value.trim());
-            self.context.stroke_style().as_string().unwrap_or_default()
-        };
-        self.colours.entry(paint).or_insert_with(read).clone()
+    /// The context, ready to stroke the halo of a figure; `None` if a figure of this paint has no halo.
+    fn stroking_halo(&self, at: Transform, paint: Paint) -> Option<&CanvasRenderingContext2d> {
+        self.context.set_stroke_style_str(self.palette.halo(paint)?);
+        self.context.set_line_width(self.halo_width / at.unit());
+        Some(&self.context)
     }
 
     fn path(&mut self, text: &'static str) -> Result<Path2d, JsValue> {

@@ -111,7 +111,7 @@ impl Composition<'_> {
         }
         self.scene.seesaw(toy, pose, Balance::default());
         // A count is faint while only the host has reported it, and its player's proof has yet to come.
-        let paint = if player.is_proved { Paint::INK } else { Paint::Token("--faint") };
+        let paint = if player.is_proved { Paint::INK } else { Paint::FAINT };
         let score = Shape::Text { paint, text: player.balanced.to_string(), is_centred: false };
         self.scene.add(at.moved(2.24, -1.12).scaled(1.4), score);
         let pop = self.movements.follow(slot.part, Motion::Pop, slot.call.len() as f64);

@@ -42,10 +42,18 @@ pub(crate) enum Paint {
 }
 
 impl Paint {
-    pub(super) const INK: Self = Self::Token("--ink");
+    pub(crate) const INK: Self = Self::Token("--ink");
+    pub(super) const FAINT: Self = Self::Token("--faint");
+    pub(crate) const PAPER: Self = Self::Token("--paper");
     pub(super) const GOLD: Self = Self::Token("--gold");
     pub(super) const ACCENT: Self = Self::Token("--accent");
     pub(crate) const FACE: Self = Self::Token("--face");
+
+    /// Whether the colour is dark in the light theme and light in the dark theme, so that it is visible only as long as
+    /// the page has the theme's background.
+    pub(crate) fn needs_paper(self) -> bool {
+        [Self::INK, Self::FAINT, Self::ACCENT].contains(&self)
+    }
 
     /// The name of the custom property.
     pub(crate) fn token(self) -> String {
@@ -66,6 +74,12 @@ impl Transform {
     /// Coordinates whose origin is the whole pixel nearest to a point, and whose unit has this many pixels.
     pub(crate) fn at(x: f64, y: f64, unit: f64) -> Self {
         Self([unit, 0.0, 0.0, unit, x.round(), y.round()])
+    }
+
+    /// The number of pixels in a vertical unit.
+    pub(crate) fn unit(self) -> f64 {
+        let [_, _, c, d, ..] = self.0;
+        (c * c + d * d).sqrt()
     }
 
     pub(crate) fn moved(self, x: f64, y: f64) -> Self {

@@ -169,6 +169,7 @@ const ROWS: &[Row] = &[
             "game::Snapshot",
             "getrandom",
             "gloo::events",
+            "gloo::render",
             "gloo::timers",
             "js_sys",
             "proof",
