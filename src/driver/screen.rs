@@ -1,7 +1,5 @@
-//! Decides when the page is drawn. A change or a movement gets the next frame that the [`FrameBudget`] allows, and one
-//! drawing shows everything that has arrived until then. While nothing changes, the page requests no frames.
-//!
-//! Two things do not wait for a rest, because the player acts on them: an own press, and the clock with its lights.
+//! Carries out the [`FrameSchedule`] with the browser's animation frames and timers. While nothing changes, the page
+//! requests no frames.
 
 use core::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -12,30 +10,17 @@ use protocol::time::Instant;
 
 use crate::browser::canvas::Canvas;
 use crate::browser::{clock, paddles};
-use crate::view_model::FrameBudget;
-
-/// The time after a frame, which belongs to messages.
-enum Pause {
-    /// The browser paints the frame, and runs the tasks that were waiting.
-    Finishing {
-        began: Instant,
-        _timer: Timeout,
-    },
-    Resting {
-        _timer: Timeout,
-    },
-}
+use crate::view_model::FrameSchedule;
 
 /// The frames of a page.
 pub(super) struct Screen {
     canvas: Canvas,
     /// Gives the canvas and the page a new snapshot.
     refresh: Box<dyn Fn()>,
-    /// Whether the session has had an input since the last snapshot.
-    is_stale: Cell<bool>,
+    schedule: RefCell<FrameSchedule>,
     frame: RefCell<Option<AnimationFrame>>,
-    pause: RefCell<Option<Pause>>,
-    budget: RefCell<FrameBudget>,
+    /// Rings when the last frame is finished, and then when the rest after that frame is over.
+    pause: Cell<Option<Timeout>>,
     /// Rings when the shown time changes.
     timer: RefCell<Option<(Instant, Timeout)>>,
     frames: Cell<u64>,
@@ -46,10 +31,9 @@ impl Screen {
         Rc::new(Self {
             canvas: Canvas::default(),
             refresh: Box::new(refresh),
-            is_stale: Cell::default(),
+            schedule: RefCell::default(),
             frame: RefCell::default(),
-            pause: RefCell::default(),
-            budget: RefCell::default(),
+            pause: Cell::default(),
             timer: RefCell::default(),
             frames: Cell::default(),
         })
@@ -64,25 +48,14 @@ impl Screen {
         self.frames.get()
     }
 
-    /// The page may have changed. It is drawn when the budget allows.
+    /// The page may have changed. It is drawn when the schedule allows.
     pub(super) fn draw_soon(self: &Rc<Self>) {
-        self.is_stale.set(true);
-        if self.pause.borrow().is_none() {
-            self.request_frame();
-        }
+        self.tell(FrameSchedule::change);
     }
 
     /// The page is drawn in the next frame, unless messages have been waiting for too long.
     pub(super) fn draw_next(self: &Rc<Self>) {
-        self.is_stale.set(true);
-        match *self.pause.borrow() {
-            Some(Pause::Finishing { began, .. })
-                if FrameBudget::is_overdrawn(clock::now().saturating_since(began)) =>
-            {
-                paddles::set_still(true);
-            }
-            _ => self.request_frame(),
-        }
+        self.tell(|schedule| schedule.urgent_change(clock::now()));
     }
 
     /// The page is drawn in the first frame after this instant, which replaces an earlier one.
@@ -97,6 +70,17 @@ impl Screen {
         }
     }
 
+    /// Tells the schedule of an event, and does what the schedule then asks for.
+    fn tell<T>(self: &Rc<Self>, event: impl FnOnce(&mut FrameSchedule) -> T) -> T {
+        let mut schedule = self.schedule.borrow_mut();
+        let answer = event(&mut schedule);
+        paddles::set_still(schedule.is_overdrawn());
+        if schedule.wants_frame() {
+            self.request_frame();
+        }
+        answer
+    }
+
     fn request_frame(self: &Rc<Self>) {
         self.frame.borrow_mut().get_or_insert_with(|| {
             let screen = Rc::downgrade(self);
@@ -109,33 +93,23 @@ impl Screen {
     }
 
     fn draw(self: &Rc<Self>, now_ms: f64) {
-        let began = clock::now();
         self.frame.take();
         self.frames.set(self.frames.get() + 1);
-        if !matches!(*self.pause.borrow(), Some(Pause::Finishing { .. })) {
-            let _timer = Timeout::new(0, self.task(move |screen| screen.rest(began)));
-            self.pause.replace(Some(Pause::Finishing { began, _timer }));
+        let work = self.tell(|schedule| schedule.begin_frame(clock::now()));
+        if work.awaits_finish {
+            self.pause.set(Some(Timeout::new(0, self.task(Self::rest))));
         }
-        if self.is_stale.take() {
+        if work.refreshes {
             (self.refresh)();
         }
         self.canvas.draw_frame(now_ms);
     }
 
-    fn rest(self: &Rc<Self>, frame_began: Instant) {
+    fn rest(self: &Rc<Self>) {
         let now = clock::now();
-        let cost = now.saturating_since(frame_began);
-        let rest = self.budget.borrow_mut().rest_after(cost);
-        paddles::set_still(FrameBudget::is_overdrawn(cost));
-        let _timer = Timeout::new(clock::millis_until(now + rest, now), self.task(Self::wake));
-        self.pause.replace(Some(Pause::Resting { _timer }));
-    }
-
-    fn wake(self: &Rc<Self>) {
-        self.pause.take();
-        if self.is_stale.get() || self.canvas.is_moving() {
-            self.request_frame();
-        }
+        let rest = self.tell(|schedule| schedule.finish_frame(now));
+        let wake = self.task(|screen| screen.tell(|it| it.end_rest(screen.canvas.is_moving())));
+        self.pause.set(Some(Timeout::new(clock::millis_until(now + rest, now), wake)));
     }
 
     /// A function that does nothing once the screen is dropped.
