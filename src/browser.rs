@@ -41,6 +41,7 @@ pub(crate) mod vibration;
 pub(crate) mod wake_lock;
 
 use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -109,6 +110,12 @@ fn listen<const KINDS: usize>(
         let act = act.clone();
         EventListener::new(&window(), kind, move |_| act())
     })
+}
+
+/// Calls `act` once events have this time stamp, unless the returned timer is dropped first.
+#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the cast saturates")]
+fn timer_until(time_stamp_ms: f64, act: impl FnOnce() + 'static) -> Timeout {
+    Timeout::new((time_stamp_ms - clock::time_stamp()).ceil() as u32, act)
 }
 
 /// Whether this browser has WebRTC, without which it plays through the relay only.

@@ -31,6 +31,7 @@ mod recording;
 mod rhythm;
 mod round;
 mod route;
+mod run_on;
 mod shortcut;
 mod sounds;
 mod statistics;
@@ -68,6 +69,7 @@ pub(crate) use round::{
 pub(crate) use route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,
 };
+pub(crate) use run_on::RunOn;
 pub(crate) use shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use sounds::Note;
 pub(crate) use statistics::{Flow, Statistics, Traffic};

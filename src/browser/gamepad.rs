@@ -182,7 +182,9 @@ fn read(pads: Rc<RefCell<Pads>>, confirms: bool, press: OnPress) -> Interval {
             let number = pads.number(device, &devices);
             let (_, pad) = &mut pads.0[number];
             for (direction, down) in pad.read(&reading) {
-                paddles::set_held(direction, down);
+                if !confirms {
+                    paddles::set_held(direction, down);
+                }
                 if down {
                     press((number, (direction, clock::time_stamp())));
                 }

@@ -66,6 +66,12 @@ pub(super) fn key_for_the_page(event: &Event) -> Option<&KeyboardEvent> {
     (!key.is_composing() && key.key_code() != OF_INPUT_METHOD).then_some(key)
 }
 
+/// Whether a key is Enter or Space, which is what an accessibility switch sends, and no part of a shortcut.
+pub(super) fn is_switch(key: &KeyboardEvent) -> bool {
+    matches!(key.key().as_str(), "Enter" | " ")
+        && !(key.ctrl_key() || key.alt_key() || key.meta_key())
+}
+
 fn direction_of(event: &KeyboardEvent, letters: fn() -> bool) -> Option<Direction> {
     direction(&event.key(), &code_of(event), event.key_code(), letters)
 }

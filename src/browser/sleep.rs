@@ -9,13 +9,16 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 
 use crate::browser::{self, clock};
-use crate::view_model::PAUSE_MS;
+use crate::view_model::{PAUSE_MS, Page, RunOn};
 
 /// The attribute of the root element that the style sheet obeys.
 const ASLEEP: &str = "data-asleep";
 
 /// The events that show a busy pointer. An iPhone may report a tap by its end alone.
 const INPUT: [&str; 3] = ["pointerdown", "pointerup", "touchend"];
+
+/// Taps that are more milliseconds apart are single clicks. They must not keep the buttons asleep for many seconds.
+const SLOWEST_TAPS_MS: f64 = 2_500.0;
 
 thread_local! {
     /// The page has one state, also while a practice is shown in front of a lobby.
@@ -28,10 +31,15 @@ pub(crate) struct Sleep {
     _listeners: [EventListener; 3],
 }
 
-#[derive(Default)]
 struct Shared {
-    last_input_ms: Cell<Option<f64>>,
-    wakes: RefCell<Option<Timeout>>,
+    taps: RefCell<RunOn>,
+    wakes: Cell<Option<Timeout>>,
+}
+
+impl Default for Shared {
+    fn default() -> Self {
+        Self { taps: RunOn::new(PAUSE_MS.into(), SLOWEST_TAPS_MS).into(), wakes: Cell::default() }
+    }
 }
 
 impl Sleep {
@@ -40,7 +48,7 @@ impl Sleep {
         SHARED.set(Rc::downgrade(&shared));
         let watcher = Rc::clone(&shared);
         let listeners = browser::listen(INPUT, move || {
-            watcher.last_input_ms.set(Some(clock::time_stamp()));
+            watcher.taps.borrow_mut().hit(clock::time_stamp());
             watcher.prolong();
         });
         Self { shared, _listeners: listeners }
@@ -52,26 +60,48 @@ impl Sleep {
         move || shared.prolong()
     }
 
-    /// Call this when controls have appeared or moved. The page sleeps if a pointer was active a moment ago. It also
-    /// sleeps if a round or a match has just ended, because the player may only have paused.
+    /// Call this when another page is shown, before [`Self::controls_change`].
+    pub(crate) fn page_appears(&self, page: Page) {
+        self.shared.taps.borrow_mut().show(page);
+    }
+
+    /// Call this when controls have appeared or moved. The page sleeps if the pointers have not paused. It also sleeps
+    /// if a round or a match has just ended, because the player may only have hesitated.
     pub(crate) fn controls_change(&self, after_round: bool) {
-        let is_recent = |then| clock::time_stamp() - then < f64::from(PAUSE_MS);
-        if after_round || self.shared.last_input_ms.get().is_some_and(is_recent) {
+        if after_round || clock::time_stamp() < self.shared.taps.borrow().pauses_at_ms() {
             self.shared.sleep();
         }
     }
 }
 
 impl Shared {
-    fn prolong(&self) {
+    fn prolong(self: &Rc<Self>) {
         if browser::root().has_attribute(ASLEEP) {
             self.sleep();
         }
     }
 
-    fn sleep(&self) {
+    fn sleep(self: &Rc<Self>) {
         browser::mark_root(ASLEEP, true);
-        self.wakes.replace(Some(Timeout::new(PAUSE_MS, || browser::mark_root(ASLEEP, false))));
+        let shared = Rc::downgrade(self);
+        self.wakes.set(Some(Timeout::new(PAUSE_MS, move || {
+            if let Some(shared) = shared.upgrade() {
+                shared.wake_after_pause();
+            }
+        })));
+    }
+
+    /// Wakes the page at once, or later for a player who has tapped slowly in the round.
+    fn wake_after_pause(self: &Rc<Self>) {
+        let shared = Rc::downgrade(self);
+        let wake = move || {
+            browser::mark_root(ASLEEP, false);
+            if let Some(shared) = shared.upgrade() {
+                shared.taps.borrow_mut().forget();
+            }
+        };
+        let pauses_at_ms = self.taps.borrow().pauses_at_ms();
+        self.wakes.set(Some(browser::timer_until(pauses_at_ms, wake)));
     }
 }
 

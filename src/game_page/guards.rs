@@ -26,6 +26,7 @@ pub(super) struct Guards {
     sleep: Sleep,
     onward: OnwardKeys,
     back: BackGuard,
+    page: Option<Page>,
     controls: Option<Controls>,
     /// Whether the player has pressed Back during a match, and has not yet confirmed or cancelled leaving.
     asks_to_leave: bool,
@@ -38,6 +39,7 @@ impl Guards {
             sleep: Sleep::new(),
             onward: OnwardKeys::new(),
             back,
+            page: None,
             controls: None,
             asks_to_leave: false,
         }
@@ -52,17 +54,14 @@ impl Guards {
     }
 
     pub(super) fn before_drawing(&mut self, page: Page, shown: Option<&Shown>, knock: Option<u32>) {
-        let page = page.heading_of();
         self.back.set_armed(shown.is_some_and(Shown::is_needed_by_others));
-        if self.controls.is_none_or(|before| before.page != page) {
+        if self.page.replace(page) != Some(page) {
             let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
             let extra_keys = if is_duel { || true } else { preferences::wants_extra_keys };
-            self.onward.page_appears(
-                matches!(page, Page::Result | Page::Podium),
-                extra_keys,
-                &self.sleep,
-            );
+            self.sleep.page_appears(page);
+            self.onward.page_appears(page, extra_keys, &self.sleep);
         }
+        let page = page.heading_of();
         let snapshot = shown.and_then(Shown::snapshot);
         let has_pause = snapshot.is_some_and(|snapshot| snapshot.next_in.is_some());
         let start = snapshot.map(|snapshot| snapshot.start);
