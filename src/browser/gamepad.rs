@@ -1,6 +1,6 @@
 //! Gamepads (W3C Gamepad), in the standard mapping and in the common layouts of pads without one. The browser has no
-//! events for their buttons, so they are polled while a gamepad is connected. The browser exposes a gamepad only after
-//! one of its buttons was pressed on the page, so a gamepad never takes part by accident.
+//! events for their buttons, so they are polled while a gamepad is connected. The browser's list may also hold
+//! headsets, pedals and other devices that nobody plays with, so a device gets a player only with its first press.
 
 use core::cell::RefCell;
 use std::rc::Rc;
@@ -12,7 +12,7 @@ use js_sys::Array;
 use wasm_bindgen::{JsCast, JsValue};
 
 use crate::browser::{self, clock, paddles};
-use crate::view_model::Press;
+use crate::view_model::{Press, Seat};
 
 /// The time between two readings. A press takes at least 50 ms.
 const INTERVAL_MS: u32 = 8;
@@ -52,14 +52,18 @@ impl Reading {
     }
 }
 
-/// What is known of one gamepad from its earlier readings.
+/// What is known of one device from its earlier readings.
 #[derive(Clone, Copy, Debug, Default)]
 struct Pad {
     /// Whether each direction is down, ← first. All buttons and axes of a direction act as one key, which is down while
     /// any of them is.
     held: [bool; 2],
-    /// Whether the last horizontal axis was seen at rest. On some gamepads it is a trigger, which rests at -1.
-    has_second_axis: bool,
+    /// Whether the stick and the directional pad were each seen at rest. Until then such an axis does not count, since
+    /// it may be a trigger, a pedal or a volume control that rests at one end.
+    has_rested: [bool; 2],
+    /// Whether a direction was ever seen to be up after it was down, or down after it was up.
+    has_moved: bool,
+    is_known: bool,
 }
 
 impl Pad {
@@ -67,53 +71,77 @@ impl Pad {
     fn read(&mut self, reading: &Reading) -> impl Iterator<Item = (Direction, bool)> + use<> {
         let Reading { buttons, axes, is_standard } = reading;
         let mut now = [LEFT, RIGHT].map(|it| it.iter().any(|&at| buttons.get(at) == Some(&true)));
-        let mut add = |left, right| now = [now[0] || left, now[1] || right];
+        let pushed = |axis: f64| [axis < -PUSHED, axis > PUSHED];
         // The left stick, or the directional pad of a gamepad that has no stick.
-        let first = axes.first().copied().unwrap_or_default();
-        add(first < -PUSHED, first > PUSHED);
-        match axes[..] {
-            _ if *is_standard => {}
-            _ if axes.len() > HAT => {
-                add((0.35..1.05).contains(&axes[HAT]), (-0.8..-0.1).contains(&axes[HAT]));
-            }
+        let stick = pushed(axes.first().copied().unwrap_or_default());
+        let directional_pad = match axes[..] {
+            _ if *is_standard => [false; 2],
+            _ if axes.len() > HAT => [0.35..1.05, -0.8..-0.1].map(|it| it.contains(&axes[HAT])),
             // Otherwise the directional pad is the last pair of axes.
-            [_, _, .., across, _] => {
-                self.has_second_axis |= across.abs() < PUSHED;
-                add(
-                    self.has_second_axis && across < -PUSHED,
-                    self.has_second_axis && across > PUSHED,
-                );
-            }
-            _ => {}
+            [_, _, .., across, _] => pushed(across),
+            _ => [false; 2],
+        };
+        for (has_rested, [left, right]) in self.has_rested.iter_mut().zip([stick, directional_pad]) {
+            *has_rested |= !left && !right;
+            now = [now[0] || (*has_rested && left), now[1] || (*has_rested && right)];
         }
         let before = core::mem::replace(&mut self.held, now);
+        self.has_moved |= self.is_known && now != before;
+        self.is_known = true;
         let sides = [Direction::Left, Direction::Right].into_iter().enumerate();
         sides.filter(move |&(at, _)| now[at] != before[at]).map(move |(at, side)| (side, now[at]))
     }
 }
 
-/// What tells a gamepad from the others: its index in the browser's list, and its model.
+/// What tells a device from the others: its index in the browser's list, and its model.
 type Device = (usize, String);
 
-/// The gamepads by their numbers. A gamepad keeps its number, and so its player, whichever others come and go.
+/// The connected devices, and the numbers of those that have pressed.
 #[derive(Default)]
-struct Pads(Vec<(Device, Pad)>);
+struct Pads {
+    connected: Vec<(Device, Pad)>,
+    /// The owner of each number. A gamepad keeps its number, and so its player, whichever others come and go.
+    numbered: Vec<Device>,
+}
 
 impl Pads {
-    /// The number of one of the `connected` gamepads. A new one replaces one that is gone, if possible of its model.
-    fn number(&mut self, device: &Device, connected: &[Device]) -> usize {
-        if let Some(number) = self.0.iter().position(|(known, _)| known == device) {
+    /// Applies the readings of all connected devices. Returns each direction that changed, with the number of its device
+    /// if the direction went down.
+    fn read(&mut self, readings: &[(Device, Reading)]) -> Vec<(Direction, Option<usize>)> {
+        let mut changes = Vec::new();
+        let connected = readings.iter().map(|(device, reading)| {
+            let mut pad = self.pad(device).unwrap_or_default();
+            changes.extend(pad.read(reading).map(|change| (device, change)));
+            (device.clone(), pad)
+        });
+        self.connected = connected.collect();
+        let numbered = |(device, (side, is_down)): (_, (_, bool))| {
+            (side, is_down.then(|| self.number(device)))
+        };
+        changes.into_iter().map(numbered).collect()
+    }
+
+    fn pad(&self, device: &Device) -> Option<Pad> {
+        self.connected.iter().find(|(known, _)| known == device).map(|&(_, pad)| pad)
+    }
+
+    /// The number of a device that has pressed. A new device replaces one that is gone, if possible of its own model.
+    /// If every seat is taken, it replaces a device whose only press is a button that has been down from the start.
+    fn number(&mut self, device: &Device) -> usize {
+        if let Some(number) = self.numbered.iter().position(|known| known == device) {
             return number;
         }
-        let gone =
-            self.0.iter_mut().enumerate().filter(|(_, (known, _))| !connected.contains(known));
-        let new = (device.clone(), Pad::default());
-        if let Some((number, place)) = gone.min_by_key(|(_, ((_, model), _))| *model != device.1) {
-            *place = new;
+        let owners = || self.numbered.iter().enumerate();
+        let gone = owners().filter(|(_, known)| self.pad(known).is_none());
+        let gone = gone.min_by_key(|(_, (_, model))| *model != device.1);
+        let stuck = owners().find(|(_, known)| self.pad(known).is_some_and(|pad| !pad.has_moved));
+        let is_full = self.numbered.len() >= Seat::ALL.len();
+        if let Some((number, _)) = gone.or(stuck.filter(|_| is_full)) {
+            self.numbered[number] = device.clone();
             return number;
         }
-        self.0.push(new);
-        self.0.len() - 1
+        self.numbered.push(device.clone());
+        self.numbered.len() - 1
     }
 }
 
@@ -173,21 +201,20 @@ impl Gamepads {
 /// Reads the buttons until the interval is dropped.
 fn read(pads: Rc<RefCell<Pads>>, confirms: bool, press: OnPress) -> Interval {
     Interval::new(INTERVAL_MS, move || {
-        let (devices, gamepads): (Vec<_>, Vec<_>) = connected().unzip();
-        let mut pads = pads.borrow_mut();
-        for (device, mut reading) in devices.iter().zip(gamepads.iter().map(reading)) {
+        let readings = connected().map(|(device, gamepad)| {
+            let mut reading = reading(&gamepad);
             if confirms {
                 reading.confirm_with_both_sides();
             }
-            let number = pads.number(device, &devices);
-            let (_, pad) = &mut pads.0[number];
-            for (direction, down) in pad.read(&reading) {
-                if !confirms {
-                    paddles::set_held(direction, down);
-                }
-                if down {
-                    press((number, (direction, clock::time_stamp())));
-                }
+            (device, reading)
+        });
+        let changes = pads.borrow_mut().read(&readings.collect::<Vec<_>>());
+        for (direction, number) in changes {
+            if !confirms {
+                paddles::set_held(direction, number.is_some());
+            }
+            if let Some(number) = number {
+                press((number, (direction, clock::time_stamp())));
             }
         }
     })
@@ -236,18 +263,43 @@ mod tests {
         assert_eq!(of_buttons(&[&[0, 3, 8, 9]]), [], "buttons for other things");
     }
 
+    /// Reads devices, each an index, a model and whether its ← is down. Returns the numbers of the presses.
+    fn numbers(pads: &mut Pads, devices: &[(usize, &str, bool)]) -> Vec<usize> {
+        let read = |&(at, model, is_down): &(usize, &str, bool)| {
+            let buttons = (0..17).map(|button| is_down && button == LEFT[0]).collect();
+            ((at, model.into()), Reading { buttons, ..Reading::default() })
+        };
+        let changes = pads.read(&devices.iter().map(read).collect::<Vec<_>>());
+        changes.into_iter().filter_map(|(_, number)| number).collect()
+    }
+
     #[test]
     fn a_gamepad_keeps_its_player_when_others_drop_out_and_return() {
         let mut pads = Pads::default();
-        let mut numbers = |connected: &[(usize, &str)]| {
-            let all: Vec<Device> =
-                connected.iter().map(|&(at, model)| (at, model.into())).collect();
-            all.iter().map(|device| pads.number(device, &all)).collect::<Vec<_>>()
+        let mut all_press = |connected: &[(usize, &str)]| {
+            let all = |is_down| connected.iter().map(move |&(at, model)| (at, model, is_down));
+            numbers(&mut pads, &all(false).collect::<Vec<_>>());
+            numbers(&mut pads, &all(true).collect::<Vec<_>>())
         };
-        assert_eq!(numbers(&[(0, "grey"), (2, "red")]), [0, 1]);
-        assert_eq!(numbers(&[(2, "red")]), [1]);
-        assert_eq!(numbers(&[(2, "red"), (3, "spare")]), [1, 0]);
-        assert_eq!(numbers(&[(0, "red")]), [1], "both were gone, and the second is back first");
+        assert_eq!(all_press(&[(0, "grey"), (2, "red")]), [0, 1]);
+        assert_eq!(all_press(&[(2, "red")]), [1]);
+        assert_eq!(all_press(&[(2, "red"), (3, "spare")]), [1, 0]);
+        assert_eq!(all_press(&[(0, "red")]), [1], "both were gone, and the second is back first");
+    }
+
+    #[test]
+    fn a_device_that_is_idle_or_stuck_keeps_no_gamepad_from_its_side() {
+        for is_stuck in [false, true] {
+            let mut pads = Pads::default();
+            let mut read = |grey, red| {
+                numbers(&mut pads, &[(0, "grey", grey), (1, "headset", is_stuck), (2, "red", red)])
+            };
+            read(false, false);
+            let mut seats = [read(false, true), read(true, false)].concat();
+            assert_eq!([read(false, true), read(true, false)].concat(), seats);
+            seats.sort_unstable();
+            assert_eq!(seats, [0, 1], "stuck: {is_stuck}");
+        }
     }
 
     #[test]
@@ -262,6 +314,7 @@ mod tests {
         assert_eq!(of_axis(10, HAT, [1.286, 0.714, 3.286, -0.429]), [Left, Right]);
         assert_eq!(of_axis(10, HAT, [0.0, -1.0, 1.286, 0.143]), [], "up and down");
         assert_eq!(of_axis(6, 4, [-1.0; 4]), [], "a trigger at rest");
+        assert_eq!(of_axis(2, 0, [1.0; 4]), [], "a pedal at rest");
         assert_eq!(of_axis(2, 0, [0.1, -0.3, 0.3, 0.0]), [], "a stick that drifts");
     }
 }

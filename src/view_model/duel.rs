@@ -10,9 +10,9 @@ use super::round::Balance;
 /// The place of a player at the device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Seat {
-    /// Has the keys A and D, the first gamepad, and the left or upper half of the screen.
+    /// Has the keys A and D, the gamepad that pressed first, and the left or upper half of the screen.
     First,
-    /// Has the arrow keys, the second gamepad, and the other half. This player's session hosts.
+    /// Has the arrow keys, the other gamepad, and the other half. This player's session hosts.
     Second,
 }
 
