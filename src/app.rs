@@ -276,6 +276,7 @@ impl App {
             Preference::Sounds(wanted) => preferences::choose_sounds(wanted),
             Preference::Reactions(wanted) => preferences::choose_reactions(wanted),
             Preference::ExtraKeys(wanted) => preferences::choose_extra_keys(wanted),
+            Preference::OneKey(wanted) => preferences::choose_one_key(wanted),
             Preference::Statistics(open) => self.statistics = open,
         }
     }

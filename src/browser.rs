@@ -21,6 +21,7 @@ pub(crate) mod keys;
 pub(crate) mod lab;
 pub(crate) mod language;
 pub(crate) mod motion;
+pub(crate) mod one_key;
 pub(crate) mod online;
 pub(crate) mod onward;
 pub(crate) mod paddles;

@@ -29,6 +29,7 @@ use crate::browser::gamepad::Gamepads;
 use crate::browser::key_sets;
 use crate::browser::keyboard::Keyboard;
 use crate::browser::keys::KeyPair;
+use crate::browser::one_key::OneKey;
 use crate::browser::page_lifecycle;
 use crate::browser::wake_lock::WakeLock;
 use crate::driver::backend::Backend;
@@ -72,6 +73,7 @@ pub(crate) struct Driver {
     /// For each seat, the callback of its paddles.
     paddles: [Callback<Press>; 2],
     _keyboards: Vec<Keyboard>,
+    _one_key: OneKey,
     _lifecycle: [EventListener; 4],
 }
 
@@ -81,6 +83,8 @@ impl Driver {
     pub(crate) fn start(config: Config, backend: BackendChoice, callbacks: Callbacks) -> Self {
         let core = Core::new(config, backend, callbacks);
         let keyboards = core.listen_to_keys();
+        let (in_round, press) = (Rc::clone(&core.in_round), core.presses_of(Seat::Second));
+        let _one_key = OneKey::listen(in_round, preferences::wants_one_key, press);
         core.work();
         let lifecycle = page_lifecycle::listen(
             core.task(Core::page_hides),
@@ -88,7 +92,7 @@ impl Driver {
             core.task(Core::page_wakes),
         );
         let paddles = Seat::ALL.map(|seat| core.presses_of(seat).into());
-        Self { core, paddles, _keyboards: keyboards, _lifecycle: lifecycle }
+        Self { core, paddles, _keyboards: keyboards, _one_key, _lifecycle: lifecycle }
     }
 
     /// Passes a player's control to the session.

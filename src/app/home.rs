@@ -1,9 +1,12 @@
 //! The controller of the landing page: counts the visitor's first presses, and starts a round once it has scored.
 
+use std::rc::Rc;
+
 use protocol::delta::Colour;
 use protocol::settings::Settings;
 use yew::prelude::*;
 
+use crate::browser::one_key::OneKey;
 use crate::browser::{focus, key_sets};
 use crate::memory::{person, preferences};
 use crate::pages::Landing;
@@ -39,8 +42,10 @@ pub(super) fn Home(props: &HomeProps) -> Html {
     });
     use_effect_with(on_press.clone(), |on_press| {
         let on_press = on_press.clone();
-        let keys = key_sets::on_landing(preferences::wants_extra_keys, move |it| on_press.emit(it));
-        move || drop(keys)
+        let press = move |press| on_press.emit(press);
+        let keys = key_sets::on_landing(preferences::wants_extra_keys, press.clone());
+        let one_key = OneKey::listen(Rc::default(), preferences::wants_one_key, press);
+        move || drop((keys, one_key))
     });
     let best = person::best_score(Settings::default().round_secs().into());
     let trial = *trial.borrow();

@@ -29,6 +29,7 @@ impl App {
         let preferences = PreferencesProps {
             sounds: preferences::wants_sounds(),
             extra_keys: preferences::wants_extra_keys(),
+            one_key: preferences::wants_one_key(),
             statistics: None,
             on_choice: ctx.link().callback(Msg::PreferenceChosen),
         };

@@ -16,6 +16,7 @@ pub(crate) const LOUD: &str =
     "M4 9h4l5-4v14l-5-4H4zM16.5 8.5a5 5 0 0 1 0 7M19 6a8.5 8.5 0 0 1 0 12";
 pub(crate) const SILENT: &str = "M4 9h4l5-4v14l-5-4H4zM16.5 9l6 6M22.5 9l-6 6";
 pub(crate) const KEYS: &str = "M4 4h16v16H4zM9 16l3-8l3 8M10 13.5h4";
+pub(crate) const SPACE: &str = "M4 10v5h16v-5";
 pub(crate) const BARS: &str = "M5 20v-6M12 20V4M19 20V10";
 
 /// An icon. It is hidden from screen readers: the element that contains it has a name.

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, icon};
+use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, SPACE, icon};
 use super::sheet::Sheet;
 use super::use_words;
 use crate::text::{self, Language, Words};
@@ -18,6 +18,8 @@ pub(crate) enum Preference {
     Reactions(bool),
     /// Whether the keys A and D and gamepads count.
     ExtraKeys(bool),
+    /// Whether Space and Enter press the two sides in turn.
+    OneKey(bool),
     /// Whether the statistics are shown.
     Statistics(bool),
 }
@@ -31,6 +33,7 @@ pub(crate) fn menu(words: &Words, key: &'static str, content: Html) -> Html {
 pub(crate) struct PreferencesProps {
     pub(crate) sounds: bool,
     pub(crate) extra_keys: bool,
+    pub(crate) one_key: bool,
     /// Whether the statistics are open; `None` outside of a game.
     #[prop_or_default]
     pub(crate) statistics: Option<bool>,
@@ -41,7 +44,7 @@ pub(crate) struct PreferencesProps {
 #[component]
 pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
     let words = use_words();
-    let &PreferencesProps { sounds, extra_keys, statistics, ref on_choice } = props;
+    let &PreferencesProps { sounds, extra_keys, one_key, statistics, ref on_choice } = props;
     let current = text::current_language();
     let others = text::languages().into_iter().filter(|language| *language != current);
     let language = |language: &'static Language| {
@@ -49,12 +52,14 @@ pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
         html! { <button type="button" lang={language.code} {onclick}>{ language.name }</button> }
     };
     let keys = Switch { name: words.extra_keys(), strokes: KEYS, shortcut: None };
+    let space = Switch { name: words.one_key(), strokes: SPACE, shortcut: None };
     let bars = Switch { name: words.statistics(), strokes: BARS, shortcut: Some(STATISTICS_KEY) };
     html! {
         <>
             <div class="preferences">
                 { sound_switch(words, sounds, on_choice) }
                 { keys.view(extra_keys, &on_choice.reform(Preference::ExtraKeys)) }
+                { space.view(one_key, &on_choice.reform(Preference::OneKey)) }
                 if let Some(is_open) = statistics {
                     { bars.view(is_open, &on_choice.reform(Preference::Statistics)) }
                 }

@@ -128,7 +128,7 @@ impl GamePage {
         };
         let preferences = html! {
             <Preferences sounds={preferences::wants_sounds()} extra_keys={preferences::wants_extra_keys()}
-                statistics={props.statistics} on_choice={&props.on_preference} />
+                one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference} />
         };
         menu(words, page.name(), html! { <>{ entries }{ preferences }</> })
     }

@@ -1,5 +1,5 @@
 //! The person's preferences for all games: the language, whether the page plays sounds and shows
-//! reactions, and whether the keys A and D and gamepads count.
+//! reactions, and which keys count besides the arrows.
 
 use crate::browser::address;
 use crate::browser::language::{self, OfferedLanguage};
@@ -24,6 +24,9 @@ const NO_REACTIONS_KEY: &str = "seesaw.no-reactions";
 
 /// The key is present if the keys A and D and gamepads are wanted.
 const EXTRA_KEYS_KEY: &str = "seesaw.letters";
+
+/// The key is present if Space and Enter are to press the two sides in turn.
+const ONE_KEY_KEY: &str = "seesaw.one-key";
 
 /// Registers the page's languages and selects one: the person's choice, else the browser's first preference on offer,
 /// else English. Calls `done` when the language is set or has failed to load. Call this once, when the app starts.
@@ -94,6 +97,17 @@ pub(crate) fn wants_extra_keys() -> bool {
 /// Lets the keys A and D and gamepads count or not, on later visits too.
 pub(crate) fn choose_extra_keys(wanted: bool) {
     mark(EXTRA_KEYS_KEY, wanted);
+}
+
+/// Whether Space and Enter press the two sides in turn; they do not until the person turns that on.
+#[must_use]
+pub(crate) fn wants_one_key() -> bool {
+    Memory::Person.load(ONE_KEY_KEY).is_some()
+}
+
+/// Lets Space and Enter press the two sides or not, on later visits too.
+pub(crate) fn choose_one_key(wanted: bool) {
+    mark(ONE_KEY_KEY, wanted);
 }
 
 /// Prepares the audio if sounds are wanted. To be called within a gesture, as [`sound::unlock`] is.

@@ -120,6 +120,8 @@ catalogue::catalogue! {
         finding_host: "Looking for the host…",
         /// Said to somebody who has knocked.
         host_decides: "Waiting for the host to let you in…",
+        /// The button that lets one key, such as an accessibility switch, press the two sides in turn.
+        one_key: "One key: Space or Enter hits both sides in turn",
         checking_tab: "Looking for your place in the game…",
         /// On the landing page, while a game that this browser has played in goes on.
         back_to_game: "Back to your game",
