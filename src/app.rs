@@ -28,7 +28,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{address, random, shortcuts};
 use crate::components::Preference;
 use crate::memory::identity::{self, Identity};
-use crate::memory::{person, preferences};
+use crate::memory::{person, preferences, scores};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
 
 pub use mount::mount;
@@ -69,6 +69,8 @@ enum Msg {
     /// The person goes on as the player of the other tab.
     ContinueHere,
     PreferenceChosen(Preference),
+    /// The person wants the scores of the present name to be forgotten.
+    ForgetScores,
     /// The texts of the chosen language are loaded.
     LanguageSet,
     Shortcut(Shortcut),
@@ -104,7 +106,8 @@ impl Component for App {
         let on_shortcut = ctx.link().callback(Msg::Shortcut);
         let content = Content::of_page(false);
         let delay_ms = if content == Content::Landing { PAINT_FIRST_MS } else { 0 };
-        // Store the suggested name, so that every form suggests the same name.
+        scores::assign_old_scores();
+        // Store the random colour, so that every form suggests the same character.
         let suggestion = person::suggestion();
         person::remember(&suggestion);
         Self {
@@ -176,6 +179,7 @@ impl Component for App {
                 return false;
             }
             Msg::PreferenceChosen(preference) => self.choose(ctx, preference),
+            Msg::ForgetScores => scores::Scores::of(&self.suggestion.name).forget(),
             Msg::LanguageSet => {}
             Msg::Shortcut(shortcut) => {
                 let open = shortcut == Shortcut::Statistics && !self.statistics;

@@ -43,7 +43,7 @@ pub(crate) mod wake_lock;
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use js_sys::{Function, Promise, Reflect};
+use js_sys::{Function, JsString, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 pub(crate) use wasm_bindgen_futures::spawn_local as spawn;
@@ -144,6 +144,11 @@ pub(crate) fn meta(name: &str) -> Option<String> {
     let selector = format!("meta[name=\"{name}\"]");
     let element = document().query_selector(&selector).ok()??;
     element.get_attribute("content")
+}
+
+/// A text in small letters. The browser converts it, because Rust's tables would add kilobytes to the first download.
+pub(crate) fn lower_case(text: &str) -> String {
+    JsString::from(text).to_lower_case().into()
 }
 
 /// Writes a line to the console, for developers.

@@ -56,7 +56,7 @@ pub(crate) use name_form::NameForm;
 pub(crate) use paddles::{Paddles, taps_beside_paddles};
 pub(crate) use pot::pouring;
 pub(crate) use preferences::{Preference, Preferences, PreferencesProps, menu, sound_switch};
-pub(crate) use progress::{course_beside_best, recent_scores};
+pub(crate) use progress::{pace_beside_best, recent_scores};
 pub(crate) use qr_code::QrCode;
 pub(crate) use race::{is_announcing, racetrack};
 pub(crate) use reactions::{ReactionSheet, picture_of};

@@ -41,7 +41,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{self, address};
 use crate::components::Preference;
 use crate::driver;
-use crate::memory::identity;
+use crate::memory::{identity, solo_result};
 use crate::text;
 use crate::view_model::{self, Effect, Page, Reach};
 
@@ -135,12 +135,18 @@ impl Component for GamePage {
                 on_player_requested: link.callback(|()| Msg::Entry(entry::Msg::PlayerRequested)),
             },
         };
+        let entry = Entry::new(game, is_display, callbacks);
+        let mut guards =
+            (!is_display).then(|| Guards::new(link.callback(|()| Msg::AskToLeave(true))));
+        if let Some(guards) = &mut guards {
+            guards.before_drawing(entry.page(), None, None);
+        }
         Self {
             surroundings: Surroundings::new(game.is_some(), link.callback(Msg::Surroundings)),
-            entry: Entry::new(game, is_display, callbacks),
+            entry,
             reception: Reception::new(is_display, &link.callback(Msg::Reception)),
             notices: Notices::new(link.callback(Msg::Notices)),
-            guards: (!is_display).then(|| Guards::new(link.callback(|()| Msg::AskToLeave(true)))),
+            guards,
             page_focus: PageFocus::default(),
             counts_due: None,
             plays_meanwhile: false,
@@ -196,6 +202,7 @@ impl Component for GamePage {
 
     fn destroy(&mut self, ctx: &Context<Self>) {
         browser::set_title(ctx.props().language.words().title());
+        solo_result::forget();
         if let Some(playing) = self.entry.playing() {
             playing.keep_way_back();
         }
@@ -290,7 +297,10 @@ impl GamePage {
                 self.counts_due = can_wait.then(|| self.counts_due.take().unwrap_or_else(wait));
                 return !can_wait;
             }
-            Effect::RecordScore(score) => playing.record(score),
+            Effect::RecordScore(score) => {
+                playing.record(score);
+                self.entry.keep_result();
+            }
             Effect::Announce(news) => self.notices.announce(news, playing),
             Effect::React(player, reaction) => feedback::show_reaction(player, reaction),
             Effect::SayConnectedAgain => {

@@ -15,6 +15,7 @@ mod effect;
 mod emphasis;
 mod facts;
 mod fingers;
+mod finished_round;
 mod frame_schedule;
 mod news;
 mod onward;
@@ -47,6 +48,7 @@ pub use emphasis::Emphasis;
 pub use facts::Best;
 pub(crate) use facts::{even_permille, fastest, is_faster_than_hands, most_even, pace_tenths};
 pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
+pub(crate) use finished_round::FinishedRound;
 pub(crate) use frame_schedule::FrameSchedule;
 pub(crate) use news::News;
 pub(crate) use onward::{Onward, PAUSE_MS};
@@ -57,7 +59,7 @@ pub(crate) use player::{
     all_left, has_won, keep_rows, on_podium, taken_colours, waited_for, winners,
 };
 pub(crate) use press_log::{PlayedRound, PressLog};
-pub(crate) use progress::{Achievement, Progress, course, heavier_side, recent_after};
+pub(crate) use progress::{Achievement, Progress, heavier_side, paces, recent_after};
 pub(crate) use race::Race;
 pub(crate) use ranking::{Feat, Row, feat, ranking, standing};
 pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};

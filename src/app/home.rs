@@ -3,12 +3,11 @@
 use std::rc::Rc;
 
 use protocol::delta::Colour;
-use protocol::settings::Settings;
 use yew::prelude::*;
 
 use crate::browser::one_key::OneKey;
 use crate::browser::{focus, key_sets};
-use crate::memory::{person, preferences};
+use crate::memory::preferences;
 use crate::pages::Landing;
 use crate::view_model::{Lesson, Press, Trial};
 
@@ -16,6 +15,7 @@ use crate::view_model::{Lesson, Press, Trial};
 #[derive(PartialEq, Properties)]
 pub(super) struct HomeProps {
     pub(super) colour: Colour,
+    pub(super) best: Option<u64>,
     pub(super) way_back: Html,
     pub(super) form: Html,
     pub(super) tv: Html,
@@ -47,10 +47,9 @@ pub(super) fn Home(props: &HomeProps) -> Html {
         let one_key = OneKey::listen(Rc::default(), preferences::wants_one_key, press);
         move || drop((keys, one_key))
     });
-    let best = person::best_score(Settings::default().round_secs().into());
     let trial = *trial.borrow();
     html! {
-        <Landing {trial} colour={props.colour} {best} way_back={props.way_back.clone()} form={props.form.clone()}
-            tv={props.tv.clone()} {on_press} />
+        <Landing {trial} colour={props.colour} best={props.best} way_back={props.way_back.clone()}
+            form={props.form.clone()} tv={props.tv.clone()} {on_press} />
     }
 }

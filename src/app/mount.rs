@@ -7,7 +7,7 @@ use gloo::timers::callback::Timeout;
 
 use super::{App, Msg};
 use crate::browser::{self, address, crash};
-use crate::memory::preferences;
+use crate::memory::{preferences, solo_result};
 use crate::text;
 
 /// How long the first page waits for the texts of its language, in milliseconds.
@@ -23,6 +23,7 @@ pub fn mount() {
     address::mend();
     if !address::is_reloaded() {
         address::skip_played_practice();
+        solo_result::forget();
     }
     let shell = browser::shell();
     let broken = shell.clone();

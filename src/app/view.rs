@@ -2,6 +2,7 @@
 
 use protocol::delta::{Participation, Profile};
 use protocol::name::Name;
+use protocol::settings::Settings;
 use yew::prelude::*;
 
 use super::content::Content;
@@ -14,6 +15,7 @@ use super::{App, Msg};
 use crate::browser::address;
 use crate::components::{NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
 use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
+use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, Join};
 use crate::text::{self, Language, Remedy};
@@ -31,6 +33,8 @@ impl App {
             extra_keys: preferences::wants_extra_keys(),
             one_key: preferences::wants_one_key(),
             statistics: None,
+            scores_of: Some(self.suggestion.name.clone()),
+            on_forget: ctx.link().callback(|()| Msg::ForgetScores),
             on_choice: ctx.link().callback(Msg::PreferenceChosen),
         };
         let notice = UpdateNoticeProps {
@@ -123,8 +127,9 @@ impl App {
         let tv = self
             .second_part
             .sheet(words, |code| (code.tv_choice)(TvChoiceProps { on_screen, on_link: on_join }));
+        let best = Scores::of(&self.suggestion.name).best(Settings::default().round_secs().into());
         html! {
-            <Home colour={self.suggestion.colour} {way_back} {form} {tv}
+            <Home colour={self.suggestion.colour} {best} {way_back} {form} {tv}
                 on_play={link.callback(|()| Msg::Go(Route::Practice))} />
         }
     }

@@ -1,5 +1,6 @@
 //! The menu in the corner of every page, with the person's preferences.
 
+use protocol::name::Name;
 use yew::prelude::*;
 
 use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, SPACE, icon};
@@ -38,13 +39,16 @@ pub(crate) struct PreferencesProps {
     #[prop_or_default]
     pub(crate) statistics: Option<bool>,
     pub(crate) on_choice: Callback<Preference>,
+    /// The name whose scores can be forgotten; `None` in a duel, which records none.
+    pub(crate) scores_of: Option<Name>,
+    pub(crate) on_forget: Callback<()>,
 }
 
 /// The last part of every menu: the switches, the other languages, and the rules.
 #[component]
 pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
     let words = use_words();
-    let &PreferencesProps { sounds, extra_keys, one_key, statistics, ref on_choice } = props;
+    let &PreferencesProps { sounds, extra_keys, one_key, statistics, ref on_choice, .. } = props;
     let current = text::current_language();
     let others = text::languages().into_iter().filter(|language| *language != current);
     let language = |language: &'static Language| {
@@ -63,11 +67,35 @@ pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
                 if let Some(is_open) = statistics {
                     { bars.view(is_open, &on_choice.reform(Preference::Statistics)) }
                 }
+                if let Some(name) = &props.scores_of {
+                    <ForgetScores name={name.clone()} on_forget={&props.on_forget} />
+                }
             </div>
             <div class="row">{ for others.map(language) }</div>
             <h3>{ words.how_to_play() }</h3>
             <ol class="rules">{ for words.rules().iter().map(|rule| html! { <li>{ *rule }</li> }) }</ol>
         </>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+struct ForgetScoresProps {
+    name: Name,
+    on_forget: Callback<()>,
+}
+
+/// The button that forgets the scores of a name. It asks first, because that can't be undone.
+#[component]
+fn ForgetScores(ForgetScoresProps { name, on_forget }: &ForgetScoresProps) -> Html {
+    let words = use_words();
+    let (name, onclick) = (text::isolated(name), on_forget.reform(|_| ()));
+    html! {
+        <Sheet name={text::fill(words.forget_scores(), &[&name])}>
+            <form class="entries" method="dialog">
+                <p class="hint">{ words.forgetting_hint() }</p>
+                <button class="alarm" {onclick}>{ words.forget() }</button>
+            </form>
+        </Sheet>
     }
 }
 

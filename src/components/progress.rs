@@ -8,51 +8,57 @@ use yew::prelude::*;
 use crate::text::{self, Words};
 use crate::view_model::Progress;
 
-/// The score during a round of `secs` seconds, in front of that of the best round.
-pub(crate) fn course_beside_best(words: &Words, progress: &Progress, secs: u64) -> Html {
-    let range = 0..=progress.score.max(progress.best_before).max(1);
-    let own = points(&progress.course, &range);
-    let best = progress.best_course.as_ref().map(|course| points(course, &range));
+/// The presses in each second of a round, in front of those of the best round.
+pub(crate) fn pace_beside_best(words: &Words, progress: &Progress) -> Html {
+    let (top, secs) = (progress.top_pace(), progress.paces.len() as u64);
+    let own = points(&progress.paces, &(0..=top));
+    let best = progress.best_paces.as_ref().map(|paces| points(paces, &(0..=top)));
     let time = |secs| text::fill_in(words.after_seconds(), &[], &[secs]);
+    let mut label = format!("{}: {}", words.pace_of_round(), listed(&progress.paces));
+    if let Some(paces) = &progress.best_paces {
+        label = format!("{label}. {}: {}", words.your_ghost(), listed(paces));
+    }
     html! {
         <figure class="curves">
             <figcaption>
-                <span>{ words.this_round() }</span>
+                <b>{ words.pace_of_round() }</b>
                 if best.is_some() {
+                    <span>{ words.this_round() }</span>
                     <span class="record">{ text::best_before(words, progress) }</span>
                 }
             </figcaption>
-            <svg viewBox="0 0 1000 1000" preserveAspectRatio="none" role="img" aria-label={words.course_of_round()}>
-                <path class="grid" d="M0 1000H1000V0M0 667H1000M0 333H1000" />
-                <path class="area" d={line(&own) + "V1000H0"} />
-                if let Some(best) = best {
-                    <g class="record"><path class="dashed" d={line(&best)} />{ last_dot(&best) }</g>
-                }
-                <path d={line(&own)} />
-                { last_dot(&own) }
-            </svg>
-            <p aria-hidden="true"><span>{ time(0) }</span><span>{ time(secs) }</span></p>
+            <p class="upright" aria-hidden="true">{ for [top, top / 2, 0].map(|pace| html! { <span>{ pace }</span> }) }</p>
+            <div>
+                <svg viewBox="0 0 1000 1000" preserveAspectRatio="none" role="img" aria-label={label}>
+                    <path class="grid" d="M0 0H1000M0 500H1000M0 1000H1000" />
+                    <path class="area" d={line(&own) + "V1000H0"} />
+                    if let Some(best) = best {
+                        <path class="record dashed" d={line(&best)} />
+                    }
+                    <path d={line(&own)} />
+                </svg>
+            </div>
+            <p aria-hidden="true"><span>{ time(1) }</span><span>{ time(secs) }</span></p>
         </figure>
     }
 }
 
-/// The last scores as a small line, from the lowest of them to the highest. One score makes no line.
-pub(crate) fn recent_scores(scores: &[u64]) -> Html {
-    let (Some(&least), Some(&most)) = (scores.iter().min(), scores.iter().max()) else {
-        return "–".into();
-    };
-    if let [only] = scores {
-        return only.to_string().into();
-    }
+/// The last scores as a small line, from the lowest of them to the highest. `None` for fewer than two scores, which make
+/// no line.
+pub(crate) fn recent_scores(scores: &[u64]) -> Option<Html> {
+    let (&least, &most) = scores.iter().min().zip(scores.iter().max()).filter(|_| scores.len() > 1)?;
     let points = points(scores, &(least..=most));
-    let label = scores.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-    html! {
-        <svg class="recent" viewBox="0 0 1000 1000" preserveAspectRatio="none" role="img" aria-label={label}>
+    Some(html! {
+        <svg class="recent" viewBox="0 0 1000 1000" preserveAspectRatio="none" role="img" aria-label={listed(scores)}>
             <path d={line(&points)} />
             <path class="beads" d={format!("M{}h.01", points.join("h.01M"))} />
             { last_dot(&points) }
         </svg>
-    }
+    })
+}
+
+fn listed(numbers: &[u64]) -> String {
+    numbers.iter().map(u64::to_string).collect::<Vec<_>>().join(", ")
 }
 
 /// The coordinates of values at equal distances. A range of one value is in the middle.

@@ -6,7 +6,7 @@ use protocol::settings::Settings;
 
 use super::bots;
 use crate::browser::address;
-use crate::memory::person;
+use crate::memory::scores::Scores;
 use crate::text;
 use crate::view_model::{PlayedRound, Route};
 
@@ -34,7 +34,7 @@ pub(super) fn practice(me: &Profile, seed: u64) -> Opposition {
     let (count, settings) = (address::bots(), one_round(Settings::default().round_secs()));
     let mut opponents: Vec<_> =
         bots::profiles(count, seed, me.colour).map(Opponent::Simulated).collect();
-    let own = person::best_round(settings.round_length().as_secs());
+    let own = Scores::of(&me.name).best_round(settings.round_length().as_secs());
     let own = own.and_then(|packed| Ghost::decode(&packed).ok());
     opponents.extend(own.map(|ghost| {
         let colour = Colour::from(u8::from(me.colour).wrapping_add(count + 1));

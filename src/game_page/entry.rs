@@ -19,9 +19,10 @@ use crate::browser::{address, clock, page_lifecycle, random};
 use crate::driver::BackendChoice;
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, Probe};
-use crate::memory::{last_game, person};
+use crate::memory::scores::Scores;
+use crate::memory::{last_game, person, solo_result};
 use crate::text;
-use crate::view_model::{Page, Route, Seat};
+use crate::view_model::{Company, FinishedRound, Page, Route, Seat};
 
 /// How long the page waits for an absent host before it says that the link may be wrong, in milliseconds. A host's
 /// phone often still shows the messenger when the first friend opens the invitation.
@@ -46,6 +47,8 @@ pub(crate) enum Msg {
     ChallengeAccepted(Profile),
     /// The player wants another round against bots, or against the ghost of its challenge.
     Again,
+    /// The player wants the scores of its name to be forgotten.
+    ForgetScores,
     PatienceEnded,
 }
 
@@ -68,6 +71,8 @@ pub(super) enum State {
     /// The player went on in another tab.
     Elsewhere,
     Playing(Box<Playing>),
+    /// The page was reloaded while it showed the result of this round against bots or a ghost.
+    Finished(Box<FinishedRound>),
 }
 
 pub(super) struct Callbacks {
@@ -130,10 +135,42 @@ impl Entry {
             Msg::Again => {
                 *state = practise(challenge::in_address().and_then(Result::ok), callbacks);
             }
+            Msg::ForgetScores => self.forget_scores(),
             Msg::PatienceEnded => {
                 let State::Playing(playing) = state else { return };
                 playing.end_patience();
             }
+        }
+    }
+
+    /// The name under which this page's scores are stored; `None` in a duel, which stores none.
+    pub(super) fn owner_of_scores(&self) -> Option<Name> {
+        match &self.state {
+            State::Playing(playing) if playing.shown().company() == Company::Partner => None,
+            State::Playing(playing) => Some(playing.profile().name.clone()),
+            State::Finished(round) => round.own_name(),
+            _ => Some(person::suggestion().name),
+        }
+    }
+
+    fn forget_scores(&mut self) {
+        if let Some(name) = self.owner_of_scores() {
+            Scores::of(&name).forget();
+        }
+        match &mut self.state {
+            State::Playing(playing) => playing.records_mut().forget_earlier(),
+            State::Finished(round) => round.progress.forget_earlier(),
+            _ => {}
+        }
+        self.keep_result();
+    }
+
+    /// Stores the result of a round against bots or a ghost, if the page shows one, so that it survives a reload.
+    pub(super) fn keep_result(&self) {
+        match &self.state {
+            State::Playing(playing) => playing.finished_round().iter().for_each(solo_result::keep),
+            State::Finished(round) => solo_result::keep(round),
+            _ => {}
         }
     }
 
@@ -161,6 +198,7 @@ impl Entry {
         match &self.state {
             State::CheckingTab(_) | State::Stranger | State::OpeningKey => Page::Connecting,
             State::Challenged(_) => Page::Join,
+            State::Finished(_) => Page::Result,
             State::Keyless | State::Unreadable | State::Elsewhere => Page::Failure,
             State::Playing(playing) => playing.shown().page(),
         }
@@ -250,8 +288,12 @@ fn open_key(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
     State::OpeningKey
 }
 
-/// Begins the duel or the practice that the page's address asks for, or introduces the challenge in it.
+/// Begins the duel or the practice that the page's address asks for, or introduces the challenge in it. After a reload,
+/// shows the result that the page showed before.
 fn play_at_this_device(callbacks: &Callbacks) -> State {
+    if let Some(round) = solo_result::kept() {
+        return State::Finished(Box::new(round));
+    }
     match challenge::in_address() {
         None if address::route() == Route::Duel => duel(callbacks),
         None => practise(None, callbacks),
@@ -262,6 +304,7 @@ fn play_at_this_device(callbacks: &Callbacks) -> State {
 
 /// Makes a game with the ghost of a challenge, or else with bots. It exists in this tab only.
 fn practise(ghost: Option<Ghost>, callbacks: &Callbacks) -> State {
+    solo_result::forget();
     let game = GameId::from_random(random::bits());
     let profile = person::suggestion();
     let seed = random::bits();

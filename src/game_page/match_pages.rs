@@ -11,7 +11,7 @@ use super::{GamePage, Msg, entry, sharing};
 use crate::browser::address;
 use crate::memory::person;
 use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
-use crate::view_model::{Company, Page, Route};
+use crate::view_model::{Company, FinishedRound, Page, Recording, Route};
 
 pub(super) fn draw(
     game: &GamePage,
@@ -24,14 +24,6 @@ pub(super) fn draw(
     let (props, reach, origin) = (ctx.props(), shown.reach(), game.surroundings.origin.as_deref());
     let on_control = ctx.link().callback(Msg::Control);
     let reaction_switch = || props.game.map(|_| reactions(ctx));
-    // The way to challenge a friend, if a round of this player is known.
-    let challenge = || {
-        html! {
-            if let Some(packed) = playing.challenge() {
-                <sharing::Challenge url={address::link_to_challenge(&packed, origin)} />
-            }
-        }
-    };
     match shown.page() {
         _ if props.is_display && reach.is_undecided => undecided_on_tv(words, snapshot),
         _ if props.is_display => html! {
@@ -40,18 +32,15 @@ pub(super) fn draw(
         Page::Result | Page::Podium if reach.is_undecided => {
             html! { <Undecided {snapshot} {on_control} /> }
         }
-        Page::Result if shown.company() == Company::Bots => html! {
-            <SoloResult {snapshot} recording={records.recording().clone()} progress={records.progress().clone()}
-                is_challenge={matches!(address::route(), Route::Challenge(_))}
-                challenge={challenge()} on_again={ctx.link().callback(|_| Msg::Entry(entry::Msg::Again))}
-                friends_label={friends_label(words, props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
-        },
+        Page::Result if let Some(round) = playing.finished_round() => {
+            solo_result(game, ctx, &round, records.recording().clone())
+        }
         Page::Result => html! {
             <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}
                 fouls={reach.penalty.fouls} reaction_switch={reaction_switch()} {on_control} />
         },
         Page::Podium => html! {
-            <Podium {snapshot} reaction_switch={reaction_switch()} challenge={challenge()} {on_control} />
+            <Podium {snapshot} reaction_switch={reaction_switch()} challenge={challenge(game, playing.challenge().as_deref())} {on_control} />
         },
         _ if shown.company() == Company::Partner => {
             html! { <Duel {snapshot} canvas={driver.canvas()} on_press={driver.on_press_in_seats()} /> }
@@ -61,6 +50,32 @@ pub(super) fn draw(
             html! {
                 <Round {snapshot} {is_solo} canvas={driver.canvas()} penalty={reach.penalty} on_press={driver.on_press()} />
             }
+        }
+    }
+}
+
+/// The result of a round against bots or a ghost.
+pub(super) fn solo_result(
+    game: &GamePage,
+    ctx: &Context<GamePage>,
+    round: &FinishedRound,
+    recording: Recording,
+) -> Html {
+    let (props, words) = (ctx.props(), ctx.props().language.words());
+    html! {
+        <SoloResult snapshot={&round.snapshot} {recording} progress={round.progress.clone()}
+            is_challenge={matches!(address::route(), Route::Challenge(_))}
+            challenge={challenge(game, round.challenge.as_deref())}
+            on_again={ctx.link().callback(|_| Msg::Entry(entry::Msg::Again))}
+            friends_label={friends_label(words, props)} on_friends={props.on_start.reform(|_| person::suggestion())} />
+    }
+}
+
+/// The way to challenge a friend, if a round of this player is known.
+fn challenge(game: &GamePage, packed: Option<&str>) -> Html {
+    html! {
+        if let Some(packed) = packed {
+            <sharing::Challenge url={address::link_to_challenge(packed, game.surroundings.origin.as_deref())} />
         }
     }
 }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use game::{Config, Connection, Control, Snapshot};
 use proof::key::PublicKey;
-use protocol::delta::Colour;
+use protocol::delta::{Colour, Profile};
 use protocol::id::GameId;
 use protocol::invitation::Invitation;
 use yew::Callback;
@@ -16,7 +16,7 @@ use crate::driver::{self, BackendChoice, Driver};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, TabResponder};
 use crate::memory::{last_game, person, preferences};
-use crate::view_model::{Company, Effect, Page, Reach, Score, Shown};
+use crate::view_model::{Company, Effect, FinishedRound, Page, Reach, Score, Shown};
 
 pub(super) struct Callbacks {
     pub(super) driver: driver::Callbacks,
@@ -86,6 +86,14 @@ impl Playing {
         &self.records
     }
 
+    pub(super) const fn records_mut(&mut self) -> &mut Records {
+        &mut self.records
+    }
+
+    pub(super) const fn profile(&self) -> &Profile {
+        &self.identity.profile
+    }
+
     /// This snapshot is shown from now on.
     pub(super) fn show(&mut self, new: &Rc<Snapshot>) {
         self.records.observe(new);
@@ -125,7 +133,7 @@ impl Playing {
 
     pub(super) fn record(&mut self, score: Option<Score>) {
         if let (Some(score), Company::Bots) = (score, self.shown.company()) {
-            self.records.compare(score);
+            self.records.compare(score, &self.identity.profile);
         }
         self.records.record(score, &self.identity.profile);
     }
@@ -133,6 +141,16 @@ impl Playing {
     /// This player's best round of the match, packed for the link of a challenge.
     pub(super) fn challenge(&self) -> Option<String> {
         self.records.challenge(&self.identity.profile)
+    }
+
+    /// The round against bots or a ghost whose result is shown, if there is one.
+    pub(super) fn finished_round(&self) -> Option<FinishedRound> {
+        let snapshot = self.shown.snapshot().filter(|_| self.shown.company() == Company::Bots)?;
+        (self.shown.page() == Page::Result).then(|| FinishedRound {
+            snapshot: Rc::clone(snapshot),
+            progress: self.records.progress().clone(),
+            challenge: self.challenge(),
+        })
     }
 
     /// Passes a player's control to the session. A changed profile is stored for a reload, and for other games.

@@ -1,14 +1,12 @@
 //! A game page's records of past rounds: the scores over time for the chart, and this player's presses for the personal
 //! best and for a challenge.
 
-use core::time::Duration;
-
 use game::Snapshot;
 use practice::Ghost;
 use protocol::delta::Profile;
 
 use super::challenge;
-use crate::memory::person;
+use crate::memory::scores::Scores;
 use crate::view_model::{self, Best, PressLog, Progress, Recording, Score};
 
 /// The records of one game.
@@ -29,17 +27,23 @@ impl Records {
 
     /// Compares a lone player's round with the earlier ones, and adds it to the last scores. This must come before
     /// [`Self::record`], which replaces the best round.
-    pub(super) fn compare(&mut self, Score { secs, balanced }: Score) {
-        let recent = view_model::recent_after(person::recent_scores(secs), balanced);
-        person::remember_recent_scores(secs, &recent);
-        let course = |presses: &[_]| view_model::course(presses, Duration::from_secs(secs));
-        let best_before = person::best_score(secs).unwrap_or(0);
-        let ghost = person::best_round(secs).and_then(|packed| Ghost::decode(&packed).ok());
-        let best_course = ghost
-            .filter(|ghost| ghost.balanced() == best_before)
-            .map(|ghost| course(&(0..).map_while(|at| ghost.press(at)).collect::<Vec<_>>()));
-        let course = course(self.presses.last().map_or(&[], |round| &round.presses));
-        self.progress = Progress { score: balanced, best_before, recent, course, best_course };
+    pub(super) fn compare(&mut self, Score { secs, balanced }: Score, me: &Profile) {
+        let scores = Scores::of(&me.name);
+        let recent = view_model::recent_after(scores.recent(secs), balanced);
+        scores.remember_recent(secs, &recent);
+        let best_before = scores.best(secs).unwrap_or(0);
+        let ghost = scores.best_round(secs).and_then(|packed| Ghost::decode(&packed).ok());
+        let best_paces = ghost.filter(|ghost| ghost.balanced() == best_before).map(|ghost| {
+            view_model::paces(&(0..).map_while(|at| ghost.press(at)).collect::<Vec<_>>(), secs)
+        });
+        let paces = view_model::paces(self.presses.last().map_or(&[], |round| &round.presses), secs);
+        self.progress = Progress { score: balanced, best_before, recent, paces, best_paces };
+    }
+
+    /// Stops comparing the last round with earlier ones, whose scores the device has forgotten.
+    pub(super) fn forget_earlier(&mut self) {
+        self.best = None;
+        self.progress.forget_earlier();
     }
 
     pub(super) const fn progress(&self) -> &Progress {
@@ -48,12 +52,13 @@ impl Records {
 
     /// Records this player's score of a round, if it has played. The person's best round is stored as a ghost.
     pub(super) fn record(&mut self, score: Option<Score>, me: &Profile) {
-        self.best = score.and_then(|Score { secs, balanced }| person::record_score(secs, balanced));
+        let scores = Scores::of(&me.name);
+        self.best = score.and_then(|Score { secs, balanced }| scores.record(secs, balanced));
         if let (Some(best), Some(round)) = (self.best, self.presses.last())
             && round.balanced == best.balanced
             && let Some(packed) = challenge::packed(round, me)
         {
-            person::remember_best_round(round.secs, &packed);
+            scores.remember_best_round(round.secs, &packed);
         }
     }
 

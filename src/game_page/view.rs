@@ -19,7 +19,7 @@ use crate::components::{
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, GameMenu, Join, Lobby};
 use crate::text::{self, Failure, Remedy, Words};
-use crate::view_model::{self, Company, Page};
+use crate::view_model::{self, Company, Page, Recording};
 
 impl GamePage {
     /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
@@ -128,7 +128,8 @@ impl GamePage {
         };
         let preferences = html! {
             <Preferences sounds={preferences::wants_sounds()} extra_keys={preferences::wants_extra_keys()}
-                one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference} />
+                one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference}
+                scores_of={self.entry.owner_of_scores()} on_forget={ctx.link().callback(|()| Msg::Entry(entry::Msg::ForgetScores))} />
         };
         menu(words, page.name(), html! { <>{ entries }{ preferences }</> })
     }
@@ -155,6 +156,9 @@ impl GamePage {
                     None => connecting(words.reaching_server()),
                     Some(snapshot) => self.page(ctx, snapshot, playing),
                 };
+            }
+            State::Finished(round) => {
+                return match_pages::solo_result(self, ctx, round, Recording::default());
             }
             State::Keyless => {
                 text::failure(words, Ending::ServerUnreachable, self.surroundings.is_online)

@@ -1,5 +1,4 @@
-//! The data about the person at this device, for all tabs and all games: a name, a colour and the
-//! best scores.
+//! The name and the colour of the person at this device, for all tabs and all games.
 
 use protocol::delta::{Colour, Profile};
 use protocol::name::Name;
@@ -7,29 +6,36 @@ use protocol::name::Name;
 use crate::browser::random;
 use crate::browser::storage::Memory;
 use crate::text;
-use crate::view_model::Best;
 
 const NAME_KEY: &str = "seesaw.name";
 const COLOUR_KEY: &str = "seesaw.colour";
-/// Followed by the length of the rounds in seconds.
-const BEST_KEY: &str = "seesaw.best";
 
-/// Followed by the length of the rounds in seconds.
-const BEST_ROUND_KEY: &str = "seesaw.best-round";
-
-/// Followed by the length of the rounds in seconds. The value is numbers with blanks between them.
-const RECENT_KEY: &str = "seesaw.recent-scores";
+/// The key of the last name that the app has made up.
+const SUGGESTED_NAME_KEY: &str = "seesaw.suggested-name";
 
 /// The profile that this person had last; a suggested name and a random colour if there is none.
 #[must_use]
 pub(crate) fn suggestion() -> Profile {
-    let words = text::current_language().words();
     let name = Memory::Person.load(NAME_KEY).and_then(|text| Name::clean(&text).ok());
     let colour = Memory::Person.load(COLOUR_KEY).and_then(|text| text.parse::<u8>().ok());
     Profile::new(
-        name.unwrap_or_else(|| text::suggested_name(words, random::bits())),
+        name.unwrap_or_else(suggest_name),
         Colour::from(colour.unwrap_or_else(|| random::bits().to_be_bytes()[0])),
     )
+}
+
+/// Makes up a name, and stores it so that every form suggests the same name.
+fn suggest_name() -> Name {
+    let name = text::suggested_name(text::current_language().words(), random::bits());
+    for key in [NAME_KEY, SUGGESTED_NAME_KEY] {
+        Memory::Person.save(key, name.as_str());
+    }
+    name
+}
+
+/// Whether the app has made this name up. Otherwise a person has typed it.
+pub(super) fn was_suggested(name: &Name) -> bool {
+    Memory::Person.load(SUGGESTED_NAME_KEY).as_deref() == Some(name.as_str())
 }
 
 /// Stores the name and the colour of a profile, for this game and the next.
@@ -57,46 +63,6 @@ fn remember_colour(profile: &Profile) {
     Memory::Person.save(COLOUR_KEY, &u8::from(profile.colour).to_string());
 }
 
-/// This person's best score in rounds of `secs` seconds.
-#[must_use]
-pub(crate) fn best_score(secs: u64) -> Option<u64> {
-    Memory::Person.load(&format!("{BEST_KEY}.{secs}"))?.parse().ok()
-}
-
-/// Records the balanced count of a round of `secs` seconds. Returns this person's best count of such
-/// rounds.
-#[must_use]
-pub(crate) fn record_score(secs: u64, balanced: u64) -> Option<Best> {
-    let before = best_score(secs);
-    let best = Best::after(before, balanced);
-    if balanced > before.unwrap_or(0) {
-        Memory::Person.save(&format!("{BEST_KEY}.{secs}"), &balanced.to_string());
-    }
-    best
-}
-
-/// This person's last scores alone in rounds of `secs` seconds, oldest first.
-pub(crate) fn recent_scores(secs: u64) -> Vec<u64> {
-    let text = Memory::Person.load(&format!("{RECENT_KEY}.{secs}")).unwrap_or_default();
-    text.split(' ').filter_map(|score| score.parse().ok()).collect()
-}
-
-pub(crate) fn remember_recent_scores(secs: u64, scores: &[u64]) {
-    let scores: Vec<_> = scores.iter().map(u64::to_string).collect();
-    Memory::Person.save(&format!("{RECENT_KEY}.{secs}"), &scores.join(" "));
-}
-
-/// Stores the best round of `secs` seconds, packed as a ghost.
-pub(crate) fn remember_best_round(secs: u64, packed: &str) {
-    Memory::Person.save(&format!("{BEST_ROUND_KEY}.{secs}"), packed);
-}
-
-/// The value that [`remember_best_round`] stored.
-#[must_use]
-pub(crate) fn best_round(secs: u64) -> Option<String> {
-    Memory::Person.load(&format!("{BEST_ROUND_KEY}.{secs}"))
-}
-
 #[cfg(test)]
 #[cfg(target_arch = "wasm32")]
 mod tests {
@@ -114,17 +80,6 @@ mod tests {
         assert_eq!(suggestion(), game::profile("Ann", 3).unwrap());
         for key in [NAME_KEY, COLOUR_KEY] {
             Memory::Person.forget(key);
-        }
-    }
-
-    #[wasm_bindgen_test]
-    fn the_best_score_is_kept_for_each_length_of_rounds() {
-        let rounds = [(5, 7, 7, false), (5, 9, 9, true), (5, 8, 9, false), (60, 8, 8, false)];
-        for (secs, score, balanced, new) in rounds {
-            assert_eq!(record_score(secs, score), Some(Best { balanced, new }));
-        }
-        for secs in [5, 60] {
-            Memory::Person.forget(&format!("{BEST_KEY}.{secs}"));
         }
     }
 }

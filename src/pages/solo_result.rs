@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::parts::how_to_go_on;
 use crate::components::{
-    Column, Frame, ScoreTable, Sheet, character, confetti_if, course_beside_best, facts, keycaps,
+    Column, Frame, ScoreTable, Sheet, character, confetti_if, pace_beside_best, facts, keycaps,
     recent_scores, round_chart, use_words,
 };
 use crate::text::{self, Words};
@@ -77,14 +77,15 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
                         { props.challenge.clone() }
                     </div>
                 </div>
-                { course_beside_best(words, progress, snapshot.round_length().as_secs()) }
+                { pace_beside_best(words, progress) }
             </div>
             { confetti_if(celebrates) }
         </Frame>
     }
 }
 
-/// The pace, the presses without a partner, and the last scores.
+/// The pace, the presses without a partner, and the last scores. After a first round, the fastest second
+/// stands in place of the last scores.
 fn figures(words: &Words, snapshot: &Snapshot, me: &PlayerSnapshot, progress: &Progress) -> Html {
     let pace = view_model::pace_tenths(me, snapshot.round_length());
     let wasted = match view_model::heavier_side(me) {
@@ -95,7 +96,11 @@ fn figures(words: &Words, snapshot: &Snapshot, me: &PlayerSnapshot, progress: &P
         <dl class="figures">
             <div><dt>{ words.pace() }</dt><dd>{ text::decimal(words, pace) }</dd></div>
             <div><dt>{ keycaps(&wasted) }</dt><dd>{ me.value.unsigned_abs() }</dd></div>
-            <div><dt>{ words.last_scores() }</dt><dd>{ recent_scores(&progress.recent) }</dd></div>
+            if let Some(line) = recent_scores(&progress.recent) {
+                <div><dt>{ words.last_scores() }</dt><dd>{ line }</dd></div>
+            } else {
+                <div><dt>{ words.fastest_second() }</dt><dd>{ progress.paces.iter().max().copied() }</dd></div>
+            }
         </dl>
     }
 }

@@ -122,6 +122,11 @@ catalogue::catalogue! {
         host_decides: "Waiting for the host to let you in…",
         /// The button that lets one key, such as an accessibility switch, press the two sides in turn.
         one_key: "One key: Space or Enter hits both sides in turn",
+        /// 0 is a name.
+        forget_scores: "Forget the scores of {0}",
+        forgetting_hint: "This device forgets the best score, the best round and the last scores of this name.",
+        /// The button that confirms it.
+        forget: "Forget",
         checking_tab: "Looking for your place in the game…",
         /// On the landing page, while a game that this browser has played in goes on.
         back_to_game: "Back to your game",
@@ -280,6 +285,10 @@ catalogue::catalogue! {
         /// Below a number of presses without a partner: if it is 0, and with the arrow of their side.
         wasted: ["presses wasted", "wasted on {0}"],
         last_scores: "your last scores",
+        /// Below a number of presses.
+        fastest_second: "in your fastest second",
+        /// The title of a chart.
+        pace_of_round: "Presses in each second",
         /// The name of a line in a chart.
         this_round: "This round",
         /// One thing about a player’s round. The placeholders are numbers; in the second text 0 is an arrow.

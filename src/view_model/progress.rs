@@ -8,9 +8,6 @@ use game::{Direction, PlayerSnapshot};
 /// The number of scores that are kept.
 const RECENT: usize = 10;
 
-/// The number of equal steps in which a round is drawn. More would show single presses as jags.
-const STEPS: u32 = 15;
-
 /// A round beside the earlier ones of the same length.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
@@ -19,10 +16,10 @@ pub(crate) struct Progress {
     pub(crate) best_before: u64,
     /// The last scores, oldest first.
     pub(crate) recent: Vec<u64>,
-    /// The [`course`] of this round.
-    pub(crate) course: Vec<u64>,
-    /// The course of the best round before, if that was recorded.
-    pub(crate) best_course: Option<Vec<u64>>,
+    /// The [`paces`] of this round.
+    pub(crate) paces: Vec<u64>,
+    /// The paces of the best round before, if that was recorded.
+    pub(crate) best_paces: Option<Vec<u64>>,
 }
 
 /// What a score means beside the best one.
@@ -48,6 +45,17 @@ impl Progress {
             Ordering::Less => Achievement::Lacks(gap + 1),
         }
     }
+
+    /// The top of the chart's vertical axis: the highest pace, rounded up so that the middle of the axis is whole too.
+    pub(crate) fn top_pace(&self) -> u64 {
+        let all = self.paces.iter().chain(self.best_paces.iter().flatten());
+        all.copied().fold(1, u64::max).next_multiple_of(2)
+    }
+
+    /// Leaves only this round.
+    pub(crate) fn forget_earlier(&mut self) {
+        (self.best_before, self.recent, self.best_paces) = (0, Vec::new(), None);
+    }
 }
 
 /// The last scores after one more round. A round without a score is left out, since mostly nobody has played it.
@@ -56,13 +64,11 @@ pub(crate) fn recent_after(mut scores: Vec<u64>, score: u64) -> Vec<u64> {
     scores.split_off(scores.len().saturating_sub(RECENT))
 }
 
-/// The score at equal steps from the start of a round to its end.
-pub(crate) fn course(presses: &[(Duration, Direction)], length: Duration) -> Vec<u64> {
-    let score_at = |time| {
-        let count = |side| presses.iter().filter(|&&(at, it)| it == side && at <= time).count();
-        count(Direction::Left).min(count(Direction::Right)) as u64
-    };
-    (0..=STEPS).map(|step| score_at(length * step / STEPS)).collect()
+/// The number of presses in each second of a round of `secs` seconds. A press at the very end belongs to the last second.
+pub(crate) fn paces(presses: &[(Duration, Direction)], secs: u64) -> Vec<u64> {
+    let second_of = |at: Duration| at.as_secs().min(secs - 1);
+    let pace = |second| presses.iter().filter(|&&(at, _)| second_of(at) == second).count() as u64;
+    (0..secs).map(pace).collect()
 }
 
 /// The side that a player has pressed more often, if one is.
@@ -86,10 +92,16 @@ mod tests {
     }
 
     #[test]
-    fn a_course_rises_only_with_the_smaller_count() {
-        let presses = [(100, Left), (200, Left), (1_500, Right), (14_999, Right)];
+    fn the_pace_falls_where_the_hands_tire() {
+        let presses = [(100, Left), (200, Left), (999, Right), (1_000, Right), (5_000, Right)];
         let presses = presses.map(|(ms, side)| (Duration::from_millis(ms), side));
-        let course = course(&presses, Duration::from_secs(15));
-        assert_eq!(course, [0, 0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2]);
+        assert_eq!(paces(&presses, 5), [3, 1, 0, 0, 1]);
+    }
+
+    #[test]
+    fn the_axis_reaches_the_faster_of_the_two_rounds() {
+        let progress = Progress { paces: vec![3, 4], ..Progress::default() };
+        assert_eq!([Progress::default().top_pace(), progress.top_pace()], [2, 4]);
+        assert_eq!(Progress { best_paces: Some(vec![9, 2]), ..progress }.top_pace(), 10);
     }
 }

@@ -131,6 +131,8 @@ const ROWS: &[Row] = &[
             "crate::browser",
             "crate::text",
             "crate::view_model::Best",
+            "crate::view_model::FinishedRound",
+            "crate::view_model::Route",
             "game::Opening",
             "gloo::timers",
             "protocol",
