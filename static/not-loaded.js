@@ -9,18 +9,27 @@
 
   var BROWSERS = 'Chrome 94, Firefox 102, Safari 16, iOS 16';
 
-  /** @type {Record<string, {old: string, failed: string}>} */
+  /** @type {Record<string, {old: string, off: string, failed: string}>} */
   var TEXTS = {
     en: {
       old: 'This browser can’t run the game. It needs WebAssembly, and one of these or a newer one: ',
+      off:
+        'WebAssembly is switched off, and the game needs it. On an iPhone, iPad or Mac the likely cause is ' +
+        'Lockdown Mode: turn it off for this site. Elsewhere, check the browser’s security settings.',
       failed: 'The game could not be loaded. Load the page again, or try another browser.',
     },
     es: {
       old: 'Este navegador no puede ejecutar el juego. Hace falta WebAssembly y uno de estos o uno más nuevo: ',
+      off:
+        'WebAssembly está desactivado y el juego lo necesita. En un iPhone, iPad o Mac la causa probable es el ' +
+        'modo de aislamiento: desactívalo para este sitio. Si no, revisa los ajustes de seguridad del navegador.',
       failed: 'No se pudo cargar el juego. Vuelve a cargar la página o prueba con otro navegador.',
     },
     de: {
       old: 'In diesem Browser läuft das Spiel nicht. Es braucht WebAssembly und einen von diesen oder einen neueren: ',
+      off:
+        'WebAssembly ist ausgeschaltet, und das Spiel braucht es. Auf iPhone, iPad oder Mac liegt das meist am ' +
+        'Blockierungsmodus: Schalte ihn für diese Seite aus. Prüfe sonst die Sicherheitseinstellungen des Browsers.',
       failed: 'Das Spiel konnte nicht geladen werden. Lade die Seite neu oder versuche einen anderen Browser.',
     },
   };
@@ -39,6 +48,9 @@
     }
   }
 
+  // Every browser that has `Object.hasOwn` was made with WebAssembly, so only a setting can have removed it.
+  var isSwitchedOff = 'hasOwn' in Object && !window.WebAssembly;
+
   /** @param {string} text */
   function say(text) {
     var waiting = document.querySelector('[data-page=shell] .waiting');
@@ -50,7 +62,7 @@
 
   if (!isSupported()) {
     addEventListener('DOMContentLoaded', function () {
-      say(TEXTS[language].old + BROWSERS + '.');
+      say(isSwitchedOff ? TEXTS[language].off : TEXTS[language].old + BROWSERS + '.');
     });
     return;
   }

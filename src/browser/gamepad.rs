@@ -81,7 +81,8 @@ impl Pad {
             [_, _, .., across, _] => pushed(across),
             _ => [false; 2],
         };
-        for (has_rested, [left, right]) in self.has_rested.iter_mut().zip([stick, directional_pad]) {
+        for (has_rested, [left, right]) in self.has_rested.iter_mut().zip([stick, directional_pad])
+        {
             *has_rested |= !left && !right;
             now = [now[0] || (*has_rested && left), now[1] || (*has_rested && right)];
         }

@@ -37,7 +37,8 @@ impl OneKey {
         let state = Rc::new(RefCell::new(State::default()));
         let listen = |kind, act: Box<dyn Fn(&RefCell<State>, &Event)>| {
             let state = Rc::clone(&state);
-            let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+            let options =
+                EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
             EventListener::new_with_options(&browser::window(), kind, options, move |event| {
                 act(&state, event);
             })
@@ -96,7 +97,8 @@ impl State {
 /// preference on with a pointer, and must not take the switch from the player then.
 fn is_for_control(event: &Event, in_round: bool, by_pointer: bool) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let is_in = |selector| target.as_ref().is_some_and(|it| matches!(it.closest(selector), Ok(Some(_))));
+    let is_in =
+        |selector| target.as_ref().is_some_and(|it| matches!(it.closest(selector), Ok(Some(_))));
     let plays_anyway = in_round || (by_pointer && is_in(".menu"));
     is_in("dialog, .question") || (is_in("a, button, input, select, textarea") && !plays_anyway)
 }

@@ -46,6 +46,7 @@ fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
     let is_slow = ConnectionQuality::of(player) == Some(ConnectionQuality::Slow);
     html! {
         <li key={id.to_bits()} data-away={(!connected).then_some("")} data-ready={ready.then_some("")}
+            data-me={(id == snapshot.me).then_some("")}
             data-team={team.map(|team| (team as u8).to_string())} data-player-name={player.name.to_string()}>
             <div class="figure">
                 <PlainSeesaw {balance} rider={warming_up(player)} is_small=true />

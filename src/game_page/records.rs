@@ -36,7 +36,8 @@ impl Records {
         let best_paces = ghost.filter(|ghost| ghost.balanced() == best_before).map(|ghost| {
             view_model::paces(&(0..).map_while(|at| ghost.press(at)).collect::<Vec<_>>(), secs)
         });
-        let paces = view_model::paces(self.presses.last().map_or(&[], |round| &round.presses), secs);
+        let paces =
+            view_model::paces(self.presses.last().map_or(&[], |round| &round.presses), secs);
         self.progress = Progress { score: balanced, best_before, recent, paces, best_paces };
     }
 

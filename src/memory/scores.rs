@@ -28,7 +28,8 @@ const HEIR_KEY: &str = "seesaw.owner-of-old-scores";
 /// can change.
 pub(crate) fn assign_old_scores() {
     let has_old_best = |secs| Memory::Person.load(&format!("{BEST}.{secs}")).is_some();
-    if Memory::Person.load(HEIR_KEY).is_none() && Settings::ROUND_SECS.into_iter().any(has_old_best) {
+    if Memory::Person.load(HEIR_KEY).is_none() && Settings::ROUND_SECS.into_iter().any(has_old_best)
+    {
         Memory::Person.save(HEIR_KEY, &Scores::of(&person::suggestion().name).owner);
     }
 }
@@ -159,7 +160,9 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn the_scores_of_earlier_versions_stay_with_the_name_that_was_last_used() {
-        for (key, value) in [("best.20", "9"), ("best-round.20", "ghost"), ("recent-scores.20", "7 9")] {
+        for (key, value) in
+            [("best.20", "9"), ("best-round.20", "ghost"), ("recent-scores.20", "7 9")]
+        {
             Memory::Person.save(&format!("seesaw.{key}"), value);
         }
         for last_name in ["Ana", "Ben"] {

@@ -56,7 +56,12 @@ pub fn Knocking(props: &KnockingProps) -> Html {
         <Frame page={Page::Connecting}>
             <PlainSeesaw rider={Rider::at_rest(props.colour, Mood::Calm)} />
             <h1 class="code" tabindex="-1">{ props.code.grouped() }</h1>
-            <p class="waiting" role="status">{ status }</p>
+            <p class="waiting" role="status">
+                { status }
+                if props.is_heard {
+                    <br />{ words.round_may_run() }
+                }
+            </p>
             <button class="quiet" onclick={&props.on_cancel}>{ words.cancel() }</button>
         </Frame>
     }

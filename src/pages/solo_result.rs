@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::parts::how_to_go_on;
 use crate::components::{
-    Column, Frame, ScoreTable, Sheet, character, confetti_if, pace_beside_best, facts, keycaps,
+    Column, Frame, ScoreTable, Sheet, character, confetti_if, facts, keycaps, pace_beside_best,
     recent_scores, round_chart, use_words,
 };
 use crate::text::{self, Words};

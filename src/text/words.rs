@@ -120,6 +120,8 @@ catalogue::catalogue! {
         finding_host: "Looking for the host…",
         /// Said to somebody who has knocked.
         host_decides: "Waiting for the host to let you in…",
+        /// Below it.
+        round_may_run: "A round may be running. The host is asked as soon as it is over.",
         /// The button that lets one key, such as an accessibility switch, press the two sides in turn.
         one_key: "One key: Space or Enter hits both sides in turn",
         /// 0 is a name.

@@ -41,10 +41,15 @@ impl FinishedRound {
             challenge.clone().unwrap_or_default(),
         ];
         lines.extend(snapshot.players.iter().map(|player| {
-            let flags = [player.id == snapshot.me, winners(snapshot).contains(&player.id), player.is_mechanical];
+            let flags = [
+                player.id == snapshot.me,
+                winners(snapshot).contains(&player.id),
+                player.is_mechanical,
+            ];
             let [is_me, has_won, is_mechanical] = flags.map(u64::from);
             let (colour, rank) = (u8::from(player.colour).into(), player.rank.into());
-            let numbers = [is_me, has_won, is_mechanical, colour, rank, player.negative, player.positive];
+            let numbers =
+                [is_me, has_won, is_mechanical, colour, rank, player.negative, player.positive];
             format!("{}:{}", join(&numbers), player.name)
         }));
         lines.join("\n")
@@ -149,7 +154,8 @@ fn result(
 mod tests {
     use super::*;
 
-    const TEXT: &str = "5 4 3\n3 4\n2 2 3 1 2\n\nghost\n0 1 0 2 1 6 7:Bot Otter\n1 0 1 9 2 6 4:Ana: 1";
+    const TEXT: &str =
+        "5 4 3\n3 4\n2 2 3 1 2\n\nghost\n0 1 0 2 1 6 7:Bot Otter\n1 0 1 9 2 6 4:Ana: 1";
 
     #[test]
     fn a_result_is_read_as_it_was_written() {

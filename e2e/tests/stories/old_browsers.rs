@@ -35,3 +35,17 @@ fn an_older_browser_reads_which_versions_the_game_needs() -> Result<()> {
         Ok(())
     })
 }
+
+#[test]
+fn an_iphone_in_lockdown_mode_reads_the_cause_and_no_version() -> Result<()> {
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        ana.browser().ignore_console("WebAssembly is not defined");
+        ana.browser().add_preload_script("delete window.WebAssembly").await?;
+        ana.browser().open(testbed.server().address()).await?;
+        let script = "return document.querySelector('[role=status]').innerText";
+        let notice: String = ana.browser().script(script, vec![]).await?;
+        ensure!(notice.contains("Lockdown Mode") && !notice.contains("iOS 16"), "{notice}");
+        ana.check_fits_viewport("lockdown").await
+    })
+}

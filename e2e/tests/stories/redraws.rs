@@ -2,7 +2,9 @@
 
 use anyhow::{Result, ensure};
 use e2e::{
-    Arrow, ColorScheme, Device, Role, Viewport, pages::Score, round_length, start_match, story,
+    Arrow, ColorScheme, Device, Role, Viewport,
+    pages::Score,
+    round_length, start_match, story,
     wait::{Poll, until, until_page},
 };
 

@@ -46,7 +46,8 @@ impl Layout {
         let slots =
             (0..elements.length()).filter_map(|at| slot(elements.item(at)?.unchecked_into()));
         let slots: Vec<Slot> = slots.collect();
-        let text_colour = window.get_computed_style(canvas).ok()??.get_property_value("color").ok()?;
+        let text_colour =
+            window.get_computed_style(canvas).ok()??.get_property_value("color").ok()?;
         Some(Self { cover: Slot::cover(&slots, area_of(&page)), slots, pixel_ratio, text_colour })
     }
 
