@@ -3,6 +3,7 @@
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement};
 
+use super::palette::PROBES;
 use crate::browser;
 use crate::view_model::canvas::{Area, Drawable, Manner, Slot};
 
@@ -13,8 +14,8 @@ pub(super) struct Layout {
     /// The area of the canvas.
     pub(super) cover: Area,
     pub(super) pixel_ratio: f64,
-    /// The colour of the page's text. An extension may change it at any time, and no event says so.
-    pub(super) text_colour: String,
+    /// The values of the [`PROBES`]. A dark mode may change them at any time, and no event says so.
+    probes: [String; 2],
 }
 
 impl Layout {
@@ -46,15 +47,15 @@ impl Layout {
         let slots =
             (0..elements.length()).filter_map(|at| slot(elements.item(at)?.unchecked_into()));
         let slots: Vec<Slot> = slots.collect();
-        let text_colour =
-            window.get_computed_style(canvas).ok()??.get_property_value("color").ok()?;
-        Some(Self { cover: Slot::cover(&slots, area_of(&page)), slots, pixel_ratio, text_colour })
+        let style = window.get_computed_style(canvas).ok()??;
+        let probes = PROBES.map(|property| style.get_property_value(property).unwrap_or_default());
+        Some(Self { cover: Slot::cover(&slots, area_of(&page)), slots, pixel_ratio, probes })
     }
 
     /// Whether a painter that was made for the `other` layout can paint this one.
     pub(super) fn suits_painter_of(&self, other: &Self) -> bool {
-        (self.cover, self.pixel_ratio, &self.text_colour)
-            == (other.cover, other.pixel_ratio, &other.text_colour)
+        (self.cover, self.pixel_ratio, &self.probes)
+            == (other.cover, other.pixel_ratio, &other.probes)
     }
 
     /// Lays a canvas over the slots, with one of its pixels on each of the screen's. This clears it.

@@ -1,8 +1,8 @@
 //! The colours of a canvas, read from the style sheet.
 //!
-//! A browser or an extension may darken the page, and leaves the canvas as it is. There are two defences. If the page's
-//! text has visibly got another colour, the palette follows it. And since some browsers change colours only while they
-//! paint, where no script can see it, the figures that depend on the background get a halo.
+//! A browser or an extension may darken the page, and leaves the canvas as it is. There are two defences. Where a script
+//! can see that this has happened, the ink changes too. And since some browsers change colours only while they paint,
+//! the figures that depend on the background always get a halo.
 
 use std::collections::BTreeMap;
 
@@ -10,12 +10,16 @@ use web_sys::{CanvasRenderingContext2d, CssStyleDeclaration};
 
 use crate::view_model::canvas::{Paint, Rgb};
 
+/// The properties of the canvas whose computed values show a dark mode. An extension changes the colour of text.
+/// Chromium changes its system colour for the background of a light page, which the style sheet gives to the outline.
+pub(super) const PROBES: [&str; 2] = ["color", "outline-color"];
+
 /// The colours that have been read, each in the form in which a context returns it.
 pub(super) struct Palette {
     context: CanvasRenderingContext2d,
     style: CssStyleDeclaration,
     colours: BTreeMap<Paint, String>,
-    /// The colour of the page's text, if it is not the theme's ink.
+    /// The ink of a page that was recoloured.
     foreign_ink: Option<String>,
     halo: String,
 }
@@ -23,10 +27,13 @@ pub(super) struct Palette {
 impl Palette {
     /// The palette of the canvas that has this context and this computed style.
     pub(super) fn new(context: CanvasRenderingContext2d, style: CssStyleDeclaration) -> Self {
-        let [text, ink, paper] = ["color", &Paint::INK.token(), &Paint::PAPER.token()]
-            .map(|property| read(&context, &style, property));
-        let halo = Rgb::parse(&text).map(|text| text.halo(Rgb::parse(&paper)).to_string());
-        let (foreign_ink, halo) = ((text != ink).then_some(text), halo.unwrap_or(paper));
+        let read = |property: &str| read(&context, &style, property);
+        let [text, background] = PROBES.map(read);
+        let [ink, paper] = [Paint::INK, Paint::PAPER].map(|paint| read(&paint.token()));
+        let is_dark = |colour: &str| Rgb::parse(colour).is_some_and(Rgb::is_dark);
+        let used = if is_dark(&text) && is_dark(&background) { paper.clone() } else { text };
+        let halo = Rgb::parse(&used).map(|used| used.halo(Rgb::parse(&paper)).to_string());
+        let (foreign_ink, halo) = ((used != ink).then_some(used), halo.unwrap_or(paper));
         Self { context, style, colours: BTreeMap::new(), foreign_ink, halo }
     }
 

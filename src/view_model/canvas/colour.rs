@@ -27,9 +27,13 @@ impl Rgb {
     /// The colour of the halo around a figure of this colour: `paper` if the two differ enough, and otherwise black or
     /// white.
     pub(crate) fn halo(self, paper: Option<Self>) -> Self {
-        let is_dark = self.contrast(Self::WHITE) > self.contrast(Self::BLACK);
-        let opposite = if is_dark { Self::WHITE } else { Self::BLACK };
+        let opposite = if self.is_dark() { Self::WHITE } else { Self::BLACK };
         paper.filter(|&paper| self.contrast(paper) >= HALO_CONTRAST).unwrap_or(opposite)
+    }
+
+    /// Whether white stands out more from this colour than black does.
+    pub(crate) fn is_dark(self) -> bool {
+        self.contrast(Self::WHITE) > self.contrast(Self::BLACK)
     }
 
     /// The contrast ratio of WCAG 2.2, from 1 to 21.
