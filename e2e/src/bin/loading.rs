@@ -3,7 +3,7 @@
 
 use std::{iter, time::Duration};
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use e2e::{
     Build, Comparison, Device, Network, Player, SlowNetwork, named_story, percentile, print_table,
 };
@@ -25,14 +25,14 @@ const SLOW_4G: Network =
 const DEVICES: [(&str, Network, u8); 2] =
     [("this machine", FAST, 1), ("slow 4G, a quarter of the processor", SLOW_4G, 4)];
 
-/// Records when each page is shown, in milliseconds since the navigation, and starts a game as soon as the
-/// landing page can do that.
+/// Records when each page is shown, in milliseconds since the navigation, and starts or joins a game as soon as
+/// the first page can do that.
 const START_AT_ONCE: &str = "window.shownAt = {};
     new MutationObserver(() => {
         const { page } = document.documentElement.dataset;
         if (page in shownAt) return;
         shownAt[page] = performance.now();
-        if (page === 'landing') document.querySelector('form').requestSubmit();
+        if (page === 'landing' || page === 'join') document.querySelector('form').requestSubmit();
     }).observe(document, { subtree: true, attributeFilter: ['data-page'] });";
 
 /// How long an invited player takes to type its name.
@@ -45,7 +45,7 @@ const RECORD_JOINING: &str =
         if (document.querySelector('[data-player-name=Ben]')) window.joinedAt ??= Date.now();
     }).observe(document, { subtree: true, childList: true });";
 
-/// The time until the landing page is painted, until it works and until the lobby is shown, in milliseconds, and
+/// The time until the first page is painted, until it works and until the lobby is shown, in milliseconds, and
 /// the kilobytes that were loaded.
 type Visit = [f64; 4];
 
@@ -61,6 +61,9 @@ fn main() -> Result<()> {
                 let runs: Vec<Visit> = twice.iter().map(|run| run[at]).collect();
                 visits.push(medians(build, &format!("{visit}, {device}"), &runs));
             }
+            let invited = iter::repeat_with(|| visit_invited(build, network, slowdown)).take(runs);
+            let name = format!("first visit by an invitation, {device}");
+            visits.push(medians(build, &name, &invited.collect::<Result<Vec<_>>>()?));
             for &option in comparison.choose(&[None, Some("--no-relay")][..], &[None]) {
                 let name = option.map_or(device.into(), |option| format!("{device}, `{option}`"));
                 let times = iter::repeat_with(|| join(build, network, slowdown, option)).take(runs);
@@ -97,7 +100,7 @@ fn join(build: &Build, network: Network, slowdown: u8, option: Option<&str>) -> 
             player.browser().add_preload_script(RECORD_JOINING).await?;
         }
         ana.browser().add_preload_script(START_AT_ONCE).await?;
-        visit(ana, &network).await?;
+        visit(ana, &network, "").await?;
         ben.browser().slow_processor_down(slowdown).await?;
         ben.browser().open(&ana.browser().address().await?).await?;
         ben.join_page().await?;
@@ -119,21 +122,35 @@ fn visit_twice(build: &Build, network: Network, slowdown: u8) -> Result<[Visit; 
         let ana = testbed.player("Ana", Device::Desktop).await?;
         ana.browser().add_preload_script(START_AT_ONCE).await?;
         ana.browser().slow_processor_down(slowdown).await?;
-        let first = visit(&ana, &network).await?;
+        let first = visit(&ana, &network, "").await?;
         let cached = "return navigator.serviceWorker.ready.then(() => null)";
         ana.browser().script::<()>(cached, vec![]).await?;
         ana.browser().open("about:blank").await?;
-        Ok([first, visit(&ana, &network).await?])
+        Ok([first, visit(&ana, &network, "").await?])
     })
 }
 
-async fn visit(ana: &Player, network: &SlowNetwork) -> Result<Visit> {
+/// Opens an invitation with a new browser, and joins at once. Only the guest has the slow network.
+fn visit_invited(build: &Build, network: Network, slowdown: u8) -> Result<Visit> {
+    named_story("loading", async |testbed| {
+        let server = build.serve(testbed, &[]).await?;
+        let network = SlowNetwork::start(&server, network).await?;
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        let link = ana.start_game().await?;
+        let fragment = &link[link.find('#').context("the link names no game")?..];
+        ben.browser().add_preload_script(START_AT_ONCE).await?;
+        ben.browser().slow_processor_down(slowdown).await?;
+        visit(ben, &network, fragment).await
+    })
+}
+
+async fn visit(ana: &Player, network: &SlowNetwork, fragment: &str) -> Result<Visit> {
     let before = network.loaded();
-    ana.browser().open(&network.home()).await?;
+    ana.browser().open(&(network.home() + fragment)).await?;
     ana.lobby().await?;
     let loaded = network.loaded() - before;
     let times = "const [paint] = performance.getEntriesByName('first-contentful-paint');
-        return [paint.startTime, shownAt.landing, shownAt.lobby]";
+        return [paint.startTime, shownAt.landing ?? shownAt.join, shownAt.lobby]";
     let [painted, landing, lobby] = ana.browser().script(times, vec![]).await?;
     Ok([painted, landing, lobby, loaded as f64 / 1_000.0])
 }
