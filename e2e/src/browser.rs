@@ -140,6 +140,12 @@ impl Browser {
         Ok(self.driver.current_url().await?.into())
     }
 
+    /// Presses the browser's Back button. A script must not leave its document instead, because ChromeDriver runs a script
+    /// a second time if the document is gone before the script's result has arrived.
+    pub async fn back(&self) -> Result<()> {
+        Ok(self.driver.back().await?)
+    }
+
     /// Reloads the page.
     pub async fn reload(&self) -> Result<()> {
         Ok(self.driver.refresh().await?)
@@ -228,6 +234,13 @@ impl Browser {
             ColorScheme::Dark => "dark",
         };
         self.emulate_media("prefers-color-scheme", value).await
+    }
+
+    /// Turns on the dark mode in which Chromium changes the colours of every page.
+    pub async fn darken_pages(&self) -> Result<()> {
+        let enabled = json!({ "enabled": true });
+        self.cdp()?.send_raw("Emulation.setAutoDarkModeOverride", enabled).await?;
+        Ok(())
     }
 
     /// Sets a feature that style sheets ask for, such as `forced-colors`, and resets all others.

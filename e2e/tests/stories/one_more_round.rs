@@ -104,7 +104,7 @@ fn back_leaves_a_practice_and_then_the_site_and_starts_no_round() -> Result<()> 
         ana.lobby().await?;
         go(-1).await?;
         browser.find(Role::Button, "Back to your game").await?;
-        go(-1).await?;
+        browser.back().await?;
         until_page(&ana, "location.pathname.endsWith('404.html')").await
     })
 }
