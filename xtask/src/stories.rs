@@ -49,7 +49,7 @@ const THREADS: &str = "--test-threads 512";
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
 /// What some stories need besides Chromium: its name, parts of those stories' names, and how it is provided.
-const NEEDS: [(&str, &[&str], Provide); 8] = [
+const NEEDS: [(&str, &[&str], Provide); 9] = [
     ("Firefox", &["firefox"], |step, workspace, stories| {
         Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(stories))
     }),
@@ -64,6 +64,10 @@ const NEEDS: [(&str, &[&str], Provide); 8] = [
     ("PeerJS", &["peerjs::", "static_hosting::"], |step, workspace, stories| {
         stories.env("PEER_SERVER", tools::obtain_peer_server(step, workspace)?);
         stories.env("PEERJS", tools::obtain_peerjs(step, workspace)?);
+        Ok(())
+    }),
+    ("Dark Reader", &["with_dark_reader"], |step, workspace, stories| {
+        stories.env("DARK_READER", tools::obtain_dark_reader(step, workspace)?);
         Ok(())
     }),
     ("React, Vue and Turbo", &["counter_sites::"], |step, workspace, stories| {

@@ -126,6 +126,9 @@ pub(crate) const ESLINT: Tool = Tool {
 /// A script that checks the accessibility of the page that it is loaded into.
 const AXE_CORE: Tool = Tool { name: "axe-core", source: Source::Npm(&[]), programs: &[] };
 
+/// The extension that darkens pages, as a script to be loaded into a page.
+const DARK_READER: Tool = Tool { name: "darkreader", source: Source::Npm(&[]), programs: &[] };
+
 /// The official signalling server, which our app must work with.
 const PEER_SERVER: Tool = Tool { name: "peer", source: Source::Npm(&[]), programs: &["peerjs"] };
 
@@ -380,6 +383,15 @@ pub(crate) fn obtain_axe_core(step: &Step, workspace: &Workspace) -> Result<Path
     Ok(programs.with_file_name("axe-core").join("axe.min.js"))
 }
 
+/// Finds or installs Dark Reader, and returns the path of its script.
+///
+/// # Errors
+/// It can't be installed.
+pub(crate) fn obtain_dark_reader(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+    let programs = DARK_READER.obtain(step, workspace)?.folder;
+    Ok(programs.with_file_name("darkreader").join("darkreader.js"))
+}
+
 /// Finds or installs the official client, and returns the path of its script.
 ///
 /// # Errors
@@ -492,6 +504,7 @@ mod tests {
             &STYLELINT,
             &ESLINT,
             &AXE_CORE,
+            &DARK_READER,
             &PEER_SERVER,
             &PEERJS,
             &FRAMEWORKS,

@@ -17,6 +17,7 @@ fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
         ana.browser().click(Role::Button, "Menu").await?;
         ben.open_landing_page().await?.enter_code("Ben", &as_heard).await?;
         ben.wait_for_text("Waiting for the host to let you in").await?;
+        ben.wait_for_text("A round may be running").await?;
         ben.inspect("3-knocking").await?;
         ana.wait_for_text("Ben wants to join").await?;
         ana.inspect("3-knock").await?;

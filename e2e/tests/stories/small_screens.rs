@@ -87,3 +87,22 @@ fn a_round_has_its_paddles_and_its_clock_with_text_of_twice_the_size() -> Result
         Ok(())
     })
 }
+
+#[test]
+fn the_last_to_join_a_lobby_of_thirty_sees_the_own_character() -> Result<()> {
+    /// Copies of the first player stand in for 28 more browsers. Returns whether the list hides some, and shows Ben.
+    const FILL: &str = "const list = document.querySelector('.crowd');
+        for (let copies = 0; copies < 28; copies++) list.prepend(list.firstElementChild.cloneNode(true));
+        list.dataset.size = 3;
+        list.scrollTop = 0;
+        const [all, own] = [list, list.querySelector('[data-player-name=Ben]')].map(it => it.getBoundingClientRect());
+        return [list.scrollHeight > list.clientHeight, own.top >= all.top && own.bottom <= all.bottom]";
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let ben = testbed.player("Ben", Device::Phone).await?;
+        ben.join_game(&ana.start_game().await?).await?.wait_for_players(&["Ana", "Ben"]).await?;
+        let seen: [bool; 2] = ben.browser().script(FILL, vec![]).await?;
+        ensure!(seen == [true; 2], "the list scrolls, and shows Ben: {seen:?}");
+        Ok(())
+    })
+}
