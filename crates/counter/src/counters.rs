@@ -429,7 +429,7 @@ impl Counters {
 
     /// Refuses unless there is room for `more` counters. Retired ones still take memory, so they count
     /// towards [`ALL_COUNTERS`].
-    fn check_room(&self, more: usize) -> Result<(), Refusal> {
+    pub(crate) fn check_room(&self, more: usize) -> Result<(), Refusal> {
         for (held, most) in [(self.len(), self.most), (self.all.len(), ALL_COUNTERS)] {
             if more > most.saturating_sub(held) {
                 return Err(Refusal::TooManyCounters { most });

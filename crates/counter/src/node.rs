@@ -174,6 +174,15 @@ impl Node {
         self.counters.check_room_for(corrections)
     }
 
+    /// Checks whether `total` counters could exist together, if the present ones are among them. With this, a caller
+    /// can give up on a long list of corrections before it has all of them.
+    ///
+    /// # Errors
+    /// [`Node::correct`] would refuse any corrections that need this many counters.
+    pub fn check_total(&self, total: usize) -> Result<(), Refusal> {
+        self.counters.check_room(total.saturating_sub(self.counters.len()))
+    }
+
     /// The next output, if any. Call this until it returns `None`, after each input or after a batch of inputs. The
     /// inputs of a batch share one commit.
     pub fn poll_output(&mut self) -> Option<Output> {

@@ -9,5 +9,6 @@ pub(crate) mod origins;
 pub(crate) mod port;
 pub(crate) mod public_url;
 pub(crate) mod query;
+pub(crate) mod streamed;
 pub(crate) mod upgrade;
 pub(crate) mod websocket;

@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ::counter::{Correction, CounterName, Refusal};
+use ::counter::{Correction, CounterName, Refusal, Value};
 use axum::Router;
-use axum::body::{Body, to_bytes};
+use axum::body::{Body, HttpBody};
 use axum::extract::{Path, RawQuery, Request, State};
+use axum::http::header;
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{post, put};
+use futures_util::StreamExt;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
@@ -21,6 +23,7 @@ use super::table;
 use super::value::value_json;
 use crate::http::json::JSON;
 use crate::http::query::parameter;
+use crate::http::streamed::{self, Length};
 
 /// How long the owner may take to send a body. The longest table needs 2 Mbit/s.
 const BODY_TIMEOUT: Duration = Duration::from_mins(2);
@@ -79,18 +82,23 @@ async fn import(
 ) -> Result<Response, Problem> {
     let bytes = read_body(body).await?;
     let options = table::Options::read(&query.unwrap_or_default())?;
-    let (names, is_dry_run) = (counting.clone(), options.is_dry_run);
+    let (server, is_dry_run) = (counting.clone(), options.is_dry_run);
     let read = spawn_blocking(move || {
-        let report = table::read(&bytes, &options, &|name| names.name(name));
-        report.map(|report| (report.corrections(), report.json(is_dry_run)))
+        let room = |counters| server.counter.node().check_total(counters).map_err(Problem::Refused);
+        let report = table::read(bytes, &options, &|name| server.name(name), &room)?;
+        let mut length = Length::default();
+        report.write_json(is_dry_run, &mut length).expect("counting bytes does not fail");
+        let corrections = report.corrections(|name| server.counter.value(name) != Value::default());
+        Ok::<_, Problem>((report, corrections, length))
     });
-    let (corrections, answer) = read.await.map_err(|_| Problem::Stopping)??;
+    let (report, corrections, Length(length)) = read.await.map_err(|_| Problem::Stopping)??;
     if is_dry_run {
         counting.counter.node().check_corrections(&corrections).map_err(Problem::Refused)?;
     } else {
         counting.correct(corrections).await?;
     }
-    Ok((JSON, answer).into_response())
+    let answer = streamed::body(move |out| report.write_json(is_dry_run, out));
+    Ok((JSON, [(header::CONTENT_LENGTH, length)], answer).into_response())
 }
 
 /// The name in the path, or else in the query. There is no default, so a forgotten name changes nothing.
@@ -112,7 +120,17 @@ async fn correct_one(
     }
 }
 
+/// Reads the body into one buffer. Collecting its pieces first, as `to_bytes` does, would take twice the memory.
 async fn read_body(body: Body) -> Result<Vec<u8>, Problem> {
-    let body = timeout(BODY_TIMEOUT, to_bytes(body, TABLE_BYTES)).await;
-    body.map_err(|_| Problem::Slow)?.map(Vec::from).map_err(|_| Problem::TooLong(TABLE_BYTES))
+    let announced = usize::try_from(body.size_hint().lower()).unwrap_or(usize::MAX);
+    let mut bytes = Vec::with_capacity(announced.min(TABLE_BYTES));
+    let mut pieces = body.into_data_stream();
+    let read = async {
+        while let Some(piece) = pieces.next().await {
+            let piece = piece.ok().filter(|piece| bytes.len() + piece.len() <= TABLE_BYTES);
+            bytes.extend_from_slice(&piece.ok_or(Problem::TooLong(TABLE_BYTES))?);
+        }
+        Ok(bytes)
+    };
+    timeout(BODY_TIMEOUT, read).await.map_err(|_| Problem::Slow)?
 }

@@ -78,7 +78,7 @@ pub(crate) enum Problem {
     #[error("`dry_run` is neither `true` nor `false`")]
     DryRun,
     #[error("line {line}: {cause}")]
-    Row { line: u64, cause: String },
+    Row { line: u32, cause: String },
     #[error("the server stops")]
     Stopping,
     #[error(transparent)]

@@ -3,12 +3,15 @@
 mod columns;
 mod count;
 mod layout;
+mod lines;
 mod options;
 mod page;
+mod remarks;
 mod report;
 mod rows;
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher, RandomState};
 
 use ::counter::CounterName;
 
@@ -16,28 +19,39 @@ use self::columns::Columns;
 use self::layout::{Kind, Layout};
 pub(super) use self::options::Options;
 use self::page::{Keep, Page, shortened};
+use self::remarks::Wording;
 use self::report::Report;
-use self::rows::{Row, delimiter, rows};
+use self::rows::{Row, delimiter, rows, too_wide_line};
+use super::limits::LINE_DELIMITERS;
 use super::problem::Problem;
 use crate::system::text_file;
 
 /// Parses a counter's name, and fails if the server does not allow it.
 type Allowed<'a> = &'a dyn Fn(&str) -> Result<CounterName, Problem>;
 
-/// Reads a file. A row that is in doubt refuses all of it.
+/// Fails if the server has no room for this many counters.
+type Room<'a> = &'a dyn Fn(usize) -> Result<(), Problem>;
+
+/// Reads a file. A row that is in doubt refuses all of it, and so does the first counter for which there is no room.
 pub(super) fn read(
-    bytes: &[u8],
+    bytes: Vec<u8>,
     options: &Options,
     allowed: Allowed<'_>,
+    room: Room<'_>,
 ) -> Result<Report, Problem> {
     let Options { choice, keep, .. } = options;
-    let text = text_file::decode(bytes).ok_or(Problem::Encoding)?;
-    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let mut text = text_file::decode(&bytes).ok_or(Problem::Encoding)?;
+    drop(bytes);
+    text = text.replace("\r\n", "\n").replace('\r', "\n");
+    if let Some(line) = too_wide_line(&text) {
+        let cause = format!("the row has more than {LINE_DELIMITERS} cells");
+        return Err(Problem::Row { line, cause });
+    }
     let delimiter = delimiter(&text);
     let is_name =
         |cell: &str| Page::read(cell, keep).is_some() || allowed(&shortened(cell)).is_ok();
     let mut layout = Layout::new(choice, &is_name, rows(&text, delimiter));
-    let mut import = Import { keep, allowed, seen: HashMap::new(), report: Report::default() };
+    let mut import = Import { keep, allowed, seen: SeenRows::default(), report: Report::default() };
     for row in rows(&text, delimiter) {
         let line = row.line;
         let at_line = |cause| Problem::Row { line, cause };
@@ -45,21 +59,40 @@ pub(super) fn read(
             Kind::Skipped(reason) => import.report.skip(line, reason),
             Kind::First(columns) => {
                 import.report.begin_table(line, layout.headings(), columns);
+                if let Some(others) = choice.passed_over(layout.headings(), &row, columns) {
+                    import.report.note(line, Wording::PassedOver.about(others));
+                }
                 import.add(row, columns).map_err(at_line)?;
             }
             Kind::Further(columns) => import.add(row, columns).map_err(at_line)?,
         }
+        room(import.report.needed_counters())?;
     }
-    if import.report.is_empty() { Err(Problem::NoRows) } else { Ok(import.report) }
+    import.report.finish().ok_or(Problem::NoRows)
 }
 
 /// Collects the rows that count.
 struct Import<'a> {
     keep: &'a Keep,
     allowed: Allowed<'a>,
-    /// The line of each row, by its cells without the count.
-    seen: HashMap<String, u64>,
+    seen: SeenRows,
     report: Report,
+}
+
+/// The line of each row so far, by a hash of its cells without the count. The cells themselves would take several times
+/// the memory. Even in the longest table, two rows get the same hash in less than one import of a million. That import
+/// is refused, and a repetition succeeds, because it hashes with another key.
+#[derive(Default)]
+struct SeenRows {
+    lines: BTreeMap<u64, u32>,
+    key: RandomState,
+}
+
+impl SeenRows {
+    /// Adds a row. If an earlier row has the same cells, returns the line of that row.
+    fn insert(&mut self, row: &Row<'_>) -> Option<u32> {
+        self.lines.insert(self.key.hash_one(&row.cells), row.line)
+    }
 }
 
 impl Import<'_> {
@@ -81,30 +114,24 @@ impl Import<'_> {
         if count::may_be_rounded(count) {
             self.report.note(line, "the count has an exponent, and may have been rounded".into());
         }
-        for part in page.iter().flat_map(|page| &page.left_out) {
-            let escaped: String = form_urlencoded::byte_serialize(part.as_bytes()).collect();
-            self.report.note(
-                line,
-                format!(
-                    "`{part}` in the address is ignored; `?keep={escaped}` keeps such pages apart"
-                ),
-            );
+        for part in page.iter().flat_map(Page::left_out) {
+            self.report.note(line, Wording::IgnoredPart.about(part));
         }
         // Rows of one page differ in a date or a spelling. Without that, the second may be a copy or a correction.
         let cell = cell.to_owned();
         row.cells.remove(columns.count);
-        if let Some(earlier) = self.seen.insert(row.cells.join("\0"), line) {
+        if let Some(earlier) = self.seen.insert(&row) {
             return Err(format!(
                 "`{cell}` is in line {earlier} too; if both count, add a column that tells them apart, such as a date"
             ));
         }
-        self.report.add(line, name, correction)
+        self.report.add(line, &name, correction)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::Value;
+    use serde_json::{Value, json};
 
     use super::*;
 
@@ -113,12 +140,19 @@ mod tests {
             let name = CounterName::from_text(text).ok();
             name.filter(|it| it.as_str().starts_with("page-")).ok_or_else(|| Problem::unknown(text))
         };
-        let report = Options::read(query).and_then(|it| super::read(bytes, &it, &allowed));
+        let report = Options::read(query)
+            .and_then(|it| super::read(bytes.to_vec(), &it, &allowed, &|_| Ok(())));
         report.map_err(|problem| problem.to_string())
     }
 
     fn values(report: &Report) -> String {
-        report.corrections().iter().map(|(name, it)| format!("{name} {it:?}; ")).collect()
+        report.corrections(|_| true).iter().map(|(name, it)| format!("{name} {it:?}; ")).collect()
+    }
+
+    fn answer(report: &Report) -> Value {
+        let mut json = Vec::new();
+        report.write_json(false, &mut json).expect("a vector takes everything");
+        serde_json::from_slice(&json).expect("the answer is JSON")
     }
 
     fn read(bytes: &[u8]) -> Result<String, String> {
@@ -176,11 +210,12 @@ mod tests {
                 "Views,Page\n1200,/a\n# 3,/c\n7,/b\n1207,grand total\n\n% of views,Source\n3,bing",
             ),
             ("count_column=%23+of+views", "# of views,Page,Users\n1200,/a,1\n7,/b,2"),
+            ("", "Page,Views\n/a,1200\n\nname,value\npage-/b,7"),
             ("name_column=2&count_column=3", "2,/a,1200\n3,/b,7"),
         ] {
             let report = report(query, table.as_bytes()).expect(table);
             assert_eq!(values(&report), "page-/a Set(1200); page-/b Set(7); ", "{table}");
-            let answer: Value = serde_json::from_str(&report.json(false)).unwrap();
+            let answer = answer(&report);
             let groups =
                 ["counters", "skipped"].iter().flat_map(|it| answer[it].as_array().unwrap());
             let lines = groups.flat_map(|group| group["lines"].as_array().unwrap());
@@ -189,6 +224,57 @@ mod tests {
             let filled = (1..).zip(table.lines()).filter(|(_, text)| !text.is_empty());
             assert_eq!(lines, filled.map(|(line, _)| line).collect::<Vec<_>>(), "{table}");
         }
+    }
+
+    #[test]
+    fn of_several_columns_with_counts_the_likeliest_is_taken_and_the_others_are_noted() {
+        for (table, passed_over) in [
+            ("name,value,hits\n/a,10,99", "`hits` (3)"),
+            ("Views,Counter,Value\n99,/a,10", "`Views` (1)"),
+            ("name,value,count\n/a,99,10", "`value` (2)"),
+            ("name,visits,value\n/a,99,10", "`visits` (2)"),
+            ("Page,Count,Views\n/a,10,99", "`Views` (3)"),
+            ("Page,Hits,Views,Count\n/a,98,99,10", "`Hits` (2), `Views` (3)"),
+            ("Page,Views,Value\n/a,10,99", "`Value` (3)"),
+            ("Name,URL,Value,Views\nTea,/a,99,10", "`Value` (3)"),
+            ("Page,Hits,Pageviews\n/a,99,10", "`Hits` (2)"),
+            ("Page,Views,Views\n/a,10,99", "`Views` (3)"),
+            ("Page,Visitors,Visits\n/a,99,10", "`Visitors` (2)"),
+            ("Page,Value,Visitors\n/a,99,10", "`Value` (2)"),
+            ("Page,Total views,Visitors\n/a,10,99", "`Visitors` (3)"),
+            ("url,visits,page_view_count\n/a,99,10", "`visits` (2)"),
+            ("url,nb_visits,visitors,nb_hits\n/a,98,99,10", "`visitors` (3)"),
+            ("Page,Visitors,No. of page views (all time)\n/a,99,10", "`Visitors` (2)"),
+            ("Page,Views per user,Visitors\n/a,99,10", "`Views per user` (2)"),
+            ("Page,Aufrufe,Visitors\n/a,99,10", "`Aufrufe` (2)"),
+        ] {
+            let report = report("", table.as_bytes()).expect(table);
+            assert_eq!(values(&report), "page-/a Set(10); ", "{table}");
+            let note = answer(&report)["notes"][0]["reason"].to_string();
+            assert!(note.contains(&format!("not taken from {passed_over};")), "{table}: {note}");
+        }
+        for (query, table) in [
+            ("", "Page,Views,Seconds\n/a,10,99"),
+            ("", "Page,Visitors,Title\n/a,10,Tea"),
+            ("", "Page,Total views,Users\n/a,10,99"),
+            ("count_column=hits", "name,value,hits\n/a,99,10"),
+        ] {
+            let report = report(query, table.as_bytes()).expect(table);
+            assert_eq!(values(&report), "page-/a Set(10); ", "{table}");
+            assert_eq!(answer(&report)["notes"], json!([]), "{table}");
+        }
+    }
+
+    #[test]
+    fn reading_ends_at_the_first_counter_without_room() {
+        let allowed = |text: &str| CounterName::from_text(text).map_err(|_| Problem::NoRows);
+        let room = |counters| if counters > 2 { Err(Problem::Stopping) } else { Ok(()) };
+        let read = |table: &str| super::read(table.into(), &Options::default(), &allowed, &room);
+        assert!(matches!(read("/a,1\n/b,1\n/c,1\n/d,wrong"), Err(Problem::Stopping)));
+        let report = read("/a,1\n/a/,2\n/b,1\n/b/,-1\n/c,0\n/d,retire\n/e,retire\n/f,1").unwrap();
+        let changed = report.corrections(|name| name.as_str() == "page-/d");
+        let changed: Vec<_> = changed.keys().map(CounterName::as_str).collect();
+        assert_eq!(changed, ["page-/a", "page-/d", "page-/f"]);
     }
 
     #[test]
@@ -203,7 +289,7 @@ mod tests {
             (b"/a,1\n/b,1,234", "line 2: the row has more cells"),
             (b"Title,URL,Views\nA,/a,1\nTea, Green,/b,2", "line 3: the row has more cells"),
             (b"/a,1,2", "`1` (2), `2` (3); choose with `?count_column=`"),
-            (b"Page,Count,Views\n/a,1,2", "`Count` (2), `Views` (3); choose"),
+            (b"Page,Views 2023,Views 2024\n/a,1,2", "`Views 2023` (2), `Views 2024` (3); choose"),
             (b"Page,Clicks,Value\n/a,1,0.00", "`Clicks` (2), `Value` (3); choose"),
             (b"Seite,Nutzer,Aufrufe\n/a,1,2", "`Nutzer` (2), `Aufrufe` (3); choose"),
             (
@@ -220,6 +306,10 @@ mod tests {
         ] {
             assert!(read(table).is_err_and(|it| it.contains(cause)), "{cause}: {:?}", read(table));
         }
+        let too_wide = format!("/a,1\n/b,2{}", ";".repeat(LINE_DELIMITERS + 1));
+        assert!(
+            read(too_wide.as_bytes()).is_err_and(|it| it.contains("line 2: the row has more than"))
+        );
         for (query, cause) in [
             ("count_column=Hits", "not found among `Page` (1), `Views` (2)"),
             ("count_column=1", "not found"),

@@ -1,14 +1,15 @@
 //! Tests of public tallies, of what the owner may do, and of names that are free text.
 
 use std::net::SocketAddr;
+use std::process::Stdio;
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use tokio::process::Child;
+use tokio::process::{Child, Command};
 
 use crate::counter::json;
 use crate::counter_api::Api;
-use crate::program::start_with;
+use crate::program::{start_with, started};
 use crate::support::{Response, try_request};
 
 const OWNER: &[(&str, &str)] = &[("Authorization", "Bearer 0123456789abcdef")];
@@ -167,4 +168,36 @@ async fn a_dry_run_accounts_for_each_row_as_the_import_does_and_changes_nothing(
         blog.list().await,
         json!({ "page-/": "1", "page-/?p=7": "20", "page-/?p=8": "300" })
     );
+}
+
+/// The server has room for few counters, so that a debug build reaches its limit within seconds.
+#[tokio::test]
+async fn a_table_of_too_many_counters_is_refused_within_a_cap_on_memory() {
+    if Command::new("prlimit").arg("--version").output().await.is_err() {
+        return left_out::because("there is no prlimit");
+    }
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let mut command = Command::new("prlimit");
+    command.args(["--data=150000000", env!("CARGO_BIN_EXE_seesaw-server"), "--port=0"]);
+    command.args(["--public-tallies=page-*", "--counter-secret=0123456789abcdef"]);
+    command.arg("--max-counters=1000").arg("--store").arg(folder.path().join("counter"));
+    // Each thread's stack counts towards the cap.
+    command.env("TOKIO_WORKER_THREADS", "2").kill_on_drop(true);
+    command.stdout(Stdio::piped()).stderr(Stdio::null());
+    let (_server, address) = started(command).await;
+    let import = async |target, table: &str| {
+        try_request(address, "POST", target, OWNER, table).await.expect("the server responds")
+    };
+    let rows: String = (0..1_800_000).map(|page| format!("/post/{page},12\n")).collect();
+    let too_many = format!("page,views\n{rows}");
+    for target in ["/counters?dry_run", "/counters"] {
+        assert_eq!(import(target, &too_many).await.status, 409, "{target}");
+    }
+    // Each parameter gets a note of its own, so the answer is far longer than the table.
+    let row =
+        |row| format!("/?{},1\n", (0..100).map(|at| format!("{row}-{at}&")).collect::<String>());
+    let answer = import("/counters", &(0..500).map(row).collect::<String>()).await;
+    assert_eq!(answer.status, 200);
+    assert_eq!(answer.text().matches("in the address is ignored").count(), 50_000);
+    assert!(answer.text().contains(r#""name":"page-/","value":"500""#));
 }

@@ -17,11 +17,16 @@ const NAMES: [&str; 10] = [
     "page",
 ];
 
-/// The headings of what `<seesaw-counter>` counts.
+/// The headings of what `<seesaw-counter>` counts. Earlier ones take priority.
 const COUNTS: [&str; 5] = ["count", "views", "pageviews", "screenpageviews", "hits"];
 
-/// The headings that stand in where a table has none of [`COUNTS`].
-const OTHER_COUNTS: [&str; 3] = ["value", "visits", "visitors"];
+/// The headings that stand in where a table has no views. Earlier ones take priority.
+const OTHER_COUNTS: [&str; 3] = ["visits", "visitors", "value"];
+
+/// The words that may stand around `view` or `hit` in a heading without changing what is counted, as in `Total views`
+/// or `view_count`. A plural's `s` is one of them.
+const FILLERS: [&str; 12] =
+    ["total", "all", "time", "number", "num", "no", "nb", "sum", "of", "page", "count", "s"];
 
 /// The columns that the owner has named, each by its heading or by its number from 1.
 #[derive(Debug, Default)]
@@ -54,6 +59,29 @@ impl Choice {
     /// Whether a row has a heading that surely stands above counts.
     pub(super) fn has_count(&self, row: &Row<'_>) -> bool {
         has_heading(row, self.count.as_deref(), &COUNTS)
+            || (self.count.is_none() && !own_names(row).is_empty() && !values(row).is_empty())
+    }
+
+    /// Lists the other columns that could have had the counts, if there are any and the owner has not chosen.
+    pub(super) fn passed_over(
+        &self,
+        headings: &Row<'_>,
+        first: &Row<'_>,
+        columns: Columns,
+    ) -> Option<String> {
+        let is_stand_in = headed(headings, &OTHER_COUNTS).contains(&columns.count);
+        let mut rivals = [
+            headed(headings, &COUNTS),
+            headings.find(means_views),
+            headed(headings, &OTHER_COUNTS),
+            // The views may be under a heading that is not known here, for example in another language.
+            if is_stand_in { first.find(is_count) } else { Vec::new() },
+        ]
+        .concat();
+        rivals.retain(|at| ![columns.name, columns.count].contains(at));
+        rivals.sort_unstable();
+        rivals.dedup();
+        (self.count.is_none() && !rivals.is_empty()).then(|| listed(headings, &rivals))
     }
 
     /// The columns of the table with these headings, which may be empty, and this first row. The error lists the
@@ -67,18 +95,16 @@ impl Choice {
         let titles = if headings.cells.is_empty() { first } else { headings };
         let width = titles.cells.len();
         let one = |role: &str, found: Vec<usize>| {
-            let (cause, listed) = match found[..] {
+            let (cause, candidates) = match found[..] {
                 [column] => return Ok(column),
                 [] => {
                     (format!("the column of the {role}s is not found among"), titles.find(|_| true))
                 }
                 _ => (format!("several columns could have the {role}s:"), found),
             };
-            let listed: Vec<_> =
-                listed.iter().map(|at| format!("`{}` ({})", titles.cell(*at), at + 1)).collect();
             Err(format!(
                 "{cause} {}; choose with `?{role}_column=` and a heading or a number",
-                listed.join(", ")
+                listed(titles, &candidates)
             ))
         };
         let chosen = |it: &Option<String>| it.as_deref().map(|it| chosen(headings, it, width));
@@ -92,7 +118,7 @@ impl Choice {
 
 /// The columns that could have the names.
 fn names(headings: &Row<'_>, first: &Row<'_>, is_name: impl Fn(&str) -> bool) -> Vec<usize> {
-    let known: Vec<_> = NAMES.iter().flat_map(|it| headed(headings, &[it])).collect();
+    let known = by_priority(headings, &NAMES);
     if let Some(column) = known.iter().find(|at| is_name(first.cell(**at))).or(known.first()) {
         return vec![*column];
     }
@@ -105,20 +131,57 @@ fn names(headings: &Row<'_>, first: &Row<'_>, is_name: impl Fn(&str) -> bool) ->
 
 /// The columns that could have the counts.
 fn counts(headings: &Row<'_>, first: &Row<'_>, name: usize) -> Vec<usize> {
-    let (sure, others) = (headed(headings, &COUNTS), headed(headings, &OTHER_COUNTS));
-    let numbers = first.find(is_count);
     // A counter's value is its count, but a page's value may be money.
-    let is_vague = others == headed(headings, &["value"])
-        && !headed(headings, &["name", "counter"]).contains(&name);
-    if !sure.is_empty() {
-        sure
+    let own_values = if own_names(headings).contains(&name) { values(headings) } else { vec![] };
+    let sure = [headed(headings, &["count"]), own_values, by_priority(headings, &COUNTS)].concat();
+    let (views, numbers) = (headings.find(means_views), first.find(is_count));
+    let mut others = by_priority(headings, &OTHER_COUNTS);
+    if let Some(column) = sure.first() {
+        vec![*column]
+    } else if views.len() == 1 {
+        views
     } else if headings.filled() <= 2 && first.filled() == 2 {
         first.find(|_| true)
-    } else if numbers.len() > 1 && (others.is_empty() || is_vague) {
+    } else if numbers.len() > 1 && others == values(headings) {
         numbers
     } else {
+        others.truncate(1);
         others
     }
+}
+
+/// The columns with the headings that the counter's own lists have for a name.
+fn own_names(headings: &Row<'_>) -> Vec<usize> {
+    headed(headings, &["name", "counter"])
+}
+
+fn values(headings: &Row<'_>) -> Vec<usize> {
+    headed(headings, &["value"])
+}
+
+/// Whether a heading is `view` or `hit` with nothing but [`FILLERS`] around it.
+fn means_views(heading: &str) -> bool {
+    let is_filling = |mut rest: &str| {
+        while let Some(shorter) = FILLERS.iter().find_map(|filler| rest.strip_prefix(filler)) {
+            rest = shorter;
+        }
+        rest.is_empty()
+    };
+    let key: String = key(heading).collect();
+    let around = ["view", "hit"].iter().find_map(|word| key.split_once(word));
+    // A bare `View` heads links rather than numbers.
+    around.is_some_and(|it| it != ("", "") && is_filling(it.0) && is_filling(it.1))
+}
+
+/// Names columns for the owner, each by its heading and its number.
+fn listed(titles: &Row<'_>, columns: &[usize]) -> String {
+    let named = columns.iter().map(|at| format!("`{}` ({})", titles.cell(*at), at + 1));
+    named.collect::<Vec<_>>().join(", ")
+}
+
+/// The columns that have one of these headings, in the order of `keys`.
+fn by_priority(headings: &Row<'_>, keys: &[&str]) -> Vec<usize> {
+    keys.iter().flat_map(|key| headed(headings, &[key])).collect()
 }
 
 /// The columns that the owner's word means. A heading such as `2024` comes before a column's number.

@@ -2,6 +2,7 @@
 
 use super::columns::{Choice, Columns};
 use super::count::is_count;
+use super::remarks::{Reason, Wording};
 use super::rows::Row;
 
 const OPEN_QUOTE: &str =
@@ -13,7 +14,7 @@ pub(super) enum Kind {
     First(Columns),
     Further(Columns),
     /// It does not count, for this reason.
-    Skipped(String),
+    Skipped(Reason),
 }
 
 /// Where in the file the last row was.
@@ -24,7 +25,7 @@ enum Place {
     Within(Columns),
     /// In a table of something else, which begins in `line`. `is_apart` if a gap is above it.
     Other {
-        line: u64,
+        line: u32,
         is_apart: bool,
         read: Columns,
     },
@@ -36,7 +37,7 @@ pub(super) struct Layout<'a> {
     /// Whether a cell is a page's address or the name of a counter.
     is_name: &'a dyn Fn(&str) -> bool,
     /// The line of the first known headings, or 0.
-    known_from: u64,
+    known_from: u32,
     headings: Row<'a>,
     place: Place,
 }
@@ -164,7 +165,7 @@ impl<'a> Layout<'a> {
                 return Ok(Kind::Skipped("the name is empty, as in a row of totals".into()));
             }
             if is_label(name) || row.filled() == 1 {
-                return Ok(Kind::Skipped(format!("`{name}` is neither a page nor a counter")));
+                return Ok(Kind::Skipped(Wording::NoName.about(name)));
             }
         }
         if row.cells.len() > columns.width {
@@ -176,8 +177,8 @@ impl<'a> Layout<'a> {
     }
 }
 
-fn other_table(line: u64) -> Kind {
-    Kind::Skipped(format!("another table, which begins in line {line}"))
+fn other_table(line: u32) -> Kind {
+    Kind::Skipped(Wording::OtherTable.about(line.to_string()))
 }
 
 /// Whether a row has known or chosen headings, and no path.

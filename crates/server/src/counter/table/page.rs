@@ -18,8 +18,8 @@ pub(super) struct Keep(Vec<String>);
 pub(super) struct Page {
     /// The name for its visits, before it is [`shortened`].
     pub(super) name: String,
-    /// The parts of the address that the name does not have, as [`Keep`] calls them.
-    pub(super) left_out: Vec<String>,
+    /// The parts of [`Page::left_out`], each ended by a null character. An address can have millions.
+    left_out: String,
 }
 
 impl Keep {
@@ -39,15 +39,20 @@ impl Page {
         let url = Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
         let address = url.as_ref().map_or(text, |url| &url[Position::BeforePath..]);
         let mut parts = address.strip_prefix('/')?.split('#');
-        let mut left_out = Vec::new();
+        let mut left_out = String::new();
         let mut name = format!("page-{}", route(parts.next()?, keep, &mut left_out));
         let fragment = parts.next().unwrap_or_default();
         match route(fragment.strip_prefix('!').unwrap_or(fragment), keep, &mut left_out).as_str() {
             "/" => {}
             inner if keep.has("#") => name.extend(["#", inner]),
-            _ => left_out.push("#".to_owned()),
+            _ => left_out.push_str("#\0"),
         }
         Some(Self { name, left_out })
+    }
+
+    /// The parts of the address that the name does not have, as [`Keep`] calls them.
+    pub(super) fn left_out(&self) -> impl Iterator<Item = &str> {
+        self.left_out.split_terminator('\0')
     }
 }
 
@@ -62,7 +67,7 @@ pub(super) fn shortened(name: &str) -> Cow<'_, str> {
 }
 
 /// The one spelling of a path and of the kept parameters of its query.
-fn route(text: &str, keep: &Keep, left_out: &mut Vec<String>) -> String {
+fn route(text: &str, keep: &Keep, left_out: &mut String) -> String {
     let (path, query) = text.split_once('?').unwrap_or((text, ""));
     let path = decoded(path);
     let mut parts: Vec<_> = path.split('/').filter(|part| !part.is_empty()).collect();
@@ -72,7 +77,7 @@ fn route(text: &str, keep: &Keep, left_out: &mut Vec<String>) -> String {
         match pair.split('=').next().unwrap_or_default() {
             "" => {}
             key if keep.has(key) => kept.push(pair.into_owned()),
-            key => left_out.push(key.to_owned()),
+            key => left_out.extend([key, "\0"]),
         }
     }
     kept.sort();

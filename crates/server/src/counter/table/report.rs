@@ -1,12 +1,16 @@
-//! What an import does with each row, and the answer that tells the owner.
+//! What an import does with each row, and the answer that tells the owner. The answer can be twenty times as long as
+//! the file, so it is written piece by piece and never held in memory.
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use std::io::{self, Write};
 
 use ::counter::{Correction, CounterName};
-use serde::Serialize;
+use serde::{Serialize, Serializer};
+use string_interner::{DefaultStringInterner, DefaultSymbol};
 
 use super::columns::Columns;
+use super::lines::{Group, LinesByText};
+use super::remarks::{Reason, Remark, Remarks};
 use super::rows::Row;
 use crate::counter::limits::LARGEST_VALUE;
 
@@ -14,144 +18,179 @@ use crate::counter::limits::LARGEST_VALUE;
 #[derive(Default)]
 pub(crate) struct Report {
     tables: Vec<Table>,
-    counters: BTreeMap<CounterName, (Correction, Vec<u64>)>,
-    skipped: LinesByReason,
-    notes: LinesByReason,
+    headings: DefaultStringInterner,
+    /// The lines of each counter, by its name.
+    names: LinesByText,
+    /// The sum of each counter and whether it is retired, by the number of its name. A list of [`Correction`]s would
+    /// take nearly twice the memory.
+    sums: Vec<i64>,
+    is_retired: Vec<bool>,
+    /// How many counters the tables above the present one have.
+    earlier: usize,
+    /// How many sums are not zero.
+    needed: usize,
+    skipped: Remarks,
+    notes: Remarks,
 }
 
-type LinesByReason = BTreeMap<String, Vec<u64>>;
+/// A table that is read, with the number and the heading of its two columns.
+struct Table {
+    from_line: u32,
+    name: (usize, DefaultSymbol),
+    count: (usize, DefaultSymbol),
+}
 
 impl Report {
-    pub(super) fn begin_table(&mut self, from_line: u64, headings: &Row<'_>, columns: Columns) {
-        let column = |at| Column { number: at + 1, heading: headings.cell(at).to_owned() };
-        self.tables.push(Table {
-            from_line,
-            name: column(columns.name),
-            count: column(columns.count),
-        });
+    pub(super) fn begin_table(&mut self, from_line: u32, headings: &Row<'_>, columns: Columns) {
+        let [name, count] = [columns.name, columns.count]
+            .map(|at| (at + 1, self.headings.get_or_intern(headings.cell(at))));
+        self.tables.push(Table { from_line, name, count });
+        self.earlier = self.sums.len();
     }
 
-    pub(super) fn skip(&mut self, line: u64, reason: String) {
-        self.skipped.entry(reason).or_default().push(line);
+    pub(super) fn skip(&mut self, line: u32, reason: Reason) {
+        self.skipped.add(line, reason);
     }
 
     /// Tells the owner something about a row that counts.
-    pub(super) fn note(&mut self, line: u64, reason: String) {
-        self.notes.entry(reason).or_default().push(line);
+    pub(super) fn note(&mut self, line: u32, reason: Reason) {
+        self.notes.add(line, reason);
     }
 
     /// Whether a table above the present one has this counter.
     pub(super) fn has_earlier(&self, name: &CounterName) -> bool {
-        let both = self.counters.get(name).zip(self.tables.last());
-        both.is_some_and(|((_, lines), table)| lines[0] < table.from_line)
+        self.names.number_of(name.as_str()).is_some_and(|number| number < self.earlier)
     }
 
     /// Adds a row to its counter. The error says why it does not go with an earlier one.
     pub(super) fn add(
         &mut self,
-        line: u64,
-        name: CounterName,
+        line: u32,
+        name: &CounterName,
         new: Correction,
     ) -> Result<(), String> {
-        let (held, lines) = match self.counters.entry(name) {
-            Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => {
-                entry.insert((new, vec![line]));
-                return Ok(());
-            }
-        };
-        match (held, new) {
-            (Correction::Retire, Correction::Retire) => {}
-            (Correction::Set(sum), Correction::Set(more)) => {
-                *sum += more;
-                if sum.abs() > LARGEST_VALUE {
-                    return Err(format!("the sum with line {} has more than 15 digits", lines[0]));
-                }
-            }
-            _ => return Err(format!("this row and line {} set and retire one counter", lines[0])),
+        let number = self.names.add(name.as_str(), line);
+        if number == self.sums.len() {
+            self.sums.push(0);
+            self.is_retired.push(new == Correction::Retire);
         }
-        lines.push(line);
+        let first = || self.names.first_line_of(number);
+        if self.is_retired[number] != (new == Correction::Retire) {
+            return Err(format!("this row and line {} set and retire one counter", first()));
+        }
+        let Correction::Set(more) = new else { return Ok(()) };
+        let (before, sum) = (self.sums[number], self.sums[number] + more);
+        if sum.abs() > LARGEST_VALUE {
+            return Err(format!("the sum with line {} has more than 15 digits", first()));
+        }
+        self.sums[number] = sum;
+        self.needed = self.needed + usize::from(sum != 0) - usize::from(before != 0);
         Ok(())
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.counters.is_empty()
+    /// How many counters must exist for the rows so far.
+    pub(super) const fn needed_counters(&self) -> usize {
+        self.needed
     }
 
-    pub(crate) fn corrections(&self) -> BTreeMap<CounterName, Correction> {
-        self.counters.iter().map(|(name, (correction, _))| (name.clone(), *correction)).collect()
+    /// Puts the report in order after the last row. `None` if no row counts.
+    pub(super) fn finish(mut self) -> Option<Self> {
+        self.names.sort_by_text();
+        self.skipped.finish();
+        self.notes.finish();
+        (!self.sums.is_empty()).then_some(self)
     }
 
-    pub(crate) fn json(&self, dry_run: bool) -> String {
-        let counters = self.counters.iter().map(|(name, (correction, lines))| {
-            let value =
-                if let Correction::Set(it) = correction { Some(it.to_string()) } else { None };
-            Counter { name, value, lines }
-        });
-        let counters: Vec<_> = counters.collect();
-        let set = counters.iter().filter(|it| it.value.is_some()).count();
-        let added = counters.iter().filter(|it| it.lines.len() > 1);
-        let added = added.map(|it| Lines {
-            reason: format!("these rows all mean `{}`", it.name),
-            lines: it.lines,
-        });
+    /// The corrections for the node. Retiring a counter or setting it to zero changes nothing unless the counter
+    /// `has_counts`. Such rows are left out, because no limit bounds their number.
+    pub(crate) fn corrections(
+        &self,
+        has_counts: impl Fn(&CounterName) -> bool,
+    ) -> BTreeMap<CounterName, Correction> {
+        let correction = |Group { number, text, .. }| {
+            let name = CounterName::from_text(text).expect("it was added as a name");
+            let sum = self.sums[number];
+            let correction =
+                if self.is_retired[number] { Correction::Retire } else { Correction::Set(sum) };
+            (sum != 0 || has_counts(&name)).then_some((name, correction))
+        };
+        self.names.groups().filter_map(correction).collect()
+    }
+
+    /// Writes the answer, which is `Import` in `openapi.json`.
+    pub(crate) fn write_json(&self, dry_run: bool, out: impl Write) -> io::Result<()> {
+        let column = |(number, heading)| Column {
+            number,
+            heading: self.headings.resolve(heading).expect("this interner made the symbol"),
+        };
+        let table = |table: &Table| TableColumns {
+            from_line: table.from_line,
+            name: column(table.name),
+            count: column(table.count),
+        };
+        let retired = self.is_retired.iter().filter(|it| **it).count();
         let answer = Answer {
             dry_run,
-            set,
-            retired: counters.len() - set,
-            columns: &self.tables,
-            skipped: in_order(&self.skipped),
-            notes: in_order(&self.notes),
-            added: added.collect(),
-            counters,
+            set: self.sums.len() - retired,
+            retired,
+            columns: List(|| self.tables.iter().map(table)),
+            skipped: List(|| self.skipped.in_order()),
+            notes: List(|| self.notes.in_order()),
+            added: List(|| self.names.groups().filter_map(added_together)),
+            counters: List(|| self.names.groups().map(|lines| self.counter(lines))),
         };
-        serde_json::to_string(&answer).expect("texts and numbers can be serialized")
+        Ok(serde_json::to_writer(out, &answer)?)
+    }
+
+    fn counter<'a>(&self, lines: Group<'a>) -> Counter<'a> {
+        let value = (!self.is_retired[lines.number]).then(|| self.sums[lines.number].to_string());
+        Counter { name: lines.text, value, lines }
     }
 }
 
-fn in_order(all: &LinesByReason) -> Vec<Lines<'_>> {
-    let mut all: Vec<_> =
-        all.iter().map(|(reason, lines)| Lines { reason: reason.clone(), lines }).collect();
-    all.sort_by_key(|it| it.lines);
-    all
+fn added_together(lines: Group<'_>) -> Option<Remark<'_>> {
+    let has_several = lines.lines().len() > 1;
+    has_several.then(|| Remark { reason: format!("these rows all mean `{}`", lines.text), lines })
 }
 
-/// `Import` in `openapi.json`.
+/// Serializes the items of an iterator as a list, without collecting them.
+struct List<F>(F);
+
+impl<F: Fn() -> I, I: Iterator<Item: Serialize>> Serialize for List<F> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(self.0())
+    }
+}
+
 #[derive(Serialize)]
-struct Answer<'a> {
+struct Answer<Tables, Skipped, Notes, Added, Counters> {
     dry_run: bool,
     set: usize,
     retired: usize,
-    columns: &'a [Table],
-    skipped: Vec<Lines<'a>>,
-    notes: Vec<Lines<'a>>,
-    added: Vec<Lines<'a>>,
-    counters: Vec<Counter<'a>>,
+    columns: Tables,
+    skipped: Skipped,
+    notes: Notes,
+    added: Added,
+    counters: Counters,
 }
 
 #[derive(Serialize)]
-struct Table {
-    from_line: u64,
-    name: Column,
-    count: Column,
+struct TableColumns<'a> {
+    from_line: u32,
+    name: Column<'a>,
+    count: Column<'a>,
 }
 
 #[derive(Serialize)]
-struct Column {
+struct Column<'a> {
     number: usize,
-    heading: String,
-}
-
-#[derive(Serialize)]
-struct Lines<'a> {
-    reason: String,
-    lines: &'a [u64],
+    heading: &'a str,
 }
 
 #[derive(Serialize)]
 struct Counter<'a> {
-    name: &'a CounterName,
+    name: &'a str,
     /// `None` if it is retired.
     value: Option<String>,
-    lines: &'a [u64],
+    lines: Group<'a>,
 }

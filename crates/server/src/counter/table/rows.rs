@@ -2,6 +2,8 @@
 
 use csv::{ReaderBuilder, StringRecord};
 
+use crate::counter::limits::LINE_DELIMITERS;
+
 /// The candidate cell delimiters. On a tie the later one wins, because a comma may be part of a number.
 const DELIMITERS: [u8; 4] = *b",|;\t";
 
@@ -11,7 +13,7 @@ const SAMPLE_ROWS: usize = 1_000;
 /// A row that is not empty.
 #[derive(Clone, Default)]
 pub(super) struct Row<'a> {
-    pub(super) line: u64,
+    pub(super) line: u32,
     /// Without the spaces around each, and without empty ones at the end.
     pub(super) cells: Vec<String>,
     /// Whether an empty row or a comment is above it.
@@ -51,6 +53,15 @@ impl<'a> Row<'a> {
     }
 }
 
+/// The first line with more than [`LINE_DELIMITERS`] of one delimiter, if there is any.
+pub(super) fn too_wide_line(text: &str) -> Option<u32> {
+    let is_too_wide = |line: &str| {
+        let count = |delimiter: &u8| line.bytes().filter(|byte| byte == delimiter).count();
+        line.len() > LINE_DELIMITERS && DELIMITERS.iter().any(|it| count(it) > LINE_DELIMITERS)
+    };
+    (1..).zip(text.lines()).find(|(_, line)| is_too_wide(line)).map(|(number, _)| number)
+}
+
 /// The delimiter that divides the most rows.
 pub(super) fn delimiter(text: &str) -> u8 {
     let is_divided = |row: &Row<'_>| row.cells.len() > 1 && !row.has_hash();
@@ -72,8 +83,9 @@ pub(super) fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = Row<'_>> {
         let offset = |byte| usize::try_from(byte).expect("the text is in memory");
         let text = &text[offset(start.byte())..offset(reader.position().byte())];
         let empty_lines = text.bytes().take_while(|byte| *byte == b'\n').count();
-        let mut cells: Vec<_> = record.iter().map(|cell| cell.trim().to_owned()).collect();
-        cells.truncate(cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1));
+        let empty_at_end = record.iter().rev().take_while(|cell| cell.trim().is_empty()).count();
+        let cells = record.iter().take(record.len() - empty_at_end);
+        let line = start.line() + empty_lines as u64;
         // The library accepts any quotes. A cell that needs them must stand in the text as CSV writes it.
         let is_quoted = |cell: &str| text.contains(&format!("\"{}\"", cell.replace('"', "\"\"")));
         let is_open = |cell: &str| {
@@ -82,8 +94,8 @@ pub(super) fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = Row<'_>> {
                 && !is_quoted(cell)
         };
         let row = Row {
-            line: start.line() + empty_lines as u64,
-            cells,
+            line: line.try_into().expect("a table has fewer lines than bytes"),
+            cells: cells.map(|cell| cell.trim().to_owned()).collect(),
             follows_gap: is_gap || empty_lines > 0,
             has_open_quote: record.iter().any(is_open),
             text: text.trim_matches('\n'),
