@@ -4,6 +4,8 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
+use if_addrs::{IfAddr, Interface};
+
 /// Name prefixes of network interfaces that lead to virtual machines and containers only.
 const VIRTUAL_PREFIXES: [&str; 5] = ["docker", "br-", "veth", "virbr", "vmnet"];
 
@@ -36,6 +38,8 @@ const HARDWARE_PREFIXES: [&str; 6] = ["bond", "en", "eth", "wi-fi", "wifi", "wl"
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Network {
     Local,
+    /// Windows calls each further adapter `Ethernet` with a number, whether it is a dock or a VPN.
+    Numbered,
     /// On Windows, the interface of a VPN can have any name.
     Unknown,
     Vpn,
@@ -50,6 +54,8 @@ impl Network {
             Self::Vpn
         } else if is_among(&BRIDGE_PREFIXES) {
             if has_default_route { Self::Local } else { Self::Machines }
+        } else if name.strip_prefix("ethernet ").is_some_and(|rest| rest.parse::<u32>().is_ok()) {
+            Self::Numbered
         } else if is_among(&HARDWARE_PREFIXES) {
             Self::Local
         } else {
@@ -92,7 +98,11 @@ pub(crate) fn own_addresses(listening: SocketAddr) -> Vec<IpAddr> {
 fn lan_origins_of(scheme: &str, listening: SocketAddr, lan: &[IpAddr]) -> Vec<String> {
     let port = listening.port();
     match listening.ip() {
-        ip if ip.is_unspecified() => lan.iter().map(|ip| origin(scheme, *ip, port)).collect(),
+        all if all.is_unspecified() => {
+            // A socket on `::` takes both families, and one on `0.0.0.0` only IPv4.
+            let served = lan.iter().filter(|ip| all.is_ipv6() || ip.is_ipv4());
+            served.map(|ip| origin(scheme, *ip, port)).collect()
+        }
         ip if ip.is_loopback() => Vec::new(),
         ip => vec![origin(scheme, ip, port)],
     }
@@ -102,42 +112,64 @@ fn origin(scheme: &str, ip: IpAddr, port: u16) -> String {
     format!("{scheme}://{}", SocketAddr::new(ip, port))
 }
 
-/// This machine's addresses on the local network. Only IPv4 addresses: they are short enough to be
-/// typed, and every home network has them.
+/// This machine's addresses on the local network.
 fn lan_addresses() -> Vec<IpAddr> {
     let interfaces = if_addrs::get_if_addrs().unwrap_or_default();
-    let interfaces = interfaces.iter().map(|it| (it.name.as_str(), it.is_p2p(), it.ip()));
-    most_likely_first(interfaces, default_route_address())
+    let interfaces = interfaces.iter().map(|it| (it.name.as_str(), is_point_to_point(it), it.ip()));
+    most_likely_first(interfaces, &default_route_addresses())
+}
+
+/// On Windows many VPNs pose as Ethernet, but their address is in a network that has no other address.
+fn is_point_to_point(interface: &Interface) -> bool {
+    let is_alone = matches!(&interface.addr, IfAddr::V4(address) if address.prefixlen == 32);
+    interface.is_p2p() || (cfg!(windows) && is_alone)
 }
 
 /// Selects and orders the addresses of `interfaces`: each has a name, may be point-to-point, and has an address.
+/// IPv6 addresses are too long to type, so they are taken only from an interface without an IPv4 address.
 fn most_likely_first<'a>(
     interfaces: impl Iterator<Item = (&'a str, bool, IpAddr)>,
-    default_route: Option<IpAddr>,
+    default_routes: &[IpAddr],
 ) -> Vec<IpAddr> {
     let mut usable: Vec<_> = interfaces
         .filter(|(name, ..)| !VIRTUAL_PREFIXES.iter().any(|prefix| name.starts_with(prefix)))
-        .filter(|(.., ip)| ip.is_ipv4() && !ip.is_loopback() && !is_link_local(ip))
+        .filter(|(.., ip)| is_for_others(*ip))
         .collect();
+    let with_ipv4: Vec<_> = usable.iter().filter(|it| it.2.is_ipv4()).map(|it| it.0).collect();
+    usable.retain(|(name, _, ip)| ip.is_ipv4() || !with_ipv4.contains(name));
     usable.sort_by_key(|&(name, is_point_to_point, ip)| {
-        let has_default_route = Some(ip) == default_route;
-        (Network::of(name, is_point_to_point, has_default_route), !has_default_route, ip)
+        let has_default_route = default_routes.contains(&ip);
+        let network = Network::of(name, is_point_to_point, has_default_route);
+        (network, !has_default_route, ip)
     });
     usable.into_iter().map(|(.., ip)| ip).collect()
 }
 
-/// Whether an address was self-assigned because no network assigned one (RFC 3927).
-fn is_link_local(ip: &IpAddr) -> bool {
-    matches!(ip, IpAddr::V4(ip) if ip.is_link_local())
+/// Whether a browser on another machine could open this address.
+fn is_for_others(ip: IpAddr) -> bool {
+    match ip {
+        // A machine gives itself a link-local address if no network has assigned one (RFC 3927). In a network that has
+        // only IPv6, it may give itself an address of 192.0.0.0/29 for its own programs (RFC 7335).
+        IpAddr::V4(ip) => {
+            !ip.is_loopback() && !ip.is_link_local() && !matches!(ip.octets(), [192, 0, 0, 0..8])
+        }
+        // A link-local address needs the name of an interface, which browsers do not take in a URL.
+        IpAddr::V6(ip) => !ip.is_loopback() && !ip.is_unicast_link_local(),
+    }
 }
 
-/// The address from which this machine would send packets to the internet. Nothing is sent:
-/// connecting a UDP socket only consults the routing table. The destination is TEST-NET-3
-/// (RFC 5737).
-fn default_route_address() -> Option<IpAddr> {
-    let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
-    socket.connect((Ipv4Addr::new(203, 0, 113, 1), 9)).ok()?;
-    socket.local_addr().ok().map(|address| address.ip())
+/// The addresses from which this machine would send packets to the internet, one of each family. Nothing is sent:
+/// connecting a UDP socket only consults the routing table. The destinations are reserved for documentation
+/// (RFC 5737, RFC 3849).
+fn default_route_addresses() -> Vec<IpAddr> {
+    let source = |any: IpAddr, destination: IpAddr| {
+        let socket = UdpSocket::bind((any, 0)).ok()?;
+        socket.connect((destination, 9)).ok()?;
+        socket.local_addr().ok().map(|address| address.ip())
+    };
+    let ipv4 = source(Ipv4Addr::UNSPECIFIED.into(), [203, 0, 113, 1].into());
+    let ipv6 = source(Ipv6Addr::UNSPECIFIED.into(), [0x2001, 0xdb8, 0, 0, 0, 0, 0, 1].into());
+    ipv4.into_iter().chain(ipv6).collect()
 }
 
 #[cfg(test)]
@@ -159,18 +191,41 @@ mod tests {
         for (vpn, is_point_to_point) in vpns {
             for wifi in ["wlan0", "wlp3s0", "en0", "Wi-Fi", "WLAN", "Ethernet 2"] {
                 let interfaces = [(vpn, is_point_to_point, OTHER), (wifi, false, HOME)];
-                let found = most_likely_first(interfaces.into_iter(), Some(OTHER));
+                let found = most_likely_first(interfaces.into_iter(), &[OTHER]);
                 assert_eq!(found, [HOME, OTHER], "{vpn} and {wifi}");
             }
         }
     }
 
     #[test]
+    fn a_vpn_that_windows_calls_ethernet_with_a_number_comes_after_the_wifi() {
+        for hardware in ["Wi-Fi", "Wi-Fi 2", "WLAN", "Ethernet"] {
+            let interfaces = [("Ethernet 5", false, OTHER), (hardware, false, HOME)];
+            assert_eq!(most_likely_first(interfaces.into_iter(), &[OTHER]), [HOME, OTHER]);
+        }
+    }
+
+    #[test]
+    fn an_interface_without_ipv4_gives_its_ipv6_address() {
+        let ip = |text: &str| text.parse::<IpAddr>().expect("an address");
+        let ipv6 = ip("fd00::20");
+        for useless in ["fe80::1", "::1", "169.254.3.4", "192.0.0.2"] {
+            let interfaces =
+                [("lxdbr0", false, OTHER), ("wlan0", false, ip(useless)), ("wlan0", false, ipv6)];
+            assert_eq!(most_likely_first(interfaces.into_iter(), &[]), [ipv6, OTHER], "{useless}");
+        }
+        let both = [("wlan0", false, ipv6), ("wlan0", false, HOME)];
+        assert_eq!(most_likely_first(both.into_iter(), &[ipv6]), [HOME]);
+        assert_eq!(lan_origins_of("http", listening("[::]:80"), &[ipv6]), ["http://[fd00::20]:80"]);
+        assert_eq!(lan_origins_of("http", listening("0.0.0.0:80"), &[ipv6]), [""; 0]);
+    }
+
+    #[test]
     fn a_bridge_comes_first_only_with_the_default_route() {
         for bridge in ["br0", "bridge100", "vboxnet0", "vEthernet (WSL)"] {
             let interfaces = [(bridge, false, OTHER), ("wlan0", false, HOME)];
-            assert_eq!(most_likely_first(interfaces.into_iter(), None), [HOME, OTHER]);
-            assert_eq!(most_likely_first(interfaces.into_iter(), Some(OTHER)), [OTHER, HOME]);
+            assert_eq!(most_likely_first(interfaces.into_iter(), &[]), [HOME, OTHER]);
+            assert_eq!(most_likely_first(interfaces.into_iter(), &[OTHER]), [OTHER, HOME]);
         }
     }
 

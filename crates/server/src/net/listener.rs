@@ -13,6 +13,17 @@ const BACKLOG: i32 = 1024;
 /// A listener on this machine accepts at once, but Windows takes two seconds to report that there is none.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 
+/// Ports below this number need an administrator's rights. Windows has no such ports.
+const FIRST_UNPRIVILEGED_PORT: u16 = if cfg!(windows) { 1 } else { 1024 };
+
+/// Why this system refuses a port that needs no privileges.
+const RESERVED: &str = if cfg!(windows) {
+    "is reserved by another program or by Windows, often for Hyper-V, WSL or Docker (`netsh interface ipv4 show \
+     excludedportrange protocol=tcp` lists the reserved ports)"
+} else {
+    "is forbidden by a security policy of this system, such as SELinux or a sandbox"
+};
+
 /// Why the server can't listen. The texts are for the operator.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
@@ -31,6 +42,14 @@ pub enum BindError {
     /// The port needs privileges; on many systems all ports below 1024 do.
     #[error("port {port} needs an administrator's rights: choose one above 1023 with `{option}`")]
     Forbidden {
+        /// The port.
+        port: u16,
+        /// The option that names the port.
+        option: &'static str,
+    },
+    /// The system refuses a port that needs no privileges. On Windows, Hyper-V reserves ranges of ports at each start.
+    #[error("port {port} {RESERVED}: choose another port with `{option}` (0 for any free port)")]
+    Reserved {
         /// The port.
         port: u16,
         /// The option that names the port.
@@ -79,12 +98,21 @@ pub(crate) fn listen(
     };
     opened.map_err(|(address, source)| match source.kind() {
         io::ErrorKind::AddrInUse => BindError::PortTaken { port, option: for_port },
-        io::ErrorKind::PermissionDenied => BindError::Forbidden { port, option: for_port },
+        io::ErrorKind::PermissionDenied => refused(port, for_port),
         io::ErrorKind::AddrNotAvailable => {
             BindError::NotOurs { address: address.ip(), option: for_address }
         }
         _ => BindError::Io { address, source },
     })
+}
+
+/// The error for a port that the system does not permit.
+fn refused(port: u16, option: &'static str) -> BindError {
+    if (1..FIRST_UNPRIVILEGED_PORT).contains(&port) {
+        BindError::Forbidden { port, option }
+    } else {
+        BindError::Reserved { port, option }
+    }
 }
 
 fn is_answered_locally(port: u16) -> bool {
@@ -142,6 +170,13 @@ mod tests {
             let error = listen(all, port, OPTIONS).expect_err("the port is taken");
             assert!(matches!(error, BindError::PortTaken { .. }), "{error}");
         }
+    }
+
+    #[test]
+    fn only_a_low_port_is_said_to_need_an_administrator() {
+        let advises_high_port = |port| refused(port, "--port").to_string().contains("above 1023");
+        assert!(!advises_high_port(8080) && !advises_high_port(1024));
+        assert_eq!(advises_high_port(80), cfg!(unix));
     }
 
     #[tokio::test]
