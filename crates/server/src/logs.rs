@@ -1,13 +1,23 @@
 //! The log: one line for each event on standard error, with control characters escaped. A line may contain a client's
 //! input, so without escaping a client could forge lines.
 
-use std::io::{self, IsTerminal, Stderr, Write, stderr};
+mod queue;
+
+use std::backtrace::{Backtrace, BacktraceStatus};
+use std::io::{self, IsTerminal, Write, stderr};
+use std::panic::PanicHookInfo;
+use std::sync::OnceLock;
 
 use tracing::{Level, Metadata};
 use tracing_subscriber::filter::{LevelFilter, Targets, filter_fn};
 use tracing_subscriber::fmt::layer;
 use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt as _;
+
+use self::queue::Queue;
+
+/// The lines on their way to standard error, once the log is started.
+static QUEUE: OnceLock<Queue> = OnceLock::new();
 
 /// Silences the NATS client, which logs each attempt to connect, twice a second. [`crate::nats::client`] logs the
 /// important events instead. The operator's filter is applied later and can override this.
@@ -72,29 +82,61 @@ fn may_be_secret(event: &Metadata<'_>) -> bool {
     *event.level() == Level::TRACE && event.target().starts_with("async_nats")
 }
 
-/// Starts the log of this process.
+/// Starts the log of this process. If standard error takes no more lines, as with a pipe that nobody reads, the log
+/// drops them and the process goes on.
 ///
 /// # Panics
 ///
 /// If the process has a log already.
 pub fn start(filter: Targets) {
-    let lines = layer().with_writer(|| EscapingWriter(stderr())).with_ansi(stderr().is_terminal());
+    let queue = QUEUE.get_or_init(|| Queue::new(stderr()));
+    let lines = layer().with_writer(|| EscapingWriter(queue)).with_ansi(stderr().is_terminal());
     let no_secrets = filter_fn(|event| !may_be_secret(event));
     tracing_subscriber::registry().with(lines).with(no_secrets).with(filter).init();
 }
 
+/// Prints a line to standard error, whatever the log's level. Once the log is started, the line takes the log's way,
+/// and so can't block the process.
+pub fn print(line: &str) {
+    match QUEUE.get() {
+        Some(queue) => queue.push(format!("{line}\n").into_bytes()),
+        None => eprintln!("{line}"),
+    }
+}
+
+/// A hook for panics that reports them with [`print()`]. The default hook would wait for standard error.
+pub fn print_panic(panic: &PanicHookInfo<'_>) {
+    let backtrace = Backtrace::capture();
+    match backtrace.status() {
+        BacktraceStatus::Captured => print(&format!("{panic}\n{backtrace}")),
+        _ => print(&panic.to_string()),
+    }
+}
+
+/// Waits a moment for the lines that are not written yet. Call this before the process exits.
+pub fn flush() {
+    if let Some(queue) = QUEUE.get() {
+        queue.flush();
+    }
+}
+
+/// How many lines standard error did not take.
+pub(crate) fn dropped_lines() -> u64 {
+    QUEUE.get().map_or(0, Queue::dropped)
+}
+
 /// Writes each buffer as one line. `tracing-subscriber` writes an event with one call of
 /// `write_all`, ends it with a line feed, and escapes the escape character in fields itself.
-struct EscapingWriter<W>(W);
+struct EscapingWriter(&'static Queue);
 
-impl Write for EscapingWriter<Stderr> {
+impl Write for EscapingWriter {
     fn write(&mut self, event: &[u8]) -> io::Result<usize> {
-        self.0.lock().write_all(&escape(event))?;
+        self.0.push(escape(event));
         Ok(event.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        self.0.flush()
+        Ok(())
     }
 }
 

@@ -5,7 +5,7 @@ mod completions;
 
 use std::env;
 use std::error::Error;
-use std::io::{IsTerminal, stdin, stdout};
+use std::io::{self, IsTerminal, stdin, stdout};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -33,17 +33,16 @@ fn main() -> ExitCode {
         Some(Command::Counter(command)) => command.run(stdin(), &mut stdout()).map_err(Into::into),
         None => start(&cli, &warnings),
     };
-    match outcome {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            eprintln!("seesaw-server: {}", with_causes(&*error));
-            ExitCode::FAILURE
-        }
+    if let Err(error) = &outcome {
+        logs::print(&format!("seesaw-server: {}", with_causes(&**error)));
     }
+    logs::flush();
+    if outcome.is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 fn start(cli: &Cli, warnings: &[String]) -> Result<(), Box<dyn Error>> {
     logs::start(cli.log.clone());
+    std::panic::set_hook(Box::new(logs::print_panic));
     for warning in warnings {
         warn!("{warning}");
     }
@@ -79,7 +78,7 @@ fn has_no_options() -> bool {
 
 /// Reads the certificate again at each SIGHUP.
 #[cfg(unix)]
-fn reload_at_hangup(reload: Reload) -> std::io::Result<()> {
+fn reload_at_hangup(reload: Reload) -> io::Result<()> {
     use tokio::signal::unix::{SignalKind, signal};
     let mut hangup = signal(SignalKind::hangup())?;
     tokio::spawn(async move {
@@ -92,13 +91,13 @@ fn reload_at_hangup(reload: Reload) -> std::io::Result<()> {
 
 /// Only Unix has the signal.
 #[cfg(not(unix))]
-fn reload_at_hangup(_: Reload) -> std::io::Result<()> {
+fn reload_at_hangup(_: Reload) -> io::Result<()> {
     Ok(())
 }
 
 /// Completes at SIGINT (Ctrl-C) or SIGTERM (from a service manager).
 #[cfg(unix)]
-fn shutdown_signal() -> std::io::Result<impl Future<Output = ()>> {
+fn shutdown_signal() -> io::Result<impl Future<Output = ()>> {
     use tokio::signal::unix::{SignalKind, signal};
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut terminate = signal(SignalKind::terminate())?;
@@ -112,7 +111,7 @@ fn shutdown_signal() -> std::io::Result<impl Future<Output = ()>> {
 
 /// Completes at Ctrl-C.
 #[cfg(not(unix))]
-fn shutdown_signal() -> std::io::Result<impl Future<Output = ()>> {
+fn shutdown_signal() -> io::Result<impl Future<Output = ()>> {
     Ok(async {
         if let Err(error) = tokio::signal::ctrl_c().await {
             warn!(%error, "can't handle Ctrl-C");
@@ -121,8 +120,28 @@ fn shutdown_signal() -> std::io::Result<impl Future<Output = ()>> {
     })
 }
 
-/// An error and its causes in one line.
-fn with_causes(error: &dyn Error) -> String {
-    let causes = std::iter::successors(error.source(), |cause| (*cause).source());
-    causes.fold(error.to_string(), |line, cause| format!("{line}: {cause}"))
+/// An error and its causes in one line. If a permission is missing, the line says which user lacks it.
+fn with_causes(error: &(dyn Error + 'static)) -> String {
+    let all = || std::iter::successors(Some(error), |cause| (*cause).source());
+    let line = all().map(ToString::to_string).collect::<Vec<_>>().join(": ");
+    let mut io_errors = all().filter_map(|cause| cause.downcast_ref::<io::Error>());
+    let is_denied = io_errors.any(|cause| cause.kind() == io::ErrorKind::PermissionDenied);
+    match user().filter(|_| is_denied) {
+        Some(user) => format!(
+            "{line}; the server runs as {user}, which needs access to that path and its folder"
+        ),
+        None => line,
+    }
+}
+
+/// The ids of this process, as `chown` takes them. A container has no names for its users.
+#[cfg(unix)]
+fn user() -> Option<String> {
+    use rustix::process::{getegid, geteuid};
+    Some(format!("user {} and group {}", geteuid().as_raw(), getegid().as_raw()))
+}
+
+#[cfg(not(unix))]
+fn user() -> Option<String> {
+    env::var("USERNAME").ok().map(|name| format!("user {name}"))
 }

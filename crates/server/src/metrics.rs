@@ -22,6 +22,7 @@ use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::{Registry, Unit};
 
 use crate::counter::{Status, WorldCounter};
+use crate::logs;
 use crate::net::tally::{Refusal, Tally};
 use crate::signalling::realm::{NodeStatistics, Realm, RealmStatus, RelayStatistics};
 
@@ -70,6 +71,8 @@ async fn serve(
         let status = counter.status().clone();
         describe_counter(&mut registry, &status, &counter);
     }
+    let dropped = "Lines of the log that were dropped because standard error did not take them";
+    counters(&mut registry, [("seesaw_log_dropped", dropped, logs::dropped_lines())]);
     describe_process(&mut registry);
     let mut text = String::new();
     encode(&mut text, &registry).expect("a string can always be written to");

@@ -8,7 +8,7 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 use tokio::process::{Child, Command};
 
-use crate::support::{Client, request, within};
+use crate::support::{Client, free_address, request, within};
 
 pub(crate) fn program(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_seesaw-server"));
@@ -214,6 +214,57 @@ async fn a_folder_without_the_game_is_in_the_log() {
     request(address, "GET", "/healthz", &[]).await;
     let log = log(child).await;
     assert!(log.contains(path), "{log}");
+}
+
+#[tokio::test]
+async fn a_log_that_nobody_reads_is_dropped_and_the_server_serves_on_and_stops() {
+    let metrics = free_address();
+    let limits = ["--address-burst=1000000000", "--address-rate=1000000000"];
+    let options = ["--log=server=debug", &format!("--metrics={metrics}"), limits[0], limits[1]];
+    let (mut child, address) = start_with(&options).await;
+    let query = |number| format!("key=peerjs&id={number:0128}&token=t");
+    for batch in 0.. {
+        assert!(batch < 100, "the log takes lines without a bound");
+        for number in 0..100 {
+            Client::connect(address, &query(100 * batch + number)).await.text().await;
+        }
+        let response = request(metrics, "GET", "/metrics", &[]).await;
+        if !response.text().contains("\nseesaw_log_dropped_total 0\n") {
+            assert!(response.text().contains("\nseesaw_log_dropped_total "));
+            break;
+        }
+    }
+    assert_eq!(request(address, "GET", "/healthz", &[]).await.status, 200);
+    if cfg!(unix) {
+        signal(&child, "-TERM").await;
+        assert!(within(child.wait()).await.expect("it can be waited for").success());
+    }
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_store_in_a_folder_of_another_user_is_refused_with_the_servers_user() {
+    use std::os::unix::fs::PermissionsExt;
+    /// The user of the container image.
+    const NOBODY: u32 = 65_534;
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    // The user must be able to reach the program.
+    let copy = folder.path().join("server");
+    let copied = Command::new("cp").arg(env!("CARGO_BIN_EXE_seesaw-server")).arg(&copy).status();
+    assert!(copied.await.expect("every Unix has cp").success());
+    let permit = |mode| std::fs::set_permissions(&folder, PermissionsExt::from_mode(mode));
+    permit(0o555).expect("the folder is ours");
+    let mut command = Command::new(copy);
+    command.args(["--port=0", "--store"]).arg(folder.path().join("counter")).kill_on_drop(true);
+    let mut user = rustix::process::geteuid().as_raw();
+    if user == 0 {
+        user = NOBODY;
+        command.uid(NOBODY).gid(NOBODY);
+    }
+    let output = within(command.output()).await.expect("the program starts");
+    permit(0o755).expect("the folder is ours");
+    let message = String::from_utf8(output.stderr).expect("the message is text");
+    assert!(message.contains(&format!("the server runs as user {user} and group ")), "{message}");
 }
 
 #[tokio::test]
