@@ -11,7 +11,7 @@ use tokio::net::TcpListener;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use tower_http::catch_panic::CatchPanicLayer;
+use tower_http::catch_panic::CatchPanic;
 use tracing::{error, info, warn};
 
 use crate::acme::{Acme, AcmeError};
@@ -216,6 +216,7 @@ impl Server {
         let router = self.router(Arc::clone(&realm), counting, &readiness, tasks.clone());
         let port = Port {
             tls: self.tls.clone(),
+            headers: headers::Defaults::secure(self.wants_hsts()),
             charge: Box::new(move |source, bytes| realm.charge(source, bytes)),
             ..self.port(router, &stopping, &tasks)
         };
@@ -259,7 +260,8 @@ impl Server {
         let refused = Router::new().fallback(async || StatusCode::TOO_MANY_REQUESTS);
         Port {
             // Without `with_state`, axum builds the layers of a stateless handler anew for each request.
-            router: router.layer(CatchPanicLayer::new()).with_state(()),
+            router: CatchPanic::new(router.with_state(())),
+            headers: headers::Defaults::default(),
             tls: None,
             permits: Permits::new(max_connections, config.max_connections_per_address),
             proxies: config.proxies.clone(),
@@ -303,19 +305,23 @@ impl Server {
             self.public_url(),
             self.stun.as_ref().map(Stun::address),
         );
+        let probe = health::for_any_path(readiness.clone());
+        let files = get(files::serve).with_state(site(config)).merge(probe.clone());
         let app = Router::new()
-            .route("/health", get(health::serve))
+            .route("/health", health::as_json())
             .route("/invite.json", get(invite::serve).with_state(invitation))
             .route("/ice", get(servers::serve).with_state(Arc::new(ice)))
             .route("/qr.svg", get(qr::serve).with_state(realm))
             .merge(config.origins.guard(guarded))
-            .fallback_service(get(files::serve).with_state(site(config)));
+            .fallback_service(files);
         // The health checks are at the root too, where a balancer looks for them.
-        let router = config.path.mount(app).merge(health::routes(readiness.clone()));
-        // No HSTS with a self-signed certificate: it is for a local network, where other services under the same host
-        // name may have no TLS.
-        let hsts = config.acme.is_some() || matches!(config.tls, Some(CertificateSource::Files(_)));
-        headers::secure(router, hsts)
+        config.path.mount(app, probe).merge(health::routes(readiness.clone()))
+    }
+
+    /// A self-signed certificate gets no HSTS: it is for a local network, where other services under the same host name
+    /// may have no TLS.
+    const fn wants_hsts(&self) -> bool {
+        self.config.acme.is_some() || matches!(self.config.tls, Some(CertificateSource::Files(_)))
     }
 }
 

@@ -4,9 +4,9 @@
 use std::str::FromStr;
 
 use axum::Router;
-use axum::http::Uri;
+use axum::http::{StatusCode, Uri};
 use axum::response::Redirect;
-use axum::routing::get;
+use axum::routing::{MethodRouter, get};
 
 /// A path that begins and ends with a slash. The default is the root, `/`. Parsed from text such as
 /// `/games`; the slashes may be missing.
@@ -57,8 +57,8 @@ impl BasePath {
     }
 
     /// Nests `routes` under this path. The path without its trailing slash redirects to the path with it, because the
-    /// page uses relative URLs for its files.
-    pub(crate) fn mount(&self, routes: Router) -> Router {
+    /// page uses relative URLs for its files. Paths outside are not found, except by the methods of `outside`.
+    pub(crate) fn mount(&self, routes: Router, outside: MethodRouter) -> Router {
         let Some(bare) = self.0.strip_suffix('/').filter(|bare| !bare.is_empty()) else {
             return routes;
         };
@@ -67,7 +67,10 @@ impl BasePath {
             let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
             Redirect::permanent(&format!("{with_slash}{query}"))
         };
-        Router::new().route(bare, get(redirect)).nest_service(&self.0, routes)
+        Router::new()
+            .route(bare, get(redirect).merge(outside.clone()))
+            .nest_service(&self.0, routes)
+            .fallback_service(outside.fallback(StatusCode::NOT_FOUND))
     }
 }
 

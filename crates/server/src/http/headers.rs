@@ -1,12 +1,7 @@
 //! Response headers that make browsers restrict what a page may do, and what others may do to it.
 //! The content security policy, which depends on the page, is in [`crate::site`].
 
-use std::sync::Arc;
-
-use axum::Router;
-use axum::http::{HeaderName, HeaderValue, header};
-use axum::response::Response;
-use tower::util::MapResponseLayer;
+use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 
 /// Disables the browser APIs that the app does not use, so that injected code can't use them either.
 const PERMISSIONS: &str = "camera=(), microphone=(), geolocation=(), payment=(), usb=(), serial=(), \
@@ -27,17 +22,24 @@ const HEADERS: [(HeaderName, &str); 5] = [
     (HeaderName::from_static("permissions-policy"), PERMISSIONS),
 ];
 
-/// Adds the headers to all responses of `router` that do not set them themselves; with `hsts` also
-/// HTTP Strict Transport Security (RFC 6797), which tells browsers to use TLS only from now on.
-pub(crate) fn secure(router: Router, hsts: bool) -> Router {
-    let hsts = hsts.then_some((header::STRICT_TRANSPORT_SECURITY, HSTS));
-    let parsed = |(name, value)| (name, HeaderValue::from_static(value));
-    let headers: Arc<[_]> = HEADERS.into_iter().chain(hsts).map(parsed).collect();
-    // One layer sets all headers, because each layer costs a few allocations per request.
-    router.layer(MapResponseLayer::new(move |mut response: Response| {
-        for (name, value) in &*headers {
-            response.headers_mut().entry(name).or_insert_with(|| value.clone());
+/// The headers for all responses of a port. By default there are none.
+#[derive(Default)]
+pub(crate) struct Defaults(Vec<(HeaderName, HeaderValue)>);
+
+impl Defaults {
+    /// The restrictions; with `hsts` also HTTP Strict Transport Security (RFC 6797), which tells browsers to use TLS
+    /// only from now on.
+    pub(crate) fn secure(hsts: bool) -> Self {
+        let hsts = hsts.then_some((header::STRICT_TRANSPORT_SECURITY, HSTS));
+        let parsed = |(name, value)| (name, HeaderValue::from_static(value));
+        Self(HEADERS.into_iter().chain(hsts).map(parsed).collect())
+    }
+
+    /// Adds those headers that a response has not set itself.
+    pub(crate) fn add_to(&self, headers: &mut HeaderMap) {
+        headers.reserve(self.0.len());
+        for (name, value) in &self.0 {
+            headers.entry(name).or_insert_with(|| value.clone());
         }
-        response
-    }))
+    }
 }

@@ -4,15 +4,19 @@
 //! fails while the server is stopping, while the world counter can't store anything, and while the server has lost the
 //! other nodes of its realm. `/readyz?local` is for load balancers, and fails only while the server is stopping:
 //! players can still meet when the nodes have lost each other or the counter is down.
+//!
+//! Each check answers `OPTIONS` like `GET`, because HAProxy and Apache ask with that method. Unless HAProxy is given a
+//! path, it asks for `/`. So `OPTIONS` for a path without a route of its own is answered like `/readyz?local`.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use axum::Router;
 use axum::extract::{RawQuery, State};
+use axum::handler::Handler;
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use axum::routing::get;
+use axum::routing::{MethodRouter, get, options};
 
 use crate::http::json::JSON;
 
@@ -65,17 +69,36 @@ impl Readiness {
 
 /// The two routes.
 pub(crate) fn routes(readiness: Readiness) -> Router {
-    Router::new().route("/healthz", get("ok")).route("/readyz", get(ready)).with_state(readiness)
+    Router::new()
+        .route("/healthz", check("ok"))
+        .route("/readyz", check(ready))
+        .with_state(readiness)
 }
 
 /// `/health`, below the server's path: `/healthz` as JSON, where clients of a counter look for it.
-pub(crate) async fn serve() -> Response {
-    (JSON, r#"{"status":"ok"}"#).into_response()
+pub(crate) fn as_json() -> MethodRouter {
+    check((JSON, r#"{"status":"ok"}"#))
+}
+
+/// Answers `OPTIONS` like `/readyz?local`.
+pub(crate) fn for_any_path(readiness: Readiness) -> MethodRouter {
+    options(async |State(readiness)| answer(&readiness, true)).with_state(readiness)
+}
+
+fn check<T: 'static, S>(handler: impl Handler<T, S>) -> MethodRouter<S>
+where
+    S: Clone + Send + Sync + 'static,
+{
+    get(handler.clone()).options(handler)
 }
 
 async fn ready(State(readiness): State<Readiness>, RawQuery(query): RawQuery) -> Response {
+    answer(&readiness, is_local(query.as_deref().unwrap_or_default()))
+}
+
+fn answer(readiness: &Readiness, local: bool) -> Response {
     let uncached = [(header::CACHE_CONTROL, "no-store")];
-    match readiness.obstacle(is_local(query.as_deref().unwrap_or_default())) {
+    match readiness.obstacle(local) {
         None => (uncached, "ready\n").into_response(),
         Some(obstacle) => (StatusCode::SERVICE_UNAVAILABLE, uncached, obstacle).into_response(),
     }

@@ -29,8 +29,10 @@ use tokio_util::either::Either;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tower::ServiceExt;
+use tower_http::catch_panic::{CatchPanic, DefaultResponseForPanic};
 use tracing::{debug, warn};
 
+use crate::http::headers;
 use crate::net::client_stream::ClientStream;
 use crate::net::permits::{Permit, Permits};
 use crate::net::proxies::TrustedProxies;
@@ -63,7 +65,10 @@ pub(crate) type Charge = Box<dyn Fn(Source, usize) -> Result<(), Duration> + Sen
 
 /// The services and the limits of the connections to one port.
 pub(crate) struct Port {
-    pub(crate) router: Router,
+    /// What concerns all routes is wrapped around the router, and is no layer in it. For each request, axum clones a
+    /// layer once for every layer around it.
+    pub(crate) router: CatchPanic<Router, DefaultResponseForPanic>,
+    pub(crate) headers: headers::Defaults,
     pub(crate) tls: Option<Tls>,
     pub(crate) permits: Arc<Permits>,
     /// The trusted proxies, which are exempt from the per-source connection limit.
@@ -179,7 +184,7 @@ impl Port {
     ) -> Response {
         let source = self.proxies.source(client, request.headers());
         if let Err(wait) = (self.charge)(source, REQUEST_BYTES) {
-            return self.refuse(request, wait).await;
+            return Box::pin(self.refuse(request, wait)).await;
         }
         if !has_one_host(&request) {
             let text = "A request of HTTP/1.1 needs exactly one valid `Host` header.\n";
@@ -188,8 +193,9 @@ impl Port {
         request.extensions_mut().insert(Arc::clone(permit));
         request.extensions_mut().insert(ConnectInfo(client));
         request.extensions_mut().insert(source);
-        let Ok(response) = self.router.clone().oneshot(request).await;
-        response
+        let Ok(mut response) = self.router.clone().oneshot(request).await;
+        self.headers.add_to(response.headers_mut());
+        response.map(Body::new)
     }
 
     /// The response to a rate-limited source. It has `Retry-After` and closes the connection.

@@ -138,6 +138,32 @@ async fn a_stopping_server_is_not_ready_and_serves_until_the_delay_is_over() {
     within(stopping).await.expect("the server stops");
 }
 
+/// The lines are those of HAProxy's `option httpchk`, with and without a path, and of Apache's `hcmethod=OPTIONS`.
+#[tokio::test]
+async fn a_balancer_that_asks_with_options_keeps_the_server_until_it_stops() {
+    let status = async |address, target: &str| {
+        let mut balancer = Connection::open(address).await;
+        balancer.send(&format!("OPTIONS {target} HTTP/1.0\r\n\r\n")).await;
+        balancer.response().await.expect("the server responds").status
+    };
+    for path in ["/", "/games/"] {
+        let (drain_delay, base) = (Duration::from_hours(1), path.parse().expect("a path"));
+        let server = TestServer::start(Config { drain_delay, path: base, ..Config::default() });
+        let (address, health) = (server.address, format!("{path}health"));
+        let (ready, alive) = (["/readyz?local", "/readyz", "/", "*", path], ["/healthz", &health]);
+        for target in ready.iter().chain(&alive) {
+            assert_eq!(status(address, target).await, 200, "{target} with {path}");
+        }
+        tokio::spawn(server.stop());
+        within(async { while status(address, "/readyz").await == 200 {} }).await;
+        for (targets, expected) in [(&ready[..], 503), (&alive, 200)] {
+            for target in targets {
+                assert_eq!(status(address, target).await, expected, "{target} with {path}");
+            }
+        }
+    }
+}
+
 #[tokio::test]
 async fn everything_is_below_the_configured_path() {
     let folder = tempfile::tempdir().expect("a temporary folder");
