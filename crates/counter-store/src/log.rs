@@ -21,6 +21,10 @@ use sha2::{Digest, Sha256};
 /// The default space for records, in bytes. One checkpoint then covers about ten thousand small commits.
 pub const LOG_BYTES: usize = 1024 * 1024;
 
+/// The file is filled page by page. After one long write, Linux would cache it in large pieces, and each sync would
+/// work through a whole piece.
+const PAGE_BYTES: usize = 4_096;
+
 /// The version of the format, which is the last byte of the file.
 pub(crate) const VERSION: u8 = 1;
 
@@ -59,7 +63,12 @@ impl<F: StorageBackend> Log<F> {
         let prepare = || {
             if file.len()? != length {
                 file.set_len(length)?;
-                file.write(0, &vec![0; capacity])?;
+                for offset in (0..capacity).step_by(PAGE_BYTES) {
+                    file.write(
+                        offset as u64,
+                        &[0; PAGE_BYTES][..PAGE_BYTES.min(capacity - offset)],
+                    )?;
+                }
             }
             file.write(capacity as u64, &ending)?;
             file.sync_data()

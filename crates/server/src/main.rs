@@ -12,7 +12,7 @@ use std::time::Duration;
 use clap::CommandFactory;
 use server::cli::{Cli, Command};
 use server::{Config, Reload, Server, announce, logs, raise_file_limit};
-use tokio::runtime::Runtime;
+use tokio::runtime::Builder;
 use tracing::{info, warn};
 
 #[cfg(not(panic = "unwind"))]
@@ -46,7 +46,10 @@ fn start(cli: &Cli, warnings: &[String]) -> Result<(), Box<dyn Error>> {
     for warning in warnings {
         warn!("{warning}");
     }
-    let runtime = Runtime::new()?;
+    // A task that another thread wakes, such as a request whose count is now durable, waits in the global queue. By
+    // default it would wait there while every other connection's request is read, and by then its memory has left the
+    // processor's cache.
+    let runtime = Builder::new_multi_thread().enable_all().global_queue_interval(1).build()?;
     let outcome = runtime.block_on(run(cli));
     runtime.shutdown_timeout(LAST_WAIT);
     outcome

@@ -5,8 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use ::counter::limits::{LEAST_AGE, SLOTS};
-use ::counter::{Answer, Correction, CounterName, Direction, Input, Refusal, RequestId, Value};
-use axum::http::HeaderMap;
+use ::counter::{Answer, Correction, CounterName, Direction, Input, Refusal, RequestId};
 use broker::{Source, charged_bytes};
 use tokio::time::sleep;
 
@@ -164,16 +163,15 @@ impl Counting {
         reply.map(drop).map_err(Problem::Refused)
     }
 
-    /// Adds to a counter, or takes away from it. Returns the new value as JSON when it is durable.
-    pub(crate) async fn add(
+    /// Adds to a counter, or takes away from it. Returns the new value as JSON when it is durable. The caller
+    /// has checked that the client may make this change.
+    pub(super) async fn add(
         &self,
         source: Source,
         counter: CounterName,
         Change { amount, key }: Change,
         direction: Direction,
-        headers: &HeaderMap,
     ) -> Result<String, Problem> {
-        self.access.check_amounts(&counter, [Value::of(direction, amount)], headers)?;
         // Check this before charging: for a huge amount, the source would be told to wait for years.
         if amount > LARGEST_AMOUNT {
             return Err(Problem::Refused(Refusal::TooMuch { most: LARGEST_AMOUNT }));

@@ -146,10 +146,17 @@ async fn add(
     Name(name): Name,
     request: Request,
 ) -> Result<Response, Problem> {
-    let (Parts { uri, headers, .. }, body) = request.into_parts();
-    let body = state.read_body(body).await?;
-    let change = Change::read(name.as_str(), uri.query(), &headers, &body)?;
-    Ok((JSON, state.counting.add(source, name, change, direction, &headers).await?).into_response())
+    // The request is dropped before the wait for the disk. Its memory is still in the processor's cache then, and the
+    // next request can use it.
+    let change = {
+        let (Parts { uri, headers, .. }, body) = request.into_parts();
+        let body = state.read_body(body).await?;
+        let change = Change::read(name.as_str(), uri.query(), &headers, &body)?;
+        let amount = Value::of(direction, change.amount);
+        state.counting.access.check_amounts(&name, [amount], &headers)?;
+        change
+    };
+    Ok((JSON, state.counting.add(source, name, change, direction).await?).into_response())
 }
 
 async fn hand_off(
