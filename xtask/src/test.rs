@@ -1,4 +1,4 @@
-//! The test command. It runs the usual checks, all checks, or the named [parts](Part).
+//! The test command. It runs the usual checks, all checks, or the named [parts](TestPart).
 //!
 //! To add a step, call [`Suite::cargo`] in one of the functions below. Its arguments are the step's name, the products
 //! of the earlier steps that it needs, and cargo's command line.
@@ -16,7 +16,7 @@ use std::{env, path::PathBuf, process::Command};
 use anyhow::Result;
 use clap::Args;
 
-use self::{background::Background, part::Part};
+use self::{background::Background, part::TestPart};
 use crate::{
     app, bench,
     browser::Chromium,
@@ -42,7 +42,7 @@ const SIMULATED_SEEDS: u64 = 2_000;
 pub(crate) struct Options {
     /// Run only these parts
     #[arg(value_name = "PART", value_delimiter = ',', conflicts_with = "quick")]
-    parts: Vec<Part>,
+    parts: Vec<TestPart>,
     /// Add the slow checks: every package, story and browser, the released builds, installations, sizes and licences
     #[arg(long)]
     all: bool,
@@ -64,39 +64,40 @@ pub(crate) struct Options {
 pub(crate) fn run(options: &Options) -> Result<()> {
     let (workspace, all) = (&Workspace::load()?, options.all);
     let parts = match &*options.parts {
-        [] if options.quick => Part::QUICK.to_vec(),
-        [] => Part::defaults(all),
-        named => Part::in_order(named),
+        [] if options.quick => TestPart::QUICK.to_vec(),
+        [] => TestPart::defaults(all),
+        named => TestPart::in_order(named),
     };
-    let overlaps = parts.contains(&Part::Stories) && !options.serial && Background::is_possible();
+    let overlaps =
+        parts.contains(&TestPart::Stories) && !options.serial && Background::is_possible();
     let (beside, parts): (Vec<_>, Vec<_>) =
         parts.into_iter().partition(|part| overlaps && part.has_no_time_limit());
     let mut suite = Suite::new(workspace);
     for part in parts {
         let suite = &mut suite;
         match part {
-            Part::Text => check_text(suite, workspace),
-            Part::Scripts => check_scripts(suite, workspace),
-            Part::Clippy => lints::clippy(suite, workspace, packages(all)),
-            Part::Unit => test_natively(suite, workspace, all, overlaps && !all),
-            Part::App => build_app(suite, workspace),
-            Part::Docs => check_documentation(suite, workspace, all),
-            Part::Simulation => simulate(suite),
-            Part::Browser => tell_stories(suite, workspace, &["web_tests::"], &[]),
-            Part::Stories if all => tell_stories(suite, workspace, &[], &beside),
-            Part::Stories => tell_stories(suite, workspace, &stories::CORE, &beside),
-            Part::Dependencies => check_dependencies(suite, workspace),
-            Part::Windows => {
+            TestPart::Text => check_text(suite, workspace),
+            TestPart::Scripts => check_scripts(suite, workspace),
+            TestPart::Clippy => lints::clippy(suite, workspace, packages(all)),
+            TestPart::Unit => test_natively(suite, workspace, all, overlaps && !all),
+            TestPart::App => build_app(suite, workspace),
+            TestPart::Docs => check_documentation(suite, workspace, all),
+            TestPart::Simulation => simulate(suite),
+            TestPart::Browser => tell_stories(suite, workspace, &["web_tests::"], &[]),
+            TestPart::Stories if all => tell_stories(suite, workspace, &[], &beside),
+            TestPart::Stories => tell_stories(suite, workspace, &stories::CORE, &beside),
+            TestPart::Dependencies => check_dependencies(suite, workspace),
+            TestPart::Windows => {
                 suite.quiet("Windows", |step| lints::check_for_windows(step, workspace));
             }
-            Part::Crdt => crdt_release::check(suite, workspace),
-            Part::Api => released::check_api(suite, workspace),
-            Part::Released => released::check(suite, workspace),
-            Part::Counts => count(suite, workspace),
-            Part::Size => drop(suite.open("size", size::run)),
-            Part::Load => attack(suite, workspace),
-            Part::Lighthouse => audit(suite, workspace),
-            Part::Installations => installations::try_all(suite, workspace),
+            TestPart::Crdt => crdt_release::check(suite, workspace),
+            TestPart::Api => released::check_api(suite, workspace),
+            TestPart::Released => released::check(suite, workspace),
+            TestPart::Counts => count(suite, workspace),
+            TestPart::Size => drop(suite.open("size", size::run)),
+            TestPart::Load => attack(suite, workspace),
+            TestPart::Lighthouse => audit(suite, workspace),
+            TestPart::Installations => installations::try_all(suite, workspace),
         }
     }
     // A run in the background tells the run that started it.
@@ -152,7 +153,7 @@ fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds
     suite.quiet("programs beside the server", counterparts::obtain_for_server);
     let line = format!("test {} --tests --no-fail-fast", packages(all));
     let is_built = suite.cargo("build of the tests", &[], &format!("{line} --no-run"));
-    let background = builds_app.then(|| Background::start(workspace, &[Part::App], all));
+    let background = builds_app.then(|| Background::start(workspace, &[TestPart::App], all));
     suite.tests("unit and property tests", |list| {
         is_built.get()?;
         let mut tests = workspace.cargo(&line);
@@ -206,7 +207,7 @@ fn audit(suite: &mut Suite<'_>, workspace: &Workspace) {
 
 /// Runs the stories with one of these `words` in their names on the plain app, or without words all stories on the
 /// released app. The parts `beside` run in the background meanwhile.
-fn tell_stories(suite: &mut Suite<'_>, workspace: &Workspace, words: &[&str], beside: &[Part]) {
+fn tell_stories(suite: &mut Suite<'_>, workspace: &Workspace, words: &[&str], beside: &[TestPart]) {
     // Prepare everything before the background process takes the locks of cargo and of the package manager.
     let mut prepared = None;
     let is_prepared = suite.open("preparation of the stories", || {

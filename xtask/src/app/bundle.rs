@@ -14,7 +14,7 @@ use serde::Deserialize;
 
 use super::{
     compile::{Profile, bindgen},
-    page::{Asset, Kind, Page, Part},
+    page::{Asset, Kind, Page, Piece},
     shrink, split,
 };
 use crate::{
@@ -56,10 +56,10 @@ impl Bundle<'_> {
     pub(super) fn write(&self, page: &Page) -> Result<()> {
         self.run_hooks()?;
         let (mut html, mut preload) = (String::new(), String::new());
-        for part in &page.parts {
-            match part {
-                Part::Html(text) => html += text,
-                Part::Asset(asset) => html += &self.add(asset, &mut preload)?,
+        for piece in &page.pieces {
+            match piece {
+                Piece::Html(text) => html += text,
+                Piece::Asset(asset) => html += &self.add(asset, &mut preload)?,
             }
         }
         // Over HTTP/1.1 only the first request after the page reuses an open connection. Give that connection to the

@@ -9,12 +9,12 @@ use fs_err as fs;
 
 /// The page, without its comments.
 pub(super) struct Page {
-    pub(super) parts: Vec<Part>,
+    pub(super) pieces: Vec<Piece>,
 }
 
 /// A piece of the page.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Part {
+pub(super) enum Piece {
     Html(String),
     Asset(Asset),
 }
@@ -53,24 +53,24 @@ impl Page {
     }
 
     pub(super) fn assets(&self) -> impl Iterator<Item = &Asset> {
-        self.parts.iter().filter_map(|part| match part {
-            Part::Asset(asset) => Some(asset),
-            Part::Html(_) => None,
+        self.pieces.iter().filter_map(|piece| match piece {
+            Piece::Asset(asset) => Some(asset),
+            Piece::Html(_) => None,
         })
     }
 
     fn parse(html: &str) -> Result<Self> {
         let html = without_comments(html);
-        let (mut parts, mut rest) = (Vec::new(), html.as_str());
+        let (mut pieces, mut rest) = (Vec::new(), html.as_str());
         while let Some(mark) = rest.find("data-trunk") {
             let start = rest[..mark].rfind('<').context("data-trunk stands outside a tag")?;
             let (tag, after) = rest[start + 1..].split_once('>').context("a tag does not end")?;
-            parts.push(Part::Html(rest[..start].to_owned()));
-            parts.push(Part::Asset(Asset::parse(tag.trim_end_matches('/'))?));
+            pieces.push(Piece::Html(rest[..start].to_owned()));
+            pieces.push(Piece::Asset(Asset::parse(tag.trim_end_matches('/'))?));
             rest = after;
         }
-        parts.push(Part::Html(rest.to_owned()));
-        Ok(Self { parts })
+        pieces.push(Piece::Html(rest.to_owned()));
+        Ok(Self { pieces })
     }
 }
 
@@ -154,8 +154,8 @@ mod tests {
             (Kind::Script, Path::new("b.js"), " defer=\"\"".to_owned()),
         ];
         assert_eq!(assets.collect::<Vec<_>>(), expected);
-        assert_eq!(page.parts[0], Part::Html("<p>".to_owned()));
-        assert_eq!(page.parts[4], Part::Html("</script>".to_owned()));
+        assert_eq!(page.pieces[0], Piece::Html("<p>".to_owned()));
+        assert_eq!(page.pieces[4], Piece::Html("</script>".to_owned()));
     }
 
     #[test]

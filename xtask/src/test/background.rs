@@ -12,7 +12,7 @@ use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use tempfile::NamedTempFile;
 
-use super::Part;
+use super::TestPart;
 use crate::{process::command, workspace::Workspace};
 
 /// Programs that run another one with the lowest priority, the most effective first. Under Linux's idle
@@ -36,7 +36,7 @@ impl Background {
     ///
     /// # Errors
     /// It is not [possible](Self::is_possible), or the process can't be started.
-    pub(super) fn start(workspace: &Workspace, parts: &[Part], all: bool) -> Result<Self> {
+    pub(super) fn start(workspace: &Workspace, parts: &[TestPart], all: bool) -> Result<Self> {
         // `cargo xtask` has started this program by its path, which stays valid if cargo builds it again.
         let program = env::args_os().next().context("this program has no path")?;
         fs::create_dir_all(workspace.scratch())?;
@@ -47,7 +47,7 @@ impl Background {
         let left_out = NamedTempFile::new()?;
         test.args(all.then_some("--all")).env(left_out::LIST, left_out.path());
         test.stdin(Stdio::null()).stdout(output.try_clone()?).stderr(output);
-        println!("Meanwhile: {}, with the output in {}", Part::names(parts), log.display());
+        println!("Meanwhile: {}, with the output in {}", TestPart::names(parts), log.display());
         Ok(Self { child: test.spawn().context("can't start the second process")?, log, left_out })
     }
 

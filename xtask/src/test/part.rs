@@ -4,7 +4,7 @@ use clap::ValueEnum;
 
 /// A group of steps. They run in this order, in which they find faults cheaply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(super) enum Part {
+pub(super) enum TestPart {
     /// Formatting, and the rules about dependencies and sources
     Text,
     /// Lints and types of JavaScript, and what styles and scripts ask of browsers
@@ -45,7 +45,7 @@ pub(super) enum Part {
     Installations,
 }
 
-impl Part {
+impl TestPart {
     /// The parts of `--quick`, which need no browser.
     pub(super) const QUICK: [Self; 5] =
         [Self::Text, Self::Scripts, Self::Clippy, Self::Unit, Self::Docs];
@@ -86,13 +86,16 @@ mod tests {
 
     #[test]
     fn named_parts_run_once_and_in_their_order() {
-        let named = Part::in_order(&[Part::Unit, Part::Text, Part::Unit]);
-        assert_eq!(Part::names(&named), "text, unit");
+        let named = TestPart::in_order(&[TestPart::Unit, TestPart::Text, TestPart::Unit]);
+        assert_eq!(TestPart::names(&named), "text, unit");
     }
 
     #[test]
     fn the_usual_run_ends_with_the_stories_and_all_leaves_nothing_out() {
-        assert_eq!(Part::defaults(false), [&Part::QUICK[..], &[Part::Stories]].concat());
-        assert_eq!(Part::defaults(true).len(), Part::value_variants().len() - 3);
+        assert_eq!(
+            TestPart::defaults(false),
+            [&TestPart::QUICK[..], &[TestPart::Stories]].concat()
+        );
+        assert_eq!(TestPart::defaults(true).len(), TestPart::value_variants().len() - 3);
     }
 }

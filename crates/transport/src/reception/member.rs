@@ -34,13 +34,14 @@ pub struct Member {
     invitation: Invitation,
     /// The code that an earlier keeper or finder learned.
     known: Option<JoinCode>,
-    part: Part,
+    duty: Duty,
     /// Whether the socket of the previous keeper or finder must still be closed.
     must_close: bool,
 }
 
+/// What the page does about the join code: nothing, keep it as the host, or find it as a guest.
 #[derive(Debug)]
-enum Part {
+enum Duty {
     Idle,
     Keeps(Box<Keeper>),
     Finds { finder: Box<Finder>, host: Option<PlayerId>, since: Instant },
@@ -52,7 +53,7 @@ impl Member {
     #[must_use]
     pub fn new(invitation: Invitation, remembered: Option<JoinCode>) -> Self {
         let known = JoinCode::candidates(invitation).find(|&code| Some(code) == remembered);
-        Self { invitation, known, part: Part::Idle, must_close: false }
+        Self { invitation, known, duty: Duty::Idle, must_close: false }
     }
 
     /// The invitation whose code this is.
@@ -64,56 +65,56 @@ impl Member {
     /// The code to show. Once it is known, it stays known.
     #[must_use]
     pub fn code(&self) -> Option<JoinCode> {
-        match &self.part {
-            Part::Idle => self.known,
-            Part::Keeps(keeper) => keeper.code(),
-            Part::Finds { finder, .. } => finder.code().or(self.known),
+        match &self.duty {
+            Duty::Idle => self.known,
+            Duty::Keeps(keeper) => keeper.code(),
+            Duty::Finds { finder, .. } => finder.code().or(self.known),
         }
     }
 
     /// Becomes a keeper, a finder or idle, as the situation requires. `secret` must return a new secret at each call.
     pub fn follow(&mut self, now: Instant, situation: Situation, secret: impl FnOnce() -> Secret) {
         let Situation { host, is_host, is_connected, is_in_round } = situation;
-        let is_outdated = match &self.part {
-            Part::Idle => false,
-            Part::Keeps(_) => !is_host,
-            Part::Finds { finder, host: asked, since } => {
+        let is_outdated = match &self.duty {
+            Duty::Idle => false,
+            Duty::Keeps(_) => !is_host,
+            Duty::Finds { finder, host: asked, since } => {
                 let may_succeed = is_connected && now < *since + SEARCH_INTERVAL;
                 is_host || *asked != host || !(finder.code().is_some() || may_succeed)
             }
         };
         if is_outdated {
-            (self.known, self.part, self.must_close) = (self.code(), Part::Idle, true);
+            (self.known, self.duty, self.must_close) = (self.code(), Duty::Idle, true);
         }
-        if !is_connected || !matches!(self.part, Part::Idle) {
+        if !is_connected || !matches!(self.duty, Duty::Idle) {
             return;
         }
         if is_host {
             let keeper = Keeper::with_code(now, self.invitation, self.known, secret());
-            self.part = Part::Keeps(keeper.into());
+            self.duty = Duty::Keeps(keeper.into());
         } else if !is_in_round {
             // Ask a new host even if the code is known: a host of an older version may hold a different code.
             let finder = Finder::with_code(now, self.invitation, self.known, secret()).into();
-            self.part = Part::Finds { finder, host, since: now };
+            self.duty = Duty::Finds { finder, host, since: now };
         }
     }
 
     /// The keeper, while this page hosts.
     #[must_use]
     pub fn keeper(&self) -> Option<&Keeper> {
-        if let Part::Keeps(keeper) = &self.part { Some(keeper) } else { None }
+        if let Duty::Keeps(keeper) = &self.duty { Some(keeper) } else { None }
     }
 
     /// The keeper, to pass the host's decisions to.
     pub fn keeper_mut(&mut self) -> Option<&mut Keeper> {
-        if let Part::Keeps(keeper) = &mut self.part { Some(keeper) } else { None }
+        if let Duty::Keeps(keeper) = &mut self.duty { Some(keeper) } else { None }
     }
 
     fn side(&mut self) -> Option<&mut dyn Side> {
-        match &mut self.part {
-            Part::Idle => None,
-            Part::Keeps(keeper) => Some(&mut **keeper),
-            Part::Finds { finder, .. } => Some(&mut **finder),
+        match &mut self.duty {
+            Duty::Idle => None,
+            Duty::Keeps(keeper) => Some(&mut **keeper),
+            Duty::Finds { finder, .. } => Some(&mut **finder),
         }
     }
 }
@@ -133,10 +134,10 @@ impl Side for Member {
     }
 
     fn next_wake(&self) -> Option<Instant> {
-        match &self.part {
-            Part::Idle => None,
-            Part::Keeps(keeper) => keeper.next_wake(),
-            Part::Finds { finder, .. } => finder.next_wake(),
+        match &self.duty {
+            Duty::Idle => None,
+            Duty::Keeps(keeper) => keeper.next_wake(),
+            Duty::Finds { finder, .. } => finder.next_wake(),
         }
     }
 }

@@ -8,7 +8,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use stateright::Model;
 
 use super::model::Game;
-use super::view::{Holder, Part, TermChange, Transition, View, Who};
+use super::view::{Holder, Relation, TermChange, Transition, View, Who};
 use super::world::{Life, PlayerIndex, Players, Progress, Role, World};
 
 /// The length of a walk. Fewer than 256 steps cannot make a term or an incarnation overflow.
@@ -135,15 +135,17 @@ fn view(world: &World, me: PlayerIndex) -> Option<View> {
     let is_linked =
         world.ends[me][holder.player].progress == Progress::Established(holder.incarnation);
     Some(View {
-        part: match (tab.life, tab.role) {
+        relation: match (tab.life, tab.role) {
             (Life::Gone, _) => return None,
-            (Life::Hidden, _) => Part::Hidden,
-            (Life::There, Role::Host) => Part::Host,
+            (Life::Hidden, _) => Relation::Hidden,
+            (Life::There, Role::Host) => Relation::Host,
             (Life::There, Role::Guest(host)) if host == holder.player && is_linked => {
-                Part::GuestOfHolder
+                Relation::GuestOfHolder
             }
-            (Life::There, Role::Guest(_)) => Part::GuestOfAnother,
-            (Life::There, Role::Discovering(line)) => Part::Discovering { first: first_of(line) },
+            (Life::There, Role::Guest(_)) => Relation::GuestOfAnother,
+            (Life::There, Role::Discovering(line)) => {
+                Relation::Discovering { first: first_of(line) }
+            }
         },
         holder: if holder == world.replica(me) {
             Holder::Me

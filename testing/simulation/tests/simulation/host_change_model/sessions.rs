@@ -9,7 +9,7 @@ use protocol::stage::Term;
 use simulation::{Change, Moment, TabView, run_observed};
 
 use super::reach::Allowed;
-use super::view::{Holder, Part, TermChange, Transition, View, Who};
+use super::view::{Holder, Relation, TermChange, Transition, View, Who};
 
 /// Where a transition was first seen.
 #[derive(Clone, Copy, Debug)]
@@ -146,14 +146,14 @@ fn view(session: &Session, term: Term) -> Option<View> {
     let first_of = |player: Option<&PlayerId>| Who::of(player, &&me.player);
     let others = |player: &&PlayerId| **player != holder.player;
     Some(View {
-        part: match leadership.role {
+        relation: match leadership.role {
             LeadershipRole::Ended => return None,
-            LeadershipRole::Unloaded => Part::Hidden,
-            LeadershipRole::Host => Part::Host,
-            LeadershipRole::Guest { host } if host == Some(holder) => Part::GuestOfHolder,
-            LeadershipRole::Guest { .. } => Part::GuestOfAnother,
+            LeadershipRole::Unloaded => Relation::Hidden,
+            LeadershipRole::Host => Relation::Host,
+            LeadershipRole::Guest { host } if host == Some(holder) => Relation::GuestOfHolder,
+            LeadershipRole::Guest { .. } => Relation::GuestOfAnother,
             LeadershipRole::Discovering { line } => {
-                Part::Discovering { first: first_of(line.first()) }
+                Relation::Discovering { first: first_of(line.first()) }
             }
         },
         holder: if holder == me {

@@ -48,7 +48,7 @@ pub(crate) enum Fault {
     /// A player no longer receives from another.
     Cut { me: PlayerIndex, peer: PlayerIndex },
     /// A player and all others no longer receive from each other.
-    Part(PlayerIndex),
+    Relation(PlayerIndex),
     /// The signalling server stops.
     Outage,
     /// A discovering player stops waiting although a claim or an answer is under way.
@@ -110,7 +110,7 @@ impl Game {
             faults.extend([
                 Fault::Crash(me),
                 Fault::Hide(me),
-                Fault::Part(me),
+                Fault::Relation(me),
                 Fault::EarlyTimeout(me),
                 Fault::Sleep(me),
                 Fault::HandOver(me),
@@ -125,7 +125,7 @@ impl Game {
             Fault::HandOver(me) | Fault::Sleep(me) => {
                 matches!(world.tabs[me].role, Role::Guest(_))
             }
-            Fault::Crash(_) | Fault::Hide(_) | Fault::Part(_) => true,
+            Fault::Crash(_) | Fault::Hide(_) | Fault::Relation(_) => true,
         };
         let faults = faults.into_iter().filter(|fault| self.may(*fault) && happens(fault));
         steps.extend(faults.map(Step::Fail));
@@ -182,7 +182,7 @@ impl Game {
         };
         match fault {
             Fault::Cut { me, peer } => deafen(me, peer),
-            Fault::Part(me) => {
+            Fault::Relation(me) => {
                 for peer in Players::ALL.without(me).iter() {
                     deafen(me, peer);
                     deafen(peer, me);

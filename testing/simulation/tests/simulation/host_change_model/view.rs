@@ -7,7 +7,7 @@ use std::fmt;
 /// A tab's knowledge of who hosts, in which other players are not told apart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(crate) struct View {
-    pub(crate) part: Part,
+    pub(crate) relation: Relation,
     pub(crate) holder: Holder,
     /// The first of the players who are connected with the host, except for the term's holder.
     pub(crate) successor: Who,
@@ -15,9 +15,9 @@ pub(crate) struct View {
     pub(crate) is_alone: bool,
 }
 
-/// The part that this player has in the game.
+/// How this player relates to the host: it hosts, follows a host, or looks for one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub(crate) enum Part {
+pub(crate) enum Relation {
     Host,
     /// The host link leads to the holder of the term that this tab knows.
     GuestOfHolder,
