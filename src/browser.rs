@@ -125,6 +125,16 @@ pub(crate) fn has_web_rtc() -> bool {
     has(&window(), "RTCPeerConnection")
 }
 
+/// The name of the `meta` element that holds the URL of a `PeerServer`'s WebSocket. The URL includes the key, and is
+/// relative to the page.
+pub(crate) const SIGNALLING_META: &str = "seesaw-signalling";
+
+/// Whether the page names a signalling server. Without that server, only games on this device can be played.
+#[must_use]
+pub(crate) fn has_signalling() -> bool {
+    meta(SIGNALLING_META).is_some_and(|address| !address.is_empty())
+}
+
 /// Reads a property. Returns `undefined` if the property is missing, its getter throws, or `object` is not an object.
 #[must_use]
 pub(crate) fn property(object: &JsValue, name: &str) -> JsValue {

@@ -23,7 +23,7 @@ use crate::view_model::{self, Lesson, News};
 
 pub(crate) use catalogue::{fill, fill_in};
 pub(crate) use failure::{
-    Failure, Remedy, failure, failure_of, failure_of_knock, no_web_rtc, not_loaded,
+    Failure, Remedy, failure, failure_of, failure_of_knock, no_server, no_web_rtc, not_loaded,
     unreadable_challenge, wrong_link,
 };
 pub(crate) use language::{

@@ -4,7 +4,7 @@ use protocol::id::GameId;
 use protocol::invitation::Invitation;
 use protocol::join_code::JoinCode;
 
-use crate::browser::address;
+use crate::browser::{self, address};
 use crate::memory::identity::Identity;
 use crate::view_model::Route;
 
@@ -32,6 +32,8 @@ pub(super) enum Content {
     MissingLab,
     /// The address can't name a game.
     WrongLink,
+    /// The address leads to a game with friends, but the page names no signalling server.
+    NoServer,
 }
 
 impl Content {
@@ -42,6 +44,11 @@ impl Content {
                 Self::Game { game: None, is_display: false }
             }
             Route::Landing => Self::Landing,
+            Route::Game(_) | Route::Display(_) | Route::Code { .. }
+                if !browser::has_signalling() =>
+            {
+                Self::NoServer
+            }
             Route::Game(Invitation { game, .. }) if Identity::load(game).is_none() => {
                 Self::Join(game)
             }

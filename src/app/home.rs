@@ -18,7 +18,7 @@ pub(super) struct HomeProps {
     pub(super) best: Option<u64>,
     pub(super) way_back: Html,
     pub(super) form: Html,
-    pub(super) tv: Html,
+    pub(super) tv: Option<Html>,
     /// The visitor has pressed both sides.
     pub(super) on_play: Callback<()>,
 }

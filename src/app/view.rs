@@ -12,7 +12,7 @@ use super::newcomer::{Newcomer, OtherTab};
 use super::second_part::{GameCode, SecondPart};
 use super::update_notice::UpdateNoticeProps;
 use super::{App, Msg};
-use crate::browser::address;
+use crate::browser::{self, address};
 use crate::components::{NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
 use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
 use crate::memory::scores::Scores;
@@ -66,7 +66,9 @@ impl App {
             html! { <FailurePage {failure} {on_remedy} /> }
         };
         match (self.content, self.second_part) {
-            (Content::Landing, _) => self.landing(ctx),
+            (Content::Landing, _) if browser::has_signalling() => self.landing(ctx),
+            (Content::Landing, _) => self.landing_without_server(ctx),
+            (Content::NoServer, _) => failure(text::no_server(words)),
             (Content::Code(_) | Content::Join(_), _) => self.join(ctx),
             (Content::WrongLink, _) => failure(text::wrong_link(words)),
             (Content::Lab, _) => {
@@ -127,10 +129,30 @@ impl App {
         let tv = self
             .second_part
             .sheet(words, |code| (code.tv_choice)(TvChoiceProps { on_screen, on_link: on_join }));
+        self.home(ctx, form, way_back, Some(tv))
+    }
+
+    /// The landing page of a site without a signalling server. It says why friends can't join, and offers a practice.
+    fn landing_without_server(&self, ctx: &Context<Self>) -> Html {
+        let words = text::current_language().words();
+        let link = ctx.link();
+        let on_submit =
+            link.batch_callback(|it| vec![Msg::ProfileChosen(it), Msg::Go(Route::Practice)]);
+        let form = html! {
+            <>
+                <NameForm suggestion={self.suggestion.clone()} label={words.practise()} {on_submit}
+                    on_change={link.callback(Msg::ProfileChosen)} />
+                <p class="hint">{ words.no_server().heading }</p>
+            </>
+        };
+        self.home(ctx, form, Html::default(), None)
+    }
+
+    fn home(&self, ctx: &Context<Self>, form: Html, way_back: Html, tv: Option<Html>) -> Html {
         let best = Scores::of(&self.suggestion.name).best(Settings::default().round_secs().into());
         html! {
             <Home colour={self.suggestion.colour} {best} {way_back} {form} {tv}
-                on_play={link.callback(|()| Msg::Go(Route::Practice))} />
+                on_play={ctx.link().callback(|()| Msg::Go(Route::Practice))} />
         }
     }
 

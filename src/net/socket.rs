@@ -15,11 +15,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{BinaryType, CloseEvent, MessageEvent, Url, WebSocket};
 
 use super::{FrameSink, Sink, preconnection, signal};
-use crate::browser::{meta, window};
-
-/// The name of the `meta` element that holds the URL of a `PeerServer`'s WebSocket. The URL includes the key, and is
-/// relative to the page.
-const META: &str = "seesaw-signalling";
+use crate::browser::{SIGNALLING_META, meta, window};
 
 /// A socket that is open or being opened. Dropping it closes it, and nothing more is reported.
 pub(crate) struct Socket {
@@ -157,7 +153,7 @@ impl Shared {
 
 /// The address of a new socket, by the protocol of `PeerServer`.
 pub(super) fn url(id: &str, token: &str) -> Result<String, JsValue> {
-    let server = meta(META).unwrap_or_default();
+    let server = meta(SIGNALLING_META).unwrap_or_default();
     let server = Url::new_with_base(&server, &window().location().href()?)?.href();
     // `http` and `https` become `ws` and `wss`, as WebSocket itself does it in newer browsers.
     let (scheme, rest) = server.strip_prefix("http").map_or(("", &*server), |rest| ("ws", rest));

@@ -19,8 +19,8 @@ pub(crate) struct LandingProps {
     pub(crate) way_back: Html,
     /// The form that starts or joins a game with others.
     pub(crate) form: Html,
-    /// The content of the sheet for a TV.
-    pub(crate) tv: Html,
+    /// The content of the sheet for a TV. `None` on a site without a signalling server, where no player can join a TV.
+    pub(crate) tv: Option<Html>,
     pub(crate) on_press: Callback<Press>,
 }
 
@@ -57,7 +57,9 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
                 { props.form.clone() }
                 <div class="links">
                     <a href={DUEL_LINK}>{ words.two_players() }</a>
-                    <Sheet name={words.tv()} button_class="quiet">{ props.tv.clone() }</Sheet>
+                    if let Some(tv) = &props.tv {
+                        <Sheet name={words.tv()} button_class="quiet">{ tv.clone() }</Sheet>
+                    }
                     <a href={LAB_LINK}>{ words.how_it_works() }</a>
                 </div>
                 // `static/counter.js` fills this in where the server has a world counter.

@@ -54,6 +54,12 @@ pub(crate) fn wrong_link(words: &Words) -> Failure {
     Failure { problem: words.wrong_link(), remedies: &[Remedy::StartNew] }
 }
 
+/// The failure of a game with friends on a site without a signalling server.
+#[must_use]
+pub(crate) fn no_server(words: &Words) -> Failure {
+    Failure { problem: words.no_server(), remedies: &[Remedy::Practise, Remedy::StartNew] }
+}
+
 /// The failure to load the second part of the app's code.
 #[must_use]
 pub(crate) fn not_loaded(words: &Words) -> Failure {

@@ -94,6 +94,11 @@ catalogue::catalogue! {
             "This link doesn’t lead to a game",
             "It may be mistyped, or a part of it may be missing. Ask for it again, or start a game yourself."
         },
+        /// The site names no signalling server. The landing page shows the heading too.
+        no_server: {
+            "Playing with friends online needs a server",
+            "This site has none. You can race the bots here, or play a duel with two players on this device."
+        },
         /// The second part of the app's code can't be loaded.
         not_loaded: {
             "The game could not be loaded",

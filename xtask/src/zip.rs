@@ -30,8 +30,12 @@ const ICE: &str = "ice";
 pub(crate) struct Options {
     /// The address of a `PeerServer`'s WebSocket with its key, such as
     /// `wss://peers.example/peerjs?key=peerjs` [default: beside the page]
-    #[arg(long, value_name = "URL")]
+    #[arg(long, value_name = "URL", value_parser = parse_signalling)]
     signalling: Option<String>,
+
+    /// The site has no signalling server: the page offers only the games on one device, and says why
+    #[arg(long, conflicts_with = "signalling")]
+    no_signalling: bool,
 
     /// A STUN server, such as `stun:stun.example:3478`; may be given more than once [default: none;
     /// then only players in one network can connect]
@@ -66,6 +70,7 @@ pub(crate) fn pack(workspace: &Workspace, options: &Options) -> Result<PathBuf> 
         zip.start_file(name, format)?;
         Ok(zip.write_all(bytes)?)
     };
+    let signalling = if options.no_signalling { Some("") } else { options.signalling.as_deref() };
     // In the order of their names, so that the same files always give the same zip.
     for file in files_below(&dist)? {
         // File servers compress by themselves, or not at all.
@@ -74,7 +79,7 @@ pub(crate) fn pack(workspace: &Workspace, options: &Options) -> Result<PathBuf> 
         }
         let name = file.strip_prefix(&dist)?.to_str().context("a file's name is not UTF-8")?;
         let bytes = fs::read(&file)?;
-        match &options.signalling {
+        match signalling {
             Some(address) if name == PAGE => {
                 let page = with_signalling(&String::from_utf8(bytes)?, address)?;
                 add(name, page.as_bytes())?;
@@ -87,11 +92,16 @@ pub(crate) fn pack(workspace: &Workspace, options: &Options) -> Result<PathBuf> 
     Ok(path)
 }
 
-/// The page with this address of the signalling server.
-fn with_signalling(page: &str, address: &str) -> Result<String> {
+/// Checks the address before the app is built, which takes minutes.
+fn parse_signalling(address: &str) -> Result<String> {
     if address.contains(['"', '<', '&']) || !address.contains("?key=") {
         bail!("`{address}` is not the address of a PeerServer's WebSocket with ?key=…");
     }
+    Ok(address.to_owned())
+}
+
+/// The page with this address of the signalling server. An empty address means that there is no server.
+fn with_signalling(page: &str, address: &str) -> Result<String> {
     let (before, rest) = page.split_once(SIGNALLING).context("the page has no place for it")?;
     let (_, after) = rest.split_once('"').context("the page has no place for it")?;
     Ok(format!("{before}{SIGNALLING}{address}\"{after}"))
@@ -114,8 +124,8 @@ mod tests {
         let written = with_signalling(page, address).unwrap();
         assert!(written.contains(&format!("{SIGNALLING}{address}\"")), "{written}");
         assert_eq!(written.len() - address.len(), page.len() - "peerjs?key=peerjs".len());
-        assert!(with_signalling(page, "wss://peers.example").is_err(), "no key");
-        assert!(with_signalling(page, "\"><script>?key=").is_err());
+        assert!(parse_signalling("wss://peers.example").is_err(), "no key");
+        assert!(parse_signalling("\"><script>?key=").is_err());
     }
 
     #[test]

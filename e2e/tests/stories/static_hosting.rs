@@ -1,12 +1,14 @@
 //! The app on static hosting, below a path of its own, with the official `PeerServer` for the
-//! signalling.
+//! signalling, or without any server.
 
 use std::rc::Rc;
 
 use anyhow::{Result, ensure};
 use e2e::{
-    FlakyProxy, PeerServer, Player, Role, StaticSite, Testbed, pages::ResultRow, round_length,
-    start_match, story, wait_for_result,
+    Arrow::{Left, Right},
+    Device, FlakyProxy, PeerServer, Player, Role, StaticSite, Testbed,
+    pages::ResultRow,
+    round_length, start_match, story, wait_for_result,
 };
 use tokio::try_join;
 
@@ -41,6 +43,37 @@ fn static_files_and_a_peer_server_are_enough_for_a_match() -> Result<()> {
         try_join!(ana.press_alternately(3), ben.press_alternately(5))?;
         let rows = [ResultRow::of("Ben", 5, 5, 8), ResultRow::of("Ana", 3, 3, 0)];
         wait_for_result(players, "Ben wins round 1", 8, &rows).await
+    })
+}
+
+#[test]
+fn a_site_without_a_server_says_so_and_offers_the_games_on_one_device() -> Result<()> {
+    const NEEDS_SERVER: &str = "Playing with friends online needs a server";
+    story(async |testbed| {
+        let site = testbed.keep(StaticSite::start(&testbed.path("site"), "").await?);
+        testbed.set_home(site.address());
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        let browser = ana.browser();
+        browser.open(site.address()).await?;
+        ana.wait_for_text(NEEDS_SERVER).await?;
+        ana.inspect("1-landing").await?;
+        ensure!(!browser.is_visible(Role::Button, "TV").await?, "nobody could join the TV");
+
+        browser.click(Role::Button, "Practise").await?;
+        ana.round().await?;
+        browser.click_in_menu(Role::Button, "Play with friends").await?;
+        ana.failure().await?.wait_for_heading(NEEDS_SERVER).await?;
+        ana.inspect("2-no-server").await?;
+
+        browser.open(site.address()).await?;
+        browser.click(Role::Link, "Two players").await?;
+        ana.lobby().await?;
+        browser.type_characters("ad").await?;
+        ana.press_all([Left, Right]).await?;
+        ana.round().await?;
+
+        browser.open(&format!("{}#lab", site.address())).await?;
+        ana.wait_for_text("Converging").await
     })
 }
 

@@ -144,6 +144,7 @@ const ROWS: &[Row] = &[
         &[
             "crate::browser::address::wants_relay",
             "crate::browser::fetch",
+            "crate::browser::SIGNALLING_META",
             "crate::browser::meta",
             "crate::browser::page_lifecycle",
             "crate::browser::property",
