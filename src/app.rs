@@ -160,7 +160,7 @@ impl Component for App {
                 return address::follow(&link) && self.arrive(ctx, is_named);
             }
             Msg::Named(profile) => {
-                let Some(newcomer) = &mut self.newcomer else {
+                let Some(newcomer) = &self.newcomer else {
                     person::remember(&profile);
                     return self.arrive(ctx, true);
                 };
@@ -265,8 +265,8 @@ impl App {
         }
     }
 
-    fn prepare(&mut self) {
-        if let Some(newcomer) = &mut self.newcomer {
+    fn prepare(&self) {
+        if let Some(newcomer) = &self.newcomer {
             newcomer.prepare(self.second_part);
         }
     }

@@ -42,7 +42,7 @@ use crate::memory::preferences;
 use crate::net;
 use crate::view_model::{self, Press, Reach, Seat, Statistics};
 
-pub(crate) use backend::prepare;
+pub(crate) use backend::{prepare, warm_up};
 pub(crate) use reception::ReceptionDriver;
 
 /// The functions that the driver calls.

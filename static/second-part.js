@@ -1,5 +1,6 @@
 // Loads the second part of the released app; `xtask/src/app/split.rs` bundles this with the app's script. Unlike the
-// loader that wasm-split-cli writes, it knows the file's hashed name, starts early, and works on any file server.
+// loader that wasm-split-cli writes, it knows the file's hashed name, uses a download that the page has begun, and works
+// on any file server.
 
 const url = /** @type {HTMLScriptElement} */ (document.getElementById('second-part')).src;
 
@@ -8,8 +9,8 @@ const firstPart = new Promise((resolve) => {
   addEventListener('TrunkApplicationStarted', (event) => resolve(/** @type {CustomEvent} */ (event).detail.wasm));
 });
 
-// If the page's address names a game, the download begins beside that of the first part.
-let early = location.hash ? fetch(url, { priority: 'low' }).catch(() => undefined) : undefined;
+/** @type {Promise<Response | undefined> | undefined} The download that `index.html` begins if its address names a game. */
+let early = Reflect.get(window, 'seesawSecondPart');
 
 /** @param {WebAssembly.Imports} imports */
 async function instantiate(imports) {

@@ -8,6 +8,7 @@ use yew::Callback;
 
 use super::second_part::SecondPart;
 use crate::browser::random;
+use crate::driver::warm_up;
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, Probe, Takeover};
 
@@ -32,7 +33,7 @@ pub(super) struct Newcomer {
     /// The request for that player, if the person has made one.
     takeover: Option<Takeover>,
     /// The token of the new player whose connection is prepared.
-    prepared: Option<String>,
+    token: String,
 }
 
 impl Newcomer {
@@ -42,7 +43,9 @@ impl Newcomer {
         let done = move |player| answer.emit(player);
         let probe = Some(Probe::ask(&game.to_string(), other_tabs::LATE_ANSWER_MS, done));
         let other_player = identity::parked(game).map(|(player, _)| player.token);
-        Self { game, on_answer, probe, other_player, takeover: None, prepared: None }
+        let token = random::token();
+        warm_up(&token);
+        Self { game, on_answer, probe, other_player, takeover: None, token }
     }
 
     pub(super) const fn other_tab(&self) -> Option<OtherTab> {
@@ -74,16 +77,15 @@ impl Newcomer {
     }
 
     /// Prepares the connection of the new player while the person types, if the code for that is loaded.
-    pub(super) fn prepare(&mut self, second_part: SecondPart) {
+    pub(super) fn prepare(&self, second_part: SecondPart) {
         if let SecondPart::Loaded(code) = second_part {
-            (code.prepare)(self.game, self.prepared.insert(random::token()).clone());
+            (code.prepare)(self.game, self.token.clone());
         }
     }
 
-    /// Enters the game as a new player, on the prepared connection if there is one.
-    pub(super) fn join(&mut self, profile: Profile) {
+    /// Enters the game as a new player, with whatever has been prepared for that player.
+    pub(super) fn join(&self, profile: Profile) {
         let fresh = Identity::fresh(Opening::Join, profile);
-        let token = self.prepared.take().unwrap_or(fresh.token);
-        super::enter_game(self.game, &Identity { token, ..fresh });
+        super::enter_game(self.game, &Identity { token: self.token.clone(), ..fresh });
     }
 }

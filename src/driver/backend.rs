@@ -11,10 +11,16 @@ use crate::driver::online::Online;
 use crate::memory::identity::Identity;
 use crate::net;
 
-/// Warms up WebRTC, the key pair and the socket for a new player while the person types a name. `token` is the token
-/// that the player will have in the game.
+/// Makes the key pair of the new player who will have this token, starts WebRTC and fetches the ICE servers. This is
+/// small enough for the app's first part, so it runs while the second part is loaded.
+pub(crate) fn warm_up(token: &str) {
+    // Starting WebRTC blocks the thread, so it waits until the key is there and the page has been painted.
+    KeyPair::open(token, |_| net::warm_up());
+}
+
+/// Prepares the offer and the socket of a new player while the person types a name. `token` is the token that the player
+/// will have in the game.
 pub(crate) fn prepare(game: GameId, token: String) {
-    net::warm_up();
     net::prepare_offer();
     KeyPair::open(&token.clone(), move |keys| {
         // If the player has joined meanwhile, a second socket would take the address from its session.

@@ -36,6 +36,7 @@ const ROWS: &[Row] = &[
             "crate::browser",
             "crate::components",
             "crate::driver::prepare",
+            "crate::driver::warm_up",
             "crate::game_page",
             "crate::memory",
             "crate::pages",
