@@ -70,7 +70,7 @@ const NEEDS: [(&str, &[&str], Provide); 9] = [
         stories.env("DARK_READER", tools::obtain_dark_reader(step, workspace)?);
         Ok(())
     }),
-    ("React, Vue and Turbo", &["counter_sites::"], |step, workspace, stories| {
+    ("frameworks", &["counter_sites::"], |step, workspace, stories| {
         stories.env("SEESAW_SITES", bundle_sites(step, workspace)?);
         Ok(())
     }),

@@ -138,7 +138,14 @@ const PEERJS: Tool = Tool { name: "peerjs", source: Source::Npm(&[]), programs: 
 /// The frameworks in which `<seesaw-counter>` must work.
 pub(crate) const FRAMEWORKS: Tool = Tool {
     name: "react",
-    source: Source::Npm(&["react-dom", "react-router", "vue", "vue-router", "@hotwired/turbo"]),
+    source: Source::Npm(&[
+        "react-dom",
+        "react-router",
+        "vue",
+        "vue-router",
+        "preact",
+        "@hotwired/turbo",
+    ]),
     programs: &[],
 };
 

@@ -10,7 +10,7 @@ function Blog() {
       <Link id="a" to="/a/">Tea</Link>
       <Link id="b" to="/b/">Coffee</Link>
       <seesaw-counter visit button={false} name={undefined} />
-      <seesaw-counter button once>Like</seesaw-counter>
+      <seesaw-counter button unique>Like</seesaw-counter>
       <seesaw-counter name={isTea ? 'page-tea' : 'page-coffee'} visit />
       {isTea && <seesaw-counter visit="" name="page-tea" />}
     </main>

@@ -12,7 +12,7 @@ const app = createApp({
   template: `<router-link id="a" to="/a/">Tea</router-link>
     <router-link id="b" to="/b/">Coffee</router-link>
     <seesaw-counter visit :button="false" :name="null" />
-    <seesaw-counter button once>Like</seesaw-counter>
+    <seesaw-counter button unique>Like</seesaw-counter>
     <router-view v-slot="{ Component }"><keep-alive><component :is="Component" /></keep-alive></router-view>`,
 });
 app.config.compilerOptions.isCustomElement = (tag) => tag === 'seesaw-counter';

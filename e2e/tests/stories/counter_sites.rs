@@ -3,7 +3,7 @@
 use std::{env, rc::Rc};
 
 use anyhow::{Context, Result, ensure};
-use axum::{Router, http::Uri, response::Html};
+use axum::{Router, http::Uri, response::Html, routing::get};
 use e2e::{
     Player, Testbed, story,
     wait::{Poll, until},
@@ -13,6 +13,10 @@ use tokio::net::TcpListener;
 use tower_http::services::ServeDir;
 
 const EMBED: &str = r#"<script src="SERVERembed.js"></script>"#;
+
+/// The script as a site has saved it from the server.
+const COPY: &str =
+    concat!("(() => {", include_str!("../../../crates/server/src/counter/embed.js"), "})();");
 
 /// Loads the element's script only when the framework has rendered.
 const LATE_EMBED: &str = "<script>new MutationObserver((_, observer) => {
@@ -27,11 +31,12 @@ const APP: &str = r#"<div id="app"></div>"#;
 
 const POST: &str = r#"<a id="a" href="/a/">Tea</a> <a id="b" href="/b/">Coffee</a>
     <seesaw-counter visit></seesaw-counter>
-    <seesaw-counter button once>Like</seesaw-counter>
+    <seesaw-counter button unique>Like</seesaw-counter>
     <seesaw-counter name="page-DRINK" visit></seesaw-counter>
     <seesaw-counter name="page-DRINK" visit></seesaw-counter>"#;
 
-const LIKE: &str = "document.querySelector('[once]').shadowRoot.querySelector('button').click();";
+const LIKE: &str =
+    "document.querySelector('[unique], [once]').shadowRoot.querySelector('button').click();";
 
 /// The server's counts, once the page is complete and has handed everything over.
 const COUNTS: &str = "return (async () => {
@@ -53,6 +58,76 @@ fn the_element_counts_in_react() -> Result<()> {
 #[test]
 fn the_element_counts_in_vue() -> Result<()> {
     read_a_blog("vue", APP)
+}
+
+#[test]
+fn the_element_counts_in_preact() -> Result<()> {
+    read_a_blog("preact", APP)
+}
+
+#[test]
+fn a_page_without_the_element_gets_no_visit() -> Result<()> {
+    // Each router goes from `/a/` to `/b/`, which has no element, and then to `/c/`.
+    let turbo = r#"<script src="/js/turbo.js"></script>
+        <script>go = (path) => new Promise((done) => {
+            addEventListener('turbo:load', done, { once: true });
+            Turbo.visit(path);
+        });</script>"#;
+    let router = |steps: &str| {
+        format!(
+            "<script>go = async (path) => {{
+                const html = await (await fetch(path)).text();
+                const {{ body }} = new DOMParser().parseFromString(html, 'text/html');
+                const push = () => history.pushState(0, '', path);
+                const render = () => document.body.replaceWith(document.adoptNode(body));
+                const after = (time) => new Promise((done) => setTimeout(done, time));
+                {steps}
+            }};</script>"
+        )
+    };
+    let routers = [
+        ("turbo", turbo.to_owned()),
+        ("fading", router("push(); await after(200); render();")),
+        ("slow", router("document.body.ariaBusy = true; push(); await after(1500); render();")),
+        ("reversed", router("render(); await null; push();")),
+    ];
+    story(async |testbed| {
+        let [ana] = testbed.players(["Ana"]).await?;
+        for (case, router) in &routers {
+            let page = format!("{EMBED}{router}<body><ELEMENT visit></ELEMENT>");
+            let site = Site::open(testbed, Rc::clone(&ana), case, &page, "a/").await?;
+            site.expect("", &json!({ "/a": 1 })).await.context(*case)?;
+            let walk = "return go('/b/').then(() => go('/c/')).then(() => {});";
+            site.expect(walk, &json!({ "/a": 1, "/c": 1 })).await.context(*case)?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_copy_of_the_script_counts_at_the_server_that_it_names_or_says_that_it_names_none() -> Result<()>
+{
+    story(async |testbed| {
+        let [ana] = testbed.players(["Ana"]).await?;
+        let element = "<seesaw-counter visit></seesaw-counter>";
+        for (case, attributes) in [
+            ("classic", r#"data-server="SERVER""#),
+            ("module", r#"type="module" data-server="ORIGIN""#),
+        ] {
+            let page = format!(r#"<script src="/copy.js" {attributes}></script>{element}"#);
+            let site = Site::open(testbed, Rc::clone(&ana), case, &page, "a/").await?;
+            site.expect("", &json!({ "/a": 1 })).await.context(case)?;
+        }
+        ana.browser().ignore_console("WebSocket");
+        let page = r#"<script>console.error = (text) => { document.title ||= text; };</script>
+            <script src="/copy.js"></script><seesaw-counter></seesaw-counter>"#;
+        Site::open(testbed, Rc::clone(&ana), "unnamed", page, "a/").await?;
+        until("the advice in the console", async || {
+            let said: String = ana.browser().script("return document.title", Vec::new()).await?;
+            Ok(Poll::ready_if(said.contains("data-server") && !said.contains("cors"), said))
+        })
+        .await
+    })
 }
 
 #[test]
@@ -93,7 +168,7 @@ fn the_element_has_only_the_properties_of_its_attributes_and_never_throws() -> R
         let found: Value = site.reader.browser().script(read, Vec::new()).await?;
         let expected = json!({
             "name": "page-early", "path": "", "keep": "", "value": true,
-            "visit": true, "button": false, "once": false, "pressed": false,
+            "visit": true, "button": false, "unique": false, "once": false, "pressed": false,
         });
         ensure!(found == expected, "the properties are {found}");
         Ok(())
@@ -146,12 +221,17 @@ impl Site {
         let server = testbed.start_server(&[store, "--public-tallies=page-*".into()]).await?;
         let server = server.address().to_owned();
         let page = format!(r#"<!doctype html><link rel="icon" href="data:,">{page}"#);
-        let page = page.replace("SERVER", &server);
+        let page = page.replace("SERVER", &server).replace("ORIGIN", server.trim_end_matches('/'));
         let page = async move |uri: Uri| {
-            Html(page.replace("DRINK", if uri.path() == "/a/" { "tea" } else { "coffee" }))
+            let drink = if uri.path() == "/a/" { "tea" } else { "coffee" };
+            let element = if uri.path() == "/b/" { "p" } else { "seesaw-counter" };
+            Html(page.replace("DRINK", drink).replace("ELEMENT", element))
         };
         let scripts = env::var("SEESAW_SITES").context("`cargo xtask e2e` bundles the sites")?;
-        let router = Router::new().nest_service("/js", ServeDir::new(scripts)).fallback(page);
+        let router = Router::new()
+            .nest_service("/js", ServeDir::new(scripts))
+            .route("/copy.js", get(([("content-type", "text/javascript; charset=utf-8")], COPY)))
+            .fallback(page);
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let address = format!("http://localhost:{}/{path}", listener.local_addr()?.port());
         tokio::spawn(axum::serve(listener, router).into_future());

@@ -3,7 +3,7 @@
 // `embed.js`, inside a function, so that its names do not meet those of the page.
 //
 //   <seesaw-counter visit></seesaw-counter>                counts this visit, and shows the page's visits
-//   <seesaw-counter button once>Like</seesaw-counter>      a button that counts once for each browser
+//   <seesaw-counter button unique>Like</seesaw-counter>    a button that counts once for each browser
 //   <seesaw-counter name="page-1"></seesaw-counter>        shows the counter of that name
 //
 // A press is saved before it is sent, and is handed over to the server exactly once, as
@@ -18,10 +18,20 @@
  * @typedef {{ client: string, clock: number, p: number, n: number, tokens: Token[], counted?: true }} State
  */
 
-/** The server is where this script comes from. A module has no current script. */
-const SERVER = /** @type {HTMLScriptElement | null} */ (
-  document.currentScript ?? document.querySelector('script[src*="/embed.js"]')
-)?.src;
+/** The element that loaded this script. A module has no current script. */
+const SCRIPT = /** @type {HTMLScriptElement | null} */ (
+  document.currentScript ??
+    document.querySelector('script[type="module"][data-server]') ??
+    document.querySelector('script[type="module"][src*="/embed.js"]') ??
+    document.querySelector('script[src*="/embed.js"]')
+);
+
+/** The server is where this script comes from, unless `data-server` names it. Its last slash may be missing. */
+const SERVER = SCRIPT?.dataset?.server?.trim().replace(/([^/])(\/|\/embed\.js)?$/, '$1/') || SCRIPT?.src;
+
+/** What a site with its own copy of this script must do. */
+const NAME_THE_SERVER =
+  'If this site serves its own copy of `embed.js`, name the server: <script src="…" data-server="https://seesaw.example">.';
 
 /**
  * The limits of the server: presses of one hand-off to a public tally, tokens of one client, names of one
@@ -37,8 +47,11 @@ const ROBOT =
 /** The first and the longest pause before something is tried again, in milliseconds. */
 const PAUSE = { first: 1_000, longest: 60_000 };
 
+/** How long an element must outlast a change of the address until it counts for the new page, in milliseconds. */
+const RENDERING = 1_000;
+
 /** @param {string} path */
-const atServer = (path) => new URL(path, SERVER);
+const atServer = (path) => new URL(path, new URL(SERVER ?? '', location.href));
 
 /** @param {string} cause */
 const report = (cause) => console.error(`seesaw-counter: ${cause}`);
@@ -271,8 +284,8 @@ class Client {
       const response = await request(this.address, { method: 'POST', body });
       if ([408, 429].includes(response.status) || response.status >= 500) return false;
       if (!response.ok) {
-        const { error = response.status, most = Infinity } = await response.json().catch(() => ({}));
-        report(error);
+        const { error, most = Infinity } = await response.json().catch(() => ({}));
+        report(error ?? `${this.address} answers ${response.status}. ${NAME_THE_SERVER}`);
         // A token from before the counter became a public tally would block all later presses.
         await this.change((latest) => {
           latest.tokens = latest.tokens.filter((token) => Number(token.amount.p) <= most);
@@ -334,10 +347,24 @@ class Feed {
   }
 
   async read() {
+    const complain = (/** @type {string} */ cause) => {
+      if (this.failures === 0) report(cause);
+    };
     const read = async (/** @type {URLSearchParams} */ query) => {
       const response = await request(atServer(`counters?${query}`));
-      if (!response.ok) throw new Error(`${response.status} ${await response.text()}`);
-      const { counters, refused = [] } = await response.json();
+      if (response.status === 429 || response.status >= 500) {
+        complain(`the server at ${atServer('.')} answers ${response.status}, and will be asked again`);
+        return;
+      }
+      const { counters, refused = [], error } = await response.json().catch(() => ({}));
+      if (!counters) {
+        const isOurs = error && response.status === 400;
+        const answer = `it answers ${response.status} without counts`;
+        complain(
+          isOurs ? error : `${atServer('.')} is no Seesaw server with \`--store\`: ${answer}. ${NAME_THE_SERVER}`,
+        );
+        return;
+      }
       for (const reading of counters) this.show(reading);
       for (const { name, error } of refused) {
         this.refused.add(name);
@@ -345,9 +372,8 @@ class Feed {
       }
     };
     const causes = 'Is it running, and do its `--cors-origin` and this page’s `connect-src` allow this?';
-    const fail = (/** @type {Error} */ { message }) => {
-      if (this.failures === 0) report(`can’t read from ${atServer('.')} (${message}). ${causes}`);
-    };
+    const fail = (/** @type {Error} */ { message }) =>
+      complain(`can’t read from ${atServer('.')} (${message}). ${causes} ${NAME_THE_SERVER}`);
     await Promise.all(this.queries().map((query) => read(query).catch(fail)));
   }
 
@@ -383,26 +409,45 @@ class Feed {
 
 const feed = new Feed();
 
-/** Knows which counters have the visit of the present page. A router changes pages without loading them. */
-class Visits {
-  /** @type {Map<string, () => boolean>} For each counter, whether the reader is still on that page. */
-  counted = new Map();
+/** One view of a page, on one counter. It counts once, however many elements ask for that. */
+class Visit {
+  isCounted = false;
 
   /**
-   * Returns whether the visit is new to this counter.
    * @param {string} name
    * @param {() => string} page Says which page the reader is on.
    */
-  add(name, page) {
-    this.forgetPast();
-    if (this.counted.has(name)) return false;
+  constructor(name, page) {
     const visited = page();
-    this.counted.set(name, () => page() === visited);
-    return true;
+    this.name = name;
+    this.isPresent = () => page() === visited;
+  }
+
+  /** @param {boolean} isUnique Not if this browser has counted before. */
+  count(isUnique) {
+    if (!this.isCounted) whenSeen(() => Client.of(this.name).count(isUnique));
+    this.isCounted = true;
+  }
+}
+
+/** Knows the visits of the present page. A router changes pages without loading them. */
+class Visits {
+  /** @type {Map<string, Visit>} By the name of the counter. */
+  present = new Map();
+
+  /**
+   * @param {string} name
+   * @param {() => string} page Says which page the reader is on.
+   */
+  of(name, page) {
+    this.forgetPast();
+    const visit = this.present.get(name) ?? new Visit(name, page);
+    this.present.set(name, visit);
+    return visit;
   }
 
   forgetPast() {
-    for (const [name, isPresent] of this.counted) if (!isPresent()) this.counted.delete(name);
+    for (const [name, visit] of this.present) if (!visit.isPresent()) this.present.delete(name);
   }
 }
 
@@ -418,6 +463,71 @@ const presentAddress = () => location.href.replace(/#(?![!/]).*/, '');
  */
 const isOn = (element, flag) => (element.getAttribute(flag) ?? 'false') !== 'false';
 
+/**
+ * Whether an element counts only once for each browser. The attribute `once` means the same as `unique`, but Svelte
+ * and Preact take a name that begins with `on` for a listener.
+ * @param {Element} element
+ */
+const isUnique = (element) => isOn(element, 'unique') || isOn(element, 'once');
+
+/**
+ * Whether a router is still loading the page that the address names. Turbo and others say so with `aria-busy`.
+ * @param {Element} element
+ */
+const isLoading = (element) =>
+  Boolean(element.closest('[aria-busy="true"]') ?? Reflect.get(globalThis, 'navigation')?.transition);
+
+/**
+ * Counts the visits for one element. A router changes the address and the content one after the other, so for a
+ * moment the element may stand under the address of a page that does not have it. Therefore an element that takes its
+ * name from the address counts only when it has stayed under that address.
+ */
+class VisitWatcher {
+  /** The counter for which the element has last seen a visit since it came into the page. */
+  name = '';
+  /** @type {Visit | undefined} The visit that waits because the element is from the page before. */
+  inherited;
+  timer = 0;
+
+  /** @param {HTMLElement} element */
+  constructor(element) {
+    this.element = element;
+  }
+
+  /** @param {string} shown The counter that the element shows now. */
+  follow(shown) {
+    const { element, inherited } = this;
+    const name = element.isConnected && isOn(element, 'visit') ? shown : '';
+    if (name === this.name) return;
+    const hasStayed = Boolean(name && this.name);
+    // The reader has already moved on, and the element has outlasted the whole visit.
+    if (hasStayed && !isLoading(element)) inherited?.count(isUnique(element));
+    clearTimeout(this.timer);
+    this.inherited = undefined;
+    this.name = name;
+    if (!name || ROBOT.test(navigator.userAgent)) return;
+    if (element.matches('[name], [path]')) {
+      visits.of(name, presentAddress).count(isUnique(element));
+      return;
+    }
+    const keep = element.getAttribute('keep') ?? '';
+    const visit = visits.of(name, () => pageName(location.href, keep));
+    if (hasStayed) this.inherited = visit;
+    this.countAfter(hasStayed ? RENDERING : 0, visit);
+  }
+
+  /**
+   * @param {number} pause In milliseconds.
+   * @param {Visit} visit
+   */
+  countAfter(pause, visit) {
+    this.timer = window.setTimeout(() => {
+      if (this.inherited && isLoading(this.element)) this.countAfter(pause, visit);
+      else visit.count(isUnique(this.element));
+    }, pause);
+  }
+}
+
 /** Draws one element and counts for it. Pages style its parts `button`, `pressed` and `count`. */
 class Display {
   number = document.createElement('span');
@@ -427,14 +537,13 @@ class Display {
   name = '';
   /** The name and the attributes that the content was made for. */
   drawn = '';
-  /** The counter for which this element has seen a visit since it came into the page. */
-  visited = '';
   /** P + N of the reading that is shown. It only grows, so a late response has less. */
   total = 0n;
 
   /** @param {HTMLElement} element */
   constructor(element) {
     this.element = element;
+    this.visits = new VisitWatcher(element);
     this.root = element.attachShadow({ mode: 'open' });
     this.number.part.add('count');
   }
@@ -443,7 +552,7 @@ class Display {
   update() {
     const { element } = this;
     // Frameworks set one attribute after the other, and only the result counts.
-    queueMicrotask(() => this.countVisit());
+    queueMicrotask(() => this.visits.follow(this.name));
     if (element.isConnected !== feed.displays.has(this)) feed.plan(0);
     if (!element.isConnected) {
       feed.displays.delete(this);
@@ -451,7 +560,7 @@ class Display {
     }
     feed.displays.add(this);
     this.name = this.wantedName();
-    const wanted = [this.name, isOn(element, 'button'), isOn(element, 'once')].join();
+    const wanted = [this.name, isOn(element, 'button'), isUnique(element)].join();
     if (wanted !== this.drawn) this.draw();
     this.drawn = wanted;
   }
@@ -482,24 +591,13 @@ class Display {
       this.button.append(...content);
       this.button.onclick = () => {
         followAddress();
-        Client.of(this.name).count(isOn(this.element, 'once'));
+        Client.of(this.name).count(isUnique(this.element));
       };
       this.showPressed(false);
       // This reads whether it is pressed, and sends what an earlier page could not hand over.
       Client.of(this.name).send();
     }
     this.root.replaceChildren(...(this.button ? [this.button] : content));
-  }
-
-  countVisit() {
-    const { element } = this;
-    const name = element.isConnected && isOn(element, 'visit') ? this.name : '';
-    if (name === this.visited) return;
-    this.visited = name;
-    if (!name || ROBOT.test(navigator.userAgent)) return;
-    const keep = element.getAttribute('keep') ?? '';
-    const page = element.matches('[name], [path]') ? presentAddress : () => pageName(location.href, keep);
-    if (visits.add(name, page)) whenSeen(() => Client.of(name).count(isOn(element, 'once')));
   }
 
   /** @param {Reading} reading */
@@ -515,7 +613,7 @@ class Display {
    * @param {boolean} isPressed
    */
   showPressed(isPressed) {
-    if (!this.button || !isOn(this.element, 'once')) return;
+    if (!this.button || !isUnique(this.element)) return;
     this.element.toggleAttribute('pressed', isPressed);
     this.button.setAttribute('aria-pressed', String(isPressed));
     this.button.part.toggle('pressed', isPressed);
@@ -526,11 +624,11 @@ class Display {
 
 /** The attributes with a text, and the boolean ones. The element itself sets `value` and `pressed`. */
 const TEXTS = ['name', 'path', 'keep', 'value'];
-const FLAGS = ['visit', 'button', 'once', 'pressed'];
+const FLAGS = ['visit', 'button', 'unique', 'once', 'pressed'];
 
 /** The element. Frameworks assign to any property that it has, so it has only those of its attributes. */
 class Counter extends HTMLElement {
-  static observedAttributes = ['name', 'path', 'keep', 'visit', 'button', 'once'];
+  static observedAttributes = ['name', 'path', 'keep', 'visit', 'button', 'unique', 'once'];
 
   #display = new Display(this);
 
@@ -601,13 +699,22 @@ function watchAddress() {
   }
 }
 
+/** Whether `SERVER` is an address from which a page can fetch. */
+function hasServer() {
+  try {
+    return Boolean(SERVER) && atServer('.').protocol.startsWith('http');
+  } catch {
+    return false;
+  }
+}
+
 // A page may have the script twice.
 if (!customElements.get('seesaw-counter')) {
-  if (SERVER) {
+  if (hasServer()) {
     [...TEXTS, ...FLAGS].forEach(reflect);
     customElements.define('seesaw-counter', Counter);
     watchAddress();
   } else {
-    report('load `embed.js` with a <script> element, whose `src` says where the server is');
+    report(`no \`src\` or \`data-server\` of a <script> has the server’s URL. ${NAME_THE_SERVER}`);
   }
 }
