@@ -3,9 +3,19 @@
 #
 #     cargo xtask dist
 #     docker build --tag seesaw deploy
+#     docker run --publish 8080:8080 --publish 8080:8080/udp \
+#         --volume seesaw:/data --env SEESAW_STORE=/data/counter seesaw
 #
 # The image has no shell. `docker run seesaw --help` lists the options; each has a variable too.
+
+# Without a shell, only WORKDIR can make an empty folder, and only COPY can give it an owner.
+FROM scratch AS folders
+WORKDIR /folders/data
+COPY seesaw-server /
+
 FROM scratch
+# A new volume takes the owner of the folder on which it is mounted.
+COPY --from=folders --chown=65534:65534 /folders /
 COPY --chmod=0755 seesaw-server /seesaw-server
 # Nobody: the server needs no rights. It writes only where SEESAW_STORE and SEESAW_STATE say.
 USER 65534:65534
