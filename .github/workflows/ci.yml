@@ -25,7 +25,7 @@ jobs:
       # Where xtask keeps the build tools that it obtains.
       SEESAW_CACHE: /home/runner/.cache/seesaw
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           # The tests build the last release from its commit.
           fetch-depth: 0
@@ -38,7 +38,7 @@ jobs:
           echo "RUSTUP_TOOLCHAIN=$version" >> "$GITHUB_ENV"
 
       - name: Cache the sources of dependencies
-        uses: actions/cache@v4
+        uses: actions/cache@v5
         with:
           path: |
             ~/.cargo/registry/index
@@ -50,7 +50,7 @@ jobs:
       # The versions of the tools are in these two files. An entry that is restored under an older
       # key still helps: tools of other versions in it are ignored.
       - name: Cache the build tools
-        uses: actions/cache@v4
+        uses: actions/cache@v5
         with:
           path: ${{ env.SEESAW_CACHE }}
           key: tools-${{ runner.os }}-${{ hashFiles('Cargo.toml', 'Cargo.lock') }}
@@ -74,7 +74,7 @@ jobs:
 
       # What the browsers showed when an end-to-end test failed.
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: e2e-artifacts
           path: e2e/artifacts
@@ -89,7 +89,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
 
       - run: rustup update stable --no-self-update
 

@@ -24,7 +24,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
 
       - run: rustup update stable --no-self-update
 
@@ -46,7 +46,7 @@ jobs:
           sudo apt-get install --yes pebble
           CHROME=$(command -v google-chrome) CHROMEDRIVER=$CHROMEWEBDRIVER/chromedriver cargo xtask installations
 
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: target/packages
@@ -58,7 +58,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
 
       - name: Publish the packages with one list of checksums
         env:

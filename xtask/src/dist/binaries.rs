@@ -21,8 +21,13 @@ use crate::{
 /// The cargo profile, in `Cargo.toml`.
 const PROFILE: &str = "dist";
 
-/// The largest server, in bytes, with the app inside it.
+/// The largest server, in bytes, with the app inside it. The limit holds only for the target on which it was measured.
 const MAX_BYTES: u64 = 11_000_000;
+const MEASURED_TARGET: &str = "x86_64-unknown-linux-musl";
+
+/// Links the C runtime into programs for Windows, which otherwise need `VCRUNTIME140.dll`. Cargo adds these flags to
+/// those of its configuration files.
+const STATIC_RUNTIME: &str = "target.'cfg(windows)'.rustflags=['-Ctarget-feature=+crt-static']";
 
 /// The C compiler for Linux, which the libraries for cryptography need, and Debian's package of it.
 const MUSL_GCC: &str = "musl-gcc";
@@ -55,15 +60,19 @@ impl Binaries {
                     "build --locked --profile {PROFILE} --target {target} --package {package} \
                      --bin {program} {features}"
                 ));
+                build.args(["--config", STATIC_RUNTIME]);
                 build.envs(gcc.iter().map(|gcc| (format!("CC_{}", target.replace('-', "_")), gcc)));
                 run_quietly(step, build)?;
                 let folder = workspace.target().join(&target).join(PROFILE);
                 let built = folder.join(format!("{program}{}", consts::EXE_SUFFIX));
-                step.outcome(&format!("{} bytes", fs::metadata(&built)?.len()));
+                let bytes = fs::read(&built)?;
+                check_runtime(&target, &bytes)?;
+                step.outcome(&format!("{} bytes", bytes.len()));
                 Ok(built)
             })
         };
         let server = build(SERVER, "--features packed")?;
+        check_size(&target, fs::metadata(&server)?.len())?;
         progress::step("the server alone", |step| check(step, &server))?;
         let bot = build(BOT, "")?;
         Ok(Self { target, server, bot })
@@ -86,11 +95,28 @@ fn obtain_musl() -> Result<PathBuf> {
     })
 }
 
-/// Checks the server's size, and does what the Dockerfile does, without Docker: runs the binary alone, in an
-/// empty root, as nobody.
+fn check_size(target: &str, bytes: u64) -> Result<()> {
+    let is_small = target != MEASURED_TARGET || bytes <= MAX_BYTES;
+    ensure!(is_small, "the server has {bytes} bytes; at most {MAX_BYTES} are allowed");
+    Ok(())
+}
+
+/// Checks that a program for Windows does not import the C runtime. The machine that builds it has that library, so
+/// starting the program there would prove nothing.
+fn check_runtime(target: &str, program: &[u8]) -> Result<()> {
+    let library = b"VCRUNTIME140";
+    let imports_it = target.contains("windows")
+        && program.windows(library.len()).any(|bytes| bytes.eq_ignore_ascii_case(library));
+    ensure!(
+        !imports_it,
+        "it needs VCRUNTIME140.dll; unset RUSTFLAGS, which replaces `+crt-static`"
+    );
+    Ok(())
+}
+
+/// Does what the Dockerfile does, without Docker: runs the binary alone, in an empty root, as nobody.
 fn check(step: &Step, server: &Path) -> Result<()> {
-    let (name, bytes) = (SERVER.1, fs::metadata(server)?.len());
-    ensure!(bytes <= MAX_BYTES, "the binary has {bytes} bytes; at most {MAX_BYTES} are allowed");
+    let name = SERVER.1;
     let root = tempfile::tempdir()?;
     fs::copy(server, root.path().join(name))?;
     // An unprivileged user may change the root directory inside a user namespace. Some systems forbid those.
@@ -107,4 +133,26 @@ fn check(step: &Step, server: &Path) -> Result<()> {
     let version = run_quietly(step, start).context("the binary does not run in an empty root")?;
     ensure!(version.contains(name), "it says {version:?}");
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_size_is_limited_only_where_it_was_measured() {
+        assert!(check_size("x86_64-unknown-linux-musl", MAX_BYTES).is_ok());
+        assert!(check_size("x86_64-unknown-linux-musl", MAX_BYTES + 1).is_err());
+        for target in
+            ["aarch64-unknown-linux-musl", "x86_64-apple-darwin", "x86_64-pc-windows-msvc"]
+        {
+            assert!(check_size(target, 2 * MAX_BYTES).is_ok(), "{target}");
+        }
+    }
+
+    #[test]
+    fn a_program_for_windows_must_not_import_the_c_runtime() {
+        assert!(check_runtime("x86_64-pc-windows-msvc", b"\0vcruntime140.dll\0").is_err());
+        assert!(check_runtime("x86_64-pc-windows-msvc", b"\0KERNEL32.dll\0").is_ok());
+    }
 }
