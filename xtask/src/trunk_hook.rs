@@ -136,6 +136,31 @@ mod tests {
     }
 
     #[test]
+    fn trunk_watches_the_sources_of_each_crate_of_the_app_and_no_document() {
+        let workspace = Workspace::load().unwrap();
+        let config: toml::Table = include_str!("../../Trunk.toml").parse().unwrap();
+        let watched = config["watch"]["watch"].as_array().unwrap().iter();
+        let watched: Vec<_> =
+            watched.map(|path| workspace.root().join(path.as_str().unwrap())).collect();
+        assert!(watched.iter().all(|path| path.exists() && !path.join("README.md").exists()));
+        let packages = workspace.packages();
+        let mut folders =
+            ["", "crates/ed25519", "crates/lab"].map(|it| workspace.root().join(it)).to_vec();
+        while let Some(folder) = folders.pop() {
+            let sources = folder.join("src");
+            assert!(
+                watched.contains(&sources),
+                "`watch` in Trunk.toml lacks {}",
+                sources.display()
+            );
+            let package = packages.iter().find(|it| it.manifest_path == folder.join("Cargo.toml"));
+            let used = package.unwrap().dependencies.iter();
+            let used = used.filter(|it| it.kind == cargo_metadata::DependencyKind::Normal);
+            folders.extend(used.filter_map(|it| Some(it.path.clone()?.into())));
+        }
+    }
+
+    #[test]
     fn trunk_passes_requests_on_to_the_servers_port() {
         let config: toml::Table = include_str!("../../Trunk.toml").parse().unwrap();
         for proxy in config["proxy"].as_array().unwrap() {
