@@ -144,7 +144,13 @@ impl Measurement {
                     progress::step("PeerServer", |step| tools::obtain_peer_server(step, workspace));
                 load::measurement(workspace, name, &[official?])?
             }
-            Self::Counter | Self::Pages => {
+            Self::Counter => {
+                let [redis, nats] =
+                    progress::step("Redis and NATS", counterparts::obtain_for_counter)?;
+                let webdis = progress::step("Webdis", counterparts::obtain_webdis)?;
+                load::measurement(workspace, name, &[redis, nats, webdis])?
+            }
+            Self::Pages => {
                 let others = progress::step("Redis and NATS", counterparts::obtain_for_counter)?;
                 load::measurement(workspace, name, &others)?
             }

@@ -20,6 +20,7 @@ const IP: Counterpart = (&["ip"], "iproute2");
 const NATS: Counterpart = (&["nats-server"], "nats-server");
 const PEBBLE: Counterpart = (&["pebble", "pebble-challtestsrv"], "pebble");
 const REDIS: Counterpart = (&["redis-server"], "redis-server redis-tools");
+const WEBDIS: Counterpart = (&["webdis"], "webdis");
 
 /// What the tests of the server run.
 const FOR_SERVER: [Counterpart; 5] =
@@ -76,6 +77,14 @@ pub(crate) fn obtain_for_server(step: &Step) -> Result<()> {
 /// A [`Skip`], if one can't be obtained.
 pub(crate) fn obtain_for_counter(step: &Step) -> Result<[PathBuf; 2]> {
     Ok([obtain(step, REDIS)?, obtain(step, NATS)?])
+}
+
+/// Obtains Webdis, which gives Redis an interface over HTTP.
+///
+/// # Errors
+/// A [`Skip`], if it can't be obtained.
+pub(crate) fn obtain_webdis(step: &Step) -> Result<PathBuf> {
+    obtain(step, WEBDIS)
 }
 
 /// Obtains the ACME authority for tests.

@@ -33,9 +33,10 @@ const COUNTING: Duration = Duration::from_secs(1);
 const ROUNDS: usize = 11;
 
 /// What is compared.
-const SERVERS: [(&str, Way); 4] = [
+const SERVERS: [(&str, Way); 5] = [
     ("Seesaw, plain increment", Way::Increment),
     ("Seesaw, the element's three requests", Way::Element),
+    ("Redis behind Webdis, fsync always", Way::Webdis),
     ("Redis, fsync always", Way::Redis { fsync: "always" }),
     ("Redis, fsync every second", Way::Redis { fsync: "everysec" }),
 ];
@@ -45,6 +46,7 @@ const SERVERS: [(&str, Way); 4] = [
 enum Way {
     Increment,
     Element,
+    Webdis,
     Redis { fsync: &'static str },
 }
 
@@ -81,6 +83,9 @@ pub(crate) const HTTP: Dialogue<'_> = Dialogue {
 pub(crate) const REDIS: Dialogue<'_> =
     Dialogue { request: b"INCR world\r\n", begins: b":", ends: b'\n' };
 
+const WEBDIS: Dialogue<'_> =
+    Dialogue { request: b"GET /INCR/world HTTP/1.1\r\nHost: localhost\r\n\r\n", ..HTTP };
+
 /// How Redis is asked to send a message to all subscribers.
 const PUBLISH: Dialogue<'_> = Dialogue { request: b"PUBLISH world 1\r\n", ..REDIS };
 
@@ -95,8 +100,14 @@ struct Counting {
 }
 
 /// Takes all measurements, with at most this many connections.
-pub(crate) async fn measure(ours: &Path, redis: &Path, nats: &Path, most: usize) -> Result<()> {
-    compare(ours, redis).await?;
+pub(crate) async fn measure(
+    ours: &Path,
+    redis: &Path,
+    webdis: Option<&Path>,
+    nats: &Path,
+    most: usize,
+) -> Result<()> {
+    compare(ours, redis, webdis).await?;
     fan_out(ours, redis, SUBSCRIBERS.min(most)).await?;
     equality(ours, nats).await
 }
@@ -129,8 +140,8 @@ pub(crate) fn redis(path: &Path, folder: &TempDir, fsync: &str) -> Program {
     Program::Redis { path: path.to_owned(), options: words.map(str::to_owned).to_vec() }
 }
 
-/// Counts at our server and at Redis, in turns, with each number of connections.
-async fn compare(ours_path: &Path, redis_path: &Path) -> Result<()> {
+/// Counts at our server and at Redis, in turns, with each number of connections. Webdis takes part if it has a path.
+async fn compare(ours_path: &Path, redis_path: &Path, webdis_path: Option<&Path>) -> Result<()> {
     let mut rows = Vec::new();
     for connections in CONNECTIONS {
         let mut measured = SERVERS.map(|_| Vec::new());
@@ -140,12 +151,20 @@ async fn compare(ours_path: &Path, redis_path: &Path) -> Result<()> {
                 let program = match way {
                     Way::Increment => ours(ours_path, &folder, &[]),
                     Way::Element => ours(ours_path, &folder, &element::OPTIONS),
+                    Way::Webdis => {
+                        let Some(path) = webdis_path.map(Path::to_owned) else { continue };
+                        let redis = Box::new(redis(redis_path, &folder, "always"));
+                        Program::Webdis { path, folder: folder.path().to_owned(), redis }
+                    }
                     Way::Redis { fsync } => redis(redis_path, &folder, fsync),
                 };
                 countings.push(count(&program, *way, connections).await?);
             }
         }
         for ((name, _), countings) in SERVERS.iter().zip(measured) {
+            if countings.is_empty() {
+                continue;
+            }
             let median = |value: fn(&Counting) -> f64| median(&countings, value);
             rows.push(json!([
                 connections,
@@ -192,6 +211,12 @@ async fn count(program: &Program, way: Way, connections: usize) -> Result<Counti
     let counted = match way {
         Way::Increment => read(server.address, "world").await?,
         Way::Element => read(server.address, element::NAME).await?,
+        Way::Webdis => {
+            let mut stream = connect(address(0), server.address).await?;
+            let response = ask(&mut stream, WEBDIS, &mut Vec::new()).await?;
+            let (_, count) = response.rsplit_once(':').context("no count")?;
+            count.trim_end_matches('}').trim().parse::<u64>()? - 1
+        }
         Way::Redis { .. } => {
             let mut stream = connect(address(0), server.address).await?;
             ask(&mut stream, REDIS, &mut Vec::new()).await?[1..].trim().parse::<u64>()? - 1
@@ -216,6 +241,7 @@ async fn count_on(mut stream: TcpStream, way: Way, end: Instant) -> Result<Delay
         match way {
             Way::Increment => drop(ask(&mut stream, HTTP, &mut response).await?),
             Way::Element => element::visit(&mut stream, &mut response).await?,
+            Way::Webdis => drop(ask(&mut stream, WEBDIS, &mut response).await?),
             Way::Redis { .. } => drop(ask(&mut stream, REDIS, &mut response).await?),
         }
         delays.add(sent.elapsed());

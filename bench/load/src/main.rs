@@ -37,8 +37,8 @@ const OTHER_FILES: usize = 200;
 enum Command {
     /// Compare our server with the official one, of which this is the script
     Signalling { ours: PathBuf, official: PathBuf },
-    /// Compare the world counter with Redis, and measure how fast changes spread, also through NATS
-    Counter { ours: PathBuf, redis: PathBuf, nats: PathBuf },
+    /// Compare the world counter with Redis, also behind Webdis, and measure how fast changes spread through NATS
+    Counter { ours: PathBuf, redis: PathBuf, nats: PathBuf, webdis: Option<PathBuf> },
     /// Measure a counter for each of many pages: beside Redis, and on three nodes
     Pages { ours: PathBuf, redis: PathBuf, nats: PathBuf },
     /// Attack our server
@@ -54,8 +54,8 @@ async fn main() -> ExitCode {
         Command::Signalling { ours, official } => {
             signalling::compare(ours, official, connections).await
         }
-        Command::Counter { ours, redis, nats } => {
-            counter::measure(&ours, &redis, &nats, connections).await
+        Command::Counter { ours, redis, nats, webdis } => {
+            counter::measure(&ours, &redis, webdis.as_deref(), &nats, connections).await
         }
         Command::Pages { ours, redis, nats } => pages::measure(&ours, &redis, &nats).await,
         Command::Abuse { ours } => abuse::run(ours, abuse::LONG).await,

@@ -2,11 +2,12 @@
 
 use std::ffi::OsStr;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use serde_json::json;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
@@ -30,12 +31,16 @@ pub(crate) enum Program {
     Official { script: PathBuf },
     /// Redis, with these options.
     Redis { path: PathBuf, options: Vec<String> },
+    /// Webdis in front of a Redis of its own. Its configuration and its log go into `folder`.
+    Webdis { path: PathBuf, folder: PathBuf, redis: Box<Program> },
 }
 
 /// A running server. It is killed when this is dropped.
 pub(crate) struct Server {
     pub(crate) address: SocketAddr,
     process: Child,
+    /// The server to which this one passes its requests. The two share a processor, and are measured as one.
+    backend: Option<Box<Server>>,
 }
 
 impl Program {
@@ -45,6 +50,9 @@ impl Program {
             Self::Ours { path, options } => start_ours(path, options).await,
             Self::Official { script } => start_official(script).await,
             Self::Redis { path, options } => start_redis(path, options).await,
+            Self::Webdis { path, folder, redis } => {
+                start_webdis(path, folder, Box::pin(redis.start()).await?).await
+            }
         };
         started.with_context(|| format!("can't start {self:?}"))
     }
@@ -78,11 +86,24 @@ async fn start_official(script: &PathBuf) -> Result<Server> {
     wait_for(Server::new(command.stdout(Stdio::null()).spawn()?, port)).await
 }
 
-async fn start_redis(path: &PathBuf, options: &[String]) -> Result<Server> {
+async fn start_redis(path: &Path, options: &[String]) -> Result<Server> {
     let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
     let mut command = pinned(path);
     command.args(["--bind", "127.0.0.1", "--port", &port.to_string()]).args(options);
     wait_for(Server::new(command.stdout(Stdio::null()).spawn()?, port)).await
+}
+
+async fn start_webdis(path: &Path, folder: &Path, redis: Server) -> Result<Server> {
+    let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?.port();
+    let configuration = json!({
+        "redis_host": "127.0.0.1", "redis_port": redis.address.port(),
+        "http_host": "127.0.0.1", "http_port": port,
+        "threads": 1, "daemonize": false, "verbosity": 0, "logfile": folder.join("webdis.log"),
+    });
+    let file = folder.join("webdis.json");
+    std::fs::write(&file, configuration.to_string())?;
+    let process = pinned(path).arg(file).stdout(Stdio::null()).spawn()?;
+    wait_for(Server { backend: Some(Box::new(redis)), ..Server::new(process, port) }).await
 }
 
 /// Waits until a server accepts connections.
@@ -98,7 +119,7 @@ async fn wait_for(server: Server) -> Result<Server> {
 
 impl Server {
     fn new(process: Child, port: u16) -> Self {
-        Self { address: (Ipv4Addr::LOCALHOST, port).into(), process }
+        Self { address: (Ipv4Addr::LOCALHOST, port).into(), process, backend: None }
     }
 
     /// The content of a file in the process's folder below `/proc`.
@@ -128,11 +149,17 @@ impl Server {
         // Other systems have no such file, so they do not get here.
         #[cfg(not(unix))]
         let per_second = 100;
-        Ok(Duration::from_millis((user + system) * 1_000 / per_second))
+        let of_backend = self.backend.as_ref().map(|it| it.processor_time()).transpose()?;
+        let own = Duration::from_millis((user + system) * 1_000 / per_second);
+        Ok(own + of_backend.unwrap_or_default())
     }
 
     /// Stops the server.
     pub(crate) async fn stop(mut self) -> Result<()> {
-        Ok(self.process.kill().await?)
+        self.process.kill().await?;
+        if let Some(backend) = &mut self.backend {
+            backend.process.kill().await?;
+        }
+        Ok(())
     }
 }
