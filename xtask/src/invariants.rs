@@ -17,10 +17,11 @@ use anyhow::{Result, bail};
 use crate::workspace::Workspace;
 
 /// The crates without a clock, a source of randomness, a socket or a thread of their own.
-const SANS_IO: [&str; 11] = [
+const SANS_IO: [&str; 12] = [
     "delta-crdt",
     "proof",
     "protocol",
+    "seesaw-room",
     "game",
     "transport",
     "broker",

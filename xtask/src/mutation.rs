@@ -1,4 +1,4 @@
-//! Mutation testing of `crdt` and `game`: changes the code in one place at a time, and looks for a test that
+//! Mutation testing of `crdt`, `room` and `game`: changes the code in one place at a time, and looks for a test that
 //! fails. `xtask/survivors.toml` explains each mutant that survives.
 //!
 //! `cargo-mutants` builds the tests anew for each mutant, which would take days here. This command builds them

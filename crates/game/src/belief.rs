@@ -5,11 +5,10 @@
 
 use protocol::delta::{Delta, RoundDelta};
 use protocol::id::PlayerId;
-use protocol::stage::{Claim, StageRecord, Term};
+use protocol::stage::{StageRecord, Term};
 use protocol::time::{GameTime, Instant};
 
-use crate::numbers::Numbers;
-use crate::output::RefusalReason;
+use crate::match_numbers::MatchNumbers;
 use crate::state::GameState;
 use crate::{pace, plausible};
 
@@ -24,44 +23,40 @@ pub(crate) struct Belief<'a> {
 }
 
 impl Belief<'_> {
-    /// Removes the entries of the host's delta that can't be true. Returns a reason if the host is to blame; entries
-    /// that merely arrived too early are removed without one.
-    pub(crate) fn admit(&self, delta: &mut Delta, numbers: &mut Numbers) -> Option<RefusalReason> {
+    /// Removes the game's entries that can't be true from a delta that the room has
+    /// [screened](room::Room::screen_from_host). Returns whether the host is to blame; entries that merely arrived too
+    /// early are removed without blame.
+    pub(crate) fn admit(&self, delta: &mut Delta, numbers: &mut MatchNumbers) -> bool {
         let mut refused = false;
         let mut keeps = |is_kept: bool| {
             refused |= !is_kept;
             is_kept
         };
-        let Delta { claim, stage, members, removals, profiles, rounds } = delta;
-        let known = self.held.host_term();
-        claim.take_if(|&mut Claim { term, .. }| {
-            !keeps(
-                known >= Some(term)
-                    || numbers.take_term(self.now, known.map(|known| known.number), term.number),
-            )
-        });
-        let highest = known.max(claim.map(|claim| claim.term));
+        let Delta { claim, stage, members, rounds, .. } = delta;
+        let highest = self.held.host_term().max(claim.map(|claim| claim.term));
         stage.take_if(|record| !keeps(self.believes(record, highest, numbers)));
-        members.retain(|member| keeps(plausible::is_seat_possible(member)));
-        let is_member = |player: PlayerId| self.held.remembers_with(members, player);
-        removals.retain(|removal| plausible::is_removal_possible(removal, highest, &is_member));
-        profiles.retain(|(player, _)| is_member(*player));
+        let is_member = |player: PlayerId| self.held.room().remembers_with(members, player);
         let current = stage.as_ref().max(self.held.stage());
         for round in rounds {
             self.retain(round, current, &is_member, &mut keeps);
         }
         delta.drop_empty_rounds();
-        refused.then_some(RefusalReason::Impossible)
+        refused
     }
 
     /// Whether a stage can be true: it was called in a term that is known, and its match is not too
     /// far ahead.
-    fn believes(&self, record: &StageRecord, highest: Option<Term>, numbers: &mut Numbers) -> bool {
+    fn believes(
+        &self,
+        record: &StageRecord,
+        highest: Option<Term>,
+        numbers: &mut MatchNumbers,
+    ) -> bool {
         let known = self.held.stage();
         known >= Some(record)
             || (plausible::is_stage_possible(record, self.game_time)
                 && Some(record.term) <= highest
-                && numbers.take_match(
+                && numbers.take(
                     self.now,
                     known.map(|known| known.round.match_no),
                     record.round.match_no,
@@ -100,16 +95,14 @@ mod tests {
     use alloc::vec;
 
     use proof::chain::Element;
-    use proof::key::SignedBy;
     use protocol::commitment::Commitment;
     use protocol::delta::Seal;
     use protocol::id::Replica;
-    use protocol::membership::{Member, Removal};
+    use protocol::membership::Member;
     use protocol::settings::Settings;
-    use protocol::stage::{RoundId, Stage};
+    use protocol::stage::{Claim, RoundId, Stage};
 
     use super::*;
-    use crate::limits;
 
     const ROUND: RoundId = RoundId { match_no: 1, round_no: 1 };
 
@@ -125,9 +118,9 @@ mod tests {
         Some(Claim { term: term(number), signed_by: None })
     }
 
-    /// The part of a delta that a guest believes, and why it refuses the rest. The guest knows players 1
+    /// The part of a delta that a guest believes, and whether it blames the host. The guest knows players 1
     /// and 2 and the result of the first round.
-    fn believed(mut delta: Delta) -> (Delta, Option<RefusalReason>) {
+    fn believed(mut delta: Delta) -> (Delta, bool) {
         let mut held = GameState::default();
         let members = [1, 2]
             .map(|bits| Member { player: replica(bits).player, seat: 0, request: None })
@@ -137,7 +130,7 @@ mod tests {
         let _ = held.merge(&Delta { claim, stage, members, ..Delta::default() });
         let now = Instant::from_micros(0);
         let belief = Belief { held: &held, game_time: None, now };
-        let refused = belief.admit(&mut delta, &mut Numbers::new(now));
+        let refused = belief.admit(&mut delta, &mut MatchNumbers::new(now));
         (delta, refused)
     }
 
@@ -157,44 +150,11 @@ mod tests {
 
     #[test]
     fn commitments_and_seals_are_of_members_and_of_rounds_that_have_begun() {
-        assert_eq!(believed(entries(ROUND, [1, 2])), (entries(ROUND, [1, 2]), None));
+        assert_eq!(believed(entries(ROUND, [1, 2])), (entries(ROUND, [1, 2]), false));
         let (mut admitted, _) = believed(entries(ROUND, [2, 3]));
         let RoundDelta { commitments, seals, .. } = admitted.rounds.remove(0);
         assert_eq!((commitments.len(), seals.len()), (1, 1), "player 3 is no member");
         let later = RoundId { round_no: 2, ..ROUND };
         assert_eq!(believed(entries(later, [1, 2])).0, Delta::default());
-    }
-
-    #[test]
-    fn members_have_possible_seats() {
-        let member = |seat| Member { player: replica(3).player, seat, request: None };
-        let members = |seat| Delta { members: vec![member(seat)], ..Delta::default() };
-        assert_eq!(believed(members(limits::SEATS)), (members(limits::SEATS), None));
-        let refused = (Delta::default(), Some(RefusalReason::Impossible));
-        assert_eq!(believed(members(limits::SEATS + 1)), refused);
-    }
-
-    #[test]
-    fn a_member_is_removed_by_a_member_in_a_term_that_has_begun() {
-        let signed_by = SignedBy { key: proof::ideal::key(1), signature: [0; 64].into() };
-        let removed = |bits, term| Delta {
-            removals: vec![Removal { player: replica(bits).player, term, signed_by }],
-            ..Delta::default()
-        };
-        assert_eq!(believed(removed(2, term(5))), (removed(2, term(5)), None));
-        let of_stranger = Term { number: 4, host: replica(3) };
-        for delta in [removed(3, term(5)), removed(2, term(6)), removed(2, of_stranger)] {
-            assert_eq!(believed(delta).0, Delta::default());
-        }
-    }
-
-    #[test]
-    fn the_term_rises_step_by_step() {
-        let host_term = |number| Delta { claim: claim(number), ..Delta::default() };
-        for number in [4, 5, 6] {
-            assert_eq!(believed(host_term(number)), (host_term(number), None));
-        }
-        let refused = (Delta::default(), Some(RefusalReason::Impossible));
-        assert_eq!(believed(host_term(u32::MAX)), refused);
     }
 }

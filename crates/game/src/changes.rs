@@ -4,7 +4,7 @@
 use protocol::id::{PlayerId, Replica};
 use protocol::stage::RoundId;
 
-use crate::keys::Keys;
+use room::Keys;
 
 /// The key of a commitment, a count or a seal.
 pub(crate) type EntryKey = (RoundId, Replica);

@@ -6,20 +6,17 @@
 //! entries that carry their own proof: profiles, commitments, counts and seals. The checks in the other direction are
 //! in [`belief`](crate::belief).
 
-use alloc::vec::Vec;
 use core::time::Duration;
 
 use protocol::delta::{Count, Delta, RoundDelta};
 use protocol::id::{PlayerId, Replica};
-use protocol::limits::PLAYERS;
-use protocol::membership::Member;
 use protocol::stage::{RoundId, StageRecord, Term};
 use protocol::time::GameTime;
 
 use crate::limits;
-use crate::output::RefusalReason;
 use crate::state::GameState;
 use crate::{pace, plausible};
+use room::RefusalReason;
 
 /// How a guest's delta reached the host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,24 +65,21 @@ impl Guard<'_> {
     /// A [`RefusalReason`] if the delta holds something that no honest guest sends. Nothing of it may be
     /// merged then.
     pub fn admit(&self, delta: &mut Delta, delivery: Delivery) -> Result<(), RefusalReason> {
-        let Delta { claim, stage, members, removals, profiles, rounds } = delta;
-        let is_hosts =
-            claim.is_some() || stage.is_some() || !members.is_empty() || !removals.is_empty();
+        let is_hosts = delta.claim.is_some()
+            || delta.stage.is_some()
+            || !delta.members.is_empty()
+            || !delta.removals.is_empty();
         if is_hosts && delivery != Delivery::CatchUp {
             return Err(RefusalReason::HostOnly);
         }
-        *claim = None;
-        stage.take_if(|record| !self.is_credible(record));
-        self.admit_members(members);
-        let is_member = |player: PlayerId| self.held.remembers_with(members, player);
-        removals
-            .retain(|removal| plausible::is_removal_possible(removal, Some(self.term), &is_member));
         // A profile is signed by its player, so any guest may pass it on if it is asked.
-        let is_own = |player| player == self.guest.player;
-        if !delivery.is_asked() && !profiles.iter().all(|&(player, _)| is_own(player)) {
+        if !delivery.is_asked() && delta.profiles.iter().any(|&(of, _)| of != self.guest.player) {
             return Err(RefusalReason::ForeignProfile);
         }
-        profiles.retain(|&(player, _)| is_own(player) || is_member(player));
+        self.held.room().screen_from_guest(delta, self.term, self.guest.player);
+        let Delta { stage, members, rounds, .. } = delta;
+        stage.take_if(|record| !self.is_credible(record));
+        let is_member = |player: PlayerId| self.held.room().remembers_with(members, player);
         let Some(current) = stage.as_ref().max(self.held.stage()) else {
             rounds.clear();
             return Ok(());
@@ -95,20 +89,6 @@ impl Guard<'_> {
         }
         delta.drop_empty_rounds();
         Ok(())
-    }
-
-    /// Keeps all known members. Keeps unknown members only until the game remembers [`PLAYERS`] players, so that there
-    /// is still room for newcomers.
-    fn admit_members(&self, members: &mut Vec<Member>) {
-        let mut places = PLAYERS.saturating_sub(self.held.remembered());
-        members.retain(|member| {
-            if self.held.remembers(member.player) {
-                return true;
-            }
-            let is_admitted = places > 0 && plausible::is_seat_possible(member);
-            places -= usize::from(is_admitted);
-            is_admitted
-        });
     }
 
     fn admit_round(

@@ -1,5 +1,6 @@
 //! The inputs of a session: a shell turns each callback of the outside world into one [`Input`] and
-//! hands it to [`Session::handle_input`](crate::Session::handle_input).
+//! hands it to [`Session::handle_input`](crate::Session::handle_input). They are the [room's inputs](room::Input), and
+//! the player's presses and controls.
 
 use alloc::vec::Vec;
 
@@ -11,15 +12,7 @@ use protocol::peer::Channel;
 use protocol::settings::Settings;
 use protocol::signalling::{Candidate, Description, Envelope, Payload};
 use protocol::time::Instant;
-
-/// A socket to the signalling server. An id is never used again, so a late callback of an old socket
-/// cannot be mistaken for one of its successor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct SocketId(pub u32);
-
-/// A connection to a peer, or an attempt at one. An id is never used again.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct LinkId(pub u32);
+use room::{LinkId, SocketId};
 
 /// One of the two keys that count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -134,9 +127,6 @@ pub enum Input {
     Resumed,
 }
 
-/// The first byte of [`Input::path_changed`]. No message of a peer begins with it.
-const PATH_NOTICE: u8 = 0x7f;
-
 impl Input {
     /// The peer of a link is now heard through the server's relay, or directly again. A relay holds messages back when
     /// packets are lost, so the session waits longer for such a peer. A shell without a relay never needs this input.
@@ -144,16 +134,63 @@ impl Input {
     /// It has the form of a live message, because a further variant would break the shells that match on this type.
     #[must_use]
     pub fn path_changed(link: LinkId, is_relayed: bool) -> Self {
-        let bytes = Vec::from([PATH_NOTICE, is_relayed.into()]);
-        Self::Received { link, channel: Channel::Live, bytes }
+        room::Input::path_changed(link, is_relayed).into()
+    }
+
+    /// Whether this is a timer or a message, which a [deaf](crate::Deafness) page does not get.
+    #[must_use]
+    pub const fn shows_listening(&self) -> bool {
+        matches!(self, Self::Tick | Self::Received { .. } | Self::Signalled { .. })
     }
 }
 
-/// Decodes an [`Input::path_changed`] into whether the link is relayed. Returns `None` for any other message.
-pub(crate) const fn path_notice(channel: Channel, bytes: &[u8]) -> Option<bool> {
-    match (channel, bytes) {
-        (Channel::Live, &[PATH_NOTICE, relayed @ (0 | 1)]) => Some(relayed == 1),
-        _ => None,
+impl From<room::Input> for Input {
+    #[inline]
+    fn from(input: room::Input) -> Self {
+        use room::Input as Room;
+        match input {
+            Room::Tick => Self::Tick,
+            Room::Signalled { socket, envelope } => Self::Signalled { socket, envelope },
+            Room::SocketClosed { socket } => Self::SocketClosed { socket },
+            Room::Described { link, description } => Self::Described { link, description },
+            Room::Gathered { link, candidate } => Self::Gathered { link, candidate },
+            Room::LinkUp { link } => Self::LinkUp { link },
+            Room::LinkDown { link } => Self::LinkDown { link },
+            Room::Received { link, channel, bytes } => Self::Received { link, channel, bytes },
+            Room::Signed { statement, signature } => Self::Signed { statement, signature },
+            Room::Verified { link, are_valid } => Self::Verified { link, are_valid },
+            Room::Congested { link } => Self::Congested { link },
+            Room::Drained { link } => Self::Drained { link },
+            Room::Unloading => Self::Unloading,
+            Room::Resumed => Self::Resumed,
+        }
+    }
+}
+
+/// Every input is one of the room, except for what the player does.
+impl TryFrom<Input> for room::Input {
+    /// The input itself, which is a press or a control.
+    type Error = Input;
+
+    #[inline]
+    fn try_from(input: Input) -> Result<Self, Input> {
+        Ok(match input {
+            Input::Press { .. } | Input::Control(_) => return Err(input),
+            Input::Tick => Self::Tick,
+            Input::Signalled { socket, envelope } => Self::Signalled { socket, envelope },
+            Input::SocketClosed { socket } => Self::SocketClosed { socket },
+            Input::Described { link, description } => Self::Described { link, description },
+            Input::Gathered { link, candidate } => Self::Gathered { link, candidate },
+            Input::LinkUp { link } => Self::LinkUp { link },
+            Input::LinkDown { link } => Self::LinkDown { link },
+            Input::Received { link, channel, bytes } => Self::Received { link, channel, bytes },
+            Input::Signed { statement, signature } => Self::Signed { statement, signature },
+            Input::Verified { link, are_valid } => Self::Verified { link, are_valid },
+            Input::Congested { link } => Self::Congested { link },
+            Input::Drained { link } => Self::Drained { link },
+            Input::Unloading => Self::Unloading,
+            Input::Resumed => Self::Resumed,
+        })
     }
 }
 

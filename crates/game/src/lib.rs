@@ -1,5 +1,8 @@
 //! The rules of the game, its replicated state, and the session that keeps the players' copies of that state equal.
 //!
+//! The game runs in a [`room`], which connects the players and chooses their host. The types that a shell needs of the
+//! room are re-exported here.
+//!
 //! The crate is sans-IO: it has no clock, randomness, socket or thread. The program around it is called its *shell*;
 //! the browser app, the bots and the simulation are shells. A shell gives a [`Session`] each [`Input`] with the time at
 //! which it happened, and then carries out the session's [`Output`]s until there are none:
@@ -53,17 +56,13 @@ extern crate alloc;
 
 mod belief;
 mod changes;
-mod chunks;
-mod clock;
-mod config;
-mod deafness;
+mod connection;
 pub mod guard;
 mod input;
-mod keys;
 pub mod limits;
+mod match_numbers;
 #[doc(hidden)]
 pub mod mutants;
-mod numbers;
 mod output;
 mod pace;
 pub mod party;
@@ -72,23 +71,20 @@ pub mod rules;
 mod session;
 mod snapshot;
 mod state;
-mod token_bucket;
 mod writer;
 
 pub use changes::{Changes, MergeOutcome};
-pub use clock::{Clock, ClockJump};
-pub use config::{Config, Opening, profile};
-pub use deafness::Deafness;
-pub use input::{Control, Direction, Input, LinkId, SocketId};
-pub use keys::Keys;
-pub use output::{Command, Event, Output, RefusalReason};
+pub use connection::{Connection, Ending};
+pub use input::{Control, Direction, Input};
+pub use output::{Event, Output};
 pub use pace::most_presses;
 #[doc(hidden)]
-pub use session::claims;
-pub use session::{Leadership, LeadershipRole, LinkStatistics, Session, SessionStatistics};
-pub use snapshot::{
-    Caveats, Connection, Ending, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate,
-    TeamSnapshot,
+pub use room::claims;
+pub use room::{
+    Clock, ClockJump, Command, Config, Deafness, Keys, Leadership, LeadershipRole, LinkId,
+    LinkStatistics, Opening, RefusalReason, SessionStatistics, SocketId, profile,
 };
+pub use session::Session;
+pub use snapshot::{Caveats, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot};
 pub use state::GameState;
 pub use writer::Writer;

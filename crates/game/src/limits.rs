@@ -1,240 +1,31 @@
-//! The bounds and the intervals of a session: the reason for each number, and what happens at the
-//! bound. Bounds that both ends of a wire must agree on are in [`protocol::limits`].
+//! The bounds and the intervals of the game: the reason for each number, and what happens at the bound. The limits of
+//! the room beneath the game are re-exported from [`room::limits`]. Bounds that both ends of a wire must agree on are
+//! in [`protocol::limits`].
 
 use core::time::Duration;
 
 use protocol::limits::{PLAYERS, ROUNDS};
-use protocol::time::GameTime;
-
-/// A bound on a number of events or bytes.
-#[derive(Clone, Copy, Debug)]
-pub struct Rate {
-    /// The most at once: the size of the token bucket.
-    pub burst: u32,
-    /// The refill rate of the bucket.
-    pub per_second: u32,
-}
-
-// The signalling server.
-
-/// The first and the longest delay before a closed socket is reopened. The delay doubles with each attempt. A player
-/// whose network returns between two rounds must be back before the next round begins.
-pub const BACKOFF: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(4));
-
-/// How soon a player whose address at the signalling server was taken asks for it again.
-pub const TAKEN_RETRY: Duration = Duration::from_secs(5);
-
-/// After how many failed attempts to reach the signalling server a newcomer's session ends with
-/// [`Ending::ServerUnreachable`](crate::Ending::ServerUnreachable).
-pub const SERVER_ATTEMPTS: u32 = 3;
-
-// A link until it is established.
-
-/// The most links at once, including attempts. Each admitted player may have two, since a player that reloads has a new
-/// link before the old one is closed; the rest are for strangers. The server's bound on sockets is usually reached
-/// first. At the bound, a new link replaces the oldest attempt of a stranger.
-pub const LINKS: usize = 2 * PLAYERS + 32;
-
-/// The rate limit on answering offers from non-members. It allows for a full game whose players open the invitation at
-/// the same moment, and for some retries. Chromium refuses new connections while a page has 500, and counts closed
-/// connections until it has freed their memory.
-pub const STRANGERS: Rate = Rate { burst: 192, per_second: 4 };
-
-/// The rate limit on answering the offers of one member. A page offers two links when it loads, and a few every two
-/// seconds if its network keeps failing.
-pub const OFFERS: Rate = Rate { burst: 32, per_second: 2 };
-
-/// How long a connection may take, from the offer to open channels. ICE tries all pairs of
-/// candidates within some seconds.
-pub const LINK_TIMEOUT: Duration = Duration::from_secs(9);
-
-/// How many control messages a link buffers until both of its channels are open on this side. An honest peer sends only
-/// its hello, and then waits for this side's hello. A message beyond the bound closes the link.
-pub const EARLY_MESSAGES: usize = 4;
-
-/// How long a link may be open before the peer has proved who it is.
-pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// How many ICE candidates one side accepts for one connection. A browser gathers about ten. The
-/// link is closed when more arrive.
-pub const CANDIDATES: usize = 64;
-
-/// How many bytes of control messages a link buffers while the signatures of an earlier message are verified, which
-/// takes a few milliseconds. The whole state of a hundred players has 200 kB. A message beyond the bound closes the
-/// link.
-pub const UNVERIFIED_BYTES: usize = 512 << 10;
-
-// Silence on a link, and the pings that test it.
-
-/// A link is lost if a ping was sent this long ago, and nothing was heard since.
-pub const PING_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// ICE is restarted on a link if a ping was sent this long ago, and nothing was heard since. The
-/// rest of [`PING_TIMEOUT`] is enough for an offer and its answer through the signalling server.
-pub const ICE_RESTART_AFTER: Duration = Duration::from_secs(1);
-
-/// How often a peer that does not answer is pinged again.
-pub const PING_RETRY: Duration = Duration::from_millis(500);
-
-/// A host pings a guest that has been silent for this long. A healthy guest sends pings more often than that.
-pub const GUEST_QUIET: Duration = Duration::from_millis(1_200);
-
-/// A peer on a standby link that was not heard for this long is pinged. The link is needed only when
-/// the host is lost.
-pub const STANDBY_QUIET: Duration = Duration::from_secs(4);
-
-/// How long a host on a fast path may be silent after a ping before a guest suspects it. The first half is the wait for
-/// the pong, and is extended on a slower path. The second half allows for two more pings, in case the first was lost.
-/// `cargo xtask sim --suspicion` compares this value with others.
-pub const SUSPICION: Duration = Duration::from_millis(350);
-
-/// How soon the host's successor pings the host in a round if it hears nothing.
-pub const WATCH_QUIET: Duration = Duration::from_millis(200);
-
-/// Replaces `WATCH_QUIET` if the successor is the only guest. Nobody can confirm its suspicion, so it waits for
-/// [`PING_TIMEOUT`] in any case, and frequent pings would gain little.
-pub const LONE_WATCH_QUIET: Duration = Duration::from_millis(800);
-
-/// How often the successor pings the host while it hears nothing. It repeats its question to the others as often.
-pub const WATCH_RETRY: Duration = Duration::from_millis(80);
-
-/// How many pings in a row must be without an answer before a guest confirms the successor's suspicion. If a
-/// tenth of all packets is lost, that happens by chance about twice in a million times.
-pub const CONFIRMING_PINGS: usize = 8;
-
-/// The time between these pings.
-pub const CONFIRMING_INTERVAL: Duration = Duration::from_millis(15);
-
-/// A page whose tick is later than this counts as [deaf](crate::Deafness). Browsers call a task long from 50 ms on.
-pub const LATE_TICK: Duration = Duration::from_millis(50);
-
-/// A page that has had no input at all for longer than this was not deaf, but has slept. Its time-outs are not
-/// extended, because its peers have given it up by then.
-pub const LONGEST_STALL: Duration = RELAYED_TIMEOUT;
-
-/// For how long a deaf page lets its peers' allowances grow beyond their bursts: the longest round. Its presses keep
-/// the links open, and all that the peers have sent meanwhile arrives at once.
-pub const BACKLOG: Duration = Duration::from_secs(60);
-
-/// A longer gap between two inputs means that the machine has probably slept, because a session with a host or guests
-/// asks to be woken sooner. Silence during the gap proves nothing about the peers.
-pub const SLEEP_THRESHOLD: Duration = Duration::from_millis(1_500);
-
-/// For how long a page that woke up may still find out what happened while it slept. Dead links are closed
-/// in this time.
-pub const WAKING: Duration = Duration::from_secs(3);
-
-// Links through the server's relay. TCP holds back everything behind a lost packet, for 0.2, 0.6, 1.4, 3 or 6.2 s as
-// its retransmissions are lost too. A host sends a thousand messages a second on one socket. If a tenth of all packets
-// is lost, it is silent for 3 s several times a minute, and to all its guests at once.
-
-/// [`PING_TIMEOUT`] and [`HANDSHAKE_TIMEOUT`] of a relayed link: the longest stall on one side of the server, and a long
-/// one on the other.
-pub const RELAYED_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// For how long a relayed host may be silent after a ping before a guest confirms the successor's suspicion, and
-/// follows its claim.
-pub const RELAYED_SUSPICION: Duration = Duration::from_millis(600);
-
-/// How often a host sends beacons to a relayed successor.
-pub const BEACON_INTERVAL: Duration = Duration::from_millis(250);
-
-/// How many sockets a host opens for beacons, besides that of its host address. If a tenth of all packets is lost, one
-/// such socket stalls for [`BEACON_TIMEOUT`] every four minutes, and three at once about twice in a year.
-pub const BEACON_SOCKETS: usize = 2;
-
-/// A relayed successor suspects the host after this long without a message or a beacon. It is the sum of the beacon
-/// interval, the delay that two packet losses in a row cause, and a margin for jitter.
-pub const BEACON_TIMEOUT: Duration = Duration::from_secs(1);
-
-// The game's clock.
-
-/// The game's time when a game is made: an hour, so that no guest's estimate is ever below zero.
-pub const FIRST_TIME: GameTime = GameTime::from_micros(3_600_000_000);
-
-/// How often a guest pings the host for a sample of its clock.
-pub const CLOCK_INTERVAL: Duration = Duration::from_secs(1);
-
-/// How soon a guest pings the host again while the last ping has no answer, since the ping or its
-/// answer may be lost.
-pub const CLOCK_RETRY: Duration = Duration::from_millis(250);
-
-/// How often a guest pings a new host, until [`CLOCK_BURST`] answers have arrived.
-pub const CLOCK_BURST_INTERVAL: Duration = Duration::from_millis(60);
-
-/// How many answers make the clock good enough for [`CLOCK_INTERVAL`].
-pub const CLOCK_BURST: usize = 8;
-
-/// The largest sum of steps that a guest accepts in the clock of a connected host. The sum decays by a twentieth of the
-/// elapsed time: 3 s a minute. A longer sleep ends a direct link, after [`GUEST_QUIET`] plus [`PING_TIMEOUT`] at the
-/// latest. A relayed link may outlast it, so a clock that stood still during a longer silence does not count.
-pub const CLOCK_STEP: Duration = Duration::from_millis(3_400);
-
-/// A new host resets the game's time if it is later than this. A dishonest host can report any time, and near the end
-/// of the range of [`Offset`](protocol::time::Offset) the clocks would never agree again.
-pub const LATEST_TIME: GameTime = GameTime::from_micros(1 << 62);
-
-// The search for the host.
-
-/// How many host addresses a game has at the signalling server. One is enough, unless the address of
-/// a vanished host stays taken; a server keeps it for up to a minute and a half. This number allows
-/// for two such hosts in that time.
-pub const HOST_ADDRESSES: u8 = 3;
-
-/// A player that looks for the host dials the further host addresses if the first has not answered
-/// after this time.
-pub const NEXT_HOST_ADDRESS_AFTER: Duration = Duration::from_secs(1);
-
-/// How often a host that is not registered at the first host address tries to register there, or to
-/// meet the host that is.
-pub const HOST_ADDRESS_RETRY: Duration = Duration::from_secs(5);
-
-/// How often a player without a host dials again.
-pub const DISCOVERY_RETRY: Duration = Duration::from_secs(2);
-
-/// A newcomer's session ends with [`Ending::NoRoute`](crate::Ending::NoRoute) after this many rounds of dials in a row
-/// got an answer but opened no channels. One round proves nothing: the host's page may have been suspended.
-pub const NO_ROUTE_ROUNDS: u32 = 2;
-
-/// Replaces `NO_ROUTE_ROUNDS` if channels did open, which shows that there is a path.
-pub const BROKEN_OFF_ROUNDS: u32 = 4;
-
-/// How often a newcomer dials again while nobody hosts the game.
-pub const ABSENT_RETRY: Duration = Duration::from_secs(5);
+pub use room::limits::{
+    ABSENT_RETRY, ANSWER_BYTES, BACKLOG, BACKOFF, BEACON_INTERVAL, BEACON_SOCKETS, BEACON_TIMEOUT,
+    BROKEN_OFF_SWEEPS as BROKEN_OFF_ROUNDS, CANDIDATES, CLAIM_PATIENCE, CLAIMS, CLOCK_BURST,
+    CLOCK_BURST_INTERVAL, CLOCK_INTERVAL, CLOCK_RETRY, CLOCK_STEP, CONFIRMING_INTERVAL,
+    CONFIRMING_PINGS, DIGESTS, DISCOVERY_RETRY, EARLY_MESSAGES, ENTRIES_PER_MESSAGE, EVENTS,
+    FALSE_PROOFS, FIRST_TERM, FIRST_TIME, GESTURES, GUEST_QUIET, HAND_BACK_INTERVAL,
+    HAND_BACK_PAUSE, HAND_BACK_TIME, HANDSHAKE_TIMEOUT, HOST_ADDRESS_RETRY, HOST_ADDRESSES,
+    ICE_RESTART_AFTER, INCARNATION_JUMP, INPUT_QUEUE, LATE_MESSAGES as LATE_COUNTS, LATE_TICK,
+    LATEST_TIME, LINK_TIMEOUT, LINKS, LONE_WATCH_QUIET, LONGEST_STALL, MEMBERS, MESSAGES,
+    NEW_HOST_PATIENCE, NEXT_HOST_ADDRESS_AFTER, NO_ROUTE_SWEEPS as NO_ROUTE_ROUNDS, NOTICES,
+    OFFERS, OWN_TERM_COST, PING_RETRY, PING_TIMEOUT, PINGS, PULLS, REACTIONS, REFUSALS,
+    RELAYED_SUSPICION, RELAYED_TIMEOUT, RELOAD_TIME, Rate, SAVE_INTERVAL, SEATS, SERVER_ATTEMPTS,
+    SHORT_ABSENCE, SIGNATURES, SILENCE_AT_CLAIM, SLEEP_THRESHOLD, STANDBY_QUIET, STANDBY_RETRY,
+    STRANGERS, SUSPICION, SUSPICIONS, TAKEN_RETRY, TERMS, UNVERIFIED_BYTES, VOTES, WAKING,
+    WATCH_QUIET, WATCH_RETRY,
+};
 
 // A change of host.
 
-/// The first and the longest pause between two attempts at a standby link with the same player.
-pub const STANDBY_RETRY: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
-
-/// How long the other guests wait for a successor's claim before it is the next one's turn.
-pub const CLAIM_PATIENCE: Duration = Duration::from_millis(1_500);
-
-/// A player that takes the host's place closes its links with players who have not answered a ping for this
-/// long.
-pub const SILENCE_AT_CLAIM: Duration = Duration::from_secs(1);
-
-/// For how long a host that has just taken over, or was alone, waits for players who were connected before.
-/// Until then it calls no stage by itself.
-pub const NEW_HOST_PATIENCE: Duration = Duration::from_secs(3);
-
 /// How many terms a host remembers in which others have hosted alone.
 pub const LONE_TERMS: usize = 16;
-
-/// A host that was lost gets its place back if its page is loaded again within this time.
-pub const HAND_BACK_TIME: Duration = Duration::from_secs(30);
-
-/// The same if its page was not loaded again, because its network failed or its phone slept for a moment.
-/// After more time it may have come back through another network, in which not everybody can reach it.
-pub const SHORT_ABSENCE: Duration = Duration::from_secs(10);
-
-/// A host that is lost again so soon after it got its place back does not get it once more, unless its page
-/// is loaded again. Otherwise a bad network would change the host twice in each round.
-pub const HAND_BACK_PAUSE: Duration = Duration::from_secs(60);
-
-/// How often a host repeats its request that a player take over: the former host, or anybody if this host is a display.
-/// The interval is long enough for that player to synchronise its clock.
-pub const HAND_BACK_INTERVAL: Duration = Duration::from_secs(1);
 
 // Rounds.
 
@@ -293,11 +84,6 @@ pub const PROMPT_REPORTS: usize = 16;
 
 // The replicated state.
 
-/// The most players that a replica remembers, including those who left or were removed: four times as many as may be
-/// connected at once. At the bound, a newcomer is refused, and a merge of two partitioned groups keeps the members with
-/// the lowest seats.
-pub const MEMBERS: usize = 4 * PLAYERS;
-
 /// The host closes the door when the game remembers this many players, and again after each further
 /// [`PLAYERS`]. Somebody with the invitation could otherwise use up [`MEMBERS`] by joining again and again, and a new
 /// invitation would not help. An honest game gets here only after twice as many players as can be connected.
@@ -350,10 +136,6 @@ pub const URGENT: Rate = Rate { burst: 64, per_second: 8 };
 /// one message.
 pub const COUNTS_PER_PACKET: usize = 43;
 
-/// The most entries in one control message. Profiles have 199 bytes each at most, so a message stays
-/// below 16 KiB.
-pub const ENTRIES_PER_MESSAGE: usize = 80;
-
 // Anti-entropy.
 
 /// How often the ends of a link compare their states while they may differ.
@@ -376,18 +158,6 @@ pub const DIGESTS_AHEAD: u32 = 6;
 
 // Numbers that only rise. A peer that could raise them at will could use them up.
 
-/// How fast peers may raise the term number. The burst exceeds the changes of host that a partitioned group can have
-/// had, and the rate is too low to exhaust the numbers. A change of host takes more than a second.
-pub const TERMS: Rate = Rate { burst: 256, per_second: 1 };
-
-/// To outbid rivals, a host raises its own term this many times more slowly than [`TERMS`] allows. So rivals can't push
-/// the term beyond what the guests accept, even a guest that was away for ten minutes.
-pub const OWN_TERM_COST: u32 = 4;
-
-/// The highest term number that a player accepts if it knows no term yet: half of the range, which leaves enough
-/// numbers for a century.
-pub const FIRST_TERM: u32 = u32::MAX / 2;
-
 /// How fast a host may raise its guest's match number. The burst is more than a group plays in an hour, and the rate is
 /// too low to exhaust the numbers. The shortest match takes eight seconds.
 pub const MATCHES: Rate = Rate { burst: 100, per_second: 1 };
@@ -398,12 +168,6 @@ pub const FIRST_MATCH: u16 = u16::MAX / 2;
 /// How many matches a returning guest may be ahead of a host that has other guests. A group that is further ahead loses
 /// its matches.
 pub const CATCH_UP_MATCHES: u16 = 1;
-
-/// The highest seat number. Real members have lower seats, unless the game was partitioned many times.
-pub const SEATS: u32 = 2_048;
-
-/// How much a player's incarnation can have risen since anybody heard of it.
-pub const INCARNATION_JUMP: u16 = 4_096;
 
 // Allowances for what this player sends.
 
@@ -422,88 +186,5 @@ pub const GESTURES_PER_MESSAGE: usize = 43;
 
 // Allowances for what a peer sends. They apply per link, or per player for expensive requests.
 
-/// The rate limit on messages received on one link. A host sends each guest 30 a second in a game of a hundred, and 60
-/// a second in a game of sixteen.
-pub const MESSAGES: Rate = Rate { burst: 1_500, per_second: 300 };
-
-/// How many refused messages a link may carry before it is closed.
-pub const REFUSALS: u32 = 8;
-
-/// How many messages with late or early counts a link may carry before it is closed: ten seconds of
-/// live messages. An honest player sends counts of a closed round until it has received the stage that
-/// closed it, which takes less than that on a working link. Counts that came faster than hands can
-/// press may have been made in another group, before it met this one.
-pub const LATE_COUNTS: u32 = 600;
-
-/// The rate limit on answering a peer's pings. A guest sends 16 a second until its clock is synchronised, and then one
-/// a second, or up to 13 as the successor. A successor that raises false suspicions can make a guest send
-/// [`CONFIRMING_PINGS`] for each [`WATCH_QUIET`] and for each clock ping.
-pub const PINGS: Rate = Rate { burst: 80, per_second: 50 };
-
-/// How many checksums and digests of a peer are compared at once, and each second after that. A peer sends
-/// one of them a second, a digest for each checksum that differs from its own, and one whenever the host changes.
-pub const DIGESTS: Rate = Rate { burst: 32, per_second: 4 };
-
-/// How many pulls of a peer are answered at once, and each second after that. A peer sends one for
-/// each checksum or digest at most.
-pub const PULLS: Rate = Rate { burst: 32, per_second: 4 };
-
-/// The rate limit on the bytes sent in answer to a peer's pulls. The whole state of a hundred players has 200 kB. The
-/// sustained rate of 64 kB a second is several times what a host of a hundred sends each guest while everybody presses.
-pub const ANSWER_BYTES: Rate = Rate { burst: 1 << 20, per_second: 64 << 10 };
-
-/// How many claims of a peer are considered at once, and each second after that. A peer
-/// sends a claim for each change of host, and one for each digest until both know the same term.
-pub const CLAIMS: Rate = Rate { burst: 32, per_second: 2 };
-
-/// How many suspicions of a peer are considered at once, and each second after that. The successor sends one for
-/// each [`WATCH_RETRY`] while its host is silent, and the others answer each of them.
-pub const SUSPICIONS: Rate = Rate { burst: 80, per_second: 20 };
-
-/// How many votes of a peer are counted at once, and each second after that: one for each click of an
-/// impatient player, also during a stall of [`RELAYED_TIMEOUT`].
-pub const VOTES: Rate = Rate { burst: 64, per_second: 8 };
-
-/// How many messages with gestures of a peer are passed on or shown at once, and each second after
-/// that. A guest sends one for each [`GESTURE_INTERVAL`] and each reaction, also during a stall of [`RELAYED_TIMEOUT`].
-pub const GESTURES: Rate = Rate { burst: 140, per_second: 15 };
-
-/// The rate limit on forwarding a peer's reactions. The burst covers what [`OWN_REACTIONS`] allows during a stall of
-/// [`RELAYED_TIMEOUT`]. The rate is twice the sender's, since a network may duplicate messages.
-pub const REACTIONS: Rate = Rate { burst: 18, per_second: 2 };
-
-/// The rate limit on the notices of a peer that does not host. Such a peer announces each feature once, and sends one
-/// notice every few seconds at most. A host repeats notices with its presence reports, so only [`MESSAGES`] bounds
-/// those. No notice of a host is answered.
-pub const NOTICES: Rate = Rate { burst: 64, per_second: 4 };
-
-/// The rate limit on verifying a host's signatures. The burst covers the largest state that a newcomer gets: a match of
-/// nine long rounds with a hundred players. The hashes of seals count too, and are most of that cost. A host with
-/// several guests accepts half as many from each, because it forwards them. A verification takes about 100 µs.
-pub const SIGNATURES: Rate = Rate { burst: 32_768, per_second: 128 };
-
 /// How many hashes take as long as the verification of a signature.
 pub const HASHES_PER_SIGNATURE: usize = 200;
-
-/// How many messages with false proofs a guest may send at once, and each second after that. They cost up to
-/// [`FALSE_PROOFS_CHECKED`] checks each. An honest guest that a player has deceived sends one for each
-/// digest at most.
-pub const FALSE_PROOFS: Rate = Rate { burst: 8, per_second: 1 };
-
-// The shell.
-
-/// How many inputs may wait between the browser's callbacks and the session. 100 peers that each
-/// send 60 messages a second produce 600 in a tenth of a second. When the queue is full, a new live
-/// message is dropped, which anti-entropy repairs; any other message closes the link that it came
-/// from.
-pub const INPUT_QUEUE: usize = 4_096;
-
-/// The most events that wait for the shell. Further ones are not reported.
-pub const EVENTS: usize = 64;
-
-/// How often the session saves itself, at most.
-pub const SAVE_INTERVAL: Duration = Duration::from_secs(1);
-
-/// A player who leaves and is back within this time has only loaded its page again, and nobody is told
-/// that it left.
-pub const RELOAD_TIME: Duration = Duration::from_secs(5);

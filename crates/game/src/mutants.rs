@@ -17,11 +17,9 @@ pub enum Mutant {
 
 #[cfg(feature = "mutants")]
 mod chosen {
-    use core::sync::atomic::{AtomicU8, AtomicU32, Ordering};
-    use core::time::Duration;
+    use core::sync::atomic::{AtomicU8, Ordering};
 
     use super::Mutant;
-    use crate::limits;
 
     /// The mutant's number, or [`NONE`].
     static CHOSEN: AtomicU8 = AtomicU8::new(NONE);
@@ -30,29 +28,20 @@ mod chosen {
     /// Breaks a rule from now on, in every session of an edited copy.
     pub fn choose(mutant: Mutant) {
         CHOSEN.store(mutant as u8, Ordering::Relaxed);
+        room::mutants::choose(match mutant {
+            Mutant::Merge | Mutant::Seal => None,
+            Mutant::Successor => Some(room::mutants::Mutant::Successor),
+            Mutant::Clock => Some(room::mutants::Mutant::Clock),
+        });
     }
 
     /// Whether this rule is broken.
     pub fn is(mutant: Mutant) -> bool {
         CHOSEN.load(Ordering::Relaxed) == mutant as u8
     }
-
-    /// In milliseconds; 0 for [`limits::SUSPICION`].
-    static SUSPICION: AtomicU32 = AtomicU32::new(0);
-
-    /// Replaces [`limits::SUSPICION`] from now on, in every session of an edited copy.
-    pub fn set_suspicion_ms(ms: u32) {
-        SUSPICION.store(ms, Ordering::Relaxed);
-    }
-
-    /// For how long a host may be silent.
-    pub fn suspicion() -> Duration {
-        match SUSPICION.load(Ordering::Relaxed) {
-            0 => limits::SUSPICION,
-            ms => Duration::from_millis(ms.into()),
-        }
-    }
 }
 
 #[cfg(feature = "mutants")]
-pub use chosen::{choose, is, set_suspicion_ms, suspicion};
+pub use chosen::{choose, is};
+#[cfg(feature = "mutants")]
+pub use room::mutants::{set_suspicion_ms, suspicion};

@@ -1,16 +1,10 @@
 //! The outputs of a session: commands that its shell must carry out, and events that it may show.
 
-use alloc::string::String;
-use alloc::vec::Vec;
-
-use proof::key::{Check, Statement};
 use protocol::gesture::Reaction;
-use protocol::id::{Address, PlayerId};
+use protocol::id::PlayerId;
 use protocol::name::Name;
-use protocol::peer::{Bytes, Channel, Refusal};
-use protocol::signalling::{Candidate, Description, Envelope, Payload};
-
-use crate::input::{LinkId, SocketId};
+use protocol::peer::Refusal;
+use room::{Command, RefusalReason};
 
 /// A command or an event.
 #[derive(Clone, Debug, PartialEq)]
@@ -20,101 +14,6 @@ pub enum Output {
     Command(Command),
     /// To be shown, if the shell has somewhere to show it.
     Event(Event),
-}
-
-/// A task for the shell.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Command {
-    /// Open a socket to the signalling server.
-    OpenSocket {
-        /// The id of the new socket.
-        socket: SocketId,
-        /// The address to register at the server.
-        address: Address,
-        /// The secret that proves, after a reload, that the address belongs to the same tab.
-        token: String,
-    },
-    /// Close a socket. The session expects no further input from it.
-    CloseSocket {
-        /// The socket.
-        socket: SocketId,
-    },
-    /// Send a message to the signalling server. If the socket is not open yet, the shell keeps the
-    /// message until it is.
-    Signal {
-        /// The socket to send it on.
-        socket: SocketId,
-        /// The message.
-        envelope: Envelope<Payload>,
-    },
-    /// Make a peer connection with both channels, and an offer for it. If the link exists already,
-    /// make an offer that restarts ICE on it (RFC 8829 section 5.2.3.1). The shell answers with
-    /// [`Input::Described`](crate::Input::Described).
-    MakeOffer {
-        /// The id of the link.
-        link: LinkId,
-    },
-    /// Make a peer connection with both channels from the peer's offer, and an answer to it. If the
-    /// link exists already, the offer restarts ICE on it. The shell answers with
-    /// [`Input::Described`](crate::Input::Described).
-    MakeAnswer {
-        /// The id of the link.
-        link: LinkId,
-        /// The peer's offer.
-        offer: Description,
-    },
-    /// Set the peer's answer as the remote description of a link that this side has offered. The
-    /// session gives this command at most once for an offer, and before any
-    /// [`Command::TakeCandidate`] that follows it.
-    TakeAnswer {
-        /// The link.
-        link: LinkId,
-        /// The peer's answer.
-        answer: Description,
-    },
-    /// Add an ICE candidate of the peer to a link. The session gives this command only after
-    /// [`Command::TakeAnswer`] or [`Command::MakeAnswer`] for the same link, and holds candidates
-    /// back until then. The shell has to keep that order: the remote description comes first, even
-    /// if it is set asynchronously. An `RTCPeerConnection` keeps the order of the calls itself.
-    TakeCandidate {
-        /// The link.
-        link: LinkId,
-        /// The peer's candidate.
-        candidate: Candidate,
-    },
-    /// Send a message to a peer.
-    Send {
-        /// The link to send it on.
-        link: LinkId,
-        /// The channel of the link.
-        channel: Channel,
-        /// The bytes of the message.
-        bytes: Bytes,
-    },
-    /// Close a link once everything sent on it has left. The session expects no further input from
-    /// it.
-    Close {
-        /// The link.
-        link: LinkId,
-    },
-    /// Sign a statement with this player's private key. The shell answers with
-    /// [`Input::Signed`](crate::Input::Signed), now or later.
-    Sign {
-        /// The statement.
-        statement: Statement,
-    },
-    /// Verify the signatures in a peer's message. The shell answers with [`Input::Verified`](crate::Input::Verified),
-    /// now or later. Meanwhile the session buffers the link's control messages in order. Each link has at most one such
-    /// request pending.
-    Verify {
-        /// The link that the message arrived on.
-        link: LinkId,
-        /// The signatures. The message is good if all of them are.
-        checks: Vec<Check>,
-    },
-    /// Keep these bytes for this tab, in place of those before. They restore the session after a
-    /// reload ([`Config::saved`](crate::Config::saved)).
-    Save(Vec<u8>),
 }
 
 /// Something that the shell may show once, as it happens. State that lasts is in the
@@ -168,70 +67,26 @@ pub enum Event {
     },
 }
 
-/// Why a message was refused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
-pub enum RefusalReason {
-    /// The bytes are not a message.
-    #[error(transparent)]
-    Undecodable(#[from] protocol::peer::DecodeError),
-    /// The message came before the hello, on the wrong channel, or without having been asked for.
-    #[error("out of place")]
-    OutOfPlace,
-    /// The hello names another game.
-    #[error("another game")]
-    OtherGame,
-    /// The hello names another player than the address of the link does.
-    #[error("another player's name")]
-    Impersonation,
-    /// A player's signature is missing, or was not made with that player's key.
-    #[error("false signature")]
-    FalseSignature,
-    /// A count or a seal does not follow from its player's commitment.
-    #[error("false proof")]
-    FalseProof,
-    /// The sender was removed from the game.
-    #[error("removed player")]
-    Removed,
-    /// The game has as many players as it may have.
-    #[error("game full")]
-    Full,
-    /// The host lets nobody new in.
-    #[error("nobody is let in")]
-    Closed,
-    /// The match has the Party rules, which the sender does not know.
-    #[error("no Party rules")]
-    Outdated,
-    /// The sender is new, and does not know the game's invite code.
-    #[error("old link")]
-    Uninvited,
-    /// A guest wrote another player's count.
-    #[error("another player's count")]
-    ForeignCount,
-    /// A guest wrote what only a host writes (a stage, a member or a removal), or claimed a term that it
-    /// can't have.
-    #[error("only a host may write this")]
-    HostOnly,
-    /// A guest wrote another player's profile.
-    #[error("another player's profile")]
-    ForeignProfile,
-    /// A count of a round that is closed or has not begun.
-    #[error("closed round")]
-    ClosedRound,
-    /// A number that no honest player has: a term, match, seat or incarnation out of reach, or
-    /// a stage that no host calls.
-    #[error("impossible")]
-    Impossible,
-    /// The host's clock was stepped by more than an honest host's can be.
-    #[error("clock stepped")]
-    ClockJump,
-    /// More messages than an honest player sends.
-    #[error("too many messages")]
-    Flood,
-    /// A count that rose faster than anybody can press.
-    #[error("too fast")]
-    TooFast,
-    /// More incarnations of a player than [`INCARNATIONS`](protocol::limits::INCARNATIONS).
-    #[error("too many incarnations")]
-    OverBound,
+impl From<room::Output> for Output {
+    #[inline]
+    fn from(output: room::Output) -> Self {
+        match output {
+            room::Output::Command(command) => Self::Command(command),
+            room::Output::Event(event) => Self::Event(event.into()),
+        }
+    }
+}
+
+impl From<room::Event> for Event {
+    fn from(event: room::Event) -> Self {
+        match event {
+            room::Event::Joined { name } => Self::Joined { name },
+            room::Event::Left { name } => Self::Left { name },
+            room::Event::Removed { name, by } => Self::Removed { name, by },
+            room::Event::HostChanged { host } => Self::HostChanged { host },
+            room::Event::Refused { player, refusal, reason } => {
+                Self::Refused { player, refusal, reason }
+            }
+        }
+    }
 }

@@ -1,9 +1,7 @@
-//! Plausibility checks. They reject stages, seats and removals with values that no honest player would write.
+//! Plausibility checks. They reject stages with values that no honest player would write.
 
-use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
-use protocol::membership::{Member, Removal};
-use protocol::stage::{Stage, StageRecord, Term};
+use protocol::stage::{Stage, StageRecord};
 use protocol::time::GameTime;
 
 use crate::limits;
@@ -28,22 +26,6 @@ pub(crate) fn is_stage_possible(record: &StageRecord, now: Option<GameTime>) -> 
             // The last round may have been broken off.
             Stage::Podium { last } => is_round && (*last == round || *last == round - 1),
         }
-}
-
-/// Whether a member can have this seat.
-pub(crate) const fn is_seat_possible(member: &Member) -> bool {
-    member.seat <= limits::SEATS
-}
-
-/// Whether a removal can have happened: a member has removed a member, in the `highest` term or before.
-pub(crate) fn is_removal_possible(
-    removal: &Removal,
-    highest: Option<Term>,
-    is_member: &dyn Fn(PlayerId) -> bool,
-) -> bool {
-    Some(removal.term) <= highest
-        && is_member(removal.term.host.player)
-        && is_member(removal.player)
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ use protocol::name::Name;
 use protocol::settings::Settings;
 use protocol::stage::RoundId;
 
+use crate::connection::Connection;
 use crate::rules::{Outcome, Tally};
 
 mod party;
@@ -106,54 +107,6 @@ pub struct Caveats {
     /// The rounds whose counts have changed since this page showed them as final, with their new outcomes. They are
     /// listed until the next round begins.
     pub corrected: Vec<(RoundId, Outcome)>,
-}
-
-/// How this player is connected to the game.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Connection {
-    /// Waiting for the signalling server.
-    ReachingServer,
-    /// Looking for the host and connecting to it, now that the server answers.
-    FindingHost,
-    /// Nobody hosts the game at the moment. The session goes on looking for a host.
-    HostAbsent,
-    /// Connected to the host; or this player is the host.
-    Connected {
-        /// Whether the signalling server is reached, so that new players can join.
-        server: bool,
-    },
-    /// The host is lost. The session looks for it, and for a player who takes over.
-    Reconnecting,
-    /// The session is over, for this reason.
-    Ended(Ending),
-}
-
-/// Why a session ended or never began.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
-    /// The signalling server could not be reached.
-    ServerUnreachable,
-    /// The host answered, but no connection could be made.
-    NoRoute,
-    /// The game is played with another version of this page.
-    Version {
-        /// The protocol version of the other side.
-        theirs: u32,
-    },
-    /// The host removed this player.
-    Removed,
-    /// The game is full.
-    Full,
-    /// The host lets nobody new in.
-    Closed,
-    /// The invitation that this player followed was replaced by a new one.
-    Uninvited,
-    /// Another tab uses the identity of this player.
-    Replaced,
-    /// The host refused what this player has sent.
-    Refused,
-    /// This player left.
-    Left,
 }
 
 /// The phase of a match, by the game's clock.

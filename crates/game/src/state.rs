@@ -10,18 +10,16 @@
 //! guard drops the entries of players who are not members, so that they never displace those of members.
 
 use alloc::vec::Vec;
-use core::cmp::Reverse;
 
-use crdt::{LwwRegister, Max, Min};
+use crdt::Max;
 use litemap::LiteMap;
-use proof::key::SignedBy;
 use protocol::commitment::{Commitment, SealHash};
 use protocol::delta::{Count, Delta, Profile, RoundDelta, StampedProfile};
 use protocol::id::{PlayerId, Replica};
 use protocol::limits::ROUNDS;
 use protocol::membership::{Member, Removal};
-use protocol::name::Name;
 use protocol::stage::{Claim, RoundId, StageRecord, Term};
+use room::RoomState;
 
 use crate::changes::{Changes, MergeOutcome};
 use crate::limits;
@@ -33,13 +31,6 @@ mod round;
 mod span;
 
 pub(crate) use span::{Span, following_round};
-
-/// A profile and its signature. At one stamp, a signed profile prevails over the same one without a
-/// signature.
-type Appearance = (Profile, Option<SignedBy>);
-
-/// A member's seat and its request to join. At one seat, a signed request prevails over none.
-type Seat = (u32, Reverse<Option<SignedBy>>);
 
 /// The replicated state of a game.
 ///
@@ -68,41 +59,36 @@ type Seat = (u32, Reverse<Option<SignedBy>>);
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GameState {
-    claim: Max<Option<Claim>>,
+    /// Who hosts, who is a member, and how each member appears.
+    room: RoomState,
     stage: Max<Option<StageRecord>>,
-    /// Everybody who was ever a member, with its seat. With [`removals`](Self::removals), it is a
-    /// two-phase set.
-    seats: LiteMap<PlayerId, Min<Seat>>,
-    removals: LiteMap<PlayerId, Max<Removal>>,
-    profiles: LiteMap<PlayerId, LwwRegister<u32, Appearance>>,
     rounds: LiteMap<RoundId, Round>,
 }
 
 impl Default for GameState {
     fn default() -> Self {
-        Self {
-            claim: Max::new(None),
-            stage: Max::new(None),
-            seats: LiteMap::new(),
-            removals: LiteMap::new(),
-            profiles: LiteMap::new(),
-            rounds: LiteMap::new(),
-        }
+        Self { room: RoomState::default(), stage: Max::new(None), rounds: LiteMap::new() }
     }
 }
 
 /// Reading.
 impl GameState {
+    /// The part of the state that the room beneath the game knows.
+    #[must_use]
+    pub const fn room(&self) -> &RoomState {
+        &self.room
+    }
+
     /// The highest term that is known. Its holder is the host.
     #[must_use]
     pub fn host_term(&self) -> Option<Term> {
-        self.claim.value().as_ref().map(|claim| claim.term)
+        self.room.host_term()
     }
 
     /// The highest term that is known, with its host's signature.
     #[must_use]
     pub fn claim(&self) -> Option<Claim> {
-        *self.claim.value()
+        self.room.claim()
     }
 
     /// The stage that the match is in.
@@ -114,88 +100,61 @@ impl GameState {
     /// Whether the player has joined and was not removed.
     #[must_use]
     pub fn is_member(&self, player: PlayerId) -> bool {
-        self.seats.contains_key(&player) && !self.is_removed(player)
+        self.room.is_member(player)
     }
 
     /// Whether the host removed the player.
     #[must_use]
     pub fn is_removed(&self, player: PlayerId) -> bool {
-        self.removals.contains_key(&player)
+        self.room.is_removed(player)
     }
 
     /// The entry of a player who has ever been a member.
     #[must_use]
     pub fn member(&self, player: PlayerId) -> Option<Member> {
-        let &(seat, Reverse(request)) = self.seats.get(&player)?.value();
-        Some(Member { player, seat, request })
+        self.room.member(player)
     }
 
     /// The removal of a player. If partitioned hosts have each removed the player, the removal with the highest term.
     #[must_use]
     pub fn removal(&self, player: PlayerId) -> Option<&Removal> {
-        self.removals.get(&player).map(Max::value)
+        self.room.removal(player)
     }
 
     /// The members, in order of arrival.
     #[must_use]
     pub fn members(&self) -> Vec<PlayerId> {
-        let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
-        let mut seats: Vec<_> = seats.filter(|&(_, player)| !self.is_removed(player)).collect();
-        seats.sort_unstable();
-        seats.into_iter().map(|(_, player)| player).collect()
+        self.room.members()
     }
 
     /// Whether the player has ever been a member, even if it was removed.
     #[must_use]
     pub fn remembers(&self, player: PlayerId) -> bool {
-        self.seats.contains_key(&player)
-    }
-
-    /// Whether the player has ever been a member, or is one of these.
-    pub(crate) fn remembers_with(&self, members: &[Member], player: PlayerId) -> bool {
-        self.remembers(player) || members.iter().any(|member| member.player == player)
+        self.room.remembers(player)
     }
 
     /// How many players have ever been members, including those who were removed.
     #[must_use]
     pub fn remembered(&self) -> usize {
-        self.seats.len()
-    }
-
-    /// Whether the game remembers as many players as it can.
-    pub(crate) fn is_full(&self) -> bool {
-        self.remembered() >= limits::MEMBERS
+        self.room.remembered()
     }
 
     /// The seat of the next player who joins. Players who share the highest possible seat are ordered by id.
     #[must_use]
     pub fn next_seat(&self) -> u32 {
-        let last = self.seats.values().map(|seat| seat.value().0).max();
-        last.map_or(0, |last| last.saturating_add(1).min(limits::SEATS))
+        self.room.next_seat()
     }
 
     /// A player's profile.
     #[must_use]
     pub fn profile(&self, player: PlayerId) -> Option<&Profile> {
-        self.profiles.get(&player).map(|register| &register.value().0)
-    }
-
-    /// Whether a player is a spectator without a person.
-    pub(crate) fn is_display(&self, player: PlayerId) -> bool {
-        self.profile(player).is_some_and(Profile::is_display)
-    }
-
-    /// The name that announces a player's arrival or departure. `None` for a display, which is not announced.
-    pub(crate) fn announced_name(&self, player: PlayerId) -> Option<Name> {
-        Some(self.profile(player).filter(|profile| !profile.is_display())?.name.clone())
+        self.room.profile(player)
     }
 
     /// A player's profile with its stamp and its signature.
     #[must_use]
     pub fn stamped_profile(&self, player: PlayerId) -> Option<StampedProfile> {
-        let register = self.profiles.get(&player)?;
-        let (profile, signed_by) = register.value().clone();
-        Some(StampedProfile { stamp: *register.stamp(), profile, signed_by })
+        self.room.stamped_profile(player)
     }
 
     /// The count of a replica in a round, as (P, N).
@@ -285,69 +244,18 @@ impl GameState {
     /// Merges a delta into the state, and adds the keys of what it raises to `changes`.
     pub(crate) fn merge_after(&mut self, mut changes: Changes, delta: &Delta) -> MergeOutcome {
         let mut refuted = 0;
-        changes.stage |= self.claim.raise(delta.claim);
+        let raised = self.room.merge(delta);
+        changes.stage |= raised.claim;
+        changes.members.extend(&raised.members);
+        changes.profiles.extend(&raised.profiles);
         if self.stage.value() < &delta.stage {
             changes.stage |= self.stage.raise(delta.stage.clone());
             self.prune();
-        }
-        self.merge_members(delta, &mut changes);
-        for (player, profile) in &delta.profiles {
-            if self.set_profile(*player, profile) {
-                changes.profiles.insert(*player);
-            }
         }
         for round in &delta.rounds {
             self.merge_round(round, &mut changes, &mut refuted);
         }
         MergeOutcome { changes, refuted }
-    }
-
-    fn merge_members(&mut self, delta: &Delta, changes: &mut Changes) {
-        for &Member { player, seat, request } in &delta.members {
-            let seat = (seat, Reverse(request));
-            let changed = match self.seats.get_mut(&player) {
-                Some(held) => held.lower(seat),
-                None => self.enter(player, seat),
-            };
-            if changed {
-                changes.members.insert(player);
-            }
-        }
-        for removal in &delta.removals {
-            if self.remove(removal) {
-                changes.members.insert(removal.player);
-            }
-        }
-    }
-
-    /// Removes a player. At the bound, the removals of the lowest ids are kept.
-    fn remove(&mut self, removal: &Removal) -> bool {
-        if let Some(held) = self.removals.get_mut(&removal.player) {
-            return held.raise(*removal);
-        }
-        insert_least(&mut self.removals, removal.player, Max::new(*removal))
-    }
-
-    /// Enters a new member. At the bound, the members with the lowest seats are kept.
-    fn enter(&mut self, player: PlayerId, seat: Seat) -> bool {
-        if self.is_full() {
-            let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
-            match seats.max() {
-                Some(last) if (seat.0, player) < last => self.seats.remove(&last.1),
-                _ => return false,
-            };
-        }
-        self.seats.insert(player, Min::new(seat));
-        true
-    }
-
-    /// Raises a player's profile. At the bound, the profiles of the lowest ids are kept.
-    fn set_profile(&mut self, player: PlayerId, profile: &StampedProfile) -> bool {
-        let StampedProfile { stamp, profile, signed_by } = profile.clone();
-        if let Some(register) = self.profiles.get_mut(&player) {
-            return register.set(stamp, (profile, signed_by));
-        }
-        insert_least(&mut self.profiles, player, LwwRegister::new(stamp, (profile, signed_by)))
     }
 
     /// Merges the commitments first, since counts and seals are checked against them. False proofs are the most
@@ -416,16 +324,4 @@ impl GameState {
             self.rounds.retain(|id, _| id.match_no >= match_no);
         }
     }
-}
-
-/// Adds a new player to a map that keeps the [`limits::MEMBERS`] lowest ids. Returns whether it is kept.
-fn insert_least<V>(map: &mut LiteMap<PlayerId, V>, player: PlayerId, value: V) -> bool {
-    if map.len() >= limits::MEMBERS {
-        match map.last().map(|(&last, _)| last) {
-            Some(last) if player < last => map.remove(&last),
-            _ => return false,
-        };
-    }
-    map.insert(player, value);
-    true
 }

@@ -28,6 +28,9 @@ pub struct ParseIdError;
 #[serde(from = "[u8; 8]", into = "[u8; 8]")]
 pub struct GameId(u64);
 
+/// The id of a room, which is the same on the wire for the game and for every other application.
+pub type RoomId = GameId;
+
 impl GameId {
     /// The id made of the lowest 60 of 64 random bits.
     #[must_use]

@@ -1,12 +1,13 @@
 //! The wire formats of Seesaw.
 //!
 //! - [`peer`] has the binary messages between players, [`extension`] the later additions, and [`wire`] reads both.
+//! - [`application`] says how applications other than the game use those messages.
 //! - [`signalling`] has the JSON messages between a browser and the signalling server.
 //! - [`relay`] and [`transport`] have the frames that carry players' messages through the server.
 //! - [`limits`] has the numbers that both ends must agree on.
 //!
 //! This crate encodes and decodes messages and rejects invalid bytes. When a message is sent, and
-//! who may write what, is decided in the `game` crate.
+//! who may write what, is decided in the crates `seesaw-room` and `game`.
 //!
 //! ```
 //! use protocol::peer::{self, Message};
@@ -21,6 +22,7 @@
 
 extern crate alloc;
 
+pub mod application;
 mod base32;
 pub mod commitment;
 mod compatibility;
@@ -35,7 +37,9 @@ pub mod join_code;
 pub mod limits;
 pub mod membership;
 pub mod name;
+mod parts;
 pub mod peer;
+pub mod refusal;
 pub mod relay;
 pub mod settings;
 pub mod signalling;

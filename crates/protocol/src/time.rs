@@ -107,6 +107,9 @@ impl Offset {
     }
 }
 
+/// A reading of the clock that the members of a room share. In the game it is the game's time.
+pub type RoomTime = GameTime;
+
 #[cfg(test)]
 mod tests {
     use super::*;

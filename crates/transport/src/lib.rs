@@ -42,42 +42,26 @@
 //! let _next_tick = session.next_wake().into_iter().chain(transport.next_wake()).min();
 //! ```
 //!
-//! | file | owns |
-//! | --- | --- |
-//! | `transport.rs` | the links by id; it only routes |
-//! | `socket.rs` | the socket that carries frames, and its replacement when it falls silent |
-//! | `opening.rs` | a link until both ends have introduced themselves |
-//! | `link.rs` | a link after that: which path each message takes |
-//! | `stream.rs` | the order of control messages across paths |
-//! | `echoes.rs` | the second copies of live messages |
-//! | `cipher.rs` | the keys and nonces of a link |
-//! | `direct.rs` | the attempts at a direct path |
-//! | `hearing.rs` | whether the peer is heard, and on which path |
-//! | `clock.rs` | the time of all these, which stands still while the page is deaf |
-//! | [`reception`] | the way into a game by its code |
-//!
-//! The wire formats are [`protocol::relay`] and [`protocol::transport`].
+//! [`room::transport`] does the work. This crate adapts it to the inputs of the game, and adds the [`reception`], which
+//! is the way into a game by its code.
 #![no_std]
 
 extern crate alloc;
 
-mod cipher;
-mod clock;
-mod direct;
-mod echoes;
-mod hearing;
-mod io;
-pub mod limits;
-mod link;
-mod opening;
+mod adapter;
 pub mod reception;
-mod shell;
-mod socket;
-mod stream;
-mod transport;
 
-pub use io::{Incoming, Output, WebRtc};
-pub use transport::Transport;
+pub use adapter::{Incoming, Output, Transport};
+pub use room::transport::WebRtc;
+
+/// The bounds and the intervals of a transport.
+pub mod limits {
+    pub use room::transport::limits::*;
+
+    /// The former name of [`AWAITED_DUPLICATES`].
+    #[deprecated(since = "0.1.4", note = "use `AWAITED_DUPLICATES`")]
+    pub const AWAITED_ECHOES: usize = AWAITED_DUPLICATES;
+}
 
 /// The former name of [`reception`].
 #[deprecated(since = "0.1.4", note = "use `transport::reception`")]

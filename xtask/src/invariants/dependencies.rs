@@ -9,7 +9,7 @@ use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
-const ARROWS: [(&str, &[&str]); 27] = [
+const ARROWS: [(&str, &[&str]); 28] = [
     ("artwork", &[]),
     ("left-out", &[]),
     ("load", &[]),
@@ -20,12 +20,13 @@ const ARROWS: [(&str, &[&str]); 27] = [
     ("seesaw-catalogue", &[]),
     ("seesaw-lab", &["delta-crdt", "seesaw-catalogue"]),
     ("protocol", &["proof"]),
-    ("game", &["delta-crdt", "proof", "protocol"]),
+    ("seesaw-room", &["delta-crdt", "proof", "protocol"]),
+    ("game", &["delta-crdt", "proof", "protocol", "seesaw-room"]),
     ("broker", &["protocol"]),
     ("counter", &["left-out", "delta-crdt", "protocol"]),
     ("counter-store", &["counter"]),
     ("practice", &["proof", "protocol", "game"]),
-    ("transport", &["proof", "protocol", "game", "practice", "broker"]),
+    ("transport", &["proof", "protocol", "seesaw-room", "game", "practice", "broker"]),
     ("session-tests", &["proof", "protocol", "game", "practice"]),
     ("session-bench", &["protocol", "game", "practice"]),
     ("simulation", &["proof", "protocol", "game", "transport", "broker", "practice"]),

@@ -44,8 +44,8 @@ fn rules() -> Vec<Rule> {
         rule(folder, BROWSER_WORDS, "only the app and its other modules know the browser")
     }));
     rules.extend(SANS_IO.map(|package| {
-        // `delta-crdt` is the name that `crates/crdt` has in a registry.
-        let folder = package.trim_start_matches("delta-");
+        // A package that others use has a longer name than its folder.
+        let folder = package.trim_start_matches("delta-").trim_start_matches("seesaw-");
         let parent = if package.ends_with("simulation") { "testing" } else { "crates" };
         rule(
             &format!("{parent}/{folder}"),

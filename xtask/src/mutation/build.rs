@@ -16,7 +16,7 @@ use crate::{
 
 /// Cargo's arguments to build the tests that may kill mutants: all tests of these packages.
 const CARGO: &str = "test --no-run --message-format json --tests --package delta-crdt --package game \
-    --package practice --package session-tests --package session-bench --package simulation \
+    --package seesaw-room --package practice --package session-tests --package session-bench --package simulation \
     --config profile.dev.debug=false --config profile.dev.package.sha2.opt-level=3";
 
 /// The result of a build.

@@ -9,11 +9,15 @@ use super::operators::{self, Found, Mutant};
 use crate::files::{files_below, has_extension};
 
 /// The folders that are mutated, and the path by which their code calls the switch.
-const FOLDERS: [(&str, &str); 2] =
-    [("crates/crdt/src", "crate::switch::is"), ("crates/game/src", "crdt::switch::is")];
+const FOLDERS: [(&str, &str); 3] = [
+    ("crates/crdt/src", "crate::switch::is"),
+    ("crates/room/src", "crdt::switch::is"),
+    ("crates/game/src", "crdt::switch::is"),
+];
 
-/// The simulation's own broken rules, and tests.
-const LEFT_OUT: [&str; 3] = ["crates/game/src/mutants.rs", "/tests/", "/tests.rs"];
+/// The simulation's own broken rules, tests and their tools, and the transport, whose tests are in another package.
+const LEFT_OUT: [&str; 5] =
+    ["/mutants.rs", "/testing", "crates/room/src/transport", "/tests/", "/tests.rs"];
 
 /// A file that is mutated.
 pub(super) struct Source {

@@ -41,20 +41,20 @@ const EDITS: [Edit; 12] = [
     },
     Edit {
         name: "Successor",
-        file: "game/src/session/election.rs",
+        file: "room/src/election.rs",
         place: "line.first().is_none_or(",
         text: "$on || $0",
     },
     Edit {
         name: "Clock",
-        file: "game/src/clock.rs",
+        file: "room/src/clock.rs",
         place: "sent + round_trip / 2",
         text: "if $on { sent } else { $0 }",
     },
     // This one breaks no rule. It lets `--suspicion` compare values.
     Edit {
         name: "Suspicion",
-        file: "game/src/session/peers/liveness.rs",
+        file: "room/src/peers/liveness.rs",
         place: "limits::SUSPICION",
         text: "crate::mutants::suspicion()",
     },
@@ -160,6 +160,6 @@ mod tests {
 
     #[test]
     fn an_edit_whose_place_is_gone_is_an_error() {
-        assert!(edited(Path::new("crates/game/src/clock.rs"), String::new()).is_err());
+        assert!(edited(Path::new("crates/room/src/clock.rs"), String::new()).is_err());
     }
 }

@@ -1,6 +1,7 @@
 //! The owner of the replicated state. Every delta is merged here, and what it changed is queued for the peers.
 //! Digests, pulls and pushes bring whatever got lost on the way.
 
+mod absences;
 mod admission;
 mod anti_entropy;
 mod broadcast;
@@ -16,26 +17,18 @@ use alloc::vec::Vec;
 use core::time::Duration;
 
 use litemap::LiteMap;
-use proof::key::{SignedBy, Statement};
 use protocol::delta::{Delta, Section};
 use protocol::extension::{Feature, Features};
 use protocol::id::PlayerId;
-use protocol::peer::Message;
-use protocol::stage::{Claim, RoundId, Term};
+use protocol::stage::{RoundId, Term};
 use protocol::time::Instant;
 
-use super::membership::{Membership, Presence};
-use super::outbox::Outbox;
-use super::part::{Part, Relation};
-use super::peers::{Peer, Peers};
 use crate::changes::{Changes, MergeOutcome};
-use crate::clock::Clock;
-use crate::input::LinkId;
 use crate::limits;
-use crate::numbers::Numbers;
-use crate::output::Command;
-use crate::state::GameState;
+use crate::match_numbers::MatchNumbers;
+use crate::state::{GameState, following_round};
 use crate::writer::Writer;
+use absences::Absences;
 pub(super) use admission::Origin;
 use anti_entropy::AntiEntropy;
 use broadcast::Broadcast;
@@ -44,21 +37,10 @@ pub(super) use comparison::StartedOver;
 use delta_queue::DeltaQueue;
 use live_counts::UnprovedCounts;
 use replicated::Replicated;
-
-/// What replication reads of the rest of the session.
-pub(super) struct Facts<'a> {
-    pub(super) now: Instant,
-    pub(super) part: Part,
-    pub(super) clock: &'a Clock,
-    pub(super) peers: &'a Peers,
-    pub(super) membership: &'a Membership,
-}
-
-impl Facts<'_> {
-    const fn presence(&self) -> &Presence {
-        self.membership.presence()
-    }
-}
+use room::LinkId;
+use room::Outbox;
+use room::{Presence, View};
+use room::{Relation, Role};
 
 /// The replica of the game, and what each peer lacks of it.
 #[derive(Clone, Debug)]
@@ -67,7 +49,8 @@ pub(super) struct Replication {
     replicated: Replicated,
     version: u32,
     remotes: LiteMap<LinkId, Remote>,
-    numbers: Numbers,
+    numbers: MatchNumbers,
+    absences: Absences,
     /// The last [`limits::LONE_TERMS`] terms in which somebody has hosted alone while this host had guests.
     lone_terms: Vec<Term>,
     broadcast: Broadcast,
@@ -96,7 +79,8 @@ impl Replication {
             replicated,
             version: 0,
             remotes: LiteMap::new(),
-            numbers: Numbers::new(now),
+            numbers: MatchNumbers::new(now),
+            absences: Absences::new(),
             lone_terms: Vec::new(),
             broadcast: Broadcast::default(),
             unproved: UnprovedCounts::default(),
@@ -113,65 +97,34 @@ impl Replication {
         self.version
     }
 
-    pub(super) const fn numbers(&self) -> &Numbers {
-        &self.numbers
-    }
-
-    /// Asks the shell to sign the highest term if it is unsigned. Only this player's own term can be unsigned.
-    pub(super) fn sign_own_claim(&self, out: &mut Outbox) {
-        if let Some(Claim { term, signed_by: None }) = self.state().claim() {
-            out.command(Command::Sign { statement: term.statement() });
-        }
-    }
-
-    /// If `statement` is that of the highest term, returns a delta with the signed claim.
-    pub(super) fn signed_claim(&self, statement: Statement, signed_by: SignedBy) -> Option<Delta> {
-        let term = self.state().host_term().filter(|term| term.statement() == statement)?;
-        Some(Delta { claim: Some(Claim { term, signed_by: Some(signed_by) }), ..Delta::default() })
-    }
-
-    /// Tells a peer the highest term that is known.
-    pub(super) fn send_claim(&self, id: LinkId, out: &mut Outbox) {
-        if let Some(claim) = self.state().claim() {
-            out.send(id, Message::Claim(claim));
-        }
-    }
-
-    /// Charges a claim to the rate limit on term numbers, and returns a delta with the claim.
-    pub(super) fn raise_term(&mut self, now: Instant, claim: Claim) -> Delta {
-        let known = self.state().host_term().map(|known| known.number);
-        self.numbers.take_term(now, known, claim.term.number);
-        Delta { claim: Some(claim), ..Delta::default() }
-    }
-
     /// Merges a delta of this player, or one that arrived on a link. Returns whether it had a count or a seal that its
     /// proof refutes.
     pub(super) fn merge(
         &mut self,
         delta: &Delta,
         from: Option<LinkId>,
-        facts: &Facts,
+        view: &View,
         out: &mut Outbox,
     ) -> bool {
         let MergeOutcome { changes, refuted } =
             self.replicated.merge(self.buffers.take_changes(), delta);
-        let changes = self.queue(changes, from, facts, out);
+        let changes = self.queue(changes, from, view, out);
         self.buffers.give_back_changes(changes);
         refuted > 0
     }
 
     /// Merges this replica's own entries of a round. The state may lack old ones too, if it has started over.
-    pub(super) fn merge_own(&mut self, writer: &Writer, facts: &Facts, out: &mut Outbox) {
+    pub(super) fn merge_own(&mut self, writer: &Writer, view: &View, out: &mut Outbox) {
         if !writer.is_known_to(self.state()) {
             let delta = self.buffers.take_delta(writer.round(), |entries| writer.write(entries));
-            self.merge(&delta, None, facts, out);
+            self.merge(&delta, None, view, out);
             self.buffers.give_back_delta(delta);
         }
     }
 
     /// Queues this player's counts of a round once more.
-    pub(super) fn repeat_own(&mut self, round: RoundId, facts: &Facts, out: &mut Outbox) {
-        self.queue(self.state().section(Section::Counts(round)).of(self.me), None, facts, out);
+    pub(super) fn repeat_own(&mut self, round: RoundId, view: &View, out: &mut Outbox) {
+        self.queue(self.state().section(Section::Counts(round)).of(self.me), None, view, out);
     }
 
     /// Queues changes for every guest if this player hosts, and otherwise for the host. Skips the link `from`, whose
@@ -180,24 +133,24 @@ impl Replication {
         &mut self,
         mut changes: Changes,
         from: Option<LinkId>,
-        facts: &Facts,
+        view: &View,
         out: &mut Outbox,
     ) -> Changes {
         if changes.is_empty() {
             return changes;
         }
         self.version = self.version.wrapping_add(1);
-        out.saving.mark_unsaved();
+        out.mark_unsaved();
         self.compare_soon();
-        if let Part::Guest(link) = facts.part {
+        if let Role::Guest(link) = view.role {
             if from != Some(link)
                 && let Some(host) = self.remotes.get_mut(&link)
             {
                 changes = changes.of(self.me);
                 host.deltas.extend(&changes);
             }
-        } else if facts.part.is_host() {
-            if facts.presence().has_many() {
+        } else if view.role.is_host() {
+            if has_many(view.presence()) {
                 self.broadcast.take_counts(self.replicated.state(), &mut changes);
             }
             if changes.is_empty() {
@@ -212,11 +165,11 @@ impl Replication {
     }
 
     /// Sends the queued changes that are due: reliable ones at once, and counts at the live interval.
-    pub(super) fn flush(&mut self, facts: &Facts, out: &mut Outbox) {
-        let players = if facts.part.is_host() { facts.presence().players().len() } else { 0 };
+    pub(super) fn flush(&mut self, view: &View, out: &mut Outbox) {
+        let players = if view.role.is_host() { view.presence().players().len() } else { 0 };
         let (interval, state) = (live_interval(players), self.replicated.state());
         for (&id, remote) in self.remotes.iter_mut() {
-            let due = remote.deltas.take_due(facts.now, interval);
+            let due = remote.deltas.take_due(view.now, interval);
             if let Some(at) = due.rest_at {
                 out.wake_at(at);
             }
@@ -227,30 +180,30 @@ impl Replication {
                 live_counts::send(id, state, keys.as_slice(), out);
             }
         }
-        if facts.part.is_host() {
-            self.broadcast_counts(facts.now, interval, out);
+        if view.role.is_host() {
+            self.broadcast_counts(view.now, interval, out);
         }
     }
 
     /// As [`flush`](Self::flush), but reliable changes ignore their rate limit.
-    pub(super) fn flush_at_once(&mut self, facts: &Facts, out: &mut Outbox) {
+    pub(super) fn flush_at_once(&mut self, view: &View, out: &mut Outbox) {
         self.remotes.iter_mut().for_each(|(_, remote)| remote.deltas.hurry());
-        self.flush(facts, out);
+        self.flush(view, out);
     }
 
     /// Sends all of a link's queued changes on the control channel, before the link is closed. Adds the counts of the
     /// running round, since the last second's live messages may be lost. A guest adds only its own counts.
-    pub(super) fn flush_reliably(&mut self, id: LinkId, part: Part, out: &mut Outbox) {
+    pub(super) fn flush_reliably(&mut self, id: LinkId, role: Role, out: &mut Outbox) {
         let state = self.replicated.state();
         let (Some(remote), Relation::Host | Relation::Guest) =
-            (self.remotes.get_mut(&id), part.relation_to(id))
+            (self.remotes.get_mut(&id), role.relation_to(id))
         else {
             return;
         };
         let mut keys = remote.deltas.take_all();
         if let Some(span) = state.round_span() {
             let counts = state.section(Section::Counts(span.round));
-            keys.extend(&counts.written_by(&|player| part.is_host() || player == self.me));
+            keys.extend(&counts.written_by(&|player| role.is_host() || player == self.me));
         }
         out.send_delta(id, remote.features.readable(state.delta(&keys)));
     }
@@ -258,8 +211,9 @@ impl Replication {
 
 /// Links.
 impl Replication {
-    pub(super) fn add(&mut self, now: Instant, id: LinkId, peer: &Peer) {
-        let (deltas, anti_entropy) = (DeltaQueue::new(now), AntiEntropy::default());
+    pub(super) fn add(&mut self, id: LinkId, view: &View) {
+        let Some(peer) = view.peers.get(id) else { return };
+        let (deltas, anti_entropy) = (DeltaQueue::new(view.now), AntiEntropy::default());
         self.remotes.insert(
             id,
             Remote { player: peer.player(), features: peer.features(), deltas, anti_entropy },
@@ -283,10 +237,10 @@ impl Replication {
 
     /// Called when this player has stepped down, before it tells its guests. Guests accept counts only from their host,
     /// so the counts are flushed now. A last delta then tells the guests the new term.
-    pub(super) fn end_hosting(&mut self, part: Part, out: &mut Outbox) {
-        let guests = self.remotes.keys().copied().filter(|&id| part != Part::Guest(id));
+    pub(super) fn end_hosting(&mut self, role: Role, out: &mut Outbox) {
+        let guests = self.remotes.keys().copied().filter(|&id| role != Role::Guest(id));
         for id in guests.collect::<Vec<_>>() {
-            self.flush_reliably(id, Part::Host, out);
+            self.flush_reliably(id, Role::Host, out);
         }
         let mut changes = Changes { stage: true, ..Changes::default() };
         self.state().complete(&mut changes);
@@ -302,11 +256,34 @@ impl Replication {
         self.send_digest(now, id, out);
     }
 
-    /// Sends a new member the game along with its membership. A member may have to host at any moment.
-    pub(super) fn queue_game(&mut self, id: LinkId) {
-        let Some(guest) = self.remotes.get_mut(&id) else { return };
+    /// As the host: sends a new member the game along with its membership. A member may have to host at any moment.
+    pub(super) fn welcome(&mut self, id: LinkId, view: &View) {
+        let (Some(guest), Some(peer)) = (self.remotes.get_mut(&id), view.peers.get(id)) else {
+            return;
+        };
         for section in [Section::Stage, Section::Members, Section::Profiles] {
             guest.deltas.extend(&self.replicated.state().section(section));
+        }
+        let has_played_elsewhere = peer.claim().is_some();
+        if !has_played_elsewhere {
+            self.absences.record_newcomer(peer.player());
+        }
+    }
+
+    /// Records who has come and who has left. A guest assumes that a player whom it meets for the first time is a
+    /// newcomer.
+    pub(super) fn record_presence(&mut self, came: &[PlayerId], left: &[PlayerId], view: &View) {
+        let (now, state) = (view.clock.shared(view.now), self.replicated.state());
+        let (round, until) = match state.round_span() {
+            Some(span) => (Some(span.round), span.starts_at),
+            None => (state.stage().map(following_round), now),
+        };
+        left.iter().for_each(|&player| self.absences.record_departure(player, now));
+        for &player in came {
+            if !view.role.is_host() && !self.absences.knows(player) {
+                self.absences.record_newcomer(player);
+            }
+            self.absences.record_arrival(player, round, until);
         }
     }
 
@@ -319,6 +296,11 @@ impl Replication {
     pub(super) fn is_congested(&self, id: LinkId) -> bool {
         self.remotes.get(&id).is_some_and(|remote| remote.deltas.is_congested())
     }
+}
+
+/// Whether so many players are connected that forwarding everybody's counts to everybody is most of the host's traffic.
+fn has_many(presence: &Presence) -> bool {
+    presence.players().len() > limits::FEW_PLAYERS
 }
 
 /// The shortest time between two live messages on one link, for a host of `players` players.

@@ -19,19 +19,13 @@ use alloc::boxed::Box;
 use core::time::Duration;
 
 use proof::key::{SignedBy, Statement};
+use protocol::gesture::Reaction;
 use protocol::id::PlayerId;
 use protocol::stage::{RoundId, StageRecord};
 use protocol::time::{GameTime, Instant};
 
-use super::identity::Identity;
-use super::membership::{Membership, Presence};
-use super::outbox::Outbox;
-use super::part::Part;
-use super::peers::Peers;
 use super::replication::Replication;
-use crate::clock::Clock;
 use crate::input::Direction;
-use crate::output::Command;
 use crate::party::{self, Fouls, Lights};
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
@@ -40,6 +34,13 @@ use finality::Finality;
 use gestures::Gestures;
 use pauses::Votes;
 use rhythm::Rhythm;
+use room::Clock;
+use room::Command;
+use room::Identity;
+use room::Outbox;
+use room::Role;
+use room::{Membership, Presence};
+use room::{Peers, Room, View};
 use scores::Scores;
 use sealing::Sealing;
 use writers::Writers;
@@ -48,7 +49,7 @@ use writers::Writers;
 pub(super) struct Facts<'a> {
     pub(super) now: Instant,
     pub(super) identity: &'a Identity,
-    pub(super) part: Part,
+    pub(super) role: Role,
     /// Whether the page woke up just now.
     pub(super) is_waking: bool,
     /// Whether the signalling server is reached.
@@ -59,7 +60,27 @@ pub(super) struct Facts<'a> {
     pub(super) replication: &'a Replication,
 }
 
-impl Facts<'_> {
+impl<'a> Facts<'a> {
+    /// The facts of a room and a replica, and the room's outbox.
+    pub(super) fn of(room: &'a mut Room, replication: &'a Replication) -> (Self, &'a mut Outbox) {
+        let (is_waking, has_server) = (room.is_waking(), room.has_server());
+        let (View { now, identity, role, clock, peers, membership }, out) = room.split();
+        (
+            Self {
+                now,
+                identity,
+                role,
+                is_waking,
+                has_server,
+                clock,
+                peers,
+                membership,
+                replication,
+            },
+            out,
+        )
+    }
+
     fn state(&self) -> &GameState {
         self.replication.state()
     }
@@ -73,7 +94,7 @@ impl Facts<'_> {
     }
 
     fn game_time(&self) -> GameTime {
-        self.clock.game(self.now)
+        self.clock.shared(self.now)
     }
 }
 
@@ -94,6 +115,8 @@ pub(super) enum Event {
     VotedInCrowd,
     /// This host has [declared](Finality::declaration) the scores final.
     Declared,
+    /// A player has shown a reaction.
+    Reacted(PlayerId, Reaction),
 }
 
 /// This player's part in the rounds and pauses.
@@ -131,21 +154,15 @@ impl Rounds {
     }
 
     /// A key was pressed. It counts if the round ran at the time stamp of the key event.
-    pub(super) fn press(
-        &mut self,
-        key: Direction,
-        at: Instant,
-        facts: &Facts,
-        out: &mut Outbox,
-    ) -> Option<Event> {
+    pub(super) fn press(&mut self, key: Direction, at: Instant, facts: &Facts) -> Option<Event> {
         let (state, me) = (facts.state(), facts.me());
         let Some((record, span)) = state.stage().zip(state.round_span()) else {
-            self.warm_up(key, facts, out);
+            self.warm_up(key, facts);
             return None;
         };
         // A time stamp from the future is a fault of the shell, and gains nothing.
         let pressed_at = at.min(facts.now);
-        let at = facts.clock.game(pressed_at);
+        let at = facts.clock.shared(pressed_at);
         let since_start = at.saturating_since(span.starts_at);
         let is_early = since_start < party::late_start(record.settings, span.round.round_no)
             && stages::leads_alone(record, &Scores::of(state), me);
@@ -157,7 +174,7 @@ impl Rounds {
             return None;
         }
         let writer = self.writers.get_mut(span.round)?;
-        let lights = Lights::of(facts.identity.game, record.settings, span.round);
+        let lights = Lights::of(facts.identity.room, record.settings, span.round);
         if lights.is_some_and(|lights| !self.fouls.judge(lights, since_start)) {
             return None;
         }
@@ -198,7 +215,7 @@ impl Rounds {
             .filter(|&at| at > facts.now)
             .for_each(|at| out.wake_at(at));
         // A guest that has not read its host's clock yet may be ahead, and would end its count too early.
-        let knows_time = facts.part.host_link().is_none() || facts.clock.samples() > 0;
+        let knows_time = facts.role.host_link().is_none() || facts.clock.samples() > 0;
         if !knows_time || facts.game_time() < span.ends_at + limits::SEAL_GRACE {
             return None;
         }
@@ -227,7 +244,7 @@ impl Rounds {
     fn next_party_change(&self, span: Span, facts: &Facts) -> Option<GameTime> {
         let settings = facts.state().stage().map(|it| it.settings).filter(|it| it.party())?;
         let since_start = facts.game_time().saturating_since(span.starts_at);
-        let lights = Lights::of(facts.identity.game, settings, span.round);
+        let lights = Lights::of(facts.identity.room, settings, span.round);
         let waits = [
             party::late_start(settings, span.round.round_no).checked_sub(since_start),
             lights.map(|lights| lights.at(since_start).left),

@@ -1,4 +1,4 @@
-//! Builds the [`Snapshot`] and the statistics of a session from the state of its owners, without changing that state.
+//! Builds the [`Snapshot`] of a session from the state of its owners, without changing that state.
 
 use alloc::vec::Vec;
 use core::time::Duration;
@@ -9,66 +9,26 @@ use protocol::id::PlayerId;
 use protocol::invitation::Invitation;
 use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage, StageRecord};
-use protocol::time::Offset;
+use room::Presence;
 
-use super::connections::Connections;
-use super::election::{Discovery, Election};
-use super::identity::Identity;
-use super::membership::{Facts, Membership, Presence};
-use super::part::Part;
-use super::peers::Peer;
 use super::replication::Replication;
 use super::rounds::scores::{self, Scores};
 use super::rounds::{Rounds, stages};
-use super::statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
+use crate::connection::Connection;
 use crate::party;
 use crate::rules::{self, Standing, Tally};
-use crate::snapshot::{Connection, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
+use crate::snapshot::{Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use crate::state::GameState;
 
-/// The owners at one instant.
+/// The room and the game's owners at one instant.
 pub(super) struct View<'a> {
-    pub(super) facts: Facts<'a>,
-    pub(super) identity: &'a Identity,
-    pub(super) connections: &'a Connections,
-    pub(super) membership: &'a Membership,
-    pub(super) election: &'a Election,
+    pub(super) room: room::View<'a>,
+    pub(super) connection: Connection,
     pub(super) replication: &'a Replication,
     pub(super) rounds: &'a Rounds,
 }
 
-impl<'a> View<'a> {
-    pub(super) fn leadership(&self) -> Leadership<'a> {
-        let role = match (self.facts.part, self.election.search()) {
-            (Part::Host, _) => LeadershipRole::Host,
-            (Part::Guest(link), _) => {
-                LeadershipRole::Guest { host: self.facts.peers.get(link).map(Peer::replica) }
-            }
-            (Part::Neither, Some(search)) => LeadershipRole::Discovering { line: search.line() },
-            (Part::Neither, None) if self.election.ending().is_some() => LeadershipRole::Ended,
-            (Part::Neither, None) => LeadershipRole::Unloaded,
-        };
-        Leadership { role, presence: self.membership.presence().players() }
-    }
-
-    pub(super) fn statistics(&self) -> SessionStatistics {
-        let Facts { now, clock, peers, .. } = self.facts;
-        let links = self.connections.iter().filter(|&(link, _)| !peers.is_down(link));
-        let links = links.map(|(link, _)| LinkStatistics {
-            link,
-            peer: peers.get(link).map(Peer::replica),
-            round_trip: peers.get(link).and_then(|peer| peer.liveness().round_trip()),
-            congested: self.replication.is_congested(link),
-        });
-        SessionStatistics {
-            me: self.identity.me,
-            term: self.state().host_term(),
-            offset: Offset::between(now, clock.game(now)),
-            clock_samples: clock.samples(),
-            links: links.collect(),
-        }
-    }
-
+impl View<'_> {
     pub(super) fn snapshot(&self) -> Snapshot {
         let record = self.state().stage();
         let tallies = record.map(|record| self.tallies(record)).unwrap_or_default();
@@ -78,11 +38,11 @@ impl<'a> View<'a> {
         let players = self.players(&phase, &tallies, &scores.standings, &teams);
         Snapshot {
             invitation: Invitation {
-                game: self.identity.game,
-                code: self.membership.known_codes(self.state()).present(),
+                game: self.room.identity.room,
+                code: record.map_or(*self.room.membership.codes(), |it| it.invite_codes).present(),
             },
             me: self.me(),
-            connection: self.connection(),
+            connection: self.connection,
             host: self.state().host_term().map(|term| term.host.player),
             settings: record.map_or_else(Settings::default, |record| record.settings),
             match_no: record.map_or(0, |record| record.round.match_no),
@@ -91,7 +51,7 @@ impl<'a> View<'a> {
             contradicted: self.contradicted(&phase),
             late: record.map_or(0, |record| self.late(record, &scores)),
             pressed: self.pressed(&phase, &scores),
-            start: stages::start_gate(self.state(), self.presence(), self.facts.part.is_host()),
+            start: stages::start_gate(self.state(), self.presence(), self.room.role.is_host()),
             next_in: record.and_then(|record| self.next_in(record)),
             starts_late: record.is_some_and(|record| self.starts_late(record, &scores, &phase)),
             wins: record.map(|record| stages::wins(record, &scores)).unwrap_or_default(),
@@ -105,16 +65,16 @@ impl<'a> View<'a> {
         }
     }
 
-    const fn state(&self) -> &GameState {
-        self.facts.state
+    fn state(&self) -> &GameState {
+        self.replication.state()
     }
 
     const fn me(&self) -> PlayerId {
-        self.identity.me.player
+        self.room.identity.me.player
     }
 
     const fn presence(&self) -> &Presence {
-        self.membership.presence()
+        self.room.presence()
     }
 
     /// The players who have contradicted themselves in the round that is shown, or in the match if it is over.
@@ -148,8 +108,10 @@ impl<'a> View<'a> {
         if record.stage.is_pause() {
             return self.state().tallies(record.round);
         }
-        let own =
-            self.rounds.writer(record.round).map(|writer| (self.identity.me, writer.presses()));
+        let own = self
+            .rounds
+            .writer(record.round)
+            .map(|writer| (self.room.identity.me, writer.presses()));
         self.replication.tallies(record.round, own)
     }
 
@@ -167,26 +129,6 @@ impl<'a> View<'a> {
         pressed
     }
 
-    fn connection(&self) -> Connection {
-        let member = self.state().is_member(self.me());
-        if let Some(ending) = self.election.ending() {
-            return Connection::Ended(ending);
-        }
-        let server = self.connections.has_server();
-        match self.facts.part {
-            Part::Host => Connection::Connected { server },
-            Part::Guest(_) if member && self.presence().contains(self.me()) => {
-                Connection::Connected { server }
-            }
-            _ if member => Connection::Reconnecting,
-            _ if !server => Connection::ReachingServer,
-            _ if self.election.search().is_some_and(Discovery::found_nobody) => {
-                Connection::HostAbsent
-            }
-            _ => Connection::FindingHost,
-        }
-    }
-
     /// The time until a pause ends by itself, rounded up to whole seconds, so that a page is drawn once
     /// a second. `None` while there is nobody to play the next round with, and if the host has missed the
     /// deadline.
@@ -196,7 +138,7 @@ impl<'a> View<'a> {
             record.stage == Stage::Result && record.round.round_no >= record.settings.rounds();
         let is_lonely =
             !is_last && stages::present_players(self.state(), self.presence()).len() < 2;
-        let game = self.facts.clock.game(self.facts.now);
+        let game = self.room.clock.shared(self.room.now);
         let is_late = game > at + Duration::from_secs(1);
         let left = at.saturating_since(game);
         let begun = u64::from(left.subsec_nanos() > 0);
@@ -261,7 +203,7 @@ impl<'a> View<'a> {
         match record.stage {
             Stage::Lobby => Phase::Lobby,
             Stage::Round { starts_at, .. } => {
-                let now = self.facts.clock.game(self.facts.now);
+                let now = self.room.clock.shared(self.room.now);
                 let ends_at = starts_at + record.settings.round_length();
                 if now < starts_at {
                     Phase::Countdown { left: starts_at.saturating_since(now) }
@@ -308,7 +250,7 @@ impl<'a> View<'a> {
                 || *player == self.me()
                 || tallies.contains_key(player)
                 || standings.contains_key(player))
-                && !self.state().is_display(*player)
+                && !self.state().room().is_display(*player)
         };
         let snapshot = |id: PlayerId| {
             let profile = self.state().profile(id)?;
@@ -322,7 +264,7 @@ impl<'a> View<'a> {
                 colour: profile.colour,
                 host: self.state().host_term().is_some_and(|term| term.host.player == id),
                 connected: self.presence().contains(id),
-                round_trip: self.membership.round_trip(id, &self.facts),
+                round_trip: self.room.round_trip(id),
                 participation: profile.participation,
                 plays: plays.contains(&id),
                 team: teams.iter().find(|&&(player, _)| player == id).map(|&(_, team)| team),

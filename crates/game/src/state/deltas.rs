@@ -4,9 +4,9 @@
 use alloc::vec::Vec;
 use core::hash::Hasher;
 
-use protocol::delta::{Delta, Digest, RoundDelta, Section, StampedProfile};
-use protocol::id::PlayerId;
+use protocol::delta::{Delta, Digest, RoundDelta, Section};
 use protocol::stage::RoundId;
+use room::RoomKeys;
 
 use super::GameState;
 use super::round::Round;
@@ -16,17 +16,10 @@ impl GameState {
     /// A delta with the present values of these keys.
     #[must_use]
     pub fn delta(&self, changes: &Changes) -> Delta {
-        let mut delta = Delta::default();
+        let (members, profiles) = (changes.members.clone(), changes.profiles.clone());
+        let mut delta = self.room.delta(&RoomKeys { claim: changes.stage, members, profiles });
         if changes.stage {
-            delta.claim = self.claim();
             delta.stage = self.stage().cloned();
-        }
-        for &player in &changes.members {
-            delta.members.extend(self.member(player));
-            delta.removals.extend(self.removal(player).copied());
-        }
-        for &player in &changes.profiles {
-            delta.profiles.extend(self.signed_profile(player).map(|profile| (player, profile)));
         }
         for &(id, replica) in &changes.commitments {
             self.write_entry(id, &mut delta, |round, delta| round.write_commitment(replica, delta));
@@ -46,11 +39,6 @@ impl GameState {
         if let Some(round) = self.rounds.get(&id) {
             write(round, round_delta(delta, id));
         }
-    }
-
-    /// A player's profile, if it is signed. Only this player's own profile can still be waiting for its signature.
-    fn signed_profile(&self, player: PlayerId) -> Option<StampedProfile> {
-        self.stamped_profile(player).filter(|profile| profile.signed_by.is_some())
     }
 
     /// Adds the counts that must arrive together with these changes, since their live messages may have been lost.
@@ -75,12 +63,8 @@ impl GameState {
         let mut changes = Changes::default();
         match section {
             Section::Stage => changes.stage = true,
-            Section::Members => {
-                for &player in self.seats.keys().chain(self.removals.keys()) {
-                    changes.members.insert(player);
-                }
-            }
-            Section::Profiles => changes.profiles = self.profiles.keys().copied().collect(),
+            Section::Members => changes.members = self.room.keys().members,
+            Section::Profiles => changes.profiles = self.room.keys().profiles,
             Section::Commitments(id) => {
                 if let Some(round) = self.rounds.get(&id) {
                     changes.commitments = round.committed().map(|replica| (id, replica)).collect();

@@ -20,7 +20,7 @@ use protocol::time::Instant;
 
 use super::line::{Line, text_of};
 use super::{Action, Heard, Side};
-use crate::cipher::KeyPair;
+use room::transport::cipher::KeyPair;
 
 /// The most knocks that are stored: enough for a school class. Further callers are told to wait, and knock again.
 const KNOCKS: usize = 40;

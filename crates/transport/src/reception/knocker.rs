@@ -15,7 +15,7 @@ use protocol::transport::Record;
 
 use super::line::{Line, text_of};
 use super::{Action, Heard, Side};
-use crate::cipher::KeyPair;
+use room::transport::cipher::KeyPair;
 
 /// The interval of the knocks. Two may be lost before the host forgets the newcomer.
 const REPEAT: Duration = Duration::from_millis(2_500);

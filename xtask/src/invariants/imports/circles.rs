@@ -14,12 +14,13 @@ use super::reader::{imports, is_test_file, module_of};
 use crate::files::{files_below, has_extension};
 
 /// The sources that are checked.
-const FOLDERS: [&str; 7] = [
+const FOLDERS: [&str; 8] = [
     "crates/broker/src",
     "crates/counter/src",
     "crates/counter-store/src",
     "crates/game/src",
     "crates/protocol/src",
+    "crates/room/src",
     "crates/server/src",
     "xtask/src",
 ];

@@ -1,4 +1,5 @@
-//! Checks the layers of the game's session: a module may import only lower layers, and never `Session`.
+//! Checks the layers of the room and of the game's session. An owner of state may import only the owners below it, and
+//! never a router.
 
 use std::path::Path;
 
@@ -8,85 +9,102 @@ use fs_err as fs;
 use super::reader::{imports, is_test_file, module_of};
 use crate::files::{files_below, has_extension};
 
-const SOURCES: &str = "crates/game/src";
+/// The owners and the routers of one crate.
+struct Layers {
+    sources: &'static str,
+    /// The module whose children the owners and the routers are.
+    parent: &'static [&'static str],
+    /// The owners, from the lowest. Each may import those before it.
+    owners: &'static [&'static str],
+    /// The modules that see all owners. No other module may import them or an owner.
+    routers: &'static [&'static str],
+}
 
-/// The modules of `session/`, from the lowest. Each may import those before it.
-const LAYERS: [&str; 13] = [
-    "identity",
-    "part",
-    "page_lifecycle",
-    "persistence",
-    "statistics",
-    "outbox",
-    "connections",
-    "peers",
-    "membership",
-    "election",
-    "replication",
-    "rounds",
-    "snapshot",
-];
+const ROOM: Layers = Layers {
+    sources: "crates/room/src",
+    parent: &["crate"],
+    owners: &["page_lifecycle", "outbox", "connections", "peers", "membership", "election"],
+    routers: &["room", "session", "shared", "testing"],
+};
 
-/// The only files that may name `Session`, and so have an `impl` of it.
-const ROUTERS: [&str; 3] = ["session.rs", "session/events.rs", "session/messages.rs"];
+const GAME: Layers = Layers {
+    sources: "crates/game/src",
+    parent: &["crate", "session"],
+    owners: &["replication", "rounds", "snapshot"],
+    routers: &["game", "application", "messages"],
+};
 
-/// Compares the sources of the game with the layers.
+/// Compares the sources with the layers.
 pub(super) fn check(root: &Path) -> Result<Vec<String>> {
-    let (folder, mut violations) = (root.join(SOURCES), Vec::new());
-    for file in files_below(&folder)?.iter().filter(|file| has_extension(file, &["rs"])) {
-        let found = check_file(file.strip_prefix(&folder)?, &fs::read_to_string(file)?);
-        violations.extend(found.with_context(|| format!("can't parse {}", file.display()))?);
+    let mut violations = Vec::new();
+    for layers in [ROOM, GAME] {
+        let folder = root.join(layers.sources);
+        for file in files_below(&folder)?.iter().filter(|file| has_extension(file, &["rs"])) {
+            let found = layers.check_file(file.strip_prefix(&folder)?, &fs::read_to_string(file)?);
+            violations.extend(found.with_context(|| format!("can't parse {}", file.display()))?);
+        }
     }
     Ok(violations)
 }
 
-fn check_file(file: &Path, text: &str) -> syn::Result<Vec<String>> {
-    if is_test_file(file) || ROUTERS.iter().any(|router| file == Path::new(router)) {
-        return Ok(Vec::new());
+impl Layers {
+    /// The height of a module or an item. Routers are above all owners, and so are the parent and its own items. Any
+    /// other module has `None`, which is below all.
+    fn height(&self, path: &[String]) -> Option<usize> {
+        let (start, rest) = path.split_at_checked(self.parent.len())?;
+        let is_router = rest.first().is_none_or(|name| {
+            self.routers.contains(&name.as_str()) || !name.starts_with(char::is_lowercase)
+        });
+        if start != self.parent {
+            None
+        } else if is_router {
+            Some(self.owners.len())
+        } else {
+            self.owners.iter().position(|owner| *owner == rest[0])
+        }
     }
-    let layer_of =
-        |path: &[String]| LAYERS.iter().position(|it| path.get(2).is_some_and(|name| name == it));
-    let is_in_session =
-        |path: &[String]| path.starts_with(&["crate", "session"].map(str::to_owned));
-    let (own, file_name) = (module_of(file), format!("{SOURCES}/{}", file.display()));
-    let layer = if is_in_session(&own) { layer_of(&own) } else { None };
-    if is_in_session(&own) && layer.is_none() {
-        return Ok(vec![format!("{file_name} is in no layer of the session")]);
+
+    fn check_file(&self, file: &Path, text: &str) -> syn::Result<Vec<String>> {
+        let own = module_of(file);
+        if is_test_file(file) || own == ["crate"] {
+            return Ok(Vec::new());
+        }
+        let is_above = |path: &[String]| self.height(path) > self.height(&own);
+        let found = imports(file, text, &[])?.into_iter().filter(|import| is_above(&import.path));
+        let name = format!("{}/{}", self.sources, file.display());
+        Ok(found
+            .map(|it| format!("{name}:{} may not import {}", it.line, it.path.join("::")))
+            .collect())
     }
-    let is_forbidden = |path: &[String]| {
-        let is_below = layer_of(path).is_some_and(|imported| Some(imported) <= layer);
-        (is_in_session(path) && !is_below) || path.get(1).is_some_and(|name| name == "Session")
-    };
-    let found = imports(file, text, &[])?.into_iter().filter(|import| is_forbidden(&import.path));
-    Ok(found
-        .map(|it| format!("{file_name}:{} may not import {}", it.line, it.path.join("::")))
-        .collect())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn violations(file: &str, text: &str) -> usize {
-        check_file(Path::new(file), text).unwrap().len()
+    fn violations(layers: &Layers, file: &str, text: &str) -> usize {
+        layers.check_file(Path::new(file), text).unwrap().len()
     }
 
     #[test]
     fn an_owner_imports_only_those_before_it() {
-        let code = "use super::Peers; use crate::session::{connections::Link, election::Election};";
-        assert_eq!(violations("session/peers/handshake.rs", code), 1);
-        assert_eq!(violations("session/rounds/calls.rs", code), 0);
-        assert_eq!(violations("rules.rs", "use crate::session::part::Part;"), 1);
+        let code = "use super::Peers; use crate::{connections::Link, election::Election};";
+        assert_eq!(violations(&ROOM, "peers/handshake.rs", code), 1);
+        assert_eq!(violations(&ROOM, "election/standby.rs", code), 0);
+        assert_eq!(violations(&GAME, "rules.rs", "use crate::session::rounds::Rounds;"), 1);
     }
 
     #[test]
     fn only_the_routers_see_the_session() {
-        for code in
-            ["use super::Session;", "impl crate::Session {}", "use super::*;", "use super::events;"]
-        {
-            assert_eq!(violations("session/rounds.rs", code), 1, "{code}");
-            assert_eq!(violations("session/messages.rs", code), 0, "{code}");
+        for code in ["use super::Session;", "use super::*;", "use super::game::Game;"] {
+            assert_eq!(violations(&GAME, "session/rounds.rs", code), 1, "{code}");
+            assert_eq!(violations(&GAME, "session/messages.rs", code), 0, "{code}");
         }
-        assert_eq!(violations("session/attic.rs", ""), 1);
+        assert_eq!(violations(&ROOM, "peers.rs", "use crate::room::Room;"), 1);
+    }
+
+    #[test]
+    fn a_module_that_is_in_no_layer_imports_no_owner() {
+        assert_eq!(violations(&GAME, "session/attic.rs", "use super::rounds::Rounds;"), 1);
     }
 }

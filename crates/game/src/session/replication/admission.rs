@@ -3,15 +3,16 @@
 use core::time::Duration;
 
 use protocol::delta::Delta;
-use protocol::stage::{StageRecord, Term};
+use protocol::stage::{Claim, StageRecord, Term};
 
-use super::{Facts, Replication};
+use super::Replication;
 use crate::belief::Belief;
 use crate::guard::{Delivery, Guard};
-use crate::input::LinkId;
 use crate::limits;
-use crate::output::RefusalReason;
-use crate::session::outbox::Outbox;
+use room::LinkId;
+use room::Outbox;
+use room::RefusalReason;
+use room::View;
 
 /// How a delta has come.
 #[derive(Clone, Copy, Debug)]
@@ -36,9 +37,9 @@ impl Replication {
         link: LinkId,
         is_last: bool,
         is_incumbent: bool,
-        facts: &Facts,
+        view: &View,
     ) -> Result<Origin, RefusalReason> {
-        let is_from_host = facts.part.host_link() == Some(link);
+        let is_from_host = view.role.host_link() == Some(link);
         let most_parts = if is_from_host { u32::MAX } else { limits::ANSWER_PARTS };
         let remote = self.remotes.get_mut(&link);
         let delivery = remote.and_then(|it| it.anti_entropy.record_push(is_last, most_parts));
@@ -50,19 +51,12 @@ impl Replication {
         })
     }
 
-    /// As a guest: leaves out of the host's delta what can't be true, and reports why.
-    pub(crate) fn screen_hosts(
-        &mut self,
-        id: LinkId,
-        delta: &mut Delta,
-        facts: &Facts,
-        out: &mut Outbox,
-    ) {
-        let game_time = (facts.clock.samples() > 0).then(|| facts.clock.game(facts.now));
-        let belief = Belief { held: self.replicated.state(), game_time, now: facts.now };
-        if let Some(reason) = belief.admit(delta, &mut self.numbers) {
-            facts.peers.report(id, reason, out);
-        }
+    /// As a guest: leaves out of the host's delta the game's entries that can't be true. Returns whether the host is to
+    /// blame for any.
+    pub(crate) fn screen_hosts(&mut self, delta: &mut Delta, view: &View) -> bool {
+        let game_time = (view.clock.samples() > 0).then(|| view.clock.shared(view.now));
+        let belief = Belief { held: self.replicated.state(), game_time, now: view.now };
+        belief.admit(delta, &mut self.numbers)
     }
 
     /// As the host: leaves out of a guest's delta what is not to be merged. Returns whether this host must call its
@@ -73,16 +67,16 @@ impl Replication {
         &mut self,
         Origin { link, delivery, meets_incumbent }: Origin,
         delta: &mut Delta,
-        facts: &Facts,
+        view: &View,
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
         let mut has_lone_stage = false;
-        if let (Delivery::CatchUp, Some(guest)) = (delivery, facts.peers.get(link)) {
+        if let (Delivery::CatchUp, Some(guest)) = (delivery, view.peers.get(link)) {
             has_lone_stage =
-                self.leave_out_lone_stage(delta, facts.peers.has_any_besides(guest.player()));
-            delta.removals.retain(|it| !(meets_incumbent && facts.presence().contains(it.player)));
+                self.leave_out_lone_stage(delta, view.peers.has_any_besides(guest.player()));
+            delta.removals.retain(|it| !(meets_incumbent && view.presence().contains(it.player)));
         }
-        if !self.admit_guests(link, delta, delivery, facts, out)? {
+        if !self.admit_guests(link, delta, delivery, view, out)? {
             *delta = Delta::default();
         }
         // The guest chose its stage's tag. If that tag also belonged to another roster, guests that still hold that
@@ -99,21 +93,21 @@ impl Replication {
         id: LinkId,
         delta: &mut Delta,
         delivery: Delivery,
-        facts: &Facts,
+        view: &View,
         out: &mut Outbox,
     ) -> Result<bool, RefusalReason> {
         let held = self.replicated.state();
-        let Some((peer, term)) = facts.peers.get(id).zip(held.host_term()) else {
+        let Some((peer, term)) = view.peers.get(id).zip(held.host_term()) else {
             return Ok(false);
         };
         let span = held.round_span();
         let guard = Guard {
             held,
             term,
-            now: facts.clock.latest(facts.now),
+            now: view.clock.latest(view.now),
             guest: peer.replica(),
-            has_others: facts.peers.has_any_besides(peer.player()),
-            away: &|player| span.map_or(Duration::ZERO, |span| facts.membership.away(player, span)),
+            has_others: view.peers.has_any_besides(peer.player()),
+            away: &|player| span.map_or(Duration::ZERO, |span| self.absences.away(player, span)),
         };
         match guard.admit(delta, delivery) {
             Ok(()) => {}
@@ -123,14 +117,13 @@ impl Replication {
             Err(_) if peer.claims_to_host() => return Ok(false),
             // The peer may have become the host. Its claim comes on the control channel, which may be slower.
             Err(reason @ RefusalReason::ForeignCount) if delivery == Delivery::Live => {
-                facts.peers.report(id, reason, out);
+                view.peers.report(id, reason, out);
                 return Ok(false);
             }
             Err(reason) => return Err(reason),
         }
         let known = held.stage().map(|held| held.round.match_no);
-        let is_leap =
-            |it: &mut StageRecord| !self.numbers.take_match(facts.now, known, it.round.match_no);
+        let is_leap = |it: &mut StageRecord| !self.numbers.take(view.now, known, it.round.match_no);
         if delta.stage.take_if(is_leap).is_some() {
             // The rounds of the rejected match would displace the rounds being played.
             delta.rounds.clear();
@@ -143,18 +136,16 @@ impl Replication {
     pub(crate) fn expect_news(
         &mut self,
         id: LinkId,
-        term: Option<Term>,
         was_member: bool,
         holds_pause: bool,
-        facts: &Facts,
+        view: &View,
     ) {
-        let (Some(remote), Some(guest), Some(term)) =
-            (self.remotes.get_mut(&id), facts.peers.get(id), term)
-        else {
+        let (Some(remote), Some(guest)) = (self.remotes.get_mut(&id), view.peers.get(id)) else {
             return;
         };
+        let Some(Claim { term, .. }) = guest.claim() else { return };
         remote.anti_entropy.expect_news(was_member);
-        if guest.hosted_alone() && (holds_pause || facts.peers.has_any_besides(guest.player())) {
+        if guest.hosted_alone() && (holds_pause || view.peers.has_any_besides(guest.player())) {
             self.record_lone_term(term);
         }
     }

@@ -14,12 +14,13 @@ use protocol::peer::{Channel, Message, ProvedCounts};
 use protocol::time::Instant;
 
 use super::live_counts::{live_count, running_stage};
-use super::{Facts, Replication, live_interval};
+use super::{Replication, live_interval};
 use crate::changes::{Changes, EntryKey};
-use crate::keys::Keys;
-use crate::output::Command;
-use crate::session::outbox::Outbox;
 use crate::state::GameState;
+use room::Command;
+use room::Keys;
+use room::Outbox;
+use room::View;
 
 /// Each message proves the counts of one in this many players.
 const TURNS: u8 = 10;
@@ -92,10 +93,10 @@ impl Replication {
     /// Whether this player hosts a large game and will be woken in time for the next broadcast. If so, the work that a
     /// live message causes can wait until then. Such a host receives a thousand live messages a second, and checking
     /// all links after each would be most of its work.
-    pub(crate) fn awaits_broadcast(&self, facts: &Facts, wake: Option<Instant>) -> bool {
-        let next = self.broadcast.next(facts.now, live_interval(facts.presence().players().len()));
-        facts.part.is_host()
-            && next.zip(wake).is_some_and(|((_, due), wake)| facts.now < wake && wake <= due)
+    pub(crate) fn awaits_broadcast(&self, view: &View, wake: Option<Instant>) -> bool {
+        let next = self.broadcast.next(view.now, live_interval(view.presence().players().len()));
+        view.role.is_host()
+            && next.zip(wake).is_some_and(|((_, due), wake)| view.now < wake && wake <= due)
     }
 
     /// As the host: sends the counts that rose to the next group of guests, if they are due.

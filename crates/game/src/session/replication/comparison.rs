@@ -10,23 +10,31 @@ use protocol::peer::Message;
 use protocol::time::Instant;
 
 use super::replicated::Replicated;
-use super::{Facts, Replication};
+use super::{Replication, has_many};
 use crate::changes::Changes;
-use crate::chunks::chunks;
-use crate::input::LinkId;
 use crate::limits;
-use crate::output::Event;
-use crate::session::outbox::Outbox;
-use crate::session::part::Relation;
 use crate::state::GameState;
+use room::LinkId;
+use room::Outbox;
+use room::Relation;
+use room::View;
 
-/// A guest has discarded its state, which stayed ahead of its host's, and has pulled the host's state instead.
+/// A guest has discarded its state, which stayed ahead of its host's, and must [pull the host's state](Self::pull)
+/// instead.
 ///
 /// A host accepts nothing that can't be true, and little from a player that it has never met. A player with such
 /// entries would differ from everybody else for good. That happens to an honest player if it is the last one left of a
 /// partitioned group whose host is gone, or if it has believed a host that lied.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct StartedOver;
+
+impl StartedOver {
+    /// The request for the host's state.
+    pub(crate) fn pull(self) -> Message {
+        let sections = Vec::from([Section::Stage, Section::Members, Section::Profiles]);
+        Message::Pull { sections, everything: true }
+    }
+}
 
 impl Replication {
     /// There is something new to compare with every peer.
@@ -40,22 +48,16 @@ impl Replication {
     }
 
     /// Whether a checksum or a digest is due on a link.
-    pub(crate) fn is_comparison_due(
-        &mut self,
-        id: LinkId,
-        facts: &Facts,
-        out: &mut Outbox,
-    ) -> bool {
-        if facts.part.relation_to(id) == Relation::Other {
+    pub(crate) fn is_comparison_due(&mut self, id: LinkId, view: &View, out: &mut Outbox) -> bool {
+        if view.role.relation_to(id) == Relation::Other {
             return false;
         }
         let Some(remote) = self.remotes.get_mut(&id) else { return false };
-        let guest = if facts.part.is_host() { remote.player } else { self.me };
-        let offset =
-            if facts.presence().has_many() { digest_offset(guest) } else { Duration::ZERO };
-        let due = remote.anti_entropy.next_comparison(facts.now, offset);
-        out.wake_at(if due <= facts.now { facts.now + limits::DIGEST_INTERVAL } else { due });
-        due <= facts.now
+        let guest = if view.role.is_host() { remote.player } else { self.me };
+        let offset = if has_many(view.presence()) { digest_offset(guest) } else { Duration::ZERO };
+        let due = remote.anti_entropy.next_comparison(view.now, offset);
+        out.wake_at(if due <= view.now { view.now + limits::DIGEST_INTERVAL } else { due });
+        due <= view.now
     }
 
     /// Sends a checksum, or a digest if more than counts differed the last time.
@@ -79,7 +81,7 @@ impl Replication {
         &mut self,
         id: LinkId,
         theirs: Checksum,
-        facts: &Facts,
+        view: &View,
         out: &mut Outbox,
     ) -> Option<StartedOver> {
         let ours = self.replicated.checksum();
@@ -90,7 +92,7 @@ impl Replication {
         }
         let round = if ours.counts == theirs.counts { None } else { self.state().round_span() };
         let differing = round.map(|span| Section::Counts(span.round));
-        self.pull(id, [ours, theirs], differing.into_iter().collect(), facts, out)
+        self.pull(id, [ours, theirs], differing.into_iter().collect(), view, out)
     }
 
     /// The peer says what it holds in each section.
@@ -98,12 +100,12 @@ impl Replication {
         &mut self,
         id: LinkId,
         digest: &Digest,
-        facts: &Facts,
+        view: &View,
         out: &mut Outbox,
     ) -> Option<StartedOver> {
         let (ours, theirs) = (self.replicated.checksum(), self.replicated.checksum_of(digest));
         let differing = self.replicated.differing_from(digest);
-        self.pull(id, [ours, theirs], differing, facts, out)
+        self.pull(id, [ours, theirs], differing, view, out)
     }
 
     /// Records a comparison with a host or a guest, and pulls the differing sections that this peer may write. A guest
@@ -113,11 +115,11 @@ impl Replication {
         id: LinkId,
         [ours, theirs]: [Checksum; 2],
         mut sections: Vec<Section>,
-        facts: &Facts,
+        view: &View,
         out: &mut Outbox,
     ) -> Option<StartedOver> {
         let (relation, state, is_alone) =
-            (facts.part.relation_to(id), self.replicated.state(), self.remotes.len() == 1);
+            (view.role.relation_to(id), self.replicated.state(), self.remotes.len() == 1);
         if relation == Relation::Other {
             return None;
         }
@@ -132,16 +134,13 @@ impl Replication {
         {
             self.replicated = Replicated::default();
             peer.start_pull();
-            out.event(Event::StartedOver);
-            let sections = Vec::from([Section::Stage, Section::Members, Section::Profiles]);
-            out.send(id, Message::Pull { sections, everything: true });
             return Some(StartedOver);
         }
         let running = state.round_span().map(|span| Section::Counts(span.round));
         if is_host
-            && facts.presence().has_many()
+            && has_many(view.presence())
             && running.is_some_and(|it| sections.contains(&it))
-            && !peer.take_counts(facts.now)
+            && !peer.take_counts(view.now)
         {
             sections.retain(|&section| Some(section) != running);
         }
@@ -176,23 +175,23 @@ impl Replication {
         id: LinkId,
         sections: &[Section],
         everything: bool,
-        facts: &Facts,
+        view: &View,
     ) -> Option<Vec<Message>> {
         let state = self.state();
         let remote = self
             .remotes
             .get(&id)
-            .filter(|it| state.is_member(it.player) || facts.part.host_link() == Some(id))?;
+            .filter(|it| state.is_member(it.player) || view.role.host_link() == Some(id))?;
         let mut keys = Changes::default();
         for &section in sections.iter().take(SECTIONS_IN_PULL) {
             keys.extend(&state.section(section));
         }
         if !everything {
             keys =
-                keys.written_by(&|player| player == self.me || !facts.presence().contains(player));
+                keys.written_by(&|player| player == self.me || !view.presence().contains(player));
         }
         let parts =
-            chunks(remote.features.readable(state.delta(&keys)), limits::ENTRIES_PER_MESSAGE);
+            remote.features.readable(state.delta(&keys)).into_parts(limits::ENTRIES_PER_MESSAGE);
         let last = parts.len().saturating_sub(1);
         Some(
             parts

@@ -11,7 +11,7 @@ use protocol::time::Instant;
 
 use crate::changes::{Changes, EntryKey};
 use crate::limits;
-use crate::token_bucket::TokenBucket;
+use room::TokenBucket;
 
 /// The keys that a peer has not been sent yet.
 #[derive(Clone, Debug)]

@@ -9,14 +9,15 @@ use protocol::id::{PlayerId, Replica};
 use protocol::peer::{Message, ProvedCounts};
 use protocol::stage::{RoundId, StageRecord, StageTag};
 
-use super::{Facts, Replication};
+use super::Replication;
 use crate::changes::{Changes, EntryKey};
-use crate::input::LinkId;
-use crate::output::RefusalReason;
 use crate::rules::Tally;
-use crate::session::outbox::Outbox;
 use crate::state::GameState;
 use crate::{limits, pace};
+use room::LinkId;
+use room::Outbox;
+use room::RefusalReason;
+use room::View;
 
 /// The counts of the running round that the host has reported, but not proved yet.
 #[derive(Clone, Debug, Default)]
@@ -96,12 +97,12 @@ impl Replication {
         stage: StageTag,
         proved: &[(LiveCount, [Element; 2])],
         unproved: &[LiveCount],
-        facts: &Facts,
+        view: &View,
     ) -> Result<Option<Delta>, RefusalReason> {
         let state = self.replicated.state();
         let Some(&StageRecord { round, .. }) = running_stage(state).filter(|it| it.tag() == stage)
         else {
-            return if facts.part.is_host() { Err(RefusalReason::ClosedRound) } else { Ok(None) };
+            return if view.role.is_host() { Err(RefusalReason::ClosedRound) } else { Ok(None) };
         };
         let delta = self.buffers.take_delta(round, |entries| {
             for &(LiveCount { replica, positive, negative }, elements) in proved {
@@ -110,7 +111,7 @@ impl Replication {
                 }
             }
         });
-        self.show_unproved(round, unproved, facts);
+        self.show_unproved(round, unproved, view);
         if delta.rounds.iter().all(RoundDelta::is_empty) {
             self.give_back(delta);
             return Ok(None);
@@ -124,11 +125,11 @@ impl Replication {
     }
 
     /// Shows counts that the host will prove later, unless they are more than a person can press.
-    fn show_unproved(&mut self, round: RoundId, counts: &[LiveCount], facts: &Facts) {
+    fn show_unproved(&mut self, round: RoundId, counts: &[LiveCount], view: &View) {
         let state = self.replicated.state();
         let stage = state.stage();
         let time =
-            stage.and_then(|stage| pace::playing_time(stage, round, facts.clock.game(facts.now)));
+            stage.and_then(|stage| pace::playing_time(stage, round, view.clock.shared(view.now)));
         let most = pace::most_presses(time.unwrap_or_default());
         if self.unproved.round != Some(round) {
             self.unproved = UnprovedCounts { round: Some(round), ..UnprovedCounts::default() };

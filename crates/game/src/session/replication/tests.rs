@@ -23,6 +23,10 @@ impl Replication {
         self.remotes.get_mut(&id).expect("it is linked").anti_entropy.start_pull();
     }
 
+    pub(crate) fn away(&self, player: PlayerId, span: crate::state::Span) -> Duration {
+        self.absences.away(player, span)
+    }
+
     pub(crate) fn is_lone(&self, term: Term) -> bool {
         self.lone_terms.contains(&term)
     }
@@ -34,10 +38,10 @@ fn a_host_passes_a_change_on_to_the_other_guests_and_a_guest_sends_only_its_own(
         [(0, 1, Some(1), Some(2)), (1, 1, None, Some(0)), (1, 2, None, None)]
     {
         let (mut owners, mut out) = (Owners::new(me, 3), Outbox::default());
-        let [from, to] = [from, to].map(|index| index.map(|index| owners.link(index)));
-        let (replication, facts) = owners.replication();
-        replication.merge(&renaming(writer), from, &facts, &mut out);
-        replication.flush(&facts, &mut out);
+        let [from, to] = [from, to].map(|index| index.map(|index| owners.room.link(index)));
+        let (replication, view) = owners.replication();
+        replication.merge(&renaming(writer), from, &view, &mut out);
+        replication.flush(&view, &mut out);
         assert_eq!(
             out.take_messages(),
             Vec::from_iter(to.map(|to| (to, Message::Delta(renaming(writer)))))
@@ -48,10 +52,10 @@ fn a_host_passes_a_change_on_to_the_other_guests_and_a_guest_sends_only_its_own(
 #[test]
 fn a_guest_is_blamed_for_what_it_may_not_write_unless_it_is_catching_up() {
     let mut owners = Owners::new(0, 3);
-    let link = owners.link(1);
-    let (replication, facts) = owners.replication();
+    let link = owners.room.link(1);
+    let (replication, view) = owners.replication();
     let admit = |it: &mut Replication, mut delta| {
-        it.admit_guests(link, &mut delta, Delivery::Control, &facts, &mut Outbox::default())
+        it.admit_guests(link, &mut delta, Delivery::Control, &view, &mut Outbox::default())
     };
     assert_eq!(admit(replication, renaming(1)), Ok(true));
     assert_eq!(admit(replication, renaming(2)), Err(RefusalReason::ForeignProfile));
@@ -62,10 +66,11 @@ fn a_guest_is_blamed_for_what_it_may_not_write_unless_it_is_catching_up() {
 #[test]
 fn only_a_member_gets_the_state() {
     let mut owners = Owners::new(0, 2);
-    let links = [owners.link(1), owners.connect(9, &hello(9, None), true)];
-    let (replication, facts) = owners.replication();
+    let links = [owners.room.link(1), owners.room.connect(9, &hello(9, None), true)];
+    let (replication, view) = owners.replication();
+    replication.add(links[1], &view);
     assert_eq!(
-        links.map(|it| replication.answer(it, &[Section::Stage], true, &facts).is_some()),
+        links.map(|it| replication.answer(it, &[Section::Stage], true, &view).is_some()),
         [true, false]
     );
 }
@@ -73,40 +78,40 @@ fn only_a_member_gets_the_state() {
 #[test]
 fn a_guest_that_stays_ahead_of_its_host_starts_over() {
     let (mut owners, out) = (Owners::new(1, 3), &mut Outbox::default());
-    let (link, hosts) = (owners.link(0), owners.replication.state().digest());
+    let (link, hosts) = (owners.room.link(0), owners.replication.state().digest());
     owners.merge(&removal(2));
-    let (replication, facts) = owners.replication();
+    let (replication, view) = owners.replication();
     for _ in 1..limits::DIGESTS_AHEAD {
-        assert_eq!(replication.receive_digest(link, &hosts, &facts, out), None);
-        assert!(replication.receive_push(link, true, false, &facts).is_ok(), "it has pulled");
+        assert_eq!(replication.receive_digest(link, &hosts, &view, out), None);
+        assert!(replication.receive_push(link, true, false, &view).is_ok(), "it has pulled");
     }
-    assert_eq!(replication.receive_digest(link, &hosts, &facts, out), Some(StartedOver));
+    assert_eq!(replication.receive_digest(link, &hosts, &view, out), Some(StartedOver));
     assert_eq!(*replication.state(), GameState::default());
 }
 
 #[test]
 fn a_count_that_is_repeated_is_sent_although_it_has_not_changed() {
     let (mut owners, out) = (Owners::new(1, 2), &mut Outbox::default());
-    let (host, mut writer) = (owners.link(0), writer(replica(1), 1));
+    let (host, mut writer) = (owners.room.link(0), writer(replica(1), 1));
     writer.press(crate::Direction::Left);
-    let (replication, facts) = owners.replication();
-    replication.merge(&writer.entries(), Some(host), &facts, out);
-    replication.repeat_own(ROUND, &facts, out);
-    replication.flush(&facts, out);
+    let (replication, view) = owners.replication();
+    replication.merge(&writer.entries(), Some(host), &view, out);
+    replication.repeat_own(ROUND, &view, out);
+    replication.flush(&view, out);
     assert_eq!(out.take_messages().len(), 1);
 }
 
 #[test]
 fn a_guest_compares_its_state_with_a_new_host_at_once() {
     let (mut owners, out) = (Owners::new(1, 2), &mut Outbox::default());
-    owners.replication.follow(owners.now, owners.link(0), out);
+    owners.replication.follow(owners.room.now, owners.room.link(0), out);
     assert!(matches!(out.take_messages()[..], [(_, Message::Digest(_))]));
 }
 
 #[test]
 fn a_link_is_congested_until_it_has_drained() {
     let mut owners = Owners::new(1, 2);
-    let link = owners.link(0);
+    let link = owners.room.link(0);
     for is_congested in [true, false] {
         owners.replication.set_congested(link, is_congested);
         assert_eq!(owners.replication.is_congested(link), is_congested);

@@ -12,9 +12,9 @@ use protocol::stage::{Stage, StageRecord};
 use super::scores::Scores;
 use super::{Event, Facts, Rounds, stages};
 use crate::input::Control;
-use crate::session::outbox::Outbox;
 use crate::state::Span;
 use crate::{limits, party};
+use room::Outbox;
 
 impl Rounds {
     /// This player hosts from now on.
@@ -33,10 +33,7 @@ impl Rounds {
             Control::Ready(true) => self.vote(Vote::Ready, facts, out),
             Control::Ready(false) => self.vote(Vote::NotReady, facts, out),
             Control::Hold => self.vote(Vote::Hold, facts, out),
-            Control::React(reaction) => {
-                self.react(reaction, facts, out);
-                Vec::new()
-            }
+            Control::React(reaction) => self.react(reaction, facts).into_iter().collect(),
             _ => self.control(control, facts).into_iter().collect(),
         }
     }
@@ -83,7 +80,7 @@ impl Rounds {
     /// Lets latecomers into the round that is counted down.
     pub(super) fn amend_round(&mut self, span: Span, facts: &Facts) -> Option<Event> {
         let record = match facts.game_time() {
-            _ if !facts.part.is_host() => None,
+            _ if !facts.role.is_host() => None,
             // An earlier host called a start that is too far away, while this player could not read the clock yet.
             now if span.starts_at > now + limits::START_AHEAD => {
                 stages::end_of_match(facts.state())
@@ -116,7 +113,7 @@ impl Rounds {
     /// Stamps a stage with the present term, the next step and the invite codes. Calls it if it would win the merge.
     pub(super) fn call(&mut self, mut record: StageRecord, facts: &Facts) -> Option<Event> {
         let state = facts.state();
-        if !facts.part.is_host() {
+        if !facts.role.is_host() {
             return None;
         }
         record.term = state.host_term()?;
@@ -151,7 +148,7 @@ fn is_graded(record: &StageRecord, facts: &Facts) -> bool {
 /// other players may be about to find it. After a sleep it waits until a guest has answered a ping. It also waits while
 /// all guests are silent, because its own network may be down.
 pub(super) fn may_call_by_itself(facts: &Facts, out: &mut Outbox) -> bool {
-    if !facts.part.is_host() {
+    if !facts.role.is_host() {
         return false;
     }
     // A player that has just come back may know of a stage that this host does not.
@@ -168,6 +165,6 @@ pub(super) fn may_call_by_itself(facts: &Facts, out: &mut Outbox) -> bool {
         return false;
     }
     facts.presence().is_alone(facts.me())
-        || (facts.peers.iter().any(|(_, peer)| peer.liveness().silent_since().is_none())
+        || (facts.peers.iter().any(|(_, peer)| !peer.is_silent())
             && (facts.peers.has_any_besides(facts.me()) || !facts.is_waking))
 }

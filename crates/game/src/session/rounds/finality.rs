@@ -24,9 +24,9 @@ use super::gaps::Gaps;
 use super::scores::Scores;
 use super::{Event, Facts};
 use crate::limits;
-use crate::session::outbox::Outbox;
-use crate::session::part::Part;
 use crate::snapshot::Caveats;
+use room::Outbox;
+use room::Role;
 
 /// The scores that this page shows, and those that were declared final.
 #[derive(Clone, Debug, Default)]
@@ -133,7 +133,7 @@ impl Finality {
             self.corrections.record(facts.state());
         }
         let has_news = self.gaps.judge(facts) || is_new;
-        (has_news && facts.part.is_host()).then_some(Event::Declared)
+        (has_news && facts.role.is_host()).then_some(Event::Declared)
     }
 
     fn look(&mut self, record: &StageRecord, facts: &Facts) -> Shown {
@@ -166,15 +166,15 @@ impl Finality {
 impl Shown {
     /// Whether this page may decide that these scores are final, and it is time.
     fn may_be_declared(&self, facts: &Facts, out: &mut Outbox) -> bool {
-        match facts.part {
-            Part::Host => !self.may_be_parted(facts) && !self.awaits_counts(facts, out),
+        match facts.role {
+            Role::Host => !self.may_be_parted(facts) && !self.awaits_counts(facts, out),
             // An older host declares nothing, so its guest judges by what it can see.
-            Part::Guest(link) => {
+            Role::Guest(link) => {
                 facts.peers.get(link).is_some_and(|host| !host.understands(Feature::FinalScores))
                     && (self.is_as_called || facts.replication.is_equal_to(link))
                     && !self.awaits_counts(facts, out)
             }
-            Part::Neither => false,
+            Role::Neither => false,
         }
     }
 
@@ -188,7 +188,7 @@ impl Shown {
                 && !link.is_some_and(|it| facts.replication.is_equal_to(it))
         };
         let until = self.last.1 + limits::FINAL_PATIENCE;
-        let has_news = facts.part.is_host()
+        let has_news = facts.role.is_host()
             && facts.peers.iter().any(|(link, _)| facts.replication.is_catching_up(link));
         let is_waiting = facts.now < until && (has_news || self.unsealed.iter().any(may_bring));
         if is_waiting {

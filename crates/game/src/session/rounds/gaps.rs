@@ -12,8 +12,8 @@ use protocol::stage::RoundId;
 
 use super::Facts;
 use crate::limits;
-use crate::session::part::Part;
 use crate::state::GameState;
+use room::Role;
 
 /// The open counts of a match.
 #[derive(Clone, Debug, Default)]
@@ -59,14 +59,14 @@ impl Gaps {
 
     /// Marks the counts that this page knows to be complete. Returns whether that changed anything.
     pub(super) fn judge(&mut self, facts: &Facts) -> bool {
-        let host = facts.part.host_link().and_then(|link| facts.peers.get(link));
+        let host = facts.role.host_link().and_then(|link| facts.peers.get(link));
         let has_older_host = host.map(|host| !host.understands(Feature::CompleteCounts));
         // A host announces its features after its final scores, so it may only have seemed older.
         if has_older_host == Some(false) && core::mem::take(&mut self.has_guessed) {
             self.complete.clear();
         }
-        let is_complete = |player| match facts.part {
-            Part::Host => {
+        let is_complete = |player| match facts.role {
+            Role::Host => {
                 player == facts.me()
                     || facts.presence().has_left(player)
                     || facts
@@ -75,8 +75,8 @@ impl Gaps {
                         .is_some_and(|it| facts.replication.is_equal_to(it))
             }
             // An older host says nothing, so its guest takes those for complete who are connected.
-            Part::Guest(_) => has_older_host == Some(true) && facts.presence().contains(player),
-            Part::Neither => false,
+            Role::Guest(_) => has_older_host == Some(true) && facts.presence().contains(player),
+            Role::Neither => false,
         };
         let found: Vec<_> = self.missing().filter(|&(_, player)| is_complete(player)).collect();
         if found.is_empty() {

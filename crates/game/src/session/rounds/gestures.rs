@@ -10,12 +10,12 @@ use protocol::peer::Message;
 use protocol::stage::Stage;
 use protocol::time::Instant;
 
-use super::{Facts, Rounds};
-use crate::input::{Direction, LinkId};
+use super::{Event, Facts, Rounds};
+use crate::input::Direction;
 use crate::limits;
-use crate::output::Event;
-use crate::session::outbox::Outbox;
-use crate::token_bucket::TokenBucket;
+use room::LinkId;
+use room::Outbox;
+use room::TokenBucket;
 
 /// The warm-up counts of the lobby, and the gestures that wait to be sent.
 #[derive(Clone, Debug)]
@@ -32,6 +32,17 @@ impl Gestures {
     pub(super) const fn new(now: Instant) -> Self {
         let reactions = TokenBucket::new(limits::OWN_REACTIONS, now);
         Self { warm_ups: Vec::new(), waiting: Vec::new(), sent_at: None, reactions }
+    }
+
+    /// Records a warm-up, or returns the event of a reaction.
+    fn show(&mut self, player: PlayerId, gesture: Gesture) -> Option<Event> {
+        match gesture {
+            Gesture::WarmUp { positive, negative } => {
+                self.set_warm_up(player, (positive, negative));
+                None
+            }
+            Gesture::React(reaction) => Some(Event::Reacted(player, reaction)),
+        }
     }
 
     fn set_warm_up(&mut self, player: PlayerId, presses: (u32, u32)) {
@@ -62,20 +73,19 @@ impl Rounds {
     }
 
     /// A key was pressed while no round runs.
-    pub(super) fn warm_up(&mut self, key: Direction, facts: &Facts, out: &mut Outbox) {
+    pub(super) fn warm_up(&mut self, key: Direction, facts: &Facts) {
         let (mut positive, mut negative) = self.warm_ups(facts.me());
         match key {
             Direction::Right => positive = positive.saturating_add(1),
             Direction::Left => negative = negative.saturating_add(1),
         }
-        self.show_gesture(facts.me(), Gesture::WarmUp { positive, negative }, facts, out);
+        self.pass_on(facts.me(), Gesture::WarmUp { positive, negative }, facts);
     }
 
     /// The player shows a reaction.
-    pub(super) fn react(&mut self, reaction: Reaction, facts: &Facts, out: &mut Outbox) {
-        if self.gestures.reactions.take(facts.now, 1) {
-            self.show_gesture(facts.me(), Gesture::React(reaction), facts, out);
-        }
+    pub(super) fn react(&mut self, reaction: Reaction, facts: &Facts) -> Option<Event> {
+        let is_allowed = self.gestures.reactions.take(facts.now, 1);
+        is_allowed.then(|| self.pass_on(facts.me(), Gesture::React(reaction), facts))?
     }
 
     /// As the host: a guest shows a gesture.
@@ -84,24 +94,8 @@ impl Rounds {
         id: LinkId,
         gesture: Gesture,
         facts: &Facts,
-        out: &mut Outbox,
-    ) {
-        if let Some(guest) = facts.peers.get(id) {
-            self.show_gesture(guest.player(), gesture, facts, out);
-        }
-    }
-
-    /// Shows a gesture of this player or of one of its guests, and queues it for the other players.
-    pub(crate) fn show_gesture(
-        &mut self,
-        player: PlayerId,
-        gesture: Gesture,
-        facts: &Facts,
-        out: &mut Outbox,
-    ) {
-        if self.take_gesture(player, gesture, facts, out) {
-            self.gestures.keep(player, gesture);
-        }
+    ) -> Option<Event> {
+        self.pass_on(facts.peers.get(id)?.player(), gesture, facts)
     }
 
     /// The host reports gestures of others.
@@ -109,36 +103,21 @@ impl Rounds {
         &mut self,
         gestures: &[(PlayerId, Gesture)],
         facts: &Facts,
-        out: &mut Outbox,
-    ) {
-        for &(player, gesture) in gestures.iter().take(limits::GESTURES_PER_MESSAGE) {
-            if player != facts.me() {
-                self.take_gesture(player, gesture, facts, out);
-            }
-        }
+    ) -> Vec<Event> {
+        let gestures = gestures.iter().copied().take(limits::GESTURES_PER_MESSAGE);
+        let shown = gestures.filter(|&(player, gesture)| {
+            player != facts.me() && is_allowed(player, gesture, facts)
+        });
+        shown.filter_map(|(player, gesture)| self.gestures.show(player, gesture)).collect()
     }
 
-    /// Shows a connected player's gesture if the present stage allows it. Returns whether it was shown.
-    fn take_gesture(
-        &mut self,
-        player: PlayerId,
-        gesture: Gesture,
-        facts: &Facts,
-        out: &mut Outbox,
-    ) -> bool {
-        let state = facts.state();
-        let is_shown = facts.presence().contains(player) && !state.is_display(player);
-        let (Some(record), true) = (state.stage(), is_shown) else { return false };
-        match gesture {
-            Gesture::WarmUp { positive, negative } if record.stage == Stage::Lobby => {
-                self.gestures.set_warm_up(player, (positive, negative));
-            }
-            Gesture::React(reaction) if record.stage.is_pause() => {
-                out.event(Event::Reacted { player, reaction });
-            }
-            Gesture::WarmUp { .. } | Gesture::React(_) => return false,
+    /// Shows a gesture of this player or of one of its guests, and queues it for the other players.
+    fn pass_on(&mut self, player: PlayerId, gesture: Gesture, facts: &Facts) -> Option<Event> {
+        if !is_allowed(player, gesture, facts) {
+            return None;
         }
-        true
+        self.gestures.keep(player, gesture);
+        self.gestures.show(player, gesture)
     }
 
     /// Sends the gestures that wait: as a guest to the host, as the host to all guests.
@@ -160,18 +139,28 @@ impl Rounds {
         if !self.gestures.waiting.is_empty() {
             out.wake_at(now + limits::GESTURE_INTERVAL);
         }
-        if let Some(host_link) = facts.part.host_link() {
+        if let Some(host_link) = facts.role.host_link() {
             // A former host may still have gestures of others.
             for (_, gesture) in gestures.into_iter().filter(|&(player, _)| player == facts.me()) {
                 out.send_live(host_link, &Message::Gesture(gesture));
             }
-        } else if facts.part.is_host() {
+        } else if facts.role.is_host() {
             let message = Message::Gestures(gestures);
             for id in facts.peers.links() {
                 out.send_live(id, &message);
             }
         }
     }
+}
+
+/// Whether a player is connected and no display, and the present stage allows this gesture.
+fn is_allowed(player: PlayerId, gesture: Gesture, facts: &Facts) -> bool {
+    let state = facts.state();
+    let fits_stage = state.stage().is_some_and(|record| match gesture {
+        Gesture::WarmUp { .. } => record.stage == Stage::Lobby,
+        Gesture::React(_) => record.stage.is_pause(),
+    });
+    fits_stage && facts.presence().contains(player) && !state.room().is_display(player)
 }
 
 #[cfg(test)]

@@ -15,12 +15,12 @@ use protocol::time::Instant;
 
 use super::calls::may_call_by_itself;
 use super::{Event, Facts, Rounds, stages};
-use crate::input::LinkId;
 use crate::limits;
-use crate::session::outbox::Outbox;
-use crate::session::part::Part;
 use crate::state::GameState;
-use crate::token_bucket::TokenBucket;
+use room::LinkId;
+use room::Outbox;
+use room::Role;
+use room::TokenBucket;
 
 /// The votes on the end of a pause.
 #[derive(Clone, Debug)]
@@ -84,10 +84,10 @@ impl Rounds {
         if let Some(pause) = facts.state().stage().and_then(StageRecord::pause_id)
             && self.votes.allowance.take(facts.now, 1)
         {
-            match facts.part {
-                Part::Host => return self.count_vote(facts.me(), pause, vote, facts),
-                Part::Guest(link) => out.send(link, Message::Vote { pause, vote }),
-                Part::Neither => {}
+            match facts.role {
+                Role::Host => return self.count_vote(facts.me(), pause, vote, facts),
+                Role::Guest(link) => out.send(link, Message::Vote { pause, vote }),
+                Role::Neither => {}
             }
         }
         Vec::new()
@@ -156,7 +156,7 @@ impl Rounds {
             out.wake_at(facts.clock.local(at - Duration::from_secs(whole_secs)));
         }
         let may_call = may_call_by_itself(facts, out);
-        let next_at = match facts.part.is_host().then(|| self.next_step(record, facts))?? {
+        let next_at = match facts.role.is_host().then(|| self.next_step(record, facts))?? {
             // Another host may have gone on already.
             Step::End | Step::Postpone if !may_call => return None,
             Step::End => {

@@ -18,12 +18,12 @@ use protocol::stage::RoundId;
 use protocol::time::GameTime;
 
 use super::{Event, Facts, Rounds, stages};
-use crate::input::LinkId;
 use crate::limits;
-use crate::session::outbox::Outbox;
-use crate::session::peers::Peer;
 use crate::state::{GameState, Span};
 use crate::writer::Writer;
+use room::LinkId;
+use room::Outbox;
+use room::Peer;
 
 /// The hashes that this page has received at the end of a round, and whether it has revealed its count.
 #[derive(Clone, Debug, Default)]
@@ -60,7 +60,7 @@ impl Sealing {
 
     /// A host that was deaf waits longer for hashes and seals. A guest does not, because the others wait for its count.
     pub(super) fn excuse(&mut self, deaf_for: Duration, facts: &Facts) {
-        if let Some(span) = facts.state().round_span().filter(|_| facts.part.is_host()) {
+        if let Some(span) = facts.state().round_span().filter(|_| facts.role.is_host()) {
             self.of(span).deaf_for +=
                 deaf_for.min(facts.game_time().saturating_since(span.ends_at));
         }
@@ -120,7 +120,7 @@ impl Rounds {
         if self.sealing.of(span).revealed.is_none() {
             let hash = self.writer(round).and_then(Writer::seal_hash);
             self.sealing.record(facts.me(), hash);
-            let host_link = hash.and(facts.part.host_link());
+            let host_link = hash.and(facts.role.host_link());
             if let Some(id) = host_link.filter(|&id| self.sealing.sent_on != Some(id)) {
                 self.sealing.sent_on = host_link;
                 facts.peers.notify(id, &Notice::CountClosed { round, hash }, out);
@@ -131,7 +131,7 @@ impl Rounds {
                 return None;
             }
             self.record_reveal(round, facts);
-            if facts.part.is_host() {
+            if facts.role.is_host() {
                 for id in facts.peers.links() {
                     facts.peers.notify(id, &Notice::Reveal { round, hash }, out);
                 }
@@ -175,7 +175,7 @@ impl Rounds {
 
     /// Whether the host has the hash or the seal of every connected player. A guest knows that from the host's hash.
     fn has_all_hashes(&self, facts: &Facts) -> bool {
-        if !facts.part.is_host() {
+        if !facts.role.is_host() {
             return connected_host(facts).is_some_and(|host| self.sealing.has_heard(host));
         }
         stages::unsealed(facts.state(), facts.presence())
@@ -198,6 +198,6 @@ impl Rounds {
 
 /// The player who hosts, if it is this one or is connected with it.
 fn connected_host(facts: &Facts) -> Option<PlayerId> {
-    let host = facts.part.host_link().and_then(|id| facts.peers.get(id));
-    host.map(Peer::player).or(facts.part.is_host().then_some(facts.me()))
+    let host = facts.role.host_link().and_then(|id| facts.peers.get(id));
+    host.map(Peer::player).or(facts.role.is_host().then_some(facts.me()))
 }

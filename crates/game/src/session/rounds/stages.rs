@@ -12,10 +12,10 @@ use protocol::stage::{RoundId, Stage, StageRecord};
 use protocol::time::GameTime;
 
 use super::scores::Scores;
-use crate::session::membership::Presence;
 use crate::snapshot::StartGate;
 use crate::state::{GameState, following_round};
 use crate::{limits, rules};
+use room::Presence;
 
 /// The players for whose count the host still waits: those who are connected and have not sealed.
 pub(crate) fn unsealed(state: &GameState, presence: &Presence) -> Vec<PlayerId> {

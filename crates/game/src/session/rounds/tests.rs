@@ -23,7 +23,11 @@ fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
             Event::Wrote(round) | Event::Revealed(round) => {
                 owners.merge(&rounds.writer(*round).unwrap().entries());
             }
-            Event::Mechanical(_) | Event::Voted | Event::VotedInCrowd | Event::Declared => {}
+            Event::Mechanical(_)
+            | Event::Voted
+            | Event::VotedInCrowd
+            | Event::Declared
+            | Event::Reacted(..) => {}
         }
         events.push(event);
     }
@@ -33,7 +37,7 @@ fn settle(rounds: &mut Rounds, owners: &mut Owners) -> Vec<Event> {
 /// The host of two players, who has just called the first round.
 fn counting_down() -> (Rounds, Owners) {
     let mut owners = Owners::new(0, 2);
-    let mut rounds = Rounds::new(owners.now);
+    let mut rounds = Rounds::new(owners.room.now);
     let Some(Event::Call(record)) = rounds.control(&Control::Start, &owners.rounds_facts()) else {
         panic!("no call")
     };
@@ -46,8 +50,8 @@ fn a_round_goes_from_a_commitment_over_presses_and_a_seal_to_its_result() {
     let (mut rounds, mut owners) = counting_down();
     assert_eq!(settle(&mut rounds, &mut owners), [Event::Wrote(ROUND)]);
     let mut press_after = |time| {
-        owners.now = owners.now + time;
-        rounds.press(Direction::Left, owners.now, &owners.rounds_facts(), &mut Outbox::default())
+        owners.room.now = owners.room.now + time;
+        rounds.press(Direction::Left, owners.room.now, &owners.rounds_facts())
     };
     assert_eq!(
         [3, 1, 15].map(|secs| press_after(secs * SECOND)),
@@ -58,7 +62,7 @@ fn a_round_goes_from_a_commitment_over_presses_and_a_seal_to_its_result() {
         [Event::Wrote(ROUND)],
         "the guest's hash is missing"
     );
-    owners.now = owners.now + limits::TALLY;
+    owners.room.now = owners.room.now + limits::TALLY;
     let events = settle(&mut rounds, &mut owners);
     assert!(
         matches!(&events[..], [Event::Revealed(ROUND), Event::Call(it)] if it.stage == Stage::Result)
@@ -87,7 +91,8 @@ fn a_vote_is_reported_at_once_only_in_a_small_game() {
     for (more, event) in [(0, Event::Voted), (1, Event::VotedInCrowd)] {
         let owners = Owners::new(0, limits::PROMPT_REPORTS as u64 + more);
         let (facts, out) = (owners.rounds_facts(), &mut Outbox::default());
-        let events = Rounds::new(owners.now).handle_control(&Control::Ready(true), &facts, out);
+        let events =
+            Rounds::new(owners.room.now).handle_control(&Control::Ready(true), &facts, out);
         assert_eq!(events, [event]);
     }
 }

@@ -6,9 +6,9 @@ use protocol::handshake::Side;
 use protocol::peer::Message;
 use protocol::stage::Stage;
 
-use super::script::count;
-use super::{SECOND, Script, address, calling, record, replica, writer};
+use super::{Play, SECOND, Script, address, calling, record, replica, writer};
 use crate::{Command, Direction, Input, Output, Phase, limits};
+use room::count;
 
 /// The player presses ten times a second, and nothing is answered. Then the overdue tick comes.
 fn be_deaf(script: &mut Script, secs: u32) {
@@ -97,5 +97,5 @@ fn a_deaf_new_host_still_waits_for_the_other_guests() {
     let mut script = Script::guest(1, 3);
     script.lose(0);
     be_deaf(&mut script, 8);
-    assert!(script.session.membership.awaited(script.now).is_some());
+    assert!(script.room().view().membership.awaited(script.now).is_some());
 }

@@ -1,78 +1,47 @@
-//! Taking the host's place, keeping it, and giving it back.
+//! What the game does as a host, and when its host changes.
 
-use protocol::delta::{Participation, Profile};
+use protocol::delta::Delta;
 use protocol::handshake::Side;
-use protocol::peer::{Hello, Message, Refusal};
+use protocol::id::PlayerId;
+use protocol::limits::PLAYERS;
+use protocol::membership::Member;
+use protocol::peer::{Hello, Message};
+use room::count;
 
-use super::script::count;
-use super::{
-    MICRO, SECOND, Script, claim, config, hello, member, player, profile, removal, replica,
-    stamped, term,
-};
-use crate::session::election;
+use super::{Play, Script, claim, config, hello, term};
 use crate::session::rounds::Rounds;
-use crate::{Command, Config, Control, Ending, Input, LeadershipRole, Opening, limits};
+use crate::{Control, Direction, Event, Input, Opening, limits};
 
-#[test]
-fn a_new_host_takes_over_its_guests_and_closes_the_links_that_are_silent() {
-    let mut script = Script::guest(1, 4);
-    let links = [script.link(0), script.connect_guest(2), script.connect_guest(3)];
-    let long_ago = script.now - limits::SILENCE_AT_CLAIM;
-    for (link, at) in links.into_iter().zip([long_ago, long_ago, long_ago + MICRO]) {
-        script.session.peers.record_ping(link, at);
-    }
-    script.session.elect(election::Input::Asked);
-    assert_eq!(links.map(|link| script.is_open(link)), [true, false, true]);
-    script.input(Input::Tick);
-    assert!(script.sent(links[2]).contains(&Message::Claim(claim(term(2, 1)))));
-    assert!(script.session.replication.is_catching_up(links[2]));
-}
-
-/// The others may have lost this player, and still have their host.
-#[test]
-fn a_successor_that_has_just_woken_up_takes_over_only_from_a_host_that_left_it_alone() {
-    for (players, says_goodbye, hosts) in [(2, true, true), (2, false, false), (3, true, false)] {
-        let mut script = Script::guest(1, players);
-        script.input(Input::Resumed);
-        if says_goodbye {
-            script.receive(script.link(0), Message::Bye);
-        } else {
-            script.lose(0);
-        }
-        assert_eq!(script.session.is_host(), hosts, "{players} players, {says_goodbye}");
-    }
+fn may_call_by_itself(script: &mut Script) -> bool {
+    let (game, room) = script.session.0.parts_mut();
+    game.with_rounds(room, Rounds::may_call_by_itself)
 }
 
 #[test]
-fn a_hidden_page_hosts_again_at_once_only_if_it_was_alone() {
-    for players in [1, 2] {
-        let mut script = Script::host(players);
-        script.input(Input::Unloading);
-        script.input(Input::Resumed);
-        assert_eq!(script.session.is_host(), players == 1);
-    }
+fn a_new_host_lets_the_guests_that_it_takes_over_catch_up() {
+    let mut script = Script::guest(1, 3);
+    let guest = script.connect_guest(2);
+    script.receive(script.link(0), Message::HandOver);
+    assert!(script.replication().is_catching_up(guest));
+    assert_eq!(count!(script.sent(guest), Message::Digest(_)), 1);
 }
 
 #[test]
-fn a_member_that_wakes_up_keeps_the_line_of_succession() {
-    let mut script = Script::guest(2, 3);
-    script.lose(0);
-    script.input(Input::Resumed);
-    let line = &[player(1), player(2)];
-    assert_eq!(script.session.leadership().role, LeadershipRole::Discovering { line });
+fn a_lobby_that_nobody_can_find_ends() {
+    let mut script = Script::new(config(0, Opening::Create), false);
+    script.pass(5 * super::SECOND);
+    assert_eq!(
+        script.snapshot().connection,
+        crate::Connection::Ended(crate::Ending::ServerUnreachable)
+    );
 }
 
 #[test]
-fn a_lost_host_that_is_back_is_asked_once_a_second_unless_it_has_just_failed_before() {
-    for (relieved_by, questions) in [(2, 3), (0, 0)] {
-        let mut script = Script::guest(1, 3);
-        script.session.election.set_relieved_by(replica(relieved_by), script.now);
-        script.lose(0);
-        let link = script.connect(Side::Answerer, &hello(0, Some(term(1, 0))));
-        script.input(Input::Tick);
-        script.pass(2 * limits::HAND_BACK_INTERVAL);
-        assert_eq!(count!(script.sent(link), Message::HandOver), questions);
-    }
+fn the_invitation_of_another_application_is_told_apart_from_a_refusal() {
+    let mut script = Script::new(config(1, Opening::Join), true);
+    let nonce = protocol::application::ApplicationId::named("quiz").nonce([0; 16]);
+    script.answer_dials(&Hello { nonce, ..hello(0, Some(term(1, 0))) });
+    assert!(script.session.met_other_application());
 }
 
 #[test]
@@ -83,159 +52,17 @@ fn a_host_that_woke_up_calls_no_stage_until_a_guest_answers() {
     script.input(Input::Resumed);
     // This message has waited while the page slept.
     script.receive(guest, Message::Ping { nonce: 0, round_trip_ms: None });
-    assert!(!script.session.with_rounds(Rounds::may_call_by_itself));
+    assert!(!may_call_by_itself(&mut script));
     script.silent.clear();
     script.pass(limits::PING_RETRY);
-    assert!(script.session.with_rounds(Rounds::may_call_by_itself));
-}
-
-#[test]
-fn a_guest_takes_over_when_its_host_asks_it_to_or_denies_that_it_hosts() {
-    for message in [Message::HandOver, Message::Refused(Refusal::NotHost)] {
-        for sender in [0, 1] {
-            let mut script = Script::guest(2, 3);
-            script.connect_guest(1);
-            script.receive(script.link(sender), message.clone());
-            assert_eq!(script.session.is_host(), sender == 0, "{message:?} from {sender}");
-        }
-    }
-}
-
-#[test]
-fn a_guest_whose_host_shows_it_its_removal_ends_without_a_refusal() {
-    let mut script = Script::guest(2, 3);
-    script.receive(script.link(0), Message::Delta(removal(2)));
-    assert_eq!(script.ending(), Some(Ending::Removed));
-}
-
-#[test]
-fn a_guest_leaves_a_host_that_was_removed() {
-    let mut script = Script::guest(2, 3);
-    script.merge(&removal(0));
-    assert!(script.session.election.search().is_some());
-}
-
-#[test]
-fn a_removed_player_that_hosts_is_shown_its_removal() {
-    for (host, shown) in [(0, 0), (2, 1)] {
-        let mut script = Script::host(2);
-        script.merge(&removal(2));
-        let link = script.connect(Side::Answerer, &hello(2, Some(term(2, host))));
-        let sent = script.sent(link);
-        let removals = sent.iter().filter(|&it| *it == Message::Delta(removal(2)));
-        assert_eq!(removals.count(), shown, "it follows player {host}");
-        assert_eq!(sent.last(), Some(&Message::Refused(Refusal::Removed)));
-    }
-}
-
-/// Player 1 was the guest of player 0, who has signed the removal.
-#[test]
-fn only_a_host_believes_its_removal_from_a_third_player_and_only_as_the_first_message() {
-    #[derive(Clone, Copy, Debug, PartialEq)]
-    enum Case {
-        Believed,
-        AsGuest,
-        AsSecondMessage,
-        OfAnotherPlayer,
-        SignerWasRemoved,
-    }
-    use Case::{AsGuest, AsSecondMessage, Believed, OfAnotherPlayer, SignerWasRemoved};
-    for case in [Believed, AsGuest, AsSecondMessage, OfAnotherPlayer, SignerWasRemoved] {
-        let mut script = Script::guest(1, 4);
-        if case != AsGuest {
-            script.receive(script.link(0), Message::HandOver);
-        }
-        if case == SignerWasRemoved {
-            script.control(Control::Remove(player(0)));
-        }
-        let link = script.connect(Side::Answerer, &hello(2, Some(term(1, 0))));
-        if case == AsSecondMessage {
-            script.receive(link, Message::Ping { nonce: 0, round_trip_ms: None });
-        }
-        let removed = if case == OfAnotherPlayer { 3 } else { 1 };
-        script.receive(link, Message::Delta(removal(removed)));
-        assert_eq!(script.ending(), (case == Believed).then_some(Ending::Removed), "{case:?}");
-    }
-}
-
-/// The refusal counts only if it answers the hello.
-#[test]
-fn a_removal_that_is_not_believed_leaves_the_refusal_its_authority() {
-    let mut script = Script::host(3);
-    let link = script.connect(Side::Answerer, &hello(2, Some(term(0, 2))));
-    script.receive(link, Message::Delta(removal(0)));
-    assert_eq!(script.ending(), None);
-    script.receive(link, Message::Refused(Refusal::Removed));
-    assert_eq!(script.ending(), Some(Ending::Removed));
-}
-
-#[test]
-fn a_host_removes_neither_itself_nor_a_stranger() {
-    let mut script = Script::host(2);
-    for index in [0, 9] {
-        script.control(Control::Remove(player(index)));
-        assert!(!script.session.state().is_removed(player(index)));
-    }
-}
-
-#[test]
-fn a_display_is_the_last_in_the_line_of_succession() {
-    let mut script = Script::host(1);
-    let display = Profile { participation: Participation::Display, ..profile("Screen") };
-    script.connect(Side::Answerer, &Hello { profile: stamped(1, 0, display), ..hello(1, None) });
-    script.connect(Side::Answerer, &hello(2, None));
-    assert_eq!(script.session.leadership().presence, [0, 2, 1].map(player));
-}
-
-/// The page of a player is loaded again, a minute after it has last saved.
-fn reload(script: &Script, index: u64) -> Script {
-    let saved = script.commands.iter().rev().find_map(|command| match command {
-        Command::Save(bytes) => Some(bytes.clone()),
-        _ => None,
-    });
-    assert!(saved.is_some());
-    let config = config(index, Opening::Join);
-    Script::new(Config { incarnation: 1, saved, saved_age: 60 * SECOND, ..config }, true)
-}
-
-#[test]
-fn a_page_that_is_loaded_again_goes_on_with_the_clock_and_the_last_presence() {
-    let mut script = Script::guest(1, 3);
-    script.pass(SECOND);
-    script.clear();
-    script.report_presence(&[0, 1]);
-    let saved_at = script.now + SECOND / 2;
-    script.pass(SECOND / 2);
-    let reloaded = reload(&script, 1);
-    assert_eq!(reloaded.session.leadership().presence, [0, 1].map(player));
-    assert_eq!(
-        reloaded.session.game_time(reloaded.now),
-        script.session.game_time(saved_at) + 60 * SECOND
-    );
-}
-
-#[test]
-fn a_page_that_was_loaded_again_before_it_knew_the_players_looks_for_the_host() {
-    let mut script = Script::new(config(1, Opening::Join), true);
-    let host = script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
-    let members = [member(1)].into();
-    script.receive(host, Message::Delta(protocol::delta::Delta { members, ..Default::default() }));
-    assert!(!reload(&script, 1).session.is_host());
-}
-
-#[test]
-fn a_host_that_crashes_just_after_its_first_guest_came_does_not_host_at_once() {
-    let mut script = Script::new(config(0, Opening::Create), true);
-    assert!(reload(&script, 0).session.is_host());
-    script.connect(Side::Answerer, &hello(1, None));
-    assert!(!reload(&script, 0).session.is_host());
+    assert!(may_call_by_itself(&mut script));
 }
 
 #[test]
 fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
     let mut script = Script::host(3).in_round();
     for _ in 0..2 {
-        script.input(Input::Press { direction: crate::Direction::Right, at: script.now });
+        script.input(Input::Press { direction: Direction::Right, at: script.now });
     }
     script.clear();
     script.receive(script.link(1), Message::Claim(claim(term(2, 1))));
@@ -244,4 +71,32 @@ fn a_host_that_steps_down_sends_its_last_presses_before_it_says_so() {
         panic!("{sent:?}")
     };
     assert_eq!(delta.rounds[0].counts[0].positive, 2);
+}
+
+#[test]
+fn the_door_closes_by_itself_whenever_a_full_game_more_of_players_has_come() {
+    let mut script = Script::host(1);
+    let (crowded, mut others) = (limits::CROWDED, (0..).map(PlayerId::from_random));
+    let steps = [(crowded, true), (crowded + 1, false), (crowded + PLAYERS, true)];
+    for (newcomer, (remembered, closes)) in (1..).zip(steps) {
+        let missing = remembered - 1 - script.session.state().remembered();
+        let member = |player| Member { player, seat: 1, request: None };
+        let members = others.by_ref().take(missing).map(member).collect();
+        script.merge(&Delta { members, ..Delta::default() });
+        script.control(Control::CloseDoor(false));
+        script.clear();
+        script.connect(Side::Answerer, &hello(newcomer, None));
+        assert_eq!(script.snapshot().door_closed, closes, "{remembered} players");
+        assert_eq!(script.events.contains(&Event::Crowded), closes);
+    }
+}
+
+#[test]
+fn a_term_counts_as_lone_only_if_its_holder_had_no_guests() {
+    for has_guests in [false, true] {
+        let mut script = Script::host(3);
+        script.lose(2);
+        script.connect(Side::Answerer, &Hello { has_guests, ..hello(2, Some(term(0, 2))) });
+        assert_eq!(script.replication().is_lone(term(0, 2)), !has_guests);
+    }
 }

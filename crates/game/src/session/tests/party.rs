@@ -10,7 +10,7 @@ use protocol::peer::{Hello, Message, Refusal};
 use protocol::settings::Settings;
 use protocol::stage::{Stage, StageRecord};
 
-use super::{Script, calling, hello, player, record};
+use super::{Play, Script, calling, hello, player, record};
 use crate::party::{self, CROWD, RoundKind};
 use crate::rules::Tally;
 use crate::{Control, Direction, Input, Phase, limits};

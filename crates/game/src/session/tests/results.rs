@@ -6,11 +6,12 @@ use protocol::handshake::Side;
 use protocol::peer::{Hello, Message};
 use protocol::stage::{Stage, StageRecord};
 
-use super::script::count;
 use super::{
-    MICRO, ROUND, SECOND, Script, calling, hello, player, record, renaming, replica, term, writer,
+    MICRO, Play, ROUND, SECOND, Script, calling, hello, player, record, renaming, replica, term,
+    writer,
 };
 use crate::{Control, GameState, Phase, limits};
+use room::count;
 
 #[test]
 fn a_host_waits_for_a_connected_guest_without_a_seal_but_not_for_ever() {

@@ -11,13 +11,14 @@ use protocol::peer::{Hello, Message, Vote};
 use protocol::settings::Settings;
 use protocol::stage::{RoundId, Stage, StageRecord};
 
-use super::script::count;
 use super::{
-    MICRO, ROUND, SECOND, Script, calling, hello, player, profile, record, replica, stamped, writer,
+    MICRO, Play, ROUND, SECOND, Script, calling, hello, player, profile, record, replica, stamped,
+    writer,
 };
 use crate::rules::{self, Tally};
 use crate::session::rounds::{scores, stages};
 use crate::{Connection, Control, Direction, Input, Phase, TeamSnapshot, limits};
+use room::count;
 
 const WARM_UP: Message = Message::Gesture(Gesture::WarmUp { positive: 1, negative: 0 });
 
@@ -62,7 +63,7 @@ fn a_repeated_vote_is_not_reported_again() {
 fn a_lobby_with_only_the_host_has_no_deadline_and_is_not_held() {
     let Script { session, .. } = Script::host(1);
     assert_eq!(session.state().stage().unwrap().next_at, None);
-    assert!(!session.rounds.holds_pause(session.state()));
+    assert!(!session.game().rounds.holds_pause(session.state()));
 }
 
 #[test]
@@ -94,7 +95,7 @@ fn a_guest_that_its_host_does_not_report_is_not_connected_yet() {
 fn a_guest_allows_a_player_that_it_meets_for_the_first_time_no_presses_from_elsewhere() {
     let Script { session, .. } = Script::guest(1, 3).in_round();
     let span = session.state().round_span().unwrap();
-    assert_eq!(session.membership.away(player(2), span), Duration::ZERO);
+    assert_eq!(session.game().replication.away(player(2), span), Duration::ZERO);
 }
 
 #[test]

@@ -1,22 +1,20 @@
-//! Deltas, broadcasts, anti-entropy, and the signatures in them.
+//! Deltas, broadcasts and anti-entropy.
 
 use alloc::vec::Vec;
 use core::time::Duration;
 
-use proof::key::{Secret, Signature};
+use proof::key::Secret;
 use protocol::delta::{Checksum, Delta, LiveCount, PlacedReplica};
-use protocol::membership::Member;
 use protocol::peer::Message;
 use protocol::stage::{RoundId, Stage, StageRecord};
 
-use super::script::count;
 use super::{
-    MICRO, SECOND, Script, calling, claim, member, player, profile, record, removal, renaming,
-    replica, term, writer,
+    MICRO, Play, SECOND, Script, calling, claim, player, record, removal, renaming, replica, term,
+    writer,
 };
-use crate::session::election::{self, Via};
-use crate::session::replication::{Facts, Replication, live_interval};
+use crate::session::replication::live_interval;
 use crate::{Command, Control, Direction, Input, LinkId, RefusalReason, limits};
+use room::{View, count};
 
 fn press(script: &mut Script) {
     script.input(Input::Press { direction: Direction::Left, at: script.now });
@@ -63,7 +61,7 @@ fn a_player_that_hosts_again_does_not_broadcast_what_waited_in_its_former_term()
     let mut script = Script::host(9).in_round();
     (0..2).for_each(|_| press(&mut script));
     script.clear();
-    script.session.replication.begin_hosting();
+    script.replication().begin_hosting();
     script.pass(limits::LIVE_INTERVAL);
     assert_eq!(count!(script.sent(script.link(1)), Message::Broadcast { .. }), 0);
 }
@@ -74,14 +72,13 @@ fn only_live_messages_wait_for_the_next_broadcast() {
     press(&mut script);
     press(&mut script);
     let due = script.now + limits::LIVE_INTERVAL;
+    let (game, room) = script.session.0.parts_mut();
     let awaits = |now| {
-        script.session.with_replication(|it, facts, out| {
-            it.awaits_broadcast(&Facts { now, ..*facts }, out.next_wake())
-        })
+        game.replication.awaits_broadcast(&View { now, ..room.view() }, room.requested_wake())
     };
     assert_eq!([due - MICRO, due].map(awaits), [true, false]);
     // The profile is known to be genuine, so no answer of the shell makes the session advance.
-    script.session.merge(&renaming(1), None);
+    room.merge(game, &renaming(1));
     script.receive(script.link(1), Message::Delta(renaming(1)));
     assert_eq!(count!(script.sent(script.link(2)), Message::Delta(_)), 1);
 }
@@ -105,7 +102,7 @@ fn a_guest_shows_unproved_counts_only_from_its_host_and_of_members() {
 /// Whether the session asks a peer for the counts of the round, when only these differ.
 fn pulls_counts(script: &mut Script, link: LinkId) -> bool {
     script.clear();
-    let checksum = Checksum { counts: 7, ..script.session.replication.checksum() };
+    let checksum = Checksum { counts: 7, ..script.replication().checksum() };
     script.receive(link, Message::Checksum(checksum));
     let pulls = count!(script.sent(link), Message::Pull { .. }) > 0;
     if pulls {
@@ -135,7 +132,7 @@ fn only_a_guest_of_a_large_game_pulls_the_running_counts_seldom() {
 /// Player 1 may say what the host does not know, and has been asked to.
 fn catching_up(script: &mut Script) -> LinkId {
     let link = script.link(1);
-    script.session.replication.ask_for_news(link);
+    script.replication().ask_for_news(link);
     link
 }
 
@@ -153,11 +150,7 @@ fn a_guest_that_is_catching_up_is_not_blamed_for_what_it_sent_as_a_host() {
 fn a_guest_that_brings_the_present_stage_does_not_make_the_host_call_it_again() {
     let mut script = Script::incumbent(3).in_round();
     let stage = script.session.state().stage().cloned();
-    script.session.elect(election::Input::Claim(
-        script.link(1),
-        Some(claim(term(2, 1))),
-        Via::Admission,
-    ));
+    script.outbid(script.link(1), claim(term(2, 1)));
     let link = catching_up(&mut script);
     for stage in [None, stage.clone()] {
         let delta = Delta { stage, ..Delta::default() };
@@ -178,16 +171,16 @@ fn only_the_incumbent_doubts_the_removal_of_a_connected_player_in_a_catch_up() {
 #[test]
 fn a_peer_holds_the_same_state_once_its_checksum_says_so() {
     let mut script = Script::host(2);
-    let (link, checksum) = (script.link(1), script.session.replication.checksum());
-    assert!(!script.session.replication.is_equal_to(link));
+    let (link, checksum) = (script.link(1), script.replication().checksum());
+    assert!(!script.replication().is_equal_to(link));
     script.receive(link, Message::Checksum(checksum));
-    assert!(script.session.replication.is_equal_to(link));
+    assert!(script.replication().is_equal_to(link));
 }
 
 #[test]
 fn a_lobby_that_a_lone_host_has_called_is_left_out() {
     let mut script = Script::host(2);
-    script.session.replication.record_lone_term(term(0, 1));
+    script.replication().record_lone_term(term(0, 1));
     let (link, round) = (catching_up(&mut script), RoundId { match_no: 2, round_no: 0 });
     let delta = calling(StageRecord { round, term: term(0, 1), ..record(0, Stage::Lobby) });
     script.receive(link, Message::Push { delta, last: true });
@@ -210,64 +203,11 @@ fn a_player_that_leaves_sends_its_count_on_the_control_channel() {
 #[test]
 fn a_guest_takes_the_invite_codes_of_a_new_stage() {
     let mut script = Script::guest(1, 2);
-    let mut invite_codes = *script.session.membership.codes();
+    let mut invite_codes = *script.room().view().membership.codes();
     invite_codes.replace(&Secret([1; 32]));
     let stage = StageRecord { invite_codes, step: 2, ..record(0, Stage::Lobby) };
     script.receive(script.link(0), Message::Delta(calling(stage)));
-    assert_eq!(*script.session.membership.codes(), invite_codes);
-}
-
-#[test]
-fn a_page_writes_its_profile_again_if_an_earlier_page_has_chosen_another() {
-    let mut script = Script::guest(1, 2);
-    script.receive(script.link(0), Message::Delta(renaming(1)));
-    assert_eq!(script.session.state().profile(player(1)), Some(&profile("Ana")));
-}
-
-#[test]
-fn a_profile_is_signed_and_stamped_anew_only_if_it_differs() {
-    for has_lost_state in [false, true] {
-        for (name, changes) in [("Ana", 0_u8), ("Bo", 1)] {
-            let mut script = Script::guest(1, 2);
-            if has_lost_state {
-                script.session.replication = Replication::new(player(1), None, script.now);
-            }
-            script.control(Control::Profile(profile(name)));
-            assert_eq!(count!(script.commands, Command::Sign { .. }), changes.into());
-            assert_eq!(
-                script.session.membership.profile_delta().profiles[0].1.stamp,
-                changes.into()
-            );
-        }
-    }
-}
-
-#[test]
-fn a_signature_is_verified_unless_the_state_holds_the_same_one() {
-    let entering = |member| Message::Delta(Delta { members: [member].into(), ..Delta::default() });
-    let mut request = member(2).request;
-    request.iter_mut().for_each(|it| it.signature = Signature::from([0; 64]));
-    let cases = [
-        (Message::Claim(claim(term(1, 0))), 0),
-        (entering(member(2)), 0),
-        (entering(Member { request, ..member(2) }), 1),
-    ];
-    for (message, verifications) in cases {
-        let mut script = Script::guest(1, 3);
-        script.receive(script.link(0), message);
-        assert_eq!(count!(script.commands, Command::Verify { .. }), verifications);
-    }
-}
-
-#[test]
-fn a_signature_costs_a_guest_twice_if_the_host_passes_it_on() {
-    for (players, is_flood) in [(2, false), (3, true)] {
-        let mut script = Script::host(players);
-        script.session.peers.use_up_signatures(script.now, player(1));
-        script.pass(SECOND / limits::SIGNATURES.per_second + MICRO);
-        script.receive(script.link(1), Message::Delta(renaming(1)));
-        assert_eq!(script.refusals().contains(&RefusalReason::Flood), is_flood);
-    }
+    assert_eq!(*script.room().view().membership.codes(), invite_codes);
 }
 
 #[test]

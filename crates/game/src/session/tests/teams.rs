@@ -7,7 +7,7 @@ use protocol::delta::Team::{Left, Right};
 use protocol::settings::Settings;
 use protocol::stage::{Stage, StageRecord};
 
-use super::{Script, calling, player, profile, record};
+use super::{Play, Script, calling, player, profile, record};
 use crate::Control;
 
 #[test]

@@ -1,5 +1,5 @@
 //! The rules of a change of host. Every claim is judged by the game's own [`judge`]. The transitions that follow
-//! model those of `crates/game/src/session/election.rs` by hand: the real ones read clocks and counters, which have
+//! model those of `crates/room/src/election.rs` by hand: the real ones read clocks and counters, which have
 //! too many states.
 
 use std::cmp::Ordering;

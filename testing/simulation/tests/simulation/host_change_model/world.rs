@@ -68,7 +68,7 @@ pub(crate) struct Term {
     pub(crate) host: Replica,
 }
 
-/// A player's part in the game, as in `crates/game/src/session/election.rs`.
+/// A player's part in the game, as in `crates/room/src/election.rs`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Role {
     Host,

@@ -1,0 +1,37 @@
+//! Limits how fast match numbers may rise. They never fall, so a peer that could raise them at will could reach the
+//! largest value, and then nobody could start a match any more.
+
+use protocol::time::Instant;
+use room::TokenBucket;
+
+use crate::limits;
+
+/// How far the match number may still rise because of what others say.
+#[derive(Clone, Debug)]
+pub(crate) struct MatchNumbers(TokenBucket);
+
+impl MatchNumbers {
+    pub(crate) const fn new(now: Instant) -> Self {
+        Self(TokenBucket::new(limits::MATCHES, now))
+    }
+
+    /// Accepts a match number and charges its rise to the allowance. Returns `false` if the rise is too large.
+    pub(crate) fn take(&mut self, now: Instant, known: Option<u16>, number: u16) -> bool {
+        match known {
+            Some(known) => self.0.take(now, number.saturating_sub(known).into()),
+            None => number <= limits::FIRST_MATCH,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_newcomer_believes_the_first_half_of_all_numbers() {
+        let now = Instant::from_micros(0);
+        let takes = |number| MatchNumbers::new(now).take(now, None, number);
+        assert!(takes(limits::FIRST_MATCH) && !takes(limits::FIRST_MATCH + 1));
+    }
+}

@@ -1,0 +1,48 @@
+//! The parts in which a large delta travels.
+
+use game::limits;
+use proof::key::{PublicKey, Signature, SignedBy};
+use protocol::delta::{Delta, StampedProfile, Team};
+use protocol::id::{PlayerId, Replica};
+use protocol::limits::{NAME_CHARS, PLAYERS};
+use protocol::membership::{Member, Removal};
+use protocol::peer::{self, Message};
+use protocol::settings::Settings;
+use protocol::stage::{RoundId, Stage, StageRecord, Term};
+use protocol::time::GameTime;
+
+/// The longest stage, lists of players and profiles that there can be.
+#[test]
+fn every_part_fits_into_a_message() {
+    let players = || (0..PLAYERS as u64).map(PlayerId::from_random);
+    let crowd = || (0..limits::MEMBERS as u64).map(PlayerId::from_random);
+    let host = Replica { player: PlayerId::from_random(0), incarnation: u16::MAX };
+    let round = RoundId { match_no: u16::MAX, round_no: u8::MAX };
+    let stage =
+        Stage::Round { starts_at: GameTime::from_micros(u64::MAX), roster: players().collect() };
+    let term = Term { number: u32::MAX, host };
+    let record = StageRecord::new(round, term, u32::MAX, Settings::default(), stage);
+    let name = "\u{1F600}".repeat(NAME_CHARS);
+    let profile = game::profile(&name, 0).expect("it has no forbidden characters");
+    let key = PublicKey::from([u8::MAX; 32]);
+    let signed_by = Some(SignedBy { key, signature: Signature::from([u8::MAX; 64]) });
+    let profile = StampedProfile { stamp: u32::MAX, profile, signed_by };
+    let delta = Delta {
+        stage: Some(StageRecord {
+            teams: players().map(|player| (player, Team::ALL[1])).collect(),
+            wins: players().map(|player| (player, u8::MAX)).collect(),
+            ..record
+        }),
+        members: crowd()
+            .map(|player| Member { player, seat: u32::MAX, request: signed_by })
+            .collect(),
+        removals: crowd()
+            .filter_map(|player| Some(Removal { player, term, signed_by: signed_by? }))
+            .collect(),
+        profiles: players().take(79).map(|player| (player, profile.clone())).collect(),
+        ..Delta::default()
+    };
+    for delta in delta.into_parts(limits::ENTRIES_PER_MESSAGE) {
+        assert!(peer::encode(&Message::Push { delta, last: true }).is_ok());
+    }
+}

@@ -1,0 +1,395 @@
+//! A guest's estimate of the room's clock, which is the host's clock.
+//!
+//! The guest pings the host, and the pong carries the host's time. The host read that time between the ping's departure
+//! and the pong's arrival, so each exchange confines the offset between the two clocks to an interval (Cristian 1989,
+//! "Probabilistic clock synchronization"). The estimate is the middle of the intersection of these intervals (Marzullo
+//! 1984). So one quick ping and one quick pong are enough, even if they belong to different exchanges. The error is at
+//! most half of the shortest round trip, and in practice half of the path's asymmetry.
+
+use alloc::vec::Vec;
+use core::mem::replace;
+use core::time::Duration;
+
+use protocol::time::{Instant, Offset, RoomTime};
+
+use crate::limits;
+
+/// How many samples are kept. At one a second, two clocks drift apart by less than a millisecond in
+/// this time (50 ppm of 16 s).
+const WINDOW: usize = 16;
+
+/// A sample's age counts against it like a round trip that is this many times shorter. That is far more than clocks
+/// drift, so a sample outlasts the window only if the later ones are slower by a tenth of a second or more.
+const AGEING: u32 = 100;
+
+/// How far two samples may lie apart although both are right. Some browsers round their clocks to a sixtieth of
+/// a second, against fingerprinting. The drift within the window is small beside that.
+const TOLERANCE: Duration = Duration::from_millis(20);
+
+#[derive(Clone, Copy, Debug)]
+struct Sample {
+    sent: Instant,
+    round_trip: Duration,
+    offset: Offset,
+}
+
+impl Sample {
+    /// Whether two samples cannot both be right if the clocks only drifted. The true offset is
+    /// within half a round trip of the measured one, and here these ranges lie apart (Marzullo
+    /// 1984). One of the clocks then stood still or was stepped, and earlier samples are worthless.
+    fn contradicts(&self, other: &Self) -> bool {
+        self.step_to(other) > Duration::ZERO
+    }
+
+    /// By how much a clock was stepped between two samples, beyond what their paths and [`TOLERANCE`] explain.
+    fn step_to(&self, other: &Self) -> Duration {
+        let apart = self.offset.as_micros().abs_diff(other.offset.as_micros());
+        let reach = (self.round_trip + other.round_trip) / 2 + TOLERANCE;
+        Duration::from_micros(apart).saturating_sub(reach)
+    }
+}
+
+/// The host's clock was stepped by more than an honest host's can be. The sample was not taken in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClockJump;
+
+/// An estimate of the room's clock.
+#[derive(Clone, Debug, Default)]
+pub struct Clock {
+    offset: Offset,
+    samples: Vec<Sample>,
+    /// How many samples were taken in since [`resample`](Self::resample).
+    taken: usize,
+    /// The sum of the host's recent clock steps. It decays by a twentieth of the elapsed time.
+    stepped: Duration,
+    /// When the host's clock was last stepped.
+    stepped_at: Instant,
+    /// When the host last answered a ping, whether or not its sample was taken in.
+    answered_at: Instant,
+    /// The largest offset of all clocks that this one has followed.
+    furthest: Offset,
+}
+
+impl Clock {
+    /// The clock that reads `shared` at `local`. It is not an estimate: the first host of a room sets
+    /// the room's clock, and a restored session continues its own.
+    #[must_use]
+    pub fn set(local: Instant, shared: RoomTime) -> Self {
+        let offset = Offset::between(local, shared);
+        Self { offset, furthest: offset, ..Self::default() }
+    }
+
+    /// For a new host: resets the room's time if it is past [`limits::LATEST_TIME`].
+    pub(crate) fn restart_if_used_up(&mut self, now: Instant) {
+        if self.shared(now) > limits::LATEST_TIME {
+            *self = Self::set(now, limits::FIRST_TIME);
+        }
+    }
+
+    /// Forgets the samples, because the next ones come from another host or on another path. The
+    /// estimate stays until the first new sample.
+    pub fn resample(&mut self) {
+        self.samples.clear();
+        self.taken = 0;
+        self.stepped = Duration::ZERO;
+    }
+
+    /// Adds a sample: a ping was sent at `sent`, the host read `shared` when it answered, and its pong
+    /// arrived at `received`.
+    ///
+    /// # Errors
+    ///
+    /// [`ClockJump`] if the host's clock was stepped by more than [`limits::CLOCK_STEP`], in one step or in
+    /// several. A twentieth of the time between them is forgiven. The estimate stays as it was. Steps within the
+    /// first [`limits::CLOCK_BURST`] samples are no error, because a new host may still have to find its time.
+    /// After a longer silence, the clock of a host that has slept may be behind by that time.
+    pub fn sample(
+        &mut self,
+        sent: Instant,
+        shared: RoomTime,
+        received: Instant,
+    ) -> Result<(), ClockJump> {
+        // A pong that was overtaken tells less than the last sample. After a change of path many of them may come.
+        if self.samples.last().is_some_and(|last| sent < last.sent) {
+            return Ok(());
+        }
+        let round_trip = received.saturating_since(sent);
+        let offset = Offset::between(sent + round_trip / 2, shared);
+        let sample = Sample { sent, round_trip, offset };
+        let silence = received.saturating_since(replace(&mut self.answered_at, received));
+        if self.samples.iter().any(|earlier| earlier.contradicts(&sample)) {
+            let steps = self.samples.iter().map(|earlier| earlier.step_to(&sample));
+            let may_have_slept = silence > limits::CLOCK_STEP && shared < self.shared(received);
+            let slept = if may_have_slept { silence } else { Duration::ZERO };
+            let by = steps.min().unwrap_or_default().saturating_sub(slept).max(TOLERANCE);
+            let forgiven = received.saturating_since(self.stepped_at) / 20;
+            let stepped = self.stepped.saturating_sub(forgiven) + by;
+            if stepped > limits::CLOCK_STEP && self.taken >= limits::CLOCK_BURST {
+                return Err(ClockJump);
+            }
+            (self.stepped, self.stepped_at) = (stepped, received);
+            self.samples.clear();
+        }
+        if self.samples.len() == WINDOW {
+            self.drop_worst(received);
+        }
+        self.samples.push(sample);
+        self.taken += 1;
+        self.offset = Offset::between(received, self.middle(received));
+        self.furthest = core::cmp::max_by_key(self.furthest, self.offset, |it| it.as_micros());
+        Ok(())
+    }
+
+    /// Drops the sample that tells least: usually the oldest. But after either page was deaf, a whole window of slow
+    /// pongs arrives at once, and must not replace the quick ones.
+    fn drop_worst(&mut self, now: Instant) {
+        let doubt = |it: &Sample| it.round_trip + now.saturating_since(it.sent) / AGEING;
+        if let Some((worst, _)) = self.samples.iter().enumerate().max_by_key(|(_, it)| doubt(it)) {
+            self.samples.remove(worst);
+        }
+    }
+
+    /// The middle of the times that all samples allow the room's clock to read at `now`.
+    fn middle(&self, now: Instant) -> RoomTime {
+        let (mut earliest, mut latest) = (u64::MIN, u64::MAX);
+        for sample in &self.samples {
+            let (shared, error) = (sample.offset.to_game(now), sample.round_trip / 2);
+            earliest = earliest.max((shared - error).as_micros());
+            latest = latest.min((shared + error).as_micros());
+        }
+        RoomTime::from_micros(earliest.midpoint(latest))
+    }
+
+    /// How many samples the estimate is based on.
+    #[must_use]
+    pub fn samples(&self) -> usize {
+        self.samples.len()
+    }
+
+    /// The room's time at the `local` time of this page.
+    #[must_use]
+    pub fn shared(&self, local: Instant) -> RoomTime {
+        self.offset.to_game(local)
+    }
+
+    /// The name under which [`shared`](Self::shared) was released.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn game(&self, local: Instant) -> RoomTime {
+        self.shared(local)
+    }
+
+    /// The latest room time that any follower of the same hosts can have. It is later than [`shared`](Self::shared) if
+    /// the present host's clock fell behind while its machine slept.
+    #[must_use]
+    pub fn latest(&self, local: Instant) -> RoomTime {
+        self.furthest.to_game(local)
+    }
+
+    /// When the room's time will be `shared`.
+    #[must_use]
+    pub fn local(&self, shared: RoomTime) -> Instant {
+        self.offset.to_local(shared)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn local(ms: u64) -> Instant {
+        Instant::from_micros(ms * 1_000)
+    }
+
+    fn shared(ms: u64) -> RoomTime {
+        RoomTime::from_micros(ms * 1_000)
+    }
+
+    #[test]
+    fn a_symmetric_path_gives_the_exact_offset() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(1_000), shared(90_020), local(1_040)), Ok(()));
+        assert_eq!(clock.shared(local(2_000)), shared(91_000));
+        assert_eq!(clock.local(shared(91_000)), local(2_000));
+    }
+
+    #[test]
+    fn the_sample_with_the_least_round_trip_prevails() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(0), shared(5_005), local(10)), Ok(()));
+        assert_eq!(clock.sample(local(1_000), shared(6_300), local(1_400)), Ok(()));
+        assert_eq!(clock.shared(local(2_000)), shared(7_000));
+    }
+
+    /// On a lossy relay, nearly every exchange is held back in one direction.
+    #[test]
+    fn a_clock_is_right_although_every_ping_or_its_pong_was_slow() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(0), shared(5_020), local(700)), Ok(()));
+        assert_eq!(clock.sample(local(1_000), shared(6_900), local(1_920)), Ok(()));
+        assert_eq!(clock.shared(local(2_000)), shared(7_000));
+    }
+
+    #[test]
+    fn pongs_that_were_overtaken_do_not_displace_the_samples() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(1_000), shared(6_005), local(1_010)), Ok(()));
+        for sent in 0..20 {
+            assert_eq!(clock.sample(local(sent), shared(10_995), local(6_000)), Ok(()));
+        }
+        assert_eq!(clock.shared(local(7_000)), shared(12_000));
+    }
+
+    #[test]
+    fn an_old_sample_is_dropped_so_that_the_estimate_follows_drift() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(0), shared(5_100), local(1)), Ok(()));
+        for second in 1..=16 {
+            assert_eq!(
+                clock.sample(
+                    local(second * 1_000),
+                    shared(second * 1_000 + 5_105),
+                    local(second * 1_000 + 10),
+                ),
+                Ok(())
+            );
+        }
+        assert_eq!(clock.shared(local(20_000)), shared(25_100));
+    }
+
+    #[test]
+    fn a_sample_that_contradicts_the_others_replaces_them() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(0), shared(5_001), local(2)), Ok(()));
+        assert_eq!(clock.sample(local(1_000), shared(4_510), local(1_020)), Ok(()));
+        assert_eq!(clock.shared(local(2_000)), shared(5_500), "half a second less than before");
+    }
+
+    #[test]
+    fn clocks_that_are_rounded_to_a_frame_do_not_contradict_themselves() {
+        let rounded = |micros: u64| micros / 16_667 * 16_667;
+        let mut clock = Clock::default();
+        for sent in (1..=16).map(|ping| ping * 61_300) {
+            let shared = RoomTime::from_micros(rounded(sent + 1_000 + 90_007_000));
+            let [sent, received] = [sent, sent + 2_000].map(rounded).map(Instant::from_micros);
+            assert_eq!(clock.sample(sent, shared, received), Ok(()));
+        }
+        assert_eq!(clock.samples(), WINDOW);
+    }
+
+    #[test]
+    fn the_latest_time_does_not_go_back_with_the_clock() {
+        let mut clock = Clock::set(local(0), shared(20_000));
+        assert_eq!(clock.sample(local(1_000), shared(5_001), local(1_002)), Ok(()));
+        assert_eq!(
+            (clock.shared(local(1_002)), clock.latest(local(1_002))),
+            (shared(5_002), shared(21_002))
+        );
+        clock.resample();
+        assert_eq!(
+            clock.sample(local(2_000), shared(26_001), local(2_002)),
+            Ok(()),
+            "another host"
+        );
+        assert_eq!(clock.latest(local(2_002)), shared(26_002));
+    }
+
+    #[test]
+    fn the_largest_possible_shared_time_does_not_overflow() {
+        let mut clock = Clock::default();
+        assert_eq!(clock.sample(local(0), RoomTime::from_micros(u64::MAX), local(2)), Ok(()));
+        assert!(clock.shared(local(10)) > shared(10));
+    }
+
+    /// A clock that has just taken in `samples` samples, with an `offset` in milliseconds.
+    fn clock_after(samples: usize, offset: u64) -> Clock {
+        let mut clock = Clock::default();
+        for _ in 0..samples {
+            assert_eq!(clock.sample(local(0), shared(offset), local(2)), Ok(()));
+        }
+        clock
+    }
+
+    /// A guest has followed its host for a while. Then the host's clock reads `readings` at 1, 2, 3, …
+    /// seconds. Returns how many of the samples are refused, and the guest's estimate at 100 s, in
+    /// milliseconds.
+    fn after(readings: &[u64]) -> (usize, u64) {
+        let mut clock = clock_after(limits::CLOCK_BURST, readings[0] - 1_000);
+        let mut refused = 0;
+        for (second, &ms) in (1..).zip(readings) {
+            let at = second * 1_000;
+            refused += usize::from(clock.sample(local(at), shared(ms), local(at + 2)).is_err());
+        }
+        (refused, clock.shared(local(100_000)).as_micros() / 1_000)
+    }
+
+    #[test]
+    fn a_host_cannot_move_a_guests_clock_by_a_minute() {
+        assert_eq!(after(&[6_001, 67_001, 68_001]), (2, 105_000), "forwards");
+        assert_eq!(after(&[66_001, 7_001, 8_001]), (2, 165_000), "backwards");
+        let step = u64::try_from(limits::CLOCK_STEP.as_millis()).unwrap();
+        let (refused, at) = after(&[6_001, 7_000 + step, 8_000 + step]);
+        assert_eq!((refused, at), (0, 105_000 + step - 1), "a short sleep is believed");
+    }
+
+    #[test]
+    fn a_host_cannot_move_a_guests_clock_in_small_steps() {
+        let steps: Vec<u64> = (1..60).map(|second| second * 2_000 + 5_001).collect();
+        let (refused, at) = after(&steps);
+        let most = 106_000 + 2 * u64::try_from(limits::CLOCK_STEP.as_millis()).unwrap();
+        assert!(refused > 50 && at <= most, "{refused} refused, at {at}");
+    }
+
+    /// The host may have answered the first ping before it heard of its own term.
+    #[test]
+    fn a_guest_believes_a_new_host_that_has_only_just_found_its_time() {
+        let mut clock = clock_after(limits::CLOCK_BURST - 1, 5_001);
+        assert_eq!(clock.sample(local(1_000), shared(67_001), local(1_002)), Ok(()));
+        assert!(clock.sample(local(2_000), shared(7_001), local(2_002)).is_err());
+        assert_eq!(clock.shared(local(3_000)), shared(69_000));
+    }
+
+    /// Each pause of the host's machine is too short for its guests to lose it.
+    #[test]
+    fn a_guest_follows_a_host_whose_machine_stands_still_again_and_again() {
+        let readings: Vec<u64> =
+            (1..90).map(|second| second * 1_000 + 5_001 - second / 30 * 1_200).collect();
+        assert_eq!(after(&readings), (0, 102_600));
+    }
+
+    /// Each sample is within half of its round trip of the truth.
+    #[test]
+    fn two_samples_agree_within_their_mean_round_trip_and_the_tolerance() {
+        for (step, samples) in [(120, 2), (121, 1)] {
+            let mut clock = Clock::default();
+            assert_eq!(clock.sample(local(0), shared(5_050), local(100)), Ok(()));
+            assert_eq!(clock.sample(local(1_000), shared(6_050 + step), local(1_100)), Ok(()));
+            assert_eq!(clock.samples(), samples);
+        }
+    }
+
+    /// A relayed link outlasts a sleep that would have closed a direct one.
+    #[test]
+    fn a_guest_follows_a_host_whose_clock_stood_still_while_it_was_silent() {
+        let is_taken = |at: u64, reading| {
+            let mut clock = clock_after(limits::CLOCK_BURST, 60_001);
+            clock.sample(local(at), shared(reading), local(at + 2)).is_ok()
+        };
+        assert!(is_taken(9_000, 61_000), "it has slept for eight seconds");
+        assert!(!is_taken(9_000, 77_000), "no sleep puts a clock ahead");
+        assert!(!is_taken(9_000, 55_000), "no sleep turns a clock back");
+        assert!(!is_taken(3_400, 59_000), "a short silence explains nothing");
+    }
+
+    #[test]
+    fn the_late_pongs_of_a_deaf_host_do_not_move_the_clock() {
+        let at = |millis: u64| Instant::from_micros(millis * 1_000);
+        let shared = |millis: u64| RoomTime::from_micros(millis * 1_000);
+        let mut clock = Clock::default();
+        clock.sample(at(0), shared(5), at(10)).unwrap();
+        for sent in (1_000..9_000).step_by(250) {
+            clock.sample(at(sent), shared(9_000), at(9_005)).unwrap();
+            assert_eq!(clock.shared(at(9_005)), shared(9_005));
+        }
+    }
+}

@@ -1,0 +1,246 @@
+//! The owner of the connections: the sockets to the signalling server, and each link from a dial at an address to
+//! open channels. Only it knows of session descriptions and ICE. It does not know who is at the other end.
+
+mod connect;
+mod link;
+mod negotiation;
+mod signalling;
+#[cfg(any(test, feature = "testing"))]
+mod testing;
+#[cfg(test)]
+mod tests;
+
+use alloc::collections::VecDeque;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use litemap::LiteMap;
+use proof::key::Statement;
+use protocol::handshake::Side;
+use protocol::id::{Address, PlayerId, Replica, RoomId};
+use protocol::time::Instant;
+
+use crate::input::{LinkId, SocketId};
+use crate::limits;
+use crate::outbox::Outbox;
+use crate::output::Command;
+use crate::state::RoomState;
+use crate::token_bucket::TokenBucket;
+pub(crate) use link::{Binding, Failure, Link};
+use signalling::Signalling;
+
+/// What a message of the signalling server means for the rest of the session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Event {
+    /// Another tab has most likely taken over this player: the address is taken, and no link is established.
+    Replaced,
+    /// The peer of a link has answered an offer.
+    Answered(LinkId),
+    /// A beacon has come, or some may have been lost with a socket that was replaced.
+    Beacon,
+    /// A message that this player has sent to itself has come back.
+    Echo,
+}
+
+/// The sockets and the links of a session.
+#[derive(Clone, Debug)]
+pub(crate) struct Connections {
+    room: RoomId,
+    me: Replica,
+    signalling: Signalling,
+    links: LiteMap<LinkId, Link>,
+    last_id: u32,
+    /// The rate limit on offers from strangers.
+    strangers: TokenBucket,
+    /// The rate limit on offers from each member.
+    offers: LiteMap<PlayerId, TokenBucket>,
+    closed: VecDeque<(LinkId, Failure)>,
+}
+
+impl Connections {
+    /// Opens this player's address at the signalling server.
+    pub(crate) fn new(room: RoomId, me: Replica, token: String, seed: u64, now: Instant) -> Self {
+        Self {
+            room,
+            me,
+            // A xorshift generator with a seed of 0 would only ever give 0.
+            signalling: Signalling::new(room, me.player, token, seed | 1, now),
+            links: LiteMap::new(),
+            last_id: 0,
+            strangers: TokenBucket::new(limits::STRANGERS, now),
+            offers: LiteMap::new(),
+            closed: VecDeque::new(),
+        }
+    }
+
+    /// Begins a link to the player or host at an address, with an offer. Returns `None` if there is
+    /// no socket to send it through, or no room for a link.
+    pub(crate) fn dial(
+        &mut self,
+        now: Instant,
+        address: Address,
+        state: &RoomState,
+        out: &mut Outbox,
+    ) -> Option<LinkId> {
+        let socket = self.signalling.own()?;
+        let id = self.allocate_id(state, out)?;
+        let connection = format!("dc_{}-{}", self.me.incarnation, id.0);
+        self.links.insert(id, Link::new(Side::Offerer, address, socket, connection, now));
+        out.command(Command::MakeOffer { link: id });
+        Some(id)
+    }
+
+    /// Marks both channels as open. Returns the data that the handshake must cover, or `None` if they were open.
+    pub(crate) fn open(&mut self, id: LinkId) -> Option<Binding> {
+        self.links.get_mut(&id)?.open()
+    }
+
+    /// The peer of a link was accepted. The key is a secret of the two ends.
+    pub(crate) fn establish(&mut self, id: LinkId, restart_key: Statement) {
+        if let Some(link) = self.links.get_mut(&id) {
+            link.establish(restart_key);
+        }
+    }
+
+    /// Closes a link.
+    pub(crate) fn close(&mut self, id: LinkId, out: &mut Outbox) {
+        out.close(id);
+        self.lose(id);
+    }
+
+    /// A link was closed by the peer, or is lost.
+    pub(crate) fn lose(&mut self, id: LinkId) {
+        self.closed.extend(self.links.remove(&id).map(|link| (id, link.failure())));
+    }
+
+    /// The next link that is gone, whoever has closed it.
+    pub(crate) fn poll_closed(&mut self) -> Option<(LinkId, Failure)> {
+        self.closed.pop_front()
+    }
+
+    /// Closes all links and sockets. These links are not reported.
+    pub(crate) fn close_all(&mut self, out: &mut Outbox) {
+        core::mem::take(&mut self.links).keys().for_each(|&id| out.close(id));
+        self.signalling.close();
+    }
+
+    /// Restarts ICE (RFC 8445 section 9) on links with a silent peer, before they time out. `silent` gives a link's
+    /// peer and the start of its silence. A path dies when a router forgets it, or when a machine changes its network.
+    /// If the signalling server is still reachable, the two ends find a new path, and no sent message is lost.
+    pub(crate) fn advance_links(
+        &mut self,
+        now: Instant,
+        silent: &dyn Fn(LinkId) -> Option<(PlayerId, Instant)>,
+        out: &mut Outbox,
+    ) {
+        let socket = if self.signalling.is_open() { self.signalling.own() } else { None };
+        for (&id, link) in self.links.iter_mut() {
+            if let Some(at) = link.deadline() {
+                out.wake_at(at);
+            } else if let Some(socket) = socket
+                && link.is_offerer()
+                && let Some((player, since)) = silent(id).filter(|it| !link.was_restarted_for(it.1))
+            {
+                if since + limits::ICE_RESTART_AFTER > now {
+                    out.wake_at(since + limits::ICE_RESTART_AFTER);
+                } else {
+                    link.restart(Address::Player { game: self.room, player }, socket, since);
+                    out.command(Command::MakeOffer { link: id });
+                }
+            }
+        }
+    }
+
+    /// An id that no link had before. If there are [`limits::LINKS`] links, the oldest attempt of a stranger is
+    /// closed, because anybody who knows the room's id can make offers.
+    fn allocate_id(&mut self, state: &RoomState, out: &mut Outbox) -> Option<LinkId> {
+        if self.links.len() >= limits::LINKS {
+            let is_strangers = |link: &Link| {
+                let is_member = link.address().player().is_some_and(|it| state.is_member(it));
+                link.is_attempt() && !link.is_offerer() && !is_member
+            };
+            self.close(*self.find_all(&is_strangers).first()?, out);
+        }
+        self.last_id += 1;
+        Some(LinkId(self.last_id))
+    }
+}
+
+/// Looking at the links.
+impl Connections {
+    pub(crate) fn get(&self, id: LinkId) -> Option<&Link> {
+        self.links.get(&id)
+    }
+
+    /// All links, from the oldest.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (LinkId, &Link)> {
+        self.links.iter().map(|(&id, link)| (id, link))
+    }
+
+    fn find_all(&self, is_wanted: &dyn Fn(&Link) -> bool) -> Vec<LinkId> {
+        self.iter().filter(|(_, link)| is_wanted(link)).map(|(id, _)| id).collect()
+    }
+}
+
+/// The signalling server.
+impl Connections {
+    /// Whether the server has registered this player's address.
+    pub(crate) fn has_server(&self) -> bool {
+        self.signalling.is_open()
+    }
+
+    /// Whether all allowed attempts to reach the server have failed, and none has ever succeeded.
+    pub(crate) fn is_cut_off(&self) -> bool {
+        !self.signalling.was_reached() && self.signalling.failures() >= limits::SERVER_ATTEMPTS
+    }
+
+    pub(crate) fn has_first_host_address(&self) -> bool {
+        self.signalling.has_first_host_address()
+    }
+
+    /// Registers a host address, or gives it up.
+    pub(crate) fn set_hosting(&mut self, now: Instant, is_host: bool) {
+        if is_host { self.signalling.start_hosting(now) } else { self.signalling.stop_hosting() }
+    }
+
+    /// As the host: sends a player a sign of life that bypasses the relay.
+    pub(crate) fn send_beacon(&mut self, now: Instant, player: PlayerId) {
+        self.signalling.send_beacon(now, player);
+    }
+
+    /// Asks for an [`Event::Echo`].
+    pub(crate) fn send_echo(&mut self) {
+        self.signalling.send_echo();
+    }
+
+    pub(crate) fn handle_socket_closed(&mut self, now: Instant, socket: SocketId) {
+        self.signalling.handle_closed(now, socket);
+    }
+
+    /// Extends all time-outs by a span in which this page was deaf.
+    pub(crate) fn excuse(&mut self, span: Duration) {
+        self.signalling.excuse(span);
+        self.links.iter_mut().for_each(|(_, link)| link.excuse(span));
+    }
+
+    /// The session was woken late, so the page has slept.
+    pub(crate) fn handle_sleep(&mut self, now: Instant) {
+        self.signalling.forgive_silence();
+        self.signalling.doubt_host_address(now);
+    }
+
+    /// Opens closed sockets at once, and tests the others.
+    pub(crate) fn retry(&mut self, now: Instant) {
+        self.signalling.retry(now);
+    }
+
+    /// Does what is due for the sockets, and hands their commands over.
+    pub(crate) fn advance_sockets(&mut self, now: Instant, out: &mut Outbox) {
+        if let Some(at) = self.signalling.advance(now) {
+            out.wake_at(at);
+        }
+        self.signalling.take_commands().into_iter().for_each(|command| out.command(command));
+    }
+}

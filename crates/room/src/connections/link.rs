@@ -1,0 +1,294 @@
+//! A connection to a peer, from the first offer until it is closed.
+
+use alloc::string::String;
+use core::time::Duration;
+
+use proof::key::Statement;
+use protocol::handshake::{PartHash, Side, hash_description, number_of_restart, prove_restart};
+use protocol::id::{Address, PlayerId};
+use protocol::signalling::{Candidate, Envelope, Kind, Payload};
+use protocol::time::Instant;
+
+use super::negotiation::Negotiation;
+use crate::input::SocketId;
+use crate::limits;
+use crate::output::Command;
+
+/// What ties a handshake to one connection.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Binding {
+    pub(crate) side: Side,
+    /// The hash of this side's first session description.
+    pub(crate) own: PartHash,
+    /// The hash of the peer's first session description.
+    pub(crate) peers: PartHash,
+    /// The player that the peer's address names; `None` for a host address.
+    pub(crate) player: Option<PlayerId>,
+}
+
+/// How far a link had come when it ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Failure {
+    /// No connection was made, although the other side may have answered.
+    NotOpened { answered: bool },
+    /// Its channels were open, and the other side fell silent or closed them.
+    BrokenOff,
+    /// Its offer may not have reached the signalling server.
+    OfferLost,
+}
+
+/// A connection to a peer, or an attempt at one.
+#[derive(Clone, Debug)]
+pub(crate) struct Link {
+    address: Address,
+    /// The socket that the signalling messages of this link go through.
+    socket: SocketId,
+    connection: String,
+    /// Whether this side made the offer or the answer.
+    side: Side,
+    started_at: Instant,
+    /// The hashes of the first session descriptions: this side's, and the peer's.
+    descriptions: (Option<PartHash>, Option<PartHash>),
+    /// Whether both channels have opened.
+    is_open: bool,
+    /// A secret of the two ends, once the peer is accepted. It proves the descriptions that restart ICE.
+    restart_key: Option<Statement>,
+    /// The number of the last restart of ICE.
+    restarts: u32,
+    /// The latest exchange of descriptions and candidates. It goes on after the channels are open:
+    /// a browser looks for further paths, and ICE may be restarted.
+    negotiation: Negotiation,
+    /// The start of the silence that caused the last ICE restart.
+    restarted_for: Option<Instant>,
+}
+
+impl Link {
+    /// A link to whoever is registered at `address`. This side makes the offer, or the peer has made it.
+    pub(super) fn new(
+        side: Side,
+        address: Address,
+        socket: SocketId,
+        connection: String,
+        now: Instant,
+    ) -> Self {
+        Self {
+            address,
+            socket,
+            connection,
+            side,
+            started_at: now,
+            descriptions: (None, None),
+            is_open: false,
+            restart_key: None,
+            restarts: 0,
+            negotiation: Negotiation::new(side == Side::Answerer),
+            restarted_for: None,
+        }
+    }
+
+    /// The address to which this side dialled, or from which the peer did.
+    pub(crate) fn address(&self) -> Address {
+        self.address
+    }
+
+    /// Whether a signalling message with this sender and connection name belongs to this link.
+    pub(super) fn is_named(&self, address: Address, connection: &str) -> bool {
+        self.address == address && self.connection == connection
+    }
+
+    /// The socket that the signalling messages of this link go through.
+    pub(super) fn socket(&self) -> SocketId {
+        self.socket
+    }
+
+    /// Whether this side made the offer.
+    pub(crate) fn is_offerer(&self) -> bool {
+        self.side == Side::Offerer
+    }
+
+    /// Orders the links that one player offered by age. A player numbers its connections, so a
+    /// longer name, or a greater name of equal length, is the later one.
+    pub(crate) fn number(&self) -> (usize, &str) {
+        (self.connection.len(), &self.connection)
+    }
+
+    /// A signalling message to the peer of this link.
+    pub(super) fn signal(&self, kind: Kind, payload: Payload) -> Command {
+        let payload = Payload {
+            connection_type: Some("data".into()),
+            connection_id: Some(self.connection.clone()),
+            ..payload
+        };
+        let dst = Some(self.address.to_peer_id());
+        let envelope = Envelope { kind, src: None, dst, payload: Some(payload) };
+        Command::Signal { socket: self.socket, envelope }
+    }
+
+    /// A message with a candidate of this side.
+    pub(super) fn signal_candidate(&self, candidate: Candidate) -> Command {
+        let payload = Payload { candidate: Some(candidate), ..Payload::default() };
+        self.signal(Kind::Candidate, payload)
+    }
+}
+
+/// Progress.
+impl Link {
+    /// The latest exchange of descriptions and candidates.
+    pub(super) fn negotiation_mut(&mut self) -> &mut Negotiation {
+        &mut self.negotiation
+    }
+
+    /// Whether the channels are not open yet.
+    pub(super) fn is_negotiating(&self) -> bool {
+        !self.is_open
+    }
+
+    /// Whether the peer has answered this side's offer, or has made the offer itself.
+    pub(crate) fn is_answered(&self) -> bool {
+        self.is_open || self.negotiation.is_answered()
+    }
+
+    /// Whether this side's latest offer has no answer yet.
+    pub(super) fn awaits_answer(&self) -> bool {
+        !self.negotiation.is_answered()
+    }
+
+    pub(super) fn failure(&self) -> Failure {
+        if self.is_open {
+            Failure::BrokenOff
+        } else {
+            Failure::NotOpened { answered: self.is_answered() }
+        }
+    }
+
+    /// Whether the peer has not been accepted yet.
+    pub(crate) fn is_attempt(&self) -> bool {
+        self.restart_key.is_none()
+    }
+
+    /// Both channels are open. Returns `None` if they were open already.
+    pub(super) fn open(&mut self) -> Option<Binding> {
+        let (own, peers) =
+            (self.descriptions.0.unwrap_or_default(), self.descriptions.1.unwrap_or_default());
+        let binding = Binding { side: self.side, own, peers, player: self.address.player() };
+        (!core::mem::replace(&mut self.is_open, true)).then_some(binding)
+    }
+
+    pub(super) fn establish(&mut self, restart_key: Statement) {
+        self.restart_key = Some(restart_key);
+    }
+
+    /// Whether the link has existed for as long as an attempt at it may take.
+    pub(crate) fn is_older_than_an_attempt(&self, now: Instant) -> bool {
+        now >= self.started_at + limits::LINK_TIMEOUT
+    }
+
+    /// Extends the time-out by a span in which this page was deaf. The start of the peer's silence moves as far.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.started_at = self.started_at + span;
+        self.restarted_for = self.restarted_for.map(|since| since + span);
+    }
+
+    /// The time at which the link times out; `None` once its channels are open.
+    pub(crate) fn deadline(&self) -> Option<Instant> {
+        (!self.is_open).then(|| self.started_at + limits::LINK_TIMEOUT)
+    }
+}
+
+/// Session descriptions. The handshake authenticates the first pair. The descriptions of an ICE restart carry their own
+/// proof, because the signalling server could otherwise replace them and so break the link.
+impl Link {
+    /// This side has described its end. Returns the proof that goes with the description, if it restarts ICE.
+    pub(super) fn describe(&mut self, sdp: &str) -> Option<String> {
+        self.descriptions.0.get_or_insert_with(|| hash_description(sdp));
+        self.restart_key.map(|key| prove_restart(key, self.side, self.restarts, sdp))
+    }
+
+    /// Records a description from the peer. Returns `false` if it is a repeat or lacks a valid restart proof.
+    pub(super) fn accept_description(&mut self, sdp: &str, proof: Option<&str>) -> bool {
+        let Some(key) = self.restart_key else {
+            let is_first = self.descriptions.1.is_none();
+            self.descriptions.1.get_or_insert_with(|| hash_description(sdp));
+            return is_first;
+        };
+        let Some(proof) = proof else { return false };
+        let Some(number) = number_of_restart(proof) else { return false };
+        // The answer is for the last offer, and a new offer has a new number.
+        let is_new = match self.side {
+            Side::Offerer => number == self.restarts,
+            Side::Answerer => number > self.restarts,
+        };
+        let is_accepted = is_new && prove_restart(key, self.side.other(), number, sdp) == proof;
+        if is_accepted {
+            self.restarts = number;
+        }
+        is_accepted
+    }
+}
+
+/// Restarts of ICE. Only the side that made the offer begins one, so that the two never do it at once.
+impl Link {
+    /// Whether ICE was restarted for the silence that began at this time.
+    pub(super) fn was_restarted_for(&self, silent_since: Instant) -> bool {
+        self.restarted_for == Some(silent_since)
+    }
+
+    /// Restarts ICE with an offer to the peer's own `address`, through `socket`. By now the dialled host address may
+    /// belong to another player, and the original socket may be closed.
+    pub(super) fn restart(&mut self, address: Address, socket: SocketId, silent_since: Instant) {
+        self.restarted_for = Some(silent_since);
+        self.restarts += 1;
+        self.address = address;
+        self.socket = socket;
+        self.negotiation = Negotiation::new(false);
+    }
+
+    /// The peer restarts ICE by an offer that arrived on `socket`.
+    pub(super) fn answer_restart(&mut self, socket: SocketId) {
+        self.socket = socket;
+        self.negotiation = Negotiation::new(true);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proof::hash::Purpose;
+    use protocol::id::RoomId;
+
+    use super::*;
+
+    /// The two ends of an established link.
+    fn ends() -> [Link; 2] {
+        let player = PlayerId::from_random(1);
+        let address = Address::Player { game: RoomId::from_random(1), player };
+        let now = Instant::from_micros(0);
+        [Side::Offerer, Side::Answerer].map(|side| {
+            let mut link = Link::new(side, address, SocketId(1), String::new(), now);
+            link.restart_key = Some(Statement::new(Purpose::Handshake, &[]));
+            link
+        })
+    }
+
+    /// The signalling server passes them on, and can keep them.
+    #[test]
+    fn a_description_that_restarts_ice_is_used_once_and_only_if_the_peer_has_made_it() {
+        let [mut offerer, mut answerer] = ends();
+        let socket = SocketId(1);
+        let mut restart = |sdp: &str| {
+            offerer.restart(offerer.address(), socket, Instant::default());
+            let proof = offerer.describe(sdp);
+            assert!(!answerer.accept_description("another", proof.as_deref()));
+            assert!(!answerer.accept_description(sdp, None));
+            assert!(answerer.accept_description(sdp, proof.as_deref()));
+            assert!(!answerer.accept_description(sdp, proof.as_deref()), "the same again");
+            let answer = answerer.describe("answer");
+            assert!(!offerer.accept_description(sdp, proof.as_deref()), "its own offer");
+            assert!(offerer.accept_description("answer", answer.as_deref()));
+            (proof, answer)
+        };
+        let (offer, answer) = restart("first");
+        restart("second");
+        assert!(!answerer.accept_description("first", offer.as_deref()));
+        assert!(!offerer.accept_description("answer", answer.as_deref()));
+    }
+}

@@ -1,0 +1,319 @@
+//! The sockets to the signalling server. [`Signalling`] keeps the one under the player's own address open, and routes
+//! what concerns those of a [`host`]. It hands the messages of peers on to the session, which takes its commands after
+//! each call.
+
+mod host;
+mod socket;
+#[cfg(test)]
+mod tests;
+
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::ops::Range;
+use core::time::Duration;
+
+use protocol::id::{Address, PlayerId, RoomId};
+use protocol::signalling::{Envelope, Kind, Payload};
+use protocol::time::Instant;
+
+use crate::input::SocketId;
+use crate::limits;
+use crate::output::Command;
+use host::HostSockets;
+pub(super) use socket::SIGN_OF_LIFE;
+use socket::{Client, Socket};
+
+/// The meaning of a server's message for the session.
+#[derive(Clone, Debug, PartialEq)]
+#[allow(clippy::large_enum_variant, reason = "it lives for one match")]
+pub(crate) enum Notice {
+    /// The session has nothing to do.
+    Nothing,
+    /// The server has registered a new socket under the player's own address. If it `replaces` a socket that seemed
+    /// open, the messages in flight on the old socket are lost.
+    Registered { replaces: bool },
+    /// The server says that another client has registered this player's own address. It is asked for
+    /// again after [`limits::TAKEN_RETRY`].
+    AddressTaken,
+    /// Another host is registered at the host address with this index, or was lately. The session
+    /// should connect with it.
+    HostAddressTaken(u8),
+    /// A message from a peer, or the server's report that a peer is absent.
+    FromPeer(Envelope<Payload>),
+}
+
+/// The signalling sockets of a session.
+#[derive(Clone, Debug)]
+pub(crate) struct Signalling {
+    room: RoomId,
+    me: PlayerId,
+    client: Client,
+    own: Option<Socket>,
+    /// The last socket under the player's own address that the server has registered.
+    registered: Option<SocketId>,
+    /// When the socket under the player's own address is opened again.
+    reopen_at: Option<Instant>,
+    failures: u32,
+    /// The sockets of the host, while this player hosts.
+    host: Option<HostSockets>,
+}
+
+impl Signalling {
+    /// Opens the player's own address.
+    pub(crate) fn new(room: RoomId, me: PlayerId, token: String, seed: u64, now: Instant) -> Self {
+        let mut signalling = Self {
+            room,
+            me,
+            client: Client::new(token, seed),
+            own: None,
+            registered: None,
+            reopen_at: None,
+            failures: 0,
+            host: None,
+        };
+        signalling.open_own(now);
+        signalling
+    }
+
+    /// The socket under the player's own address. It may not be open yet; messages on it then wait in
+    /// the shell.
+    pub(crate) fn own(&self) -> Option<SocketId> {
+        self.own.as_ref().map(|socket| socket.id)
+    }
+
+    /// Whether the server has registered the player's own address.
+    pub(crate) fn is_open(&self) -> bool {
+        self.own.as_ref().is_some_and(|socket| self.registered == Some(socket.id))
+    }
+
+    /// Whether this player holds the first host address, or held it when it last reached the server and has not
+    /// slept since.
+    pub(crate) fn has_first_host_address(&self) -> bool {
+        self.host.as_ref().is_some_and(HostSockets::has_first)
+    }
+
+    /// As the host: the indices of the host addresses after its own. It meets the holders of earlier ones when it tries
+    /// to register there.
+    pub(crate) fn rival_addresses(&self) -> Range<u8> {
+        self.host.as_ref().map_or(0..0, HostSockets::later_addresses)
+    }
+
+    /// Whether the server was reached at any time.
+    pub(crate) fn was_reached(&self) -> bool {
+        self.registered.is_some()
+    }
+
+    /// How many sockets in a row could not be opened, or did not stay open.
+    pub(crate) fn failures(&self) -> u32 {
+        self.failures
+    }
+
+    /// Whether this is one of the present sockets.
+    pub(crate) fn knows(&self, id: SocketId) -> bool {
+        self.sockets().any(|socket| socket.id == id)
+    }
+
+    /// The commands since the last call.
+    pub(crate) fn take_commands(&mut self) -> Vec<Command> {
+        self.client.take_commands()
+    }
+
+    /// Begins to register the first host address, or the next one that is free.
+    pub(crate) fn start_hosting(&mut self, now: Instant) {
+        self.host.get_or_insert_with(|| HostSockets::new(self.room, now, &mut self.client));
+    }
+
+    /// Gives up the host address.
+    pub(crate) fn stop_hosting(&mut self) {
+        if let Some(host) = self.host.take() {
+            host.sockets().flatten().for_each(|socket| self.client.close(socket.id));
+        }
+    }
+
+    /// Sends a player a beacon on each socket of this host but the one that carries the relay's frames.
+    pub(crate) fn send_beacon(&mut self, now: Instant, player: PlayerId) {
+        if let Some(host) = &mut self.host {
+            host.open_beacons(now, self.me, &mut self.client);
+            host.send_beacon(player, &mut self.client);
+        }
+    }
+
+    /// Sends a message to this player itself through the server. When it arrives, all earlier messages that the server
+    /// had for this player have arrived too.
+    pub(crate) fn send_echo(&mut self) {
+        if let Some(own) = &self.own {
+            self.client.send_sign_of_life(own.id, own.address);
+        }
+    }
+
+    /// Closes all sockets.
+    pub(crate) fn close(&mut self) {
+        self.stop_hosting();
+        if let Some(socket) = self.own.take() {
+            self.client.close(socket.id);
+        }
+        self.reopen_at = None;
+    }
+
+    /// Opens closed sockets at once, and tests the others.
+    pub(crate) fn retry(&mut self, now: Instant) {
+        if self.own.is_none() {
+            self.open_own(now);
+        }
+        if let Some(host) = &mut self.host {
+            host.hurry(now);
+        }
+        for socket in self.sockets_mut() {
+            socket.end_silence();
+            socket.heartbeat_at = now;
+        }
+    }
+
+    /// Extends the wait for each heartbeat by a span in which this page was deaf.
+    pub(crate) fn excuse(&mut self, span: Duration) {
+        self.sockets_mut().for_each(|socket| socket.excuse(span));
+    }
+
+    /// After a late wake-up, treats every socket as alive: silence during sleep proves nothing.
+    pub(crate) fn forgive_silence(&mut self) {
+        self.sockets_mut().for_each(Socket::end_silence);
+    }
+
+    /// The page has slept, so the server may have given its host address to another.
+    pub(crate) fn doubt_host_address(&mut self, now: Instant) {
+        if let Some(host) = &mut self.host {
+            host.doubt(now);
+        }
+    }
+
+    /// A message of the server arrived on a socket.
+    pub(crate) fn handle_message(
+        &mut self,
+        now: Instant,
+        id: SocketId,
+        envelope: Envelope<Payload>,
+    ) -> Notice {
+        for socket in self.sockets_mut().filter(|socket| socket.id == id) {
+            socket.end_silence();
+        }
+        match envelope.kind {
+            Kind::Open => {
+                let replaces = self.is_open();
+                self.handle_open(now, id);
+                if self.own() == Some(id) {
+                    Notice::Registered { replaces }
+                } else {
+                    Notice::Nothing
+                }
+            }
+            Kind::IdTaken if !self.is_for_beacons(id) => self.handle_taken(now, id),
+            Kind::IdTaken | Kind::Error => {
+                self.client.close(id);
+                self.handle_closed(now, id);
+                Notice::Nothing
+            }
+            Kind::Heartbeat | Kind::Unknown => Notice::Nothing,
+            Kind::Offer | Kind::Answer | Kind::Candidate | Kind::Leave | Kind::Expire => {
+                // A server delivers messages only to the address that a socket has registered.
+                self.handle_open(now, id);
+                Notice::FromPeer(envelope)
+            }
+        }
+    }
+
+    /// A socket was closed or could not be opened.
+    pub(crate) fn handle_closed(&mut self, now: Instant, id: SocketId) {
+        if self.own.take_if(|socket| socket.id == id).is_some() {
+            self.failures = self.failures.saturating_add(1);
+            self.reopen_at = Some(now + self.client.next_backoff(self.failures));
+        } else if let Some(host) = &mut self.host {
+            host.handle_closed(now, id, &mut self.client);
+        }
+    }
+
+    /// Does the work that is due, and returns the next deadline.
+    pub(crate) fn advance(&mut self, now: Instant) -> Option<Instant> {
+        if self.own.is_none() && self.reopen_at.is_some_and(|at| at <= now) {
+            self.open_own(now);
+        }
+        if let Some(host) = &mut self.host {
+            host.advance(now, &mut self.client);
+        }
+        self.beat(now);
+        let heartbeats = self.sockets().map(|socket| socket.heartbeat_at).min();
+        let reopening = if self.own.is_none() { self.reopen_at } else { None };
+        let retry = self.host.as_ref().and_then(HostSockets::retry_at);
+        [heartbeats, reopening, retry].into_iter().flatten().min()
+    }
+
+    /// Sends the heartbeats that are due, and closes the sockets that are lost.
+    fn beat(&mut self, now: Instant) {
+        let (mut beats, mut silent) = (Vec::new(), Vec::new());
+        for socket in self.sockets_mut().filter(|socket| socket.heartbeat_at <= now) {
+            if socket.beat(now) {
+                beats.push((socket.id, socket.address));
+            } else {
+                silent.push(socket.id);
+            }
+        }
+        for (socket, address) in beats {
+            self.record_stable(socket);
+            self.client.send_heartbeat(socket, address);
+        }
+        for socket in silent {
+            self.client.close(socket);
+            self.handle_closed(now, socket);
+        }
+    }
+
+    /// Resets the backoff, because a socket has stayed open until a heartbeat. An `OPEN` alone is not enough: a server
+    /// may accept each socket, and close it at its first message.
+    fn record_stable(&mut self, id: SocketId) {
+        if self.registered == Some(id) {
+            self.failures = 0;
+        } else if let Some(host) = &mut self.host {
+            host.record_stable(id);
+        }
+    }
+
+    /// The server has registered the address of a socket.
+    fn handle_open(&mut self, now: Instant, id: SocketId) {
+        let is_new = self.own() == Some(id) && self.registered.replace(id) != Some(id);
+        match &mut self.host {
+            Some(host) if is_new => host.hurry(now),
+            Some(host) => host.handle_open(id, &mut self.client),
+            None => {}
+        }
+    }
+
+    /// Another client holds the address of a socket.
+    fn handle_taken(&mut self, now: Instant, id: SocketId) -> Notice {
+        self.client.close(id);
+        if self.own.take_if(|socket| socket.id == id).is_some() {
+            self.reopen_at = Some(now + limits::TAKEN_RETRY);
+            return Notice::AddressTaken;
+        }
+        let index =
+            self.host.as_mut().and_then(|host| host.handle_taken(now, id, &mut self.client));
+        index.map_or(Notice::Nothing, Notice::HostAddressTaken)
+    }
+
+    fn is_for_beacons(&self, id: SocketId) -> bool {
+        self.host.as_ref().is_some_and(|host| host.is_for_beacons(id))
+    }
+
+    fn sockets(&self) -> impl Iterator<Item = &Socket> {
+        [&self.own].into_iter().chain(self.host.iter().flat_map(HostSockets::sockets)).flatten()
+    }
+
+    fn sockets_mut(&mut self) -> impl Iterator<Item = &mut Socket> {
+        let host = self.host.iter_mut().flat_map(HostSockets::sockets_mut);
+        [&mut self.own].into_iter().chain(host).flatten()
+    }
+
+    fn open_own(&mut self, now: Instant) {
+        let address = Address::Player { game: self.room, player: self.me };
+        self.own = Some(self.client.open(address, now));
+        self.reopen_at = None;
+    }
+}

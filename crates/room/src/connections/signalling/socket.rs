@@ -1,0 +1,118 @@
+//! One socket to the signalling server, and the commands that open it, test it and close it.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use protocol::id::Address;
+use protocol::limits::SIGNAL_HEARTBEAT;
+use protocol::signalling::{Candidate, Envelope, Kind, Payload};
+use protocol::time::Instant;
+
+use crate::input::SocketId;
+use crate::limits;
+use crate::output::Command;
+
+/// The connection name in a [`sign_of_life`]. No link has this name, so a page that expects none ignores it.
+pub(crate) const SIGN_OF_LIFE: &str = "dc_self";
+
+/// A socket that is open, or is being opened.
+#[derive(Clone, Debug)]
+pub(super) struct Socket {
+    pub(super) id: SocketId,
+    pub(super) address: Address,
+    pub(super) heartbeat_at: Instant,
+    /// When the first heartbeat was sent since the server was last heard.
+    silent_since: Option<Instant>,
+}
+
+impl Socket {
+    pub(super) const fn end_silence(&mut self) {
+        self.silent_since = None;
+    }
+
+    /// Leaves a span in which this page was deaf out of the server's silence.
+    pub(super) fn excuse(&mut self, span: Duration) {
+        self.silent_since = self.silent_since.map(|since| since + span);
+    }
+
+    /// A heartbeat is due. Returns whether the socket is alive. It is lost if nothing has come back since the previous
+    /// heartbeat, though the browser may take minutes to say so.
+    pub(super) fn beat(&mut self, now: Instant) -> bool {
+        self.heartbeat_at = now + SIGNAL_HEARTBEAT;
+        now < *self.silent_since.get_or_insert(now) + SIGNAL_HEARTBEAT
+    }
+}
+
+/// What all sockets of a session share: their token, their ids, and the commands for the shell.
+#[derive(Clone, Debug)]
+pub(super) struct Client {
+    token: String,
+    last_socket: u32,
+    seed: u64,
+    commands: Vec<Command>,
+}
+
+impl Client {
+    pub(super) const fn new(token: String, seed: u64) -> Self {
+        Self { token, last_socket: 0, seed, commands: Vec::new() }
+    }
+
+    pub(super) fn open(&mut self, address: Address, now: Instant) -> Socket {
+        self.last_socket += 1;
+        let id = SocketId(self.last_socket);
+        self.commands.push(Command::OpenSocket { socket: id, address, token: self.token.clone() });
+        // `PeerServer` sends no `OPEN` if it believes that the client's earlier socket is still open.
+        self.send_sign_of_life(id, address);
+        Socket { id, address, heartbeat_at: now + SIGNAL_HEARTBEAT, silent_since: None }
+    }
+
+    pub(super) fn close(&mut self, socket: SocketId) {
+        self.commands.push(Command::CloseSocket { socket });
+    }
+
+    pub(super) fn send_sign_of_life(&mut self, socket: SocketId, to: Address) {
+        self.commands.push(Command::Signal { socket, envelope: sign_of_life(to) });
+    }
+
+    /// The server does not answer a heartbeat, so a message to the socket's own address goes with it.
+    pub(super) fn send_heartbeat(&mut self, socket: SocketId, own: Address) {
+        self.commands.push(Command::Signal { socket, envelope: Envelope::bare(Kind::Heartbeat) });
+        self.send_sign_of_life(socket, own);
+    }
+
+    pub(super) fn take_commands(&mut self) -> Vec<Command> {
+        core::mem::take(&mut self.commands)
+    }
+
+    /// The pause before the next attempt, after this number of failures in a row. It has jitter (a xorshift
+    /// step), so that the players of a room do not all connect to a restarted server in the same moment.
+    pub(super) fn next_backoff(&mut self, failures: u32) -> Duration {
+        self.seed ^= self.seed << 13;
+        self.seed ^= self.seed >> 7;
+        self.seed ^= self.seed << 17;
+        let (first, longest) = limits::BACKOFF;
+        let doubled = first.saturating_mul(1 << failures.saturating_sub(1).min(8)).min(longest);
+        let jitter = u32::try_from(self.seed % 256).unwrap_or(0);
+        doubled / 2 + doubled * jitter / 512
+    }
+}
+
+/// A message that only shows that its sender is connected to the server. Sent to oneself, it comes back once the
+/// address is registered. It has every field of a `PeerJS` candidate, or some servers would close the socket.
+fn sign_of_life(address: Address) -> Envelope<Payload> {
+    let candidate = Candidate {
+        candidate: "candidate:0 1 udp 1 0.0.0.0 9 typ host".into(),
+        sdp_mid: Some("0".into()),
+        sdp_m_line_index: Some(0),
+        username_fragment: None,
+    };
+    let payload = Payload {
+        connection_type: Some("data".into()),
+        connection_id: Some(SIGN_OF_LIFE.into()),
+        candidate: Some(candidate),
+        ..Payload::default()
+    };
+    let dst = Some(address.to_peer_id());
+    Envelope { kind: Kind::Candidate, src: None, dst, payload: Some(payload) }
+}

@@ -1,0 +1,21 @@
+//! The room, the replica and the keys of a session, none of which ever change.
+
+use proof::key::{PublicKey, Secret};
+use protocol::application::ApplicationId;
+use protocol::id::{Replica, RoomId};
+
+/// The room, and this page's player in it.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Identity {
+    /// The room.
+    pub room: RoomId,
+    /// The application that runs in the room.
+    pub application: ApplicationId,
+    /// This page: its player, and how often that player has loaded a page before.
+    pub me: Replica,
+    /// The player's public key.
+    pub key: PublicKey,
+    /// Random bytes of this page that nobody else knows.
+    pub secret: Secret,
+}

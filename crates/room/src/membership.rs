@@ -1,0 +1,206 @@
+//! The owner of who is in the room: this player's profile and invite codes, whom a host lets in or removes, and who is
+//! connected. It changes the replicated state only by returning deltas.
+
+mod arrivals;
+mod awaited;
+mod presence;
+mod profile;
+mod removals;
+#[cfg(test)]
+mod tests;
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use crdt::GSet;
+use proof::key::SignedBy;
+use protocol::delta::{Delta, Profile, StampedProfile};
+use protocol::id::{PlayerId, Replica};
+use protocol::invitation::{InviteCode, InviteCodes};
+use protocol::membership::Member;
+use protocol::stage::{Claim, Term};
+use protocol::time::Instant;
+
+use crate::conditions::Conditions;
+use crate::config::Opening;
+use crate::identity::Identity;
+use crate::outbox::Outbox;
+use crate::peers::Peers;
+use crate::role::Role;
+use crate::state::RoomState;
+pub(crate) use arrivals::Reception;
+use awaited::Awaited;
+pub use presence::Presence;
+pub(crate) use presence::Turnover;
+pub(crate) use removals::OwnRemoval;
+
+/// What the membership reads of the rest of the session.
+pub(crate) struct Facts<'a> {
+    pub(crate) now: Instant,
+    pub(crate) role: Role,
+    pub(crate) conditions: &'a Conditions,
+    pub(crate) state: &'a RoomState,
+    pub(crate) peers: &'a Peers,
+}
+
+/// The players of the room, as this one knows them.
+#[derive(Clone, Debug)]
+pub struct Membership {
+    me: PlayerId,
+    /// This player's profile. The state may lose it if a host fills the state with others.
+    profile: StampedProfile,
+    /// This player's request to join, once the shell has signed it.
+    request: Option<SignedBy>,
+    /// The code that new players must know, and former ones: that of the invitation with which this page was
+    /// opened, or those that the application has replicated since.
+    codes: InviteCodes,
+    /// Whether this player was in the room with another version of the page, whose state this one can't read.
+    has_old_state: bool,
+    presence: Presence,
+    awaited: Awaited,
+    /// As the host: the removals that wait for their signatures, each with the term in which it was ordered.
+    removals: Vec<(PlayerId, Term)>,
+    /// The hosts that this session or the saved one has followed. Any of them may have removed this player.
+    followed: GSet<PlayerId>,
+}
+
+impl Membership {
+    pub(crate) fn new(
+        me: PlayerId,
+        profile: Profile,
+        code: InviteCode,
+        has_old_state: bool,
+    ) -> Self {
+        Self {
+            me,
+            profile: StampedProfile { stamp: 0, profile, signed_by: None },
+            request: None,
+            codes: InviteCodes::new(code),
+            has_old_state,
+            presence: Presence::default(),
+            awaited: Awaited::default(),
+            removals: Vec::new(),
+            followed: GSet::new(),
+        }
+    }
+
+    /// Goes on with the state of an earlier page, the players who were connected then, and the hosts it had followed.
+    pub(crate) fn restore(
+        &mut self,
+        state: &RoomState,
+        stored_codes: Option<InviteCodes>,
+        connected: Vec<PlayerId>,
+        followed: Vec<PlayerId>,
+    ) {
+        self.presence = Presence::new(connected);
+        let last = state.host_term().map(|term| term.host.player);
+        last.into_iter().chain(followed).for_each(|host| self.record_host(host));
+        // The invitation with which the page was opened may be older than the state, or newer.
+        let invited_with = self.codes.present();
+        self.codes = stored_codes.unwrap_or(self.codes);
+        self.codes.learn(invited_with);
+    }
+
+    /// Whether a new session hosts without looking for a host: its player makes the room, or returns to a
+    /// room in which it was alone.
+    pub(crate) fn is_alone_at_start(&self, opening: Opening, facts: &Facts) -> bool {
+        let state = facts.state;
+        // A player is not returning if it never got into the room, or was reloaded before it learned the members.
+        let knows_host = state.host_term().is_some_and(|term| state.remembers(term.host.player));
+        let is_returning = state.is_member(self.me) && knows_host;
+        // The others may have gone on with the new version of the page.
+        let is_founder = opening == Opening::Create && !self.has_old_state;
+        // The player who replaced the invitation may be there.
+        let has_new_invitation =
+            facts.conditions.invite_codes.is_some_and(|codes| codes != self.codes);
+        (is_founder || is_returning) && self.presence.is_alone(self.me) && !has_new_invitation
+    }
+
+    pub(crate) const fn has_old_state(&self) -> bool {
+        self.has_old_state
+    }
+
+    /// The players who have been this player's host.
+    pub(crate) fn followed(&self) -> Vec<PlayerId> {
+        self.followed.iter().copied().collect()
+    }
+
+    /// The players who are connected.
+    #[must_use]
+    pub const fn presence(&self) -> &Presence {
+        &self.presence
+    }
+}
+
+/// Invite codes.
+impl Membership {
+    /// The code that newcomers must know, and former ones.
+    #[must_use]
+    pub const fn codes(&self) -> &InviteCodes {
+        &self.codes
+    }
+
+    /// Adopts the invite codes that the application has stored, if a merge has changed them.
+    pub(crate) fn follow_codes(&mut self, before: Option<InviteCodes>, after: Option<InviteCodes>) {
+        if let Some(codes) = after.filter(|_| after != before) {
+            self.codes = codes;
+        }
+    }
+
+    /// As the host: new players must know another code from now on.
+    pub(crate) fn replace_invitation(&mut self, identity: &Identity, role: Role, out: &mut Outbox) {
+        if !role.is_host() {
+            return;
+        }
+        protocol::join_code::replace_link(&mut self.codes, identity.room, &identity.secret);
+        // A host that came back with the former code would refuse everybody.
+        out.saving.save_at_once();
+    }
+}
+
+/// The host's part.
+impl Membership {
+    /// This player claims a term. Returns its first delta: the term, and its own membership if it has none yet.
+    pub(crate) fn begin_hosting(&mut self, term: Term, facts: &Facts) -> Delta {
+        let Facts { now, state, .. } = *facts;
+        let former = state.host_term().map(|term| term.host.player);
+        let connected = self.presence.players().iter().copied().filter(|&it| Some(it) != former);
+        self.awaited = Awaited::new(connected.collect(), now);
+        self.removals.clear();
+        // A host that returns by an old invitation does not make it valid again.
+        self.codes = facts.conditions.invite_codes.unwrap_or(self.codes);
+        let mut delta = Delta { claim: Some(Claim { term, signed_by: None }), ..Delta::default() };
+        if !state.is_member(self.me) {
+            delta.members.push(Member {
+                player: self.me,
+                seat: state.next_seat(),
+                request: self.request,
+            });
+        }
+        delta
+    }
+
+    /// Records a lost link. `peer` is the replica at its other end, if any, and whether that replica said goodbye.
+    pub(crate) fn record_lost_link(&mut self, peer: Option<(Replica, bool)>, role: Role) {
+        if let (Some((guest, false)), Role::Host) = (peer, role) {
+            self.record_loss(guest.player);
+        }
+    }
+
+    /// A player was lost without a goodbye.
+    pub(crate) fn record_loss(&mut self, player: PlayerId) {
+        self.awaited.record_loss(player);
+    }
+
+    /// Extends the wait for lost players by a span in which this page was deaf.
+    pub(crate) fn excuse(&mut self, span: Duration) {
+        self.awaited.excuse(span);
+    }
+
+    /// The players for whom this host waits because they may be about to find it, and until when. Its application
+    /// should take no decision by itself meanwhile if one of them is missing.
+    #[must_use]
+    pub fn awaited(&self, now: Instant) -> Option<(&[PlayerId], Instant)> {
+        self.awaited.awaited(now)
+    }
+}

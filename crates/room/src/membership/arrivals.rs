@@ -1,0 +1,89 @@
+//! A peer has proved who it is. This file decides whether its link stays, and whether a host lets it in.
+
+use alloc::vec::Vec;
+
+use protocol::delta::Delta;
+use protocol::invitation::InviteCode;
+use protocol::limits::PLAYERS;
+use protocol::membership::Member;
+use protocol::peer::{Hello, Message};
+
+use super::{Facts, Membership};
+use crate::input::LinkId;
+use crate::outbox::Outbox;
+use crate::output::RefusalReason;
+use crate::peers::{self, Peer};
+use crate::role::Role;
+
+/// What the room knew of a peer when its handshake ended.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Arrival {
+    pub(crate) was_member: bool,
+    /// The room's present invite code, if the peer has proved that it knows it.
+    pub(crate) code: Option<InviteCode>,
+    pub(crate) reception: Reception,
+}
+
+/// What becomes of a peer that has arrived.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Reception {
+    /// The election and then a host judge it further. It `is_known` if it is a member or invited.
+    Accepted { is_known: bool },
+    /// It is told why this host can't take it.
+    Refused(RefusalReason),
+    /// This player looks for its host, and the peer only knows the room's id, or an older invitation.
+    Stranger,
+}
+
+impl Membership {
+    /// Judges the sender of a hello. A removed player is refused. If that player hosts, it is first sent the signed
+    /// removal, because it may not believe a bare refusal.
+    pub(crate) fn receive(
+        &self,
+        id: LinkId,
+        hello: &Hello,
+        is_invited: bool,
+        facts: &Facts,
+        out: &mut Outbox,
+    ) -> Result<Arrival, RefusalReason> {
+        let player = hello.replica().player;
+        if facts.state.is_removed(player) {
+            if peers::hosts(hello) {
+                let removals = facts.state.removal(player).copied().into_iter().collect();
+                out.send(id, Message::Delta(Delta { removals, ..Delta::default() }));
+            }
+            return Err(RefusalReason::Removed);
+        }
+        let was_member = facts.state.is_member(player);
+        let is_known = was_member || is_invited;
+        let is_outdated =
+            facts.conditions.required_feature.is_some_and(|it| !hello.features().contains(it));
+        let reception = match facts.role {
+            Role::Host if is_outdated => Reception::Refused(RefusalReason::Outdated),
+            Role::Neither if !is_known => Reception::Stranger,
+            Role::Host | Role::Guest(_) | Role::Neither => Reception::Accepted { is_known },
+        };
+        let code = is_invited.then_some(self.codes.present());
+        Ok(Arrival { was_member, code, reception })
+    }
+
+    /// Decides whether a peer may come in. Returns the delta that makes it a member, unless it is one.
+    pub(crate) fn enrol(&self, peer: &Peer, facts: &Facts) -> Result<Option<Delta>, RefusalReason> {
+        let (player, state) = (peer.player(), facts.state);
+        if state.is_member(player) {
+            Ok(None)
+        } else if state.is_removed(player) {
+            Err(RefusalReason::Removed)
+        } else if !peer.is_invited(self.codes.present()) {
+            Err(RefusalReason::Uninvited)
+        } else if facts.conditions.is_closed {
+            Err(RefusalReason::Closed)
+        } else if self.presence.players().len() >= PLAYERS || state.is_full() {
+            Err(RefusalReason::Full)
+        } else {
+            let members =
+                Vec::from([Member { player, seat: state.next_seat(), request: peer.request() }]);
+            Ok(Some(Delta { members, ..Delta::default() }))
+        }
+    }
+}

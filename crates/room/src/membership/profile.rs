@@ -1,0 +1,109 @@
+//! This player's hello, request to join and profile. The shell signs them asynchronously.
+
+use alloc::vec::Vec;
+
+use proof::hash::{Purpose, hash, truncated};
+use proof::key::{SignedBy, Statement};
+use protocol::delta::{Delta, Profile, StampedProfile};
+use protocol::limits::PROTOCOL_VERSION;
+use protocol::membership::Member;
+use protocol::peer::Hello;
+use protocol::stage::Claim;
+
+use super::{Facts, Membership};
+use crate::identity::Identity;
+use crate::input::LinkId;
+use crate::outbox::Outbox;
+use crate::output::Command;
+use crate::state::RoomState;
+
+impl Membership {
+    /// Asks the shell to sign this player's request to join.
+    pub(crate) fn sign_request(&self, out: &mut Outbox) {
+        out.command(Command::Sign { statement: Member::statement(self.me) });
+    }
+
+    /// The hello with which this player introduces itself on a link.
+    pub(crate) fn hello(
+        &self,
+        id: LinkId,
+        identity: &Identity,
+        claim: Option<Claim>,
+        has_guests: bool,
+    ) -> Hello {
+        // No other link of this session has this id, and no other session has this secret.
+        let random = hash(Purpose::Nonce, &[&identity.secret.0, &id.0.to_be_bytes()]);
+        Hello {
+            version: PROTOCOL_VERSION,
+            game: identity.room,
+            key: identity.key,
+            nonce: identity.application.nonce(truncated(random)),
+            incarnation: identity.me.incarnation,
+            request: self.request,
+            profile: self.profile.clone(),
+            claim,
+            has_guests,
+        }
+    }
+
+    /// This player's profile.
+    #[must_use]
+    pub const fn profile(&self) -> &Profile {
+        &self.profile.profile
+    }
+
+    /// The present profile if `delta` has a profile of this player, which may come from an earlier page and replace it.
+    pub(crate) fn profile_to_restore(&self, delta: &Delta) -> Option<Profile> {
+        delta.profiles.iter().any(|&(of, _)| of == self.me).then(|| self.profile.profile.clone())
+    }
+
+    /// If the profile has changed, asks the shell to sign it and returns it as a delta.
+    pub(crate) fn set_profile(
+        &mut self,
+        profile: Profile,
+        state: &RoomState,
+        out: &mut Outbox,
+    ) -> Option<Delta> {
+        let stamp = match state.stamped_profile(self.me) {
+            Some(held) if held.profile == profile => {
+                self.profile = held;
+                return None;
+            }
+            Some(held) => held.stamp.saturating_add(1),
+            // The state has lost the profile, but the other players still have it.
+            None if self.profile.profile == profile && self.profile.signed_by.is_some() => {
+                return None;
+            }
+            None => self.profile.stamp.saturating_add(u32::from(self.profile.profile != profile)),
+        };
+        self.profile = StampedProfile { stamp, profile, signed_by: None };
+        out.command(Command::Sign { statement: self.profile.statement(self.me) });
+        Some(self.profile_delta())
+    }
+
+    pub(crate) fn profile_delta(&self) -> Delta {
+        Delta { profiles: Vec::from([(self.me, self.profile.clone())]), ..Delta::default() }
+    }
+
+    /// Applies a signature to this player's request, its profile or a removal. Returns the delta to merge, if any.
+    pub(crate) fn sign(
+        &mut self,
+        statement: Statement,
+        signed_by: SignedBy,
+        facts: &Facts,
+    ) -> Option<Delta> {
+        if Member::statement(self.me) == statement {
+            self.request = Some(signed_by);
+            // The player who made the room entered itself as a member before its request was signed.
+            let own = facts.state.member(self.me).filter(|own| own.request.is_none())?;
+            let members = Vec::from([Member { request: self.request, ..own }]);
+            Some(Delta { members, ..Delta::default() })
+        } else if self.profile.statement(self.me) == statement {
+            self.profile.signed_by = Some(signed_by);
+            Some(self.profile_delta())
+        } else {
+            let removal = self.sign_removal(statement, signed_by)?;
+            facts.role.is_host().then_some(removal)
+        }
+    }
+}

@@ -1,0 +1,107 @@
+//! The membership by itself.
+
+use protocol::limits::PLAYERS;
+
+use super::*;
+use crate::testing::{MICRO, Owners, hello, player, removal, replica};
+use crate::{Event, Output, RefusalReason, limits};
+
+#[test]
+fn a_newcomer_needs_the_invite_code_and_an_open_room_and_a_member_neither() {
+    let mut owners = Owners::new(0, 3);
+    owners.state.merge(&removal(2));
+    let links = [(1, false), (2, true), (3, false), (4, true)]
+        .map(|(it, is_invited)| owners.connect(it, &hello(it, None), is_invited));
+    let (membership, facts) = owners.membership();
+    let seats = |is_closed| {
+        let facts =
+            Facts { conditions: &Conditions { is_closed, ..Conditions::default() }, ..facts };
+        links.map(|link| {
+            let entry = membership.enrol(facts.peers.get(link).unwrap(), &facts);
+            entry.map(|entry| entry.map(|delta| delta.members[0].seat))
+        })
+    };
+    assert_eq!(
+        seats(false),
+        [Ok(None), Err(RefusalReason::Removed), Err(RefusalReason::Uninvited), Ok(Some(3))]
+    );
+    assert_eq!([seats(true)[0], seats(true)[3]], [Ok(None), Err(RefusalReason::Closed)]);
+}
+
+#[test]
+fn a_departure_is_announced_only_if_the_player_is_not_back_soon() {
+    for comes_back in [false, true] {
+        let (mut owners, mut out) = (Owners::new(0, 2), Outbox::default());
+        owners.peers.remove(owners.link(1));
+        let (membership, facts) = owners.membership();
+        assert!(
+            membership.count_presence(&facts, &mut out).is_some()
+                && membership.count_presence(&facts, &mut out).is_none()
+        );
+        if comes_back {
+            owners.connect(1, &hello(1, None), true);
+        }
+        let (membership, facts) = owners.membership();
+        assert_eq!(membership.count_presence(&facts, &mut out).is_some(), comes_back);
+        membership.advance(facts.now + limits::RELOAD_TIME - MICRO, facts.state, &mut out);
+        assert_eq!(out.take_all(), []);
+        membership.advance(facts.now + limits::RELOAD_TIME, facts.state, &mut out);
+        assert_eq!(matches!(out.take_all()[..], [Output::Event(Event::Left { .. })]), !comes_back);
+    }
+}
+
+#[test]
+fn a_removal_is_written_once_it_is_signed_and_only_by_a_host() {
+    let signed = removal(1);
+    let statement = protocol::membership::Removal::statement(player(1), signed.removals[0].term);
+    for role in [Role::Host, Role::Neither] {
+        let mut owners = Owners { role, ..Owners::new(0, 2) };
+        let (membership, facts) = owners.membership();
+        assert_eq!(membership.sign(statement, signed.removals[0].signed_by, &facts), None);
+        membership.order_removal(player(1), &facts, &mut Outbox::default());
+        let written = membership.sign(statement, signed.removals[0].signed_by, &facts);
+        assert_eq!(written.as_ref(), role.is_host().then_some(&signed));
+    }
+}
+
+#[test]
+fn a_host_waits_for_each_lost_player_once_and_for_no_more_than_a_game_has() {
+    let (now, mut awaited) = (Instant::default(), Awaited::default());
+    (0..400).for_each(|index| awaited.record_loss(player(index / 2)));
+    awaited.wait_for_lost(now);
+    let (players, until) = awaited.awaited(now).unwrap();
+    assert!(players.iter().copied().eq((0..).map(player).take(PLAYERS)));
+    assert_eq!((until, awaited.awaited(until)), (now + limits::NEW_HOST_PATIENCE, None));
+}
+
+#[test]
+fn every_goodbye_is_remembered() {
+    let mut owners = Owners::new(0, 3);
+    let (membership, facts) = owners.membership();
+    for index in [1, 2] {
+        membership.record_goodbye(player(index), facts.state);
+    }
+    assert!(membership.presence.has_left(player(1)) && membership.presence.has_left(player(2)));
+}
+
+#[test]
+fn a_host_waits_for_the_guests_that_it_lost_without_a_goodbye() {
+    let Owners { mut membership, now, .. } = Owners::new(0, 3);
+    for (index, said_goodbye) in [(1, false), (2, true)] {
+        membership.record_lost_link(Some((replica(index), said_goodbye)), Role::Host);
+    }
+    membership.awaited.wait_for_lost(now);
+    assert_eq!(membership.awaited(now).unwrap().0, [player(1)]);
+}
+
+#[test]
+fn a_player_without_a_host_shows_no_round_trips() {
+    let mut owners = Owners::new(0, 2);
+    let (link, time) = (owners.link(1), limits::FIRST_TIME);
+    owners.peers.answer_ping(link, 0, Some(40), time, &mut Outbox::default());
+    for role in [Role::Host, Role::Neither] {
+        let (membership, facts) = owners.membership();
+        let round_trip = membership.round_trip(player(1), role, facts.peers);
+        assert_eq!(round_trip.is_some(), role.is_host());
+    }
+}

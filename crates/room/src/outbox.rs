@@ -1,0 +1,281 @@
+//! The outputs of the session, in order: commands that the shell must carry out, and events that it
+//! may show. It also keeps when the session wants to be woken and saved. The owners and the application
+//! write to it.
+//!
+//! A message with this player's claim or request to join waits here until the shell has signed it. Later control
+//! messages on the same link wait behind it. The peer sees only a network delay, so the rest of the session can act as
+//! if signing took no time.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+
+use proof::key::{SignedBy, Statement};
+use protocol::application::{DATA, DATA_BYTES};
+use protocol::delta::Delta;
+use protocol::membership::Member;
+use protocol::peer::{self, Bytes, Channel, Hello, Message};
+use protocol::time::Instant;
+
+use crate::input::LinkId;
+use crate::limits;
+use crate::output::{Command, Event, Output};
+use crate::persistence::SaveTimer;
+
+/// The outputs that wait for [`Session::poll_output`](crate::Session::poll_output).
+#[derive(Clone, Debug, Default)]
+pub struct Outbox {
+    outputs: VecDeque<Output>,
+    /// How many of the outputs are events.
+    events: usize,
+    /// The control messages that wait for a signature, in order.
+    waiting: Vec<(LinkId, Waiting)>,
+    /// The encoding buffer, which is reused for each message.
+    encoded: Vec<u8>,
+    /// The earliest of the times at which something is due.
+    wake: Option<Instant>,
+    pub(crate) saving: SaveTimer,
+}
+
+/// A control message that has not left yet.
+#[derive(Clone, Debug)]
+#[allow(clippy::large_enum_variant, reason = "a few wait for a few milliseconds")]
+enum Waiting {
+    Unsigned(Message),
+    /// It is complete, and only keeps its place in the order.
+    Behind(Bytes),
+}
+
+impl Outbox {
+    /// Asks to be woken at this time, or earlier.
+    #[inline]
+    pub fn wake_at(&mut self, at: Instant) {
+        self.wake = Some(self.wake.map_or(at, |earlier| earlier.min(at)));
+    }
+
+    /// The earliest time that was asked for.
+    #[must_use]
+    #[inline]
+    pub const fn next_wake(&self) -> Option<Instant> {
+        self.wake
+    }
+
+    pub(crate) const fn clear_wake(&mut self) {
+        self.wake = None;
+    }
+
+    /// Takes the oldest output.
+    #[inline]
+    pub fn poll(&mut self) -> Option<Output> {
+        let output = self.outputs.pop_front();
+        if matches!(output, Some(Output::Event(_))) {
+            self.events -= 1;
+        }
+        output
+    }
+
+    /// Gives the shell a command.
+    #[inline]
+    pub fn command(&mut self, command: Command) {
+        self.outputs.push_back(Output::Command(command));
+    }
+
+    /// Reports an event, unless [`limits::EVENTS`] of them wait already.
+    pub(crate) fn event(&mut self, event: Event) {
+        if self.events < limits::EVENTS {
+            self.events += 1;
+            self.outputs.push_back(Output::Event(event));
+        }
+    }
+
+    /// Sends a message on the control channel.
+    pub fn send(&mut self, link: LinkId, mut message: Message) {
+        if lacks_signature(&mut message) {
+            self.waiting.push((link, Waiting::Unsigned(message)));
+        } else if let Some(bytes) = self.encode(&message) {
+            self.send_encoded(link, bytes);
+        }
+    }
+
+    /// As [`send`](Self::send), for a message that is encoded already.
+    pub(crate) fn send_encoded(&mut self, link: LinkId, bytes: Bytes) {
+        if self.waiting.iter().any(|(other, _)| *other == link) {
+            self.waiting.push((link, Waiting::Behind(bytes)));
+        } else {
+            self.command(Command::Send { link, channel: Channel::Control, bytes });
+        }
+    }
+
+    /// Sends a message on the live channel.
+    pub fn send_live(&mut self, link: LinkId, message: &Message) {
+        if let Some(bytes) = self.encode(message) {
+            self.command(Command::Send { link, channel: Channel::Live, bytes });
+        }
+    }
+
+    /// Sends bytes that only the application understands. The peer gets them as [`Received::Data`](crate::Received).
+    ///
+    /// # Panics
+    ///
+    /// If there are more than [`DATA_BYTES`].
+    pub fn send_data(&mut self, link: LinkId, channel: Channel, data: &[u8]) {
+        assert!(data.len() <= DATA_BYTES, "the data does not fit a message");
+        let mut bytes = Bytes::from_slice(&[DATA]);
+        bytes.extend_from_slice(data);
+        match channel {
+            Channel::Control => self.send_encoded(link, bytes),
+            Channel::Live => self.command(Command::Send { link, channel, bytes }),
+        }
+    }
+
+    /// Something has changed that a reload must bring back.
+    #[inline]
+    pub fn mark_unsaved(&mut self) {
+        self.saving.mark_unsaved();
+    }
+
+    /// Adds a signature to the messages that wait for it, and sends those that need no other.
+    pub(crate) fn sign(&mut self, statement: Statement, signed_by: SignedBy) {
+        for (link, waiting) in core::mem::take(&mut self.waiting) {
+            let mut message = match waiting {
+                Waiting::Unsigned(message) => message,
+                Waiting::Behind(bytes) => {
+                    self.send_encoded(link, bytes);
+                    continue;
+                }
+            };
+            if let Some(claim) = message.claim_mut().filter(|it| it.term.statement() == statement) {
+                claim.signed_by = Some(signed_by);
+            }
+            if let Message::Hello(hello) = &mut message
+                && Member::statement(hello.replica().player) == statement
+            {
+                hello.request = Some(signed_by);
+            }
+            self.send(link, message);
+        }
+    }
+
+    /// Closes a link. First sends those of its waiting messages that need no signature themselves, such as the last
+    /// changes and a goodbye.
+    pub(crate) fn close(&mut self, link: LinkId) {
+        for (other, message) in core::mem::take(&mut self.waiting) {
+            if other != link {
+                self.waiting.push((other, message));
+            } else if let Waiting::Behind(bytes) = message {
+                self.command(Command::Send { link, channel: Channel::Control, bytes });
+            }
+        }
+        self.command(Command::Close { link });
+    }
+
+    /// Encodes a message. Deltas and pushes are cut to size, and every other message is small. Should a bound
+    /// be wrong after all, the message is lost.
+    pub fn encode(&mut self, message: &Message) -> Option<Bytes> {
+        let fits = peer::encode_into(message, &mut self.encoded).is_ok();
+        debug_assert!(fits, "a message of our own is over the bound");
+        fits.then(|| Bytes::from_slice(&self.encoded))
+    }
+
+    /// Sends a delta on the control channel, in as many messages as it needs.
+    pub fn send_delta(&mut self, link: LinkId, delta: Delta) {
+        if !delta.is_empty() {
+            for part in delta.into_parts(limits::ENTRIES_PER_MESSAGE) {
+                self.send(link, Message::Delta(part));
+            }
+        }
+    }
+}
+
+fn lacks_signature(message: &mut Message) -> bool {
+    matches!(message, Message::Hello(Hello { request: None, .. }))
+        || message.claim_mut().is_some_and(|claim| claim.signed_by.is_none())
+}
+
+#[cfg(test)]
+mod tests {
+    use proof::ideal;
+    use protocol::delta::StampedProfile;
+    use protocol::id::{PlayerId, Replica, RoomId};
+    use protocol::limits::PROTOCOL_VERSION;
+    use protocol::stage::{Claim, Term};
+
+    use super::*;
+
+    const LINK: LinkId = LinkId(1);
+    const OTHER: LinkId = LinkId(2);
+
+    fn term(number: u32) -> Term {
+        Term { number, host: Replica { player: PlayerId::from_random(1), incarnation: 0 } }
+    }
+
+    fn signed_by(number: u32) -> SignedBy {
+        let key = ideal::key(1);
+        SignedBy { key, signature: ideal::sign(key, term(number).statement()) }
+    }
+
+    fn claim(number: u32, is_signed: bool) -> Message {
+        let signed_by = is_signed.then(|| signed_by(number));
+        Message::Claim(Claim { term: term(number), signed_by })
+    }
+
+    #[test]
+    fn messages_keep_their_order_on_a_link_in_whatever_order_signatures_arrive() {
+        let mut outbox = Outbox::default();
+        for message in [claim(1, false), Message::HandOver, claim(2, false)] {
+            outbox.send(LINK, message);
+        }
+        outbox.send(OTHER, Message::Bye);
+        assert_eq!(outbox.take_messages(), [(OTHER, Message::Bye)]);
+        outbox.sign(term(2).statement(), signed_by(2));
+        assert_eq!(outbox.take_messages(), []);
+        outbox.sign(term(1).statement(), signed_by(1));
+        let expected = [claim(1, true), Message::HandOver, claim(2, true)];
+        assert_eq!(outbox.take_messages(), expected.map(|message| (LINK, message)));
+    }
+
+    #[test]
+    fn a_hello_waits_for_the_request_to_join() {
+        let profile = crate::profile("Ana", 0).unwrap();
+        let hello = Hello {
+            version: PROTOCOL_VERSION,
+            game: RoomId::from_random(1),
+            key: ideal::key(1),
+            nonce: Default::default(),
+            incarnation: 0,
+            request: None,
+            profile: StampedProfile { stamp: 0, profile, signed_by: None },
+            claim: None,
+            has_guests: false,
+        };
+        let mut outbox = Outbox::default();
+        outbox.send(LINK, Message::Hello(hello.clone()));
+        outbox.sign(term(1).statement(), signed_by(1));
+        assert_eq!(outbox.take_messages(), []);
+        outbox.sign(Member::statement(hello.replica().player), signed_by(2));
+        let hello = Hello { request: Some(signed_by(2)), ..hello };
+        assert_eq!(outbox.take_messages(), [(LINK, Message::Hello(hello))]);
+    }
+
+    #[test]
+    fn a_goodbye_does_not_wait_for_a_signature() {
+        let mut outbox = Outbox::default();
+        for link in [LINK, OTHER] {
+            outbox.send(link, claim(1, false));
+        }
+        outbox.send(LINK, Message::Bye);
+        outbox.close(LINK);
+        assert_eq!(outbox.take_messages(), [(LINK, Message::Bye)]);
+        outbox.sign(term(1).statement(), signed_by(1));
+        assert_eq!(outbox.take_messages(), [(OTHER, claim(1, true))]);
+    }
+
+    #[test]
+    fn the_events_that_wait_are_bounded() {
+        let mut outbox = Outbox::default();
+        for _ in 0..2 {
+            (0..=limits::EVENTS)
+                .for_each(|_| outbox.event(Event::HostChanged { host: term(1).host.player }));
+            assert_eq!(core::iter::from_fn(|| outbox.poll()).count(), limits::EVENTS);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! The sleep of the page that the session runs in (the browser's page lifecycle).
+
+use core::time::Duration;
+
+use protocol::time::Instant;
+
+use crate::deafness::Deafness;
+use crate::input::Input;
+use crate::limits;
+
+/// The state of the page, as far as the session knows it.
+#[derive(Clone, Debug)]
+pub(crate) struct PageLifecycle {
+    called_at: Instant,
+    /// When the last timer or message came.
+    listened_at: Instant,
+    deafness: Deafness,
+    woke_at: Option<Instant>,
+}
+
+/// What the timing of a call from the shell reveals about the time since the previous call.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Waking {
+    /// The session may have missed messages: it was resumed, or the gap was too long for a session with peers.
+    pub(crate) was_stopped: bool,
+    /// For how long the page could not listen.
+    pub(crate) deaf_for: Duration,
+    /// The call comes long after the time that the session had asked for, so the page has slept.
+    pub(crate) is_late: bool,
+    /// The page has slept, or has said that it was hidden or offline.
+    pub(crate) was_away: bool,
+}
+
+impl PageLifecycle {
+    pub(crate) fn new(now: Instant) -> Self {
+        Self { called_at: now, listened_at: now, deafness: Deafness::default(), woke_at: None }
+    }
+
+    /// The shell calls the session, which had asked to be woken at `wake`. There is no `input` if the page's user acts.
+    pub(crate) fn record_call(
+        &mut self,
+        now: Instant,
+        wake: Option<Instant>,
+        input: Option<&Input>,
+    ) -> Waking {
+        let (is_resumed, listens) =
+            (matches!(input, Some(Input::Resumed)), input.is_some_and(Input::shows_listening));
+        let is_long_ago = |at| at + limits::SLEEP_THRESHOLD < now;
+        let called_at = core::mem::replace(&mut self.called_at, now);
+        let was_stopped = is_resumed || is_long_ago(called_at);
+        if is_resumed || is_long_ago(self.listened_at) {
+            self.woke_at = Some(now);
+        }
+        if listens {
+            self.listened_at = now;
+        }
+        let deaf_for = self.deafness.record(now, wake.map(|at| at.max(called_at)), listens);
+        let is_late = wake.is_some_and(is_long_ago);
+        Waking { was_stopped, deaf_for, is_late, was_away: is_late || is_resumed }
+    }
+
+    /// When to wake a session whose next work is due at `wake`.
+    pub(crate) fn next_wake(&self, wake: Option<Instant>) -> Option<Instant> {
+        self.deafness.next_wake(wake)
+    }
+
+    /// Whether the page has only just woken up, so that inputs from the time of its sleep may still arrive.
+    pub(crate) fn is_waking(&self, now: Instant) -> bool {
+        self.woke_at.is_some_and(|at| now.saturating_since(at) < limits::WAKING)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    const START: Instant = Instant::from_micros(0);
+    const MICRO: Duration = Duration::from_micros(1);
+
+    #[test]
+    fn a_long_time_between_two_calls_is_a_sleep() {
+        let call = |time, wake, is_resumed| {
+            let input = if is_resumed { Input::Resumed } else { Input::Tick };
+            let waking = PageLifecycle::new(START).record_call(START + time, wake, Some(&input));
+            [waking.was_stopped, waking.is_late, waking.was_away]
+        };
+        assert_eq!(call(limits::SLEEP_THRESHOLD, Some(START), false), [false; 3]);
+        assert_eq!(call(limits::SLEEP_THRESHOLD + MICRO, Some(START), false), [true; 3]);
+        assert_eq!(call(limits::SLEEP_THRESHOLD + MICRO, None, false), [true, false, false]);
+        assert_eq!(call(MICRO, None, true), [true, false, true]);
+    }
+
+    #[test]
+    fn a_page_is_waking_for_some_seconds() {
+        let mut page = PageLifecycle::new(START);
+        page.record_call(START, None, Some(&Input::Resumed));
+        let end = START + limits::WAKING;
+        assert!(page.is_waking(end - MICRO) && !page.is_waking(end));
+    }
+
+    #[test]
+    fn a_page_that_only_takes_actions_of_its_user_is_waking_too() {
+        for (input, is_waking) in [(None, true), (Some(&Input::Tick), false)] {
+            let (mut page, end) = (PageLifecycle::new(START), START + 2 * limits::SLEEP_THRESHOLD);
+            page.record_call(START + limits::SLEEP_THRESHOLD, None, input);
+            assert!(!page.record_call(end, None, Some(&Input::Tick)).was_stopped);
+            assert_eq!(page.is_waking(end), is_waking);
+        }
+    }
+}

@@ -1,0 +1,169 @@
+//! The owner of what is known about the other end of each link: its proved identity, whether it is still there, and how
+//! much more it may send. It turns received bytes into messages with verified signatures.
+
+mod allowance;
+mod contact;
+mod greeting;
+mod handshake;
+mod keep_alive;
+mod liveness;
+mod peer;
+mod receiving;
+mod refusals;
+mod round_trip;
+#[cfg(any(test, feature = "testing"))]
+mod testing;
+#[cfg(test)]
+mod tests;
+mod unverified;
+mod verification;
+
+use alloc::vec::Vec;
+
+use litemap::LiteMap;
+use protocol::extension::{Feature, Notice};
+use protocol::id::{PlayerId, Replica};
+use protocol::membership::Removal;
+use protocol::stage::Claim;
+use protocol::time::Instant;
+
+use crate::input::LinkId;
+use crate::limits;
+use crate::outbox::Outbox;
+use crate::role::Role;
+use allowance::Account;
+use contact::Contact;
+pub(crate) use handshake::hosts;
+pub(crate) use keep_alive::in_millis;
+pub(crate) use liveness::{Liveness, PingPace};
+pub use peer::Peer;
+pub(crate) use receiving::Read;
+pub use verification::Checks;
+pub(crate) use verification::Facts;
+
+/// The other ends of all links. A link is *established* once it has a [`Peer`].
+#[derive(Clone, Debug, Default)]
+pub struct Peers {
+    contacts: LiteMap<LinkId, Contact>,
+    accounts: LiteMap<PlayerId, Account>,
+    /// The number of the last ping.
+    last_nonce: u32,
+}
+
+impl Peers {
+    /// The peer of an established link.
+    #[inline]
+    #[must_use]
+    pub fn get(&self, id: LinkId) -> Option<&Peer> {
+        self.contacts.get(&id)?.peer()
+    }
+
+    /// The established links with their peers, from the oldest.
+    pub fn iter(&self) -> impl Iterator<Item = (LinkId, &Peer)> {
+        self.contacts.iter().filter_map(|(&id, contact)| Some((id, contact.peer()?)))
+    }
+
+    /// The established links.
+    #[must_use]
+    pub fn links(&self) -> Vec<LinkId> {
+        self.find_all(&|_| true)
+    }
+
+    /// The established links for whose peers the condition holds.
+    pub(crate) fn find_all(&self, is_wanted: &dyn Fn(&Peer) -> bool) -> Vec<LinkId> {
+        self.iter().filter(|(_, peer)| is_wanted(peer)).map(|(id, _)| id).collect()
+    }
+
+    /// The first established link to a player.
+    #[must_use]
+    pub fn with_player(&self, player: PlayerId) -> Option<LinkId> {
+        self.iter().find(|(_, peer)| peer.player() == player).map(|(id, _)| id)
+    }
+
+    /// The established links to the players of these removals.
+    pub(crate) fn removed_by(&self, removals: &[Removal]) -> Vec<LinkId> {
+        removals.iter().flat_map(|it| self.find_all(&|peer| peer.player() == it.player)).collect()
+    }
+
+    /// The established links to a replica, oldest first. The replica may have lost all but the last.
+    pub(crate) fn with_replica(&self, replica: Replica) -> Vec<LinkId> {
+        self.find_all(&|peer| peer.replica() == replica)
+    }
+
+    /// Whether a peer other than `player` is certainly connected. After a sleep, a peer must first answer a ping.
+    #[must_use]
+    pub fn has_any_besides(&self, player: PlayerId) -> bool {
+        self.iter().any(|(_, it)| it.player() != player && it.liveness.has_answered_since_wake())
+    }
+
+    /// Whether the peer of an established link is heard through the server's relay.
+    #[must_use]
+    pub fn is_relayed(&self, id: LinkId) -> bool {
+        self.get(id).is_some_and(|peer| peer.liveness.is_relayed())
+    }
+
+    /// The link at this index, for loops that must not allocate. Such a loop must not add or remove links.
+    pub(crate) fn id_at(&self, position: usize) -> Option<LinkId> {
+        self.contacts.get_indexed(position).map(|(&id, _)| id)
+    }
+
+    /// Records the highest term that a peer knows. Returns `true` if this player hosts and the peer has just begun to
+    /// follow it.
+    pub(crate) fn record_claim(
+        &mut self,
+        id: LinkId,
+        claim: Option<Claim>,
+        me: Replica,
+        role: Role,
+    ) -> bool {
+        let Some((peer, claim)) = self.get_mut(id).zip(claim) else { return false };
+        let followed = peer.follows(me);
+        peer.claim = Some(claim);
+        role.is_host() && !followed && peer.follows(me)
+    }
+
+    /// A peer announces that it understands a feature. Returns whether that is news.
+    pub(crate) fn record_feature(&mut self, id: LinkId, feature: Feature) -> bool {
+        let Some(peer) = self.get_mut(id) else { return false };
+        let is_news = !peer.understands(feature);
+        peer.features = peer.features.with(feature);
+        is_news
+    }
+
+    /// Sends a notice on an established link, if its peer understands it.
+    pub fn notify(&self, id: LinkId, notice: &Notice, out: &mut Outbox) {
+        if self.get(id).is_some_and(|peer| notice.needs().is_none_or(|it| peer.understands(it))) {
+            out.send_encoded(id, protocol::wire::encode(notice).into());
+        }
+    }
+
+    /// A peer says that it leaves. Returns its player.
+    pub(crate) fn record_goodbye(&mut self, id: LinkId) -> Option<PlayerId> {
+        let peer = self.get_mut(id)?;
+        peer.said_goodbye = true;
+        Some(peer.player())
+    }
+
+    /// Forgets a link. Returns its peer, and whether the peer said goodbye.
+    pub(crate) fn remove(&mut self, id: LinkId) -> Option<(Replica, bool)> {
+        self.contacts.remove(&id)?.peer().map(|peer| (peer.replica(), peer.said_goodbye))
+    }
+
+    pub(crate) fn remove_all(&mut self) {
+        self.contacts.clear();
+    }
+
+    fn get_mut(&mut self, id: LinkId) -> Option<&mut Peer> {
+        self.contacts.get_mut(&id)?.peer_mut()
+    }
+
+    /// The account of a player, which outlasts its links.
+    fn account(&mut self, now: Instant, player: PlayerId) -> &mut Account {
+        if self.accounts.len() >= 2 * limits::MEMBERS && !self.accounts.contains_key(&player) {
+            let peers = self.contacts.values().filter_map(Contact::peer);
+            let connected: Vec<PlayerId> = peers.map(Peer::player).collect();
+            self.accounts.retain(|player, _| connected.contains(player));
+        }
+        self.accounts.entry(player).or_insert_with(|| Account::new(now))
+    }
+}

@@ -1,0 +1,152 @@
+//! The other end of one link, from its first message on.
+
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use protocol::time::Instant;
+
+use super::allowance::Allowance;
+use super::greeting::Greeting;
+use super::peer::Peer;
+use super::unverified::Unverified;
+use crate::limits;
+
+/// The other end of a link, whether it has proved who it is or not.
+#[derive(Clone, Debug)]
+pub(super) struct Contact {
+    pub(super) progress: Progress,
+    /// A message whose signatures are being verified, and those after it.
+    pub(super) unverified: Option<Unverified>,
+    /// How many of its messages were refused, without those that may only be late.
+    pub(super) refusals: u32,
+    /// How many messages with a reason that [may only be lateness](crate::RefusalReason::may_be_late) were refused.
+    pub(super) late_messages: u32,
+    pub(super) allowance: Allowance,
+    /// Whether it is heard through the server's relay.
+    is_relayed: bool,
+}
+
+/// How far a link is.
+#[derive(Clone, Debug)]
+pub(super) enum Progress {
+    /// The channels are not both open here yet. These control messages have arrived meanwhile, at most
+    /// [`limits::EARLY_MESSAGES`].
+    Negotiating(Vec<Vec<u8>>),
+    /// The channels are open, and the two sides tell each other who they are.
+    Greeting(Greeting),
+    /// The peer has proved who it is, and was accepted.
+    Established(Box<Peer>),
+}
+
+impl Contact {
+    pub(super) fn new(now: Instant) -> Self {
+        let (progress, allowance) = (Progress::Negotiating(Vec::new()), Allowance::new(now));
+        Self {
+            progress,
+            unverified: None,
+            refusals: 0,
+            late_messages: 0,
+            allowance,
+            is_relayed: false,
+        }
+    }
+
+    /// The other end is heard through the relay from now on, or directly.
+    pub(super) fn set_relayed(&mut self, is_relayed: bool) {
+        self.is_relayed = is_relayed;
+        if let Some(peer) = self.peer_mut() {
+            peer.liveness.set_relayed(is_relayed);
+        }
+    }
+
+    /// The other end has proved who it is.
+    pub(super) fn establish(&mut self, mut peer: Peer) {
+        peer.liveness.set_relayed(self.is_relayed);
+        self.progress = Progress::Established(Box::new(peer));
+    }
+
+    /// Buffers a control message that can't be handled yet, because the channels are not both open here or an earlier
+    /// message is being verified. Returns `Some(true)` if it was buffered, `Some(false)` if the buffer is full, and
+    /// `None` if it need not wait.
+    pub(super) fn keep(&mut self, bytes: &[u8]) -> Option<bool> {
+        let Progress::Negotiating(early) = &mut self.progress else {
+            return Some(self.unverified.as_mut()?.keep(bytes));
+        };
+        let has_room = early.len() < limits::EARLY_MESSAGES;
+        if has_room {
+            early.push(bytes.to_vec());
+        }
+        Some(has_room)
+    }
+
+    /// The state of the handshake, while it lasts.
+    pub(super) fn greeting(&self) -> Option<&Greeting> {
+        match &self.progress {
+            Progress::Greeting(greeting) => Some(greeting),
+            _ => None,
+        }
+    }
+
+    /// The state of the handshake, to be changed.
+    pub(super) fn greeting_mut(&mut self) -> Option<&mut Greeting> {
+        match &mut self.progress {
+            Progress::Greeting(greeting) => Some(greeting),
+            _ => None,
+        }
+    }
+
+    /// The peer, once it has proved who it is.
+    pub(super) fn peer(&self) -> Option<&Peer> {
+        match &self.progress {
+            Progress::Established(peer) => Some(peer),
+            _ => None,
+        }
+    }
+
+    /// The peer, to be changed.
+    pub(super) fn peer_mut(&mut self) -> Option<&mut Peer> {
+        match &mut self.progress {
+            Progress::Established(peer) => Some(peer),
+            _ => None,
+        }
+    }
+
+    /// Extends the time-out and the allowances by a span in which this page was deaf.
+    pub(super) fn excuse(&mut self, now: Instant, span: Duration) {
+        self.allowance.excuse(now, span);
+        match &mut self.progress {
+            Progress::Negotiating(_) => {}
+            Progress::Greeting(greeting) => greeting.excuse(span),
+            Progress::Established(peer) => peer.liveness.excuse(span),
+        }
+    }
+
+    /// When the link times out, because the handshake takes too long or the peer stays silent.
+    pub(super) fn deadline(&self) -> Option<Instant> {
+        match &self.progress {
+            Progress::Negotiating(_) => None,
+            Progress::Greeting(greeting) if self.is_relayed => {
+                Some(greeting.since() + limits::RELAYED_TIMEOUT)
+            }
+            Progress::Greeting(greeting) => Some(greeting.since() + limits::HANDSHAKE_TIMEOUT),
+            Progress::Established(peer) => peer.liveness.deadline(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn early_messages_are_kept_in_order_and_bounded() {
+        let mut link = Contact::new(Instant::default());
+        let messages: Vec<Vec<u8>> =
+            (0_u8..).take(limits::EARLY_MESSAGES + 1).map(|n| alloc::vec![n]).collect();
+        let (last, first) = messages.split_last().unwrap();
+        assert!(first.iter().all(|bytes| link.keep(bytes) == Some(true)));
+        assert_eq!(link.keep(last), Some(false));
+        assert!(matches!(link.progress, Progress::Negotiating(kept) if kept == first));
+    }
+}

@@ -1,0 +1,104 @@
+//! Keeps links alive: pings, and the end of links that fell silent.
+//!
+//! The browser itself reports a lost connection late (`disconnected` after 6 s, `failed` after
+//! 16 s), so the session judges a link by what is heard on it; see
+//! [`Liveness`](super::liveness::Liveness) for what counts as silence.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use protocol::id::PlayerId;
+use protocol::peer::Message;
+use protocol::time::{Instant, RoomTime};
+
+use super::{Peers, PingPace};
+use crate::connections::Connections;
+use crate::input::LinkId;
+use crate::outbox::Outbox;
+use crate::role::Role;
+
+impl Peers {
+    /// The links that took too long, or fell silent.
+    pub(crate) fn overdue(&self, now: Instant, connections: &Connections) -> Vec<LinkId> {
+        let overdue = connections.iter().filter(|(id, link)| {
+            let deadline = link.deadline().or_else(|| self.contacts.get(id)?.deadline());
+            deadline.is_some_and(|at| at <= now)
+        });
+        overdue.map(|(id, _)| id).collect()
+    }
+
+    /// Pings the peer of a link if that is due at this pace.
+    pub(crate) fn advance(&mut self, now: Instant, id: LinkId, pace: PingPace, out: &mut Outbox) {
+        let Some(contact) = self.contacts.get_mut(&id) else { return };
+        if let Some(deadline) = contact.deadline() {
+            out.wake_at(deadline);
+        }
+        let Some(peer) = contact.peer_mut() else { return };
+        let due = peer.liveness.next_ping(now, pace);
+        if due > now {
+            return out.wake_at(due);
+        }
+        self.last_nonce = self.last_nonce.wrapping_add(1);
+        peer.liveness.record_ping(self.last_nonce, now);
+        let round_trip_ms = peer.liveness.round_trip().map(in_millis);
+        out.send_live(id, &Message::Ping { nonce: self.last_nonce, round_trip_ms });
+        out.wake_at(now + pace.shortest_interval());
+    }
+
+    /// Answers a ping with the room's time. A ping tells the round trip that its sender has measured.
+    pub(crate) fn answer_ping(
+        &mut self,
+        id: LinkId,
+        nonce: u32,
+        round_trip_ms: Option<u16>,
+        now: RoomTime,
+        out: &mut Outbox,
+    ) {
+        if let (Some(peer), Some(ms)) = (self.get_mut(id), round_trip_ms) {
+            peer.liveness.set_round_trip(Duration::from_millis(ms.into()));
+        }
+        out.send_live(id, &Message::Pong { nonce, now });
+    }
+
+    /// Records a pong. If it comes from the host, it is a clock sample, and this returns when the ping was sent.
+    pub(crate) fn receive_pong(
+        &mut self,
+        now: Instant,
+        id: LinkId,
+        nonce: u32,
+        role: Role,
+    ) -> Option<Instant> {
+        let sent = self.get_mut(id)?.liveness.record_pong(nonce, now)?;
+        (role == Role::Guest(id)).then_some(sent)
+    }
+
+    /// If a link's peer is silent: its player, and the start of the silence.
+    pub(crate) fn silence(&self, id: LinkId) -> Option<(PlayerId, Instant)> {
+        let peer = self.get(id)?;
+        Some((peer.player(), peer.liveness.silent_since()?))
+    }
+
+    /// Makes the next ping on a link due at once.
+    pub(crate) fn probe(&mut self, id: LinkId) {
+        if let Some(peer) = self.get_mut(id) {
+            peer.liveness.forget_pings();
+        }
+    }
+
+    /// Extends all time-outs and allowances by a span in which this page was deaf.
+    pub(crate) fn excuse(&mut self, now: Instant, span: Duration) {
+        self.contacts.iter_mut().for_each(|(_, contact)| contact.excuse(now, span));
+    }
+
+    /// Restarts every peer's timeout, because silence while the machine slept or the page was hidden proves nothing.
+    pub(crate) fn forgive_silence(&mut self, now: Instant) {
+        for peer in self.contacts.iter_mut().filter_map(|(_, contact)| contact.peer_mut()) {
+            peer.liveness.restart(now);
+        }
+    }
+}
+
+/// A round trip as it is reported to others.
+pub(crate) fn in_millis(round_trip: Duration) -> u16 {
+    u16::try_from(round_trip.as_millis()).unwrap_or(u16::MAX)
+}

@@ -1,0 +1,164 @@
+//! Signatures in the messages of a peer. The shell verifies them before anything of the message is
+//! believed.
+
+use alloc::vec::Vec;
+
+use proof::key::{Check, SignedBy, Statement};
+use protocol::delta::{Delta, StampedProfile};
+use protocol::id::{PlayerId, RoomId};
+use protocol::membership::{Member, Removal};
+use protocol::peer::{Hello, Message};
+use protocol::stage::Claim;
+use protocol::time::Instant;
+
+use super::greeting::Greeting;
+use crate::input::LinkId;
+use crate::output::RefusalReason;
+use crate::state::RoomState;
+
+/// What a message is checked against.
+pub(crate) struct Facts<'a> {
+    pub(crate) now: Instant,
+    pub(crate) room: RoomId,
+    pub(crate) state: &'a RoomState,
+    /// Adds the signatures of the application's own entries in a delta.
+    pub(crate) add_checks: &'a dyn Fn(&Delta, &mut Checks<'_>) -> Result<(), RefusalReason>,
+    /// How many guests this player has.
+    pub(crate) guests: usize,
+    pub(crate) host_link: Option<LinkId>,
+}
+
+/// The signatures that a message carries, and the cost of checking the message, counted in signatures. Signed messages
+/// come on the control channel only.
+pub(super) fn checks(
+    facts: &Facts,
+    greeting: Option<&Greeting>,
+    message: &Message,
+) -> Result<(Vec<Check>, usize), RefusalReason> {
+    let mut checks = Checks { room: facts.room, held: facts.state, list: Vec::new(), work: 0 };
+    match message {
+        Message::Proof { signature, .. } => {
+            let awaited = greeting.and_then(Greeting::awaited_proof);
+            let (hello, statement) = awaited.ok_or(RefusalReason::OutOfPlace)?;
+            checks.list.push(Check { key: hello.key, statement, signature: *signature });
+            checks.add_hello(hello)?;
+        }
+        Message::Claim(claim) => checks.add_claim(Some(*claim))?,
+        Message::Digest(digest) => checks.add_claim(digest.claim)?,
+        Message::Delta(delta) | Message::Push { delta, .. } => {
+            checks.add_delta(delta)?;
+            (facts.add_checks)(delta, &mut checks)?;
+        }
+        // The signatures of a hello are checked with the proof that follows it.
+        Message::Hello(_)
+        | Message::Refused(_)
+        | Message::Bye
+        | Message::Ping { .. }
+        | Message::Pong { .. }
+        | Message::Checksum(_)
+        | Message::Pull { .. }
+        | Message::HandOver
+        | Message::Suspect(_)
+        | Message::Presence { .. }
+        | Message::Vote { .. }
+        | Message::Gesture(_)
+        | Message::Gestures(_)
+        | Message::Counts { .. }
+        | Message::Broadcast { .. }
+        | Message::SealHash { .. } => {}
+    }
+    let cost = checks.list.len().saturating_add(checks.work);
+    Ok((checks.list, cost))
+}
+
+/// Collects the signatures to verify, skipping entries that the state already holds.
+#[derive(Debug)]
+pub struct Checks<'a> {
+    room: RoomId,
+    held: &'a RoomState,
+    list: Vec<Check>,
+    work: usize,
+}
+
+impl Checks<'_> {
+    /// Adds a player's signature of a statement.
+    ///
+    /// # Errors
+    ///
+    /// [`RefusalReason::FalseSignature`] if the signature is missing, or was made with another player's key.
+    pub fn add(
+        &mut self,
+        player: PlayerId,
+        statement: Statement,
+        signed_by: Option<SignedBy>,
+    ) -> Result<(), RefusalReason> {
+        let is_players = |signed_by: &SignedBy| PlayerId::of(self.room, signed_by.key) == player;
+        let SignedBy { key, signature } =
+            signed_by.filter(is_players).ok_or(RefusalReason::FalseSignature)?;
+        self.list.push(Check { key, statement, signature });
+        Ok(())
+    }
+
+    /// Charges the sender for other checks of its message, which take as long as verifying so many signatures.
+    pub const fn add_work(&mut self, signatures: usize) {
+        self.work = self.work.saturating_add(signatures);
+    }
+
+    fn add_hello(&mut self, hello: &Hello) -> Result<(), RefusalReason> {
+        let player = hello.replica().player;
+        self.add_request(player, hello.request)?;
+        if hello.profile.signed_by.is_some() {
+            self.add_profile(player, &hello.profile)?;
+        }
+        self.add_claim(hello.claim)
+    }
+
+    fn add_delta(&mut self, delta: &Delta) -> Result<(), RefusalReason> {
+        self.add_claim(delta.claim)?;
+        for member in &delta.members {
+            self.add_request(member.player, member.request)?;
+        }
+        for removal @ &Removal { player, term, signed_by } in &delta.removals {
+            if self.held.removal(player) != Some(removal) {
+                self.add(term.host.player, Removal::statement(player, term), Some(signed_by))?;
+            }
+        }
+        for (player, profile) in &delta.profiles {
+            self.add_profile(*player, profile)?;
+        }
+        Ok(())
+    }
+
+    fn add_claim(&mut self, claim: Option<Claim>) -> Result<(), RefusalReason> {
+        match claim {
+            Some(Claim { term, signed_by })
+                if signed_by.is_none() || claim != self.held.claim() =>
+            {
+                self.add(term.host.player, term.statement(), signed_by)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn add_request(
+        &mut self,
+        player: PlayerId,
+        request: Option<SignedBy>,
+    ) -> Result<(), RefusalReason> {
+        if request.is_some() && self.held.member(player).is_some_and(|it| it.request == request) {
+            return Ok(());
+        }
+        self.add(player, Member::statement(player), request)
+    }
+
+    fn add_profile(
+        &mut self,
+        player: PlayerId,
+        profile: &StampedProfile,
+    ) -> Result<(), RefusalReason> {
+        if self.held.stamped_profile(player).as_ref() == Some(profile) {
+            return Ok(());
+        }
+        self.add(player, profile.statement(player), profile.signed_by)
+    }
+}

@@ -1,0 +1,340 @@
+//! One page's part in a room.
+//!
+//! [`Room`] routes inputs, and orders the steps that concern several parts of its state, such as admitting a guest.
+//! That state is divided among four *owners*. Each may read those before it in this list, and none sees the room:
+//!
+//! 1. [`connections`] has the sockets, and each link until its channels are open.
+//! 2. [`peers`](crate::peers) knows who is at the other end of a link, and whether that player is still there.
+//! 3. [`membership`] knows who is in the room, and who is connected.
+//! 4. [`election`] decides who hosts.
+//!
+//! An owner puts commands for the shell into the [`Outbox`], and returns whatever concerns other owners. This file
+//! routes inputs and the passing of time. [`messages`] routes the messages of peers, and [`events`] routes what owners
+//! return. [`application`] has the contract with an application, [`actions`] what one can do, and [`view`] what it can
+//! read.
+
+mod actions;
+mod application;
+mod events;
+mod messages;
+mod view;
+
+use alloc::collections::VecDeque;
+use core::time::Duration;
+
+use protocol::application::ApplicationId;
+use protocol::id::Replica;
+use protocol::peer::Channel;
+use protocol::time::Instant;
+
+use crate::clock::Clock;
+use crate::conditions::Conditions;
+use crate::config::Config;
+use crate::connections::{self, Connections};
+use crate::election::{self, Election, Lost};
+use crate::identity::Identity;
+use crate::input::Input;
+use crate::membership::{self, Membership};
+use crate::outbox::Outbox;
+use crate::output::Command;
+use crate::page_lifecycle::PageLifecycle;
+use crate::peers::Peers;
+use crate::persistence::{FORMAT, Saved, Start};
+use crate::state::RoomState;
+use crate::status::Ending;
+use crate::terms::Terms;
+pub use application::{Application, Change, Received, Step};
+pub use view::View;
+
+/// One page's connections, its knowledge of who is there and who hosts, and its estimate of the room's clock. A
+/// [`Session`](crate::Session) runs it together with an [`Application`].
+#[derive(Clone, Debug)]
+pub struct Room {
+    identity: Identity,
+    /// The time of the present input.
+    now: Instant,
+    clock: Clock,
+    page: PageLifecycle,
+    pub(crate) connections: Connections,
+    pub(crate) peers: Peers,
+    pub(crate) membership: Membership,
+    pub(crate) election: Election,
+    terms: Terms,
+    /// The closed links that have not been reported to the election yet.
+    lost: VecDeque<Lost>,
+    outbox: Outbox,
+}
+
+impl Room {
+    pub(crate) fn new(
+        app: &mut dyn Application,
+        config: Config,
+        application: ApplicationId,
+        start: Start,
+        now: Instant,
+    ) -> Self {
+        let (id, player) = (config.invitation.game, config.player());
+        let me = Replica { player, incarnation: config.incarnation };
+        let Start { saved, time, has_old_state } = start;
+        let mut room = Self {
+            identity: Identity {
+                room: id,
+                application,
+                me,
+                key: config.key,
+                secret: config.secret,
+            },
+            now,
+            clock: Clock::set(now, time),
+            page: PageLifecycle::new(now),
+            connections: Connections::new(id, me, config.token, config.seed, now),
+            peers: Peers::default(),
+            membership: Membership::new(
+                player,
+                config.profile.clone(),
+                config.invitation.code,
+                has_old_state,
+            ),
+            election: Election::new(now),
+            terms: Terms::new(now),
+            lost: VecDeque::new(),
+            outbox: Outbox::default(),
+        };
+        if let Some(saved) = saved {
+            let codes = app.conditions().invite_codes;
+            room.membership.restore(app.state(), codes, saved.presence, saved.followed);
+        }
+        room.sign_own_claim(app.state());
+        room.membership.sign_request(&mut room.outbox);
+        room.set_profile(app, config.profile);
+        if room.with_membership(app, |it, facts, _| it.is_alone_at_start(config.opening, facts)) {
+            room.elect(app, election::Input::Alone);
+        }
+        room.settle(app);
+        room
+    }
+
+    pub(crate) fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {
+        if self.ending().is_some() {
+            return;
+        }
+        self.handle_time(app, now, Some(&input));
+        let is_live = matches!(input, Input::Received { channel: Channel::Live, .. });
+        self.route_input(app, input);
+        if !(is_live && self.lost.is_empty() && app.can_wait(self)) {
+            self.settle(app);
+        }
+    }
+
+    fn route_input(&mut self, app: &mut dyn Application, input: Input) {
+        let (now, out) = (self.now, &mut self.outbox);
+        match input {
+            Input::Tick => {}
+            Input::Signalled { socket, envelope } => {
+                match self.connections.handle_signal(now, socket, envelope, app.state(), out) {
+                    Some(connections::Event::Replaced) => self.end(app, Ending::Replaced),
+                    // After an ICE restart the peer may be about to time the link out, so ping it now.
+                    Some(connections::Event::Answered(link)) => self.peers.probe(link),
+                    Some(connections::Event::Beacon) => self.elect(app, election::Input::Beacon),
+                    Some(connections::Event::Echo) => self.elect(app, election::Input::Echo),
+                    None => {}
+                }
+            }
+            Input::SocketClosed { socket } => self.connections.handle_socket_closed(now, socket),
+            Input::Described { link, description } => {
+                self.connections.handle_described(link, description, out);
+            }
+            Input::Gathered { link, candidate } => {
+                self.connections.handle_gathered(link, candidate, out);
+            }
+            Input::LinkUp { link } => self.handle_link_up(app, link),
+            Input::LinkDown { link } => self.handle_link_down(link),
+            Input::Received { link, channel, bytes } => {
+                self.handle_received(app, link, channel, &bytes)
+            }
+            Input::Signed { statement, signature } => self.handle_signed(app, statement, signature),
+            Input::Verified { link, are_valid } => self.handle_verified(app, link, are_valid),
+            Input::Congested { link } | Input::Drained { link } => {
+                let is_congested = matches!(input, Input::Congested { .. });
+                app.handle_change(self, Change::Congestion { link, is_congested });
+            }
+            Input::Unloading => {
+                out.mark_unsaved();
+                self.stop(app, None);
+            }
+            Input::Resumed => {
+                self.connections.retry(now);
+                self.elect(app, election::Input::Resumed);
+            }
+        }
+    }
+
+    /// If the page was deaf or has slept, the silence of its peers proves nothing. In a sleep its clock may have stood
+    /// still too. There is no `input` if the page's user acts.
+    pub(crate) fn handle_time(
+        &mut self,
+        app: &mut dyn Application,
+        now: Instant,
+        input: Option<&Input>,
+    ) {
+        self.now = now;
+        let waking = self.page.record_call(now, self.outbox.next_wake(), input);
+        if !waking.deaf_for.is_zero() {
+            self.excuse(app, waking.deaf_for);
+        }
+        if waking.was_stopped {
+            self.peers.forgive_silence(now);
+            self.clock.resample();
+        }
+        if waking.is_late {
+            self.connections.handle_sleep(now);
+        }
+        if waking.was_away {
+            self.elect(app, election::Input::Woke);
+        }
+    }
+
+    /// Extends every wait for a peer or the server by a span in which this page could not listen.
+    fn excuse(&mut self, app: &mut dyn Application, span: Duration) {
+        self.connections.excuse(span);
+        self.peers.excuse(self.now, span);
+        self.membership.excuse(span);
+        self.election.excuse(span);
+        app.handle_change(self, Change::WasDeaf(span));
+    }
+
+    /// Finishes the handling of an input: does all work that is due, and computes the next wake-up.
+    ///
+    /// The input and each step may close links. Only this function handles the consequences, and it does so before the
+    /// next step reads who hosts and who is connected. Losing the host can make this player the host, which closes
+    /// further links, so lost links go through a queue.
+    pub(crate) fn settle(&mut self, app: &mut dyn Application) {
+        const STEPS: [fn(&mut Room, &mut dyn Application); 5] = [
+            Room::begin_settling,
+            Room::close_overdue,
+            Room::advance_election,
+            Room::advance_application,
+            Room::advance_announcements,
+        ];
+        for step in STEPS {
+            self.collect_lost(app);
+            while let Some(lost) = self.lost.pop_front() {
+                self.route_lost(app, lost);
+            }
+            step(self, app);
+            if self.election.is_stopped() {
+                break;
+            }
+        }
+        app.advance(self, Step::Flush);
+        self.save_if_due(app);
+        self.connections.advance_sockets(self.now, &mut self.outbox);
+    }
+
+    fn begin_settling(&mut self, app: &mut dyn Application) {
+        self.outbox.clear_wake();
+        self.stop_if_removed(app);
+        self.connections.close_lost_offers(&mut self.outbox);
+    }
+
+    fn close_overdue(&mut self, app: &mut dyn Application) {
+        for link in self.peers.overdue(self.now, &self.connections) {
+            self.close(app, link);
+        }
+    }
+
+    fn advance_election(&mut self, app: &mut dyn Application) {
+        let conditions = app.conditions();
+        self.advance_links(app, &conditions);
+        for claim in
+            self.with_election(app.state(), &conditions, |it, facts, out| it.due_claims(facts, out))
+        {
+            self.elect(app, claim);
+        }
+        self.elect(app, election::Input::Tick);
+    }
+
+    fn advance_application(&mut self, app: &mut dyn Application) {
+        app.advance(self, Step::Decide);
+        self.refuse_outdated(app);
+    }
+
+    fn advance_announcements(&mut self, app: &mut dyn Application) {
+        app.advance(self, Step::Announce);
+        self.membership.advance(self.now, app.state(), &mut self.outbox);
+    }
+
+    /// Sends the pings that are due, and gives the application its turn on each link.
+    fn advance_links(&mut self, app: &mut dyn Application, conditions: &Conditions) {
+        let mut position = 0;
+        while let Some(link) = self.peers.id_at(position) {
+            let pace =
+                self.with_election(app.state(), conditions, |it, facts, _| it.pace(link, facts));
+            self.peers.advance(self.now, link, pace, &mut self.outbox);
+            app.advance(self, Step::Link(link));
+            position += 1;
+        }
+        let silent = |link| self.peers.silence(link);
+        self.connections.advance_links(self.now, &silent, &mut self.outbox);
+    }
+
+    /// Saves the session if a save is due, and otherwise schedules a wake-up for it. A newcomer has nothing to save.
+    fn save_if_due(&mut self, app: &mut dyn Application) {
+        let Some(due) = self.outbox.saving.next_save(self.now) else { return };
+        let player = self.identity.me.player;
+        if !app.state().is_member(player) {
+            return;
+        } else if due > self.now {
+            return self.outbox.wake_at(due);
+        }
+        let (state, data) = app.save();
+        let saved = Saved {
+            format: FORMAT,
+            room: self.identity.room,
+            player,
+            now: self.clock.shared(self.now),
+            state,
+            presence: self.membership.presence().players().to_vec(),
+            followed: self.membership.followed(),
+            data,
+        };
+        self.outbox.command(Command::Save(saved.encode()));
+        self.outbox.saving.record_save(self.now);
+    }
+}
+
+/// Helpers that call an owner with the facts that it may read, and with the outbox.
+impl Room {
+    fn with_membership<T>(
+        &mut self,
+        app: &dyn Application,
+        act: impl FnOnce(&mut Membership, &membership::Facts, &mut Outbox) -> T,
+    ) -> T {
+        let (now, role, conditions) = (self.now, self.election.role(), &app.conditions());
+        let facts =
+            membership::Facts { now, role, conditions, state: app.state(), peers: &self.peers };
+        act(&mut self.membership, &facts, &mut self.outbox)
+    }
+
+    pub(crate) fn with_election<T>(
+        &mut self,
+        state: &RoomState,
+        conditions: &Conditions,
+        act: impl FnOnce(&mut Election, &election::Facts, &mut Outbox) -> T,
+    ) -> T {
+        let facts = election::Facts {
+            now: self.now,
+            room: self.identity.room,
+            me: self.identity.me,
+            is_waking: self.page.is_waking(self.now),
+            clock: &self.clock,
+            state,
+            conditions,
+            terms: &self.terms,
+            connections: &self.connections,
+            peers: &self.peers,
+            membership: &self.membership,
+        };
+        act(&mut self.election, &facts, &mut self.outbox)
+    }
+}

@@ -1,0 +1,260 @@
+//! Routes each message of a peer to the owner that handles it, or to the application. Whoever refuses a message returns
+//! the reason, and the functions here pass it up to the place where the message was read.
+
+use protocol::delta::Delta;
+use protocol::extension::{Feature, Notice};
+use protocol::peer::{Channel, Hello, Message};
+use protocol::stage::Claim;
+use protocol::time::RoomTime;
+
+use super::Room;
+use super::application::{Application, Change, Received};
+use crate::clock::ClockJump;
+use crate::election::{Input, Via};
+use crate::input::LinkId;
+use crate::membership::{OwnRemoval, Reception, Turnover};
+use crate::output::RefusalReason;
+use crate::peers::{self, Read};
+use crate::role::Role;
+use crate::status::Ending;
+
+/// `Err` has the reason for which a message is refused.
+type Routed = Result<(), RefusalReason>;
+
+/// From a link to a message.
+impl Room {
+    pub(super) fn handle_link_up(&mut self, app: &mut dyn Application, link: LinkId) {
+        let Some(binding) = self.connections.open(link) else { return };
+        let has_guests =
+            self.role().is_host() && self.peers.has_any_besides(self.identity.me.player);
+        let hello = self.membership.hello(link, &self.identity, app.state().claim(), has_guests);
+        for early in self.peers.greet(self.now, link, binding, hello, &mut self.outbox) {
+            self.read(app, link, Channel::Control, &early);
+        }
+    }
+
+    pub(super) fn handle_link_down(&mut self, link: LinkId) {
+        if !self.peers.defer_loss(link) {
+            self.connections.lose(link);
+        }
+    }
+
+    pub(super) fn handle_received(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        channel: Channel,
+        bytes: &[u8],
+    ) {
+        match self.peers.admit(self.now, link, &self.connections) {
+            Ok(()) => self.read(app, link, channel, bytes),
+            Err(reason) => self.refuse(app, link, reason),
+        }
+    }
+
+    pub(super) fn handle_verified(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        are_valid: bool,
+    ) {
+        let verified = self.peers.end_verification(link, are_valid);
+        let Some(unverified) = self.or_refuse(app, link, verified).flatten() else { return };
+        let is_link_down = unverified.is_link_down();
+        let (mut message, behind) = unverified.into_messages();
+        self.dispatch(app, link, &mut message);
+        behind.iter().for_each(|bytes| self.read(app, link, Channel::Control, bytes));
+        if is_link_down {
+            self.handle_link_down(link);
+        }
+    }
+
+    fn read(&mut self, app: &mut dyn Application, link: LinkId, channel: Channel, bytes: &[u8]) {
+        let facts = peers::Facts {
+            now: self.now,
+            room: self.identity.room,
+            state: app.state(),
+            add_checks: &|delta, checks| app.add_checks(delta, checks),
+            guests: self.membership.presence().guests(self.role()),
+            host_link: self.role().host_link(),
+        };
+        match self.peers.read(link, channel, bytes, &facts, &mut self.outbox) {
+            Ok(Some(Read::Message(ref mut message))) => self.dispatch(app, link, message),
+            Ok(Some(Read::Notices(notices))) => {
+                notices.into_iter().for_each(|it| self.route_notice(app, link, it));
+            }
+            Ok(Some(Read::Data(data))) => self.pass_on(app, link, Received::Data(channel, data)),
+            Ok(None) => {}
+            Err(reason) => self.refuse(app, link, reason),
+        }
+    }
+
+    fn dispatch(&mut self, app: &mut dyn Application, link: LinkId, message: &mut Message) {
+        if let Message::Delta(delta) = message {
+            match self.with_membership(app, |it, facts, _| it.own_removal(link, delta, facts)) {
+                Some(OwnRemoval::Believed) => return self.end(app, Ending::Removed),
+                Some(OwnRemoval::Ignored) => return,
+                None => {}
+            }
+        }
+        if self.peers.confirm(link, message) {
+            self.keep_one_link(app, link);
+        }
+        if self.role().relation_to(link).may_send(message)
+            && let Err(reason) = self.route_message(app, link, message)
+        {
+            self.refuse(app, link, reason);
+        }
+    }
+
+    fn route_message(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        message: &mut Message,
+    ) -> Routed {
+        let out = &mut self.outbox;
+        match *message {
+            Message::Hello(ref hello) => {
+                let last = app.last_incarnation(hello.replica().player);
+                self.peers.receive_hello(link, hello, &self.identity, last, out)?;
+            }
+            Message::Proof { invitation, .. } => {
+                let code = self.membership.codes().present();
+                self.peers.receive_proof(link, invitation, code, self.role().is_host());
+                self.conclude_handshake(app, link);
+            }
+            Message::Refused(refusal) => self.elect(app, Input::Refused(link, refusal)),
+            Message::Bye => self.receive_goodbye(app, link),
+            Message::Ping { nonce, round_trip_ms } => {
+                self.peers.answer_ping(
+                    link,
+                    nonce,
+                    round_trip_ms,
+                    self.clock.shared(self.now),
+                    out,
+                );
+            }
+            Message::Pong { nonce, now } => self.receive_pong(link, nonce, now)?,
+            Message::Claim(claim) => self.receive_claim(app, link, Some(claim), Via::Claim),
+            Message::Suspect(term) => self.elect(app, Input::Suspect(link, term)),
+            Message::HandOver => self.elect(app, Input::Asked),
+            Message::Digest(ref digest) => {
+                self.receive_claim(app, link, digest.claim, Via::Digest);
+                app.receive(self, link, Received::Message(message))?;
+            }
+            Message::Presence { ref players, .. } => {
+                let Turnover { came, left } = self
+                    .with_membership(app, |it, facts, out| it.receive_report(players, facts, out));
+                app.handle_change(self, Change::Presence { came: &came, left: &left });
+                app.receive(self, link, Received::Message(message))?;
+            }
+            _ => app.receive(self, link, Received::Message(message))?,
+        }
+        Ok(())
+    }
+
+    fn route_notice(&mut self, app: &mut dyn Application, link: LinkId, notice: Notice) {
+        let is_news = match notice {
+            Notice::Understands(feature) => self.peers.record_feature(link, feature),
+            _ => true,
+        };
+        if is_news {
+            self.pass_on(app, link, Received::Notice(notice));
+        }
+    }
+
+    fn pass_on(&mut self, app: &mut dyn Application, link: LinkId, received: Received<'_>) {
+        if let Err(reason) = app.receive(self, link, received) {
+            self.refuse(app, link, reason);
+        }
+    }
+
+    fn receive_goodbye(&mut self, app: &mut dyn Application, link: LinkId) {
+        if let Some(player) = self.peers.record_goodbye(link) {
+            self.membership.record_goodbye(player, app.state());
+        }
+        self.close(app, link);
+    }
+
+    /// Uses the host's pong as a sample of the room's clock. If either clock has jumped, samples are refused until
+    /// the link is closed; the next link then synchronises the clock afresh.
+    fn receive_pong(&mut self, link: LinkId, nonce: u32, time: RoomTime) -> Routed {
+        let Some(sent) = self.peers.receive_pong(self.now, link, nonce, self.role()) else {
+            return Ok(());
+        };
+        self.clock.sample(sent, time, self.now).map_err(|ClockJump| RefusalReason::ClockJump)
+    }
+
+    fn receive_claim(
+        &mut self,
+        app: &mut dyn Application,
+        link: LinkId,
+        claim: Option<Claim>,
+        via: Via,
+    ) {
+        if self.peers.record_claim(link, claim, self.identity.me, self.role()) {
+            // The peer ignored our presence reports while it followed another host.
+            self.send_presence(app, link);
+        }
+        self.elect(app, Input::Claim(link, claim, via));
+    }
+}
+
+/// The handshake.
+impl Room {
+    /// Establishes the link or refuses the peer, once both sides have proved themselves.
+    pub(super) fn conclude_handshake(&mut self, app: &mut dyn Application, link: LinkId) {
+        let Some((hello, is_invited)) = self.peers.take_outcome(link) else { return };
+        let arrival = self.with_membership(app, |it, facts, out| {
+            it.receive(link, &hello, is_invited, facts, out)
+        });
+        let Some(arrival) = self.or_refuse(app, link, arrival) else { return };
+        let key = self.peers.establish(self.now, link, &hello, arrival.was_member, arrival.code);
+        let Some(key) = key else { return };
+        self.connections.establish(link, key);
+        app.handle_change(self, Change::Linked(link));
+        match arrival.reception {
+            Reception::Refused(reason) => self.refuse(app, link, reason),
+            Reception::Stranger => self.elect(app, Input::MetStranger(link)),
+            Reception::Accepted { is_known } => {
+                self.peers.doubt_links_with(hello.replica().player);
+                let stays = self.keep_one_link(app, link);
+                self.elect(app, Input::Claim(link, hello.claim, Via::Hello));
+                match self.role() {
+                    Role::Host => self.admit(app, link, &hello, arrival.was_member),
+                    Role::Guest(_) | Role::Neither => {
+                        self.elect(app, Input::Met { link, stays, is_known });
+                    }
+                }
+            }
+        }
+        // Not earlier: a peer may take any message but a refusal as the sign that it was accepted.
+        for &feature in Feature::ANNOUNCED {
+            self.peers.notify(link, &Notice::Understands(feature), &mut self.outbox);
+        }
+    }
+
+    /// Closes redundant links to the player at the other end of `link`. Returns whether `link` is the one to keep.
+    fn keep_one_link(&mut self, app: &mut dyn Application, link: LinkId) -> bool {
+        let (stays, spare) =
+            self.peers.choose_link(link, self.identity.me.player, &self.connections);
+        spare.into_iter().for_each(|link| self.close(app, link));
+        stays
+    }
+
+    /// As the host: takes a guest in.
+    fn admit(&mut self, app: &mut dyn Application, link: LinkId, hello: &Hello, was_member: bool) {
+        if self.enrol(app, link).is_none() {
+            return;
+        }
+        if hello.profile.signed_by.is_some() {
+            let profiles = [(hello.replica().player, hello.profile.clone())].into();
+            self.merge(app, &Delta { profiles, ..Delta::default() });
+        }
+        self.elect(app, Input::Claim(link, hello.claim, Via::Admission));
+        self.update_presence(app);
+        self.send_presence(app, link);
+        app.handle_change(self, Change::GuestArrived { link, was_member });
+    }
+}

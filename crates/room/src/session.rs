@@ -1,0 +1,88 @@
+//! A room together with its application: all that a shell runs for one page.
+
+use protocol::application::ApplicationId;
+use protocol::time::Instant;
+
+use crate::config::Config;
+use crate::input::Input;
+use crate::output::Output;
+use crate::persistence::{Saved, Start};
+use crate::room::{Application, Room};
+use crate::status::Connection;
+
+/// One page's session in a room, as the host or as a guest. See the [crate]'s example.
+#[derive(Clone, Debug)]
+pub struct Session<A> {
+    room: Room,
+    application: A,
+}
+
+impl<A: Application> Session<A> {
+    /// A session that begins at `now`: it opens its address at the signalling server, and then hosts the room or looks
+    /// for its host. `make` creates the application, from what an earlier page has saved if there is such a thing.
+    pub fn new(
+        config: Config,
+        id: ApplicationId,
+        now: Instant,
+        make: impl FnOnce(Option<&Saved>) -> A,
+    ) -> Self {
+        let start = Start::new(&config);
+        let mut application = make(start.saved.as_ref());
+        let room = Room::new(&mut application, config, id, start, now);
+        Self { room, application }
+    }
+
+    /// Takes in what happened at `now`. Times must not fall from one call to the next.
+    #[inline]
+    pub fn handle_input(&mut self, now: Instant, input: Input) {
+        self.room.handle_input(&mut self.application, now, input);
+    }
+
+    /// Lets the page's user act on the application or the room at `now`, and then does the work that follows from it.
+    /// Returns `None` without calling `act` if the session has ended.
+    pub fn act<T>(&mut self, now: Instant, act: impl FnOnce(&mut A, &mut Room) -> T) -> Option<T> {
+        if self.room.ending().is_some() {
+            return None;
+        }
+        self.room.handle_time(&mut self.application, now, None);
+        let result = act(&mut self.application, &mut self.room);
+        self.room.settle(&mut self.application);
+        Some(result)
+    }
+
+    /// The next output: a command that the shell must carry out, or an event that it may show. The shell calls this
+    /// until it gets `None`, after [`new`](Self::new), [`handle_input`](Self::handle_input) and [`act`](Self::act).
+    #[inline]
+    pub fn poll_output(&mut self) -> Option<Output> {
+        self.room.outbox().poll()
+    }
+
+    /// When the session next wants an [`Input::Tick`] if nothing else happens; `None` once it has ended. It is later
+    /// than the last input.
+    #[must_use]
+    pub fn next_wake(&self) -> Option<Instant> {
+        self.room.next_wake()
+    }
+
+    /// How this player is connected to the room.
+    #[must_use]
+    pub fn connection(&self) -> Connection {
+        self.room.connection(self.application.state())
+    }
+
+    /// The room.
+    pub const fn room(&self) -> &Room {
+        &self.room
+    }
+
+    /// The application.
+    pub const fn application(&self) -> &A {
+        &self.application
+    }
+
+    /// The application and the room, to be changed. Unlike [`act`](Self::act), this leaves all work that follows from
+    /// the change to the next input.
+    pub const fn parts_mut(&mut self) -> (&mut A, &mut Room) {
+        (&mut self.application, &mut self.room)
+    }
+}

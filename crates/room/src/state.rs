@@ -1,0 +1,286 @@
+//! The replicated state of a room: who hosts, who is a member, who was removed, and how each member appears. It is one
+//! CRDT (a join-semilattice) that is composed of smaller ones, and merging a delta is the only way to change it.
+//!
+//! Every collection has a size limit. When one is full, the order of the keys decides which entries are kept, and not
+//! the order of arrival. So replicas that receive the same entries in different orders still hold the same state.
+
+mod screening;
+
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use crdt::{LwwRegister, Max, Min};
+use litemap::LiteMap;
+use proof::key::SignedBy;
+use protocol::delta::{Delta, Profile, StampedProfile};
+use protocol::id::PlayerId;
+use protocol::membership::{Member, Removal};
+use protocol::name::Name;
+use protocol::stage::{Claim, Term};
+
+use crate::keys::Keys;
+use crate::limits;
+
+/// A profile and its signature. At one stamp, a signed profile prevails over the same one without a
+/// signature.
+type Appearance = (Profile, Option<SignedBy>);
+
+/// A member's seat and its request to join. At one seat, a signed request prevails over none.
+type Seat = (u32, Reverse<Option<SignedBy>>);
+
+/// The replicated state of a room. The [`Application`](crate::Application) keeps it, and sends it with its own state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RoomState {
+    claim: Max<Option<Claim>>,
+    /// Everybody who was ever a member, with its seat. With [`removals`](Self::removals), it is a
+    /// two-phase set.
+    seats: LiteMap<PlayerId, Min<Seat>>,
+    removals: LiteMap<PlayerId, Max<Removal>>,
+    profiles: LiteMap<PlayerId, LwwRegister<u32, Appearance>>,
+}
+
+/// Names entries of a [`RoomState`], such as those that a merge has changed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RoomKeys {
+    /// Whether the host's term is among them.
+    pub claim: bool,
+    /// The players whose seat or removal is among them.
+    pub members: Keys<PlayerId>,
+    /// The players whose profile is among them.
+    pub profiles: Keys<PlayerId>,
+}
+
+impl RoomKeys {
+    /// Whether no entry is named.
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        !self.claim && self.members.is_empty() && self.profiles.is_empty()
+    }
+
+    /// Adds the keys of `other`.
+    pub fn extend(&mut self, other: &Self) {
+        self.claim |= other.claim;
+        self.members.extend(&other.members);
+        self.profiles.extend(&other.profiles);
+    }
+}
+
+impl Default for RoomState {
+    fn default() -> Self {
+        Self {
+            claim: Max::new(None),
+            seats: LiteMap::new(),
+            removals: LiteMap::new(),
+            profiles: LiteMap::new(),
+        }
+    }
+}
+
+/// Reading.
+impl RoomState {
+    /// The highest term that is known. Its holder is the host.
+    #[must_use]
+    pub fn host_term(&self) -> Option<Term> {
+        self.claim.value().as_ref().map(|claim| claim.term)
+    }
+
+    /// The highest term that is known, with its host's signature.
+    #[must_use]
+    pub fn claim(&self) -> Option<Claim> {
+        *self.claim.value()
+    }
+
+    /// Whether the player has joined and was not removed.
+    #[must_use]
+    pub fn is_member(&self, player: PlayerId) -> bool {
+        self.seats.contains_key(&player) && !self.is_removed(player)
+    }
+
+    /// Whether the host removed the player.
+    #[must_use]
+    pub fn is_removed(&self, player: PlayerId) -> bool {
+        self.removals.contains_key(&player)
+    }
+
+    /// The entry of a player who has ever been a member.
+    #[must_use]
+    pub fn member(&self, player: PlayerId) -> Option<Member> {
+        let &(seat, Reverse(request)) = self.seats.get(&player)?.value();
+        Some(Member { player, seat, request })
+    }
+
+    /// The removal of a player. If partitioned hosts have each removed the player, the removal with the highest term.
+    #[must_use]
+    pub fn removal(&self, player: PlayerId) -> Option<&Removal> {
+        self.removals.get(&player).map(Max::value)
+    }
+
+    /// The members, in order of arrival.
+    #[must_use]
+    pub fn members(&self) -> Vec<PlayerId> {
+        let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
+        let mut seats: Vec<_> = seats.filter(|&(_, player)| !self.is_removed(player)).collect();
+        seats.sort_unstable();
+        seats.into_iter().map(|(_, player)| player).collect()
+    }
+
+    /// Whether the player has ever been a member, even if it was removed.
+    #[must_use]
+    pub fn remembers(&self, player: PlayerId) -> bool {
+        self.seats.contains_key(&player)
+    }
+
+    /// How many players have ever been members, including those who were removed.
+    #[must_use]
+    pub fn remembered(&self) -> usize {
+        self.seats.len()
+    }
+
+    /// The seat of the next player who joins. Players who share the highest possible seat are ordered by id.
+    #[must_use]
+    pub fn next_seat(&self) -> u32 {
+        let last = self.seats.values().map(|seat| seat.value().0).max();
+        last.map_or(0, |last| last.saturating_add(1).min(limits::SEATS))
+    }
+
+    /// A player's profile.
+    #[must_use]
+    pub fn profile(&self, player: PlayerId) -> Option<&Profile> {
+        self.profiles.get(&player).map(|register| &register.value().0)
+    }
+
+    /// A player's profile with its stamp and its signature.
+    #[must_use]
+    pub fn stamped_profile(&self, player: PlayerId) -> Option<StampedProfile> {
+        let register = self.profiles.get(&player)?;
+        let (profile, signed_by) = register.value().clone();
+        Some(StampedProfile { stamp: *register.stamp(), profile, signed_by })
+    }
+
+    /// Whether the player has ever been a member, or is one of these.
+    #[must_use]
+    pub fn remembers_with(&self, members: &[Member], player: PlayerId) -> bool {
+        self.remembers(player) || members.iter().any(|member| member.player == player)
+    }
+
+    /// Whether the room remembers as many players as it can.
+    #[must_use]
+    pub fn is_full(&self) -> bool {
+        self.remembered() >= limits::MEMBERS
+    }
+
+    /// Whether a player is a spectator without a person.
+    #[must_use]
+    pub fn is_display(&self, player: PlayerId) -> bool {
+        self.profile(player).is_some_and(Profile::is_display)
+    }
+
+    /// The name that announces a player's arrival or departure. `None` for a display, which is not announced.
+    pub(crate) fn announced_name(&self, player: PlayerId) -> Option<Name> {
+        Some(self.profile(player).filter(|profile| !profile.is_display())?.name.clone())
+    }
+}
+
+/// Deltas.
+impl RoomState {
+    /// The keys of all entries.
+    #[must_use]
+    pub fn keys(&self) -> RoomKeys {
+        let members = self.seats.keys().chain(self.removals.keys()).copied().collect();
+        RoomKeys { claim: true, members, profiles: self.profiles.keys().copied().collect() }
+    }
+
+    /// A delta with the present values of these keys.
+    #[must_use]
+    pub fn delta(&self, keys: &RoomKeys) -> Delta {
+        let mut delta = Delta::default();
+        if keys.claim {
+            delta.claim = self.claim();
+        }
+        for &player in &keys.members {
+            delta.members.extend(self.member(player));
+            delta.removals.extend(self.removal(player).copied());
+        }
+        for &player in &keys.profiles {
+            delta.profiles.extend(self.signed_profile(player).map(|profile| (player, profile)));
+        }
+        delta
+    }
+
+    /// Merges the term, the members, the removals and the profiles of a delta. Returns the keys of what it raised.
+    pub fn merge(&mut self, delta: &Delta) -> RoomKeys {
+        let mut changes = RoomKeys { claim: self.claim.raise(delta.claim), ..RoomKeys::default() };
+        self.merge_members(delta, &mut changes);
+        for (player, profile) in &delta.profiles {
+            if self.set_profile(*player, profile) {
+                changes.profiles.insert(*player);
+            }
+        }
+        changes
+    }
+
+    /// A player's profile, if it is signed. Only this player's own profile can still be waiting for its signature.
+    fn signed_profile(&self, player: PlayerId) -> Option<StampedProfile> {
+        self.stamped_profile(player).filter(|profile| profile.signed_by.is_some())
+    }
+
+    fn merge_members(&mut self, delta: &Delta, changes: &mut RoomKeys) {
+        for &Member { player, seat, request } in &delta.members {
+            let seat = (seat, Reverse(request));
+            let changed = match self.seats.get_mut(&player) {
+                Some(held) => held.lower(seat),
+                None => self.enter(player, seat),
+            };
+            if changed {
+                changes.members.insert(player);
+            }
+        }
+        for removal in &delta.removals {
+            if self.remove(removal) {
+                changes.members.insert(removal.player);
+            }
+        }
+    }
+
+    /// Removes a player. At the bound, the removals of the lowest ids are kept.
+    fn remove(&mut self, removal: &Removal) -> bool {
+        if let Some(held) = self.removals.get_mut(&removal.player) {
+            return held.raise(*removal);
+        }
+        insert_least(&mut self.removals, removal.player, Max::new(*removal))
+    }
+
+    /// Enters a new member. At the bound, the members with the lowest seats are kept.
+    fn enter(&mut self, player: PlayerId, seat: Seat) -> bool {
+        if self.is_full() {
+            let seats = self.seats.iter().map(|(&player, seat)| (seat.value().0, player));
+            match seats.max() {
+                Some(last) if (seat.0, player) < last => self.seats.remove(&last.1),
+                _ => return false,
+            };
+        }
+        self.seats.insert(player, Min::new(seat));
+        true
+    }
+
+    /// Raises a player's profile. At the bound, the profiles of the lowest ids are kept.
+    fn set_profile(&mut self, player: PlayerId, profile: &StampedProfile) -> bool {
+        let StampedProfile { stamp, profile, signed_by } = profile.clone();
+        if let Some(register) = self.profiles.get_mut(&player) {
+            return register.set(stamp, (profile, signed_by));
+        }
+        insert_least(&mut self.profiles, player, LwwRegister::new(stamp, (profile, signed_by)))
+    }
+}
+
+/// Adds a new player to a map that keeps the [`limits::MEMBERS`] lowest ids. Returns whether it is kept.
+fn insert_least<V>(map: &mut LiteMap<PlayerId, V>, player: PlayerId, value: V) -> bool {
+    if map.len() >= limits::MEMBERS {
+        match map.last().map(|(&last, _)| last) {
+            Some(last) if player < last => map.remove(&last),
+            _ => return false,
+        };
+    }
+    map.insert(player, value);
+    true
+}

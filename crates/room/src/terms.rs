@@ -1,0 +1,72 @@
+//! Limits how fast term numbers may rise. They never fall, so a peer that could raise them at will could reach the
+//! largest value, and then nobody could host any more.
+
+use protocol::stage::Term;
+use protocol::time::Instant;
+
+use crate::limits;
+use crate::token_bucket::TokenBucket;
+
+/// How far the term number may still rise because of what others say.
+#[derive(Clone, Debug)]
+pub(crate) struct Terms {
+    rise: TokenBucket,
+    /// The last accepted term number. It is the baseline while the state has no term because the application has
+    /// discarded its state. Otherwise a host could cut this player off from the others for good.
+    last: Option<u32>,
+}
+
+impl Terms {
+    pub(crate) const fn new(now: Instant) -> Self {
+        Self { rise: TokenBucket::new(limits::TERMS, now), last: None }
+    }
+
+    /// Whether the term `number` is within reach of the highest `known` term. A player that knows no term accepts any
+    /// number that leaves enough numbers above it.
+    pub(crate) fn is_possible(&self, now: Instant, known: Option<Term>, number: u32) -> bool {
+        match self.baseline(known) {
+            Some(known) => self.rise.holds(now, number.saturating_sub(known)),
+            None => number <= limits::FIRST_TERM,
+        }
+    }
+
+    /// Accepts a term number and charges its rise to the allowance. Returns `false` if the rise is too large.
+    pub(crate) fn take(&mut self, now: Instant, known: Option<Term>, number: u32) -> bool {
+        let is_possible = match self.baseline(known) {
+            Some(known) => self.rise.take(now, number.saturating_sub(known)),
+            None => number <= limits::FIRST_TERM,
+        };
+        if is_possible {
+            self.last = Some(number);
+        }
+        is_possible
+    }
+
+    fn baseline(&self, known: Option<Term>) -> Option<u32> {
+        known.map(|term| term.number).or(self.last)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW: Instant = Instant::from_micros(0);
+
+    #[test]
+    fn a_newcomer_believes_the_first_half_of_all_numbers() {
+        for (number, is_believed) in [(limits::FIRST_TERM, true), (limits::FIRST_TERM + 1, false)] {
+            assert_eq!(Terms::new(NOW).is_possible(NOW, None, number), is_believed);
+            assert_eq!(Terms::new(NOW).take(NOW, None, number), is_believed);
+        }
+    }
+
+    #[test]
+    fn a_player_that_has_discarded_its_state_knows_the_term_that_it_knew() {
+        let mut terms = Terms::new(NOW);
+        assert!(terms.take(NOW, None, 7));
+        assert!(!terms.is_possible(NOW, None, limits::FIRST_TERM));
+        assert!(!terms.take(NOW, None, limits::FIRST_TERM));
+        assert!(terms.take(NOW, None, 1), "its host's");
+    }
+}

@@ -1,0 +1,316 @@
+//! A session, and the shell, the signalling server and the peers around it.
+
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use proof::ideal;
+use protocol::delta::Delta;
+use protocol::handshake::Side;
+use protocol::id::Address;
+use protocol::invitation::InviteCodes;
+use protocol::peer::{self, Channel, Hello, Message, Present};
+use protocol::signalling::{Envelope, Kind};
+use protocol::stage::Claim;
+use protocol::time::Instant;
+
+use super::{ROOM, SECOND, config, founding, hello, player, term};
+use crate::config::{Config, Opening};
+use crate::connections::Link;
+use crate::election::{self, Via};
+use crate::input::{Input, LinkId, SocketId};
+use crate::output::{Command, Event, RefusalReason};
+use crate::room::{Application, Room};
+use crate::status::Ending;
+
+/// A session as a [`Script`] drives it. An application may have types of its own for inputs and events.
+pub trait Subject {
+    /// The session's inputs.
+    type Input: From<Input>;
+    /// The session's events.
+    type Event: From<Event>;
+
+    /// Starts the session of an application whose hello has no tag.
+    fn start(config: Config, now: Instant) -> Self;
+
+    /// Hands the session an input. Returns its commands, and adds its events to `events`.
+    fn step(
+        &mut self,
+        now: Instant,
+        input: Self::Input,
+        events: &mut Vec<Self::Event>,
+    ) -> Vec<Command>;
+
+    /// The reason in an [`Event::Refused`].
+    fn refusal(event: &Self::Event) -> Option<RefusalReason>;
+
+    /// The session's room.
+    fn room(&self) -> &Room;
+
+    /// The session's application and its room.
+    fn parts(&mut self) -> (&mut dyn Application, &mut Room);
+
+    /// The application's entries in the first delta that a guest gets.
+    fn first_entries() -> Delta {
+        Delta::default()
+    }
+}
+
+/// A session whose peers say what the test lets them say. By themselves they only answer pings. The shell finds
+/// every signature valid, and the server registers only the player's own address.
+pub struct Script<S: Subject> {
+    /// The session.
+    pub session: S,
+    /// The present time.
+    pub now: Instant,
+    /// The commands since [`Self::clear`].
+    pub commands: Vec<Command>,
+    /// The events since [`Self::clear`].
+    pub events: Vec<S::Event>,
+    /// The addresses that were dialled since [`Self::clear`].
+    pub dialled: Vec<Address>,
+    /// The links on which pings get no answer.
+    pub silent: Vec<LinkId>,
+    /// Whether the shell answers a request to verify signatures.
+    pub verifies: bool,
+    has_server: bool,
+}
+
+/// Beginnings.
+impl<S: Subject> Script<S> {
+    /// A new session. Without a server, every socket that it opens fails.
+    pub fn new(config: Config, has_server: bool) -> Self {
+        let now = Instant::from_micros(1_000_000);
+        let mut script = Self {
+            session: S::start(config, now),
+            now,
+            commands: Vec::new(),
+            events: Vec::new(),
+            dialled: Vec::new(),
+            silent: Vec::new(),
+            verifies: true,
+            has_server,
+        };
+        script.input(Input::Tick.into());
+        script
+    }
+
+    /// Player 0 hosts a room of so many players in term 1. It is not the incumbent.
+    pub fn host(players: u64) -> Self {
+        let mut script = Self::new(config(0, Opening::Create), true);
+        for index in 1..players {
+            let link = script.connect(Side::Answerer, &hello(index, None));
+            script.receive(link, Message::Claim(super::claim(term(1, 0))));
+        }
+        script.clear();
+        script
+    }
+
+    /// As [`Self::host`], with the first host address.
+    pub fn incumbent(players: u64) -> Self {
+        let mut script = Self::host(players);
+        script.signal(SocketId(2), Kind::Open);
+        script
+    }
+
+    /// Player `me` is a guest in the room of player 0, and has read its clock.
+    pub fn guest(me: u64, players: u64) -> Self {
+        let mut script = Self::new(config(me, Opening::Join), true);
+        let host = script.connect(Side::Offerer, &hello(0, Some(term(1, 0))));
+        let Delta { members, profiles, .. } = founding(players);
+        script.receive(host, Message::Delta(Delta { members, profiles, ..S::first_entries() }));
+        script.report_presence(&Vec::from_iter(0..players));
+        script.pass(SECOND / 2);
+        script.clear();
+        script
+    }
+}
+
+/// Inputs.
+impl<S: Subject> Script<S> {
+    /// Hands an input to the session, and then the answers to its commands.
+    pub fn input(&mut self, input: S::Input) {
+        let commands = self.session.step(self.now, input, &mut self.events);
+        let answers: Vec<_> = commands.iter().filter_map(|command| self.answer(command)).collect();
+        self.commands.extend(commands);
+        answers.into_iter().for_each(|answer| self.input(answer.into()));
+    }
+
+    fn answer(&mut self, command: &Command) -> Option<Input> {
+        match *command {
+            Command::Sign { statement } => Some(Input::Signed {
+                statement,
+                signature: ideal::sign(self.room().view().identity.key, statement),
+            }),
+            Command::Verify { link, .. } if self.verifies => {
+                Some(Input::Verified { link, are_valid: true })
+            }
+            Command::OpenSocket { socket, .. } if !self.has_server => {
+                Some(Input::SocketClosed { socket })
+            }
+            Command::Signal { socket, .. }
+                if self.room().connections.own_socket() == Some(socket) =>
+            {
+                let is_open = self.room().connections.has_server();
+                let kind = if is_open { Kind::Heartbeat } else { Kind::Open };
+                Some(Input::Signalled { socket, envelope: Envelope::bare(kind) })
+            }
+            Command::MakeOffer { link } => {
+                self.dialled.extend(self.room().connections.get(link).map(Link::address));
+                None
+            }
+            Command::Send { link, ref bytes, .. } if !self.silent.contains(&link) => {
+                let Ok(Message::Ping { nonce, .. }) = peer::decode(bytes) else { return None };
+                Some(received(
+                    link,
+                    &Message::Pong { nonce, now: self.room().view().clock.shared(self.now) },
+                ))
+            }
+            _ => None,
+        }
+    }
+
+    /// The server sends a message without content.
+    pub fn signal(&mut self, socket: SocketId, kind: Kind) {
+        self.input(Input::Signalled { socket, envelope: Envelope::bare(kind) }.into());
+    }
+
+    /// A peer sends a message.
+    #[expect(clippy::needless_pass_by_value, reason = "the tests are shorter")]
+    pub fn receive(&mut self, link: LinkId, message: Message) {
+        self.input(received(link, &message).into());
+    }
+
+    /// Merges a delta without any check.
+    pub fn merge(&mut self, delta: &Delta) {
+        let (application, room) = self.session.parts();
+        room.merge(application, delta);
+        self.input(Input::Tick.into());
+    }
+
+    /// This host hears of a higher term in the hello of a guest, and goes on in the term after it.
+    pub fn outbid(&mut self, link: LinkId, claim: Claim) {
+        let (application, room) = self.session.parts();
+        room.elect(application, election::Input::Claim(link, Some(claim), Via::Admission));
+    }
+
+    /// Player 0 reports that these players are connected.
+    pub fn report_presence(&mut self, players: &[u64]) {
+        let present = |&it| Present { player: player(it), round_trip_ms: None, ready: false };
+        let players = players.iter().map(present).collect();
+        self.receive(self.link(0), Message::Presence { pause: None, players });
+    }
+
+    /// The link to a player is lost.
+    pub fn lose(&mut self, index: u64) {
+        self.input(Input::LinkDown { link: self.link(index) }.into());
+    }
+
+    /// Lets time pass, with the ticks that the session asks for.
+    pub fn pass(&mut self, span: Duration) {
+        let end = self.now + span;
+        while let Some(at) = self.room().next_wake().filter(|&at| at <= end) {
+            assert!(at > self.now, "the session asks to be woken now or in the past");
+            self.now = at;
+            self.input(Input::Tick.into());
+        }
+        self.now = end;
+    }
+}
+
+/// Links.
+impl<S: Subject> Script<S> {
+    /// A link whose channels are not open yet. `side` is that of the session.
+    pub fn attempt(&mut self, side: Side, address: Address) -> LinkId {
+        self.session.parts().1.connections.attempt(side, address, self.now)
+    }
+
+    /// A link on which a peer with the room's invitation has finished its handshake.
+    pub fn connect(&mut self, side: Side, hello: &Hello) -> LinkId {
+        self.connect_with(side, hello, *self.room().membership.codes())
+    }
+
+    /// As [`Self::connect`], for a peer that knows these codes.
+    pub fn connect_with(&mut self, side: Side, hello: &Hello, codes: InviteCodes) -> LinkId {
+        let link =
+            self.attempt(side, Address::Player { game: ROOM, player: hello.replica().player });
+        self.input(Input::LinkUp { link }.into());
+        self.receive(link, Message::Hello(hello.clone()));
+        if let Some(statement) = self.room().peers.awaited_proof(link) {
+            let (signature, invitation) =
+                (ideal::sign(hello.key, statement), codes.prove(statement));
+            self.receive(link, Message::Proof { signature, invitation });
+        }
+        link
+    }
+
+    /// The session's search reaches a peer with this hello at the first host address, and nobody at the others.
+    pub fn answer_dials(&mut self, hello: &Hello) {
+        let dials = |script: &Self| Vec::from_iter(script.room().connections.iter().map(|it| it.0));
+        let link = dials(self)[0];
+        self.input(Input::LinkUp { link }.into());
+        self.receive(link, Message::Hello(hello.clone()));
+        dials(self).into_iter().for_each(|link| self.input(Input::LinkDown { link }.into()));
+    }
+
+    /// A link that the session has offered to another guest of player 0.
+    pub fn connect_guest(&mut self, index: u64) -> LinkId {
+        self.connect(Side::Offerer, &hello(index, Some(term(1, 0))))
+    }
+
+    /// The first established link to a player.
+    pub fn link(&self, index: u64) -> LinkId {
+        self.room().peers.with_player(player(index)).expect("the player is linked")
+    }
+
+    /// Whether a link exists, if only as an attempt.
+    pub fn is_open(&self, link: LinkId) -> bool {
+        self.room().connections.get(link).is_some()
+    }
+}
+
+/// Outputs.
+impl<S: Subject> Script<S> {
+    /// Forgets the commands, the events and the dials so far.
+    pub fn clear(&mut self) {
+        self.commands.clear();
+        self.events.clear();
+        self.dialled.clear();
+    }
+
+    /// The messages on a link since [`Self::clear`].
+    pub fn sent(&self, on: LinkId) -> Vec<Message> {
+        let message = |command: &Command| match command {
+            Command::Send { link, bytes, .. } if *link == on => peer::decode(bytes).ok(),
+            _ => None,
+        };
+        self.commands.iter().filter_map(message).collect()
+    }
+
+    /// Why messages were refused since [`Self::clear`].
+    pub fn refusals(&self) -> Vec<RefusalReason> {
+        self.events.iter().filter_map(S::refusal).collect()
+    }
+
+    /// Why the session is over, if it is.
+    pub fn ending(&self) -> Option<Ending> {
+        self.room().ending()
+    }
+
+    /// The session's room.
+    pub fn room(&self) -> &Room {
+        self.session.room()
+    }
+}
+
+/// A message arrives on the channel that is meant for it.
+fn received(link: LinkId, message: &Message) -> Input {
+    let channel = match message {
+        Message::Ping { .. }
+        | Message::Pong { .. }
+        | Message::Suspect(_)
+        | Message::Gesture(_)
+        | Message::Broadcast { .. } => Channel::Live,
+        _ => Channel::Control,
+    };
+    Input::Received { link, channel, bytes: peer::encode(message).expect("a small message") }
+}

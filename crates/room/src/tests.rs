@@ -1,0 +1,207 @@
+//! Tests of single rules of the room, with an application that does next to nothing.
+
+mod applications;
+mod connections;
+mod handshakes;
+mod hosts;
+mod relay;
+mod signatures;
+mod standby;
+mod terms;
+
+use alloc::vec::Vec;
+
+use protocol::application::ApplicationId;
+use protocol::delta::Delta;
+use protocol::id::PlayerId;
+use protocol::peer::Message;
+use protocol::time::Instant;
+
+use crate::terms::Terms;
+use crate::testing::{self, Owners, Subject};
+use crate::{
+    Application, Change, Command, Conditions, Config, Event, Input, LinkId, Output, Received,
+    RefusalReason, Relation, Room, RoomState, Session, Step, election, membership,
+};
+
+/// An application that merges what it gets, except for the removals of guests, and sends nothing.
+#[derive(Debug, Default)]
+pub(crate) struct Plain {
+    state: RoomState,
+    conditions: Conditions,
+    /// The links of the members that this player took over as its guests.
+    inherited: Vec<LinkId>,
+}
+
+impl Application for Plain {
+    fn state(&self) -> &RoomState {
+        &self.state
+    }
+
+    fn conditions(&self) -> Conditions {
+        self.conditions
+    }
+
+    fn merge(
+        &mut self,
+        room: &mut Room,
+        delta: &Delta,
+        _: Option<LinkId>,
+    ) -> Result<(), RefusalReason> {
+        if !self.state.merge(delta).is_empty() {
+            room.outbox().mark_unsaved();
+        }
+        Ok(())
+    }
+
+    fn receive(
+        &mut self,
+        room: &mut Room,
+        link: LinkId,
+        received: Received<'_>,
+    ) -> Result<(), RefusalReason> {
+        match received {
+            Received::Message(Message::Delta(delta))
+                if room.role().relation_to(link) != Relation::Other =>
+            {
+                if room.role().is_host() {
+                    delta.removals.clear();
+                }
+                room.merge_received(self, link, delta)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn handle_change(&mut self, _: &mut Room, change: Change<'_>) {
+        if let Change::GuestInherited { link, was_member: true } = change {
+            self.inherited.push(link);
+        }
+    }
+
+    fn advance(&mut self, _: &mut Room, _: Step) {}
+
+    fn save(&mut self) -> (Delta, Vec<u8>) {
+        (self.state.delta(&self.state.keys()), Vec::new())
+    }
+}
+
+impl Subject for Session<Plain> {
+    type Input = Input;
+    type Event = Event;
+
+    fn start(config: Config, now: Instant) -> Self {
+        Self::new(config, ApplicationId::SEESAW, now, |saved| {
+            let mut plain = Plain::default();
+            saved.inspect(|saved| _ = plain.state.merge(&saved.state));
+            plain
+        })
+    }
+
+    fn step(&mut self, now: Instant, input: Input, events: &mut Vec<Event>) -> Vec<Command> {
+        self.handle_input(now, input);
+        let mut commands = Vec::new();
+        while let Some(output) = self.poll_output() {
+            match output {
+                Output::Command(command) => commands.push(command),
+                Output::Event(event) => events.push(event),
+            }
+        }
+        commands
+    }
+
+    fn refusal(event: &Event) -> Option<RefusalReason> {
+        if let Event::Refused { reason, .. } = event { Some(*reason) } else { None }
+    }
+
+    fn room(&self) -> &Room {
+        self.room()
+    }
+
+    fn parts(&mut self) -> (&mut dyn Application, &mut Room) {
+        let (plain, room) = self.parts_mut();
+        (plain, room)
+    }
+}
+
+type Script = testing::Script<Session<Plain>>;
+
+impl Script {
+    /// The application is urgent from now on.
+    fn urgent(mut self) -> Self {
+        self.conditions().is_urgent = true;
+        self.input(Input::Tick);
+        self.clear();
+        self
+    }
+
+    fn conditions(&mut self) -> &mut Conditions {
+        &mut self.session.parts_mut().0.conditions
+    }
+
+    /// The page's user does something, and the shell carries out what follows.
+    fn act(&mut self, act: impl FnOnce(&mut Plain, &mut Room)) {
+        self.session.act(self.now, act);
+        self.input(Input::Tick);
+    }
+
+    /// Gives the election an input, and does nothing else.
+    fn elect(&mut self, input: election::Input) {
+        let (plain, room) = self.session.parts_mut();
+        room.elect(plain, input);
+    }
+
+    fn room_mut(&mut self) -> &mut Room {
+        self.session.parts_mut().1
+    }
+
+    fn state(&self) -> &RoomState {
+        &self.session.application().state
+    }
+
+    fn is_host(&self) -> bool {
+        self.room().role().is_host()
+    }
+
+    fn known_host(&self) -> Option<PlayerId> {
+        self.state().host_term().map(|term| term.host.player)
+    }
+}
+
+const NO_CONDITIONS: &Conditions = &Conditions {
+    is_urgent: false,
+    is_closed: false,
+    needs_newcomers: false,
+    newcomer_may_host: false,
+    required_feature: None,
+    invite_codes: None,
+};
+const TERMS: &Terms = &Terms::new(Instant::from_micros(0));
+
+impl Owners {
+    pub(crate) fn membership(&mut self) -> (&mut membership::Membership, membership::Facts<'_>) {
+        let Self { now, role, peers, state, membership, .. } = self;
+        (
+            membership,
+            membership::Facts { now: *now, role: *role, conditions: NO_CONDITIONS, state, peers },
+        )
+    }
+
+    pub(crate) fn election_facts(&self) -> election::Facts<'_> {
+        let Self { now, identity, clock, connections, peers, membership, state, .. } = self;
+        let (room, me, conditions, terms) = (identity.room, identity.me, NO_CONDITIONS, TERMS);
+        election::Facts {
+            now: *now,
+            room,
+            me,
+            is_waking: false,
+            clock,
+            state,
+            conditions,
+            terms,
+            connections,
+            peers,
+            membership,
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! A token bucket, which limits how often something may happen and allows a burst. RFC 2697 calls its two numbers the
+//! committed information rate and the committed burst size.
+
+use core::time::Duration;
+
+use protocol::time::Instant;
+
+use crate::limits::{BACKLOG, Rate};
+
+const MICROS: u64 = 1_000_000;
+
+/// A bucket that is filled at a rate, up to its burst.
+#[derive(Clone, Copy, Debug)]
+pub struct TokenBucket {
+    rate: Rate,
+    /// The tokens at [`filled_at`](Self::filled_at), in millionths.
+    tokens: u64,
+    filled_at: Instant,
+}
+
+impl TokenBucket {
+    /// A full bucket.
+    #[must_use]
+    pub const fn new(rate: Rate, now: Instant) -> Self {
+        Self { rate, tokens: rate.burst as u64 * MICROS, filled_at: now }
+    }
+
+    /// Whether the bucket holds this many tokens.
+    #[must_use]
+    pub fn holds(&self, now: Instant, tokens: u32) -> bool {
+        u64::from(tokens) * MICROS <= self.level(now)
+    }
+
+    /// Takes tokens out. Returns whether there were enough; otherwise the bucket stays as it was.
+    pub fn take(&mut self, now: Instant, tokens: u32) -> bool {
+        self.tokens = self.level(now);
+        self.filled_at = self.filled_at.max(now);
+        let rest = self.tokens.checked_sub(u64::from(tokens) * MICROS);
+        self.tokens = rest.unwrap_or(self.tokens);
+        rest.is_some()
+    }
+
+    /// Keeps the tokens of the `span` before `now` even beyond the burst, up to those of [`BACKLOG`].
+    pub(crate) fn overfill(&mut self, now: Instant, span: Duration) {
+        let tokens = self.level(now - span).saturating_add(self.inflow(span));
+        (self.tokens, self.filled_at) = (tokens.min(self.burst() + self.inflow(BACKLOG)), now);
+    }
+
+    fn level(&self, now: Instant) -> u64 {
+        let inflow = self.inflow(now.saturating_since(self.filled_at));
+        self.tokens.saturating_add(inflow).min(self.burst()).max(self.tokens)
+    }
+
+    fn inflow(&self, span: Duration) -> u64 {
+        u64::try_from(span.as_micros())
+            .unwrap_or(u64::MAX)
+            .saturating_mul(u64::from(self.rate.per_second))
+    }
+
+    fn burst(&self) -> u64 {
+        u64::from(self.rate.burst) * MICROS
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_bucket_gives_its_burst_and_then_its_rate() {
+        let at = |ms: u64| Instant::from_micros(ms * 1_000);
+        let mut bucket = TokenBucket::new(Rate { burst: 3, per_second: 2 }, at(0));
+        assert!(bucket.holds(at(0), 3) && !bucket.holds(at(0), 4));
+        assert!(bucket.take(at(0), 1) && bucket.take(at(0), 2));
+        assert!(!bucket.take(at(499), 1));
+        assert!(bucket.take(at(500), 1));
+        assert!(!bucket.take(at(999), 1));
+        assert!(bucket.take(at(60_000), 3), "it never holds more than its burst");
+        assert!(!bucket.take(at(60_000), 1));
+        assert!(!bucket.take(at(0), 1), "a clock that goes back fills nothing");
+    }
+
+    #[test]
+    fn the_largest_numbers_do_not_overflow() {
+        let rate = Rate { burst: u32::MAX, per_second: u32::MAX };
+        let mut bucket = TokenBucket::new(rate, Instant::from_micros(0));
+        assert!(bucket.take(Instant::from_micros(u64::MAX), u32::MAX));
+        assert!(!bucket.take(Instant::from_micros(u64::MAX), 1));
+    }
+
+    #[test]
+    fn a_bucket_is_overfilled_by_a_bounded_backlog() {
+        for (secs, tokens) in [(8, 19), (600, 123)] {
+            let (start, span) = (Instant::default(), Duration::from_secs(secs));
+            let mut bucket = TokenBucket::new(Rate { burst: 3, per_second: 2 }, start);
+            bucket.overfill(start + span, span);
+            assert!(bucket.take(start + 2 * span, tokens) && !bucket.holds(start + 2 * span, 1));
+        }
+    }
+}

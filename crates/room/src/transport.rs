@@ -1,0 +1,41 @@
+//! Carries the links of a [`Session`](crate::Session) through the server's relay or over WebRTC. Like the session, it
+//! is sans-IO.
+//!
+//! A [`Transport`] stands between a session and its shell. The session sees one link with two channels. Beneath it,
+//! the link begins on the relay, moves to WebRTC when that opens, and returns to the relay when the direct path dies.
+//! With a peer or a server that knows no relay, commands and inputs pass through unchanged.
+//!
+//! The shell gives each command of the session to [`Transport::carry_out`], and each callback of the network to
+//! [`Transport::handle_input`]. After either call it takes the transport's [`Output`]s until there are none.
+//!
+//! | file | owns |
+//! | --- | --- |
+//! | `routing.rs` | the links by id; it only routes |
+//! | `socket.rs` | the socket that carries frames, and its replacement when it falls silent |
+//! | `opening.rs` | a link until both ends have introduced themselves |
+//! | `link.rs` | a link after that: which path each message takes |
+//! | `stream.rs` | the order of control messages across paths |
+//! | `duplicates.rs` | the second copies of live messages |
+//! | `cipher.rs` | the keys and nonces of a link |
+//! | `direct.rs` | the attempts at a direct path |
+//! | `hearing.rs` | whether the peer is heard, and on which path |
+//! | `clock.rs` | the time of all these, which stands still while the page is deaf |
+//!
+//! The wire formats are [`protocol::relay`] and [`protocol::transport`].
+
+pub mod cipher;
+mod clock;
+mod direct;
+mod duplicates;
+mod hearing;
+mod io;
+pub mod limits;
+mod link;
+mod opening;
+mod routing;
+mod shell;
+mod socket;
+mod stream;
+
+pub use io::{Incoming, Output, WebRtc};
+pub use routing::Transport;

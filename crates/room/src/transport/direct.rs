@@ -1,0 +1,271 @@
+//! A link's attempts to open a direct path. Each attempt has its own WebRTC peer connection.
+//!
+//! The session descriptions of the first attempt travel in the link's offer and answer, if WebRTC produces them in
+//! time. All other descriptions travel as notes on the link itself. Only the end that offered the link starts an
+//! attempt, so the two ends never do so at once.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::input::{Input, LinkId};
+use crate::limits::CANDIDATES;
+use crate::output::Command;
+use protocol::handshake::Side;
+use protocol::signalling::{Candidate, Description};
+use protocol::time::Instant;
+use protocol::transport::Note;
+
+use super::io::WebRtc;
+use super::limits;
+use super::shell::Shell;
+
+/// The number of the first attempt.
+pub(super) const FIRST: u32 = 1;
+
+/// The attempts of one end.
+#[derive(Debug)]
+pub(super) struct Direct {
+    link: LinkId,
+    side: Side,
+    /// The number of the latest attempt; 0 before the first.
+    attempt: u32,
+    began_at: Instant,
+    connection: Option<Connection>,
+    /// How many attempts in a row have not opened.
+    failures: usize,
+    /// When the offerer begins the next attempt.
+    retry_at: Option<Instant>,
+    /// The notes for the peer, which the link takes after each call.
+    notes: Vec<Note>,
+}
+
+/// The peer connection of the latest attempt.
+#[derive(Debug)]
+struct Connection {
+    id: LinkId,
+    is_open: bool,
+    candidates: Candidates,
+    /// How many candidates the peer has sent; `None` until the peer's description arrives.
+    peers_candidates: Option<usize>,
+}
+
+/// How this end's candidates reach the peer: by the same path as its description.
+#[derive(Debug)]
+enum Candidates {
+    /// Buffered until the description is sent.
+    Held(Vec<Candidate>),
+    Signalled,
+    Noted,
+}
+
+/// Beginning and ending attempts.
+impl Direct {
+    pub(super) fn new(link: LinkId, side: Side, now: Instant) -> Self {
+        let (connection, retry_at, notes) = (None, None, Vec::new());
+        Self { link, side, attempt: 0, began_at: now, connection, failures: 0, retry_at, notes }
+    }
+
+    /// As the offerer: begins the next attempt.
+    pub(super) fn offer(&mut self, now: Instant, shell: &mut Shell) {
+        self.retry_at = None;
+        if let Some(link) = self.begin(now, self.attempt + 1, shell) {
+            shell.command(Command::MakeOffer { link });
+        }
+    }
+
+    /// The peer's description of an attempt arrived.
+    pub(super) fn take_description(
+        &mut self,
+        now: Instant,
+        attempt: u32,
+        sdp: String,
+        shell: &mut Shell,
+    ) {
+        if self.side == Side::Answerer {
+            return self.answer(now, attempt, sdp, shell);
+        }
+        if let Some(connection) = self.connection_of(attempt)
+            && connection.peers_candidates.is_none()
+        {
+            connection.peers_candidates = Some(0);
+            let answer = Description { kind: "answer".into(), sdp };
+            shell.command(Command::TakeAnswer { link: connection.id, answer });
+        }
+    }
+
+    fn answer(&mut self, now: Instant, attempt: u32, sdp: String, shell: &mut Shell) {
+        if attempt <= self.attempt {
+            return;
+        }
+        let is_too_soon = self.attempt > 0 && now < self.began_at + limits::ATTEMPT_INTERVAL;
+        let begun = if is_too_soon { None } else { self.begin(now, attempt, shell) };
+        let Some(link) = begun else { return self.notes.push(Note::GivenUp { attempt }) };
+        shell.command(Command::MakeAnswer {
+            link,
+            offer: Description { kind: "offer".into(), sdp },
+        });
+    }
+
+    /// Starts an attempt and returns its connection id, or `None` if the shell has no WebRTC. The first attempt reuses
+    /// the link's id, so that the link can fall back to plain WebRTC if the peer does not support the relay.
+    fn begin(&mut self, now: Instant, attempt: u32, shell: &mut Shell) -> Option<LinkId> {
+        if shell.webrtc == WebRtc::Missing {
+            return None;
+        }
+        self.close(shell);
+        let id = if self.attempt == 0 { self.link } else { shell.new_connection() };
+        (self.attempt, self.began_at) = (attempt, now);
+        self.connection = Some(Connection {
+            id,
+            is_open: false,
+            candidates: Candidates::Held(Vec::new()),
+            peers_candidates: (self.side == Side::Answerer).then_some(0),
+        });
+        Some(id)
+    }
+
+    /// Ends the attempt, and tells the peer.
+    pub(super) fn give_up(&mut self, now: Instant, shell: &mut Shell) {
+        if self.connection.is_some() {
+            self.notes.push(Note::GivenUp { attempt: self.attempt });
+            self.end(now, self.attempt, shell);
+        }
+    }
+
+    /// Ends `attempt` if it is the current one, and schedules the next.
+    pub(super) fn end(&mut self, now: Instant, attempt: u32, shell: &mut Shell) {
+        let Some(was_open) = self.connection_of(attempt).map(|it| it.is_open) else { return };
+        self.close(shell);
+        if was_open {
+            return self.retry_soon(now);
+        }
+        let pause = limits::ATTEMPT_PAUSES[self.failures.min(limits::ATTEMPT_PAUSES.len() - 1)];
+        self.failures += 1;
+        self.plan(now + pause);
+    }
+
+    /// Resets the backoff. The network may have changed, so earlier failures prove nothing.
+    pub(super) fn retry_soon(&mut self, now: Instant) {
+        self.failures = 0;
+        if self.connection.is_none() {
+            self.plan(now);
+        }
+    }
+
+    fn plan(&mut self, at: Instant) {
+        let earliest = self.began_at + 2 * limits::ATTEMPT_INTERVAL;
+        self.retry_at = (self.side == Side::Offerer).then(|| at.max(earliest));
+    }
+
+    /// This end's network may have changed.
+    pub(super) fn change_network(&mut self, now: Instant) {
+        match self.side {
+            Side::Offerer => self.retry_soon(now),
+            Side::Answerer if !self.is_open() => self.notes.push(Note::Retry),
+            Side::Answerer => {}
+        }
+    }
+
+    /// Closes the connection, if there is one.
+    pub(super) fn close(&mut self, shell: &mut Shell) {
+        if let Some(connection) = self.connection.take() {
+            shell.command(Command::Close { link: connection.id });
+        }
+    }
+
+    /// Restarts the attempt's timeout, because the peer may have answered late.
+    pub(super) const fn restart_timeout(&mut self, now: Instant) {
+        self.began_at = now;
+    }
+
+    /// Gives up an attempt that has timed out, or starts the next attempt if it is due.
+    pub(super) fn advance(&mut self, now: Instant, shell: &mut Shell) {
+        if self.next_wake().is_none_or(|at| now < at) {
+            return;
+        }
+        if self.connection.is_some() { self.give_up(now, shell) } else { self.offer(now, shell) }
+    }
+
+    pub(super) fn next_wake(&self) -> Option<Instant> {
+        match &self.connection {
+            Some(connection) if connection.is_open => None,
+            Some(_) => Some(self.began_at + limits::ATTEMPT_TIMEOUT),
+            None => self.retry_at,
+        }
+    }
+}
+
+/// The connection of the present attempt.
+impl Direct {
+    pub(super) fn connection(&self) -> Option<LinkId> {
+        self.connection.as_ref().map(|connection| connection.id)
+    }
+
+    pub(super) fn open_connection(&self) -> Option<LinkId> {
+        self.connection.as_ref().filter(|it| it.is_open).map(|connection| connection.id)
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        self.open_connection().is_some()
+    }
+
+    /// Whether the connection's description is in the link's offer or answer.
+    pub(super) fn is_signalled(&self) -> bool {
+        self.connection.as_ref().is_some_and(|it| matches!(it.candidates, Candidates::Signalled))
+    }
+
+    /// Records that both channels are open.
+    pub(super) fn open(&mut self) {
+        if let Some(connection) = &mut self.connection {
+            connection.is_open = true;
+        }
+    }
+
+    /// Records that this end's description went into the link's offer or answer, and sends the buffered candidates.
+    pub(super) fn signal_description(&mut self, shell: &mut Shell) {
+        self.release_candidates(Candidates::Signalled, shell);
+    }
+
+    /// Sends this end's description as a note, because it came too late for the link's offer or answer.
+    pub(super) fn note_description(&mut self, sdp: String, shell: &mut Shell) {
+        self.notes.push(Note::Description { attempt: self.attempt, sdp });
+        self.release_candidates(Candidates::Noted, shell);
+    }
+
+    fn release_candidates(&mut self, way: Candidates, shell: &mut Shell) {
+        let Some(connection) = &mut self.connection else { return };
+        if let Candidates::Held(held) = core::mem::replace(&mut connection.candidates, way) {
+            held.into_iter().for_each(|candidate| self.pass_candidate(candidate, shell));
+        }
+    }
+
+    /// A candidate of this end is ready.
+    pub(super) fn pass_candidate(&mut self, candidate: Candidate, shell: &mut Shell) {
+        let (link, attempt) = (self.link, self.attempt);
+        match self.connection.as_mut().map(|connection| &mut connection.candidates) {
+            Some(Candidates::Held(held)) => held.push(candidate),
+            Some(Candidates::Signalled) => shell.report(Input::Gathered { link, candidate }),
+            Some(Candidates::Noted) => self.notes.push(Note::Candidate { attempt, candidate }),
+            None => {}
+        }
+    }
+
+    /// A candidate of the peer arrived. Those beyond [`CANDIDATES`] are ignored.
+    pub(super) fn take_candidate(&mut self, attempt: u32, candidate: Candidate, shell: &mut Shell) {
+        if let Some(Connection { id, peers_candidates: Some(count), .. }) =
+            self.connection_of(attempt)
+            && *count < CANDIDATES
+        {
+            *count += 1;
+            shell.command(Command::TakeCandidate { link: *id, candidate });
+        }
+    }
+
+    pub(super) fn take_notes(&mut self) -> Vec<Note> {
+        core::mem::take(&mut self.notes)
+    }
+
+    fn connection_of(&mut self, attempt: u32) -> Option<&mut Connection> {
+        if attempt == self.attempt { self.connection.as_mut() } else { None }
+    }
+}

@@ -1,0 +1,63 @@
+//! The state that all parts of a transport share: the queue of outputs, and whether WebRTC works in this shell.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+
+use crate::input::{Input, LinkId, SocketId};
+use crate::output::Command;
+use protocol::peer::Channel;
+
+use super::io::{Output, WebRtc};
+
+/// Ids from here on name sockets and peer connections that the transport opens itself. A session counts from 1.
+const FIRST_OWN_ID: u32 = 1 << 31;
+
+/// The shell, as a transport sees it.
+#[derive(Debug)]
+pub(super) struct Shell {
+    /// The outputs of one call: the shell drains the queue after each call.
+    outputs: VecDeque<Output>,
+    next_id: u32,
+    pub(super) webrtc: WebRtc,
+}
+
+impl Shell {
+    pub(super) const fn new(webrtc: WebRtc) -> Self {
+        Self { outputs: VecDeque::new(), next_id: FIRST_OWN_ID, webrtc }
+    }
+
+    /// Whether the transport, rather than the session, chose this id of a socket or peer connection.
+    pub(super) const fn is_own_id(id: u32) -> bool {
+        id >= FIRST_OWN_ID
+    }
+
+    pub(super) fn new_socket(&mut self) -> SocketId {
+        SocketId(self.new_id())
+    }
+
+    pub(super) fn new_connection(&mut self) -> LinkId {
+        LinkId(self.new_id())
+    }
+
+    pub(super) fn command(&mut self, command: Command) {
+        self.outputs.push_back(Output::Command(command));
+    }
+
+    /// Gives the session an input.
+    pub(super) fn report(&mut self, input: Input) {
+        self.outputs.push_back(Output::Input(input));
+    }
+
+    pub(super) fn frame(&mut self, socket: SocketId, channel: Channel, bytes: Vec<u8>) {
+        self.outputs.push_back(Output::Frame { socket, channel, bytes });
+    }
+
+    pub(super) fn poll(&mut self) -> Option<Output> {
+        self.outputs.pop_front()
+    }
+
+    fn new_id(&mut self) -> u32 {
+        self.next_id += 1;
+        self.next_id
+    }
+}

@@ -1,0 +1,204 @@
+//! The WebSocket under the player's own address, which carries the relay's frames.
+//!
+//! After a change of network, a socket is dead but still looks open. So the transport probes it when a peer falls
+//! silent. If the answer is late, the transport opens a spare socket under the same address, and switches to it when
+//! the server has registered it. The session uses one id for both sockets and does not notice the switch.
+
+use alloc::string::String;
+use core::time::Duration;
+
+use crate::input::{Input, SocketId};
+use crate::output::Command;
+use protocol::id::Address;
+use protocol::peer::Channel;
+use protocol::relay::Frame;
+use protocol::signalling::{Envelope, Kind, Payload};
+use protocol::time::Instant;
+
+use super::limits;
+use super::shell::Shell;
+
+/// The player's own socket.
+#[derive(Debug)]
+pub(super) struct Socket {
+    /// The id by which the session knows the socket.
+    name: SocketId,
+    /// The id by which the shell knows the socket; `None` if it closed while a spare is still opening.
+    current: Option<SocketId>,
+    address: Address,
+    token: String,
+    /// Whether the server has registered the socket and announced a relay.
+    has_relay: bool,
+    /// When the unanswered probe was sent, if there is one.
+    probed_at: Option<Instant>,
+    /// The round trip of the last probe. Until one has come back, silence proves nothing: a proxy may drop
+    /// binary messages.
+    round_trip: Option<Duration>,
+    heard_at: Instant,
+    /// The socket that is to take over, and when it was asked for.
+    spare: Option<(SocketId, Instant)>,
+    /// Whether a spare was opened beside the current socket. Even an abandoned spare may have reached the server.
+    had_spare: bool,
+}
+
+/// What the transport has to do about an input of a socket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Change {
+    Nothing,
+    /// The relay has a new socket of this player.
+    Opened,
+    /// The socket is closed, and the session is told.
+    Closed,
+}
+
+impl Socket {
+    pub(super) fn new(now: Instant, name: SocketId, address: Address, token: String) -> Self {
+        Self {
+            name,
+            current: Some(name),
+            address,
+            token,
+            has_relay: false,
+            probed_at: None,
+            round_trip: None,
+            heard_at: now,
+            spare: None,
+            had_spare: false,
+        }
+    }
+
+    pub(super) const fn name(&self) -> SocketId {
+        self.name
+    }
+
+    /// The socket for frames, if there is one.
+    pub(super) fn relay(&self) -> Option<SocketId> {
+        if self.has_relay { self.current } else { None }
+    }
+
+    /// Whether the answer to a probe is overdue.
+    pub(super) fn is_silent(&self) -> bool {
+        self.spare.is_some_and(|(_, since)| self.current.is_none() || self.heard_at < since)
+    }
+
+    /// Sends a signalling message of the session.
+    pub(super) fn signal(&self, envelope: Envelope<Payload>, shell: &mut Shell) {
+        let spare = if self.is_silent() { self.spare.map(|(spare, _)| spare) } else { None };
+        if let Some(socket) = spare.or(self.current) {
+            shell.command(Command::Signal { socket, envelope });
+        }
+    }
+
+    pub(super) fn close(&mut self, shell: &mut Shell) {
+        let spare = self.spare.take().map(|(spare, _)| spare);
+        for socket in self.current.take().into_iter().chain(spare) {
+            shell.command(Command::CloseSocket { socket });
+        }
+    }
+
+    /// Handles a signalling message from a current, spare or former socket. `has_relay` counts only for an `OPEN`.
+    pub(super) fn handle_message(
+        &mut self,
+        now: Instant,
+        (socket, envelope): (SocketId, Envelope<Payload>),
+        has_relay: bool,
+        shell: &mut Shell,
+    ) -> Change {
+        if self.spare.take_if(|(spare, _)| *spare == socket).is_some() {
+            self.close(shell);
+            (self.current, self.had_spare) = (Some(socket), false);
+        } else if self.current != Some(socket) {
+            return Change::Nothing;
+        } else if self.had_spare && envelope.kind == Kind::IdTaken {
+            // Our own spare has taken the id.
+            return self.handle_closed(socket, shell);
+        }
+        self.heard_at = now;
+        let is_opened = envelope.kind == Kind::Open;
+        shell.report(Input::Signalled { socket: self.name, envelope });
+        if !is_opened {
+            return Change::Nothing;
+        }
+        (self.has_relay, self.probed_at, self.round_trip) = (has_relay, None, None);
+        self.send_probe(now, shell);
+        Change::Opened
+    }
+
+    /// Handles the closing of a current, spare or former socket.
+    pub(super) fn handle_closed(&mut self, socket: SocketId, shell: &mut Shell) -> Change {
+        let was_silent = self.is_silent();
+        let was_spare = self.spare.take_if(|(spare, _)| *spare == socket).is_some();
+        if was_spare || self.current.take_if(|current| *current == socket).is_some() {
+            shell.command(Command::CloseSocket { socket });
+        }
+        if (was_spare && was_silent) || (self.current.is_none() && self.spare.is_none()) {
+            return self.fail(shell);
+        }
+        Change::Nothing
+    }
+
+    /// A frame arrived. Returns whether it is from the present socket.
+    pub(super) fn handle_frame(
+        &mut self,
+        now: Instant,
+        socket: SocketId,
+        frame: &Frame<'_>,
+    ) -> bool {
+        if self.current != Some(socket) {
+            return false;
+        }
+        self.heard_at = now;
+        if let Some(sent_at) = self.probed_at.take_if(|_| *frame == Frame::Probe) {
+            self.round_trip = Some(now.saturating_since(sent_at).min(limits::SPARE_TIMEOUT / 4));
+        }
+        true
+    }
+
+    /// Probes the socket because it may be dead, unless something arrived on it a moment ago.
+    pub(super) fn doubt(&mut self, now: Instant, shell: &mut Shell) {
+        let is_quiet = self.heard_at + limits::PROBE_AFTER <= now;
+        if is_quiet && self.spare.is_none() && self.round_trip.is_some() && !self.awaits_probe() {
+            self.send_probe(now, shell);
+        }
+    }
+
+    /// Opens a spare if a probe is overdue, or gives up a spare that has timed out.
+    pub(super) fn advance(&mut self, now: Instant, shell: &mut Shell) -> Change {
+        if self.next_wake().is_none_or(|at| now < at) {
+            return Change::Nothing;
+        }
+        if let Some((spare, _)) = self.spare {
+            return self.handle_closed(spare, shell);
+        }
+        let (socket, address, token) = (shell.new_socket(), self.address, self.token.clone());
+        (self.spare, self.had_spare) = (Some((socket, now)), true);
+        shell.command(Command::OpenSocket { socket, address, token });
+        Change::Nothing
+    }
+
+    pub(super) fn next_wake(&self) -> Option<Instant> {
+        if let Some((_, since)) = self.spare {
+            return Some(since + limits::SPARE_TIMEOUT);
+        }
+        let overdue = self.probed_at? + 2 * self.round_trip? + limits::PROBE_TIMEOUT;
+        self.awaits_probe().then_some(overdue)
+    }
+
+    /// Whether nothing was heard since the last probe.
+    fn awaits_probe(&self) -> bool {
+        self.probed_at.is_some_and(|at| self.heard_at <= at)
+    }
+
+    fn send_probe(&mut self, now: Instant, shell: &mut Shell) {
+        if let Some(socket) = self.relay() {
+            self.probed_at = Some(now);
+            shell.frame(socket, Channel::Control, Frame::Probe.encode());
+        }
+    }
+
+    fn fail(&mut self, shell: &mut Shell) -> Change {
+        self.close(shell);
+        shell.report(Input::SocketClosed { socket: self.name });
+        Change::Closed
+    }
+}
