@@ -12,7 +12,7 @@ use crate::Lattice;
 /// assert!(!term.raise(4));
 /// assert_eq!(*term.value(), 5);
 /// ```
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(transparent))]
 pub struct Max<T> {
     value: T,

@@ -47,3 +47,67 @@ impl<K: Ord + Clone, V: Lattice + Clone> Lattice for BTreeMap<K, V> {
         inflated
     }
 }
+
+/// `None` is below every state. That gives an empty state to a lattice that has none, such as [`Min`](crate::Min).
+///
+/// ```
+/// use delta_crdt::{Lattice, Min};
+///
+/// let mut fastest = None;
+/// assert!(fastest.merge(&Some(Min::new(12))));
+/// assert!(fastest.merge(&Some(Min::new(9))));
+/// assert!(!fastest.merge(&None));
+/// assert_eq!(fastest, Some(Min::new(9)));
+/// ```
+impl<T: Lattice + Clone> Lattice for Option<T> {
+    fn merge(&mut self, other: &Self) -> bool {
+        match (self, other) {
+            (_, None) => false,
+            (Some(ours), Some(theirs)) => ours.merge(theirs),
+            (ours, theirs) => {
+                ours.clone_from(theirs);
+                true
+            }
+        }
+    }
+}
+
+/// Defines a struct whose fields are lattices, and implements [`Lattice`] for it: two such structs join field by field.
+///
+/// ```
+/// use delta_crdt::{GSet, Lattice, Max, lattice};
+///
+/// lattice! {
+///     #[derive(Debug, Default, PartialEq)]
+///     pub struct Scores {
+///         pub players: GSet<&'static str>,
+///         pub best: Max<u32>,
+///     }
+/// }
+///
+/// let mut here = Scores { players: GSet::from_iter(["ana"]), best: Max::new(12) };
+/// assert!(here.merge(&Scores { players: GSet::from_iter(["ben"]), best: Max::new(30) }));
+/// assert_eq!(here, Scores { players: GSet::from_iter(["ana", "ben"]), best: Max::new(30) });
+/// assert!(!here.merge(&Scores::default()));
+/// ```
+#[macro_export]
+macro_rules! lattice {
+    (
+        $(#[$attribute:meta])*
+        $visibility:vis struct $name:ident {
+            $($(#[$field_attribute:meta])* $field_visibility:vis $field:ident: $type:ty),+ $(,)?
+        }
+    ) => {
+        $(#[$attribute])*
+        $visibility struct $name {
+            $($(#[$field_attribute])* $field_visibility $field: $type),+
+        }
+
+        impl $crate::Lattice for $name {
+            fn merge(&mut self, other: &Self) -> bool {
+                // With `||`, the fields after the first one that changes would not be merged.
+                $($crate::Lattice::merge(&mut self.$field, &other.$field))|+
+            }
+        }
+    };
+}

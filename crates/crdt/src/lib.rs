@@ -40,6 +40,8 @@
 //! | [`LwwRegister`] | the value written with the greatest stamp | the greater (stamp, value) |
 //! | [`Max`], [`Min`] | the greatest or least value | that one |
 //! | `BTreeMap<K, V>` | a lattice for each key | by key |
+//! | `Option<T>` | a lattice, or nothing yet | as `T`; `None` is below every state |
+//! | a struct in [`lattice!`] | a lattice in each field | by field |
 //!
 //! The crate does no input or output and uses no clock and no randomness: stamps and replica ids
 //! come from the caller. So does trust. A merge can raise any entry, so the caller must check who

@@ -25,7 +25,7 @@ use crate::Lattice;
 /// assert_eq!((here.value(), there.value()), (&"Anne", &"Anne"));
 /// assert!(!here.set(1, "Annika"), "a smaller stamp loses");
 /// ```
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct LwwRegister<S, V> {
     stamp: S,
