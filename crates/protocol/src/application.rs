@@ -64,7 +64,7 @@ mod tests {
     #[test]
     fn the_tag_of_an_application_keeps_its_bytes() {
         let nonce = ApplicationId::named("counter").nonce([1; 16]);
-        assert_eq!(nonce[..], *b"\x01\x01\x01\x01\x01\x01\x01\x01XXXXroom");
+        assert_eq!(nonce[..], *b"\x01\x01\x01\x01\x01\x01\x01\x01\x6a\xf5\xe5\xffroom");
     }
 
     #[test]

@@ -227,7 +227,7 @@ impl Election {
                 self.end_dial(link, DialEnd::Refused(Ending::Version { theirs }));
             }
             RefusalReason::OtherApplication => {
-                self.end_dial(link, DialEnd::Refused(Ending::OtherApplication))
+                self.end_dial(link, DialEnd::Refused(Ending::OtherApplication));
             }
             RefusalReason::Removed => self.end_dial(link, DialEnd::MetRemoved),
             _ => {}

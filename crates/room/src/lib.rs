@@ -1,5 +1,66 @@
 //! A *room* is a group of pages that find each other by an invitation, prove who they are, agree on a host and a clock,
-//! and stay connected. An [`Application`] runs in it.
+//! and stay connected. This crate is sans-IO: it has no socket, timer or source of randomness of its own.
+//!
+//! ```
+//! use seesaw_room::crdt::PnCounter;
+//! use seesaw_room::proof::{ideal, key::Secret};
+//! use seesaw_room::protocol::{id::Replica, id::RoomId, invitation::Invitation, time::Instant};
+//! use seesaw_room::{Command, Config, Input, Opening, Output, Session, profile, shared::Shared};
+//!
+//! type Page = Session<Shared<PnCounter<Replica>>>;
+//!
+//! // A real shell draws the ids and secrets at random, and has an Ed25519 key.
+//! let config = Config {
+//!     invitation: Invitation::public(RoomId::from_random(7)),
+//!     key: ideal::key(1),
+//!     incarnation: 0,
+//!     token: "a secret of this tab".into(),
+//!     profile: profile("Ana", 0)?,
+//!     opening: Opening::Create,
+//!     saved: None,
+//!     saved_age: Default::default(),
+//!     seed: 1,
+//!     secret: Secret([9; 32]),
+//! };
+//! let now = Instant::from_micros(0);
+//! let mut page = Page::shared(config.clone(), "counter", now);
+//! page.change(now, |counter, me| counter.increment_delta(me, 3))?;
+//! assert!(page.room().role().is_host());
+//!
+//! // The page is reloaded. Its shell carries out the session's commands; this one only saves.
+//! page.handle_input(now, Input::Unloading);
+//! let mut saved = None;
+//! while let Some(output) = page.poll_output() {
+//!     if let Output::Command(Command::Save(bytes)) = output {
+//!         saved = Some(bytes);
+//!     }
+//! }
+//! let page = Page::shared(Config { incarnation: 1, saved, ..config }, "counter", now);
+//! assert_eq!(page.state().value(), 3);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! A Yew application needs none of this, because the crate `seesaw-yew` has a shell and hooks.
+//!
+//! # The parts
+//!
+//! - A [`Session`] is one page's [`Room`] together with its [`Application`], which keeps the replicated state.
+//!   [`shared`] has an application for any CRDT. The game Seesaw has one of its own.
+//! - A *shell* runs a session. It hands in each [`Input`] with the time, carries out each [`Command`], and sends an
+//!   [`Input::Tick`] at [`Session::next_wake`].
+//! - A [`transport::Transport`] between the two carries each link over WebRTC or through the server's relay.
+//!
+//! # Words
+//!
+//! | word | meaning |
+//! | --- | --- |
+//! | player | one tab's identity in a room, which is made of its public key and survives a reload |
+//! | replica | a player in one *incarnation*: each load of its page has a new number |
+//! | member | a player whom a host has let in |
+//! | host, guest | the member through which all messages go, and every other connected member |
+//! | term | one host's time in office; the holder of the highest term hosts |
+//! | link, peer | a connection to another page, and the player at its other end |
+//! | channel | a link has a reliable *control* channel, and a *live* channel that may lose messages |
 #![no_std]
 
 extern crate alloc;
@@ -26,6 +87,7 @@ mod persistence;
 mod role;
 mod room;
 mod session;
+pub mod shared;
 mod state;
 mod statistics;
 mod status;
@@ -36,6 +98,8 @@ pub mod testing;
 mod tests;
 mod token_bucket;
 pub mod transport;
+
+pub use {crdt, proof, protocol};
 
 pub use clock::{Clock, ClockJump};
 pub use conditions::Conditions;

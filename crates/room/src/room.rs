@@ -150,7 +150,7 @@ impl Room {
             Input::LinkUp { link } => self.handle_link_up(app, link),
             Input::LinkDown { link } => self.handle_link_down(link),
             Input::Received { link, channel, bytes } => {
-                self.handle_received(app, link, channel, &bytes)
+                self.handle_received(app, link, channel, &bytes);
             }
             Input::Signed { statement, signature } => self.handle_signed(app, statement, signature),
             Input::Verified { link, are_valid } => self.handle_verified(app, link, are_valid),

@@ -87,7 +87,7 @@ impl Transport {
     pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
         match incoming {
             Incoming::Frame { socket, bytes } => {
-                self.inner.handle_input(now, inner::Incoming::Frame { socket, bytes })
+                self.inner.handle_input(now, inner::Incoming::Frame { socket, bytes });
             }
             Incoming::Input(input) => match room::Input::try_from(input) {
                 Ok(input) => self.inner.handle_input(now, input.into()),

@@ -19,7 +19,7 @@ use std::{ops::Range, process::ExitCode};
 use anyhow::{Result, bail};
 use clap::Parser;
 
-use subject::{Counters, FalseAlarms, Matches, Subject};
+use subject::{Counters, FalseAlarms, Matches, Rooms, Subject};
 
 /// How many violations are printed again at the end.
 const SHOWN: usize = 20;
@@ -32,6 +32,9 @@ struct Options {
     /// Run worlds of counter nodes and clients in place of matches
     #[arg(long)]
     counter: bool,
+    /// Run rooms with a shared state in place of matches
+    #[arg(long, conflicts_with_all = ["counter", "mutants", "suspicion", "false_alarms", "crowd"])]
+    shared: bool,
     /// How many seeds to run
     #[arg(long, default_value_t = 2_000)]
     seeds: u64,
@@ -87,6 +90,7 @@ fn run(options: &Options) -> Result<()> {
             crowd::run(players.into(), first..first.saturating_add(count), replay.is_some())
         }
         Options { counter: true, .. } => run_subject::<Counters>(options),
+        Options { shared: true, .. } => run_subject::<Rooms>(options),
         Options { false_alarms: true, .. } => run_subject::<FalseAlarms>(options),
         _ => run_subject::<Matches>(options),
     }

@@ -107,3 +107,29 @@ impl Subject for FalseAlarms {
         Self::play(seed, true)
     }
 }
+
+/// Rooms with a shared state.
+pub(crate) struct Rooms;
+
+impl Subject for Rooms {
+    type Tally = simulation::Tally;
+
+    fn run(seed: u64) -> Played<Self::Tally> {
+        simulation::shared::run(seed).into()
+    }
+
+    fn add(tally: &mut Self::Tally, other: &Self::Tally) {
+        tally.add(other);
+    }
+
+    fn summary(seeds: u64, elapsed: Duration, tally: &Self::Tally) -> String {
+        // Many rows count what only a game does.
+        let table = summary::of_matches(seeds, elapsed, tally);
+        Vec::from_iter(table.lines().filter(|row| !row.trim_start().starts_with("0  "))).join("\n")
+    }
+
+    fn replay(seed: u64) -> (Vec<String>, Played<Self::Tally>) {
+        let (report, lines) = simulation::shared::replay(seed);
+        (lines, report.into())
+    }
+}

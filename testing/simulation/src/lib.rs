@@ -22,8 +22,9 @@
 //! - The parts of the world, each with its own state: [`tabs`], [`connections`], [`signalling`],
 //!   [`ledger`]. Together they are the [`scene`].
 //! - [`users`], [`byzantine`] and [`checkers`] look at the scene and return what they do or find.
-//! - [`world`] drives the sessions, [`strike`] applies the [`faults`], and [`simulation`] is the
-//!   loop.
+//! - [`shell`] is the browser around any [`program`], [`strike`] applies the [`faults`], and [`dispatch`] routes events.
+//! - [`world`] drives the game's sessions, and [`simulation`] is the loop.
+//! - [`shared`] runs rooms with a shared state in place of games, under the same faults.
 //! - [`observation`] lets code outside of this crate look at every step.
 //! - [`host_losses`] measures how soon a host that died is replaced, and which others lose their place.
 
@@ -32,6 +33,7 @@ mod checkers;
 mod connections;
 mod counts;
 mod describe;
+mod dispatch;
 mod environment;
 mod event;
 mod fault;
@@ -45,9 +47,12 @@ mod paths;
 mod phase;
 mod pipe;
 mod plan;
+mod program;
 mod queue;
 mod report;
 mod scene;
+pub mod shared;
+mod shell;
 mod signalling;
 mod simulation;
 mod strike;

@@ -1,35 +1,75 @@
 //! The parts of the world that checkers, users and byzantine players can look at: the tabs, their
 //! connections, the server, and the ledger. They get a shared reference to it.
 
-use game::LinkId;
+use game::{LinkId, Session};
+use practice::random::Rng;
+use proof::ideal;
 use protocol::id::{GameId, Replica};
 use protocol::invitation::Invitation;
 
 use crate::connections::Connections;
 use crate::environment::Environment;
 use crate::ids::TabId;
-use crate::ledger::Ledger;
-use crate::network::Path;
+use crate::network::{Line, Network, Path};
 use crate::paths::Reach;
 use crate::plan::Plan;
+use crate::program::Program;
 use crate::signalling::Signalling;
 use crate::tab::Tab;
 use crate::tabs::Tabs;
+use crate::violation::Failure;
+
+/// The server's line.
+const SERVER_LINE: Line = Line { up_us: 1_000, down_us: 1_000 };
 
 /// The observable parts of the simulated world.
 #[derive(Debug)]
-pub(crate) struct Scene {
+pub(crate) struct Scene<P: Program = Session> {
     pub(crate) plan: Plan,
     pub(crate) game: GameId,
     pub(crate) env: Environment,
-    pub(crate) tabs: Tabs,
+    pub(crate) tabs: Tabs<P>,
     pub(crate) connections: Connections,
     pub(crate) signalling: Signalling,
-    pub(crate) ledger: Ledger,
+    pub(crate) ledger: P::Ledger,
+    /// The first violation, which ends the run.
+    pub(crate) failure: Option<Failure>,
+}
+
+impl<P: Program> Scene<P> {
+    /// The machines of a plan, on which no page is open yet.
+    pub(crate) fn new(plan: Plan, mut rng: Rng, verbose: bool) -> Self {
+        let mut lines: Vec<Line> = plan.players.iter().map(|player| player.line).collect();
+        lines.push(SERVER_LINE);
+        let mut network = Network::new(lines, plan.quality, rng.fork());
+        for (index, player) in plan.players.iter().enumerate() {
+            if player.reach == Reach::Firewalled {
+                network
+                    .direct_paths_of(TabId::new(index))
+                    .into_iter()
+                    .for_each(|it| network.cut(it));
+            }
+        }
+        let game = GameId::from_random(rng.bits());
+        let tabs = plan.players.iter().enumerate().map(|(index, player)| {
+            Tab::new(TabId::new(index), player, game, ideal::key(rng.bits()))
+        });
+        let tabs = Tabs::new(tabs.collect());
+        Self {
+            game,
+            env: Environment::new(network, rng, verbose),
+            connections: Connections::new(tabs.len()),
+            signalling: Signalling::new(tabs.len(), plan.broker.clone(), plan.has_relay),
+            ledger: P::Ledger::default(),
+            failure: None,
+            tabs,
+            plan,
+        }
+    }
 }
 
 /// Changes that concern several parts at once.
-impl Scene {
+impl<P: Program> Scene<P> {
     /// A page disappears without closing its connections. Its operating system closes its sockets,
     /// unless the machine lost `power`.
     pub(crate) fn disconnect(&mut self, tab: TabId, power: bool) {
@@ -37,30 +77,11 @@ impl Scene {
         self.signalling.abandon(&mut self.env, tab, power);
     }
 
-    /// The invitation that the users know: that of the latest stage on a page of an honest player.
-    pub(crate) fn invitation(&self) -> Invitation {
-        let honest = self.tabs.iter().filter(|tab| !tab.is_byzantine());
-        let stages = honest.filter_map(|tab| tab.session()?.state().stage());
-        let latest = stages.max_by_key(|record| (record.term, record.step));
-        latest.map_or(Invitation::public(self.game), |record| Invitation {
-            game: self.game,
-            code: record.invite_codes.present(),
-        })
-    }
-
-    /// Whether the page of a replica runs, hosts, and can be reached from a tab.
-    pub(crate) fn can_reach_host(&self, tab: TabId, host: Replica) -> bool {
-        self.tabs.of_player(host.player).is_some_and(|page| {
-            page.running().is_some_and(|session| session.replica() == host && session.is_host())
-                && self.connects(tab, page.id())
-        })
-    }
-
     /// Whether two tabs have a path, directly or through the relay.
     pub(crate) fn connects(&self, one: TabId, other: TabId) -> bool {
         let pages = [&self.tabs[one], &self.tabs[other]];
         let has_webrtc =
-            |page: &Tab| !matches!(page.reach(), Reach::WithoutWebRtc | Reach::SilentWebRtc);
+            |page: &Tab<P>| !matches!(page.reach(), Reach::WithoutWebRtc | Reach::SilentWebRtc);
         (pages.into_iter().all(has_webrtc) && self.env.network.connects(one, other))
             || pages.into_iter().all(|page| self.signalling.relays_for(&self.env, page))
     }
@@ -87,6 +108,28 @@ impl Scene {
         paths.iter().for_each(|&path| self.env.network.mend(path));
         self.connections.resend_missed(&mut self.env);
         self.signalling.resend_missed(&mut self.env);
+    }
+}
+
+/// Questions about a game.
+impl Scene {
+    /// The invitation that the users know: that of the latest stage on a page of an honest player.
+    pub(crate) fn invitation(&self) -> Invitation {
+        let honest = self.tabs.iter().filter(|tab| !tab.is_byzantine());
+        let stages = honest.filter_map(|tab| tab.session()?.state().stage());
+        let latest = stages.max_by_key(|record| (record.term, record.step));
+        latest.map_or(Invitation::public(self.game), |record| Invitation {
+            game: self.game,
+            code: record.invite_codes.present(),
+        })
+    }
+
+    /// Whether the page of a replica runs, hosts, and can be reached from a tab.
+    pub(crate) fn can_reach_host(&self, tab: TabId, host: Replica) -> bool {
+        self.tabs.of_player(host.player).is_some_and(|page| {
+            page.running().is_some_and(|session| session.replica() == host && session.is_host())
+                && self.connects(tab, page.id())
+        })
     }
 
     /// Notes which removals are known to a page other than the removed player's. A host may

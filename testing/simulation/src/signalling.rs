@@ -18,6 +18,7 @@ use crate::event::{Delivery, Event};
 use crate::ids::{SocketNo, TabId};
 use crate::paths::Reach;
 use crate::pipe::Pipe;
+use crate::program::Program;
 use crate::tab::Tab;
 use crate::time::Moment;
 
@@ -125,7 +126,7 @@ impl Signalling {
     }
 
     /// Whether the page in a tab could use the relay now.
-    pub(crate) fn relays_for(&self, env: &Environment, page: &Tab) -> bool {
+    pub(crate) fn relays_for(&self, env: &Environment, page: &Tab<impl Program>) -> bool {
         let has_relay = self.server.relay.is_some() && page.reach() != Reach::WithoutRelay;
         has_relay && self.server.is_up && reaches_server(env, page.id())
     }
@@ -151,7 +152,7 @@ impl Signalling {
     pub(crate) fn open(
         &mut self,
         env: &mut Environment,
-        page: &Tab,
+        page: &Tab<impl Program>,
         id: SocketId,
         address: Address,
         token: String,

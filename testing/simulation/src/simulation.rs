@@ -3,15 +3,15 @@
 
 use core::time::Duration;
 
+use crate::dispatch::dispatch;
 use crate::event::Event;
 use crate::faults::Faults;
-use crate::ids::EndId;
 use crate::observation::Observer;
 use crate::phase::Phase;
 use crate::plan::Plan;
 use crate::report::Report;
 use crate::scene::Scene;
-use crate::strike;
+use crate::shell::Shell;
 use crate::violation::Violation;
 use crate::world::World;
 use practice::random::Rng;
@@ -68,51 +68,13 @@ impl<'o> Simulation<'o> {
     }
 
     fn handle(&mut self, event: Event) {
-        let Self { world, faults, .. } = self;
-        let Scene { env, connections, signalling, .. } = world.scene_mut();
-        let delivery = match event {
-            Event::OpenPage { tab } => return world.open_page(tab),
-            Event::Wake { tab, ticket } => return world.wake(tab, ticket),
-            Event::Press { tab, run } => return world.press(tab, run),
-            Event::Look { tab } => return world.look(tab),
-            Event::Misbehave { tab } => return world.misbehave(tab),
-            Event::Strike { fault } => return strike::strike(world, faults, fault),
-            Event::Repair { repair } => return strike::repair(world, faults, &repair),
-            Event::Check => return self.check(),
-            Event::Signature { tab, life, input } => {
-                return world.deliver_to_page(tab, life, *input);
-            }
-            Event::Described { end } => return described(world, end),
-            Event::Control { end, last_sent_us } => {
-                if !connections.control_arrives(env, end, last_sent_us) {
-                    return;
-                }
-                let up = connections.up(end);
-                world.deliver(up);
-                world.scene_mut().connections.take_control(end)
-            }
-            Event::Live { end, bytes } => {
-                let up = connections.up(end);
-                world.deliver(up);
-                world.scene_mut().connections.take_live(end, bytes)
-            }
-            Event::Gathered { end } => connections.gathered(end),
-            Event::Connect { offerer, tries } => return connections.connect(env, offerer, tries),
-            Event::Up { end } => connections.up(end),
-            Event::Down { end } => connections.down(env, end),
-            Event::ConsentExpires { end, epoch } => {
-                let expired = connections.consent_expired(env, end, epoch);
-                if expired { connections.down(env, end) } else { None }
-            }
-            Event::SocketOpens { socket } => return signalling.opens(env, socket),
-            Event::SocketFails { socket } => signalling.fail(socket),
-            Event::SocketStale { socket, epoch } => signalling.give_up(env, socket, epoch),
-            Event::SocketGone { socket } => return signalling.gone(env, socket),
-            Event::ToServer { socket } => return signalling.arrives_at_server(env, socket),
-            Event::ToPage { socket } => signalling.arrives_at_page(env, socket),
-            Event::ServerWake { ticket } => return signalling.wake(env, ticket),
-        };
-        world.deliver(delivery);
+        match event {
+            Event::Press { tab, run } => self.world.press(tab, run),
+            Event::Look { tab } => self.world.look(tab),
+            Event::Misbehave { tab } => self.world.misbehave(tab),
+            Event::Check => self.check(),
+            event => dispatch(&mut self.world, &mut self.faults, event),
+        }
     }
 
     /// The periodic checks.
@@ -138,13 +100,4 @@ impl<'o> Simulation<'o> {
         let round = session.state().stage().map_or(0, |record| record.round.round_no);
         self.faults.schedule_phase(phase, round, &mut env.queue);
     }
-}
-
-/// The browser has made a connection's own description, and begins to look for candidates.
-fn described(world: &mut World<'_>, end: EndId) {
-    let Some(delivery) = world.scene().connections.described(end) else { return };
-    world.deliver(delivery);
-    let env = &mut world.scene_mut().env;
-    let span = env.rng.millis(1, 40);
-    env.queue.after(span, Event::Gathered { end });
 }

@@ -9,9 +9,10 @@ use crate::fault::{Fault, FaultKind, Repair, Victim};
 use crate::faults::Faults;
 use crate::ids::{MachineId, TabId};
 use crate::network::{Path, Quality};
+use crate::program::Program;
 use crate::scene::Scene;
+use crate::shell::Shell;
 use crate::tab::{Activity, Tab};
-use crate::world::World;
 
 /// The time after joining by which a page has saved the game.
 const SAVED_AFTER: Duration = Duration::from_millis(1_500);
@@ -23,7 +24,7 @@ const BACK_AFTER: Duration = Duration::from_secs(2);
 const DEAD_SOCKETS_NOTICED: Duration = Duration::from_secs(10);
 
 /// A planned fault strikes.
-pub(crate) fn strike(world: &mut World<'_>, faults: &mut Faults, index: usize) {
+pub(crate) fn strike(world: &mut impl Shell, faults: &mut Faults, index: usize) {
     let Fault { victim, kind, .. } = faults.take(index, world.scene().env.now());
     let Some(tab) = tab_of(world.scene(), victim) else { return };
     let mut strike = Strike { world, faults };
@@ -35,7 +36,7 @@ pub(crate) fn strike(world: &mut World<'_>, faults: &mut Faults, index: usize) {
 }
 
 /// The effect of a fault ends.
-pub(crate) fn repair(world: &mut World<'_>, faults: &mut Faults, repair: &Repair) {
+pub(crate) fn repair(world: &mut impl Shell, faults: &mut Faults, repair: &Repair) {
     let env = &mut world.scene_mut().env;
     env.note(|| format!("REPAIR {repair:?}"));
     faults.repaired(env.now());
@@ -73,12 +74,12 @@ pub(crate) fn repair(world: &mut World<'_>, faults: &mut Faults, repair: &Repair
     }
 }
 
-fn tab_of(scene: &Scene, victim: Victim) -> Option<TabId> {
+fn tab_of(scene: &Scene<impl Program>, victim: Victim) -> Option<TabId> {
     match victim {
         Victim::Host => scene.tabs.host(),
         Victim::Successor => {
             let host = scene.tabs.host()?;
-            let members = scene.tabs[host].session()?.state().members();
+            let members = scene.tabs[host].session()?.room_state().members();
             let tabs = members.into_iter().filter_map(|player| scene.tabs.of_player(player));
             tabs.filter(|tab| tab.id() != host && tab.session().is_some()).map(Tab::id).next()
         }
@@ -88,9 +89,9 @@ fn tab_of(scene: &Scene, victim: Victim) -> Option<TabId> {
 
 /// Whether a tab may stay away permanently. It may if an honest player is left whose page has had
 /// time to save the game since it joined.
-fn may_leave(scene: &Scene, tab: TabId) -> bool {
+fn may_leave(scene: &Scene<impl Program>, tab: TabId) -> bool {
     let now = scene.env.now();
-    let has_saved = |other: &Tab| {
+    let has_saved = |other: &Tab<_>| {
         let joined = other.joined_at();
         other.id() != tab && joined.is_some_and(|at| now.since(at) > SAVED_AFTER)
     };
@@ -98,12 +99,12 @@ fn may_leave(scene: &Scene, tab: TabId) -> bool {
 }
 
 /// A fault that strikes.
-struct Strike<'a, 'o> {
-    world: &'a mut World<'o>,
+struct Strike<'a, W> {
+    world: &'a mut W,
     faults: &'a mut Faults,
 }
 
-impl Strike<'_, '_> {
+impl<W: Shell> Strike<'_, W> {
     /// Lets a fault strike a tab. Returns whether it could.
     fn apply(&mut self, tab: TabId, kind: FaultKind) -> bool {
         match kind {
@@ -146,12 +147,12 @@ impl Strike<'_, '_> {
     /// From now on, presses in this tab may be lost that no other page has received.
     fn destroy(&mut self, tab: TabId) {
         let Scene { tabs, ledger, .. } = self.world.scene_mut();
-        ledger.destroy(tabs[tab].replica());
+        W::Program::destroy(ledger, tabs[tab].replica());
     }
 }
 
 /// Pages and players that go away.
-impl Strike<'_, '_> {
+impl<W: Shell> Strike<'_, W> {
     fn crash(&mut self, tab: TabId, power: bool, back_after: Option<Duration>) -> bool {
         if self.world.scene().tabs[tab].session().is_none() {
             return false;
@@ -199,13 +200,13 @@ impl Strike<'_, '_> {
         let Scene { tabs, .. } = self.world.scene();
         let Some(host) = tabs.host().filter(|&host| host != tab) else { return false };
         let Some(session) = tabs[host].running() else { return false };
-        let (player, host_term) = (tabs[tab].player(), session.state().host_term());
-        let knows_host = |tab: &Tab| {
-            tab.session().is_some_and(|session| session.state().host_term() == host_term)
+        let (player, host_term) = (tabs[tab].player(), session.room_state().host_term());
+        let knows_host = |tab: &Tab<W::Program>| {
+            tab.session().is_some_and(|session| session.room_state().host_term() == host_term)
         };
         let is_alone = !tabs.stayers().any(|other| other.id() != tab && other.id() != host);
         if !tabs.stayers().all(knows_host)
-            || !session.state().is_member(player)
+            || !session.room_state().is_member(player)
             || (is_alone && !tabs[tab].is_byzantine())
         {
             return false;
@@ -218,7 +219,7 @@ impl Strike<'_, '_> {
 }
 
 /// Pages and machines that stand still.
-impl Strike<'_, '_> {
+impl<W: Shell> Strike<'_, W> {
     fn cache(&mut self, tab: TabId, span: Duration) -> bool {
         if !self.runs(tab) {
             return false;
@@ -255,7 +256,7 @@ impl Strike<'_, '_> {
 }
 
 /// Faults of the network and of the server.
-impl Strike<'_, '_> {
+impl<W: Shell> Strike<'_, W> {
     fn cut(&mut self, cuts: Vec<Path>, notified: Option<TabId>, span: Duration) -> bool {
         self.world.scene_mut().cut(&cuts);
         self.repair_after(span, Repair::Mend { cuts, notified })

@@ -3,7 +3,7 @@
 
 use core::time::Duration;
 
-use game::{Command, Config, Input, Opening, Output, Session};
+use game::{Command, Config, Input, Opening, Session};
 use proof::hash::{Purpose, hash};
 use proof::key::{PublicKey, Secret};
 use protocol::delta::Participation;
@@ -12,22 +12,23 @@ use protocol::invitation::Invitation;
 use protocol::time::Instant;
 use transport::{Incoming, Transport, WebRtc};
 
-use crate::counts::{Entry, counts_of};
+use crate::counts::Entry;
 use crate::ids::TabId;
 use crate::paths::Reach;
 use crate::plan::Player;
+use crate::program::Program;
 use crate::time::{Clock, Moment};
 
 /// A tab.
 #[derive(Debug)]
-pub(crate) struct Tab {
+pub(crate) struct Tab<P = Session> {
     id: TabId,
     key: PublicKey,
     player: PlayerId,
     is_byzantine: bool,
     reach: Reach,
     clock: Clock,
-    page: Option<Box<Page>>,
+    page: Option<Box<Page<P>>>,
     /// How many pages have been loaded.
     lives: u16,
     secret: Secret,
@@ -43,8 +44,8 @@ pub(crate) struct Tab {
 
 /// A page that is loaded.
 #[derive(Debug)]
-struct Page {
-    session: Session,
+struct Page<P> {
+    session: P,
     transport: Transport,
     activity: Activity,
     /// Inputs that arrived while the page did not run.
@@ -54,7 +55,7 @@ struct Page {
     joined_at: Option<Moment>,
 }
 
-impl Page {
+impl<P: Program> Page<P> {
     fn next_wake(&self) -> Option<Instant> {
         self.session.next_wake().into_iter().chain(self.transport.next_wake()).min()
     }
@@ -109,7 +110,7 @@ pub(crate) enum Kept {
     NoPage,
 }
 
-impl Tab {
+impl<P: Program> Tab<P> {
     pub(crate) fn new(id: TabId, plan: &Player, game: GameId, key: PublicKey) -> Self {
         Self {
             id,
@@ -177,7 +178,7 @@ impl Tab {
 }
 
 /// The page.
-impl Tab {
+impl<P: Program> Tab<P> {
     /// The configuration of the next page's session.
     pub(crate) fn next_config(
         &mut self,
@@ -212,7 +213,7 @@ impl Tab {
             if self.reach == Reach::WithoutWebRtc { WebRtc::Missing } else { WebRtc::Available };
         self.page = Some(Box::new(Page {
             transport: Transport::new(&config, webrtc),
-            session: Session::new(config, self.local(now)),
+            session: P::start(config, self.local(now)),
             activity: Activity::Running,
             inbox: Vec::new(),
             alarm: None,
@@ -226,27 +227,19 @@ impl Tab {
     }
 
     /// The session of the page, whether the page runs or not.
-    pub(crate) fn session(&self) -> Option<&Session> {
+    pub(crate) fn session(&self) -> Option<&P> {
         self.page.as_ref().map(|page| &page.session)
     }
 
+    #[inline]
+    pub(crate) fn session_mut(&mut self) -> Option<&mut P> {
+        self.page.as_mut().map(|page| &mut page.session)
+    }
+
     /// The session, if its page runs.
-    pub(crate) fn running(&self) -> Option<&Session> {
+    pub(crate) fn running(&self) -> Option<&P> {
         let running = self.page.as_ref().filter(|page| page.activity == Activity::Running);
         running.map(|page| &page.session)
-    }
-
-    #[inline]
-    pub(crate) fn handle_input(&mut self, now: Moment, input: Input) {
-        let local = self.local(now);
-        if let Some(page) = &mut self.page {
-            page.session.handle_input(local, input);
-        }
-    }
-
-    #[inline]
-    pub(crate) fn poll_output(&mut self) -> Option<Output> {
-        self.page.as_mut()?.session.poll_output()
     }
 
     pub(crate) fn transport(&self) -> Option<&Transport> {
@@ -283,17 +276,10 @@ impl Tab {
         self.page.as_mut()?.transport.poll_output()
     }
 
-    /// Keeps the bytes that the page saved, together with the counts that it held then. Those whose
-    /// commitment was still being signed are not among them.
+    /// Keeps the bytes that the page saved, together with the counts that it held then.
     pub(crate) fn save(&mut self, bytes: Vec<u8>) {
         let Some(page) = &self.page else { return };
-        let me = page.session.replica();
-        let is_signed = |&((round, _), _): &Entry| {
-            let commitments = page.session.state().commitments(round, me);
-            commitments.iter().any(|commitment| commitment.signed_by.is_some())
-        };
-        let counts = counts_of(&page.session, me).filter(is_signed).collect();
-        self.saved = Some(Saved { bytes, counts });
+        self.saved = Some(Saved { bytes, counts: page.session.saved_counts() });
     }
 
     /// The counts that the last page saved, its own only.
@@ -304,7 +290,7 @@ impl Tab {
     /// Notes the time at which the page's own state first has the player as a member.
     pub(crate) fn note_membership(&mut self, now: Moment) {
         let Some(page) = &mut self.page else { return };
-        if page.joined_at.is_none() && page.session.state().is_member(self.player) {
+        if page.joined_at.is_none() && page.session.room_state().is_member(self.player) {
             page.joined_at = Some(now);
         }
     }
@@ -316,7 +302,7 @@ impl Tab {
 }
 
 /// Pages that do not run for a while.
-impl Tab {
+impl<P: Program> Tab<P> {
     /// Keeps an input until the page runs again.
     pub(crate) fn keep(&mut self, input: Incoming) -> Kept {
         let Some(page) = &mut self.page else { return Kept::NoPage };
@@ -392,7 +378,7 @@ impl Tab {
 }
 
 /// Players who are no longer in the game.
-impl Tab {
+impl<P: Program> Tab<P> {
     /// No page will be opened in this tab again.
     pub(crate) fn leave(&mut self) {
         self.has_left = true;

@@ -2,17 +2,19 @@
 
 use core::ops::{Index, IndexMut};
 
+use game::Session;
 use protocol::id::PlayerId;
 
 use crate::ids::TabId;
+use crate::program::Program;
 use crate::tab::Tab;
 
 /// All tabs. Their number never changes.
 #[derive(Debug)]
-pub(crate) struct Tabs(Vec<Tab>);
+pub(crate) struct Tabs<P = Session>(Vec<Tab<P>>);
 
-impl Tabs {
-    pub(crate) const fn new(tabs: Vec<Tab>) -> Self {
+impl<P: Program> Tabs<P> {
+    pub(crate) const fn new(tabs: Vec<Tab<P>>) -> Self {
         Self(tabs)
     }
 
@@ -20,16 +22,16 @@ impl Tabs {
         self.0.len()
     }
 
-    pub(crate) fn ids(&self) -> impl Iterator<Item = TabId> + use<> {
+    pub(crate) fn ids(&self) -> impl Iterator<Item = TabId> + use<P> {
         (0..self.0.len()).map(TabId::new)
     }
 
-    pub(crate) fn iter(&self) -> core::slice::Iter<'_, Tab> {
+    pub(crate) fn iter(&self) -> core::slice::Iter<'_, Tab<P>> {
         self.0.iter()
     }
 
     /// The tab of a player.
-    pub(crate) fn of_player(&self, player: PlayerId) -> Option<&Tab> {
+    pub(crate) fn of_player(&self, player: PlayerId) -> Option<&Tab<P>> {
         self.iter().find(|tab| tab.player() == player)
     }
 
@@ -39,7 +41,7 @@ impl Tabs {
     }
 
     /// The tabs of honest players whose pages are to be open at the end.
-    pub(crate) fn stayers(&self) -> impl Iterator<Item = &Tab> {
+    pub(crate) fn stayers(&self) -> impl Iterator<Item = &Tab<P>> {
         self.iter().filter(|tab| tab.stays())
     }
 
@@ -47,22 +49,22 @@ impl Tabs {
     pub(crate) fn host(&self) -> Option<TabId> {
         let hosts = self.iter().filter_map(|tab| {
             let session = tab.session()?;
-            session.is_host().then_some((session.state().host_term()?, tab.id()))
+            session.is_host().then_some((session.room_state().host_term()?, tab.id()))
         });
         hosts.max().map(|(_, tab)| tab)
     }
 }
 
-impl Index<TabId> for Tabs {
-    type Output = Tab;
+impl<P> Index<TabId> for Tabs<P> {
+    type Output = Tab<P>;
 
-    fn index(&self, tab: TabId) -> &Tab {
+    fn index(&self, tab: TabId) -> &Tab<P> {
         &self.0[tab.index()]
     }
 }
 
-impl IndexMut<TabId> for Tabs {
-    fn index_mut(&mut self, tab: TabId) -> &mut Tab {
+impl<P> IndexMut<TabId> for Tabs<P> {
+    fn index_mut(&mut self, tab: TabId) -> &mut Tab<P> {
         &mut self.0[tab.index()]
     }
 }

@@ -29,6 +29,14 @@ impl fmt::Display for Failure {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Violation {
+    /// A page with a shared state has broken a promise.
+    #[error("tab {tab} {what}")]
+    Shared {
+        /// The tab with the page.
+        tab: TabId,
+        /// What it has done.
+        what: String,
+    },
     /// A press that the rules accept did not count, or one that they reject did.
     #[error("tab {tab}'s count rose by {counted} on a press that must count {due}")]
     Misjudged {

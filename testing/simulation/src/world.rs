@@ -2,45 +2,28 @@
 //! runs the checkers after each step. [`simulation`](crate::simulation) and
 //! [`strike`](crate::strike) call its methods.
 
-mod shell;
-
-use core::time::Duration;
 use std::collections::VecDeque;
 
-use game::{Command, Input, Output};
-use proof::ideal;
-use protocol::id::GameId;
+use game::{Command, Input, Output, Session};
 use protocol::peer::Message;
 use protocol::stage::Term;
 
 use crate::byzantine::{Act, ByzantinePlayers};
 use crate::checkers::{BeforeInput, Checkers, Verdict};
-use crate::connections::Connections;
 use crate::describe;
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};
 use crate::ids::TabId;
-use crate::ledger::Ledger;
-use crate::network::{Line, Network};
 use crate::observation::{Change, Observation, Observer};
-use crate::paths::Reach;
 use crate::plan::Plan;
 use crate::report::Tally;
 use crate::scene::Scene;
-use crate::signalling::Signalling;
-use crate::tab::{Kept, Tab};
-use crate::tabs::Tabs;
+use crate::shell::Shell;
+use crate::tab::Tab;
 use crate::time::Moment;
 use crate::users::{Action, NextPress, Users};
 use crate::violation::{Failure, Violation};
 use practice::random::Rng;
-
-/// The server's line.
-const SERVER_LINE: Line = Line { up_us: 1_000, down_us: 1_000 };
-
-/// The most by which a timer goes off late, in microseconds: the clock of a worker, and its message
-/// to the page.
-const TIMER_LATE_US: u64 = 4_000;
 
 /// The most outputs that one input may bring about: a host of 40 players sends each a few messages.
 const OUTPUTS: usize = 4_096;
@@ -53,47 +36,17 @@ pub(crate) struct World<'o> {
     checkers: Checkers,
     /// For each tab, the last term in which it was asked to take over.
     handed_over_in: Vec<Option<Term>>,
-    failure: Option<Failure>,
     observer: Option<Observer<'o>>,
 }
 
 impl<'o> World<'o> {
-    pub(crate) fn new(
-        plan: Plan,
-        mut rng: Rng,
-        verbose: bool,
-        observer: Option<Observer<'o>>,
-    ) -> Self {
-        let mut lines: Vec<Line> = plan.players.iter().map(|player| player.line).collect();
-        lines.push(SERVER_LINE);
-        let mut network = Network::new(lines, plan.quality, rng.fork());
-        for (index, player) in plan.players.iter().enumerate() {
-            if player.reach == Reach::Firewalled {
-                network
-                    .direct_paths_of(TabId::new(index))
-                    .into_iter()
-                    .for_each(|it| network.cut(it));
-            }
-        }
-        let game = GameId::from_random(rng.bits());
-        let tabs = plan.players.iter().enumerate().map(|(index, player)| {
-            Tab::new(TabId::new(index), player, game, ideal::key(rng.bits()))
-        });
-        let tabs = Tabs::new(tabs.collect());
-        let users = Users::new(&plan.players, rng.fork());
-        let byzantine = ByzantinePlayers::new(rng.fork());
-        let scene = Scene {
-            game,
-            env: Environment::new(network, rng, verbose),
-            connections: Connections::new(tabs.len()),
-            signalling: Signalling::new(tabs.len(), plan.broker.clone(), plan.has_relay),
-            ledger: Ledger::default(),
-            tabs,
-            plan,
-        };
+    pub(crate) fn new(plan: Plan, rng: Rng, verbose: bool, observer: Option<Observer<'o>>) -> Self {
+        let mut scene = Scene::new(plan, rng, verbose);
+        let users = Users::new(&scene.plan.players, scene.env.rng.fork());
+        let byzantine = ByzantinePlayers::new(scene.env.rng.fork());
         let checkers = Checkers::new(scene.tabs.len());
         let handed_over_in = vec![None; scene.tabs.len()];
-        Self { scene, users, byzantine, checkers, handed_over_in, failure: None, observer }
+        Self { scene, users, byzantine, checkers, handed_over_in, observer }
     }
 
     /// Plans when each page is opened and each user first looks at it.
@@ -110,33 +63,8 @@ impl<'o> World<'o> {
         }
     }
 
-    pub(crate) const fn scene(&self) -> &Scene {
-        &self.scene
-    }
-
-    /// The parts that events and faults change directly: everything but users, byzantine players
-    /// and checkers.
-    pub(crate) const fn scene_mut(&mut self) -> &mut Scene {
-        &mut self.scene
-    }
-
     pub(crate) const fn has_failed(&self) -> bool {
-        self.failure.is_some()
-    }
-
-    /// Ends the run with this violation, unless one was found before.
-    pub(crate) fn fail(&mut self, violation: Violation) {
-        if self.failure.is_some() {
-            return;
-        }
-        let env = &mut self.scene.env;
-        env.note(|| format!("VIOLATION: {violation}"));
-        if env.trace.is_verbose() {
-            for line in describe::scene(&self.scene) {
-                self.scene.env.note(|| line);
-            }
-        }
-        self.failure = Some(Failure { at: self.scene.env.now(), violation });
+        self.scene.failure.is_some()
     }
 
     fn fail_on(&mut self, checked: Result<(), Violation>) {
@@ -155,14 +83,36 @@ impl<'o> World<'o> {
     pub(crate) fn into_results(self) -> (Tally, u64, Option<Failure>, Vec<String>) {
         let Environment { mut tally, trace, .. } = self.scene.env;
         tally.add(&self.checkers.tally());
-        (tally, trace.hash(), self.failure, trace.into_lines())
+        (tally, trace.hash(), self.scene.failure, trace.into_lines())
     }
 }
 
-/// Pages.
-impl World<'_> {
-    /// Opens a page in a tab, unless one is open or the player has left.
-    pub(crate) fn open_page(&mut self, tab: TabId) {
+impl Shell for World<'_> {
+    type Program = Session;
+
+    fn scene(&self) -> &Scene {
+        &self.scene
+    }
+
+    fn scene_mut(&mut self) -> &mut Scene {
+        &mut self.scene
+    }
+
+    fn fail(&mut self, violation: Violation) {
+        if self.scene.failure.is_some() {
+            return;
+        }
+        let env = &mut self.scene.env;
+        env.note(|| format!("VIOLATION: {violation}"));
+        if env.trace.is_verbose() {
+            for line in describe::scene(&self.scene) {
+                self.scene.env.note(|| line);
+            }
+        }
+        self.scene.failure = Some(Failure { at: self.scene.env.now(), violation });
+    }
+
+    fn open_page(&mut self, tab: TabId) {
         let invitation = self.scene.invitation();
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
         let page = &mut tabs[tab];
@@ -185,54 +135,12 @@ impl World<'_> {
         self.step_all(tab, inputs);
     }
 
-    /// Closes the page of a tab. Its session gets no further input.
-    pub(crate) fn close_page(&mut self, tab: TabId) {
+    fn close_page(&mut self, tab: TabId) {
         if self.scene.tabs[tab].close() {
             self.observe(tab, Change::Closed);
         }
     }
 
-    /// Gives an input to the session in a tab, if its page is still the one that was loaded as the
-    /// `life`th.
-    pub(crate) fn deliver_to_page(&mut self, tab: TabId, life: u16, input: Input) {
-        if self.scene.tabs[tab].lives() == life {
-            self.deliver(Delivery::new(tab, input));
-        }
-    }
-
-    /// Gives an input to the session in a tab, now or once its page runs again.
-    #[inline]
-    pub(crate) fn deliver(&mut self, delivery: impl Into<Option<Delivery>>) {
-        let Some(Delivery { tab, incoming }) = delivery.into() else { return };
-        if self.scene.tabs[tab].running().is_some() {
-            return self.step(tab, incoming);
-        }
-        match self.scene.tabs[tab].keep(incoming) {
-            Kept::Waiting(count) => {
-                let tally = &mut self.scene.env.tally;
-                tally.inbox = tally.inbox.max(count);
-            }
-            Kept::Overflow => self.fail(Violation::QueueOver { tab }),
-            Kept::NoPage => {}
-        }
-    }
-
-    /// The page of a tab runs again. With `resumed`, its session gets `Input::Resumed` first.
-    pub(crate) fn run_again(&mut self, tab: TabId, resumed: bool) {
-        let Some(inbox) = self.scene.tabs[tab].run_again() else { return };
-        if resumed {
-            self.step(tab, Input::Resumed);
-        }
-        for input in inbox {
-            self.step(tab, input);
-        }
-        self.step(tab, Input::Tick);
-    }
-}
-
-/// Steps of sessions.
-impl World<'_> {
-    /// The session in a tab handles an input. What its transport has for it next goes to `inputs`.
     fn step_session(&mut self, tab: TabId, input: Input, inputs: &mut VecDeque<Input>) {
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
         let Some(session) = tabs[tab].session() else { return };
@@ -258,7 +166,9 @@ impl World<'_> {
             && former.is_some_and(|term| self.handed_over_in[tab.index()] == Some(term));
         let change = if is_release { Change::Released } else { Change::Stepped };
         self.note_received(tab, &input);
-        self.scene.tabs[tab].handle_input(now, input);
+        if let Some(session) = self.scene.tabs[tab].session_mut() {
+            session.handle_input(local, input);
+        }
         if let Some(session) = self.scene.tabs[tab].session() {
             // A byzantine player's own lies can close its count.
             let checked = if self.scene.tabs[tab].is_byzantine() {
@@ -279,7 +189,10 @@ impl World<'_> {
         self.settle(tab, inputs);
         self.observe(tab, change);
     }
+}
 
+/// Steps of sessions.
+impl World<'_> {
     /// Checks the order of a message, and records its counts if an honest player sent it.
     fn note_received(&mut self, tab: TabId, input: &Input) {
         let Input::Received { link, channel, bytes } = input else { return };
@@ -296,7 +209,7 @@ impl World<'_> {
     /// Carries out the commands of a session after an input, and lets the checkers look at it.
     fn settle(&mut self, tab: TabId, inputs: &mut VecDeque<Input>) {
         let mut outputs = 0;
-        while let Some(output) = self.scene.tabs[tab].poll_output() {
+        while let Some(output) = self.scene.tabs[tab].session_mut().and_then(Session::poll_output) {
             outputs += 1;
             self.scene.env.trace.mix_output(&output);
             match output {
@@ -313,7 +226,7 @@ impl World<'_> {
                 }
             }
         }
-        let wake = self.scene.tabs[tab].session().and_then(game::Session::next_wake);
+        let wake = self.scene.tabs[tab].session().and_then(Session::next_wake);
         self.scene.env.trace.mix(wake.unwrap_or_default().as_micros());
         let tally = &mut self.scene.env.tally;
         tally.outputs = tally.outputs.max(outputs);
@@ -329,6 +242,25 @@ impl World<'_> {
         }
     }
 
+    /// Checks a command of a session, and hands it on. What its transport has for the session goes to `inputs`.
+    fn carry_out(&mut self, tab: TabId, command: Command, inputs: &mut VecDeque<Input>) {
+        self.scene.env.note(|| describe::command(tab, &command));
+        let command = match command {
+            Command::Send { link, channel, bytes } => {
+                let checked = self.checkers.sends(&self.scene, tab, link, channel, &bytes);
+                self.fail_on(checked);
+                let bytes = self.byzantine.damage(&mut self.scene, tab, bytes.into_vec());
+                Command::Send { link, channel, bytes: bytes.into() }
+            }
+            Command::Sign { statement } => {
+                self.checkers.signs(self.scene.tabs[tab].player(), statement);
+                command
+            }
+            command => command,
+        };
+        self.transmit(tab, command, inputs);
+    }
+
     /// A guest has given up its state for its host's. What only its group knew may be lost.
     fn note_start_over(&mut self, tab: TabId) {
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
@@ -336,27 +268,6 @@ impl World<'_> {
         ledger.forsake(tabs[tab].replica());
         ledger.forget_received(tab);
         self.checkers.forget(tab);
-    }
-
-    fn set_alarm(&mut self, tab: TabId) {
-        let Environment { queue, rng, .. } = &mut self.scene.env;
-        let late = || Duration::from_micros(200 + rng.below(TIMER_LATE_US));
-        if let Some(alarm) = self.scene.tabs[tab].set_alarm(queue.now(), late) {
-            queue.at(alarm.at, Event::Wake { tab, ticket: alarm.ticket });
-        }
-    }
-
-    /// The alarm of a tab goes off. If its session now wants to be woken later, it is set again.
-    pub(crate) fn wake(&mut self, tab: TabId, ticket: u64) {
-        let page = &mut self.scene.tabs[tab];
-        if !page.take_alarm(ticket) {
-            return;
-        }
-        if page.wakes_later(self.scene.env.now()) {
-            self.set_alarm(tab);
-        } else {
-            self.step(tab, Input::Tick);
-        }
     }
 }
 

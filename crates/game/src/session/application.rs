@@ -70,7 +70,7 @@ impl Application for Game {
             Change::Linked(link) => replication.add(link, &view),
             Change::Unlinked(link) => replication.remove(link),
             Change::Congestion { link, is_congested } => {
-                replication.set_congested(link, is_congested)
+                replication.set_congested(link, is_congested);
             }
             Change::BecameHost(term) => self.begin_hosting(room, term),
             Change::BecameGuest(link) => replication.follow(view.now, link, out),
@@ -91,7 +91,7 @@ impl Application for Game {
             }
             Change::WasDeaf(span) => self.with_rounds(room, |it, facts, _| it.excuse(span, facts)),
             Change::Signed(statement, signed_by) => {
-                self.play(room, |it, _, _| it.sign(statement, signed_by))
+                self.play(room, |it, _, _| it.sign(statement, signed_by));
             }
             Change::Stopping => self.reveal(room, None),
             Change::Leaving(link) => replication.flush_reliably(link, view.role, out),

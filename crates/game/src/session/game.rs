@@ -137,7 +137,7 @@ impl Game {
     fn route_rounds(&mut self, room: &mut Room, event: rounds::Event) {
         match event {
             rounds::Event::Call(record) => {
-                room.merge(self, &Delta { stage: Some(*record), ..Delta::default() })
+                room.merge(self, &Delta { stage: Some(*record), ..Delta::default() });
             }
             rounds::Event::Wrote(round) => self.merge_own(room, round),
             rounds::Event::Revealed(round) => {
@@ -159,7 +159,7 @@ impl Game {
             rounds::Event::VotedInCrowd => self.replication.compare_soon(),
             rounds::Event::Voted => room.send_presence_to_all(self),
             rounds::Event::Reacted(player, reaction) => {
-                self.report(room, Event::Reacted { player, reaction })
+                self.report(room, Event::Reacted { player, reaction });
             }
         }
     }

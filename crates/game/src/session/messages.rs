@@ -26,13 +26,13 @@ impl Game {
         let (view, out) = room.split();
         match message {
             Message::Delta(delta) => {
-                self.receive_delta(room, Origin::unasked(link, Delivery::Control), delta)?
+                self.receive_delta(room, Origin::unasked(link, Delivery::Control), delta)?;
             }
             Message::Counts { stage, counts } => {
-                self.receive_counts(room, link, *stage, counts, &[])?
+                self.receive_counts(room, link, *stage, counts, &[])?;
             }
             Message::Broadcast { stage, proved, unproved } => {
-                self.receive_counts(room, link, *stage, proved, unproved)?
+                self.receive_counts(room, link, *stage, proved, unproved)?;
             }
             Message::Checksum(checksum) => {
                 let compared = self.replication.receive_checksum(link, *checksum, &view, out);
@@ -43,7 +43,7 @@ impl Game {
                 self.start_over_if(room, link, compared);
             }
             Message::Pull { sections, everything } => {
-                self.answer(room, link, sections, *everything)?
+                self.answer(room, link, sections, *everything)?;
             }
             Message::Push { delta, last } => {
                 let is_incumbent = room.is_incumbent_against(self, link);
@@ -53,13 +53,13 @@ impl Game {
             }
             Message::Presence { pause, players } => self.rounds.receive_votes(*pause, players),
             Message::Vote { pause, vote } => {
-                self.play(room, |it, facts, _| it.receive_vote(link, *pause, *vote, facts))
+                self.play(room, |it, facts, _| it.receive_vote(link, *pause, *vote, facts));
             }
             Message::Gesture(gesture) => {
-                self.play(room, |it, facts, _| it.receive_gesture(link, *gesture, facts))
+                self.play(room, |it, facts, _| it.receive_gesture(link, *gesture, facts));
             }
             Message::Gestures(gestures) => {
-                self.play(room, |it, facts, _| it.receive_gestures(gestures, facts))
+                self.play(room, |it, facts, _| it.receive_gestures(gestures, facts));
             }
             // The room handles all others.
             _ => {}
@@ -79,7 +79,7 @@ impl Game {
             (Notice::CountClosed { round, hash }, Relation::Guest)
             | (Notice::Reveal { round, hash }, Relation::Host) => {
                 self.with_rounds(room, |it, facts, _| {
-                    it.receive_seal_hash(link, round, hash, facts)
+                    it.receive_seal_hash(link, round, hash, facts);
                 });
             }
             (Notice::FinalScores { hash, .. }, Relation::Host) => {

@@ -24,6 +24,8 @@ use crate::state::RoomState;
 ///
 /// A method that gets the [`Room`] may act on it. Those methods of the room that have consequences take the application
 /// as an argument, and may call it again before they return.
+///
+/// [`Shared`](crate::shared::Shared) implements this trait for any CRDT, so most programs never do.
 pub trait Application {
     /// The room's part of the replicated state.
     fn state(&self) -> &RoomState;

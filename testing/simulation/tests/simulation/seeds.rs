@@ -36,6 +36,18 @@ fn no_fault_leads_to_a_violation() {
     assert!(tally.relayed > 0 && tally.lost > 0 && tally.doubled > 0 && tally.contradicted > 0);
 }
 
+#[test]
+fn no_fault_loses_or_doubles_a_change_of_a_shared_state() {
+    let mut tally = Tally::default();
+    for seed in 0..SEEDS / 2 {
+        let report = simulation::shared::run(seed);
+        assert_eq!(report.failure, None, "`cargo xtask sim --shared --replay {seed}` has a log");
+        tally.add(&report.tally);
+    }
+    assert_eq!(tally.faults.len(), 18, "every fault but a removal strikes: {:?}", tally.faults);
+    assert!(tally.presses > 0 && tally.relayed > 0 && tally.host_changes > 0);
+}
+
 /// Seeds in which longer runs found a violation, without and with the relay. A seed plays another match when the
 /// session's timing changes, so the causes have tests of their own in `game` and `session-tests`.
 const FOUND: [u64; 48] = [

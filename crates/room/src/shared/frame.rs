@@ -1,0 +1,80 @@
+//! What two pages with a shared state send each other as [data](protocol::application::DATA), in postcard's format.
+
+use alloc::vec::Vec;
+
+use protocol::id::PlayerId;
+use protocol::peer::{self, Channel, DecodeError};
+use serde::{Deserialize, Serialize};
+
+use crate::input::LinkId;
+use crate::outbox::Outbox;
+
+/// One message. The order of the variants and of their fields is the wire format.
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Frame<'a> {
+    /// The sender asks for the receiver's state, unless that has this hash, and for all later changes.
+    Subscribe {
+        hash: u64,
+    },
+    /// The next bytes of an encoded delta. A whole state is a delta too.
+    Part {
+        is_last: bool,
+        #[serde(with = "serde_bytes")]
+        bytes: &'a [u8],
+    },
+    /// The sender has got another [`PART_BYTES`](super::limits::PART_BYTES).
+    Acknowledge,
+    Passing(Vec<Passing<'a>>),
+}
+
+/// An encoded passing message.
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Passing<'a> {
+    pub(super) sender: PlayerId,
+    #[serde(with = "serde_bytes")]
+    pub(super) bytes: &'a [u8],
+}
+
+impl Frame<'_> {
+    pub(super) const fn channel(&self) -> Channel {
+        if matches!(self, Self::Passing(_)) { Channel::Live } else { Channel::Control }
+    }
+
+    pub(super) fn send(&self, link: LinkId, out: &mut Outbox) {
+        out.send_data(link, self.channel(), &peer::plain_bytes(self));
+    }
+}
+
+/// Decodes a value that takes up all of these bytes.
+pub(super) fn decode<'a, V: Deserialize<'a>>(bytes: &'a [u8]) -> Result<V, DecodeError> {
+    match postcard::take_from_bytes(bytes) {
+        Ok((value, [])) => Ok(value),
+        _ => Err(DecodeError::Malformed),
+    }
+}
+
+/// Encodes a value of the application. If its `Serialize` fails, there are no bytes.
+pub(super) fn encode(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_allocvec(value).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_frames_keep_their_bytes() {
+        let passing = Passing { sender: PlayerId::from_random(1), bytes: &[9] };
+        let sender = encode(&passing.sender);
+        for (frame, bytes) in [
+            (Frame::Subscribe { hash: 300 }, &[0, 0xac, 2][..]),
+            (Frame::Part { is_last: true, bytes: &[7, 8] }, &[1, 1, 2, 7, 8]),
+            (Frame::Acknowledge, &[2]),
+            (Frame::Passing([passing].into()), &[&[3, 1], &sender[..], &[1, 9]].concat()),
+        ] {
+            assert_eq!(encode(&frame), bytes);
+            assert_eq!(decode(bytes), Ok(frame));
+            assert!(decode::<Frame<'_>>(&[bytes, &[0]].concat()).is_err());
+        }
+    }
+}

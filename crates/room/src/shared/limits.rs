@@ -1,0 +1,40 @@
+//! The limits of a [`Shared`](super::Shared) state and of passing messages. Sizes are those of the encoded values.
+
+use core::time::Duration;
+
+/// The size beyond which a page refuses a change of its own user that makes the state larger.
+pub const STATE_BYTES: usize = 1 << 20;
+
+/// The size beyond which a page refuses the changes of others. It is higher than [`STATE_BYTES`], because changes that
+/// were each allowed can be too large together.
+pub const MERGED_BYTES: usize = 4 * STATE_BYTES;
+
+/// The size of one passing message.
+pub const MESSAGE_BYTES: usize = 1 << 10;
+
+/// How many passing messages of one sender wait for one link. A further one replaces the oldest.
+pub const WAITING_MESSAGES: usize = 4;
+
+/// How many passing messages wait until the shell takes them. A further one replaces the oldest.
+pub const INBOX: usize = 1_024;
+
+/// The bytes of the state in one frame. The receiver acknowledges each time that it has got so many.
+pub(super) const PART_BYTES: usize = 16_000;
+
+/// The bytes of the state that may be on their way over one link. More would delay the room's own messages, and
+/// overfill the buffers of the transport and the relay.
+pub(super) const WINDOW_BYTES: usize = 4 * PART_BYTES;
+
+/// The mean time between two frames with state on one link. With their acknowledgements, passing messages and pings,
+/// they must stay below [`MESSAGES`](crate::limits::MESSAGES).
+pub(super) const STATE_INTERVAL: Duration = Duration::from_millis(10);
+
+/// The mean time between two frames with passing messages on one link.
+pub(super) const MESSAGE_INTERVAL: Duration = Duration::from_millis(16);
+
+/// In a crowded room, both intervals are this long for each connected player. A host so sends at most 1,000 frames of
+/// each kind a second.
+pub(super) const INTERVAL_PER_PLAYER: Duration = Duration::from_millis(1);
+
+/// How far frames may run ahead of their intervals.
+pub(super) const BURST: Duration = Duration::from_millis(250);

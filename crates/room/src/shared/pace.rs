@@ -1,0 +1,29 @@
+//! Spaces the frames of one kind on one link, so that a busy application never looks like a flood.
+
+use core::time::Duration;
+
+use protocol::time::Instant;
+
+use super::limits;
+use crate::outbox::Outbox;
+use crate::room::View;
+
+/// A frame leaves at once, unless many have just left (the generic cell rate algorithm).
+#[derive(Debug, Default)]
+pub(super) struct Pace {
+    /// When the next frame would leave if all so far had kept their intervals.
+    due: Instant,
+}
+
+impl Pace {
+    /// Returns whether a frame may leave now, and counts it if so. Otherwise asks to be woken when it may.
+    pub(super) fn take(&mut self, interval: Duration, view: &View<'_>, out: &mut Outbox) -> bool {
+        if self.due > view.now + limits::BURST {
+            out.wake_at(self.due - limits::BURST);
+            return false;
+        }
+        let players = u32::try_from(view.presence().players().len()).unwrap_or(u32::MAX);
+        self.due = self.due.max(view.now) + interval.max(limits::INTERVAL_PER_PLAYER * players);
+        true
+    }
+}

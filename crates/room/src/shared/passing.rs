@@ -1,0 +1,58 @@
+//! The passing messages that wait for one link.
+
+use alloc::vec::Vec;
+
+use protocol::id::PlayerId;
+
+use super::frame::{Frame, Passing};
+use super::limits;
+use super::pace::Pace;
+use crate::input::LinkId;
+use crate::outbox::Outbox;
+use crate::room::View;
+
+/// More than the bytes that a frame needs for a message's sender and length.
+const OVERHEAD_BYTES: usize = 16;
+
+/// The newest few messages of each sender, oldest first. So a sender can push out only its own messages.
+#[derive(Debug, Default)]
+pub(super) struct Queue {
+    waiting: Vec<(PlayerId, Vec<u8>)>,
+    is_congested: bool,
+    pace: Pace,
+}
+
+impl Queue {
+    pub(super) fn push(&mut self, &Passing { sender, bytes }: &Passing<'_>) {
+        let is_senders = |(other, _): &(PlayerId, Vec<u8>)| *other == sender;
+        if self.waiting.iter().filter(|it| is_senders(it)).count() >= limits::WAITING_MESSAGES
+            && let Some(oldest) = self.waiting.iter().position(is_senders)
+        {
+            self.waiting.remove(oldest);
+        }
+        self.waiting.push((sender, bytes.to_vec()));
+    }
+
+    pub(super) const fn set_congested(&mut self, is_congested: bool) {
+        self.is_congested = is_congested;
+    }
+
+    /// Sends the messages in as few frames as they need, as far as the pace allows.
+    pub(super) fn flush(&mut self, link: LinkId, view: &View<'_>, out: &mut Outbox) {
+        while !self.waiting.is_empty()
+            && !self.is_congested
+            && self.pace.take(limits::MESSAGE_INTERVAL, view, out)
+        {
+            let mut size = 0;
+            let fitting = self.waiting.iter().take_while(|(_, bytes)| {
+                size += bytes.len() + OVERHEAD_BYTES;
+                size <= limits::PART_BYTES
+            });
+            let messages: Vec<_> =
+                fitting.map(|(sender, bytes)| Passing { sender: *sender, bytes }).collect();
+            let sent = messages.len();
+            Frame::Passing(messages).send(link, out);
+            self.waiting.drain(..sent);
+        }
+    }
+}

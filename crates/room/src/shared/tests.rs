@@ -1,0 +1,306 @@
+//! One real session among scripted peers. `simulation::shared` runs many real ones under faults.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec;
+
+use crdt::{Max, PnCounter, lattice};
+use protocol::application::{self, ApplicationId, DATA};
+use protocol::delta::Digest;
+use protocol::handshake::Side;
+use protocol::id::Replica;
+use protocol::membership::Removal;
+use protocol::time::Instant;
+use serde::Deserialize;
+
+use super::limits::{MERGED_BYTES, MESSAGE_BYTES, PART_BYTES, STATE_BYTES, WINDOW_BYTES};
+use super::*;
+use crate::testing::{self, MICRO, SECOND, Subject, config, hello, player, replica, sign, term};
+use crate::{Command, Config, Event, Input, Opening, Session, tests};
+
+lattice! {
+    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+    struct Board {
+        counter: PnCounter<Replica>,
+        notes: BTreeMap<u8, Max<String>>,
+    }
+}
+
+type Page = Session<Shared<Board, String>>;
+type Script = testing::Script<Page>;
+
+impl Subject for Page {
+    type Input = Input;
+    type Event = Event;
+
+    fn start(config: Config, now: Instant) -> Self {
+        Self::new(config, ApplicationId::SEESAW, now, Shared::new)
+    }
+
+    fn step(&mut self, now: Instant, input: Input, events: &mut Vec<Event>) -> Vec<Command> {
+        tests::step(self, now, input, events)
+    }
+
+    fn refusal(event: &Event) -> Option<RefusalReason> {
+        if let Event::Refused { reason, .. } = event { Some(*reason) } else { None }
+    }
+
+    fn room(&self) -> &Room {
+        self.room()
+    }
+
+    fn parts(&mut self) -> (&mut dyn Application, &mut Room) {
+        let (shared, room) = self.parts_mut();
+        (shared, room)
+    }
+}
+
+fn note(key: u8, length: usize) -> Board {
+    Board { notes: [(key, Max::new("x".repeat(length)))].into(), ..Board::default() }
+}
+
+fn count(index: u64, up: u64) -> Board {
+    Board { counter: [(replica(index), up, 0)].into_iter().collect(), ..Board::default() }
+}
+
+impl Script {
+    /// A host whose guests have subscribed with an empty state.
+    fn room_of(players: u64) -> Self {
+        let mut script = Self::host(players);
+        (1..players).for_each(|index| script.subscribe(script.link(index), &Board::default()));
+        script
+    }
+
+    fn subscribe(&mut self, link: LinkId, state: &Board) {
+        self.frame(link, &Frame::Subscribe { hash: Value::new(state.clone()).hash() });
+    }
+
+    fn frame(&mut self, link: LinkId, frame: &Frame<'_>) {
+        let bytes = [&[DATA], &frame::encode(frame)[..]].concat();
+        self.input(Input::Received { link, channel: frame.channel(), bytes });
+    }
+
+    fn delta(&mut self, link: LinkId, delta: &Board) {
+        let bytes = frame::encode(delta);
+        let last = bytes.len().div_ceil(PART_BYTES) - 1;
+        for (index, bytes) in bytes.chunks(PART_BYTES).enumerate() {
+            self.frame(link, &Frame::Part { is_last: index == last, bytes });
+        }
+    }
+
+    fn write(&mut self, delta: &Board) -> Result<(), Error> {
+        let result = self.session.merge(self.now, delta);
+        self.input(Input::Tick);
+        result
+    }
+
+    fn frames(&self, on: LinkId) -> Vec<Frame<'_>> {
+        let sent = self.commands.iter().filter_map(|command| match command {
+            Command::Send { link, bytes, .. } if *link == on => application::data(bytes),
+            _ => None,
+        });
+        sent.map(|bytes| frame::decode(bytes).unwrap()).collect()
+    }
+
+    /// The bytes of all parts that were sent on a link.
+    fn stream(&self, link: LinkId) -> Vec<u8> {
+        let parts = self.frames(link).into_iter().filter_map(|frame| match frame {
+            Frame::Part { bytes, .. } => Some(bytes),
+            _ => None,
+        });
+        parts.flatten().copied().collect()
+    }
+}
+
+#[test]
+fn a_newcomer_gets_a_large_state_in_parts_and_no_faster_than_it_acknowledges() {
+    let mut script = Script::host(2);
+    let (link, state) = (script.link(1), note(0, 300_000));
+    script.write(&state).unwrap();
+    script.subscribe(link, &Board::default());
+    for acknowledged in 0..15 {
+        script.pass(SECOND / 10);
+        assert_eq!(script.stream(link).len(), WINDOW_BYTES + acknowledged * PART_BYTES);
+        script.frame(link, &Frame::Acknowledge);
+    }
+    assert_eq!(frame::decode(&script.stream(link)), Ok(state));
+}
+
+#[test]
+fn a_peer_with_the_same_state_gets_only_deltas_whose_size_does_not_depend_on_the_state() {
+    for length in [1, STATE_BYTES - 100] {
+        let mut script = Script::host(2);
+        let link = script.link(1);
+        script.write(&note(0, length)).unwrap();
+        script.subscribe(link, &note(0, length));
+        let up = |state: &mut Board, me| {
+            Ok(Board { counter: state.counter.increment_delta(me, 1)?, ..Board::default() })
+        };
+        script.session.change(script.now, up).unwrap();
+        script.input(Input::Tick);
+        assert_eq!(script.stream(link), frame::encode(&count(0, 1)));
+    }
+}
+
+#[test]
+fn a_host_forwards_news_once_and_not_to_its_sender() {
+    let mut script = Script::room_of(3);
+    let (ben, cat) = (script.link(1), script.link(2));
+    script.delta(ben, &count(1, 5));
+    script.delta(ben, &count(1, 4));
+    assert_eq!(script.session.state(), &count(1, 5));
+    assert_eq!((script.stream(ben), script.stream(cat)), (vec![], frame::encode(&count(1, 5))));
+}
+
+#[test]
+fn a_busy_page_joins_its_deltas_and_never_floods() {
+    let mut script = Script::room_of(2);
+    let link = script.link(1);
+    for up in 1..=5_000 {
+        script.write(&count(0, up)).unwrap();
+        script.pass(MICRO * 200);
+    }
+    script.pass(SECOND / 10);
+    let frames = script.frames(link);
+    assert!((100..130).contains(&frames.len()), "{}", frames.len());
+    let last = Frame::Part { is_last: true, bytes: &frame::encode(&count(0, 5_000)) };
+    assert_eq!(frames.last(), Some(&last));
+}
+
+#[test]
+fn a_change_beyond_the_limit_is_refused_and_the_room_goes_on() {
+    let mut script = Script::room_of(2);
+    assert_eq!(script.write(&note(0, STATE_BYTES)), Err(Error::StateTooLarge));
+    assert_eq!(script.session.state(), &Board::default());
+    assert_eq!(script.write(&count(0, 1)), Ok(()));
+    assert_eq!(script.stream(script.link(1)), frame::encode(&count(0, 1)));
+
+    // Others have made the state larger than this page may. A change that needs no space still works.
+    script.delta(script.link(1), &note(1, STATE_BYTES));
+    assert_eq!(script.write(&note(2, 1)), Err(Error::StateTooLarge));
+    assert_eq!(script.write(&count(0, 2)), Ok(()));
+}
+
+#[test]
+fn of_two_pages_whose_states_are_too_large_together_the_guest_goes() {
+    let mut host = Script::room_of(3);
+    let (ben, cat, half) = (host.link(1), host.link(2), MERGED_BYTES / 2);
+    host.delta(ben, &note(1, half));
+    host.delta(cat, &note(2, half));
+    assert_eq!((host.is_open(ben), host.is_open(cat)), (true, false));
+    assert_eq!(
+        (host.refusals(), host.session.state()),
+        (vec![RefusalReason::Full], &note(1, half))
+    );
+
+    let mut guest = Script::guest(1, 2);
+    [1, 2].into_iter().for_each(|key| guest.delta(guest.link(0), &note(key, half)));
+    assert_eq!(guest.ending(), Some(Ending::Full));
+    assert_eq!(guest.write(&count(1, 1)), Err(Error::Ended));
+}
+
+#[test]
+fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
+    let passing = |bytes, times| {
+        Frame::Passing((0..times).map(|_| Passing { sender: player(1), bytes }).collect())
+    };
+    let long = frame::encode(&"x".repeat(MESSAGE_BYTES));
+    let endless = Frame::Part { is_last: false, bytes: &[0; PART_BYTES] };
+    for (frame, times) in [
+        (Frame::Part { is_last: true, bytes: &[0xff; 3] }, 1),
+        (endless, MERGED_BYTES / PART_BYTES + 1),
+        (Frame::Part { is_last: true, bytes: &[0, 0] }, 2_000),
+        (Frame::Subscribe { hash: 0 }, 1),
+        (Frame::Acknowledge, 1),
+        (passing(&[1, 0xff], 1), 1),
+        (passing(&long, 1), 1),
+        (passing(&[0], limits::WAITING_MESSAGES + 1), 1),
+        (passing(&[0], 1), 2_000),
+    ] {
+        let mut script = Script::room_of(3);
+        let (ben, cat) = (script.link(1), script.link(2));
+        (0..times).for_each(|_| script.frame(ben, &frame));
+        assert_eq!((script.is_open(ben), script.is_open(cat)), (false, true), "{frame:.9?}");
+        assert_eq!(script.session.state(), &Board::default());
+    }
+    let mut script = Script::room_of(2);
+    let link = script.link(1);
+    script.input(Input::Received { link, channel: Channel::Control, bytes: vec![DATA, 9] });
+    assert!(!script.is_open(link));
+}
+
+#[test]
+fn a_guest_exchanges_no_state_with_anybody_but_its_host() {
+    let mut script = Script::guest(1, 3);
+    script.write(&count(1, 1)).unwrap();
+    let other = script.connect(Side::Answerer, &hello(2, Some(term(1, 0))));
+    script.subscribe(other, &Board::default());
+    assert_eq!(script.frames(other), []);
+    script.delta(other, &count(2, 1));
+    assert_eq!((script.is_open(other), script.session.state()), (false, &count(1, 1)));
+}
+
+#[test]
+fn a_guest_that_returns_to_its_host_on_an_old_link_is_told_who_is_connected() {
+    let mut script = Script::room_of(2);
+    let digest = Digest { claim: Some(testing::claim(term(1, 0))), sections: vec![] };
+    script.receive(script.link(1), Message::Digest(digest));
+    assert_eq!(crate::count!(script.sent(script.link(1)), Message::Presence { .. }), 1);
+}
+
+#[test]
+fn a_guest_cannot_remove_anybody() {
+    let mut script = Script::room_of(3);
+    let term = term(0, 1);
+    let signed_by = sign(player(1), Removal::statement(player(2), term));
+    let removals = vec![Removal { player: player(2), term, signed_by }];
+    script.receive(script.link(1), Message::Delta(Delta { removals, ..Delta::default() }));
+    assert!(script.session.application().room.is_member(player(2)));
+}
+
+#[test]
+fn a_host_passes_a_message_on_under_the_name_of_its_sender_only() {
+    let mut script = Script::room_of(3);
+    let (ben, cat, bytes) = (script.link(1), script.link(2), &frame::encode(&"hello"));
+    let from = |index| Frame::Passing(vec![Passing { sender: player(index), bytes }]);
+    script.frame(ben, &from(2));
+    script.frame(ben, &from(1));
+    assert_eq!((script.frames(ben), script.frames(cat)), (vec![], vec![from(1)]));
+    assert_eq!(script.session.poll_message(), Some((player(1), "hello".into())));
+    assert_eq!(script.session.poll_message(), None);
+}
+
+#[test]
+fn a_guest_does_not_get_its_own_message_back() {
+    let (mut script, bytes) = (Script::guest(1, 3), &frame::encode(&"hello"));
+    let messages = [1, 2].map(|index| Passing { sender: player(index), bytes });
+    script.frame(script.link(0), &Frame::Passing(messages.into()));
+    assert_eq!(script.session.poll_message(), Some((player(2), "hello".into())));
+}
+
+#[test]
+fn a_congested_link_gets_the_newest_messages_once_it_is_free() {
+    let mut script = Script::room_of(2);
+    let link = script.link(1);
+    script.input(Input::Congested { link });
+    let texts = ["1", "2", "3", "4", "5", "6"].map(String::from);
+    texts.iter().for_each(|text| script.session.send(script.now, text).unwrap());
+    let too_long = script.session.send(script.now, &"x".repeat(MESSAGE_BYTES));
+    assert_eq!(too_long, Err(Error::MessageTooLarge));
+    script.input(Input::Drained { link });
+    let encoded = texts.map(|text| frame::encode(&text));
+    let newest = encoded[2..].iter().map(|bytes| Passing { sender: player(0), bytes });
+    assert_eq!(script.frames(link), [Frame::Passing(newest.collect())]);
+}
+
+#[test]
+fn a_value_that_others_could_not_decode_is_refused_where_it_is_made() {
+    #[derive(Serialize, Deserialize)]
+    #[serde(untagged)]
+    enum Untagged {
+        Number(u8),
+    }
+    let now = Instant::default();
+    let mut page = Session::<Shared<Board, _>>::shared(config(0, Opening::Create), "test", now);
+    assert_eq!(page.send(now, &Untagged::Number(1)), Err(Error::Encoding));
+}

@@ -1,0 +1,66 @@
+//! What the simulated browsers need to know of the session in a page.
+
+use core::fmt::Debug;
+
+use game::{Config, Session};
+use protocol::id::Replica;
+use protocol::time::Instant;
+use room::RoomState;
+
+use crate::counts::{Entry, counts_of};
+use crate::ledger::Ledger;
+
+/// A session that runs in a tab: that of the game, or one with a [shared state](crate::shared).
+pub(crate) trait Program: Debug {
+    /// The record of what the users have really done.
+    type Ledger: Debug + Default;
+
+    fn start(config: Config, now: Instant) -> Self;
+
+    fn next_wake(&self) -> Option<Instant>;
+
+    fn is_host(&self) -> bool;
+
+    fn room_state(&self) -> &RoomState;
+
+    /// From now on, those changes of a replica and of its earlier incarnations may be lost that no other page has.
+    fn destroy(ledger: &mut Self::Ledger, last: Replica);
+
+    /// The page's own counts that a save at this moment brings back, if it plays the game.
+    fn saved_counts(&self) -> Vec<Entry> {
+        Vec::new()
+    }
+}
+
+impl Program for Session {
+    type Ledger = Ledger;
+
+    fn start(config: Config, now: Instant) -> Self {
+        Self::new(config, now)
+    }
+
+    fn next_wake(&self) -> Option<Instant> {
+        self.next_wake()
+    }
+
+    fn is_host(&self) -> bool {
+        self.is_host()
+    }
+
+    fn room_state(&self) -> &RoomState {
+        self.state().room()
+    }
+
+    fn destroy(ledger: &mut Ledger, last: Replica) {
+        ledger.destroy(last);
+    }
+
+    /// Counts whose commitment is still being signed are not saved.
+    fn saved_counts(&self) -> Vec<Entry> {
+        let me = self.replica();
+        let is_signed = |&((round, _), _): &Entry| {
+            self.state().commitments(round, me).iter().any(|it| it.signed_by.is_some())
+        };
+        counts_of(self, me).filter(is_signed).collect()
+    }
+}
