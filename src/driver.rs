@@ -7,8 +7,6 @@
 
 mod backend;
 mod engine;
-mod online;
-mod queue;
 mod reception;
 mod screen;
 mod unseen;
@@ -19,7 +17,9 @@ use std::rc::{Rc, Weak};
 use game::{Config, Connection, Control, Event, Input, Opening, Phase, Session, Snapshot};
 use gloo::events::EventListener;
 use practice::Practice;
-use transport::Incoming;
+use seesaw_yew::shell::net;
+use seesaw_yew::shell::online::Online;
+use seesaw_yew::shell::queue::{InputQueue, Queued};
 use yew::Callback;
 
 use crate::browser::alarm::Alarm;
@@ -34,12 +34,9 @@ use crate::browser::page_lifecycle;
 use crate::browser::wake_lock::WakeLock;
 use crate::driver::backend::Backend;
 use crate::driver::engine::Engine;
-use crate::driver::online::Online;
-use crate::driver::queue::InputQueue;
 use crate::driver::screen::Screen;
 use crate::driver::unseen::Unseen;
 use crate::memory::preferences;
-use crate::net;
 use crate::view_model::{self, Press, Reach, Seat, Statistics};
 
 pub(crate) use backend::{prepare, warm_up};
@@ -150,7 +147,7 @@ struct Core {
     this: Weak<Self>,
     callbacks: Callbacks,
     is_duel: bool,
-    queue: RefCell<InputQueue>,
+    queue: RefCell<InputQueue<Input>>,
     /// Whether [`Core::work`] runs. Inputs that come meanwhile wait in the queue.
     busy: Cell<bool>,
     engine: RefCell<Engine>,
@@ -162,9 +159,6 @@ struct Core {
     gamepads: Gamepads,
     wake_lock: WakeLock,
     in_round: Rc<Cell<bool>>,
-    /// The inputs for the links and sockets that [`Core::page_hides`] closed. The session gets them when the page is
-    /// shown again.
-    lost: RefCell<Vec<Input>>,
 }
 
 impl Core {
@@ -179,8 +173,14 @@ impl Core {
                     if config.opening == Opening::Create {
                         net::warm_up();
                     }
-                    let feed = Rc::new(weak_callback(this, Self::feed::<Incoming>));
-                    Backend::Online(Box::new(Online::new(&config, keys, feed)))
+                    let feed =
+                        Rc::new(weak_callback(this, |core, it| core.take(Queued::Incoming(it))));
+                    Backend::Online(Box::new(Online::new(
+                        &config,
+                        config.invitation.game,
+                        keys,
+                        feed,
+                    )))
                 }
             };
             let alarm = Alarm::new(weak_task(this, |core| core.feed(Input::Tick)));
@@ -201,7 +201,6 @@ impl Core {
                 gamepads: Gamepads::new(weak_callback(this, Self::press_on_gamepad)),
                 wake_lock: WakeLock::default(),
                 in_round: Rc::default(),
-                lost: RefCell::default(),
             }
         })
     }
@@ -250,17 +249,14 @@ impl Core {
         }
     }
 
-    /// Takes an input. It is handled at once, or after the current one if [`Self::work`] runs.
-    fn feed<I: Into<Incoming>>(&self, input: I) {
-        self.enqueue(input.into());
-        self.work();
+    fn feed(&self, input: Input) {
+        self.take(room::Input::try_from(input).map_or_else(Queued::Action, Queued::from));
     }
 
-    fn enqueue(&self, input: Incoming) {
-        let overflowing = self.queue.borrow_mut().push(input);
-        if let Some(link) = overflowing {
-            self.enqueue(Input::LinkDown { link }.into());
-        }
+    /// Takes an input. It is handled at once, or after the current one if [`Self::work`] runs.
+    fn take(&self, input: Queued<Input>) {
+        self.queue.borrow_mut().push(input);
+        self.work();
     }
 
     /// Handles inputs and carries out commands until there are none left.
@@ -337,17 +333,16 @@ impl Core {
             return;
         }
         self.feed(Input::Unloading);
-        let lost = self.engine.borrow_mut().page_hides();
-        self.lost.borrow_mut().extend(lost);
+        if let Some(online) = self.engine.borrow_mut().online_mut() {
+            online.page_hides();
+        }
     }
 
     /// The page is restored from the back/forward cache.
     fn page_returns(&self) {
-        if let Some(online) = self.engine.borrow().backend().online() {
-            online.page_returns();
-        }
-        for input in self.lost.take() {
-            self.enqueue(input.into());
+        let lost = self.engine.borrow_mut().online_mut().map(Online::page_returns);
+        for input in lost.unwrap_or_default() {
+            self.queue.borrow_mut().push(input.into());
         }
         self.feed(Input::Resumed);
     }

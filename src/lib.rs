@@ -5,8 +5,8 @@
 //!
 //! | module | job |
 //! | --- | --- |
-//! | [`browser`] | wraps the Web APIs other than the network, such as the keyboard and storage |
-//! | [`net`] | wraps the signalling WebSocket, peer connections and data channels |
+//! | [`browser`] | wraps the Web APIs that only the game uses, such as the keyboard and the canvas |
+//! | [`shell`](seesaw_yew::shell), of `seesaw-yew` | has what any room needs: the network, the keys, the alarm and the tab's identity |
 //! | `driver` | feeds a [`game::Session`] with keys, time and messages, and carries out its commands |
 //! | `memory` | stores the player's identity and preferences in the browser |
 //! | `game_page` | passes the session's snapshots to the view model, and carries out the effects that it returns |

@@ -4,8 +4,9 @@
 
 pub(crate) mod identity;
 pub(crate) mod last_game;
-pub(crate) mod other_tabs;
 pub(crate) mod person;
 pub(crate) mod preferences;
 pub(crate) mod scores;
 pub(crate) mod solo_result;
+
+pub(crate) use seesaw_yew::shell::other_tabs;

@@ -36,6 +36,7 @@ mod coturn;
 mod crowd;
 mod drawing;
 mod element;
+pub mod example;
 mod flaky_proxy;
 mod frames;
 mod input;

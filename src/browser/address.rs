@@ -2,6 +2,7 @@
 
 use gloo::events::EventListener;
 use protocol::invitation::Invitation;
+pub(crate) use seesaw_yew::shell::web::wants_relay;
 use wasm_bindgen::JsValue;
 
 use crate::browser::{self, back};
@@ -55,11 +56,6 @@ fn link(origin: Option<&str>, fragment: &str) -> String {
     let location = browser::window().location();
     let origin = origin.map_or_else(|| location.origin().unwrap_or_default(), Into::into);
     format!("{origin}{}{fragment}", location.pathname().unwrap_or_default())
-}
-
-/// Whether the page's address has the parameter `relay`, which forbids direct connections.
-pub(crate) fn wants_relay() -> bool {
-    view_model::has_relay_parameter(&browser::window().location().href().unwrap_or_default())
 }
 
 /// Adds the parameter `relay` to `query` if `is_wanted` is set or the page's address has it anywhere. Every navigation

@@ -11,6 +11,8 @@ use web_sys::{Element, Event, KeyboardEvent};
 use crate::browser::{self, keyboard, paddles};
 use crate::view_model::Press;
 
+type Handler = dyn Fn(&RefCell<State>, &Event);
+
 /// Listens until it is dropped.
 pub(crate) struct OneKey {
     _listeners: [EventListener; 4],
@@ -35,7 +37,7 @@ impl OneKey {
         press: impl Fn(Press) + 'static,
     ) -> Self {
         let state = Rc::new(RefCell::new(State::default()));
-        let listen = |kind, act: Box<dyn Fn(&RefCell<State>, &Event)>| {
+        let listen = |kind, act: Box<Handler>| {
             let state = Rc::clone(&state);
             let options =
                 EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };

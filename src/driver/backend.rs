@@ -4,25 +4,26 @@ use game::{Command, Input};
 use practice::Practice;
 use protocol::id::{Address, GameId, PlayerId};
 use protocol::time::Instant;
-use transport::Incoming;
+use room::transport::Incoming;
+use seesaw_yew::shell::net;
+use seesaw_yew::shell::online::Online;
+use seesaw_yew::shell::queue::Queued;
 
-use crate::browser::keys::KeyPair;
-use crate::driver::online::Online;
+use crate::browser;
 use crate::memory::identity::Identity;
-use crate::net;
 
 /// Makes the key pair of the new player who will have this token, starts WebRTC and fetches the ICE servers. This is
 /// small enough for the app's first part, so it runs while the second part is loaded.
 pub(crate) fn warm_up(token: &str) {
     // Starting WebRTC blocks the thread, so it waits until the key is there and the page has been painted.
-    KeyPair::open(token, |_| net::warm_up());
+    browser::open_keys(token, |_| net::warm_up());
 }
 
 /// Prepares the offer and the socket of a new player while the person types a name. `token` is the token that the player
 /// will have in the game.
 pub(crate) fn prepare(game: GameId, token: String) {
     net::prepare_offer();
-    KeyPair::open(&token.clone(), move |keys| {
+    browser::open_keys(&token.clone(), move |keys| {
         // If the player has joined meanwhile, a second socket would take the address from its session.
         if let Some(keys) = keys
             && Identity::load(game).is_none()
@@ -51,16 +52,21 @@ impl Backend {
     }
 
     /// Handles an event from the browser. Returns it if it goes to the session unchanged.
-    pub(crate) fn handle(&mut self, now: Instant, incoming: Incoming) -> Option<Input> {
-        match (self, incoming) {
-            (Self::Online(online), incoming) => online.handle(now, incoming),
-            (Self::Practice(practice), Incoming::Input(input)) => {
-                if matches!(input, Input::Tick) {
+    pub(crate) fn handle(&mut self, now: Instant, queued: Queued<Input>) -> Option<Input> {
+        match (self, queued) {
+            (Self::Online(online), Queued::Incoming(incoming)) => online.handle(now, incoming),
+            (Self::Online(online), Queued::Action(action)) => {
+                online.record_action(now);
+                return Some(action);
+            }
+            (Self::Practice(_), Queued::Action(action)) => return Some(action),
+            (Self::Practice(practice), Queued::Incoming(Incoming::Input(input))) => {
+                if matches!(input, room::Input::Tick) {
                     practice.tick(now);
                 }
-                return Some(input);
+                return Some(input.into());
             }
-            (Self::Practice(_), Incoming::Frame { .. }) => {}
+            (Self::Practice(_), Queued::Incoming(Incoming::Frame { .. })) => {}
         }
         None
     }
@@ -68,7 +74,7 @@ impl Backend {
     /// The backend's next input for the session.
     pub(crate) fn poll_input(&mut self, now: Instant) -> Option<Input> {
         match self {
-            Self::Online(online) => online.poll_input(),
+            Self::Online(online) => online.poll_input().map(Input::from),
             Self::Practice(practice) => practice.poll_input(now),
         }
     }
@@ -88,14 +94,6 @@ impl Backend {
         match self {
             Self::Online(online) => Some(online),
             Self::Practice(_) => None,
-        }
-    }
-
-    /// Closes the network on `pagehide`. Returns the inputs to feed if the page is restored.
-    pub(crate) fn page_hides(&mut self) -> Vec<Input> {
-        match self {
-            Self::Online(online) => online.page_hides(),
-            Self::Practice(_) => Vec::new(),
         }
     }
 }

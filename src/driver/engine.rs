@@ -3,12 +3,14 @@
 use game::{Caveats, Command, Connection, Direction, Event, Input, Output, Session, Snapshot};
 use protocol::delta::Profile;
 use protocol::time::Instant;
-use transport::Incoming;
+use room::transport::{Incoming, Transport, WebRtc};
+use seesaw_yew::shell::online::Online;
+use seesaw_yew::shell::queue::Queued;
 
 use crate::browser::alarm::Alarm;
-use crate::browser::clock;
+use crate::browser::{address, clock};
 use crate::driver::backend::Backend;
-use crate::view_model::{Penalty, Reach, Statistics, Traffic};
+use crate::view_model::{Obstacle, Penalty, Reach, Statistics, Traffic};
 
 /// A session with its backend and its alarm.
 pub(super) struct Engine {
@@ -28,8 +30,8 @@ impl Engine {
     }
 
     /// Passes an event from the browser through the backend to the session.
-    pub(super) fn handle(&mut self, incoming: Incoming) {
-        if matches!(incoming, Incoming::Input(Input::Tick)) {
+    pub(super) fn handle(&mut self, incoming: Queued<Input>) {
+        if matches!(incoming, Queued::Incoming(Incoming::Input(room::Input::Tick))) {
             self.alarm.rang();
         }
         if let Some(input) = self.backend.handle(clock::now(), incoming) {
@@ -67,9 +69,8 @@ impl Engine {
         self.alarm.set(wakes.into_iter().flatten().min(), clock::now());
     }
 
-    /// Closes the network on `pagehide`. Returns the inputs to feed if the page is restored.
-    pub(super) fn page_hides(&mut self) -> Vec<Input> {
-        self.backend.page_hides()
+    pub(super) fn online_mut(&mut self) -> Option<&mut Online> {
+        if let Backend::Online(online) = &mut self.backend { Some(online) } else { None }
     }
 
     /// The snapshot and the `Reach` to show. The transport notices a dead socket some seconds before the session does,
@@ -95,7 +96,11 @@ impl Engine {
             transport.links().filter_map(|(link, _)| self.session.linked_replica(link));
         let has_display =
             linked.any(|peer| state.profile(peer.player).is_some_and(Profile::is_display));
-        let obstacle = online.obstacle();
+        let obstacle = if self.session.met_other_application() {
+            Some(Obstacle::OtherApplication)
+        } else {
+            obstacle(transport)
+        };
         (snapshot, Reach { obstacle, is_undecided, missing, corrected, has_display, penalty })
     }
 
@@ -119,5 +124,15 @@ impl Engine {
             self.traffic.sends(*channel, bytes.len());
         }
         self.backend.carry_out(command);
+    }
+}
+
+/// The known reason why this page may fail to reach others, if any.
+fn obstacle(transport: &Transport) -> Option<Obstacle> {
+    match (transport.has_relay()?, transport.webrtc()) {
+        (true, _) => None,
+        (false, WebRtc::Silent | WebRtc::Missing) => Some(Obstacle::NoWebRtc),
+        (false, WebRtc::Available) if address::wants_relay() => Some(Obstacle::RelayWanted),
+        (false, WebRtc::Available) => Some(Obstacle::NoRelay),
     }
 }

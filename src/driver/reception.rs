@@ -3,13 +3,13 @@
 use core::cell::RefCell;
 use std::rc::Rc;
 
-use game::{Input, SocketId};
+use room::{Input, SocketId};
+use seesaw_yew::shell::net::Socket;
 use transport::reception::{Action, Heard, Side};
 use yew::Callback;
 
 use crate::browser::alarm::Alarm;
 use crate::browser::clock;
-use crate::net::Socket;
 
 /// A side of the reception with its socket. Dropping it closes the socket.
 pub(crate) struct ReceptionDriver<S> {

@@ -15,7 +15,7 @@ use yew::Callback;
 use super::challenge::{self, Opposition};
 use super::playing::{self, Playing};
 use crate::browser::keys::KeyPair;
-use crate::browser::{address, clock, page_lifecycle, random};
+use crate::browser::{self, address, clock, page_lifecycle, random};
 use crate::driver::BackendChoice;
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, Probe};
@@ -284,7 +284,7 @@ fn open_key(game: GameId, identity: Identity, callbacks: &Callbacks) -> State {
     identity::unpark(game);
     identity.save(game);
     let (name, send) = (identity.token.clone(), callbacks.send.clone());
-    KeyPair::open(&name, move |keys| send.emit(Msg::KeyOpened { game, identity, keys }));
+    browser::open_keys(&name, move |keys| send.emit(Msg::KeyOpened { game, identity, keys }));
     State::OpeningKey
 }
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use game::{Config, Connection, Control, Snapshot};
+use game::{Connection, Control, Snapshot};
 use proof::key::PublicKey;
 use protocol::delta::{Colour, Profile};
 use protocol::id::GameId;
@@ -11,7 +11,7 @@ use yew::Callback;
 
 use super::feedback;
 use super::records::Records;
-use crate::browser::{address, random};
+use crate::browser::address;
 use crate::driver::{self, BackendChoice, Driver};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, TabResponder};
@@ -57,18 +57,7 @@ impl Playing {
             Some(invitation) if company == Company::Online => invitation,
             _ => Invitation::public(game),
         };
-        let config = Config {
-            invitation: Invitation { game, ..invitation },
-            key,
-            incarnation: identity.incarnation,
-            token: identity.token.clone(),
-            profile: identity.profile.clone(),
-            opening: identity.opening,
-            saved: identity::load_session(game),
-            saved_age: identity::session_age(game),
-            seed: random::bits(),
-            secret: random::secret(),
-        };
+        let config = identity.clone().config(Invitation { game, ..invitation }, game, key);
         let driver = Driver::start(config, backend, feedback::ahead_of(callbacks.driver.clone()));
         let (shown, records) = (Shown::new(company), Records::default());
         Box::new(Self { game, identity, driver, shown, records, _responder })

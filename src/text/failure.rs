@@ -97,9 +97,12 @@ pub(crate) fn failure_of(
     obstacle: Option<Obstacle>,
 ) -> Failure {
     match connection {
+        _ if obstacle == Some(Obstacle::OtherApplication) => {
+            Failure { problem: words.other_application(), remedies: &[Remedy::StartNew] }
+        }
         Connection::Ended(Ending::NoRoute) if is_online => {
             let problem = match obstacle {
-                None => words.no_route(),
+                None | Some(Obstacle::OtherApplication) => words.no_route(),
                 Some(Obstacle::RelayWanted) => words.no_relay_answers(),
                 Some(Obstacle::NoRelay | Obstacle::NoWebRtc) => words.no_direct_route(),
             };

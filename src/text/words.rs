@@ -474,6 +474,10 @@ catalogue::catalogue! {
             "You are playing this game in another tab or window. Continue there, or reload to \
              play here."
         },
+        other_application: {
+            "This is not a game of Seesaw",
+            "The link belongs to another application. Ask your friend for the whole address."
+        },
         refused: {
             "Connection refused",
             "The host’s page did not understand a message from yours. Reload both."

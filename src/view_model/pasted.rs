@@ -1,5 +1,7 @@
 //! Links and codes as people paste and type them, and as messengers leave them.
 
+pub(crate) use protocol::relay::has_relay_parameter;
+
 use super::Route;
 
 /// A link or a code that was found in a text.
@@ -37,14 +39,6 @@ impl Pasted {
         let is_invitation = matches!(pasted.route, Route::Game(_) | Route::Display(_));
         (pasted.site.is_some() || (is_invitation && text.contains('#'))).then_some(pasted)
     }
-}
-
-/// Whether an address has the parameter `relay`. It counts before the fragment and behind the link in the fragment,
-/// because people append it to links. Other words may follow the address.
-pub(crate) fn has_relay_parameter(address: &str) -> bool {
-    let parameters = address.split('#').flat_map(|part| part.split(['?', '&']).skip(1));
-    let mut names = parameters.filter_map(|it| it.split(|c: char| !c.is_alphanumeric()).next());
-    names.any(|name| name.eq_ignore_ascii_case("relay"))
 }
 
 /// The last URL in a text, without its query. An earlier URL may be a redirect that wraps it.

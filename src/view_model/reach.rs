@@ -32,7 +32,7 @@ pub(crate) struct Penalty {
     pub(crate) is_held: bool,
 }
 
-/// Why a page may fail to reach the others. All cases apply only when the server has no relay.
+/// Why a page may fail to reach the others. The first three cases apply only when the server has no relay.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Obstacle {
     /// Only a direct path will do.
@@ -41,6 +41,8 @@ pub(crate) enum Obstacle {
     RelayWanted,
     /// The browser makes no peer connections.
     NoWebRtc,
+    /// The link leads to a room in which another application runs.
+    OtherApplication,
 }
 
 impl Reach {

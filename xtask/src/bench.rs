@@ -11,7 +11,7 @@ use anyhow::Result;
 use clap::{Args, ValueEnum};
 
 use crate::{
-    counterparts, e2e, load,
+    counterparts, e2e, example, load,
     program::{self, BOT, Build},
     progress, report,
     suite::Suite,
@@ -61,6 +61,8 @@ enum Measurement {
     Drawing,
     /// The same time while 2 and 4 players press as fast as they can (2 minutes)
     Latency,
+    /// The time from a click to the other screens in `examples/shared-counter`, beside bare pages (2 minutes)
+    Example,
     /// The time from a key to the other screen, with two pages and up to 14 bots (2 minutes)
     Show,
     /// Whether a slow phone keeps up, as host and as guest, direct and relayed (3 minutes)
@@ -125,6 +127,12 @@ impl Measurement {
         let server = if matches!(self, Self::Relay) { Build::Release } else { Build::Tested };
         let mut program = match self {
             Self::Loading | Self::Latency | Self::Drawing => e2e::program(workspace, name, server)?,
+            Self::Example => {
+                let dist = progress::step("the example", |step| example::build(step, workspace))?;
+                let mut program = e2e::program(workspace, name, server)?;
+                program.env("SEESAW_EXAMPLE", dist);
+                program
+            }
             Self::Show
             | Self::Phone
             | Self::Frames

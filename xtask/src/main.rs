@@ -15,6 +15,7 @@ mod browser;
 mod counterparts;
 mod dist;
 mod e2e;
+mod example;
 mod files;
 mod floor;
 mod fuzz;

@@ -18,6 +18,7 @@ use crate::{
     browser::{Firefox, WebKit},
     counterparts,
     e2e::Setup,
+    example,
     process::{capture, command, run_openly, run_quietly},
     program::{self, Build, SERVER},
     progress::{self, Step},
@@ -49,7 +50,7 @@ const THREADS: &str = "--test-threads 512";
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
 /// What some stories need besides Chromium: its name, parts of those stories' names, and how it is provided.
-const NEEDS: [(&str, &[&str], Provide); 9] = [
+const NEEDS: [(&str, &[&str], Provide); 10] = [
     ("Firefox", &["firefox"], |step, workspace, stories| {
         Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(stories))
     }),
@@ -76,6 +77,10 @@ const NEEDS: [(&str, &[&str], Provide); 9] = [
     }),
     ("zip", &["static_hosting::", "links::"], |_, workspace, stories| {
         stories.env("SEESAW_ZIP", zip::pack(workspace, &zip::Options::default())?);
+        Ok(())
+    }),
+    ("the example", &["shared_counter::"], |step, workspace, stories| {
+        stories.env("SEESAW_EXAMPLE", example::build(step, workspace)?);
         Ok(())
     }),
     ("the app's tests", &["web_tests::"], |step, workspace, stories| {
@@ -187,7 +192,8 @@ fn bundle_sites(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
 /// # Errors
 /// They do not compile.
 pub(crate) fn build_web_tests(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
-    let cargo = Profile::Plain.cargo(workspace, "test --package seesaw --lib --test web");
+    let cargo = Profile::Plain
+        .cargo(workspace, "test --package seesaw --package seesaw-yew --lib --test web");
     let folder = workspace.scratch().join("web-tests");
     if folder.exists() {
         fs::remove_dir_all(&folder)?;

@@ -1,5 +1,5 @@
 //! Ed25519 (RFC 8032) for pages whose browser does not offer it: those over plain HTTP in a local
-//! network, and those in old browsers. `static/keys.js` loads this module when it is needed. It is
+//! network, and those in old browsers. `crates/yew/js/keys.js` loads this module when it is needed. It is
 //! no part of the app's own WebAssembly.
 //!
 //! The functions take and return bytes. Wrong lengths give an empty result or `false`.

@@ -84,3 +84,11 @@ pub fn announcement() -> Envelope<Payload> {
     let payload = Payload { msg: Some(ANNOUNCEMENT.into()), ..Payload::default() };
     Envelope { payload: Some(payload), ..Envelope::bare(Kind::Open) }
 }
+/// Whether a page's address has the parameter `relay`, which forbids direct paths. It counts before the fragment and behind the link in the fragment,
+/// because people append it to links. Other words may follow the address.
+#[must_use]
+pub fn has_relay_parameter(address: &str) -> bool {
+    let parameters = address.split('#').flat_map(|part| part.split(['?', '&']).skip(1));
+    let mut names = parameters.filter_map(|it| it.split(|c: char| !c.is_alphanumeric()).next());
+    names.any(|name| name.eq_ignore_ascii_case("relay"))
+}

@@ -33,6 +33,7 @@ mod redraws;
 mod relay;
 mod released;
 mod service_worker;
+mod shared_counter;
 mod shared_device;
 mod small_screens;
 mod static_hosting;

@@ -9,7 +9,7 @@ use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
-const ARROWS: [(&str, &[&str]); 28] = [
+const ARROWS: [(&str, &[&str]); 29] = [
     ("artwork", &[]),
     ("left-out", &[]),
     ("load", &[]),
@@ -21,6 +21,7 @@ const ARROWS: [(&str, &[&str]); 28] = [
     ("seesaw-lab", &["delta-crdt", "seesaw-catalogue"]),
     ("protocol", &["proof"]),
     ("seesaw-room", &["delta-crdt", "proof", "protocol"]),
+    ("seesaw-yew", &["proof", "protocol", "seesaw-room"]),
     ("game", &["delta-crdt", "proof", "protocol", "seesaw-room"]),
     ("broker", &["protocol"]),
     ("counter", &["left-out", "delta-crdt", "protocol"]),
@@ -29,12 +30,36 @@ const ARROWS: [(&str, &[&str]); 28] = [
     ("transport", &["proof", "protocol", "seesaw-room", "game", "practice", "broker"]),
     ("session-tests", &["proof", "protocol", "game", "practice"]),
     ("session-bench", &["protocol", "game", "practice"]),
-    ("simulation", &["proof", "protocol", "game", "transport", "broker", "practice"]),
+    (
+        "simulation",
+        &[
+            "delta-crdt",
+            "proof",
+            "protocol",
+            "seesaw-room",
+            "game",
+            "transport",
+            "broker",
+            "practice",
+        ],
+    ),
     ("counter-simulation", &["protocol", "counter", "counter-store", "practice"]),
     ("sim", &["simulation", "counter-simulation"]),
     ("server", &["left-out", "protocol", "broker", "counter", "counter-store"]),
     ("bot", &["proof", "protocol", "game", "transport", "practice", "server"]),
-    ("seesaw", &["proof", "protocol", "game", "transport", "practice", "seesaw-catalogue"]),
+    (
+        "seesaw",
+        &[
+            "proof",
+            "protocol",
+            "seesaw-room",
+            "seesaw-yew",
+            "game",
+            "transport",
+            "practice",
+            "seesaw-catalogue",
+        ],
+    ),
     ("e2e", &["left-out"]),
     ("fuzz", &["proof", "protocol", "game", "counter", "counter-store", "practice", "server"]),
     ("xtask", &["left-out"]),

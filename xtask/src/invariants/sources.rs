@@ -22,9 +22,10 @@ struct Rule {
 /// The crates that give access to the browser.
 const BROWSER_WORDS: &[&str] = &["gloo", "js_sys", "wasm_bindgen", "web_sys", "yew"];
 
-/// The paths that may use the browser's crates. They belong to WebAssembly modules that are loaded beside the app.
-const BROWSER_MODULES: [&str; 3] =
-    ["crates/ed25519", "crates/lab/src/page.rs", "crates/lab/src/page"];
+/// The paths that may use the browser's crates. They are the browser's shell, and WebAssembly modules that are
+/// loaded beside the app.
+const BROWSER_MODULES: [&str; 4] =
+    ["crates/yew", "crates/ed25519", "crates/lab/src/page.rs", "crates/lab/src/page"];
 
 /// The lints that keep I/O out of the sans-IO crates.
 const LINT_WORDS: &[&str] = &["disallowed_methods", "disallowed_types"];

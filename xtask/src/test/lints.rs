@@ -32,7 +32,7 @@ pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace, packages: &st
         ("clippy for the end-to-end tests", packages, "--test stories"),
         (
             "clippy for the browser",
-            "--package seesaw",
+            "--package seesaw --package seesaw-yew",
             "--all-targets --target wasm32-unknown-unknown",
         ),
     ] {

@@ -17,7 +17,7 @@ use crate::{
 const EXEMPT: [&str; 4] = [
     "crates/broker/tests/golden/record.mjs",
     "static/counter.js",
-    "static/keys.js",
+    "crates/yew/js/keys.js",
     "static/sw.js",
 ];
 

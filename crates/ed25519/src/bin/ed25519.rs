@@ -1,4 +1,4 @@
-//! The module as trunk builds it. Trunk names its files after this program, and `static/keys.js` loads them by
+//! The module as trunk builds it. Trunk names its files after this program, and `crates/yew/js/keys.js` loads them by
 //! that name. The library has all that it exports.
 
 use seesaw_ed25519 as _;

@@ -14,7 +14,7 @@ use super::reader::{imports, is_test_file, module_of};
 use crate::files::{files_below, has_extension};
 
 /// The sources that are checked.
-const FOLDERS: [&str; 8] = [
+const FOLDERS: [&str; 9] = [
     "crates/broker/src",
     "crates/counter/src",
     "crates/counter-store/src",
@@ -22,6 +22,7 @@ const FOLDERS: [&str; 8] = [
     "crates/protocol/src",
     "crates/room/src",
     "crates/server/src",
+    "crates/yew/src",
     "xtask/src",
 ];
 

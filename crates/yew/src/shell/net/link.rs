@@ -6,19 +6,19 @@
 //! `setRemoteDescription` before they return, so the browser runs any later `addIceCandidate` after it (the operations
 //! chain of W3C WebRTC section 4.4.1.2).
 //!
-//! [`Command::MakeAnswer`]: game::Command::MakeAnswer
-//! [`Command::TakeAnswer`]: game::Command::TakeAnswer
+//! [`Command::MakeAnswer`]: room::Command::MakeAnswer
+//! [`Command::TakeAnswer`]: room::Command::TakeAnswer
 
 use core::cell::Cell;
 use core::future::Future;
 use std::rc::Rc;
 
-use game::{Input, LinkId};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use js_sys::{JSON, Promise};
 use protocol::peer::Channel;
 use protocol::signalling::{Candidate, Description};
+use room::{Input, LinkId};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
@@ -30,7 +30,7 @@ use super::Sink;
 use super::call::{self, promise};
 use super::channel::{ChannelEvent, DataChannel, Sent};
 use super::ice;
-use crate::browser::{property, spawn};
+use crate::shell::web::{property, spawn};
 
 /// How long a closing link may take to flush its messages. A message and its acknowledgement take one round trip, and a
 /// peer that has not answered in a second is gone.

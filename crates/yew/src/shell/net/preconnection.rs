@@ -11,7 +11,7 @@ use protocol::signalling::{Envelope, Kind};
 use web_sys::{Event, WebSocket};
 
 use super::signal;
-use crate::browser::page_lifecycle;
+use crate::shell::page_lifecycle;
 
 /// The number of heartbeats sent before the socket is closed: one minute's worth. After that, a page on which nobody
 /// joins costs the server nothing.

@@ -5,27 +5,27 @@ use core::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::timers::callback::Timeout;
-use protocol::id::GameId;
+use protocol::id::RoomId;
 
 use super::identity;
-use crate::browser::clock;
-use crate::browser::tab_channel::{Reply, TabChannel};
+use crate::shell::clock;
+use crate::shell::tab_channel::{Reply, TabChannel};
 
 /// The channel on which the tabs talk.
 const CHANNEL: &str = "seesaw.identity";
 
 /// How long a page waits for an answer before it goes on. A tab answers within a few milliseconds unless
 /// its main thread is busy. Only a player who comes back after a crash, or in a duplicated tab, waits.
-pub(crate) const ANSWER_MS: u32 = 150;
+pub const ANSWER_MS: u32 = 150;
 
 /// How long a page that does not block on an answer still accepts one.
-pub(crate) const LATE_ANSWER_MS: u32 = 10_000;
+pub const LATE_ANSWER_MS: u32 = 10_000;
 
-/// The timeout for a tab to hand over its player, including saving its session and leaving the game. A tab that takes
+/// The timeout for a tab to hand over its player, including saving its session and leaving the room. A tab that takes
 /// longer is taken to be closed or suspended.
 const HANDOVER_MS: u32 = 1_000;
 
-/// The prefix of a query for the player with a given token, or for any player of a game.
+/// The prefix of a query for the player with a given token, or for any player of a room.
 const QUESTION: &str = "who is ";
 
 /// The prefix of an answer, which ends with the player's token.
@@ -53,18 +53,18 @@ fn send(message: &str, on_message: impl Fn(String) + 'static) -> Option<TabChann
 }
 
 /// Answers other tabs for the player of this one, until it is dropped.
-pub(crate) struct TabResponder {
+pub struct TabResponder {
     _channel: Option<TabChannel>,
 }
 
 impl TabResponder {
-    /// Answers queries for this token and for players of this game. Calls `on_request` when another tab wants to take
+    /// Answers queries for this token and for players of this room. Calls `on_request` when another tab wants to take
     /// over this player. Without `BroadcastChannel` it does nothing, and no tab can ask.
     #[must_use]
-    pub(crate) fn of(game: GameId, token: String, on_request: impl Fn() + 'static) -> Self {
-        let game = game.to_string();
+    pub fn of(room: RoomId, token: String, on_request: impl Fn() + 'static) -> Self {
+        let room = room.to_string();
         let on_message = move |reply: Reply<'_>, message: String| {
-            for name in [&game, &token] {
+            for name in [&room, &token] {
                 if message == about(QUESTION, name) {
                     reply.send(&(about(ANSWER, name) + &token));
                 }
@@ -87,19 +87,15 @@ impl TabResponder {
 }
 
 /// A question to the other tabs. Dropping it withdraws the question.
-pub(crate) struct Probe {
+pub struct Probe {
     _channel: Option<TabChannel>,
     _timeout: Timeout,
 }
 
 impl Probe {
-    /// Asks for the player with a token, or for any player of a game. Calls `done` once: with the
+    /// Asks for the player with a token, or for any player of a room. Calls `done` once: with the
     /// player's token when a tab answers, or with `None` after `limit_ms`.
-    pub(crate) fn ask(
-        name: &str,
-        limit_ms: u32,
-        done: impl FnOnce(Option<String>) + 'static,
-    ) -> Self {
+    pub fn ask(name: &str, limit_ms: u32, done: impl FnOnce(Option<String>) + 'static) -> Self {
         let done = Rc::new(RefCell::new(Some(done)));
         let finish = move |token| {
             if let Some(done) = done.take() {
@@ -119,12 +115,12 @@ impl Probe {
 }
 
 /// Gives the player with this token to the tab that asked for it.
-pub(crate) fn hand_over(game: GameId, token: &str) {
-    send(&(about(HANDOVER, token) + &identity::move_out(game)), drop);
+pub fn hand_over(room: RoomId, token: &str) {
+    send(&(about(HANDOVER, token) + &identity::move_out(room)), drop);
 }
 
 /// A pending request to take over another tab's player. Dropping it cancels the request.
-pub(crate) struct Takeover {
+pub struct Takeover {
     _channel: Option<TabChannel>,
     _timeout: Timeout,
 }
@@ -132,8 +128,8 @@ pub(crate) struct Takeover {
 impl Takeover {
     /// Asks for the player with this token. Calls `done` once this tab has stored it. If no tab answers within
     /// [`HANDOVER_MS`], this tab takes the parked player, or calls `on_silence` if there is none.
-    pub(crate) fn ask(
-        game: GameId,
+    pub fn ask(
+        room: RoomId,
         token: &str,
         done: impl Fn() + Clone + 'static,
         on_silence: impl FnOnce() + 'static,
@@ -142,16 +138,16 @@ impl Takeover {
         let on_handover = done.clone();
         let on_message = move |message: String| {
             if let Some(player) = message.strip_prefix(&handover) {
-                identity::move_in(game, player);
+                identity::move_in(room, player);
                 on_handover();
             }
         };
         let channel =
             send(&(about(REQUEST, token) + &clock::wall_millis().to_string()), on_message);
         let token = token.to_owned();
-        let on_timeout = move || match identity::parked(game).filter(|(it, _)| it.token == token) {
+        let on_timeout = move || match identity::parked(room).filter(|(it, _)| it.token == token) {
             Some((_, player)) => {
-                identity::move_in(game, &player);
+                identity::move_in(room, &player);
                 send(&about(TAKEN, &token), drop);
                 done();
             }
@@ -189,11 +185,11 @@ mod tests {
     }
 
     #[wasm_bindgen_test]
-    async fn a_player_is_found_by_its_token_and_by_its_game_while_its_page_is_open() {
-        let game = GameId::from_random(7);
-        let responder = TabResponder::of(game, "here".to_owned(), || ());
+    async fn a_player_is_found_by_its_token_and_by_its_room_while_its_page_is_open() {
+        let room = RoomId::from_random(7);
+        let responder = TabResponder::of(room, "here".to_owned(), || ());
         assert_eq!(holder("here").await.as_deref(), Some("here"));
-        assert_eq!(holder(&game.to_string()).await.as_deref(), Some("here"));
+        assert_eq!(holder(&room.to_string()).await.as_deref(), Some("here"));
         assert_eq!(holder_within("elsewhere", ANSWER_MS).await, None);
         drop(responder);
         assert_eq!(holder_within("here", ANSWER_MS).await, None);
@@ -201,15 +197,15 @@ mod tests {
 
     #[wasm_bindgen_test]
     async fn only_the_tab_with_the_token_is_asked_for_its_player() {
-        let game = GameId::from_random(8);
+        let room = RoomId::from_random(8);
         let asked = Rc::new(Cell::new(0));
         let count = |by| {
             let asked = Rc::clone(&asked);
             move || asked.set(asked.get() + by)
         };
         let _responders = [("one", 1), ("two", 10)]
-            .map(|(token, by)| TabResponder::of(game, token.to_owned(), count(by)));
-        let _takeover = Takeover::ask(game, "two", || (), || ());
+            .map(|(token, by)| TabResponder::of(room, token.to_owned(), count(by)));
+        let _takeover = Takeover::ask(room, "two", || (), || ());
         // Messages arrive in the order in which they were sent.
         assert_eq!(holder("one").await.as_deref(), Some("one"));
         assert_eq!(asked.get(), 10);
@@ -219,9 +215,9 @@ mod tests {
     async fn a_tab_that_was_suspended_keeps_its_player() {
         let asked = Rc::new(Cell::new(0));
         let count = Rc::clone(&asked);
-        let game = GameId::from_random(10);
+        let room = RoomId::from_random(10);
         let _responder =
-            TabResponder::of(game, "slow".to_owned(), move || count.set(count.get() + 1));
+            TabResponder::of(room, "slow".to_owned(), move || count.set(count.get() + 1));
         let channel = TabChannel::open(CHANNEL, |_, _| {}).unwrap();
         let now = clock::wall_millis();
         for asked_at in [now - u64::from(HANDOVER_MS) - 1, now + u64::from(LATE_ANSWER_MS)] {
@@ -237,7 +233,7 @@ mod tests {
         let silence = Promise::new(&mut |resolve: Function, _| {
             let on_silence = move || drop(resolve.call0(&JsValue::NULL));
             let done = || panic!("nobody has this player");
-            takeover = Some(Takeover::ask(GameId::from_random(9), "gone", done, on_silence));
+            takeover = Some(Takeover::ask(RoomId::from_random(9), "gone", done, on_silence));
         });
         JsFuture::from(silence).await.unwrap();
     }

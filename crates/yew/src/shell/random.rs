@@ -7,15 +7,15 @@ use protocol::id::PlayerId;
 ///
 /// # Panics
 ///
-/// Never in a browser that can play: every browser had `crypto.getRandomValues` before it had WebRTC.
+/// Never in a browser that can join a room: every browser had `crypto.getRandomValues` before it had WebRTC.
 #[must_use]
-pub(crate) fn bits() -> u64 {
+pub fn bits() -> u64 {
     getrandom::u64().expect("a browser with WebRTC has crypto.getRandomValues")
 }
 
 /// 256 random bits.
 #[must_use]
-pub(crate) fn secret() -> Secret {
+pub fn secret() -> Secret {
     let mut bytes = [0; 32];
     for part in bytes.chunks_mut(8) {
         part.copy_from_slice(&bits().to_be_bytes());
@@ -25,6 +25,6 @@ pub(crate) fn secret() -> Secret {
 
 /// A secret of 128 random bits, as 26 base-32 digits.
 #[must_use]
-pub(crate) fn token() -> String {
+pub fn token() -> String {
     format!("{}{}", PlayerId::from_random(bits()), PlayerId::from_random(bits()))
 }

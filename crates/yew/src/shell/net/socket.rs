@@ -3,22 +3,25 @@
 use core::cell::RefCell;
 use std::rc::Rc;
 
-use game::{Input, SocketId};
 use gloo::events::EventListener;
 use js_sys::{ArrayBuffer, Uint8Array};
 use protocol::limits::{QUEUED_SIGNALS, SIGNAL_BYTES, SIGNAL_LEASE};
 use protocol::peer::Channel;
 use protocol::relay::{self, FRAME_BYTES};
 use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload};
-use transport::limits::SOCKET_BACKLOG_BYTES;
+use room::transport::limits::SOCKET_BACKLOG_BYTES;
+use room::{Input, SocketId};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{BinaryType, CloseEvent, MessageEvent, Url, WebSocket};
 
 use super::{FrameSink, Sink, preconnection, signal};
-use crate::browser::{SIGNALLING_META, meta, window};
+use crate::shell::web::{SIGNALLING_META, meta, window};
+
+/// The URL for a page without [`SIGNALLING_META`]: the server that has served the page.
+const OWN_SERVER: &str = "peerjs?key=peerjs";
 
 /// A socket that is open or being opened. Dropping it closes it, and nothing more is reported.
-pub(crate) struct Socket {
+pub struct Socket {
     shared: Rc<Shared>,
     _listeners: [EventListener; 4],
 }
@@ -34,7 +37,11 @@ struct Shared {
 
 impl Socket {
     /// Starts to open a socket, or takes over the one that was opened ahead.
-    pub(crate) fn open(
+    ///
+    /// # Errors
+    ///
+    /// The browser's exception, if the server's URL is invalid or the page may not open it.
+    pub fn open(
         id: SocketId,
         peer_id: &str,
         token: &str,
@@ -67,7 +74,7 @@ impl Socket {
     }
 
     /// Sends a message, at once or as soon as the socket is open.
-    pub(crate) fn send(&self, envelope: &Envelope<Payload>) {
+    pub fn send(&self, envelope: &Envelope<Payload>) {
         let text = signal::encode(envelope);
         if self.shared.socket.ready_state() != WebSocket::CONNECTING {
             return self.shared.send_text(&text);
@@ -153,7 +160,7 @@ impl Shared {
 
 /// The address of a new socket, by the protocol of `PeerServer`.
 pub(super) fn url(id: &str, token: &str) -> Result<String, JsValue> {
-    let server = meta(SIGNALLING_META).unwrap_or_default();
+    let server = meta(SIGNALLING_META).unwrap_or_else(|| OWN_SERVER.into());
     let server = Url::new_with_base(&server, &window().location().href()?)?.href();
     // `http` and `https` become `ws` and `wss`, as WebSocket itself does it in newer browsers.
     let (scheme, rest) = server.strip_prefix("http").map_or(("", &*server), |rest| ("ws", rest));

@@ -1,4 +1,4 @@
-//! A one-shot timer for the driver. Browsers throttle a hidden tab's timers to once a second or less, but not a
+//! A one-shot timer for a session. Browsers throttle a hidden tab's timers to once a second or less, but not a
 //! worker's timers. The alarm therefore runs in a small worker, and falls back to a window timer if no worker starts.
 
 use core::cell::Cell;
@@ -11,14 +11,14 @@ use protocol::time::Instant;
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, Url, Worker};
 
-use crate::browser::clock;
+use crate::shell::clock;
 
 /// The worker's script. It receives a delay in milliseconds, and posts a message when the delay is over. A new delay
 /// cancels the previous one.
 const SCRIPT: &str = "let t;onmessage=e=>{clearTimeout(t);t=setTimeout(postMessage,e.data,0)}";
 
 /// Rings once, at the earliest instant that was set since it last rang. The callback must therefore check the time.
-pub(crate) struct Alarm {
+pub struct Alarm {
     ring: Rc<dyn Fn()>,
     set_to: Option<Instant>,
     worker: Option<TimerWorker>,
@@ -27,7 +27,7 @@ pub(crate) struct Alarm {
 
 impl Alarm {
     /// An alarm that is not set.
-    pub(crate) fn new(ring: impl Fn() + 'static) -> Self {
+    pub fn new(ring: impl Fn() + 'static) -> Self {
         let ring: Rc<dyn Fn()> = Rc::new(ring);
         let worker = TimerWorker::start(&ring).ok();
         Self { ring, set_to: None, worker, timeout: None }
@@ -35,7 +35,7 @@ impl Alarm {
 
     /// Makes the alarm ring by `then`, if there is such a time. An earlier time stays: nearly every message moves the
     /// session's next wake-up, and telling the worker each time costs more than a needless ring.
-    pub(crate) fn set(&mut self, then: Option<Instant>, now: Instant) {
+    pub fn set(&mut self, then: Option<Instant>, now: Instant) {
         let Some(then) = then.filter(|&then| self.set_to.is_none_or(|set_to| then < set_to)) else {
             return;
         };
@@ -50,7 +50,7 @@ impl Alarm {
     }
 
     /// Marks the alarm as not set. Call this after it has rung.
-    pub(crate) fn rang(&mut self) {
+    pub fn rang(&mut self) {
         self.set_to = None;
     }
 }

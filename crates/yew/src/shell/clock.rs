@@ -16,7 +16,7 @@ const OLDEST_EVENT: Duration = Duration::from_secs(5);
 ///
 /// Outside a browser's window.
 #[must_use]
-pub(crate) fn now() -> Instant {
+pub fn now() -> Instant {
     from_millis(time_stamp())
 }
 
@@ -26,10 +26,10 @@ pub(crate) fn now() -> Instant {
 ///
 /// Outside a browser's window.
 #[must_use]
-pub(crate) fn time_stamp() -> f64 {
+pub fn time_stamp() -> f64 {
     thread_local! {
         // Cached, because the lookup takes longer than reading the time, and a round reads it many times a frame.
-        static CLOCK: Performance = crate::browser::window().performance().expect("every window has a clock");
+        static CLOCK: Performance = crate::shell::web::window().performance().expect("every window has a clock");
     }
     CLOCK.with(Performance::now)
 }
@@ -42,14 +42,14 @@ pub(crate) fn time_stamp() -> f64 {
     clippy::cast_sign_loss,
     reason = "whole milliseconds since 1970, of which an f64 holds 285,000 years exactly"
 )]
-pub(crate) fn wall_millis() -> u64 {
+pub fn wall_millis() -> u64 {
     js_sys::Date::now() as u64
 }
 
 /// When an event happened, by its time stamp in milliseconds; `now` if that stamp lies in the future
 /// or too far in the past.
 #[must_use]
-pub(crate) fn of_event(time_stamp_ms: f64, now: Instant) -> Instant {
+pub fn of_event(time_stamp_ms: f64, now: Instant) -> Instant {
     let at = from_millis(time_stamp_ms);
     if at <= now && at >= now - OLDEST_EVENT { at } else { now }
 }
@@ -57,7 +57,7 @@ pub(crate) fn of_event(time_stamp_ms: f64, now: Instant) -> Instant {
 /// The whole milliseconds from `now` until `then`, rounded up, so that a timer does not end too
 /// early.
 #[must_use]
-pub(crate) fn millis_until(then: Instant, now: Instant) -> u32 {
+pub fn millis_until(then: Instant, now: Instant) -> u32 {
     let micros = then.as_micros().saturating_sub(now.as_micros());
     u32::try_from(micros.div_ceil(1_000)).unwrap_or(u32::MAX)
 }

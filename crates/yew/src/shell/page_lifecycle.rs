@@ -4,19 +4,19 @@ use gloo::events::EventListener;
 use wasm_bindgen::JsCast;
 use web_sys::{PageTransitionEvent, VisibilityState};
 
-use crate::browser;
+use crate::shell::web;
 
 /// Listens until the listeners are dropped.
 ///
 /// - `on_hide`: the page is being unloaded, or kept for a return to it.
 /// - `on_return`: a page that was kept is shown again.
 /// - `on_wake`: the tab became visible, or the network came back.
-pub(crate) fn listen(
+pub fn listen(
     on_hide: impl Fn() + 'static,
     on_return: impl Fn() + 'static,
     on_wake: impl Fn() + Clone + 'static,
 ) -> [EventListener; 4] {
-    let window = browser::window();
+    let window = web::window();
     let [online, visible] = when_awake(on_wake);
     [
         EventListener::new(&window, "pagehide", move |_| on_hide()),
@@ -33,13 +33,13 @@ pub(crate) fn listen(
 
 /// Calls `act` when the network comes back and when the tab becomes visible, until the listeners are
 /// dropped.
-pub(crate) fn when_awake(act: impl Fn() + Clone + 'static) -> [EventListener; 2] {
-    let [online] = browser::listen(["online"], act.clone());
+pub fn when_awake(act: impl Fn() + Clone + 'static) -> [EventListener; 2] {
+    let [online] = web::listen(["online"], act.clone());
     [online, when_visible(act)]
 }
 
 /// Calls `act` when the tab becomes visible, until the listener is dropped.
-pub(super) fn when_visible(act: impl Fn() + 'static) -> EventListener {
+pub fn when_visible(act: impl Fn() + 'static) -> EventListener {
     when_seen_or_hidden(move |is_visible| {
         if is_visible {
             act();
@@ -48,13 +48,13 @@ pub(super) fn when_visible(act: impl Fn() + 'static) -> EventListener {
 }
 
 /// Calls `act` when the tab becomes visible or hidden, with whether it is visible, until the listener is dropped.
-pub(crate) fn when_seen_or_hidden(act: impl Fn(bool) + 'static) -> EventListener {
-    EventListener::new(&browser::document(), "visibilitychange", move |_| {
+pub fn when_seen_or_hidden(act: impl Fn(bool) + 'static) -> EventListener {
+    EventListener::new(&web::document(), "visibilitychange", move |_| {
         act(is_visible());
     })
 }
 
 /// Whether the tab is visible.
-pub(crate) fn is_visible() -> bool {
-    browser::document().visibility_state() == VisibilityState::Visible
+pub fn is_visible() -> bool {
+    web::document().visibility_state() == VisibilityState::Visible
 }

@@ -1,30 +1,29 @@
-//! Ed25519 key pairs, which `static/keys.js` generates, stores and uses. The page loads that script only when a player
-//! enters a game.
+//! Ed25519 key pairs, which `js/keys.js` generates, stores and uses.
+
+#[cfg(feature = "hooks")]
+mod bundled;
 
 use js_sys::{Array, Function, Uint8Array};
 use proof::key::{Check, PublicKey, Signature, Statement};
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::browser;
-
-/// The function of `index.html` that loads the script and opens a key pair. It takes a name, and
-/// resolves to an array: the public key, and the functions `sign` and `verify`.
-const ENTRY: &str = "seesawKeys";
+use crate::shell::web;
 
 /// A key pair. Its private key stays in the browser's own memory.
 #[derive(Clone)]
-pub(crate) struct KeyPair {
+pub struct KeyPair {
     public: PublicKey,
     sign: Function,
     verify: Function,
 }
 
 impl KeyPair {
-    /// Calls `done` with the key pair stored under `name`, which is generated if it is missing. `done` gets `None` if
-    /// the script can't be loaded, or if the fallback module for browsers without Ed25519 can't.
-    pub(crate) fn open(name: &str, done: impl FnOnce(Option<Self>) + 'static) {
-        let done = |parts: Option<JsValue>| done(parts.and_then(Self::of));
-        browser::call_page(ENTRY, &name.into(), done);
+    /// Calls `done` with the key pair stored under `name`, which is generated if it is missing.
+    ///
+    /// `open` takes the name and calls the script's function `open`. A page can so load the script when it needs it.
+    /// `done` gets `None` if that call fails.
+    pub fn open_with(open: &Function, name: &str, done: impl FnOnce(Option<Self>) + 'static) {
+        web::call(open, &name.into(), |parts| done(parts.and_then(Self::of)));
     }
 
     fn of(parts: JsValue) -> Option<Self> {
@@ -36,24 +35,24 @@ impl KeyPair {
 
     /// The public key.
     #[must_use]
-    pub(crate) fn public(&self) -> PublicKey {
+    pub fn public(&self) -> PublicKey {
         self.public
     }
 
     /// Signs a statement, and calls `done` with the signature. Signing should not fail once the key pair exists. If it
     /// does, `done` is never called, and the waiting peer closes the link.
-    pub(crate) fn sign(&self, statement: &Statement, done: impl FnOnce(Signature) + 'static) {
+    pub fn sign(&self, statement: &Statement, done: impl FnOnce(Signature) + 'static) {
         let statement = Uint8Array::from(&statement.as_bytes()[..]);
         let done = |signature: Option<JsValue>| {
             if let Some(signature) = signature.and_then(|signature| bytes::<64>(&signature)) {
                 done(Signature::from(signature));
             }
         };
-        browser::call(&self.sign, &statement, done);
+        web::call(&self.sign, &statement, done);
     }
 
     /// Verifies signatures, and calls `done` with whether all of them are valid.
-    pub(crate) fn verify(&self, checks: &[Check], done: impl FnOnce(bool) + 'static) {
+    pub fn verify(&self, checks: &[Check], done: impl FnOnce(bool) + 'static) {
         let mut records = Vec::new();
         for Check { key, statement, signature } in checks {
             for part in [key.as_bytes(), statement.as_bytes(), signature.as_bytes()] {
@@ -63,7 +62,7 @@ impl KeyPair {
         let done = |are_valid: Option<JsValue>| {
             done(are_valid.is_some_and(|are_valid| are_valid.is_truthy()));
         };
-        browser::call(&self.verify, &Uint8Array::from(&records[..]), done);
+        web::call(&self.verify, &Uint8Array::from(&records[..]), done);
     }
 }
 

@@ -8,7 +8,7 @@ use gloo::timers::callback::Timeout;
 
 use super::call::{close, promise};
 use super::link::Connection;
-use crate::browser::address::wants_relay;
+use crate::shell::web::wants_relay;
 
 /// How long a prepared offer is kept. If nobody joins in this time, its connection is closed.
 const LIFETIME_MS: u32 = 60_000;
@@ -26,7 +26,7 @@ struct Waiting {
 }
 
 /// Makes a connection and its offer, in place of those that waited before.
-pub(crate) fn prepare() {
+pub fn prepare() {
     discard();
     // The first link meets the same error, and deals with it.
     let Ok(mut connection) = Connection::new() else { return };

@@ -9,8 +9,8 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{EventTarget, RtcPeerConnection};
 
 use super::call::{call, close, promise};
-use crate::browser::address::wants_relay;
-use crate::browser::{fetch, meta, property, spawn, window};
+use crate::shell::web::wants_relay;
+use crate::shell::web::{fetch, meta, property, spawn, window};
 
 /// The file beside the page that holds an `RTCConfiguration`. Our server makes it, with credentials
 /// for the TURN servers; on static hosting it may be missing.
@@ -37,7 +37,7 @@ pub(super) fn connection() -> Result<RtcPeerConnection, JsValue> {
 
 /// Makes a connection and closes it, so that the first link finds the browser's WebRTC started and the
 /// configuration in the HTTP cache. The connection gathers no candidates, and so contacts nobody.
-pub(crate) fn warm_up() {
+pub fn warm_up() {
     spawn(async {
         // The first link meets the same errors, and deals with them.
         if let Ok(connection) = connection() {

@@ -1,5 +1,5 @@
 //! The browser's storage: `sessionStorage` for this tab, `localStorage` for this person. If storage is forbidden or
-//! full, entries are kept in the page's memory instead. The game then goes on, and loses them only on a reload.
+//! full, entries are kept in the page's memory instead. The page then goes on, and loses them only on a reload.
 
 use core::cell::RefCell;
 
@@ -15,7 +15,7 @@ pub enum Memory {
 }
 
 thread_local! {
-    /// The entries that the browser refused: a few keys for each game.
+    /// The entries that the browser refused: a few keys for each room.
     static REFUSED: RefCell<Vec<(Memory, String, String)>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -67,7 +67,7 @@ impl Memory {
     }
 
     fn storage(self) -> Option<Storage> {
-        let window = crate::browser::window();
+        let window = crate::shell::web::window();
         match self {
             Self::Tab => window.session_storage(),
             Self::Person => window.local_storage(),

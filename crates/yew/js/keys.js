@@ -1,4 +1,4 @@
-// The key pairs of this browser's players. `index.html` loads this script when a player enters a game.
+// The key pairs of this browser's players. `src/shell/keys.rs` uses this script.
 //
 // A private key never leaves the browser, and no script can read it: it is kept in IndexedDB as a
 // `CryptoKey` that can't be exported. Where the browser has no Ed25519 of its own (a page over plain
@@ -8,7 +8,7 @@
 
 const STORE = 'keys';
 
-// Each game of each tab has a key of its own. The keys that were used last are kept. A page that asks for a name
+// Each room of each tab has a key of its own. The keys that were used last are kept. A page that asks for a name
 // makes a key ahead, and its visitor may never join. So keys that have signed nothing are counted apart.
 const MOST_KEYS = 64;
 
@@ -58,10 +58,24 @@ const webCrypto = {
   },
 };
 
-// The WebAssembly module, whose private keys are bytes.
-async function loadModule() {
+// Resolves to the functions of the WebAssembly module. By default the module is a file beside this script.
+let moduleFunctions = async () => {
   const { default: load, publicKeyOf, sign, verify } = await import('./ed25519.js');
   await load();
+  return [publicKeyOf, sign, verify];
+};
+
+/**
+ * Takes the module's functions from a page that has them in its own WebAssembly.
+ * @param {Function[]} functions `publicKeyOf`, `sign` and `verify`
+ */
+export function useModule(functions) {
+  moduleFunctions = async () => functions;
+}
+
+// The WebAssembly module, whose private keys are bytes.
+async function loadModule() {
+  const [publicKeyOf, sign, verify] = await moduleFunctions();
   const generate = () => {
     const privateKey = crypto.getRandomValues(new Uint8Array(KEY_BYTES));
     return { privateKey, publicKey: publicKeyOf(privateKey) };
@@ -189,7 +203,7 @@ async function load(name) {
 // The pair that was opened last. A page opens it while its player types a name, and again when the player joins.
 let last;
 
-// The same as `load`. `src/browser/keys.rs` calls this, and the functions that it returns.
+// The same as `load`. `src/shell/keys.rs` calls this, and the functions that it returns.
 export const open = async (name) => {
   if (last?.name !== name) last = { name, pair: await load(name) };
   return last.pair;

@@ -1,0 +1,63 @@
+//! Who is in the room, and how this page is connected to it.
+
+use std::rc::Rc;
+
+use protocol::id::PlayerId;
+use room::{Connection, Role, Room, RoomState};
+use yew::prelude::*;
+
+use super::use_provided;
+
+/// A browser tab that is connected to the room.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Member {
+    /// The id, which stays the same over a reload.
+    pub id: PlayerId,
+    /// The name that the member has chosen. Two members can have the same.
+    pub name: AttrValue,
+    /// Whether the member is this page.
+    pub is_me: bool,
+    /// Whether the member is the host. Nobody is while this page looks for the host.
+    pub is_host: bool,
+}
+
+/// The members as a room knows them. This page is among them even before it has joined.
+pub(super) fn members_of(room: &Room, state: &RoomState) -> Rc<[Member]> {
+    let view = room.view();
+    let me = view.identity.me.player;
+    let host = match view.role {
+        Role::Host => Some(me),
+        Role::Guest(link) => view.peers.get(link).map(room::Peer::player),
+        Role::Neither => None,
+    };
+    let connected = if room.ending().is_some() { &[] } else { view.presence().players() };
+    let ids = connected.iter().copied().chain((!connected.contains(&me)).then_some(me));
+    let member = |id| {
+        let name = state.profile(id).map(|it| it.name.to_string()).unwrap_or_default().into();
+        Member { id, name, is_me: id == me, is_host: Some(id) == host }
+    };
+    ids.map(member).collect()
+}
+
+/// The connected members in the order of their arrival, this page among them. While the connection is lost, they are
+/// the last that were known. The component renders again when the list changes.
+///
+/// # Panics
+///
+/// If there is no [`RoomProvider`](super::RoomProvider) above the component.
+#[hook]
+pub fn use_members() -> Rc<[Member]> {
+    use_provided::<Rc<[Member]>, Member>()
+}
+
+/// How this page is connected to the room. Its `Display` is a short English phrase, with the reason of a failure. The
+/// component renders again when it changes.
+///
+/// # Panics
+///
+/// If there is no [`RoomProvider`](super::RoomProvider) above the component.
+#[hook]
+pub fn use_connection() -> Connection {
+    use_provided::<Connection, Connection>()
+}

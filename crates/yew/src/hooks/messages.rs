@@ -1,0 +1,55 @@
+//! Passing messages.
+
+use std::rc::Rc;
+
+use protocol::id::PlayerId;
+use room::shared::PassingMessage;
+use yew::prelude::*;
+
+use super::listeners::{Listeners, use_listener};
+use super::use_provided;
+
+/// A page, whatever the type of its state is.
+pub(super) trait Post<M> {
+    fn send(&self, message: &M);
+    fn receivers(&self) -> &Listeners<(PlayerId, M)>;
+}
+
+/// The context through which components send and receive.
+pub(super) struct Mailbox<M>(pub(super) Rc<dyn Post<M>>);
+
+impl<M> Clone for Mailbox<M> {
+    fn clone(&self) -> Self {
+        Self(Rc::clone(&self.0))
+    }
+}
+
+impl<M> PartialEq for Mailbox<M> {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+/// Calls `receive` with the sender and the content of each passing message from another page. Returns a callback that
+/// sends a message to all other pages.
+///
+/// A passing message is not stored. It may be lost, or overtake another. That suits data which the next message
+/// replaces, such as a pointer's position. An error goes to the provider's
+/// [`on_error`](super::RoomProviderProps::on_error).
+///
+/// # Panics
+///
+/// If there is no [`RoomProvider<_, M>`](super::RoomProvider) above the component.
+#[hook]
+pub fn use_messages<M, F>(receive: F) -> Callback<M>
+where
+    M: PassingMessage + 'static,
+    F: Fn(PlayerId, &M) + 'static,
+{
+    let mailbox = use_provided::<Mailbox<M>, M>();
+    use_listener(
+        mailbox.0.receivers(),
+        Rc::new(move |(sender, message)| receive(*sender, message)),
+    );
+    use_callback(mailbox, |message, mailbox| mailbox.0.send(&message))
+}

@@ -1,0 +1,22 @@
+//! The browser's side of a [`room::Session`]. The hooks run on it, and so does the game Seesaw, which has an
+//! [`Application`](room::Application) of its own. A page that uses the hooks needs nothing from here.
+//!
+//! To run a session, open a [`KeyPair`](keys::KeyPair) for the tab's [`Identity`](identity::Identity). Hand the
+//! session's commands to [`Online`](online::Online), pass what it reports through an [`InputQueue`](queue::InputQueue),
+//! and set an [`Alarm`](alarm::Alarm) to the next wake-up.
+//!
+//! A function that starts a listener or a timer returns a value, and dropping that value stops it.
+
+pub mod alarm;
+pub mod clock;
+pub mod identity;
+pub mod keys;
+pub mod net;
+pub mod online;
+pub mod other_tabs;
+pub mod page_lifecycle;
+pub mod queue;
+pub mod random;
+pub mod storage;
+mod tab_channel;
+pub mod web;

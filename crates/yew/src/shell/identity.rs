@@ -1,0 +1,333 @@
+//! The identity of this tab in a room, and the state of its session. The tab keeps both over a
+//! reload, so that a player who comes back is the same player. A duplicate of the tab begins with a
+//! copy of them; [`other_tabs`](super::other_tabs) lets the two tabs notice that.
+
+use core::time::Duration;
+
+use proof::key::PublicKey;
+use protocol::delta::{Colour, Participation, Profile, Team};
+use protocol::id::RoomId;
+use protocol::invitation::Invitation;
+use protocol::name::Name;
+use room::{Config, Opening};
+
+use crate::shell::clock;
+use crate::shell::random;
+use crate::shell::storage::Memory;
+
+/// The identity of this tab in a room.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Identity {
+    /// How often the page was loaded again with this identity.
+    pub incarnation: u16,
+    /// The secret that proves to the signalling server that a reloaded page is the same client. It is also the name
+    /// under which the browser stores the player's key pair.
+    pub token: String,
+    /// How the player came to the room.
+    pub opening: Opening,
+    /// The player's name and colour, and whether it only watches.
+    pub profile: Profile,
+}
+
+impl Identity {
+    /// A new player.
+    #[must_use]
+    pub fn fresh(opening: Opening, profile: Profile) -> Self {
+        Self { incarnation: 0, token: random::token(), opening, profile }
+    }
+
+    /// The same player in its next incarnation; `None` if the number would overflow.
+    #[must_use]
+    pub fn next_incarnation(self) -> Option<Self> {
+        Some(Self { incarnation: self.incarnation.checked_add(1)?, ..self })
+    }
+
+    /// The configuration of this player's session, with what the tab has stored under `room`.
+    #[must_use]
+    pub fn config(self, invitation: Invitation, room: RoomId, key: PublicKey) -> Config {
+        let Self { incarnation, token, opening, profile } = self;
+        let (saved, saved_age) = (load_session(room), session_age(room));
+        let (seed, secret) = (random::bits(), random::secret());
+        Config {
+            invitation,
+            key,
+            incarnation,
+            token,
+            profile,
+            opening,
+            saved,
+            saved_age,
+            seed,
+            secret,
+        }
+    }
+
+    /// Stores it for this tab.
+    pub fn save(&self, room: RoomId) {
+        Memory::Tab.save(&identity_key(room), &self.to_text());
+    }
+
+    /// The identity that this tab stored.
+    #[must_use]
+    pub fn load(room: RoomId) -> Option<Self> {
+        Self::from_text(&Memory::Tab.load(&identity_key(room))?)
+    }
+
+    /// One line. The name comes last, because it can contain spaces.
+    fn to_text(&self) -> String {
+        let Self { incarnation, token, opening, profile } = self;
+        let opening = match opening {
+            Opening::Create => "create",
+            Opening::Join => "join",
+        };
+        let colour = u8::from(profile.colour);
+        let part = match (profile.participation, profile.team) {
+            (Participation::Spectator, _) => "watch",
+            (Participation::Display, _) => "show",
+            (Participation::Player, None) => "play",
+            (Participation::Player, Some(Team::Left)) => "left",
+            (Participation::Player, Some(Team::Right)) => "right",
+        };
+        format!("{incarnation} {token} {opening} {colour} {part} {}", profile.name)
+    }
+
+    /// `None` if the line has another form: an older version of the app may have stored it.
+    fn from_text(text: &str) -> Option<Self> {
+        let mut fields = text.splitn(6, ' ');
+        let incarnation = fields.next()?.parse().ok()?;
+        let token = fields.next()?.into();
+        let opening = match fields.next()? {
+            "create" => Opening::Create,
+            "join" => Opening::Join,
+            _ => return None,
+        };
+        let colour = Colour::from(fields.next()?.parse::<u8>().ok()?);
+        let (participation, team) = match fields.next()? {
+            "watch" => (Participation::Spectator, None),
+            "show" => (Participation::Display, None),
+            "play" => (Participation::Player, None),
+            "left" => (Participation::Player, Some(Team::Left)),
+            "right" => (Participation::Player, Some(Team::Right)),
+            _ => return None,
+        };
+        let name = Name::clean(fields.next()?).ok()?;
+        let profile = Profile { participation, team, ..Profile::new(name, colour) };
+        Some(Self { incarnation, token, opening, profile })
+    }
+}
+
+fn identity_key(room: RoomId) -> String {
+    format!("seesaw.{room}")
+}
+
+fn saved_key(room: RoomId) -> String {
+    format!("seesaw.{room}.saved")
+}
+
+fn saved_at_key(room: RoomId) -> String {
+    format!("seesaw.{room}.saved-at")
+}
+
+fn held_key(room: RoomId) -> String {
+    format!("seesaw.{room}.held")
+}
+
+/// Stores what a session needs after a reload.
+pub fn save_session(room: RoomId, bytes: &[u8]) {
+    Memory::Tab.save_bytes(&saved_key(room), bytes);
+    Memory::Tab.save(&saved_at_key(room), &clock::wall_millis().to_string());
+}
+
+/// The bytes that [`save_session`] stored.
+#[must_use]
+pub fn load_session(room: RoomId) -> Option<Vec<u8>> {
+    Memory::Tab.load_bytes(&saved_key(room))
+}
+
+/// The time since the last [`save_session`], by the wall clock; zero if the clock was set back.
+#[must_use]
+pub fn session_age(room: RoomId) -> Duration {
+    let saved_at = Memory::Tab.load(&saved_at_key(room)).and_then(|text| text.parse().ok());
+    Duration::from_millis(clock::wall_millis().saturating_sub(saved_at.unwrap_or(u64::MAX)))
+}
+
+/// Removes everything that this tab stored about a room.
+pub fn forget(room: RoomId) {
+    for key in [identity_key(room), saved_key(room), saved_at_key(room), held_key(room)] {
+        Memory::Tab.forget(&key);
+    }
+}
+
+/// Marks this tab's identity as in use. If a page finds the mark when it loads, the tab was duplicated or the previous
+/// page crashed.
+pub fn hold(room: RoomId) {
+    Memory::Tab.save(&held_key(room), "");
+}
+
+/// Removes the mark, when the page is unloaded.
+pub fn release(room: RoomId) {
+    Memory::Tab.forget(&held_key(room));
+}
+
+/// Whether the identity is marked as in use.
+#[must_use]
+pub fn is_held(room: RoomId) -> bool {
+    Memory::Tab.load(&held_key(room)).is_some()
+}
+
+/// Serialises this tab's player for [`move_in`] in another tab.
+fn packed(room: RoomId) -> String {
+    // The saved session comes last, because it can contain line breaks.
+    let mut text = String::new();
+    for key in [identity_key(room), saved_at_key(room), saved_key(room)] {
+        text += &Memory::Tab.load(&key).unwrap_or_default();
+        text.push('\n');
+    }
+    text
+}
+
+/// Removes the player from this tab, and returns it serialised for [`move_in`] in another tab.
+#[must_use]
+pub fn move_out(room: RoomId) -> String {
+    let text = packed(room);
+    forget(room);
+    text
+}
+
+/// The key of the player whose tab was hidden last. All tabs can read it.
+const PARKED: &str = "seesaw.parked";
+
+/// How long a parked player can be taken, in milliseconds: eight days, so that a group can meet every week at the
+/// same link.
+const PARKED_MS: u64 = 8 * 24 * 3_600_000;
+
+/// Stores a copy of this tab's player for other tabs, when this tab is hidden or leaves the room. Phones suspend a
+/// hidden tab, which then can't answer, and may close it.
+pub fn park(room: RoomId) {
+    // If the player has moved to another tab, that tab parks it.
+    if Identity::load(room).is_some() {
+        Memory::Person.save(PARKED, &format!("{room} {} {}", clock::wall_millis(), packed(room)));
+    }
+}
+
+/// Whether the parked player is this tab's player, and no other tab has taken it over.
+#[must_use]
+pub fn is_parked(room: RoomId) -> bool {
+    let key = |player: Identity| (player.token, player.incarnation);
+    let parked = parked(room).map(|(player, _)| key(player));
+    parked.is_some() && parked == Identity::load(room).map(key)
+}
+
+/// Removes the copy of this tab's player.
+pub fn unpark(room: RoomId) {
+    if is_parked(room) {
+        Memory::Person.forget(PARKED);
+    }
+}
+
+/// The player of this room that is parked, and the text for [`move_in`].
+#[must_use]
+pub fn parked(room: RoomId) -> Option<(Identity, String)> {
+    let text = Memory::Person.load(PARKED)?;
+    let (at, player) = text.strip_prefix(&format!("{room} "))?.split_once(' ')?;
+    let is_recent = clock::wall_millis() < at.parse::<u64>().ok()?.saturating_add(PARKED_MS);
+    let identity = Identity::from_text(player.lines().next()?)?;
+    is_recent.then(|| (identity, player.to_owned()))
+}
+
+/// Stores a player that came from another tab, as if this tab were loaded again.
+pub fn move_in(room: RoomId, text: &str) {
+    let mut rest = text;
+    for key in [identity_key(room), saved_at_key(room)] {
+        let Some((part, after)) = rest.split_once('\n') else { return };
+        Memory::Tab.save(&key, part);
+        rest = after;
+    }
+    Memory::Tab.save(&saved_key(room), rest.strip_suffix('\n').unwrap_or(rest));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn identity() -> Identity {
+        Identity {
+            incarnation: 3,
+            token: "0123456789abcdefghjkmnpqrs".into(),
+            opening: Opening::Join,
+            profile: room::profile("Ada of the Arrows", 7).unwrap(),
+        }
+    }
+
+    #[test]
+    fn an_identity_survives_a_round_trip_through_text() {
+        let created = Identity { opening: Opening::Create, ..identity() };
+        assert_eq!(Identity::from_text(&created.to_text()), Some(created));
+        for (participation, team) in [
+            (Participation::Player, None),
+            (Participation::Player, Some(Team::Left)),
+            (Participation::Player, Some(Team::Right)),
+            (Participation::Spectator, None),
+            (Participation::Display, None),
+        ] {
+            let mut identity = identity();
+            (identity.profile.participation, identity.profile.team) = (participation, team);
+            assert_eq!(Identity::from_text(&identity.to_text()), Some(identity));
+        }
+    }
+
+    #[test]
+    fn other_text_is_not_an_identity() {
+        let line = identity().to_text();
+        for text in [
+            "",
+            "null",
+            "{}",
+            &line[2..],
+            &line.replace("join", "look"),
+            &line.replace(" play", ""),
+        ] {
+            assert_eq!(Identity::from_text(text), None, "{text:?}");
+        }
+    }
+
+    #[test]
+    fn each_incarnation_has_its_own_number_and_the_last_has_no_successor() {
+        assert_eq!(identity().next_incarnation().map(|identity| identity.incarnation), Some(4));
+        let last = Identity { incarnation: u16::MAX, ..identity() };
+        assert_eq!(last.next_incarnation(), None);
+    }
+}
+
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+mod browser_tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::*;
+
+    wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+
+    #[wasm_bindgen_test]
+    fn a_parked_player_can_be_taken_for_eight_days() {
+        let room = RoomId::from_random(11);
+        let player = Identity::fresh(Opening::Join, room::profile("Ana", 3).unwrap());
+        player.save(room);
+        save_session(room, b"two\nlines\n");
+        park(room);
+        // Now this is like another tab.
+        forget(room);
+        assert_eq!(parked(RoomId::from_random(12)), None, "it is of another room");
+        let (found, text) = parked(room).unwrap();
+        assert_eq!(found, player);
+        move_in(room, &text);
+        assert!(is_parked(room));
+        assert_eq!(load_session(room).as_deref(), Some(&b"two\nlines\n"[..]));
+
+        let long_ago = clock::wall_millis() - PARKED_MS;
+        Memory::Person.save(PARKED, &format!("{room} {long_ago} {}", packed(room)));
+        assert_eq!(parked(room), None);
+        forget(room);
+        Memory::Person.forget(PARKED);
+    }
+}

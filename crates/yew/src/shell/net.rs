@@ -1,0 +1,167 @@
+//! The browser's network behind one type, [`Network`]: the signalling WebSocket, the WebRTC peer connections and their
+//! data channels.
+//!
+//! This module makes no decisions. It turns each callback of the browser into an [`Input`] for the session, and carries
+//! out each [`Command`] that concerns the network. Dropping a socket, a connection or a channel closes it, and it then
+//! reports no more events.
+
+mod call;
+mod channel;
+mod ice;
+mod link;
+mod offer;
+mod preconnection;
+mod signal;
+mod socket;
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use protocol::id::Address;
+use protocol::peer::Channel;
+use room::{Command, Input, LinkId, SocketId};
+
+pub use ice::warm_up;
+use link::{ClosingLink, Connection, Link};
+pub use offer::prepare as prepare_offer;
+pub use socket::Socket;
+
+/// The function that takes each [`Input`] of the network, as it happens.
+pub type Sink = Rc<dyn Fn(Input)>;
+
+/// The function that takes each binary message of a socket.
+pub type FrameSink = Rc<dyn Fn(SocketId, Vec<u8>)>;
+
+/// Opens the socket that a session is going to ask for, with this address and token.
+pub fn preconnect(address: Address, token: &str) {
+    if let Ok(url) = socket::url(&address.to_peer_id(), token) {
+        preconnection::open(&url);
+    }
+}
+
+/// All open sockets and links.
+pub struct Network {
+    sink: Sink,
+    frames: FrameSink,
+    sockets: BTreeMap<SocketId, Socket>,
+    links: BTreeMap<LinkId, Link>,
+    /// Links that wait for their last messages to leave.
+    closing: Vec<ClosingLink>,
+}
+
+impl Network {
+    /// A network with nothing open. It reports to `sink`.
+    #[must_use]
+    pub fn new(sink: Sink) -> Self {
+        let (sockets, links) = (BTreeMap::new(), BTreeMap::new());
+        Self { sink, frames: Rc::new(|_, _| {}), sockets, links, closing: Vec::new() }
+    }
+
+    /// Adds a sink for the relay's frames.
+    #[must_use]
+    pub fn with_frames(self, frames: FrameSink) -> Self {
+        Self { frames, ..self }
+    }
+
+    /// Sends a relay frame. A frame of the live channel is dropped if the socket's send buffer is too full.
+    pub fn send_frame(&self, socket: SocketId, channel: Channel, bytes: &[u8]) {
+        if let Some(socket) = self.sockets.get(&socket) {
+            socket.send_frame(channel, bytes);
+        }
+    }
+
+    /// Carries out a command. A failure is reported as the closing of the link or socket.
+    pub fn carry_out(&mut self, command: Command) {
+        match command {
+            Command::OpenSocket { socket: id, address, token } => {
+                let (sink, frames) = (Rc::clone(&self.sink), Rc::clone(&self.frames));
+                match Socket::open(id, &address.to_peer_id(), &token, sink, frames) {
+                    Ok(socket) => drop(self.sockets.insert(id, socket)),
+                    Err(_) => (self.sink)(Input::SocketClosed { socket: id }),
+                }
+            }
+            Command::CloseSocket { socket } => self.drop_socket(socket),
+            Command::Signal { socket, envelope } => {
+                if let Some(socket) = self.sockets.get(&socket) {
+                    socket.send(&envelope);
+                }
+            }
+            Command::MakeOffer { link } => self.connect(link, offer::take, Link::make_offer),
+            Command::MakeAnswer { link, offer } => {
+                self.connect(link, || None, |link| link.make_answer(&offer));
+            }
+            Command::TakeAnswer { link, answer } => self.on(link, |link| link.take_answer(&answer)),
+            Command::TakeCandidate { link, candidate } => {
+                self.on(link, |link| link.take_candidate(&candidate));
+            }
+            Command::Send { link, channel, bytes } => {
+                self.on(link, |link| link.send(channel, &bytes));
+            }
+            Command::Close { link } => self.close(link),
+            // The network has nothing to do for these.
+            Command::Sign { .. } | Command::Verify { .. } | Command::Save(_) => {}
+        }
+    }
+
+    /// Whether a link goes through a TURN server. The answer dates from the previous call.
+    #[must_use]
+    pub fn is_relayed(&self, link: LinkId) -> bool {
+        self.links.get(&link).is_some_and(Link::is_relayed)
+    }
+
+    /// Drops a link without waiting for its last messages.
+    pub fn drop_link(&mut self, link: LinkId) {
+        drop(self.links.remove(&link));
+    }
+
+    /// Drops a socket.
+    pub fn drop_socket(&mut self, socket: SocketId) {
+        drop(self.sockets.remove(&socket));
+    }
+
+    /// Closes everything at once, while the page is unloaded. Returns the inputs that the session
+    /// needs if the page is shown again.
+    pub fn close_all(&mut self) -> Vec<Input> {
+        self.closing.clear();
+        let links = core::mem::take(&mut self.links);
+        let sockets = core::mem::take(&mut self.sockets);
+        let links = links.keys().map(|&link| Input::LinkDown { link });
+        links.chain(sockets.keys().map(|&socket| Input::SocketClosed { socket })).collect()
+    }
+
+    /// Starts an exchange of descriptions on a link, and creates the link if needed. A new link uses the prepared peer
+    /// connection from `ahead`, if there is one.
+    fn connect(
+        &mut self,
+        id: LinkId,
+        ahead: fn() -> Option<Connection>,
+        start: impl FnOnce(&Link),
+    ) {
+        if let Some(link) = self.links.get(&id) {
+            return start(link);
+        }
+        match ahead().map_or_else(Connection::new, Ok) {
+            Ok(connection) => {
+                let link = Link::new(id, connection, &self.sink);
+                start(&link);
+                self.links.insert(id, link);
+            }
+            // Browsers refuse when there are too many connections, or while the network is down.
+            Err(_) => (self.sink)(Input::LinkDown { link: id }),
+        }
+    }
+
+    /// Acts on a link. A command for a link that went down meanwhile does nothing.
+    fn on(&self, id: LinkId, act: impl FnOnce(&Link)) {
+        if let Some(link) = self.links.get(&id) {
+            act(link);
+        }
+    }
+
+    fn close(&mut self, id: LinkId) {
+        self.closing.retain(|link| !link.is_closed());
+        if let Some(link) = self.links.remove(&id) {
+            self.closing.push(link.close());
+        }
+    }
+}

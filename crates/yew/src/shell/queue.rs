@@ -1,0 +1,94 @@
+//! The one queue between the browser's callbacks and the session.
+
+use std::collections::VecDeque;
+
+use protocol::peer::Channel;
+use room::Input;
+use room::limits::INPUT_QUEUE;
+use room::transport::Incoming;
+
+/// Something that has happened.
+#[derive(Debug, PartialEq)]
+#[allow(clippy::large_enum_variant, reason = "it is moved into the queue, and out of it")]
+pub enum Queued<A> {
+    /// It is for the transport.
+    Incoming(Incoming),
+    /// The page's user has done something that only the application understands.
+    Action(A),
+}
+
+/// Inputs in the order in which they happened, with at most [`INPUT_QUEUE`] messages of other players.
+#[derive(Debug)]
+pub struct InputQueue<A>(VecDeque<Queued<A>>);
+
+impl<A> Default for InputQueue<A> {
+    fn default() -> Self {
+        Self(VecDeque::new())
+    }
+}
+
+impl<A> InputQueue<A> {
+    /// Adds an input. A full queue drops live messages, which may be lost, and frames, which the transport repairs. It
+    /// takes a control message for the end of its link. All other inputs are always added, because this page causes
+    /// them, at most a few for each link.
+    pub fn push(&mut self, input: Queued<A>) {
+        let is_full = self.0.len() >= INPUT_QUEUE;
+        self.0.push_back(match input {
+            Queued::Incoming(
+                Incoming::Frame { .. }
+                | Incoming::Input(Input::Received { channel: Channel::Live, .. }),
+            ) if is_full => return,
+            Queued::Incoming(Incoming::Input(Input::Received { link, .. })) if is_full => {
+                Input::LinkDown { link }.into()
+            }
+            input => input,
+        });
+    }
+
+    /// The oldest input.
+    pub fn pop(&mut self) -> Option<Queued<A>> {
+        self.0.pop_front()
+    }
+}
+
+impl<A> From<Input> for Queued<A> {
+    fn from(input: Input) -> Self {
+        Self::Incoming(input.into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use room::LinkId;
+
+    use super::*;
+
+    fn received(channel: Channel) -> Queued<()> {
+        Input::Received { link: LinkId(9), channel, bytes: Vec::new() }.into()
+    }
+
+    #[test]
+    fn inputs_keep_their_order() {
+        let mut queue = InputQueue::default();
+        queue.push(Input::Resumed.into());
+        queue.push(Queued::Action(7));
+        assert_eq!(queue.pop(), Some(Input::Resumed.into()));
+        assert_eq!(queue.pop(), Some(Queued::Action(7)));
+        assert_eq!(queue.pop(), None);
+    }
+
+    #[test]
+    fn a_full_queue_drops_live_messages_and_ends_links_but_never_loses_a_tick() {
+        let mut queue = InputQueue::default();
+        (0..INPUT_QUEUE).for_each(|_| queue.push(received(Channel::Control)));
+        queue.push(received(Channel::Live));
+        queue.push(received(Channel::Control));
+        queue.push(Input::Tick.into());
+        let held: Vec<_> = core::iter::from_fn(|| queue.pop()).collect();
+        assert_eq!(held[INPUT_QUEUE - 1], received(Channel::Control));
+        assert_eq!(
+            held[INPUT_QUEUE..],
+            [Input::LinkDown { link: LinkId(9) }, Input::Tick].map(Queued::from)
+        );
+    }
+}

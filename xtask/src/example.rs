@@ -1,0 +1,108 @@
+//! Builds `examples/shared-counter` as its reader does: copied out of the repository, with a git dependency, and by a
+//! plain `trunk build --release`.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Result, ensure};
+use fs_err as fs;
+
+use crate::{
+    app::compress,
+    files::{copy_below, files_below, has_extension, update},
+    process::{capture, command, run_quietly},
+    progress::Step,
+    tools::{self, Toolbox},
+    workspace::Workspace,
+};
+
+const FILES: [&str; 4] = ["Cargo.toml", "Trunk.toml", "index.html", "src/main.rs"];
+
+/// What the example's manifest has where a reader writes the git URL.
+const PATH_DEPENDENCY: &str = r#"path = "../../crates/yew""#;
+
+/// The most lines of the example's `main.rs`.
+const LINES: usize = 100;
+
+/// Builds the example unless it is up to date, and returns its `dist` folder. The step's outcome is the download.
+///
+/// # Errors
+/// A tool can't be installed, or the example does not build, is too long, or depends on the game.
+pub(crate) fn build(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+    let folder = workspace.scratch().join("example");
+    let (repository, dist, stamp) = (folder.join("git"), folder.join("dist"), folder.join("built"));
+    let hashes = publish(workspace.root(), &repository)?;
+    if fs::read_to_string(&stamp).unwrap_or_default() != hashes {
+        let project = tempfile::tempdir()?;
+        copy_out(workspace.root(), project.path(), &repository)?;
+        let tools = Toolbox::obtain(step, workspace, &tools::WITH_TRUNK)?;
+        let mut trunk = tools.command("trunk", "--skip-version-check build --release")?;
+        // Some systems set `NO_COLOR` to 1, but trunk accepts only true or false.
+        trunk
+            .current_dir(&project)
+            .env_remove("NO_COLOR")
+            .env("CARGO_TARGET_DIR", folder.join("target"));
+        run_quietly(step, trunk)?;
+        let lock = fs::read_to_string(project.path().join("Cargo.lock"))?;
+        ensure!(!lock.contains(r#"name = "game""#), "the example depends on the game");
+        if dist.exists() {
+            fs::remove_dir_all(&dist)?;
+        }
+        copy_below(&project.path().join("dist"), &dist)?;
+        fs::write(stamp, hashes)?;
+    }
+    step.outcome(&format!("{} kB after brotli", download(&dist)? / 1_000));
+    Ok(dist)
+}
+
+/// Makes a git repository of the workspace's sources as they are now, committed or not. Returns the hashes of
+/// the parts that the example can depend on.
+fn publish(root: &Path, repository: &Path) -> Result<String> {
+    if repository.exists() {
+        fs::remove_dir_all(repository)?;
+    }
+    let mut list = command("git", "ls-files --cached --others --exclude-standard");
+    list.current_dir(root);
+    for name in capture(list)?.lines().filter(|name| is_source(name) && root.join(name).is_file()) {
+        update(&repository.join(name), &fs::read(root.join(name))?)?;
+    }
+    let git = |line: &str| {
+        let mut git = command("git", &format!("-c commit.gpgsign=false {line}"));
+        git.current_dir(repository);
+        for role in ["AUTHOR", "COMMITTER"] {
+            git.env(format!("GIT_{role}_NAME"), "xtask").env(format!("GIT_{role}_EMAIL"), "");
+            git.env(format!("GIT_{role}_DATE"), "2000-01-01T00:00:00Z");
+        }
+        capture(git)
+    };
+    for line in ["init", "add --all --force", "commit --no-verify --message sources"] {
+        git(line)?;
+    }
+    git("rev-parse HEAD:crates HEAD:examples HEAD:Cargo.toml")
+}
+
+/// Whether cargo or trunk may need a file.
+fn is_source(name: &str) -> bool {
+    name.starts_with("examples/") || has_extension(Path::new(name), &["rs", "toml", "js"])
+}
+
+fn copy_out(root: &Path, project: &Path, repository: &Path) -> Result<()> {
+    let path = repository.display().to_string().replace('\\', "/");
+    let dependency = format!(r#"git = "file:///{}""#, path.trim_start_matches('/'));
+    for name in FILES {
+        let text = fs::read_to_string(root.join("examples/shared-counter").join(name))?;
+        ensure!(text.lines().count() <= LINES, "the example's {name} has more than {LINES} lines");
+        update(&project.join(name), text.replace(PATH_DEPENDENCY, &dependency).as_bytes())?;
+    }
+    // The installed wasm-bindgen fits only the version in this file.
+    update(&project.join("Cargo.lock"), &fs::read(root.join("Cargo.lock"))?)
+}
+
+/// The bytes of all files after brotli.
+fn download(dist: &Path) -> Result<u64> {
+    let copy = tempfile::tempdir()?;
+    copy_below(dist, copy.path())?;
+    compress::compress_below(copy.path(), true)?;
+    let files = files_below(copy.path())?;
+    let compressed = files.iter().filter(|file| has_extension(file, &["br"]));
+    compressed.map(|file| Ok(fs::metadata(file)?.len())).sum()
+}
