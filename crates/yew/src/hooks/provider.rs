@@ -26,7 +26,7 @@ pub struct RoomProviderProps {
     /// leaves the address alone. [`new_invitation`](super::new_invitation) makes one.
     #[prop_or_default]
     pub invitation: Option<Invitation>,
-    /// The name with which a new member enters. The default is one such as "Guest 472".
+    /// The name with which a new member enters. The default is one such as "Visitor 472".
     #[prop_or_default]
     pub member_name: AttrValue,
     /// Takes the errors of [callbacks](RoomHandle::callback) and of passing messages. By default they go to the console.

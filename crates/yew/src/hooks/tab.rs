@@ -59,9 +59,9 @@ async fn is_in_another_tab(token: &str) -> bool {
     JsFuture::from(answer).await.is_ok_and(|answer| answer.is_truthy())
 }
 
-/// A name in which nothing is visible gives way to one such as "Guest 472".
+/// A name in which nothing is visible gives way to one such as "Visitor 472".
 fn profile(name: &str) -> Profile {
-    let guest = || Name::clean(&format!("Guest {}", 100 + random::bits() % 900));
-    let name = Name::clean(name).or_else(|_| guest()).expect("letters are a name");
+    let made_up = || Name::clean(&format!("Visitor {}", 100 + random::bits() % 900));
+    let name = Name::clean(name).or_else(|_| made_up()).expect("letters are a name");
     Profile::new(name, Colour::default())
 }
