@@ -66,6 +66,7 @@ impl Session {
     /// The next output: a command that the shell must carry out, or an event that it may show.
     /// `None` once there are no more. The shell calls it until then after [`Session::new`] and
     /// after every input.
+    #[inline]
     pub fn poll_output(&mut self) -> Option<Output> {
         let (game, room) = self.0.parts_mut();
         game.poll_output(room)

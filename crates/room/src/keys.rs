@@ -29,12 +29,15 @@ impl<K: Copy + Ord> Keys<K> {
 
     /// Adds a key, unless the set has it.
     pub fn insert(&mut self, key: K) {
-        if let Err(at) = self.0.binary_search(&key) {
+        if self.0.last().is_none_or(|&last| last < key) {
+            self.0.push(key);
+        } else if let Err(at) = self.0.binary_search(&key) {
             self.0.insert(at, key);
         }
     }
 
     /// Adds the keys of another set.
+    #[inline]
     pub fn extend(&mut self, other: &Self) {
         for &key in other {
             self.insert(key);

@@ -186,25 +186,44 @@ impl RoomState {
     /// The keys of all entries.
     #[must_use]
     pub fn keys(&self) -> RoomKeys {
-        let members = self.seats.keys().chain(self.removals.keys()).copied().collect();
-        RoomKeys { claim: true, members, profiles: self.profiles.keys().copied().collect() }
+        RoomKeys { claim: true, members: self.member_keys(), profiles: self.profile_keys() }
+    }
+
+    /// The players who have a seat or a removal.
+    #[must_use]
+    pub fn member_keys(&self) -> Keys<PlayerId> {
+        self.seats.keys().chain(self.removals.keys()).copied().collect()
+    }
+
+    /// The players who have a profile.
+    #[must_use]
+    pub fn profile_keys(&self) -> Keys<PlayerId> {
+        self.profiles.keys().copied().collect()
     }
 
     /// A delta with the present values of these keys.
     #[must_use]
     pub fn delta(&self, keys: &RoomKeys) -> Delta {
-        let mut delta = Delta::default();
-        if keys.claim {
-            delta.claim = self.claim();
-        }
-        for &player in &keys.members {
+        let mut delta = Delta { claim: self.claim().filter(|_| keys.claim), ..Delta::default() };
+        self.write_players(&keys.members, &keys.profiles, &mut delta);
+        delta
+    }
+
+    /// Adds the seats and removals of `members`, and the profiles of `profiles`, to a delta.
+    #[inline]
+    pub fn write_players(
+        &self,
+        members: &Keys<PlayerId>,
+        profiles: &Keys<PlayerId>,
+        delta: &mut Delta,
+    ) {
+        for &player in members {
             delta.members.extend(self.member(player));
             delta.removals.extend(self.removal(player).copied());
         }
-        for &player in &keys.profiles {
+        for &player in profiles {
             delta.profiles.extend(self.signed_profile(player).map(|profile| (player, profile)));
         }
-        delta
     }
 
     /// Merges the term, the members, the removals and the profiles of a delta. Returns the keys of what it raised.

@@ -33,9 +33,12 @@ impl Game {
         }
     }
 
-    /// The next output of the game or of its room.
+    #[inline]
     pub(super) fn poll_output(&mut self, room: &mut Room) -> Option<Output> {
-        self.outputs.pop_front().or_else(|| room.outbox().poll().map(Output::from))
+        if !self.outputs.is_empty() {
+            return self.outputs.pop_front();
+        }
+        Some(room.outbox().poll()?.into())
     }
 
     /// Reports an event after the room's present outputs, unless [`limits::EVENTS`] events wait already.

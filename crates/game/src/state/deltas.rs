@@ -6,7 +6,6 @@ use core::hash::Hasher;
 
 use protocol::delta::{Delta, Digest, RoundDelta, Section};
 use protocol::stage::RoundId;
-use room::RoomKeys;
 
 use super::GameState;
 use super::round::Round;
@@ -16,11 +15,12 @@ impl GameState {
     /// A delta with the present values of these keys.
     #[must_use]
     pub fn delta(&self, changes: &Changes) -> Delta {
-        let (members, profiles) = (changes.members.clone(), changes.profiles.clone());
-        let mut delta = self.room.delta(&RoomKeys { claim: changes.stage, members, profiles });
+        let mut delta = Delta::default();
         if changes.stage {
+            delta.claim = self.claim();
             delta.stage = self.stage().cloned();
         }
+        self.room.write_players(&changes.members, &changes.profiles, &mut delta);
         for &(id, replica) in &changes.commitments {
             self.write_entry(id, &mut delta, |round, delta| round.write_commitment(replica, delta));
         }
@@ -63,8 +63,8 @@ impl GameState {
         let mut changes = Changes::default();
         match section {
             Section::Stage => changes.stage = true,
-            Section::Members => changes.members = self.room.keys().members,
-            Section::Profiles => changes.profiles = self.room.keys().profiles,
+            Section::Members => changes.members = self.room.member_keys(),
+            Section::Profiles => changes.profiles = self.room.profile_keys(),
             Section::Commitments(id) => {
                 if let Some(round) = self.rounds.get(&id) {
                     changes.commitments = round.committed().map(|replica| (id, replica)).collect();
