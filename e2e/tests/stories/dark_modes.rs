@@ -12,7 +12,7 @@ use e2e::{
 };
 
 /// Takes a screenshot, an element, and a part of that element's box as fractions. Returns the luminance of the part's
-/// first pixel, and the share of its pixels that have a contrast of 3 : 1 with that pixel.
+/// last pixel, and the share of its pixels that have a contrast of 3 : 1 with that pixel.
 const MEASURE: &str = "const [png, selector, [left, top, right, bottom]] = arguments;
     const image = Object.assign(new Image(), { src: `data:image/png;base64,${png}` });
     return image.decode().then(() => {
@@ -23,18 +23,19 @@ const MEASURE: &str = "const [png, selector, [left, top, right, bottom]] = argum
         const { data } = part.getImageData(0, 0, width, height);
         const linear = x => (x /= 255) <= 0.04045 ? x / 12.92 : ((x + 0.055) / 1.055) ** 2.4;
         const luminance = at => 0.2126 * linear(data[at]) + 0.7152 * linear(data[at + 1]) + 0.0722 * linear(data[at + 2]);
+        const background = luminance(data.length - 4);
         let visible = 0;
         for (let at = 0; at < data.length; at += 4) {
-            const [one, other] = [luminance(0) + 0.05, luminance(at) + 0.05];
+            const [one, other] = [background + 0.05, luminance(at) + 0.05];
             visible += Math.max(one / other, other / one) >= 3;
         }
-        return [luminance(0), visible / (width * height)];
+        return [background, visible / (width * height)];
     })";
 
 const WHOLE: [f64; 4] = [0.0, 0.0, 1.0, 1.0];
 
 /// The part of a seesaw's box in which there is only the right arm of its plank, while that is level or a little raised.
-const PLANK: [f64; 4] = [0.72, 0.66, 0.78, 0.9];
+const PLANK: [f64; 4] = [0.72, 0.62, 0.75, 0.8];
 
 /// Waits until something stands out in this part of an element, from a background that is dark or is not.
 async fn wait_for_contrast(

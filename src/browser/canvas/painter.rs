@@ -73,6 +73,7 @@ impl Painter {
                 {
                     context.arc_to(x, y, to_x, to_y, radius)?;
                 }
+                context.close_path();
                 self.fill_path(at, paint);
             }
             Shape::Outline { paint, path, level } => {
