@@ -88,7 +88,12 @@ fn a_round_and_the_qr_code_are_readable_with_dark_reader() -> Result<()> {
     let path = env::var_os("DARK_READER").context("`cargo xtask e2e` sets DARK_READER")?;
     let script =
         fs::read_to_string(path)? + ";DarkReader.setFetchMethod(fetch); DarkReader.enable()";
-    check(async |player| player.browser().script(&script, vec![]).await, true)
+    let darken = async |player: &Player| {
+        // Dark Reader adds a script of its own, which the page's policy refuses.
+        player.browser().ignore_console("Executing inline script violates");
+        player.browser().script(&script, vec![]).await
+    };
+    check(darken, true)
 }
 
 #[test]
