@@ -23,8 +23,10 @@ pub(crate) fn pace_beside_best(words: &Words, progress: &Progress) -> Html {
             <figcaption>
                 <b>{ words.pace_of_round() }</b>
                 if best.is_some() {
-                    <span>{ words.this_round() }</span>
-                    <span class="record">{ text::best_before(words, progress) }</span>
+                    <small>
+                        <span>{ words.this_round() }</span>
+                        <span class="record">{ text::best_before(words, progress) }</span>
+                    </small>
                 }
             </figcaption>
             <p class="upright" aria-hidden="true">{ for [top, top / 2, 0].map(|pace| html! { <span>{ pace }</span> }) }</p>
