@@ -12,7 +12,7 @@ use std::time::Duration;
 use clap::CommandFactory;
 use server::cli::{Cli, Command};
 use server::{Config, Reload, Server, announce, logs, raise_file_limit};
-use tokio::runtime::Builder;
+use tokio::runtime::{Builder, Runtime};
 use tracing::{info, warn};
 
 #[cfg(not(panic = "unwind"))]
@@ -21,6 +21,10 @@ compile_error!("a panic in a handler must not end the server");
 /// How long the program waits at its end for work that can't be cancelled, such as reading a file
 /// from a network drive that does not respond.
 const LAST_WAIT: Duration = Duration::from_millis(50);
+
+/// How many ready sockets the runtime takes from the system at a time. The others wait in the system's queue, in order.
+/// With many more, a thread's own queue would overflow into the global queue, whose tasks then overtake the older ones.
+const READY_SOCKETS: usize = 16;
 
 fn main() -> ExitCode {
     let mut command = completions::with_option(Cli::command());
@@ -46,13 +50,20 @@ fn start(cli: &Cli, warnings: &[String]) -> Result<(), Box<dyn Error>> {
     for warning in warnings {
         warn!("{warning}");
     }
-    // A task that another thread wakes, such as a request whose count is now durable, waits in the global queue. By
-    // default it would wait there while every other connection's request is read, and by then its memory has left the
-    // processor's cache.
-    let runtime = Builder::new_multi_thread().enable_all().global_queue_interval(1).build()?;
+    let runtime = runtime()?;
     let outcome = runtime.block_on(run(cli));
     runtime.shutdown_timeout(LAST_WAIT);
     outcome
+}
+
+/// A runtime that finishes the requests that it has begun before it reads more.
+///
+/// A request whose count is now durable is woken by the counter's thread, and so waits in tokio's global queue. By
+/// default it would wait there while the requests of all other connections are read, and by then its memory has left
+/// the processor's cache. So the global queue comes first.
+fn runtime() -> io::Result<Runtime> {
+    let mut builder = Builder::new_multi_thread();
+    builder.enable_all().global_queue_interval(1).max_io_events_per_tick(READY_SOCKETS).build()
 }
 
 async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
