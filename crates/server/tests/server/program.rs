@@ -3,6 +3,7 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::process::Stdio;
 
+use futures_util::future::join_all;
 use qrcode::{Color, QrCode};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
@@ -225,9 +226,8 @@ async fn a_log_that_nobody_reads_is_dropped_and_the_server_serves_on_and_stops()
     let query = |number| format!("key=peerjs&id={number:0128}&token=t");
     for batch in 0.. {
         assert!(batch < 100, "the log takes lines without a bound");
-        for number in 0..100 {
-            Client::connect(address, &query(100 * batch + number)).await.text().await;
-        }
+        let visit = async |number| Client::connect(address, &query(number)).await.text().await;
+        join_all((100 * batch..100 * (batch + 1)).map(visit)).await;
         let response = request(metrics, "GET", "/metrics", &[]).await;
         if !response.text().contains("\nseesaw_log_dropped_total 0\n") {
             assert!(response.text().contains("\nseesaw_log_dropped_total "));
