@@ -54,7 +54,7 @@ impl From<room::Connection> for Connection {
     fn from(connection: room::Connection) -> Self {
         match connection {
             room::Connection::ReachingServer => Self::ReachingServer,
-            room::Connection::FindingHost => Self::FindingHost,
+            room::Connection::FindingHost | room::Connection::CatchingUp => Self::FindingHost,
             room::Connection::HostAbsent => Self::HostAbsent,
             room::Connection::Connected { server } => Self::Connected { server },
             room::Connection::Reconnecting => Self::Reconnecting,

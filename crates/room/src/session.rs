@@ -67,7 +67,7 @@ impl<A: Application> Session<A> {
     /// How this player is connected to the room.
     #[must_use]
     pub fn connection(&self) -> Connection {
-        self.room.connection(self.application.state())
+        self.room.connection(&self.application)
     }
 
     /// The room.

@@ -247,7 +247,7 @@ impl<T: State, M: PassingMessage> Application for Shared<T, M> {
             }
             Received::Message(Message::Delta(delta)) => self.receive_roster(room, link, delta),
             Received::Message(Message::Pull { .. }) => roster::answer(&self.room, room, link),
-            // The guest has just begun to follow this host, and has ignored its reports until now.
+            // The guest may have followed another host for a while, and ignored this host's reports.
             Received::Message(Message::Digest(_)) if room.role().is_host() => {
                 room.send_presence(self, link);
                 Ok(())
@@ -283,13 +283,23 @@ impl<T: State, M: PassingMessage> Application for Shared<T, M> {
     }
 
     fn advance(&mut self, room: &mut Room, step: Step) {
-        if step == Step::Flush {
-            self.flush(room);
+        match step {
+            Step::Link(id) if room.role().host_link() == Some(id) => {
+                if let Some(link) = self.links.get_mut(&id) {
+                    link.roster.remind_host(&self.room, room, id);
+                }
+            }
+            Step::Flush => self.flush(room),
+            _ => {}
         }
     }
 
     fn save(&mut self) -> (Delta, Vec<u8>) {
         (self.room.delta(&self.room.keys()), self.value.encoded().to_vec())
+    }
+
+    fn has_state_of(&self, host: LinkId) -> bool {
+        self.links.get(&host).is_some_and(|link| link.stream.has_peers_state())
     }
 
     /// The room can't see the incarnations in a state of any type, so it must allow all.

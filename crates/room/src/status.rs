@@ -11,6 +11,8 @@ pub enum Connection {
     FindingHost,
     /// Nobody hosts the room at the moment. The session goes on looking for a host.
     HostAbsent,
+    /// Connected to the host, whose state [has not arrived yet](crate::Application::has_state_of).
+    CatchingUp,
     /// Connected to the host; or this player is the host.
     Connected {
         /// Whether the signalling server is reached, so that new players can join.
@@ -70,8 +72,11 @@ impl fmt::Display for Connection {
             Self::ReachingServer => "reaching the server",
             Self::FindingHost => "looking for the host",
             Self::HostAbsent => "nobody is in the room",
+            Self::CatchingUp => "receiving the state",
             Self::Connected { server: true } => "connected",
-            Self::Connected { server: false } => "nobody new can join until the server answers",
+            Self::Connected { server: false } => {
+                "the server does not answer, so other members may be out of reach"
+            }
             Self::Reconnecting => "reconnecting",
             Self::Ended(ending) => return ending.fmt(f),
         })

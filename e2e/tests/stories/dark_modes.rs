@@ -58,7 +58,7 @@ async fn wait_for_contrast(
 
 /// Darkens a lobby, the landing page and a round, each while it is shown.
 fn check(darken: impl AsyncFn(&Player) -> Result<()>, has_new_text_colour: bool) -> Result<()> {
-    story(async |testbed| {
+    story(async move |testbed| {
         let ana = &*testbed.player("Ana", Device::Desktop).await?;
         ana.browser().set_color_scheme(ColorScheme::Light).await?;
         // A page at a loopback address shows no QR code.

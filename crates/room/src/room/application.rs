@@ -87,6 +87,11 @@ pub trait Application {
         0
     }
 
+    /// As a guest: whether the state of the host on this link has arrived.
+    fn has_state_of(&self, _host: LinkId) -> bool {
+        true
+    }
+
     /// Whether the [`Step`]s after a live message can wait for the next wake-up. That spares a busy host most of its
     /// work.
     fn can_wait(&self, _room: &Room) -> bool {
@@ -165,7 +170,9 @@ pub enum Change<'a> {
 /// between two steps. A session that has stopped takes only the last step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Do the regular work of one link, such as comparing states. The step must not close a link.
+    /// Do the regular work of one link, such as comparing states. A guest must send its host a digest every few
+    /// seconds, because the term in the digest is how the room notices a guest that follows a former host. The step
+    /// must not close a link.
     Link(LinkId),
     /// Make the changes that are due. The election has taken its step.
     Decide,

@@ -5,7 +5,7 @@ use core::time::Duration;
 use protocol::id::PlayerId;
 use protocol::time::{Instant, Offset};
 
-use super::Room;
+use super::{Application, Room};
 use crate::clock::Clock;
 use crate::election::Discovery;
 use crate::identity::Identity;
@@ -104,16 +104,20 @@ impl Room {
         self.outbox.next_wake()
     }
 
-    pub(crate) fn connection(&self, state: &RoomState) -> Connection {
+    pub(crate) fn connection(&self, app: &dyn Application) -> Connection {
         if let Some(ending) = self.ending() {
             return Connection::Ended(ending);
         }
         let me = self.identity.me.player;
-        let (is_member, server) = (state.is_member(me), self.has_server());
+        let (is_member, server) = (app.state().is_member(me), self.has_server());
         match self.role() {
             Role::Host => Connection::Connected { server },
-            Role::Guest(_) if is_member && self.membership.presence().contains(me) => {
-                Connection::Connected { server }
+            Role::Guest(link) if is_member && self.membership.presence().contains(me) => {
+                if app.has_state_of(link) {
+                    Connection::Connected { server }
+                } else {
+                    Connection::CatchingUp
+                }
             }
             _ if is_member => Connection::Reconnecting,
             _ if !server => Connection::ReachingServer,

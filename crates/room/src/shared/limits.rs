@@ -36,5 +36,8 @@ pub(super) const MESSAGE_INTERVAL: Duration = Duration::from_millis(16);
 /// each kind a second.
 pub(super) const INTERVAL_PER_PLAYER: Duration = Duration::from_millis(1);
 
+/// How often a guest tells its host which term it follows. A guest that follows a former host finds out by that.
+pub(super) const TERM_INTERVAL: Duration = Duration::from_secs(2);
+
 /// How far frames may run ahead of their intervals.
 pub(super) const BURST: Duration = Duration::from_millis(250);

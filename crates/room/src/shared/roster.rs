@@ -5,7 +5,9 @@ use core::mem::take;
 
 use protocol::delta::{Delta, Digest};
 use protocol::peer::Message;
+use protocol::time::Instant;
 
+use super::limits::TERM_INTERVAL;
 use crate::input::LinkId;
 use crate::limits::ENTRIES_PER_MESSAGE;
 use crate::output::RefusalReason;
@@ -20,11 +22,13 @@ pub(super) struct Roster {
     unsent: RoomKeys,
     /// Whether the peer has sent entries before this player took it for its host or its guest.
     has_missed: bool,
+    /// When this player next tells its term, if the peer is its host then.
+    term_due: Instant,
 }
 
 impl Roster {
     pub(super) fn new(state: &RoomState) -> Self {
-        Self { unsent: state.keys(), has_missed: false }
+        Self { unsent: state.keys(), has_missed: false, term_due: Instant::default() }
     }
 
     pub(super) fn queue(&mut self, changes: &RoomKeys) {
@@ -42,6 +46,16 @@ impl Roster {
         if take(&mut self.has_missed) {
             room.outbox().send(link, Message::Pull { sections: Vec::new(), everything: true });
         }
+    }
+
+    /// As the guest of this link: repeats its term from time to time.
+    pub(super) fn remind_host(&mut self, state: &RoomState, room: &mut Room, link: LinkId) {
+        let now = room.view().now;
+        if self.term_due <= now {
+            self.term_due = now + TERM_INTERVAL;
+            send_term(state, room, link);
+        }
+        room.outbox().wake_at(self.term_due);
     }
 
     /// Leaves out of the peer's delta what can't be believed. Returns whether to merge the rest.
@@ -82,7 +96,7 @@ pub(super) fn answer(
     room.send_answer(link, parts.into_iter().map(Message::Delta).collect())
 }
 
-/// Tells a new host or guest which term this player follows. The peer answers if it knows a higher term, and a
+/// Tells a host or a guest which term this player follows. The peer answers if it knows a higher term, and a
 /// host also says who is connected.
 pub(super) fn send_term(state: &RoomState, room: &mut Room, link: LinkId) {
     room.outbox()

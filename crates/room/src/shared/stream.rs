@@ -1,8 +1,9 @@
 //! Carries the shared state over one link, in both directions.
 //!
-//! Each side subscribes once it takes the other for its host or its guest. When both have, each sends its whole state
-//! unless the other has the same, and from then on every delta that raises its state. That goes on for as long as the
-//! link lasts, whoever hosts later. So the peer of such a link has all of this page's state, or is about to get it.
+//! Each side subscribes once it takes the other for its host or its guest. When both have, each sends its whole
+//! state, or an empty one if the other has the same. From then on it sends every delta that raises its state. That goes
+//! on for as long as the link lasts, whoever hosts later. So the peer of such a link has all of this page's state, or
+//! is about to get it.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -35,6 +36,8 @@ pub(super) struct Stream<T> {
     arriving: Vec<u8>,
     /// The bytes that have arrived and are not acknowledged yet.
     unacknowledged: usize,
+    /// Whether the first delta has arrived, which has the whole state of the peer.
+    has_peers_state: bool,
 }
 
 /// How far the peer's subscription is.
@@ -71,7 +74,8 @@ impl<T: State> Stream<T> {
         }
         if let (true, Subscriber::Waiting(hash)) = (self.has_subscribed, self.peer) {
             self.peer = Subscriber::Served;
-            self.sending = (hash != value.hash()).then(|| (value.encoded(), 0));
+            let empty = || frame::encode(&T::default()).into();
+            self.sending = Some((if hash == value.hash() { empty() } else { value.encoded() }, 0));
         }
         while self.can_send() && self.pace.take(STATE_INTERVAL, view, out) {
             self.send_part(link, out);
@@ -102,6 +106,10 @@ impl<T: State> Stream<T> {
 
 /// Receiving.
 impl<T> Stream<T> {
+    pub(super) const fn has_peers_state(&self) -> bool {
+        self.has_peers_state
+    }
+
     pub(super) fn receive_subscription(&mut self, hash: u64) -> Result<(), RefusalReason> {
         if self.peer != Subscriber::Absent {
             return Err(RefusalReason::OutOfPlace);
@@ -134,6 +142,7 @@ impl<T> Stream<T> {
             self.unacknowledged -= PART_BYTES;
             Frame::Acknowledge.send(link, out);
         }
+        self.has_peers_state |= is_last;
         Ok(is_last.then(|| take(&mut self.arriving)))
     }
 }

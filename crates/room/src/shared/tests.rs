@@ -16,7 +16,7 @@ use serde::Deserialize;
 use super::limits::{MERGED_BYTES, MESSAGE_BYTES, PART_BYTES, STATE_BYTES, WINDOW_BYTES};
 use super::*;
 use crate::testing::{self, MICRO, SECOND, Subject, config, hello, player, replica, sign, term};
-use crate::{Command, Config, Event, Input, Opening, Session, tests};
+use crate::{Command, Config, Connection, Event, Input, Opening, Session, tests};
 
 lattice! {
     #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,6 +68,7 @@ impl Script {
     fn room_of(players: u64) -> Self {
         let mut script = Self::host(players);
         (1..players).for_each(|index| script.subscribe(script.link(index), &Board::default()));
+        script.clear();
         script
     }
 
@@ -133,12 +134,25 @@ fn a_peer_with_the_same_state_gets_only_deltas_whose_size_does_not_depend_on_the
         let link = script.link(1);
         script.write(&note(0, length)).unwrap();
         script.subscribe(link, &note(0, length));
+        assert_eq!(script.stream(link), frame::encode(&Board::default()));
+        script.clear();
         let up = |state: &mut Board, me| {
             Ok(Board { counter: state.counter.increment_delta(me, 1)?, ..Board::default() })
         };
         script.session.change(script.now, up).unwrap();
         script.input(Input::Tick);
         assert_eq!(script.stream(link), frame::encode(&count(0, 1)));
+    }
+}
+
+#[test]
+fn a_guest_is_not_connected_until_the_whole_state_has_arrived() {
+    let mut script = Script::guest(1, 2);
+    for (is_last, connection) in
+        [(false, Connection::CatchingUp), (true, Connection::Connected { server: true })]
+    {
+        script.frame(script.link(0), &Frame::Part { is_last, bytes: &[0] });
+        assert_eq!(script.session.connection(), connection);
     }
 }
 
@@ -246,6 +260,13 @@ fn a_guest_that_returns_to_its_host_on_an_old_link_is_told_who_is_connected() {
     let digest = Digest { claim: Some(testing::claim(term(1, 0))), sections: vec![] };
     script.receive(script.link(1), Message::Digest(digest));
     assert_eq!(crate::count!(script.sent(script.link(1)), Message::Presence { .. }), 1);
+}
+
+#[test]
+fn a_guest_repeats_its_term_so_that_a_former_host_can_correct_it() {
+    let mut script = Script::guest(1, 2);
+    script.pass(limits::TERM_INTERVAL * 3);
+    assert_eq!(crate::count!(script.sent(script.link(0)), Message::Digest(_)), 3);
 }
 
 #[test]

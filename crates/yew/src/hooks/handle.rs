@@ -4,7 +4,7 @@ use core::cell::Ref;
 use core::time::Duration;
 use std::rc::Rc;
 
-use protocol::id::Replica;
+use protocol::id::{PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::name::{Name, NameError};
 use room::shared::{Error, IntoDelta, State};
@@ -23,6 +23,7 @@ pub(super) trait Access<T> {
     fn me(&self) -> Replica;
     fn now(&self) -> Duration;
     fn invitation(&self) -> Invitation;
+    fn name_of(&self, member: PlayerId) -> Option<AttrValue>;
     fn set_name(&self, name: Name);
     fn leave(&self);
 }
@@ -87,6 +88,13 @@ impl<T: State + 'static> RoomHandle<T> {
     #[must_use]
     pub fn invitation(&self) -> Invitation {
         self.0.invitation()
+    }
+
+    /// The name of a member, even of one who has left. To follow changes of a name, also call
+    /// [`use_members`](super::use_members) in the component.
+    #[must_use]
+    pub fn name_of(&self, member: PlayerId) -> Option<AttrValue> {
+        self.0.name_of(member)
     }
 
     /// Changes this member's name. Only its first 20 characters are kept.

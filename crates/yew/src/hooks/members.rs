@@ -18,8 +18,13 @@ pub struct Member {
     pub name: AttrValue,
     /// Whether the member is this page.
     pub is_me: bool,
-    /// Whether the member is the host. Nobody is while this page looks for the host.
+    /// Whether the member is the host. That role can move at any time, and nobody has it while this page looks for
+    /// the host.
     pub is_host: bool,
+}
+
+pub(super) fn name_of(state: &RoomState, member: PlayerId) -> Option<AttrValue> {
+    state.profile(member).map(|profile| profile.name.to_string().into())
 }
 
 /// The members as a room knows them. This page is among them even before it has joined.
@@ -34,7 +39,7 @@ pub(super) fn members_of(room: &Room, state: &RoomState) -> Rc<[Member]> {
     let connected = if room.ending().is_some() { &[] } else { view.presence().players() };
     let ids = connected.iter().copied().chain((!connected.contains(&me)).then_some(me));
     let member = |id| {
-        let name = state.profile(id).map(|it| it.name.to_string()).unwrap_or_default().into();
+        let name = name_of(state, id).unwrap_or_default();
         Member { id, name, is_me: id == me, is_host: Some(id) == host }
     };
     ids.map(member).collect()

@@ -17,11 +17,11 @@ use protocol::name::Name;
 use room::shared::{Error, PassingMessage, Shared, State};
 use room::transport::Incoming;
 use room::{Application, Connection, Ending, Event, Input, Output, Session};
-use yew::Callback;
+use yew::{AttrValue, Callback};
 
 use super::handle::Access;
 use super::listeners::Listeners;
-use super::members::{Member, members_of};
+use super::members::{Member, members_of, name_of};
 use super::messages::Post;
 use super::tab::Entry;
 use crate::shell::alarm::Alarm;
@@ -251,6 +251,10 @@ impl<T: State + 'static, M: PassingMessage + 'static> Access<T> for Page<T, M> {
 
     fn invitation(&self) -> Invitation {
         self.invitation
+    }
+
+    fn name_of(&self, member: PlayerId) -> Option<AttrValue> {
+        name_of(self.engine.borrow().session.application().state(), member)
     }
 
     fn set_name(&self, name: Name) {

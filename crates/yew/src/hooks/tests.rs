@@ -144,6 +144,7 @@ async fn a_provider_that_returns_has_its_member_and_its_state_but_a_new_replica(
     yew::scheduler::flush().await;
     let page = Mounted::again().await;
     assert_eq!(page.text().await, "kept Bo true");
+    assert_eq!(page.room.name_of(before.player).as_deref(), Some("Bo"));
     assert_eq!((page.room.me().player, page.room.me().incarnation), (before.player, 1));
     page.app.destroy();
 }
