@@ -13,8 +13,9 @@ pub(super) const LONGEST_PAGE: usize = 1_000;
 /// The longest table that the owner imports, in bytes: 250,000 rows of 128 bytes.
 pub(super) const TABLE_BYTES: usize = 32_000_000;
 
-/// The most delimiters in one line of a table. Each cell takes about 60 bytes, and spreadsheets end at 16,384 columns.
-pub(super) const LINE_DELIMITERS: usize = 1_000_000;
+/// How many cells of a row are read; further ones are passed over. Each cell takes about 60 bytes, and spreadsheets end
+/// at 16,384 columns.
+pub(super) const ROW_CELLS: usize = 1_000_000;
 
 /// The largest value that the owner sets. Spreadsheets keep 15 digits.
 pub(super) const LARGEST_VALUE: i64 = 999_999_999_999_999;

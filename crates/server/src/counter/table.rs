@@ -21,8 +21,7 @@ pub(super) use self::options::Options;
 use self::page::{Keep, Page, shortened};
 use self::remarks::Wording;
 use self::report::Report;
-use self::rows::{Row, delimiter, rows, too_wide_line};
-use super::limits::LINE_DELIMITERS;
+use self::rows::{Row, delimiter, rows};
 use super::problem::Problem;
 use crate::system::text_file;
 
@@ -43,10 +42,6 @@ pub(super) fn read(
     let mut text = text_file::decode(&bytes).ok_or(Problem::Encoding)?;
     drop(bytes);
     text = text.replace("\r\n", "\n").replace('\r', "\n");
-    if let Some(line) = too_wide_line(&text) {
-        let cause = format!("the row has more than {LINE_DELIMITERS} cells");
-        return Err(Problem::Row { line, cause });
-    }
     let delimiter = delimiter(&text);
     let is_name =
         |cell: &str| Page::read(cell, keep).is_some() || allowed(&shortened(cell)).is_ok();
@@ -227,6 +222,14 @@ mod tests {
     }
 
     #[test]
+    fn a_row_of_any_width_is_read_and_only_its_first_cells_are_kept() {
+        let most = crate::counter::limits::ROW_CELLS;
+        let table = format!("Page,Views{0}\n/a,10{0}", ",".repeat(most) + "x");
+        assert_eq!(values(&report("", table.as_bytes()).unwrap()), "page-/a Set(10); ");
+        assert!(rows(&table, b',').all(|row| row.cells.len() == most));
+    }
+
+    #[test]
     fn of_several_columns_with_counts_the_likeliest_is_taken_and_the_others_are_noted() {
         for (table, passed_over) in [
             ("name,value,hits\n/a,10,99", "`hits` (3)"),
@@ -306,10 +309,6 @@ mod tests {
         ] {
             assert!(read(table).is_err_and(|it| it.contains(cause)), "{cause}: {:?}", read(table));
         }
-        let too_wide = format!("/a,1\n/b,2{}", ";".repeat(LINE_DELIMITERS + 1));
-        assert!(
-            read(too_wide.as_bytes()).is_err_and(|it| it.contains("line 2: the row has more than"))
-        );
         for (query, cause) in [
             ("count_column=Hits", "not found among `Page` (1), `Views` (2)"),
             ("count_column=1", "not found"),

@@ -2,7 +2,7 @@
 
 use csv::{ReaderBuilder, StringRecord};
 
-use crate::counter::limits::LINE_DELIMITERS;
+use crate::counter::limits::ROW_CELLS;
 
 /// The candidate cell delimiters. On a tie the later one wins, because a comma may be part of a number.
 const DELIMITERS: [u8; 4] = *b",|;\t";
@@ -53,15 +53,6 @@ impl<'a> Row<'a> {
     }
 }
 
-/// The first line with more than [`LINE_DELIMITERS`] of one delimiter, if there is any.
-pub(super) fn too_wide_line(text: &str) -> Option<u32> {
-    let is_too_wide = |line: &str| {
-        let count = |delimiter: &u8| line.bytes().filter(|byte| byte == delimiter).count();
-        line.len() > LINE_DELIMITERS && DELIMITERS.iter().any(|it| count(it) > LINE_DELIMITERS)
-    };
-    (1..).zip(text.lines()).find(|(_, line)| is_too_wide(line)).map(|(number, _)| number)
-}
-
 /// The delimiter that divides the most rows.
 pub(super) fn delimiter(text: &str) -> u8 {
     let is_divided = |row: &Row<'_>| row.cells.len() > 1 && !row.has_hash();
@@ -84,7 +75,7 @@ pub(super) fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = Row<'_>> {
         let text = &text[offset(start.byte())..offset(reader.position().byte())];
         let empty_lines = text.bytes().take_while(|byte| *byte == b'\n').count();
         let empty_at_end = record.iter().rev().take_while(|cell| cell.trim().is_empty()).count();
-        let cells = record.iter().take(record.len() - empty_at_end);
+        let cells = record.iter().take(ROW_CELLS.min(record.len() - empty_at_end));
         let line = start.line() + empty_lines as u64;
         // The library accepts any quotes. A cell that needs them must stand in the text as CSV writes it.
         let is_quoted = |cell: &str| text.contains(&format!("\"{}\"", cell.replace('"', "\"\"")));
