@@ -25,7 +25,7 @@ mod way_back;
 
 use std::rc::Rc;
 
-use game::{Control, Event, Snapshot};
+use game::{Connection, Control, Ending, Event, Snapshot};
 use gloo::timers::callback::Timeout;
 use protocol::delta::Profile;
 use protocol::id::GameId;
@@ -255,9 +255,19 @@ impl GamePage {
             }
             Msg::Reception(msg) => return self.reception.update(msg, self.entry.playing()),
             Msg::Notices(msg) => self.notices.update(msg),
+            // The session gave up for lack of a network, so the page tries again as its button would.
+            Msg::Surroundings(surroundings::Msg::Online(true)) if self.lacks_server() => {
+                address::reload();
+            }
             Msg::Surroundings(msg) => return self.surroundings.update(msg),
         }
         true
+    }
+
+    /// Whether the session has ended because it could not reach the server.
+    fn lacks_server(&self) -> bool {
+        let snapshot = self.entry.playing().and_then(|playing| playing.shown().snapshot());
+        snapshot.is_some_and(|it| it.connection == Connection::Ended(Ending::ServerUnreachable))
     }
 
     /// Shows a practice in place of the lobby, or the lobby again. No match starts over the practice.

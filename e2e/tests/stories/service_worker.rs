@@ -56,6 +56,8 @@ fn a_player_who_reloads_without_a_network_reads_that_it_is_gone() -> Result<()> 
         ana.browser().set_offline(true).await?;
         ana.wait_for_text("You are offline").await?;
         ana.browser().reload().await?;
+        // The page tries again by itself when the network is back, even after it has given up.
+        ana.failure().await?;
         ana.wait_for_text("You are offline").await?;
         ana.browser().set_offline(false).await?;
         ana.lobby().await?.wait_for_players(&["Ana"]).await
