@@ -35,7 +35,7 @@ use crate::logs::{LEVEL, filter};
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
 
-/// Serves the Seesaw app and its signalling server on one port.
+/// Serves the Seesaw game, signalling for any page's rooms, and optional counters, all on one port.
 #[derive(Clone, Debug, Parser)]
 #[command(name = "seesaw-server", version, args_conflicts_with_subcommands = true)]
 pub struct Cli {
