@@ -1,5 +1,5 @@
 // The service worker, which makes the app available without a network. ARCHITECTURE.md explains the
-// design under "The second visit".
+// design under "Loading".
 //
 // - The page comes from the network; from the cache only if the network fails or takes too long.
 // - Files with a hash in their name never change and come from the cache. The texts of a language are

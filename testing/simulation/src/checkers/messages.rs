@@ -1,5 +1,5 @@
 //! The session of an honest player sends no more on a link than an honest peer accepts, and answers nobody with
-//! too many bytes, although byzantine players flood it (SECURITY.md, "A flood costs its sender the link").
+//! too many bytes, although byzantine players flood it (SECURITY.md, "A page disconnects a peer that floods it").
 //! Messages count when they are sent, even if they are lost. The check for refusals finds those that arrive too
 //! fast.
 
