@@ -1,5 +1,7 @@
 //! Tests of single rules of the room, with an application that does next to nothing.
 
+extern crate std;
+
 mod applications;
 mod connections;
 mod handshakes;
@@ -10,6 +12,7 @@ mod standby;
 mod terms;
 
 use alloc::vec::Vec;
+use std::sync::LazyLock;
 
 use protocol::application::ApplicationId;
 use protocol::delta::Delta;
@@ -186,7 +189,9 @@ const NO_CONDITIONS: &Conditions = &Conditions {
     required_feature: None,
     invite_codes: None,
 };
-const TERMS: &Terms = &Terms::new(Instant::from_micros(0));
+
+/// This is no constant, because no function is `const` in the build of `cargo xtask mutate`.
+static TERMS: LazyLock<Terms> = LazyLock::new(|| Terms::new(Instant::from_micros(0)));
 
 impl Owners {
     pub(crate) fn membership(&mut self) -> (&mut membership::Membership, membership::Facts<'_>) {
@@ -199,7 +204,7 @@ impl Owners {
 
     pub(crate) fn election_facts(&self) -> election::Facts<'_> {
         let Self { now, identity, clock, connections, peers, membership, state, .. } = self;
-        let (room, me, conditions, terms) = (identity.room, identity.me, NO_CONDITIONS, TERMS);
+        let (room, me, conditions, terms) = (identity.room, identity.me, NO_CONDITIONS, &*TERMS);
         election::Facts {
             now: *now,
             room,

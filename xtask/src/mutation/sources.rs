@@ -8,16 +8,20 @@ use fs_err as fs;
 use super::operators::{self, Found, Mutant};
 use crate::files::{files_below, has_extension};
 
-/// The folders that are mutated, and the path by which their code calls the switch.
-const FOLDERS: [(&str, &str); 3] = [
+/// The folders of the sources, and the path by which their code calls the switch.
+const FOLDERS: [(&str, &str); 4] = [
     ("crates/crdt/src", "crate::switch::is"),
     ("crates/room/src", "crdt::switch::is"),
     ("crates/game/src", "crdt::switch::is"),
+    ("crates/transport/src", "crdt::switch::is"),
 ];
 
-/// The simulation's own broken rules, tests and their tools, and the transport, whose tests are in another package.
-const LEFT_OUT: [&str; 5] =
-    ["/mutants.rs", "/testing", "crates/room/src/transport", "/tests/", "/tests.rs"];
+/// The simulation's own broken rules, and tests and their tools.
+const LEFT_OUT: [&str; 4] = ["/mutants.rs", "/testing", "/tests/", "/tests.rs"];
+
+/// The transport gets no mutants, because the mutants' build leaves out its tests. It is still a source: its functions
+/// must lose their `const`, like the mutated functions that they call.
+const WITHOUT_MUTANTS: [&str; 2] = ["crates/room/src/transport", "crates/transport/src"];
 
 /// A file that is mutated.
 pub(super) struct Source {
@@ -42,7 +46,10 @@ impl Source {
                 let path = file.strip_prefix(root)?.to_string_lossy().replace('\\', "/");
                 if has_extension(&file, &["rs"]) && !LEFT_OUT.iter().any(|it| path.contains(it)) {
                     let text = fs::read_to_string(&file)?;
-                    let found = operators::find(&text).with_context(|| path.clone())?;
+                    let mut found = operators::find(&text).with_context(|| path.clone())?;
+                    if WITHOUT_MUTANTS.iter().any(|it| path.starts_with(it)) {
+                        found.mutants.clear();
+                    }
                     let next = first + found.mutants.len();
                     sources.push(Self { path, text, switch, found, first });
                     first = next;
