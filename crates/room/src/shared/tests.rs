@@ -1,21 +1,21 @@
 //! One real session among scripted peers. `simulation::shared` runs many real ones under faults.
 
+mod roster;
+
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec;
 
 use crdt::{Max, PnCounter, lattice};
 use protocol::application::{self, ApplicationId, DATA};
-use protocol::delta::Digest;
 use protocol::handshake::Side;
 use protocol::id::Replica;
-use protocol::membership::Removal;
 use protocol::time::Instant;
 use serde::Deserialize;
 
 use super::limits::{MERGED_BYTES, MESSAGE_BYTES, PART_BYTES, STATE_BYTES, WINDOW_BYTES};
 use super::*;
-use crate::testing::{self, MICRO, SECOND, Subject, config, hello, player, replica, sign, term};
+use crate::testing::{self, MICRO, SECOND, Subject, config, hello, player, replica, term};
 use crate::{Command, Config, Connection, Event, Input, Opening, Session, tests};
 
 lattice! {
@@ -244,6 +244,89 @@ fn a_peer_that_breaks_the_rules_loses_its_link_and_changes_nothing() {
 }
 
 #[test]
+fn a_frame_on_the_wrong_channel_is_refused() {
+    let mut script = Script::room_of(2);
+    let part = Frame::Part { is_last: true, bytes: &frame::encode(&count(1, 1)) };
+    let bytes = [&[DATA], &frame::encode(&part)[..]].concat();
+    script.input(Input::Received { link: script.link(1), channel: Channel::Live, bytes });
+    assert_eq!(script.refusals(), [RefusalReason::OutOfPlace]);
+}
+
+#[test]
+fn a_page_acknowledges_by_the_bytes_that_have_arrived_however_they_were_cut() {
+    let mut script = Script::room_of(2);
+    let (link, bytes) = (script.link(1), &[0; PART_BYTES * 5 / 8]);
+    for acknowledgements in [0, 1, 1, 2, 3] {
+        script.frame(link, &Frame::Part { is_last: false, bytes });
+        assert_eq!(crate::count!(script.frames(link), Frame::Acknowledge), acknowledgements);
+    }
+}
+
+#[test]
+fn the_version_rises_exactly_when_the_state_changes() {
+    let mut script = Script::room_of(2);
+    for (up, rises) in [(1, true), (1, false), (2, true)] {
+        let before = script.session.version();
+        script.delta(script.link(1), &count(1, up));
+        assert_eq!(script.session.version() > before, rises);
+    }
+}
+
+#[test]
+fn a_page_that_closes_sends_its_last_change_first() {
+    let mut script = Script::room_of(2);
+    let link = script.link(1);
+    (1..=100).for_each(|up| script.write(&count(0, up)).unwrap());
+    let last = frame::encode(&count(0, 100));
+    assert!(!script.stream(link).ends_with(&last), "the pace holds it back");
+    script.input(Input::Unloading);
+    assert!(script.stream(link).ends_with(&last));
+}
+
+#[test]
+fn a_change_that_the_pace_held_back_leaves_after_one_interval_which_is_longer_in_a_crowd() {
+    for (players, interval) in [(2, limits::STATE_INTERVAL), (20, limits::INTERVAL_PER_PLAYER * 20)]
+    {
+        let mut script = Script::room_of(players);
+        let link = script.link(1);
+        script.pass(SECOND);
+        for up in (0..4).map(|burst| burst * 100) {
+            (1..=100).for_each(|more| script.write(&count(0, up + more)).unwrap());
+            script.clear();
+            script.pass(interval);
+            assert_eq!(script.stream(link), frame::encode(&count(0, up + 100)));
+        }
+        script.clear();
+        for up in 1_000..2_000 {
+            script.write(&count(0, up)).unwrap();
+            script.pass(interval / 10);
+        }
+        assert_eq!(script.frames(link).len(), 100);
+    }
+}
+
+#[test]
+fn a_reloaded_page_has_the_state_and_the_members_that_it_saved() {
+    let mut script = Script::room_of(2);
+    script.write(&note(0, 3)).unwrap();
+    script.input(Input::Unloading);
+    let saved = script.commands.iter().rev().find_map(|command| match command {
+        Command::Save(bytes) => Some(bytes.clone()),
+        _ => None,
+    });
+    let reloaded = Script::new(Config { saved, incarnation: 1, ..config(0, Opening::Join) }, true);
+    assert_eq!(reloaded.session.state(), &note(0, 3));
+    assert!(reloaded.session.application().room.is_member(player(1)));
+}
+
+#[test]
+fn a_lost_link_leaves_nothing_behind() {
+    let mut script = Script::room_of(3);
+    script.lose(1);
+    assert!(script.session.application().links.keys().eq([&script.link(2)]));
+}
+
+#[test]
 fn a_guest_exchanges_no_state_with_anybody_but_its_host() {
     let mut script = Script::guest(1, 3);
     script.write(&count(1, 1)).unwrap();
@@ -252,31 +335,6 @@ fn a_guest_exchanges_no_state_with_anybody_but_its_host() {
     assert_eq!(script.frames(other), []);
     script.delta(other, &count(2, 1));
     assert_eq!((script.is_open(other), script.session.state()), (false, &count(1, 1)));
-}
-
-#[test]
-fn a_guest_that_returns_to_its_host_on_an_old_link_is_told_who_is_connected() {
-    let mut script = Script::room_of(2);
-    let digest = Digest { claim: Some(testing::claim(term(1, 0))), sections: vec![] };
-    script.receive(script.link(1), Message::Digest(digest));
-    assert_eq!(crate::count!(script.sent(script.link(1)), Message::Presence { .. }), 1);
-}
-
-#[test]
-fn a_guest_repeats_its_term_so_that_a_former_host_can_correct_it() {
-    let mut script = Script::guest(1, 2);
-    script.pass(limits::TERM_INTERVAL * 3);
-    assert_eq!(crate::count!(script.sent(script.link(0)), Message::Digest(_)), 3);
-}
-
-#[test]
-fn a_guest_cannot_remove_anybody() {
-    let mut script = Script::room_of(3);
-    let term = term(0, 1);
-    let signed_by = sign(player(1), Removal::statement(player(2), term));
-    let removals = vec![Removal { player: player(2), term, signed_by }];
-    script.receive(script.link(1), Message::Delta(Delta { removals, ..Delta::default() }));
-    assert!(script.session.application().room.is_member(player(2)));
 }
 
 #[test]
@@ -312,6 +370,39 @@ fn a_congested_link_gets_the_newest_messages_once_it_is_free() {
     let encoded = texts.map(|text| frame::encode(&text));
     let newest = encoded[2..].iter().map(|bytes| Passing { sender: player(0), bytes });
     assert_eq!(script.frames(link), [Frame::Passing(newest.collect())]);
+}
+
+#[test]
+fn messages_of_the_largest_size_are_spread_over_as_few_frames_as_they_need() {
+    let mut script = Script::room_of(6);
+    let (link, text) = (script.link(1), "x".repeat(MESSAGE_BYTES - 2));
+    let bytes = &frame::encode(&text);
+    assert_eq!(bytes.len(), MESSAGE_BYTES);
+    script.input(Input::Congested { link });
+    script.session.send(script.now, &text).unwrap();
+    for index in 2..6 {
+        let messages = [(); 4].map(|()| Passing { sender: player(index), bytes });
+        script.frame(script.link(index), &Frame::Passing(messages.into()));
+    }
+    script.input(Input::Drained { link });
+    let lengths = script.frames(link).into_iter().map(|frame| match frame {
+        Frame::Passing(messages) => messages.len(),
+        _ => 0,
+    });
+    assert_eq!(Vec::from_iter(lengths), [15, 2]);
+}
+
+#[test]
+fn a_page_that_takes_no_messages_keeps_only_the_newest() {
+    let mut script = Script::guest(1, 2);
+    let texts = Vec::from_iter((0..limits::INBOX + 6).map(|number| alloc::format!("{number}")));
+    for texts in texts.chunks(100) {
+        let encoded = Vec::from_iter(texts.iter().map(frame::encode));
+        let messages = encoded.iter().map(|bytes| Passing { sender: player(0), bytes });
+        script.frame(script.link(0), &Frame::Passing(messages.collect()));
+    }
+    let kept = core::iter::from_fn(|| script.session.poll_message()).map(|(_, text)| text);
+    assert_eq!(Vec::from_iter(kept), texts[6..]);
 }
 
 #[test]

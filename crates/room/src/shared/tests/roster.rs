@@ -1,0 +1,99 @@
+//! How pages with a shared state replicate who is in the room, and who hosts it.
+
+use protocol::delta::Digest;
+use protocol::membership::Removal;
+use protocol::peer::Hello;
+
+use super::*;
+use crate::count;
+use crate::testing::{renaming, sign};
+
+const PULL: Message = Message::Pull { sections: Vec::new(), everything: true };
+
+fn digest() -> Message {
+    Message::Digest(Digest { claim: Some(testing::claim(term(1, 0))), sections: vec![] })
+}
+
+fn names(message: &Message, index: u64) -> bool {
+    matches!(message, Message::Delta(it) if it.profiles.iter().any(|it| it.0 == player(index)))
+}
+
+#[test]
+fn a_host_forwards_a_new_name_to_the_other_guests_only() {
+    let mut script = Script::room_of(3);
+    let (ben, cat) = (script.link(1), script.link(2));
+    script.receive(ben, Message::Delta(renaming(1)));
+    assert_eq!((script.sent(ben), script.sent(cat)), (vec![], vec![Message::Delta(renaming(1))]));
+}
+
+#[test]
+fn a_guest_learns_the_name_of_a_newcomer_before_the_report_that_lists_it() {
+    let mut script = Script::room_of(2);
+    script.connect(Side::Answerer, &hello(2, None));
+    let sent = script.sent(script.link(1));
+    let name = sent.iter().position(|it| names(it, 2)).unwrap();
+    let report = sent.iter().position(|it| matches!(it, Message::Presence { .. })).unwrap();
+    assert!(name < report);
+}
+
+#[test]
+fn a_member_that_has_missed_entries_gets_them_all() {
+    let mut script = Script::room_of(3);
+    script.receive(script.link(1), PULL);
+    let sent = script.sent(script.link(1));
+    assert!((0..3).all(|index| sent.iter().any(|it| names(it, index))));
+}
+
+#[test]
+fn a_host_tells_a_new_guest_its_term() {
+    let mut script = Script::room_of(1);
+    let link = script.connect(Side::Answerer, &hello(1, None));
+    assert!(script.sent(link).contains(&digest()));
+}
+
+#[test]
+fn a_guest_tells_another_guest_neither_its_term_nor_who_is_connected() {
+    let mut script = Script::guest(1, 3);
+    let other = script.connect(Side::Answerer, &hello(2, Some(term(1, 0))));
+    script.receive(other, digest());
+    script.pass(limits::TERM_INTERVAL);
+    assert_eq!(count!(script.sent(other), Message::Digest(_) | Message::Presence { .. }), 0);
+}
+
+#[test]
+fn a_player_is_let_in_however_often_it_has_reloaded() {
+    let mut script = Script::room_of(1);
+    let link = script.connect(Side::Answerer, &Hello { incarnation: 60_000, ..hello(1, None) });
+    assert!(script.is_open(link));
+}
+
+#[test]
+fn a_newcomer_that_finds_nobody_begins_the_room_anew() {
+    let mut script = Script::new(config(1, Opening::Join), true);
+    script.pass(SECOND * 120);
+    assert!(script.room().role().is_host());
+}
+
+#[test]
+fn a_guest_that_returns_to_its_host_on_an_old_link_is_told_who_is_connected() {
+    let mut script = Script::room_of(2);
+    script.receive(script.link(1), digest());
+    assert_eq!(count!(script.sent(script.link(1)), Message::Presence { .. }), 1);
+}
+
+#[test]
+fn a_guest_repeats_its_term_so_that_a_former_host_can_correct_it() {
+    let mut script = Script::guest(1, 2);
+    script.pass(limits::TERM_INTERVAL * 3);
+    assert_eq!(count!(script.sent(script.link(0)), Message::Digest(_)), 3);
+}
+
+#[test]
+fn a_guest_cannot_remove_anybody() {
+    let mut script = Script::room_of(3);
+    let term = term(0, 1);
+    let signed_by = sign(player(1), Removal::statement(player(2), term));
+    let removals = vec![Removal { player: player(2), term, signed_by }];
+    script.receive(script.link(1), Message::Delta(Delta { removals, ..Delta::default() }));
+    assert!(script.session.application().room.is_member(player(2)));
+}
