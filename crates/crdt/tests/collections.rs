@@ -125,3 +125,13 @@ fn a_register_clones_only_a_value_that_wins() {
     assert_eq!(clones_in(|| ours.merge(&theirs), false), 0);
     assert_eq!(clones_in(|| ours.merge(&register(3)), true), 1);
 }
+
+#[test]
+fn an_option_takes_the_first_value_and_then_merges_into_it() {
+    let mut ours = None;
+    for (theirs, is_raised) in [(None, false), (Some(2), true), (Some(1), false), (Some(3), true)] {
+        assert_eq!(ours.merge(&theirs.map(Max::new)), is_raised);
+    }
+    assert!(!ours.merge(&None));
+    assert_eq!(ours, Some(Max::new(3)));
+}

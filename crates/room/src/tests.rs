@@ -9,6 +9,7 @@ mod hosts;
 mod relay;
 mod signatures;
 mod standby;
+mod state;
 mod terms;
 
 use alloc::vec::Vec;

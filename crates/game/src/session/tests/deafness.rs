@@ -99,3 +99,9 @@ fn a_deaf_new_host_still_waits_for_the_other_guests() {
     be_deaf(&mut script, 8);
     assert!(script.room().view().membership.awaited(script.now).is_some());
 }
+
+#[test]
+fn a_timer_shows_that_the_page_listens_but_closing_it_does_not() {
+    assert!(Input::Tick.shows_listening() && room::Input::Tick.shows_listening());
+    assert!(!Input::Unloading.shows_listening() && !room::Input::Unloading.shows_listening());
+}

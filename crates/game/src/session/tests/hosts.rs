@@ -100,3 +100,12 @@ fn a_term_counts_as_lone_only_if_its_holder_had_no_guests() {
         assert_eq!(script.replication().is_lone(term(0, 2)), !has_guests);
     }
 }
+
+#[test]
+fn a_session_knows_which_replica_is_on_which_link() {
+    let script = Script::host(2);
+    let (link, session) = (script.link(1), &script.session);
+    assert_eq!(session.linked_replica(link), Some(super::replica(1)));
+    assert_eq!([1, 2].map(|it| session.is_linked_with(super::replica(it))), [true, false]);
+    assert!(!session.met_other_application());
+}

@@ -198,3 +198,16 @@ fn the_proposed_teams_stand_only_for_the_same_players() {
     let teams = stages::teams(session.state(), &lobby, &[0, 1, 2, 3].map(player));
     assert_eq!(count!(teams, (_, Team::Right)), 2);
 }
+
+#[test]
+fn a_player_may_have_reloaded_only_so_often_since_its_own_last_count() {
+    let incarnation = limits::INCARNATION_JUMP + 2;
+    for (index, is_let_in) in [(1, true), (2, false)] {
+        let mut script = Script::host(3).in_round();
+        let mut earlier = writer(Replica { incarnation: 2, ..replica(1) }, 1);
+        earlier.press(Direction::Left);
+        script.merge(&earlier.entries());
+        let link = script.connect(Side::Answerer, &Hello { incarnation, ..hello(index, None) });
+        assert_eq!(script.is_open(link), is_let_in);
+    }
+}

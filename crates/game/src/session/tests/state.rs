@@ -2,8 +2,9 @@
 
 use protocol::delta::{Delta, RoundDelta, Section};
 use protocol::stage::{RoundId, Stage, StageRecord};
+use room::testing::founding;
 
-use super::{ROUND, SECOND, calling, player, record, replica, sign, writer};
+use super::{ROUND, SECOND, calling, player, record, removal, replica, sign, writer};
 use crate::{Changes, Direction, GameState, Writer};
 
 /// A state in which player 1 has pressed once.
@@ -69,4 +70,15 @@ fn a_writer_knows_whether_a_state_has_its_entries() {
     assert!(!writer.is_known_to(&state));
     state.merge(&writer.entries());
     assert!(writer.is_known_to(&state));
+}
+
+#[test]
+fn the_state_of_a_game_shows_the_entries_of_its_room() {
+    let (mut state, founding) = (GameState::default(), founding(3));
+    state.merge(&founding);
+    state.merge(&removal(2));
+    assert_eq!(state.member(player(1)), Some(founding.members[1]));
+    assert_eq!(state.stamped_profile(player(1)).as_ref(), Some(&founding.profiles[1].1));
+    assert_eq!(state.removal(player(2)), removal(2).removals.first());
+    assert_eq!(state.next_seat(), 3);
 }
