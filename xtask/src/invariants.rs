@@ -19,8 +19,8 @@ use crate::workspace::Workspace;
 /// The crates without a clock, a source of randomness, a socket or a thread of their own.
 const SANS_IO: [&str; 12] = [
     "delta-crdt",
-    "proof",
-    "protocol",
+    "seesaw-proof",
+    "seesaw-protocol",
     "seesaw-room",
     "game",
     "transport",

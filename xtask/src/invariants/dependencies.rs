@@ -9,33 +9,38 @@ use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
-const ARROWS: [(&str, &[&str]); 29] = [
+const ARROWS: &[(&str, &[&str])] = &[
     ("artwork", &[]),
     ("left-out", &[]),
     ("load", &[]),
     ("delta-crdt", &[]),
-    ("proof", &[]),
+    ("seesaw-proof", &[]),
     ("crdt-bench", &["delta-crdt"]),
     ("seesaw-ed25519", &[]),
     ("seesaw-catalogue", &[]),
     ("seesaw-lab", &["delta-crdt", "seesaw-catalogue"]),
-    ("protocol", &["proof"]),
-    ("seesaw-room", &["delta-crdt", "proof", "protocol"]),
-    ("seesaw-yew", &["proof", "protocol", "seesaw-room"]),
-    ("game", &["delta-crdt", "proof", "protocol", "seesaw-room"]),
-    ("broker", &["protocol"]),
-    ("counter", &["left-out", "delta-crdt", "protocol"]),
+    ("seesaw-protocol", &["seesaw-proof"]),
+    ("proof", &["seesaw-proof"]),
+    ("protocol", &["seesaw-protocol"]),
+    ("seesaw-room", &["delta-crdt", "seesaw-proof", "seesaw-protocol"]),
+    ("seesaw-yew", &["seesaw-proof", "seesaw-protocol", "seesaw-room"]),
+    ("game", &["delta-crdt", "seesaw-proof", "seesaw-protocol", "seesaw-room"]),
+    ("broker", &["seesaw-protocol"]),
+    ("counter", &["left-out", "delta-crdt", "seesaw-protocol"]),
     ("counter-store", &["counter"]),
-    ("practice", &["proof", "protocol", "game"]),
-    ("transport", &["proof", "protocol", "seesaw-room", "game", "practice", "broker"]),
-    ("session-tests", &["proof", "protocol", "game", "practice"]),
-    ("session-bench", &["protocol", "game", "practice"]),
+    ("practice", &["seesaw-proof", "seesaw-protocol", "game"]),
+    (
+        "transport",
+        &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "broker"],
+    ),
+    ("session-tests", &["seesaw-proof", "seesaw-protocol", "game", "practice"]),
+    ("session-bench", &["seesaw-protocol", "game", "practice"]),
     (
         "simulation",
         &[
             "delta-crdt",
-            "proof",
-            "protocol",
+            "seesaw-proof",
+            "seesaw-protocol",
             "seesaw-room",
             "game",
             "transport",
@@ -43,15 +48,15 @@ const ARROWS: [(&str, &[&str]); 29] = [
             "practice",
         ],
     ),
-    ("counter-simulation", &["protocol", "counter", "counter-store", "practice"]),
+    ("counter-simulation", &["seesaw-protocol", "counter", "counter-store", "practice"]),
     ("sim", &["simulation", "counter-simulation"]),
-    ("server", &["left-out", "protocol", "broker", "counter", "counter-store"]),
-    ("bot", &["proof", "protocol", "game", "transport", "practice", "server"]),
+    ("server", &["left-out", "seesaw-protocol", "broker", "counter", "counter-store"]),
+    ("bot", &["seesaw-proof", "seesaw-protocol", "game", "transport", "practice", "server"]),
     (
         "seesaw",
         &[
-            "proof",
-            "protocol",
+            "seesaw-proof",
+            "seesaw-protocol",
             "seesaw-room",
             "seesaw-yew",
             "game",
@@ -61,7 +66,18 @@ const ARROWS: [(&str, &[&str]); 29] = [
         ],
     ),
     ("e2e", &["left-out"]),
-    ("fuzz", &["proof", "protocol", "game", "counter", "counter-store", "practice", "server"]),
+    (
+        "fuzz",
+        &[
+            "seesaw-proof",
+            "seesaw-protocol",
+            "game",
+            "counter",
+            "counter-store",
+            "practice",
+            "server",
+        ],
+    ),
     ("xtask", &["left-out"]),
 ];
 
@@ -149,8 +165,8 @@ mod tests {
     fn a_dependency_that_points_up_is_a_violation() {
         assert_eq!(check_arrow("game", &["delta-crdt".to_owned()]), Vec::<String>::new());
         assert_eq!(check_arrow("delta-crdt", &["delta-crdt".to_owned()]), Vec::<String>::new());
-        let violations = check_arrow("delta-crdt", &["protocol".to_owned()]);
-        assert_eq!(violations, ["delta-crdt depends on protocol, which is not below it"]);
+        let violations = check_arrow("delta-crdt", &["seesaw-protocol".to_owned()]);
+        assert_eq!(violations, ["delta-crdt depends on seesaw-protocol, which is not below it"]);
     }
 
     #[test]
@@ -160,7 +176,7 @@ mod tests {
 
     #[test]
     fn a_row_without_a_package_is_a_violation() {
-        let mut names = ARROWS.map(|(name, _)| name).to_vec();
+        let mut names = ARROWS.iter().map(|(name, _)| *name).collect::<Vec<_>>();
         assert_eq!(check_rows(&names), Vec::<String>::new());
         names.pop();
         assert_eq!(check_rows(&names).len(), 1);

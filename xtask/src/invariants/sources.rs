@@ -45,8 +45,11 @@ fn rules() -> Vec<Rule> {
         rule(folder, BROWSER_WORDS, "only the app and its other modules know the browser")
     }));
     rules.extend(SANS_IO.map(|package| {
-        // A package that others use has a longer name than its folder.
-        let folder = package.trim_start_matches("delta-").trim_start_matches("seesaw-");
+        let folder = match package {
+            "delta-crdt" => "crdt",
+            "seesaw-room" => "room",
+            other => other,
+        };
         let parent = if package.ends_with("simulation") { "testing" } else { "crates" };
         rule(
             &format!("{parent}/{folder}"),

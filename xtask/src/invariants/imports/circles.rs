@@ -19,7 +19,7 @@ const FOLDERS: [&str; 9] = [
     "crates/counter/src",
     "crates/counter-store/src",
     "crates/game/src",
-    "crates/protocol/src",
+    "crates/seesaw-protocol/src",
     "crates/room/src",
     "crates/server/src",
     "crates/yew/src",

@@ -26,8 +26,8 @@ use crate::{
     workspace::Workspace,
 };
 
-/// The commit of version 0.1.3. Each release keeps the API of the releases before it.
-const COMMIT: &str = "bc7fd70bd985be9bd8d92cb931a71b9653c2e179";
+/// The commit of version 0.1.4. Each release keeps the API of the releases before it.
+const COMMIT: &str = "c16008af7ea6a28796fea7bca0d7d588562131a2";
 
 /// A rustdoc that writes JSON. Only rustdoc may see the variable that allows this: build scripts watch the variable,
 /// so cargo would compile most dependencies again.

@@ -1,5 +1,7 @@
 //! The wire formats: golden bytes, round trips, and bytes that are not valid.
 
+extern crate seesaw_protocol as protocol;
+
 mod extensions;
 mod handshake;
 mod peer_wire;

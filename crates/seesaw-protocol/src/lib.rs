@@ -10,8 +10,8 @@
 //! who may write what, is decided in the crates `seesaw-room` and `game`.
 //!
 //! ```
-//! use protocol::peer::{self, Message};
-//! use protocol::time::GameTime;
+//! use seesaw_protocol::peer::{self, Message};
+//! use seesaw_protocol::time::GameTime;
 //!
 //! let pong = Message::Pong { nonce: 7, now: GameTime::from_micros(1_000) };
 //! let bytes = peer::encode(&pong).expect("a pong is far below the bound");

@@ -5,7 +5,7 @@
 //! (`WebCrypto` in a browser) and handed in as bytes.
 //!
 //! ```
-//! use proof::chain::{Chain, ChainId, Proof};
+//! use seesaw_proof::chain::{Chain, ChainId, Proof};
 //!
 //! // One replica makes a chain from its secret, and publishes the root of it with a signature. The identifier
 //! // is made of the round and the replica.

@@ -1,7 +1,7 @@
 //! The laws of hash chains: what the owner proves is accepted, and nothing else is.
 
-use proof::chain::{Chain, ChainId, ELEMENT_BYTES, Element, LONGEST, Proof};
 use proptest::prelude::*;
+use seesaw_proof::chain::{Chain, ChainId, ELEMENT_BYTES, Element, LONGEST, Proof};
 
 const SECRET: [u8; 32] = [7; 32];
 

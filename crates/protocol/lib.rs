@@ -1,0 +1,4 @@
+//! The old name of [`seesaw_protocol`].
+#![no_std]
+
+pub use seesaw_protocol::*;
