@@ -34,6 +34,8 @@ pub mod handshake;
 pub mod id;
 pub mod invitation;
 pub mod join_code;
+#[doc(hidden)]
+pub mod kept;
 pub mod limits;
 pub mod membership;
 pub mod name;

@@ -4,6 +4,7 @@ extern crate seesaw_protocol as protocol;
 
 mod extensions;
 mod handshake;
+mod kept;
 mod peer_wire;
 mod signalling;
 mod transport_wire;
