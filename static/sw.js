@@ -1,7 +1,7 @@
-// The service worker, which makes the app available without a network. ARCHITECTURE.md explains the
-// design under "Loading".
+// The service worker, which makes the app available without a network.
 //
 // - The page comes from the network; from the cache only if the network fails or takes too long.
+//   Otherwise one player could still run an old version, with another protocol than the others.
 // - Files with a hash in their name never change and come from the cache. The texts of a language are
 //   cached when a page first asks this worker for them, all other files as soon as the app was drawn.
 // - The manifest and its icons come from the network, and from the cache if the network fails.

@@ -24,7 +24,8 @@ use crate::browser::{self, motion};
 use crate::view_model::canvas::{Scene, Show};
 use crate::view_model::{Emphasis, Race};
 
-/// The global function that a measuring script may define; see `docs/PERFORMANCE.md`.
+/// The global function `(name, left, right) => …` that a measuring script may define. In each frame, it is called once
+/// for every player that the canvas shows in a race or a duel.
 const DRAWN: &str = "seesawDrawn";
 
 /// A handle of a canvas. Two handles are equal if they lead to the same canvas.
