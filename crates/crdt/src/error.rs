@@ -15,6 +15,13 @@ pub enum Error {
     /// A node was to merge the state of another node that has a greater value of it than the node
     /// itself: the node has lost its state, or was restored from an old one, and needs a new id.
     Forgotten,
+    /// The state would grow beyond its limit, or nest too deeply.
+    TooLarge,
+    /// An edit indexed a list with the id of a row that is not there, or no longer.
+    Gone,
+    /// A value or key could not be encoded, or was not the same when decoded. `postcard` supports
+    /// neither serde's `untagged`, `tag` and `flatten` nor `skip_serializing_if`.
+    Encoding,
 }
 
 impl Display for Error {
@@ -26,6 +33,9 @@ impl Display for Error {
             Self::Forgotten => {
                 formatter.write_str("the node has forgotten a part of its own count")
             }
+            Self::TooLarge => formatter.write_str("the state would exceed its limit"),
+            Self::Gone => formatter.write_str("the row is not in the list"),
+            Self::Encoding => formatter.write_str("a value can't be encoded and decoded again"),
         }
     }
 }

@@ -282,6 +282,8 @@ extern crate alloc;
 #[cfg(feature = "concurrent")]
 mod concurrent;
 mod count;
+#[cfg(feature = "shared")]
+pub mod document;
 #[cfg(feature = "serde")]
 mod encoding;
 mod error;
@@ -294,6 +296,8 @@ mod lattice;
 mod lww_register;
 mod monoid;
 mod pncounter;
+#[cfg(feature = "shared")]
+mod shared;
 mod sorted;
 mod sorted_map;
 mod two_phase_set;
@@ -310,6 +314,10 @@ pub use lattice::Lattice;
 pub use lww_register::LwwRegister;
 pub use monoid::Monoid;
 pub use pncounter::PnCounter;
+#[cfg(feature = "shared")]
+pub use seesaw_derive::Shared;
+#[cfg(feature = "shared")]
+pub use shared::{Counter, List, Map, Register, RowId, Set, Shared};
 pub use two_phase_set::TwoPhaseSet;
 
 /// The example of the README, as a test.

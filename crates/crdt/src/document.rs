@@ -1,0 +1,243 @@
+//! A replica of a [`Shared`] type, which is edited in place.
+//!
+//! ```
+//! use delta_crdt::{Error, List, Register, Shared, document::Document};
+//!
+//! #[derive(Shared)]
+//! struct Shopping {
+//!     items: List<Register<String>>,
+//! }
+//!
+//! const LIMIT: usize = 1 << 20;
+//! let (mut ana, mut ben) = (Document::<Shopping>::default(), Document::<Shopping>::default());
+//!
+//! // An edit returns its delta. Ana is writer 1.
+//! let (tea, delta) = ana.edit(1, LIMIT, |list| Ok::<_, Error>(list.items.push("tea".into())))?;
+//! ben.merge(&delta, LIMIT)?;
+//! assert_eq!(ben.state().items[tea].get(), "tea");
+//!
+//! // The delta of this removal is lost. Ana's summary tells Ben what she lacks.
+//! ben.edit(2, LIMIT, |list| Ok::<_, Error>(list.items.remove(tea)))?;
+//! ana.merge(&ben.tree().delta_since(&ana.tree().summary()), LIMIT)?;
+//! assert!(ana.state().items.is_empty());
+//! # Ok::<(), Error>(())
+//! ```
+
+pub(crate) mod chunks;
+pub(crate) mod dots;
+pub(crate) mod marks;
+pub(crate) mod nodes;
+pub(crate) mod reader;
+mod root;
+mod tree;
+pub(crate) mod varint;
+pub(crate) mod visit;
+pub(crate) mod writer;
+
+use alloc::sync::Arc;
+use core::cell::RefCell;
+
+#[doc(hidden)]
+pub use root::{Derived, Plain, Root};
+pub use tree::{Summary, Tree};
+#[doc(hidden)]
+pub use visit::Visit;
+
+use self::{
+    dots::Dot,
+    marks::Edit,
+    nodes::{ByDot, ByParent},
+    reader::{Reader, Scope},
+    tree::Change,
+    visit::{Kind, Shape, Step},
+    writer::Writer,
+};
+use crate::{Error, Shared};
+
+/// A replica of a `T`: a [`Tree`], and the `T` that the tree stands for.
+///
+/// The `T` depends on the tree alone. What `T` has no field for stays in the tree and is passed
+/// on, so replicas with different versions of `T` can work together. To store a document, store
+/// its tree, and later merge the tree into an empty document.
+#[derive(Clone, Debug)]
+pub struct Document<T> {
+    state: T,
+    store: Store,
+}
+
+/// The part of a document that does not depend on its type.
+#[derive(Clone, Debug, Default)]
+struct Store {
+    tree: Tree,
+    unreadable: RefCell<ByDot>,
+    /// The first dot that the last edit did not hand out. With it, the id of a row that a failed
+    /// edit pushed never names another row.
+    unspent: Dot,
+}
+
+/// Visits the state. Behind this type, the code of a document exists once for all types.
+type View<'a> = &'a mut dyn FnMut(Visit<'_>);
+
+impl<T: Shared> Document<T> {
+    /// Returns the state.
+    pub fn state(&self) -> &T {
+        &self.state
+    }
+
+    /// Returns the state in the form that is sent and stored.
+    pub fn tree(&self) -> &Tree {
+        &self.store.tree
+    }
+
+    /// Merges a delta or a whole state, and returns the part of it that was new, if any.
+    ///
+    /// Concurrent edits that each keep a limit can exceed it together. So give merges a higher
+    /// limit than edits.
+    ///
+    /// # Errors
+    /// [`Error::TooLarge`] if the tree's [size](Tree::size) would grow beyond `limit`.
+    pub fn merge(&mut self, delta: &Tree, limit: usize) -> Result<Option<Tree>, Error> {
+        self.store.merge(delta, limit, &mut |visit| self.state.visit(visit))
+    }
+
+    /// Lets a closure change the state, and returns the closure's result with the delta.
+    ///
+    /// A `writer` id belongs to one replica that never forgets its writes. A replica that starts
+    /// from a stored tree should take a new id. If two writes ever get the same number of one
+    /// writer, a merge of both drops both.
+    ///
+    /// # Errors
+    /// After any error, nothing has changed. Besides the closure's own errors, there are:
+    ///
+    /// - [`Error::TooLarge`] if the edit adds more than it removes, and the tree's
+    ///   [size](Tree::size) would exceed `limit`; or if it nests more than 64 collections.
+    /// - [`Error::Gone`] if the closure indexed a list with a row that is not there.
+    /// - [`Error::Encoding`] if a value or key can't be encoded and decoded again.
+    /// - [`Error::Overflow`] if the writer's share of a counter leaves the range of `i64`, or the
+    ///   writer has used up its 2³² writes.
+    pub fn edit<R, E: From<Error>>(
+        &mut self,
+        writer: u64,
+        limit: usize,
+        edit: impl FnOnce(&mut T) -> Result<R, E>,
+    ) -> Result<(R, Tree), E> {
+        let open = OpenEdit { edit: self.store.begin(writer), document: self };
+        let Self { state, store } = &mut *open.document;
+        state.visit(Visit::root(Step::Stamp(&open.edit), false));
+        let result = edit(state)?;
+        Ok((result, store.commit(&open.edit, limit, &mut |visit| state.visit(visit))?))
+    }
+
+    /// Returns whether a field of `T` holds a value or key that is not of the field's type.
+    ///
+    /// Such a value stays in the tree. The state shows the default in its place, or leaves it out.
+    pub fn has_unreadable(&self) -> bool {
+        self.store.unreadable.borrow().len() > 0
+    }
+
+    /// A hash of the names and kinds of `T`'s fields, whatever their order and their types' names.
+    #[doc(hidden)]
+    pub fn fingerprint() -> u64 {
+        let shape = Shape::default();
+        T::empty().visit(Visit::root(Step::Describe(&shape), true));
+        shape.hash()
+    }
+
+    /// A register outside `T`. Of concurrent notes, the greatest wins.
+    #[doc(hidden)]
+    pub fn note(&self) -> Option<&[u8]> {
+        let notes = self.store.tree.children().field(Dot::ROOT, Kind::Note as u32);
+        notes.map(|node| &*node.value).max()
+    }
+
+    /// Replaces the note, and returns the delta, which is empty if the writer has no number left.
+    #[doc(hidden)]
+    pub fn set_note(&mut self, writer: u64, bytes: &[u8]) -> Tree {
+        let edit = self.store.begin(writer);
+        let write = &mut |visit: Visit<'_>| {
+            if let Step::Write(writer) = visit.step {
+                writer.assign(&[Dot::ROOT], Kind::Note as u32, Some(bytes));
+            }
+        };
+        self.store.commit(&edit, usize::MAX, write).unwrap_or_default()
+    }
+}
+
+impl<T: Shared> Default for Document<T> {
+    fn default() -> Self {
+        Self { state: T::empty(), store: Store::default() }
+    }
+}
+
+/// Makes the state agree with the tree again when an edit ends, even by an error or a panic.
+struct OpenEdit<'a, T: Shared> {
+    document: &'a mut Document<T>,
+    edit: Arc<Edit>,
+}
+
+impl<T: Shared> Drop for OpenEdit<'_, T> {
+    fn drop(&mut self) {
+        let Document { state, store } = &mut *self.document;
+        store.unspent = self.edit.close();
+        store.read(Scope::Edited(&self.edit), &mut |visit| state.visit(visit));
+    }
+}
+
+impl Store {
+    fn merge(&mut self, delta: &Tree, limit: usize, view: View<'_>) -> Result<Option<Tree>, Error> {
+        let before = self.tree.size();
+        let change = self.tree.apply(delta);
+        let news = self.accept(&change, self.tree.size() <= limit.max(before))?;
+        if change.added.len() > self.tree.nodes().len() / 2 {
+            self.read(Scope::All, view);
+        } else if change.is_news() {
+            self.read(Scope::Changed(&self.paths_to(&change)), view);
+        }
+        Ok(change.is_news().then_some(news))
+    }
+
+    fn begin(&self, writer: u64) -> Arc<Edit> {
+        let unspent = if self.unspent.writer == writer { self.unspent.number } else { 0 };
+        Edit::new(writer, self.tree.seen().next_number(writer).max(unspent))
+    }
+
+    fn commit(&mut self, edit: &Arc<Edit>, limit: usize, view: View<'_>) -> Result<Tree, Error> {
+        let writer = Writer::new(&self.tree, edit);
+        view(Visit::root(Step::Write(&writer), false));
+        let delta = writer.finish()?;
+        let before = self.tree.node_bytes();
+        let change = self.tree.apply(&delta);
+        self.accept(&change, self.tree.size() <= limit || self.tree.node_bytes() <= before)
+    }
+
+    /// Returns the delta of a change that fits, and takes back one that does not.
+    fn accept(&mut self, change: &Change, fits: bool) -> Result<Tree, Error> {
+        if !fits {
+            self.tree.undo(change);
+            return Err(Error::TooLarge);
+        }
+        for node in &change.removed {
+            self.unreadable.get_mut().remove(node.dot);
+        }
+        Ok(self.tree.news(change))
+    }
+
+    /// The nodes that came or went, and all nodes above them.
+    fn paths_to(&self, change: &Change) -> ByParent {
+        let mut paths = ByParent::default();
+        for nodes in [&change.added, &change.removed] {
+            for node in nodes {
+                let mut next = Some(node);
+                while let Some(node) = next.filter(|node| paths.insert(node)) {
+                    next = self.tree.nodes().get(node.parent);
+                }
+            }
+        }
+        paths
+    }
+
+    fn read(&self, scope: Scope<'_>, view: View<'_>) {
+        let reader = Reader { tree: &self.tree, scope, unreadable: &self.unreadable };
+        view(Visit::root(Step::Read(&reader), matches!(scope, Scope::All)));
+    }
+}

@@ -1,0 +1,210 @@
+//! The lattice beneath every document: a dot store (Almeida et al.) whose nodes form a tree.
+
+mod encoding;
+mod summary;
+
+use alloc::vec::Vec;
+use core::fmt::{self, Debug, Formatter};
+
+pub use summary::Summary;
+
+use super::{
+    dots::{Dot, Dots, Span},
+    nodes::{ByDot, ByParent, Node},
+};
+use crate::Lattice;
+
+/// What the encoding of a node usually takes besides its value, at most, in bytes.
+const NODE_BYTES: usize = 8;
+
+/// What the encoding of a range of dots usually takes, with its writer, in bytes.
+const SPAN_BYTES: usize = 6;
+
+/// The state of a [`Document`](super::Document) without its type, or a delta of that state.
+///
+/// A tree knows which writes it has seen, and holds those that are still in effect. A write that
+/// one tree has seen and no longer holds is removed from every tree that merges it, together with
+/// everything below that write. So a removal leaves nothing behind.
+///
+/// Send and store a tree with `serde`. Equal trees have equal bytes.
+#[derive(Clone, Default)]
+pub struct Tree {
+    seen: Dots,
+    /// Every node is seen. Its parent is the root, another node, or a dot that is not seen yet.
+    nodes: ByDot,
+    /// The same nodes, or none: a delta needs no index until something is merged into it.
+    children: ByParent,
+    node_bytes: usize,
+}
+
+/// What a merge did to a tree.
+#[derive(Default)]
+pub(crate) struct Change {
+    seen: Vec<Span>,
+    pub(crate) added: Vec<Node>,
+    /// This includes the nodes that were added below a removed parent.
+    pub(crate) removed: Vec<Node>,
+    /// The nodes that the delta itself removed, without those below them.
+    revoked: Vec<Dot>,
+}
+
+impl Tree {
+    /// Returns whether the tree has seen no write. Such a delta need not be sent.
+    pub fn is_empty(&self) -> bool {
+        self.seen.span_count() == 0
+    }
+
+    /// Estimates the length of the encoding in bytes, in constant time. Limits refer to this size.
+    pub fn size(&self) -> usize {
+        self.node_bytes + self.seen.span_count() * SPAN_BYTES
+    }
+
+    /// Merges a delta or a whole state, and returns the part of it that was new, if any.
+    pub fn absorb(&mut self, delta: &Self) -> Option<Self> {
+        let change = self.apply(delta);
+        change.is_news().then(|| self.news(&change))
+    }
+
+    pub(crate) fn seen(&self) -> &Dots {
+        &self.seen
+    }
+
+    pub(crate) fn nodes(&self) -> &ByDot {
+        &self.nodes
+    }
+
+    /// The index, which is complete in a tree that has changed only by merges.
+    pub(crate) fn children(&self) -> &ByParent {
+        &self.children
+    }
+
+    /// The part of the size that a removal frees.
+    pub(crate) fn node_bytes(&self) -> usize {
+        self.node_bytes
+    }
+
+    /// Marks dots as seen in a delta that is being built. Those that get no node are removals.
+    pub(crate) fn see(&mut self, span: Span) {
+        self.seen.insert(span);
+    }
+
+    /// Adds a node to a delta that is being built.
+    pub(crate) fn push(&mut self, node: Node) {
+        self.node_bytes += NODE_BYTES + node.value.len();
+        self.nodes.insert(node);
+    }
+
+    pub(crate) fn apply(&mut self, delta: &Self) -> Change {
+        if self.children.len() != self.nodes.len() {
+            for node in self.nodes.iter() {
+                self.children.insert(node);
+            }
+        }
+        let mut change = Change { seen: delta.seen.without(&self.seen), ..Change::default() };
+        for span in delta.seen.spans() {
+            // Two different nodes with one dot remove each other. A choice of one of them would
+            // not be associative, because they may have different parents.
+            let gone = self.nodes.within(span).filter(|it| delta.nodes.get(it.dot) != Some(it));
+            change.revoked.extend(gone.map(|node| node.dot));
+        }
+        let mut doomed = change.revoked.clone();
+        for &span in &change.seen {
+            let waiting = self.children.below(span);
+            let orphans = waiting.filter(|node| delta.nodes.get(node.parent).is_none());
+            doomed.extend(orphans.map(|node| node.dot));
+        }
+        for &span in &change.seen {
+            for node in delta.nodes.within(span) {
+                if self.is_removed(node.parent) {
+                    doomed.push(node.dot);
+                }
+                self.insert(node);
+                change.added.push(node.clone());
+            }
+        }
+        for &span in &change.seen {
+            self.seen.insert(span);
+        }
+        while let Some(dot) = doomed.pop() {
+            if let Some(node) = self.remove(dot) {
+                doomed.extend(self.children.below(Span::of(dot)).map(|child| child.dot));
+                change.removed.push(node);
+            }
+        }
+        change
+    }
+
+    /// Takes back the last change.
+    pub(crate) fn undo(&mut self, change: &Change) {
+        for node in &change.removed {
+            self.insert(node);
+        }
+        for node in &change.added {
+            self.remove(node.dot);
+        }
+        for &span in &change.seen {
+            self.seen.remove(span);
+        }
+    }
+
+    /// The delta of the last change.
+    pub(crate) fn news(&self, change: &Change) -> Self {
+        let mut news = Self::default();
+        for &span in &change.seen {
+            news.see(span);
+            for node in self.nodes.within(span) {
+                news.push(node.clone());
+            }
+        }
+        for &dot in &change.revoked {
+            // With the removed dots around each removal, that of many rows is a single span.
+            if let Some(span) = self.seen.span_of(dot) {
+                news.see(self.nodes.gap(span, dot));
+            }
+        }
+        news
+    }
+
+    fn is_removed(&self, dot: Dot) -> bool {
+        self.seen.contains(dot) && self.nodes.get(dot).is_none()
+    }
+
+    fn insert(&mut self, node: &Node) {
+        self.children.insert(node);
+        self.push(node.clone());
+    }
+
+    fn remove(&mut self, dot: Dot) -> Option<Node> {
+        let node = self.nodes.remove(dot)?;
+        self.children.remove(&node);
+        self.node_bytes -= NODE_BYTES + node.value.len();
+        Some(node)
+    }
+}
+
+impl Change {
+    pub(crate) fn is_news(&self) -> bool {
+        !self.seen.is_empty() || !self.revoked.is_empty()
+    }
+}
+
+impl Lattice for Tree {
+    fn merge(&mut self, other: &Self) -> bool {
+        self.apply(other).is_news()
+    }
+}
+
+impl PartialEq for Tree {
+    fn eq(&self, other: &Self) -> bool {
+        self.seen == other.seen && self.nodes == other.nodes
+    }
+}
+
+impl Eq for Tree {}
+
+impl Debug for Tree {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        let mut tree = formatter.debug_struct("Tree");
+        tree.field("seen", &self.seen).field("nodes", &self.nodes).finish()
+    }
+}

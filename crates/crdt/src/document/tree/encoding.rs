@@ -1,0 +1,266 @@
+//! The bytes of a tree and of a summary. For `serde`, each is one string of bytes.
+//!
+//! ```text
+//! tree    = FORMAT seen node*
+//! summary = FORMAT seen (dot hash:8)*
+//! seen    = count (writer − previous writer, span+)*
+//! span    = length·4 + another follows·2 + has a gap, [gap since the previous span or since 1]
+//! node    = dot parent label length value
+//! label   = 0 label:4 | 1 + index among the labels that were spelled out
+//! dot     = 0 (the root) | 1 writer number | 2 + 2·zigzag(step) | 3 + 2·(index of writer) number
+//! ```
+//!
+//! Numbers without a width are varints. A step leads from the previous dot, or the previous parent.
+//! The decoder's time and memory follow the length of its input, whatever the numbers say.
+
+use alloc::vec::Vec;
+use core::fmt::{self, Formatter};
+
+use serde::{
+    Deserialize, Deserializer, Serialize, Serializer,
+    de::{Error, SeqAccess, Visitor},
+};
+
+use super::{
+    Summary, Tree,
+    summary::{MAX_RUNS, Run},
+};
+use crate::document::{
+    dots::{Dot, Dots, Span},
+    nodes::Node,
+    varint::{put, take, unzigzag, zigzag},
+};
+
+/// The version of the encoding.
+const FORMAT: u8 = 1;
+
+/// The most labels that get an index, which then takes one byte. Others are always spelled out.
+const MAX_LABELS: usize = 127;
+
+fn encode_tree(tree: &Tree) -> Vec<u8> {
+    let mut output = Output::new(&tree.seen, tree.size());
+    let (mut dot, mut parent, mut labels) = (Dot::ROOT, Dot::ROOT, Vec::new());
+    for node in tree.nodes.iter() {
+        output.dot(&mut dot, node.dot);
+        output.dot(&mut parent, node.parent);
+        let index = labels.iter().position(|label| *label == node.label);
+        output.count(index.map_or(0, |index| index + 1));
+        if index.is_none() {
+            output.bytes.extend_from_slice(&node.label.to_le_bytes());
+            if labels.len() < MAX_LABELS {
+                labels.push(node.label);
+            }
+        }
+        output.count(node.value.len());
+        output.bytes.extend_from_slice(&node.value);
+    }
+    output.bytes
+}
+
+fn decode_tree(bytes: &[u8]) -> Option<Tree> {
+    let (mut input, seen) = Input::new(bytes)?;
+    let mut tree = Tree { seen, ..Tree::default() };
+    let (mut last, mut last_parent, mut labels) = (Dot::ROOT, Dot::ROOT, Vec::new());
+    while !input.bytes.is_empty() {
+        let dot = input.next_dot(&mut last).filter(|dot| tree.seen.contains(*dot))?;
+        let parent = input.dot(&mut last_parent)?;
+        let label = if let Some(index) = input.count()?.checked_sub(1) {
+            *labels.get(index)?
+        } else {
+            labels.push(u32::from_le_bytes(input.slice(4)?.try_into().ok()?));
+            *labels.last()?
+        };
+        let length = input.count()?;
+        tree.push(Node { dot, parent, label, value: input.slice(length)?.into() });
+    }
+    let has_orphan = tree.nodes.iter().any(|node| tree.is_removed(node.parent));
+    (!has_orphan).then_some(tree)
+}
+
+fn encode_summary(summary: &Summary) -> Vec<u8> {
+    let mut output = Output::new(&summary.seen, 0);
+    let mut last = Dot::ROOT;
+    for run in &summary.runs {
+        output.dot(&mut last, run.start);
+        output.bytes.extend_from_slice(&run.hash.to_le_bytes());
+    }
+    output.bytes
+}
+
+fn decode_summary(bytes: &[u8]) -> Option<Summary> {
+    let (mut input, seen) = Input::new(bytes)?;
+    let (mut last, mut runs) = (Dot::ROOT, Vec::new());
+    while !input.bytes.is_empty() && runs.len() < MAX_RUNS {
+        let start = input.next_dot(&mut last)?;
+        runs.push(Run { start, hash: u64::from_le_bytes(input.slice(8)?.try_into().ok()?) });
+    }
+    input.bytes.is_empty().then_some(Summary { seen, runs })
+}
+
+struct Output {
+    bytes: Vec<u8>,
+    writers: Vec<u64>,
+}
+
+impl Output {
+    /// Starts with the format and the seen dots.
+    fn new(seen: &Dots, capacity: usize) -> Self {
+        let mut output = Self { bytes: Vec::with_capacity(capacity), writers: Vec::new() };
+        for span in seen.spans() {
+            if output.writers.last() != Some(&span.writer) {
+                output.writers.push(span.writer);
+            }
+        }
+        output.bytes.push(FORMAT);
+        output.count(output.writers.len());
+        let (mut writer, mut end, mut is_first) = (0, 1, true);
+        let mut spans = seen.spans().peekable();
+        while let Some(span) = spans.next() {
+            if is_first {
+                put(&mut output.bytes, span.writer - writer);
+                (writer, end) = (span.writer, 1);
+            }
+            let has_more = spans.peek().is_some_and(|next| next.writer == writer);
+            let flags = u64::from(has_more) << 1 | u64::from(span.start > end);
+            put(&mut output.bytes, u64::from(span.end - span.start) << 2 | flags);
+            if span.start > end {
+                put(&mut output.bytes, (span.start - end).into());
+            }
+            (end, is_first) = (span.end, !has_more);
+        }
+        output
+    }
+
+    fn count(&mut self, count: usize) {
+        put(&mut self.bytes, count as u64);
+    }
+
+    fn dot(&mut self, last: &mut Dot, dot: Dot) {
+        if dot == Dot::ROOT {
+            return self.count(0);
+        }
+        if dot.writer == last.writer {
+            put(&mut self.bytes, 2 + 2 * zigzag(i64::from(dot.number) - i64::from(last.number)));
+        } else {
+            if let Ok(index) = self.writers.binary_search(&dot.writer) {
+                self.count(3 + 2 * index);
+            } else {
+                self.count(1);
+                put(&mut self.bytes, dot.writer);
+            }
+            put(&mut self.bytes, dot.number.into());
+        }
+        *last = dot;
+    }
+}
+
+struct Input<'a> {
+    bytes: &'a [u8],
+    writers: Vec<u64>,
+}
+
+impl<'a> Input<'a> {
+    /// Reads the format and the seen dots.
+    fn new(bytes: &'a [u8]) -> Option<(Self, Dots)> {
+        let mut input = Self { bytes: bytes.strip_prefix(&[FORMAT])?, writers: Vec::new() };
+        let (mut seen, mut writer) = (Dots::default(), 0_u64);
+        for _ in 0..input.count()? {
+            writer = writer.checked_add(take(&mut input.bytes)?)?;
+            input.writers.push(writer);
+            let (mut end, mut has_more) = (1_u32, true);
+            while has_more {
+                let head = take(&mut input.bytes)?;
+                let start = end.checked_add(if head & 1 == 0 { 0 } else { input.number()? })?;
+                end = start.checked_add(u32::try_from(head >> 2).ok()?)?;
+                seen.insert(Span { writer, start, end });
+                has_more = head & 2 != 0;
+            }
+        }
+        Some((input, seen))
+    }
+
+    fn count(&mut self) -> Option<usize> {
+        take(&mut self.bytes)?.try_into().ok()
+    }
+
+    fn number(&mut self) -> Option<u32> {
+        take(&mut self.bytes)?.try_into().ok()
+    }
+
+    fn slice(&mut self, length: usize) -> Option<&'a [u8]> {
+        let (slice, rest) = self.bytes.split_at_checked(length)?;
+        self.bytes = rest;
+        Some(slice)
+    }
+
+    fn dot(&mut self, last: &mut Dot) -> Option<Dot> {
+        *last = match take(&mut self.bytes)? {
+            0 => return Some(Dot::ROOT),
+            1 => Dot { writer: take(&mut self.bytes)?, number: self.number()? },
+            code if code % 2 == 0 => {
+                let number = i64::from(last.number) + unzigzag(code / 2 - 1);
+                Dot { writer: last.writer, number: number.try_into().ok()? }
+            }
+            code => {
+                let writer = *self.writers.get(usize::try_from(code / 2 - 1).ok()?)?;
+                Dot { writer, number: self.number()? }
+            }
+        };
+        Some(*last)
+    }
+
+    /// Reads a dot that must follow the last one.
+    fn next_dot(&mut self, last: &mut Dot) -> Option<Dot> {
+        let previous = *last;
+        self.dot(last).filter(|dot| previous.is_before(*dot))
+    }
+}
+
+impl Serialize for Tree {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(&encode_tree(self))
+    }
+}
+
+impl<'de> Deserialize<'de> for Tree {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_bytes(Decoder(decode_tree))
+    }
+}
+
+impl Serialize for Summary {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(&encode_summary(self))
+    }
+}
+
+impl<'de> Deserialize<'de> for Summary {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_bytes(Decoder(decode_summary))
+    }
+}
+
+struct Decoder<T>(fn(&[u8]) -> Option<T>);
+
+impl<'de, T> Visitor<'de> for Decoder<T> {
+    type Value = T;
+
+    fn expecting(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        formatter.write_str("bytes")
+    }
+
+    fn visit_bytes<E: Error>(self, bytes: &[u8]) -> Result<T, E> {
+        let is_known = bytes.first() == Some(&FORMAT);
+        let reason = if is_known { "the bytes are damaged" } else { "the format is unknown" };
+        self.0(bytes).ok_or_else(|| E::custom(reason))
+    }
+
+    /// JSON has no bytes, and writes a list of numbers.
+    fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<T, A::Error> {
+        let mut bytes = Vec::new();
+        while let Some(byte) = list.next_element()? {
+            bytes.push(byte);
+        }
+        self.visit_bytes(&bytes)
+    }
+}

@@ -1,0 +1,136 @@
+//! A walk over a typed state, which knows where in the tree each value belongs.
+
+use alloc::{sync::Arc, vec::Vec};
+use core::{
+    any::type_name,
+    cell::{Cell, RefCell},
+    slice,
+};
+
+use super::{
+    Tree,
+    dots::{Dot, mix},
+    marks::Edit,
+    nodes::{ByParent, Node},
+    reader::Reader,
+    writer::Writer,
+};
+use crate::Shared;
+
+/// The most collections inside each other. It bounds the stack that a recursive type needs.
+const MAX_DEPTH: u8 = 64;
+
+/// The last part of a label, so that a field that changes its kind starts empty. These are stored.
+#[derive(Clone, Copy)]
+pub(crate) enum Kind {
+    Register = 1,
+    Counter = 2,
+    Set = 3,
+    Map = 4,
+    List = 5,
+    /// A whole label: the position to which a row was moved.
+    Move = 6,
+    /// A whole label: the document's note.
+    Note = 7,
+}
+
+/// What a walk does.
+#[derive(Clone, Copy)]
+pub(crate) enum Step<'a> {
+    /// Prepares a value for a closure that may change it.
+    Stamp(&'a Arc<Edit>),
+    /// Finds the delta that makes the tree agree with a value.
+    Write(&'a Writer<'a>),
+    /// Makes a value agree with the tree.
+    Read(&'a Reader<'a>),
+    /// Hashes the fields of a type.
+    Describe(&'a Shape),
+}
+
+/// A walk that has arrived at one value.
+#[derive(Clone, Copy)]
+pub struct Visit<'a> {
+    pub(crate) step: Step<'a>,
+    /// The enclosing row or key, in ascending order. A key has a dot for each concurrent insertion.
+    pub(crate) parents: &'a [Dot],
+    /// A hash of the names of the fields since the enclosing row or key.
+    pub(crate) label: u32,
+    depth: u8,
+    /// Whether the value may differ from the tree in any part.
+    pub(crate) is_whole: bool,
+}
+
+impl<'a> Visit<'a> {
+    /// Goes on to the field with this hash of its name.
+    #[must_use]
+    #[expect(clippy::cast_possible_truncation, reason = "any 32 bits of a hash are a hash")]
+    pub fn field(self, name: u64) -> Self {
+        Self { label: mix(self.label.into(), name) as u32, ..self }
+    }
+
+    pub(crate) fn root(step: Step<'a>, is_whole: bool) -> Self {
+        Self { step, parents: slice::from_ref(&Dot::ROOT), label: 0, depth: 0, is_whole }
+    }
+
+    pub(crate) fn kind(self, kind: Kind) -> Self {
+        self.field(kind as u64)
+    }
+
+    /// Goes on to the value of a row or key.
+    pub(crate) fn enter(self, parents: &'a [Dot], is_whole: bool) -> Self {
+        Self { step: self.step, parents, label: 0, depth: self.depth + 1, is_whole }
+    }
+
+    pub(crate) fn is_too_deep(self) -> bool {
+        self.depth >= MAX_DEPTH
+    }
+
+    /// A hash of where the value is.
+    pub(crate) fn place(self) -> u64 {
+        self.parents.iter().fold(self.label.into(), |hash, parent| mix(hash, parent.digest()))
+    }
+
+    /// The nodes of the value.
+    pub(crate) fn nodes(self, index: &ByParent) -> Vec<&Node> {
+        let mut nodes = Vec::new();
+        for &parent in self.parents {
+            nodes.extend(index.field(parent, self.label));
+        }
+        nodes
+    }
+
+    /// The node with this dot, if it is one of the value's nodes.
+    pub(crate) fn node(self, tree: &Tree, dot: Dot) -> Option<&Node> {
+        let node = tree.nodes().get(dot)?;
+        (node.label == self.label && self.parents.binary_search(&node.parent).is_ok())
+            .then_some(node)
+    }
+}
+
+/// The hash of a type's fields, while it is computed.
+#[derive(Default)]
+pub(crate) struct Shape {
+    sum: Cell<u64>,
+    /// The types of the rows that the walk is in. They only serve to notice a recursion.
+    enclosing: RefCell<Vec<&'static str>>,
+}
+
+impl Shape {
+    pub(crate) fn hash(&self) -> u64 {
+        self.sum.get()
+    }
+
+    pub(crate) fn add(&self, visit: Visit<'_>) {
+        self.sum.set(self.sum.get().wrapping_add(mix(0, visit.label.into())));
+    }
+
+    /// Adds a collection and the fields of its values.
+    pub(crate) fn add_collection<T: Shared>(&self, visit: Visit<'_>) {
+        self.add(visit);
+        if !self.enclosing.borrow().contains(&type_name::<T>()) {
+            self.enclosing.borrow_mut().push(type_name::<T>());
+            T::empty().visit(visit);
+            self.enclosing.borrow_mut().pop();
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! How a list is read from a tree, and how its changes are written.
+//!
+//! A row's node holds its first position. A move is a register below that node, so no number of
+//! moves can double a row.
+
+use alloc::vec::Vec;
+use core::mem;
+
+use super::{List, position::Position};
+use crate::{
+    Error, Shared,
+    document::{
+        Tree, Visit,
+        chunks::Chunks,
+        dots::Dot,
+        marks::Marks,
+        nodes::Node,
+        reader::Reader,
+        visit::{Kind, Step},
+        writer::Writer,
+    },
+};
+
+impl<T: Shared> Shared for List<T> {
+    fn empty() -> Self {
+        Self::new()
+    }
+
+    fn visit(&mut self, visit: Visit<'_>) {
+        let visit = visit.kind(Kind::List);
+        match visit.step {
+            Step::Stamp(edit) => self.marks.stamp(visit, edit),
+            Step::Write(writer) if self.has_missed_row => writer.fail(Error::Gone),
+            Step::Write(writer) if visit.is_too_deep() => {
+                if !self.is_empty() {
+                    writer.fail(Error::TooLarge);
+                }
+            }
+            Step::Write(writer) => self.write(visit, writer),
+            Step::Read(reader) => self.read(visit, reader),
+            Step::Describe(shape) => shape.add_collection::<T>(visit),
+        }
+    }
+}
+
+impl<T: Shared> List<T> {
+    fn write(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
+        let mut rows = Vec::new();
+        let outdated = if let Some(touched) = self.marks.touched(visit, writer.edit) {
+            let present = touched.iter().filter_map(|node| self.row(node.dot));
+            rows.extend(present.map(|row| (row.id, row.position.clone())));
+            touched.iter().collect()
+        } else {
+            rows = lasting_positions(&self.order, &self.marks, visit, writer);
+            visit.nodes(writer.tree.children())
+        };
+        for node in outdated {
+            if self.find(node.dot).is_err() && visit.node(writer.tree, node.dot).is_some() {
+                writer.remove(node.dot);
+            }
+        }
+        for (id, position) in rows {
+            write_position(visit, writer, &position);
+            if let Some(row) = self.row_mut(id) {
+                row.value.visit(visit.enter(&[position.id()], false));
+            }
+        }
+    }
+
+    fn read(&mut self, visit: Visit<'_>, reader: &Reader<'_>) {
+        let marks = mem::take(&mut self.marks);
+        let (is_whole, nodes) = reader.outdated(visit, &marks);
+        if is_whole {
+            *self = Self::new();
+        }
+        self.blank.take();
+        self.has_missed_row = false;
+        for node in nodes {
+            let known = self.take(node.dot);
+            let node = if is_whole { Some(node) } else { visit.node(reader.tree, node.dot) };
+            if let Some(node) = node {
+                let is_new = known.is_none();
+                let mut value = known.unwrap_or_else(T::empty);
+                value.visit(visit.enter(&[node.dot], is_new));
+                self.put(read_position(reader.tree, node), value);
+            }
+        }
+    }
+}
+
+/// Pairs the id of each row with its position in the tree. A row that the tree does not have in
+/// this list, and that this edit did not add to it, gets a new id there.
+fn lasting_positions(
+    order: &Chunks<Position>,
+    marks: &Marks,
+    visit: Visit<'_>,
+    writer: &Writer<'_>,
+) -> Vec<(Dot, Position)> {
+    let mut lasting = order.iter().filter(|position| {
+        let id = position.id();
+        visit.node(writer.tree, id).is_some() || marks.has_allocated(writer.edit, id)
+    });
+    let mut next = lasting.next();
+    let mut rows = Vec::<(Dot, Position)>::new();
+    for position in order.iter() {
+        let in_tree = if next == Some(position) {
+            next = lasting.next();
+            position.clone()
+        } else {
+            Position::between(rows.last().map(|(_, last)| last), next, writer.allocate())
+        };
+        rows.push((position.id(), in_tree));
+    }
+    rows
+}
+
+fn write_position(visit: Visit<'_>, writer: &Writer<'_>, position: &Position) {
+    let id = position.id();
+    match visit.node(writer.tree, id) {
+        Some(row) if read_position(writer.tree, row) == *position => {}
+        Some(_) => writer.assign(&[id], Kind::Move as u32, Some(&position.encode())),
+        None => writer.add(id, visit.parents[0], visit.label, &position.encode()),
+    }
+}
+
+fn read_position(tree: &Tree, row: &Node) -> Position {
+    let moved = tree.children().field(row.dot, Kind::Move as u32).last();
+    Position::decode(&moved.unwrap_or(row).value, row.dot)
+}

@@ -1,0 +1,153 @@
+//! How a map is read from a tree, and how its changes are written.
+
+use alloc::vec::Vec;
+use core::mem;
+
+use serde::{Serialize, de::DeserializeOwned};
+
+use super::{Entry, Map};
+use crate::{
+    Error, Shared,
+    document::{
+        Visit,
+        chunks::Chunks,
+        nodes::{ByDot, Node},
+        reader::Reader,
+        visit::{Kind, Step},
+        writer::Writer,
+    },
+    shared::value::{decode, encode_key},
+};
+
+impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Shared for Map<K, V> {
+    fn empty() -> Self {
+        Self::new()
+    }
+
+    fn visit(&mut self, visit: Visit<'_>) {
+        let visit = visit.kind(Kind::Map);
+        match visit.step {
+            Step::Stamp(edit) => self.marks.stamp(visit, edit),
+            Step::Write(writer) if visit.is_too_deep() => {
+                if !self.is_empty() {
+                    writer.fail(Error::TooLarge);
+                }
+            }
+            Step::Write(writer) => {
+                let marks = mem::take(&mut self.marks);
+                match marks.touched(visit, writer.edit) {
+                    Some(touched) => self.write_touched(visit, writer, touched),
+                    None => self.write_all(visit, writer),
+                }
+                self.marks = marks;
+            }
+            Step::Read(reader) => self.read(visit, reader),
+            Step::Describe(shape) => shape.add_collection::<V>(visit),
+        }
+    }
+}
+
+impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
+    fn write_touched(&mut self, visit: Visit<'_>, writer: &Writer<'_>, touched: &ByDot) {
+        for node in touched.iter() {
+            let is_in_tree = visit.node(writer.tree, node.dot).is_some();
+            match decode(&node.value).and_then(|key| self.entry_of(&key, node)) {
+                Some(entry) if entry.dots[0] == node.dot => {
+                    if !is_in_tree {
+                        writer.add(node.dot, visit.parents[0], visit.label, &node.value);
+                    }
+                    entry.value.visit(visit.enter(&entry.dots, false));
+                }
+                None if is_in_tree => writer.remove(node.dot),
+                _ => {}
+            }
+        }
+    }
+
+    fn write_all(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
+        let mut kept = ByDot::default();
+        for node in visit.nodes(writer.tree.children()) {
+            // A key that this type can't read belongs to another version of the type, and stays.
+            let Some(key) = decode(&node.value) else { continue };
+            if self.entry_of(&key, node).is_some() {
+                kept.insert(node.clone());
+            } else {
+                writer.remove(node.dot);
+            }
+        }
+        for Entry { key, dots, value } in self.entries.iter_mut() {
+            let is_key = |node: &Node| decode::<K>(&node.value).as_ref() == Some(key);
+            dots.retain(|&dot| kept.get(dot).is_some_and(is_key));
+            if dots.is_empty() {
+                let Some(bytes) = encode_key(key) else { return writer.fail(Error::Encoding) };
+                dots.push(writer.allocate());
+                writer.add(dots[0], visit.parents[0], visit.label, &bytes);
+            }
+            value.visit(visit.enter(dots, false));
+        }
+    }
+
+    /// The entry of a key, if it has this insertion.
+    fn entry_of(&mut self, key: &K, node: &Node) -> Option<&mut Entry<K, V>> {
+        let entry = self.entries.get_mut(self.find(key).ok()?)?;
+        entry.dots.binary_search(&node.dot).is_ok().then_some(entry)
+    }
+
+    /// Reads all insertions first, so that a value is read once, however many its key has.
+    fn read(&mut self, visit: Visit<'_>, reader: &Reader<'_>) {
+        let marks = mem::take(&mut self.marks);
+        let (is_whole, nodes) = reader.outdated(visit, &marks);
+        if is_whole {
+            self.entries = Chunks::new();
+        }
+        // The keys, each with whether its insertions have changed.
+        let mut outdated = Chunks::<(K, bool)>::new();
+        for node in nodes {
+            let Some((key, has_changed)) = self.read_insertion(visit, reader, node) else {
+                reader.report_unreadable(node);
+                continue;
+            };
+            let at = outdated.seek(&|(other, _)| *other < key);
+            match outdated.get_mut(at) {
+                Some((other, had_changed)) if *other == key => *had_changed |= has_changed,
+                _ => _ = outdated.insert(at, (key, has_changed)),
+            }
+        }
+        for (key, has_changed) in outdated.iter() {
+            let Ok(at) = self.find(key) else { continue };
+            let Some(entry) = self.entries.get_mut(at) else { continue };
+            // Equal keys can differ, for example in case. All replicas show the same one.
+            let first = entry.dots.first().and_then(|&dot| reader.tree.nodes().get(dot));
+            if let Some(key) = first.and_then(|node| decode(&node.value)) {
+                entry.key = key;
+                entry.value.visit(visit.enter(&entry.dots, *has_changed));
+            } else {
+                self.entries.remove(at);
+            }
+        }
+    }
+
+    /// Adds or removes one dot of an entry. Returns the key, and whether the dots have changed.
+    fn read_insertion(
+        &mut self,
+        visit: Visit<'_>,
+        reader: &Reader<'_>,
+        node: &Node,
+    ) -> Option<(K, bool)> {
+        let key = decode(&node.value)?;
+        let at = match self.find(&key) {
+            Ok(at) => at,
+            Err(at) => {
+                let key = decode(&node.value)?;
+                self.entries.insert(at, Entry { key, dots: Vec::new(), value: V::empty() })
+            }
+        };
+        let dots = &mut self.entries.get_mut(at)?.dots;
+        match (dots.binary_search(&node.dot), visit.node(reader.tree, node.dot)) {
+            (Ok(index), None) => _ = dots.remove(index),
+            (Err(index), Some(_)) => dots.insert(index, node.dot),
+            _ => return Some((key, false)),
+        }
+        Some((key, true))
+    }
+}

@@ -1,0 +1,132 @@
+//! The macro `#[derive(Shared)]`. Use it through `delta-crdt`, which documents the trait.
+
+mod advice;
+
+use proc_macro_crate::{FoundCrate, crate_name};
+use proc_macro2::{Ident, Span, TokenStream, TokenTree};
+use quote::{ToTokens, format_ident, quote, quote_spanned};
+use syn::{Data, DeriveInput, Error, Member, Type, ext::IdentExt, parse_quote, spanned::Spanned};
+
+/// Implements `Shared` for a struct whose fields are `Register`, `Counter`, `Set`, `Map`, `List` or
+/// other such structs.
+#[proc_macro_derive(Shared)]
+pub fn derive_shared(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
+    let input = syn::parse_macro_input!(input as DeriveInput);
+    expand(&input).unwrap_or_else(Error::into_compile_error).into()
+}
+
+fn expand(input: &DeriveInput) -> syn::Result<TokenStream> {
+    let name = &input.ident;
+    let Data::Struct(data) = &input.data else {
+        let advice = format!(
+            "only a struct can derive `Shared`: derive `Default`, `Serialize` and `Deserialize` \
+             for `{name}`, and use `Register<{name}>`"
+        );
+        return Err(Error::new(name.span(), advice));
+    };
+    let crdt = library();
+    let mut generics = input.generics.clone();
+    let parameters: Vec<_> = input.generics.type_params().map(|it| it.ident.clone()).collect();
+    let itself = [name.clone(), Ident::new("Self", Span::call_site())];
+    let (mut checks, mut empties, mut visits) = (Vec::new(), Vec::new(), Vec::new());
+    for (index, (field, member)) in data.fields.iter().zip(data.fields.members()).enumerate() {
+        let ty = &field.ty;
+        // A bound on a recursive field would make the compiler go round in circles.
+        if mentions(ty.to_token_stream(), &parameters) && !mentions(ty.to_token_stream(), &itself) {
+            generics.make_where_clause().predicates.push(parse_quote!(#ty: #crdt::Shared));
+        }
+        let field_name = match &member {
+            Member::Named(name) => name.unraw().to_string(),
+            Member::Unnamed(index) => index.index.to_string(),
+        };
+        let (check, hash) = (format_ident!("SharedField{index}"), hash(&field_name));
+        checks.push(field_trait(&crdt, &check, &field_name, ty));
+        let path = quote_spanned!(ty.span()=> <#ty as #check>);
+        empties.push(quote!(#member: #path::empty_field()));
+        visits.push(quote!(#path::visit_field(&mut self.#member, __visit.field(#hash));));
+    }
+    let (parameters, arguments, bounds) = generics.split_for_impl();
+    let own_bounds = &input.generics.where_clause;
+    Ok(quote! {
+        const _: () = {
+            #(#checks)*
+
+            #[automatically_derived]
+            impl #parameters #crdt::Shared for #name #arguments #bounds {
+                fn empty() -> Self {
+                    Self { #(#empties),* }
+                }
+
+                fn visit(&mut self, __visit: #crdt::document::Visit<'_>) {
+                    #(#visits)*
+                }
+            }
+
+            #[automatically_derived]
+            impl #parameters #crdt::document::Root for #name #arguments #own_bounds {
+                type Form = #crdt::document::Derived;
+            }
+        };
+    })
+}
+
+/// A trait that stands for `Shared` in one field, so that the compiler's error names the field.
+fn field_trait(crdt: &TokenStream, name: &Ident, field: &str, ty: &Type) -> TokenStream {
+    let message = format!("the field `{field}` can't be shared: {}", advice::for_type(ty));
+    // In this attribute, braces enclose a parameter.
+    let message = message.replace('{', "{{").replace('}', "}}");
+    quote! {
+        #[diagnostic::on_unimplemented(
+            message = #message,
+            label = "replicas can't merge this type",
+            note = "a field is a `Register`, `Counter`, `Set`, `Map` or `List`, or a struct with `#[derive(Shared)]`",
+            note = "a value in a `Register` needs `Default`, `Serialize` and `Deserialize`",
+            note = "a value in a `Set` and a key of a `Map` need `Ord`, `Serialize` and `Deserialize`"
+        )]
+        trait #name {
+            fn empty_field() -> Self;
+            fn visit_field(&mut self, visit: #crdt::document::Visit<'_>);
+        }
+
+        #[diagnostic::do_not_recommend]
+        impl<T: #crdt::Shared> #name for T {
+            fn empty_field() -> Self {
+                <T as #crdt::Shared>::empty()
+            }
+
+            fn visit_field(&mut self, __visit: #crdt::document::Visit<'_>) {
+                <T as #crdt::Shared>::visit(self, __visit);
+            }
+        }
+    }
+}
+
+/// The path of `delta-crdt` in the crate that is being compiled.
+///
+/// Each of the three crates reaches it through the next one, which works alike in its code, its
+/// tests and its examples.
+fn library() -> TokenStream {
+    let find = |package| match crate_name(package) {
+        Ok(FoundCrate::Name(name)) => Some(format_ident!("{name}")),
+        Ok(FoundCrate::Itself) | Err(_) => None,
+    };
+    if let Some(facade) = find("seesaw-yew").or_else(|| find("seesaw-room")) {
+        return quote!(::#facade::crdt);
+    }
+    let name = find("delta-crdt").unwrap_or_else(|| format_ident!("delta_crdt"));
+    quote!(::#name)
+}
+
+fn mentions(tokens: TokenStream, names: &[Ident]) -> bool {
+    tokens.into_iter().any(|token| match token {
+        TokenTree::Ident(name) => names.contains(&name),
+        TokenTree::Group(group) => mentions(group.stream(), names),
+        TokenTree::Punct(_) | TokenTree::Literal(_) => false,
+    })
+}
+
+/// FNV-1a with 64 bits. Stored states depend on this function.
+fn hash(name: &str) -> u64 {
+    let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
+    name.bytes().fold(0xcbf2_9ce4_8422_2325, step)
+}
