@@ -25,7 +25,8 @@ pub const BACKOFF: (Duration, Duration) = (Duration::from_millis(500), Duration:
 pub const TAKEN_RETRY: Duration = Duration::from_secs(5);
 
 /// After how many failed attempts to reach the signalling server a newcomer's session ends with
-/// [`Ending::ServerUnreachable`](crate::Ending::ServerUnreachable).
+/// [`Ending::ServerUnreachable`](crate::Ending::ServerUnreachable), unless the newcomer
+/// [may host](crate::Conditions::newcomer_may_host).
 pub const SERVER_ATTEMPTS: u32 = 3;
 
 // A link until it is established.

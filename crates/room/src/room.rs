@@ -278,11 +278,12 @@ impl Room {
         self.connections.advance_links(self.now, &silent, &mut self.outbox);
     }
 
-    /// Saves the session if a save is due, and otherwise schedules a wake-up for it. A newcomer has nothing to save.
+    /// Saves the session if a save is due, and otherwise schedules a wake-up for it. A newcomer that depends on a host
+    /// has nothing to save.
     fn save_if_due(&mut self, app: &mut dyn Application) {
         let Some(due) = self.outbox.saving.next_save(self.now) else { return };
         let player = self.identity.me.player;
-        if !app.state().is_member(player) {
+        if !app.state().is_member(player) && !app.conditions().newcomer_may_host {
             return;
         } else if due > self.now {
             return self.outbox.wake_at(due);

@@ -103,14 +103,14 @@ impl Facts<'_> {
             .then_some(Address::Player { game: self.room, player })
     }
 
-    /// Whether this player has never reached the signalling server although it needs to: to find the
-    /// host of a room, or as the host of a room that waits for newcomers, who can't find it.
+    /// Whether this player has never reached the signalling server, and can do nothing without it: as a newcomer that
+    /// depends on a host, or as the host of a room that waits for newcomers, who can't find it.
     pub(super) fn is_cut_off(&self, role: Role) -> bool {
         self.connections.is_cut_off()
             && if role.is_host() {
                 self.presence().players().len() <= 1 && self.conditions.needs_newcomers
             } else {
-                !self.is_member()
+                !self.is_member() && !self.conditions.newcomer_may_host
             }
     }
 
