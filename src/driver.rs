@@ -1,4 +1,4 @@
-//! Runs a [`Session`] in the browser. The session does no I/O, so the [`Driver`] feeds it with the time, key presses
+//! Runs a [`Session`](game::Session) in the browser. The session does no I/O, so the [`Driver`] feeds it with the time, key presses
 //! and network messages, and carries out its commands. The game page starts the driver, and receives snapshots and
 //! events through [`Callbacks`].
 //!
@@ -14,11 +14,11 @@ mod unseen;
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use game::{Config, Connection, Control, Event, Input, Opening, Phase, Session, Snapshot};
+use game::{Config, Connection, Control, Event, Input, Opening, Phase, Snapshot};
 use gloo::events::EventListener;
 use practice::Practice;
 use seesaw_yew::shell::net;
-use seesaw_yew::shell::online::Online;
+use seesaw_yew::shell::platform::Platform;
 use seesaw_yew::shell::queue::{InputQueue, Queued};
 use yew::Callback;
 
@@ -104,7 +104,7 @@ impl Driver {
         }
     }
 
-    /// See [`Session::set_busy`].
+    /// See [`game::Session::set_busy`].
     pub(crate) fn set_busy(&self, is_busy: bool) {
         self.core.engine.borrow_mut().set_busy(is_busy);
         self.core.feed(Input::Tick);
@@ -175,12 +175,7 @@ impl Core {
                     }
                     let feed =
                         Rc::new(weak_callback(this, |core, it| core.take(Queued::Incoming(it))));
-                    Backend::Online(Box::new(Online::new(
-                        &config,
-                        config.invitation.game,
-                        keys,
-                        feed,
-                    )))
+                    Backend::Online(Box::new(Platform::new(config.invitation.game, keys, feed)))
                 }
             };
             let alarm = Alarm::new(weak_task(this, |core| core.feed(Input::Tick)));
@@ -190,11 +185,7 @@ impl Core {
                 is_duel,
                 queue: RefCell::default(),
                 busy: Cell::new(false),
-                engine: RefCell::new(Engine::new(
-                    Session::new(config, clock::now()),
-                    backend,
-                    alarm,
-                )),
+                engine: RefCell::new(Engine::new(config, backend, alarm)),
                 screen: Screen::new(weak_task(this, Self::draw)),
                 unseen: RefCell::default(),
                 reach: RefCell::default(),
@@ -340,7 +331,7 @@ impl Core {
 
     /// The page is restored from the back/forward cache.
     fn page_returns(&self) {
-        let lost = self.engine.borrow_mut().online_mut().map(Online::page_returns);
+        let lost = self.engine.borrow_mut().online_mut().map(Platform::page_returns);
         for input in lost.unwrap_or_default() {
             self.queue.borrow_mut().push(input.into());
         }

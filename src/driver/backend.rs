@@ -1,13 +1,13 @@
 //! The backends that carry out a session's commands: the network of browsers, or the bots of a practice.
 
-use game::{Command, Input};
+use game::{Event, Input};
 use practice::Practice;
 use protocol::id::{Address, GameId, PlayerId};
 use protocol::time::Instant;
+use room::engine::Task;
 use room::transport::Incoming;
 use seesaw_yew::shell::net;
-use seesaw_yew::shell::online::Online;
-use seesaw_yew::shell::queue::Queued;
+use seesaw_yew::shell::platform::Platform;
 
 use crate::browser;
 use crate::memory::identity::Identity;
@@ -37,63 +37,46 @@ pub(crate) fn prepare(game: GameId, token: String) {
 /// The network or the practice in which a session plays.
 pub(crate) enum Backend {
     /// The network of browsers.
-    Online(Box<Online>),
+    Online(Box<Platform>),
     /// Bots in this tab. Nothing is stored, and a reload starts a new practice.
     Practice(Practice),
 }
 
 impl Backend {
-    /// Carries out a command of the session.
-    pub(crate) fn carry_out(&mut self, command: Command) {
-        match self {
-            Self::Online(online) => online.carry_out(command),
-            Self::Practice(practice) => practice.carry_out(command),
-        }
-    }
-
-    /// Handles an event from the browser. Returns it if it goes to the session unchanged.
-    pub(crate) fn handle(&mut self, now: Instant, queued: Queued<Input>) -> Option<Input> {
-        match (self, queued) {
-            (Self::Online(online), Queued::Incoming(incoming)) => online.handle(now, incoming),
-            (Self::Online(online), Queued::Action(action)) => {
-                online.record_action(now);
-                return Some(action);
-            }
-            (Self::Practice(_), Queued::Action(action)) => return Some(action),
-            (Self::Practice(practice), Queued::Incoming(Incoming::Input(input))) => {
-                if matches!(input, room::Input::Tick) {
-                    practice.tick(now);
-                }
-                return Some(input.into());
-            }
-            (Self::Practice(_), Queued::Incoming(Incoming::Frame { .. })) => {}
+    /// Carries out a task of the session. An event is handed back.
+    pub(crate) fn carry_out(&mut self, task: Task<Event>) -> Option<Event> {
+        match (self, task) {
+            (Self::Online(platform), task) => return platform.carry_out(task),
+            (Self::Practice(_), Task::Event(event)) => return Some(event),
+            (Self::Practice(practice), Task::Command(command)) => practice.carry_out(command),
+            (Self::Practice(_), Task::Frame { .. }) => {}
         }
         None
     }
 
-    /// The backend's next input for the session.
-    pub(crate) fn poll_input(&mut self, now: Instant) -> Option<Input> {
-        match self {
-            Self::Online(online) => online.poll_input().map(Input::from),
-            Self::Practice(practice) => practice.poll_input(now),
+    /// Does the backend's own part of an event from the browser, before the session gets the event.
+    pub(crate) fn before_input(&mut self, now: Instant, incoming: &Incoming) {
+        match (self, incoming) {
+            (Self::Online(platform), _) => platform.before_input(incoming),
+            (Self::Practice(practice), Incoming::Input(room::Input::Tick)) => practice.tick(now),
+            (Self::Practice(_), _) => {}
         }
     }
 
-    /// When the backend next needs a tick, regardless of the session's timers.
+    /// The next input from the bots. The browser's network reports through callbacks instead.
+    pub(crate) fn poll_input(&mut self, now: Instant) -> Option<Input> {
+        if let Self::Practice(practice) = self { practice.poll_input(now) } else { None }
+    }
+
+    /// When the bots next need a tick, regardless of the session's timers.
     #[must_use]
     pub(crate) fn next_wake(&self) -> Option<Instant> {
-        match self {
-            Self::Online(online) => online.transport().next_wake(),
-            Self::Practice(practice) => practice.next_wake(),
-        }
+        if let Self::Practice(practice) = self { practice.next_wake() } else { None }
     }
 
     /// The online backend; `None` in a practice or a duel.
     #[must_use]
-    pub(crate) fn online(&self) -> Option<&Online> {
-        match self {
-            Self::Online(online) => Some(online),
-            Self::Practice(_) => None,
-        }
+    pub(crate) fn online(&self) -> Option<&Platform> {
+        if let Self::Online(platform) = self { Some(platform) } else { None }
     }
 }

@@ -1,10 +1,13 @@
 //! Connects the session to its backend and its alarm.
 
-use game::{Caveats, Command, Connection, Direction, Event, Input, Output, Session, Snapshot};
+use game::{
+    Caveats, Command, Config, Connection, Direction, Event, Input, Output, Session, Snapshot,
+};
 use protocol::delta::Profile;
 use protocol::time::Instant;
+use room::engine::{self, Driven, Task};
 use room::transport::{Incoming, Transport, WebRtc};
-use seesaw_yew::shell::online::Online;
+use seesaw_yew::shell::platform::{self, Platform};
 use seesaw_yew::shell::queue::Queued;
 
 use crate::browser::alarm::Alarm;
@@ -14,42 +17,47 @@ use crate::view_model::{Obstacle, Penalty, Reach, Statistics, Traffic};
 
 /// A session with its backend and its alarm.
 pub(super) struct Engine {
-    session: Session,
+    inner: engine::Engine<Metered>,
     backend: Backend,
-    traffic: Traffic,
     alarm: Alarm,
 }
 
 impl Engine {
-    pub(super) fn new(session: Session, backend: Backend, alarm: Alarm) -> Self {
-        Self { session, backend, traffic: Traffic::default(), alarm }
+    pub(super) fn new(config: Config, backend: Backend, alarm: Alarm) -> Self {
+        let transport = backend.online().map(|_| platform::transport(&config));
+        let metered =
+            Metered { session: Session::new(config, clock::now()), traffic: Traffic::default() };
+        Self { inner: engine::Engine::new(metered, transport), backend, alarm }
     }
 
     pub(super) const fn backend(&self) -> &Backend {
         &self.backend
     }
 
-    /// Passes an event from the browser through the backend to the session.
-    pub(super) fn handle(&mut self, incoming: Queued<Input>) {
-        if matches!(incoming, Queued::Incoming(Incoming::Input(room::Input::Tick))) {
-            self.alarm.rang();
-        }
-        if let Some(input) = self.backend.handle(clock::now(), incoming) {
-            self.handle_input(input);
+    /// Handles an event from the browser, or an action of the player.
+    pub(super) fn handle(&mut self, queued: Queued<Input>) {
+        let now = clock::now();
+        match queued {
+            Queued::Incoming(incoming) => {
+                if matches!(incoming, Incoming::Input(room::Input::Tick)) {
+                    self.alarm.rang();
+                }
+                self.backend.before_input(now, &incoming);
+                self.inner.handle_input(now, incoming);
+            }
+            Queued::Action(action) => self.inner.act(now, |it| it.handle(now, action)),
         }
     }
 
-    /// Carries out all commands of the session and collects its events, until the backend has no input for it.
+    /// Carries out all tasks of the session and collects its events, until the bots have no input for it.
     pub(super) fn settle(&mut self, events: &mut Vec<Event>) {
         loop {
-            while let Some(output) = self.session.poll_output() {
-                match output {
-                    Output::Event(event) => events.push(event),
-                    Output::Command(command) => self.carry_out(command),
-                }
+            while let Some(task) = self.inner.poll_task(clock::now()) {
+                events.extend(self.backend.carry_out(task));
             }
-            let Some(input) = self.backend.poll_input(clock::now()) else { return };
-            self.handle_input(input);
+            let now = clock::now();
+            let Some(input) = self.backend.poll_input(now) else { return };
+            self.inner.act(now, |it| it.handle(now, input));
         }
     }
 
@@ -61,42 +69,42 @@ impl Engine {
     }
 
     pub(super) const fn set_busy(&mut self, is_busy: bool) {
-        self.session.set_busy(is_busy);
+        self.inner.session_mut().session.set_busy(is_busy);
     }
 
     pub(super) fn set_alarm(&mut self) {
-        let wakes = [self.session.next_wake(), self.backend.next_wake()];
+        let wakes = [self.inner.next_wake(), self.backend.next_wake()];
         self.alarm.set(wakes.into_iter().flatten().min(), clock::now());
     }
 
-    pub(super) fn online_mut(&mut self) -> Option<&mut Online> {
+    pub(super) fn online_mut(&mut self) -> Option<&mut Platform> {
         if let Backend::Online(online) = &mut self.backend { Some(online) } else { None }
     }
 
     /// The snapshot and the `Reach` to show. The transport notices a dead socket some seconds before the session does,
     /// so the snapshot's connection state is corrected from the transport.
     pub(super) fn look(&self, now: Instant) -> (Snapshot, Reach) {
-        let mut snapshot = self.session.snapshot(now);
-        let penalty = self.session.fouls().map_or_else(Penalty::default, |fouls| Penalty {
+        let session = &self.inner.session().session;
+        let mut snapshot = session.snapshot(now);
+        let penalty = session.fouls().map_or_else(Penalty::default, |fouls| Penalty {
             fouls: fouls.presses(),
             is_held: snapshot.since_start().and_then(|time| fouls.held_for(time)).is_some(),
         });
-        let Some(online) = self.backend.online() else {
+        let Some(transport) = self.inner.transport() else {
             return (snapshot, Reach { penalty, ..Reach::default() });
         };
-        let (transport, state) = (online.transport(), self.session.state());
+        let state = session.state();
         if let Connection::Connected { server } = &mut snapshot.connection {
             *server &= !transport.is_server_silent();
         }
-        let is_undecided = self.session.is_result_provisional();
-        let Caveats { missing, corrected, .. } = self.session.caveats();
+        let is_undecided = session.is_result_provisional();
+        let Caveats { missing, corrected, .. } = session.caveats();
         let with_name = |player| Some((player, state.profile(player)?.name.clone()));
         let missing = missing.into_iter().filter_map(with_name).collect();
-        let mut linked =
-            transport.links().filter_map(|(link, _)| self.session.linked_replica(link));
+        let mut linked = transport.links().filter_map(|(link, _)| session.linked_replica(link));
         let has_display =
             linked.any(|peer| state.profile(peer.player).is_some_and(Profile::is_display));
-        let obstacle = if self.session.met_other_application() {
+        let obstacle = if session.met_other_application() {
             Some(Obstacle::OtherApplication)
         } else {
             obstacle(transport)
@@ -105,25 +113,52 @@ impl Engine {
     }
 
     pub(super) fn statistics(&self, at: Instant, frames: u64) -> Statistics {
-        let session = self.session.statistics(at);
+        let Metered { session, traffic } = self.inner.session();
+        let session = session.statistics(at);
+        let online = self.backend.online().zip(self.inner.transport());
         let is_relayed =
-            |&link: &_| self.backend.online().is_some_and(|it| it.is_relayed(at, link));
+            |&link: &_| online.is_some_and(|(it, transport)| it.is_relayed(transport, at, link));
         let relayed = session.links.iter().map(|link| link.link).filter(is_relayed).collect();
-        Statistics { at, traffic: self.traffic, frames, relayed, session }
+        Statistics { at, traffic: *traffic, frames, relayed, session }
     }
+}
 
-    fn handle_input(&mut self, input: Input) {
+/// A session, and the count of what it has sent and received.
+struct Metered {
+    session: Session,
+    traffic: Traffic,
+}
+
+impl Metered {
+    fn handle(&mut self, now: Instant, input: Input) {
         if let Input::Received { channel, bytes, .. } = &input {
             self.traffic.receives(*channel, bytes.len());
         }
-        self.session.handle_input(clock::now(), input);
+        self.session.handle_input(now, input);
+    }
+}
+
+impl Driven for Metered {
+    type Event = Event;
+
+    fn handle_input(&mut self, now: Instant, input: room::Input) {
+        self.handle(now, input.into());
     }
 
-    fn carry_out(&mut self, command: Command) {
-        if let Command::Send { channel, bytes, .. } = &command {
-            self.traffic.sends(*channel, bytes.len());
-        }
-        self.backend.carry_out(command);
+    fn poll_task(&mut self) -> Option<Task<Event>> {
+        Some(match self.session.poll_output()? {
+            Output::Event(event) => Task::Event(event),
+            Output::Command(command) => {
+                if let Command::Send { channel, bytes, .. } = &command {
+                    self.traffic.sends(*channel, bytes.len());
+                }
+                Task::Command(command)
+            }
+        })
+    }
+
+    fn next_wake(&self) -> Option<Instant> {
+        self.session.next_wake()
     }
 }
 

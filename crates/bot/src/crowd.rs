@@ -14,10 +14,12 @@ use game::limits::{FINAL_PATIENCE, INPUT_QUEUE};
 use game::{Control, Ending, Input, Opening, Session};
 use practice::random::Rng;
 use protocol::settings::Settings;
+use room::engine::Engine;
+use room::transport::Transport;
 use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
-use transport::{Incoming, Transport};
+use transport::Incoming;
 
 use crate::address::GameAddress;
 use crate::clock::Clock;
@@ -28,7 +30,7 @@ use crate::player::{Player, PlayerNews};
 use crate::recorder::Recorder;
 use crate::report::RoundReport;
 use crate::route::local_ip;
-use crate::traffic::Meter;
+use crate::traffic::Metered;
 
 /// How long to wait for the final counts to reach every bot after the first bot shows the result. The next round ends
 /// the wait early. Replicas that differ compare their states each second.
@@ -227,8 +229,7 @@ impl Crowd {
             }
             let player = Player {
                 number,
-                session,
-                transport,
+                engine: Engine::new(Metered::new(session), Some(transport)),
                 keys: identity.keys,
                 network: Network::new(Rc::clone(&self.address), self.ip, inputs.clone()),
                 inputs: queue,
@@ -238,7 +239,6 @@ impl Crowd {
                 news: self.reporter.clone(),
                 start_with: hosting.and_then(|hosting| hosting.start_with),
                 is_ready: false,
-                meter: Meter::default(),
                 told: None,
             };
             self.players.push(inputs);

@@ -4,21 +4,20 @@ use std::cell::RefCell;
 use std::mem::replace;
 use std::rc::Rc;
 
-use game::{
-    Connection, Control, Ending, Input, Output, Phase, Session, Snapshot, StartGate, Writer,
-};
+use game::{Connection, Control, Ending, Input, Phase, Session, Snapshot, StartGate, Writer};
 use protocol::delta::{COLOURS, Colour, Profile};
 use protocol::time::Instant;
+use room::engine::{Engine, Task};
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep_until;
-use transport::{Incoming, Transport};
+use transport::Incoming;
 
 use crate::clock::Clock;
 use crate::hands::Hands;
 use crate::keys::KeyPair;
 use crate::network::Network;
 use crate::recorder::{Recorder, is_settled};
-use crate::traffic::Meter;
+use crate::traffic::Metered;
 
 /// How many inputs a player handles before it takes a snapshot and lets other tasks run.
 const BATCH: usize = 64;
@@ -44,8 +43,7 @@ pub(crate) enum PlayerNews {
 pub(crate) struct Player {
     /// Its number among the bots of this process.
     pub(crate) number: usize,
-    pub(crate) session: Session,
-    pub(crate) transport: Transport,
+    pub(crate) engine: Engine<Metered>,
     pub(crate) keys: KeyPair,
     pub(crate) network: Network,
     pub(crate) inputs: Receiver<Incoming>,
@@ -58,7 +56,6 @@ pub(crate) struct Player {
     pub(crate) start_with: Option<usize>,
     /// Whether a person was ready to go on when the bot last looked.
     pub(crate) is_ready: bool,
-    pub(crate) meter: Meter,
     /// The latest news that the bot has sent to its crowd.
     pub(crate) told: Option<PlayerNews>,
 }
@@ -69,8 +66,8 @@ impl Player {
         loop {
             self.carry_out();
             let now = self.clock.now();
-            let snapshot = self.session.snapshot(now);
-            self.meter.follow(&self.session, now);
+            let snapshot = self.session().snapshot(now);
+            self.engine.session_mut().follow_host(now);
             self.look(now, &snapshot);
             if let Connection::Ended(ending) = snapshot.connection {
                 // The tasks of the network must not wait for room in the queue.
@@ -90,7 +87,7 @@ impl Player {
 
     /// Waits for something to happen, and handles it with everything else that has happened.
     async fn wait(&mut self) {
-        let wakes = [self.session.next_wake(), self.transport.next_wake(), self.hands.next_wake()];
+        let wakes = [self.engine.next_wake(), self.hands.next_wake()];
         // A session without a next wake has ended, which the next snapshot shows.
         let wake = wakes.into_iter().flatten().min().unwrap_or_else(|| self.clock.now());
         tokio::select! {
@@ -109,59 +106,66 @@ impl Player {
     fn handle(&mut self, incoming: impl Into<Incoming>) {
         let incoming = incoming.into();
         self.network.before_input(&incoming);
-        self.transport.handle_input(self.clock.now(), incoming);
+        let now = self.clock.now();
+        match incoming {
+            Incoming::Frame { socket, bytes } => {
+                self.engine.handle_input(now, room::transport::Incoming::Frame { socket, bytes });
+            }
+            Incoming::Input(input) => self.feed(input),
+        }
         self.carry_out();
     }
 
     fn press(&mut self) {
         // The time goes on between two presses, and the round may be over.
-        while let Some((round, direction, at)) = self.hands.press(&self.session, self.clock.now()) {
-            let before = self.session.writer(round).map(Writer::presses);
+        while let Some((round, direction, at)) =
+            self.hands.press(&self.engine.session().session, self.clock.now())
+        {
+            let before = self.session().writer(round).map(Writer::presses);
             self.handle(Input::Press { direction, at });
             // The report is about presses that get lost, not about those that the Party rules leave out.
-            let is_party = self.session.state().stage().is_some_and(|it| it.settings.party());
-            if !is_party || self.session.writer(round).map(Writer::presses) != before {
+            let is_party = self.session().state().stage().is_some_and(|it| it.settings.party());
+            if !is_party || self.session().writer(round).map(Writer::presses) != before {
                 self.recorder.borrow_mut().record_press(self.number, round, at);
             }
         }
     }
 
-    /// Passes on the outputs of the session and of the transport, until neither has any.
+    /// Hands the engine an input of the room, or a press or a control.
+    fn feed(&mut self, input: Input) {
+        let now = self.clock.now();
+        match room::Input::try_from(input) {
+            Ok(input) => self.engine.handle_input(now, input.into()),
+            Err(action) => self.engine.act(now, |it| it.session.handle_input(now, action)),
+        }
+    }
+
+    /// Carries out the engine's tasks, until it has none.
     fn carry_out(&mut self) {
-        loop {
-            self.pass_commands();
-            match self.transport.poll_output() {
-                Some(transport::Output::Input(input)) => {
-                    self.meter.record_input(&input);
-                    self.session.handle_input(self.clock.now(), input);
-                }
-                Some(transport::Output::Command(command)) => self.network.carry_out(command),
-                Some(transport::Output::Frame { socket, channel, bytes }) => {
+        while let Some(task) = self.engine.poll_task(self.clock.now()) {
+            match task {
+                Task::Command(command) => match self.keys.answer(&command) {
+                    Some(answer) => self.feed(answer),
+                    None => self.network.carry_out(command),
+                },
+                Task::Frame { socket, channel, bytes } => {
                     self.network.send_frame(socket, channel, bytes);
                 }
-                None => return,
+                Task::Event(()) => {}
             }
         }
     }
 
-    fn pass_commands(&mut self) {
-        while let Some(output) = self.session.poll_output() {
-            // The snapshot has everything that a bot wants to know.
-            let Output::Command(command) = output else { continue };
-            self.meter.record_command(&command);
-            match self.keys.answer(&command) {
-                Some(answer) => self.session.handle_input(self.clock.now(), answer),
-                None => self.transport.carry_out(self.clock.now(), command),
-            }
-        }
+    const fn session(&self) -> &Session {
+        &self.engine.session().session
     }
 
     /// Records the snapshot, and sends any news to the crowd.
     fn look(&mut self, now: Instant, snapshot: &Snapshot) {
-        let traffic = self.meter.traffic();
+        let traffic = self.engine.session().traffic();
         self.recorder.borrow_mut().look(self.number, now, snapshot, traffic);
         let has_result =
-            self.recorder.borrow_mut().look_at_results(self.number, &self.session, snapshot);
+            self.recorder.borrow_mut().look_at_results(self.number, self.session(), snapshot);
         let news = match &snapshot.phase {
             _ if snapshot.connection == Connection::HostAbsent => {
                 return self.tell(PlayerNews::HostAbsent);
@@ -171,7 +175,7 @@ impl Player {
                 PlayerNews::Started { round: snapshot.round, rounds: snapshot.settings.rounds() }
             }
             Phase::Result { .. } if has_result => PlayerNews::Result,
-            Phase::Podium { .. } => PlayerNews::Podium { is_settled: is_settled(&self.session) },
+            Phase::Podium { .. } => PlayerNews::Podium { is_settled: is_settled(self.session()) },
             _ if self.told.is_none() => PlayerNews::Joined,
             _ => return,
         };

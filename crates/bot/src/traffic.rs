@@ -2,8 +2,10 @@
 
 use std::ops::{AddAssign, Sub};
 
-use game::{Command, Input, LeadershipRole, LinkId, Session};
+use game::{Command, LeadershipRole, LinkId, Output, Session};
 use protocol::time::Instant;
+use room::Input;
+use room::engine::{Driven, Task};
 
 /// Messages, and the bytes in them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -35,35 +37,53 @@ pub(crate) struct HostTraffic {
     pub(crate) received: Traffic,
 }
 
-/// Counts a player's traffic with its host, summed over every link that has led to a host.
-#[derive(Default)]
-pub(crate) struct Meter {
+/// A player's session, and the count of its traffic with its host, summed over every link that has led to a host.
+pub(crate) struct Metered {
+    pub(crate) session: Session,
     host_link: Option<LinkId>,
     traffic: HostTraffic,
 }
 
-impl Meter {
-    pub(crate) fn record_command(&mut self, command: &Command) {
-        if let Command::Send { link, bytes, .. } = command
-            && self.host_link == Some(*link)
-        {
-            self.traffic.sent += one(bytes);
-        }
-    }
+impl Driven for Metered {
+    /// The snapshot has everything that a bot wants to know.
+    type Event = ();
 
-    pub(crate) fn record_input(&mut self, input: &Input) {
-        if let Input::Received { link, bytes, .. } = input
+    fn handle_input(&mut self, now: Instant, input: Input) {
+        if let Input::Received { link, bytes, .. } = &input
             && self.host_link == Some(*link)
         {
             self.traffic.received += one(bytes);
         }
+        self.session.handle_input(now, input.into());
+    }
+
+    fn poll_task(&mut self) -> Option<Task<()>> {
+        let Output::Command(command) = self.session.poll_output()? else {
+            return Some(Task::Event(()));
+        };
+        if let Command::Send { link, bytes, .. } = &command
+            && self.host_link == Some(*link)
+        {
+            self.traffic.sent += one(bytes);
+        }
+        Some(Task::Command(command))
+    }
+
+    fn next_wake(&self) -> Option<Instant> {
+        self.session.next_wake()
+    }
+}
+
+impl Metered {
+    pub(crate) fn new(session: Session) -> Self {
+        Self { session, host_link: None, traffic: HostTraffic::default() }
     }
 
     /// Finds out which link leads to the host now. The host itself has none.
-    pub(crate) fn follow(&mut self, session: &Session, now: Instant) {
+    pub(crate) fn follow_host(&mut self, now: Instant) {
         self.host_link = None;
-        if let LeadershipRole::Guest { host: Some(host) } = session.leadership().role {
-            let links = session.statistics(now).links;
+        if let LeadershipRole::Guest { host: Some(host) } = self.session.leadership().role {
+            let links = self.session.statistics(now).links;
             let link = links.iter().find(|link| link.peer == Some(host));
             self.host_link = link.map(|link| link.link);
         }

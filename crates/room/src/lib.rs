@@ -71,6 +71,8 @@ mod config;
 mod connections;
 mod deafness;
 mod election;
+#[doc(hidden)]
+pub mod engine;
 mod identity;
 mod input;
 mod keys;

@@ -15,6 +15,8 @@ pub mod net;
 pub mod online;
 pub mod other_tabs;
 pub mod page_lifecycle;
+#[doc(hidden)]
+pub mod platform;
 pub mod queue;
 pub mod random;
 pub mod storage;

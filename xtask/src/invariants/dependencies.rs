@@ -52,7 +52,18 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("counter-simulation", &["seesaw-protocol", "counter", "counter-store", "practice"]),
     ("sim", &["simulation", "counter-simulation"]),
     ("server", &["left-out", "seesaw-protocol", "broker", "counter", "counter-store"]),
-    ("bot", &["seesaw-proof", "seesaw-protocol", "game", "transport", "practice", "server"]),
+    (
+        "bot",
+        &[
+            "seesaw-proof",
+            "seesaw-protocol",
+            "seesaw-room",
+            "game",
+            "transport",
+            "practice",
+            "server",
+        ],
+    ),
     (
         "seesaw",
         &[

@@ -14,9 +14,10 @@ use protocol::delta::{Colour, Profile};
 use protocol::id::{PlayerId, Replica, RoomId};
 use protocol::invitation::Invitation;
 use protocol::name::Name;
+use room::engine::Engine;
 use room::shared::{Error, PassingMessage, Shared, State};
 use room::transport::Incoming;
-use room::{Application, Connection, Ending, Event, Input, Output, Session};
+use room::{Application, Connection, Ending, Event, Input, Session};
 use yew::{AttrValue, Callback};
 
 use super::handle::Access;
@@ -26,8 +27,8 @@ use super::messages::Post;
 use super::tab::Entry;
 use crate::shell::alarm::Alarm;
 use crate::shell::identity::{self, Identity};
-use crate::shell::online::Online;
 use crate::shell::other_tabs::TabResponder;
+use crate::shell::platform::{self, Platform};
 use crate::shell::queue::{InputQueue, Queued};
 use crate::shell::{clock, page_lifecycle, web};
 
@@ -61,7 +62,8 @@ impl<T: State + 'static, M: PassingMessage + 'static> Visit<T, M> {
                     page.feed(incoming);
                 }
             };
-            let online = Online::new(&config, stored_as, keys, Rc::new(feed));
+            let platform = Platform::new(stored_as, keys, Rc::new(feed));
+            let transport = Some(platform::transport(&config));
             let alarm = Alarm::new(task(this, |page| page.feed(Input::Tick.into())));
             let invitation = config.invitation;
             let session = Session::shared(config, application, clock::now());
@@ -69,7 +71,9 @@ impl<T: State + 'static, M: PassingMessage + 'static> Visit<T, M> {
                 this: this.clone(),
                 stored_as,
                 invitation,
-                engine: RefCell::new(Engine { session, online, alarm }),
+                engine: RefCell::new(Engine::new(session, transport)),
+                platform: RefCell::new(platform),
+                alarm: RefCell::new(alarm),
                 queue: RefCell::default(),
                 frame: RefCell::default(),
                 shown_version: Cell::default(),
@@ -102,7 +106,9 @@ pub(super) struct Page<T, M> {
     stored_as: RoomId,
     invitation: Invitation,
     /// It is never borrowed mutably while code of the application runs.
-    engine: RefCell<Engine<T, M>>,
+    engine: RefCell<Engine<Session<Shared<T, M>>>>,
+    platform: RefCell<Platform>,
+    alarm: RefCell<Alarm>,
     queue: RefCell<InputQueue<()>>,
     /// The request for the next frame, once something may have changed.
     frame: RefCell<Option<(Timeout, AnimationFrame)>>,
@@ -114,19 +120,14 @@ pub(super) struct Page<T, M> {
     on_error: Callback<Error>,
 }
 
-struct Engine<T, M> {
-    session: Session<Shared<T, M>>,
-    online: Online,
-    alarm: Alarm,
-}
-
 impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
     /// The transport notices a dead socket some seconds before the session does.
     pub(super) fn status(&self) -> Status {
-        let Engine { session, online, .. } = &*self.engine.borrow();
+        let engine = self.engine.borrow();
+        let session = engine.session();
         let mut connection = session.connection();
         if let Connection::Connected { server } = &mut connection {
-            *server &= !online.transport().is_server_silent();
+            *server &= !engine.is_server_silent();
         }
         (members_of(session.room(), session.application().state()), connection)
     }
@@ -137,10 +138,7 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
 
     /// Lets the page's user act on the session, and carries out what follows.
     fn act<R>(&self, act: impl FnOnce(&mut Session<Shared<T, M>>) -> R) -> R {
-        let mut engine = self.engine.borrow_mut();
-        engine.online.record_action(clock::now());
-        let result = act(&mut engine.session);
-        drop(engine);
+        let result = self.engine.borrow_mut().act(clock::now(), act);
         self.work();
         result
     }
@@ -155,16 +153,23 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
     fn work(&self) {
         let Ok(mut engine) = self.engine.try_borrow_mut() else { return };
         loop {
-            engine.settle();
+            while let Some(task) = engine.poll_task(clock::now()) {
+                if let Some(Event::Refused { reason, .. }) =
+                    self.platform.borrow_mut().carry_out(task)
+                {
+                    web::log(&format!("A message of another page was refused: {reason}"));
+                }
+            }
             let Some(Queued::Incoming(incoming)) = self.queue.borrow_mut().pop() else { break };
             if matches!(incoming, Incoming::Input(Input::Tick)) {
-                engine.alarm.rang();
+                self.alarm.borrow_mut().rang();
             }
-            engine.online.handle(clock::now(), incoming);
+            self.platform.borrow_mut().before_input(&incoming);
+            engine.handle_input(clock::now(), incoming);
         }
-        let wakes = [engine.session.next_wake(), engine.online.transport().next_wake()];
-        engine.alarm.set(wakes.into_iter().flatten().min(), clock::now());
-        let messages: Vec<_> = core::iter::from_fn(|| engine.session.poll_message()).collect();
+        self.alarm.borrow_mut().set(engine.next_wake(), clock::now());
+        let messages: Vec<_> =
+            core::iter::from_fn(|| engine.session_mut().poll_message()).collect();
         drop(engine);
         messages.iter().for_each(|message| self.receivers.tell(message));
         self.frame.borrow_mut().get_or_insert_with(|| {
@@ -175,7 +180,7 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
 
     fn draw(&self) {
         self.frame.take();
-        let version = self.engine.borrow().session.version();
+        let version = self.engine.borrow().session().version();
         if self.shown_version.replace(version) != version {
             self.watchers.tell(&());
         }
@@ -192,40 +197,21 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
     /// The page is unloaded or enters the back/forward cache, or the provider is removed.
     fn hide(&self) {
         self.feed(Input::Unloading.into());
-        self.engine.borrow_mut().online.page_hides();
+        self.platform.borrow_mut().page_hides();
     }
 
     /// The page is restored from the back/forward cache.
     fn come_back(&self) {
-        for input in self.engine.borrow_mut().online.page_returns() {
+        for input in self.platform.borrow_mut().page_returns() {
             self.queue.borrow_mut().push(input.into());
         }
         self.feed(Input::Resumed.into());
     }
 }
 
-impl<T: State, M: PassingMessage> Engine<T, M> {
-    /// Carries out the session's commands, until the transport has no input for it.
-    fn settle(&mut self) {
-        loop {
-            while let Some(output) = self.session.poll_output() {
-                match output {
-                    Output::Command(command) => self.online.carry_out(command),
-                    Output::Event(Event::Refused { reason, .. }) => {
-                        web::log(&format!("A message of another page was refused: {reason}"));
-                    }
-                    Output::Event(_) => {}
-                }
-            }
-            let Some(input) = self.online.poll_input() else { return };
-            self.session.handle_input(clock::now(), input);
-        }
-    }
-}
-
 impl<T: State + 'static, M: PassingMessage + 'static> Access<T> for Page<T, M> {
     fn state(&self) -> Ref<'_, T> {
-        Ref::map(self.engine.borrow(), |engine| engine.session.state())
+        Ref::map(self.engine.borrow(), |engine| engine.session().state())
     }
 
     fn watchers(&self) -> &Listeners<()> {
@@ -241,11 +227,11 @@ impl<T: State + 'static, M: PassingMessage + 'static> Access<T> for Page<T, M> {
     }
 
     fn me(&self) -> Replica {
-        self.engine.borrow().session.room().view().identity.me
+        self.engine.borrow().session().room().view().identity.me
     }
 
     fn now(&self) -> Duration {
-        let time = self.engine.borrow().session.room().view().clock.shared(clock::now());
+        let time = self.engine.borrow().session().room().view().clock.shared(clock::now());
         Duration::from_micros(time.as_micros())
     }
 
@@ -254,7 +240,7 @@ impl<T: State + 'static, M: PassingMessage + 'static> Access<T> for Page<T, M> {
     }
 
     fn name_of(&self, member: PlayerId) -> Option<AttrValue> {
-        name_of(self.engine.borrow().session.application().state(), member)
+        name_of(self.engine.borrow().session().application().state(), member)
     }
 
     fn set_name(&self, name: Name) {

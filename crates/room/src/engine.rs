@@ -1,0 +1,199 @@
+//! The loop between a session and its [`Transport`]. The browser's pages and the bots all run their sessions with it.
+
+use alloc::vec::Vec;
+
+use protocol::peer::Channel;
+use protocol::time::Instant;
+
+use crate::input::{Input, SocketId};
+use crate::output::{Command, Event, Output};
+use crate::room::Application;
+use crate::session::Session;
+use crate::transport::{self, Incoming, Transport};
+
+/// A session as an [`Engine`] drives it. The methods are those of [`Session`], but the events may be of any type.
+pub trait Driven {
+    /// What the session has to show.
+    type Event;
+
+    /// See [`Session::handle_input`].
+    fn handle_input(&mut self, now: Instant, input: Input);
+
+    /// See [`Session::poll_output`].
+    fn poll_task(&mut self) -> Option<Task<Self::Event>>;
+
+    /// See [`Session::next_wake`].
+    fn next_wake(&self) -> Option<Instant>;
+}
+
+/// Something for the shell to do.
+#[derive(Clone, Debug, PartialEq)]
+#[allow(clippy::large_enum_variant, reason = "it is moved once, to the shell that asked for it")]
+pub enum Task<E> {
+    /// Carry this out.
+    Command(Command),
+    /// Send a binary message on a signalling socket, as for [`transport::Output::Frame`].
+    Frame {
+        /// The socket, which is open.
+        socket: SocketId,
+        /// The channel whose message the frame carries.
+        channel: Channel,
+        /// The message.
+        bytes: Vec<u8>,
+    },
+    /// Show this, if there is somewhere to show it.
+    Event(E),
+}
+
+/// A session with its transport.
+///
+/// After [`new`](Self::new), [`handle_input`](Self::handle_input) and [`act`](Self::act), the shell calls
+/// [`poll_task`](Self::poll_task) until it gets `None`. It sends an [`Input::Tick`] at [`next_wake`](Self::next_wake).
+#[derive(Debug)]
+pub struct Engine<S> {
+    session: S,
+    transport: Option<Transport>,
+}
+
+impl<S: Driven> Engine<S> {
+    /// Without a transport, inputs and commands pass through unchanged. That is for peers in the same process.
+    pub const fn new(session: S, transport: Option<Transport>) -> Self {
+        Self { session, transport }
+    }
+
+    /// Takes in what the network, the keys or the timer report at `now`.
+    pub fn handle_input(&mut self, now: Instant, incoming: Incoming) {
+        match (&mut self.transport, incoming) {
+            (Some(transport), incoming) => transport.handle_input(now, incoming),
+            (None, Incoming::Input(input)) => self.session.handle_input(now, input),
+            (None, Incoming::Frame { .. }) => {}
+        }
+    }
+
+    /// Lets the page's user act on the session at `now`.
+    pub fn act<T>(&mut self, now: Instant, act: impl FnOnce(&mut S) -> T) -> T {
+        if let Some(transport) = &mut self.transport {
+            transport.record_action(now);
+        }
+        act(&mut self.session)
+    }
+
+    /// Passes commands and inputs between the session and the transport, until either has a task for the shell. The
+    /// session gets its next input only when the transport has all the commands that followed from the last one.
+    pub fn poll_task(&mut self, now: Instant) -> Option<Task<S::Event>> {
+        let Some(transport) = &mut self.transport else { return self.session.poll_task() };
+        loop {
+            match self.session.poll_task() {
+                Some(Task::Command(command)) => transport.carry_out(now, command),
+                Some(task) => return Some(task),
+                None => match transport.poll_output()? {
+                    transport::Output::Input(input) => self.session.handle_input(now, input),
+                    transport::Output::Command(command) => return Some(Task::Command(command)),
+                    transport::Output::Frame { socket, channel, bytes } => {
+                        return Some(Task::Frame { socket, channel, bytes });
+                    }
+                },
+            }
+        }
+    }
+
+    /// When the session or the transport next wants an [`Input::Tick`].
+    #[must_use]
+    pub fn next_wake(&self) -> Option<Instant> {
+        let transport = self.transport.as_ref().and_then(Transport::next_wake);
+        self.session.next_wake().into_iter().chain(transport).min()
+    }
+
+    /// Whether the server does not answer. The transport notices that some seconds before the session does.
+    #[must_use]
+    pub fn is_server_silent(&self) -> bool {
+        self.transport.as_ref().is_some_and(Transport::is_server_silent)
+    }
+
+    /// The session.
+    pub const fn session(&self) -> &S {
+        &self.session
+    }
+
+    /// The session, for a change that causes no command. Anything else goes through [`act`](Self::act).
+    pub const fn session_mut(&mut self) -> &mut S {
+        &mut self.session
+    }
+
+    /// The transport, if there is one.
+    pub const fn transport(&self) -> Option<&Transport> {
+        self.transport.as_ref()
+    }
+}
+
+impl<A: Application> Driven for Session<A> {
+    type Event = Event;
+
+    fn handle_input(&mut self, now: Instant, input: Input) {
+        self.handle_input(now, input);
+    }
+
+    fn poll_task(&mut self) -> Option<Task<Event>> {
+        Some(match self.poll_output()? {
+            Output::Command(command) => Task::Command(command),
+            Output::Event(event) => Task::Event(event),
+        })
+    }
+
+    fn next_wake(&self) -> Option<Instant> {
+        self.next_wake()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crdt::Max;
+
+    use super::*;
+    use crate::shared::Shared;
+    use crate::testing::{SECOND, config};
+    use crate::transport::WebRtc;
+    use crate::{Connection, Opening};
+
+    type Page = Engine<Session<Shared<Max<u8>>>>;
+
+    /// Runs a page whose sockets all fail. Returns how many it has opened, and what it has saved last.
+    fn run_without_server(page: &mut Page, until: Instant) -> (usize, Option<Vec<u8>>) {
+        let (mut now, mut sockets, mut saved) = (Instant::default(), 0, None);
+        loop {
+            while let Some(task) = page.poll_task(now) {
+                match task {
+                    Task::Command(Command::OpenSocket { socket, .. }) => {
+                        sockets += 1;
+                        page.handle_input(now, Input::SocketClosed { socket }.into());
+                    }
+                    Task::Command(Command::Save(bytes)) => saved = Some(bytes),
+                    _ => {}
+                }
+            }
+            let Some(wake) = page.next_wake().filter(|&at| at < until) else {
+                return (sockets, saved);
+            };
+            now = wake;
+            page.handle_input(now, Input::Tick.into());
+        }
+    }
+
+    #[test]
+    fn a_newcomer_without_a_server_goes_on_trying_and_keeps_its_changes_over_a_reload() {
+        for has_transport in [true, false] {
+            let (config, now) = (config(1, Opening::Join), Instant::default());
+            let transport = has_transport.then(|| Transport::new(&config, WebRtc::Available));
+            let mut page = Page::new(Session::shared(config.clone(), "test", now), transport);
+            page.act(now, |session| session.merge(now, &Max::new(5))).unwrap();
+            let (sockets, saved) = run_without_server(&mut page, now + 60 * SECOND);
+            assert_eq!(page.session().connection(), Connection::ReachingServer);
+            assert!((15..40).contains(&sockets), "{sockets}");
+
+            let config = crate::Config { incarnation: 1, saved, ..config };
+            let reloaded = Page::new(Session::shared(config, "test", now), None);
+            assert_eq!(reloaded.session().state(), &Max::new(5));
+            assert_eq!(reloaded.session().connection(), Connection::ReachingServer);
+        }
+    }
+}
