@@ -14,7 +14,6 @@ mod followers;
 mod handle;
 mod limits;
 mod live;
-mod new_names;
 mod owner;
 mod problem;
 mod retries;

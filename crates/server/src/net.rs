@@ -3,6 +3,7 @@
 
 pub(crate) mod addresses;
 pub(crate) mod client_stream;
+pub(crate) mod hourly_quota;
 pub(crate) mod listener;
 pub(crate) mod permits;
 pub(crate) mod proxies;

@@ -12,11 +12,11 @@ use tokio::time::sleep;
 use super::access::CounterAccess;
 use super::change::Change;
 use super::handle::WorldCounter;
-use super::new_names::NewNames;
 use super::problem::Problem;
 use super::value::value_json;
 use crate::net::permits::{Permit, Permits};
 use crate::net::tally::Refusal as Limit;
+use crate::net::hourly_quota::HourlyQuota;
 use crate::signalling::realm::Realm;
 
 /// The bytes that each counted press is charged to its source. By the default of `--address-rate`,
@@ -53,7 +53,7 @@ pub(crate) struct Counting {
     /// One permit per subscriber. The port's per-address limit does not cover clients behind a proxy.
     subscribers: Arc<Permits>,
     further_names: Arc<Permits>,
-    new_names: Arc<Mutex<NewNames>>,
+    new_names: Arc<Mutex<HourlyQuota>>,
     /// One permit per hand-off that began within the last [`LEAST_AGE`].
     slots: Arc<Permits>,
 }
@@ -71,7 +71,7 @@ impl Counting {
         let subscribers = Permits::new(usize::MAX, connections);
         let slots = Permits::new(REMEMBERED_SLOTS, SLOTS_OF_ADDRESS);
         let further_names = Permits::new(FURTHER_NAMES, FURTHER_NAMES_OF_ADDRESS);
-        let new_names = Arc::new(Mutex::new(NewNames::new(new_counters)));
+        let new_names = Arc::new(Mutex::new(HourlyQuota::new(new_counters)));
         Self {
             counter,
             access: Arc::new(access),

@@ -1,5 +1,5 @@
-//! How many counters each address has made in the present hour. Only the owner retires counters, so one
-//! address must not be able to use up the room for them.
+//! How many counters or kept rooms each address has made in the present hour. They stay for a long time, so one
+//! address must not be able to use up the space for them.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -14,20 +14,20 @@ const PERIOD: Duration = Duration::from_hours(1);
 const ADDRESSES: usize = 100_000;
 
 #[derive(Debug)]
-pub(super) struct NewNames {
+pub(crate) struct HourlyQuota {
     most: usize,
     made: HashMap<Source, usize>,
     end: Instant,
 }
 
-impl NewNames {
-    /// Each address may make `most` counters in a period.
-    pub(super) fn new(most: usize) -> Self {
+impl HourlyQuota {
+    /// Each address may make `most` things in a period.
+    pub(crate) fn new(most: usize) -> Self {
         Self { most, made: HashMap::new(), end: Instant::now() + PERIOD }
     }
 
-    /// Records that `source` creates a counter. If it may not, the error holds the time to wait and the limit.
-    pub(super) fn take(&mut self, source: Source) -> Result<(), (Duration, usize)> {
+    /// Records that `source` makes one more. If it may not, the error holds the time to wait and the limit.
+    pub(crate) fn take(&mut self, source: Source) -> Result<(), (Duration, usize)> {
         let now = Instant::now();
         if now >= self.end {
             *self = Self::new(self.most);
@@ -51,10 +51,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn each_address_has_its_share_in_each_period() {
         let [one, other] = [1, 2].map(|last| IpAddr::from([192, 0, 2, last]).into());
-        let mut names = NewNames::new(2);
-        let taken = [one, one, one, other].map(|source| names.take(source));
+        let mut quota = HourlyQuota::new(2);
+        let taken = [one, one, one, other].map(|source| quota.take(source));
         assert_eq!(taken, [Ok(()), Ok(()), Err((PERIOD, 2)), Ok(())]);
         tokio::time::advance(PERIOD).await;
-        assert_eq!(names.take(one), Ok(()));
+        assert_eq!(quota.take(one), Ok(()));
     }
 }
