@@ -17,7 +17,7 @@ FROM scratch
 # A new volume takes the owner of the folder on which it is mounted.
 COPY --from=folders --chown=65534:65534 /folders /
 COPY --chmod=0755 seesaw-server /seesaw-server
-# Nobody: the server needs no rights. It writes only where SEESAW_STORE and SEESAW_STATE say.
+# Nobody: the server needs no rights. It writes only where SEESAW_STORE, SEESAW_KEEP_ROOMS and SEESAW_STATE say.
 USER 65534:65534
 ENV SEESAW_METRICS=0.0.0.0:9464
 EXPOSE 8080 8080/udp 9464

@@ -22,6 +22,8 @@ services:
       SEESAW_STATE: /counts
       # `STORE=` in `.env` switches the world counter off.
       SEESAW_STORE: ${STORE-/counts/counter}
+      # `KEEP_ROOMS=/counts/rooms` in `.env` keeps the rooms of applications.
+      SEESAW_KEEP_ROOMS: ${KEEP_ROOMS-}
     volumes: ["counts:/counts"]
     # A new volume belongs to root, who has no other right here than to listen on these ports.
     user: "0:0"

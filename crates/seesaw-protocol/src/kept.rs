@@ -87,7 +87,7 @@ pub enum Refusal {
     /// The server has too many requests at the moment. Trying again can help.
     #[error("the server is busy")]
     Busy,
-    /// The server could not use its store. Trying again can help.
+    /// The server could not use its store, and may not know whether the change was made. Trying again is safe.
     #[error("the server could not use its store of rooms")]
     Failed,
 }

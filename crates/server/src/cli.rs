@@ -6,6 +6,7 @@ mod acme;
 mod connections;
 mod counter;
 mod ice;
+mod kept;
 mod nats;
 mod signalling;
 mod words;
@@ -24,6 +25,7 @@ use self::acme::AcmeOptions;
 use self::connections::{ProxyOptions, TlsOptions};
 use self::counter::CounterOptions;
 use self::ice::IceOptions;
+use self::kept::KeptOptions;
 use self::nats::NatsOptions;
 use self::signalling::{LimitOptions, RealmOptions};
 use self::words::{Words, without_variables};
@@ -31,6 +33,7 @@ use crate::config::{Config, PORT};
 use crate::counter::{CounterAccess, CounterCommand};
 use crate::http::base_path::BasePath;
 use crate::http::public_url::PublicUrl;
+use crate::kept::KeptRooms;
 use crate::logs::{LEVEL, filter};
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
@@ -112,6 +115,9 @@ pub struct Cli {
     counter: CounterOptions,
 
     #[command(flatten)]
+    kept: KeptOptions,
+
+    #[command(flatten)]
     realm: RealmOptions,
 
     #[command(flatten)]
@@ -175,6 +181,12 @@ impl Cli {
     #[must_use]
     pub fn counter_access(&self) -> CounterAccess {
         self.counter.access()
+    }
+
+    /// The settings for [`Server::with_kept_rooms`](crate::Server::with_kept_rooms); `None` without `--keep-rooms`.
+    #[must_use]
+    pub fn kept_rooms(&self) -> Option<KeptRooms> {
+        self.kept.config()
     }
 
     /// Parses the command line, which begins with the program's name, and the environment variables. Unlike

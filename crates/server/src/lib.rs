@@ -9,6 +9,7 @@
 //! | `/invite.json` | the addresses at which other machines on the local network can open the app |
 //! | `/qr.svg` | a link as a QR code |
 //! | `/counters/…`, `/live`, `/embed.js` and what else `/openapi.json` names | the world counter, if there is a store |
+//! | `/kept-rooms` | with `POST`, the encrypted pieces of a kept room |
 //! | `/health`, `/healthz`, `/readyz` | whether the server runs, and whether everything works |
 //! | `/readyz?local` | for balancers: whether new clients should come here |
 //! | other paths | the app's files, which release builds embed |
@@ -22,7 +23,7 @@
 //! | folder | what it is for |
 //! | --- | --- |
 //! | `cli` | options and variables |
-//! | `site`, `counter` | the app's files; the world counter |
+//! | `site`, `counter`, `kept` | the app's files; the world counter; kept rooms |
 //! | `signalling`, `ice`, `acme` | the realm and its relay; ICE servers and STUN; certificates of an authority |
 //! | `http`, `nats` | ports, headers and WebSockets; the connection to other nodes |
 //! | `net`, `tls` | sockets, clients' addresses and their limits; certificates |
@@ -51,6 +52,7 @@ mod config;
 mod counter;
 mod http;
 mod ice;
+mod kept;
 pub mod logs;
 mod metrics;
 mod nats;
@@ -82,6 +84,7 @@ pub use ice::servers::IceConfig;
 pub use ice::stun::StunListen;
 pub use ice::turn_secret::{TurnSecret, TurnSecretError};
 pub use ice::url::{IceUrlError, StunUrl, TurnUrl};
+pub use kept::{KeptRooms, RoomsCommand, RoomsError};
 pub use nats::client::NatsConfig;
 pub use nats::login::{NatsLogin, NatsSecret, NatsSecretError};
 pub use net::listener::BindError;

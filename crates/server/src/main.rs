@@ -1,7 +1,8 @@
 //! The program `seesaw-server`: reads the command line, opens the port, prints the address, and
-//! serves until it receives a signal to stop. `seesaw-server counter` works on a store instead.
+//! serves until it receives a signal to stop. `seesaw-server counter` and `rooms` work on a store instead.
 
 mod completions;
+mod rooms_command;
 
 use std::env;
 use std::error::Error;
@@ -27,7 +28,7 @@ const LAST_WAIT: Duration = Duration::from_millis(50);
 const READY_SOCKETS: usize = 16;
 
 fn main() -> ExitCode {
-    let mut command = completions::with_option(Cli::command());
+    let mut command = completions::with_option(rooms_command::add_to(Cli::command()));
     let read = Cli::read(&command, env::args_os(), env::vars_os());
     let (cli, matches, warnings) = read.unwrap_or_else(|error| error.exit());
     if completions::print_if_asked(&mut command, &matches) {
@@ -35,7 +36,10 @@ fn main() -> ExitCode {
     }
     let outcome = match &cli.command {
         Some(Command::Counter(command)) => command.run(stdin(), &mut stdout()).map_err(Into::into),
-        None => start(&cli, &warnings),
+        None => match rooms_command::given(&matches) {
+            Some(command) => command.run().map(|line| println!("{line}")).map_err(Into::into),
+            None => start(&cli, &warnings),
+        },
     };
     if let Err(error) = &outcome {
         logs::print(&format!("seesaw-server: {}", with_causes(&**error)));
@@ -69,6 +73,7 @@ fn runtime() -> io::Result<Runtime> {
 async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
     let files = raise_file_limit();
     let server = Server::bind(Config::from(cli))?.with_counter_access(cli.counter_access());
+    let server = server.with_kept_rooms(cli.kept_rooms())?;
     info!(files, "the limit of open files, which bounds the number of connections");
     let mut out = stdout();
     let with_qr = cli.qr || out.is_terminal() || has_no_options();

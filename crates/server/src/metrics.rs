@@ -22,9 +22,9 @@ use prometheus_client::metrics::info::Info;
 use prometheus_client::registry::{Registry, Unit};
 
 use crate::counter::{Status, WorldCounter};
-use crate::logs;
 use crate::net::tally::{Refusal, Tally};
 use crate::signalling::realm::{NodeStatistics, Realm, RealmStatus, RelayStatistics};
+use crate::{kept, logs};
 
 /// The media type of the format.
 const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
@@ -42,6 +42,7 @@ pub(crate) struct Sources {
     pub(crate) realm: Arc<Realm>,
     pub(crate) tally: Arc<Tally>,
     pub(crate) counter: Option<WorldCounter>,
+    pub(crate) kept: Option<Arc<kept::Statistics>>,
 }
 
 /// The route.
@@ -50,7 +51,7 @@ pub(crate) fn routes(sources: Sources) -> Router {
 }
 
 async fn serve(
-    State(Sources { realm, tally, counter }): State<Sources>,
+    State(Sources { realm, tally, counter, kept }): State<Sources>,
     headers: HeaderMap,
 ) -> Response {
     let asked = Instant::now();
@@ -70,6 +71,9 @@ async fn serve(
     if let Some(counter) = counter {
         let status = counter.status().clone();
         describe_counter(&mut registry, &status, &counter);
+    }
+    if let Some(kept) = kept {
+        kept.describe(&mut registry);
     }
     let dropped = "Lines of the log that were dropped because standard error did not take them";
     counters(&mut registry, [("seesaw_log_dropped", dropped, logs::dropped_lines())]);

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::http::StatusCode;
-use axum::routing::get;
+use axum::routing::{MethodFilter, get};
 use tokio::net::TcpListener;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -26,6 +26,7 @@ use crate::http::public_url::PublicUrl;
 use crate::http::{headers, health};
 use crate::ice::servers::{self, Servers};
 use crate::ice::stun::Stun;
+use crate::kept::{self, Keeper, KeptRooms, RoomsError};
 use crate::metrics::Sources;
 use crate::net::addresses;
 use crate::net::listener::{BindError, listen};
@@ -54,6 +55,7 @@ pub struct Server {
     tally: Arc<Tally>,
     counter: Option<Opened>,
     access: CounterAccess,
+    kept: Option<kept::Opened>,
 }
 
 /// Why the server can't start.
@@ -78,6 +80,9 @@ pub enum StartError {
     /// It can't use the store of the world counter.
     #[error("the world counter can't start (an empty `SEESAW_STORE` opens the game without it)")]
     Counter(#[from] CounterError),
+    /// It can't use the store of kept rooms.
+    #[error(transparent)]
+    Rooms(#[from] RoomsError),
 }
 
 /// The error of [`Server::run`]: the task that holds the realm failed, so the server stopped by
@@ -130,14 +135,37 @@ impl Server {
         let counter =
             config.counter.as_ref().map(|it| Opened::new(it, &config.on_demand)).transpose()?;
         let stun = Stun::bind(config.stun, address);
-        let access = CounterAccess::default();
-        Ok(Self { config, listener, address, metrics, stun, tls, acme, tally, counter, access })
+        let (access, kept) = (CounterAccess::default(), None);
+        Ok(Self {
+            config,
+            listener,
+            address,
+            metrics,
+            stun,
+            tls,
+            acme,
+            tally,
+            counter,
+            access,
+            kept,
+        })
     }
 
     /// Sets the world counter's public tallies and its owner's secret.
     #[must_use]
     pub fn with_counter_access(self, access: CounterAccess) -> Self {
         Self { access, ..self }
+    }
+
+    /// Opens the store of kept rooms. With `None`, the server keeps no rooms.
+    ///
+    /// # Errors
+    ///
+    /// If the store's file can't be used.
+    pub fn with_kept_rooms(self, rooms: Option<KeptRooms>) -> Result<Self, StartError> {
+        let (nats, login) = (self.config.nats.clone(), self.config.nats_login.clone());
+        let kept = rooms.map(|rooms| kept::Opened::new(rooms, nats, login)).transpose()?;
+        Ok(Self { kept, ..self })
     }
 
     /// The address that the server listens on, with the actual port.
@@ -201,19 +229,22 @@ impl Server {
         let bus = self.config.nats.clone().map(|nats| (nats, self.config.nats_login.clone()));
         let start = |it: Opened| it.start(bus.clone(), readiness.clone(), stopping.clone(), &tasks);
         let counter = self.counter.take().map(start);
+        let keeper =
+            self.kept.take().map(|it| it.start(readiness.clone(), stopping.clone(), &tasks));
         if let Some((nats, login)) = bus {
             tasks.spawn(signalling::bus::serve(nats, login, Arc::clone(&realm), readiness.clone()));
         }
         if let Some((listener, _)) = self.metrics.take() {
             let (realm, tally, counter) = (Arc::clone(&realm), self.tally(), counter.clone());
-            let router = metrics::routes(Sources { realm, tally, counter });
+            let kept = keeper.as_ref().map(Keeper::statistics);
+            let router = metrics::routes(Sources { realm, tally, counter, kept });
             let router = router.merge(health::routes(readiness.clone()));
             // This port has its own permits, so that probes succeed while the public port is flooded.
             tasks.spawn(self.port(router, &stopping, &tasks).serve(listener));
         }
         self.start_acme(&stopping, &tasks);
         let counting = counter.map(|counter| self.counting(counter, Arc::clone(&realm)));
-        let router = self.router(Arc::clone(&realm), counting, &readiness, tasks.clone());
+        let router = self.router(Arc::clone(&realm), counting, keeper, &readiness, tasks.clone());
         let port = Port {
             tls: self.tls.clone(),
             headers: headers::Defaults::secure(self.wants_hsts()),
@@ -287,6 +318,7 @@ impl Server {
         &self,
         realm: Arc<Realm>,
         counting: Option<Counting>,
+        keeper: Option<Keeper>,
         readiness: &Readiness,
         tasks: TaskTracker,
     ) -> Router {
@@ -306,14 +338,18 @@ impl Server {
             self.stun.as_ref().map(Stun::address),
         );
         let probe = health::for_any_path(readiness.clone());
-        let files = get(files::serve).with_state(site(config)).merge(probe.clone());
+        let files = get(files::serve).with_state(site(config));
+        // `GET` stays with the site, which may have a file of this name.
+        let kept = config.origins.guard(kept::routes(keeper));
+        let kept = files.clone().on_service(MethodFilter::POST.or(MethodFilter::OPTIONS), kept);
         let app = Router::new()
             .route("/health", health::as_json())
             .route("/invite.json", get(invite::serve).with_state(invitation))
             .route("/ice", get(servers::serve).with_state(Arc::new(ice)))
             .route("/qr.svg", get(qr::serve).with_state(realm))
+            .route(protocol::kept::ROUTE, kept)
             .merge(config.origins.guard(guarded))
-            .fallback_service(files);
+            .fallback_service(files.merge(probe.clone()));
         // The health checks are at the root too, where a balancer looks for them.
         config.path.mount(app, probe).merge(health::routes(readiness.clone()))
     }

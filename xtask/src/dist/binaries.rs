@@ -22,7 +22,7 @@ use crate::{
 const PROFILE: &str = "dist";
 
 /// The largest server, in bytes, with the app inside it. The limit holds only for the target on which it was measured.
-const MAX_BYTES: u64 = 11_000_000;
+const MAX_BYTES: u64 = 13_000_000;
 const MEASURED_TARGET: &str = "x86_64-unknown-linux-musl";
 
 /// Links the C runtime into programs for Windows, which otherwise need `VCRUNTIME140.dll`. Cargo adds these flags to

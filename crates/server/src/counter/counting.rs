@@ -14,9 +14,9 @@ use super::change::Change;
 use super::handle::WorldCounter;
 use super::problem::Problem;
 use super::value::value_json;
+use crate::net::hourly_quota::HourlyQuota;
 use crate::net::permits::{Permit, Permits};
 use crate::net::tally::Refusal as Limit;
-use crate::net::hourly_quota::HourlyQuota;
 use crate::signalling::realm::Realm;
 
 /// The bytes that each counted press is charged to its source. By the default of `--address-rate`,

@@ -1,9 +1,11 @@
 //! `/healthz` and `/readyz`, for service managers and load balancers.
 //!
 //! `/healthz` reports that the process serves requests. `/readyz` reports whether new clients should be sent here. It
-//! fails while the server is stopping, while the world counter can't store anything, and while the server has lost the
-//! other nodes of its realm. `/readyz?local` is for load balancers, and fails only while the server is stopping:
-//! players can still meet when the nodes have lost each other or the counter is down.
+//! fails while the server is stopping, while the counter or the kept rooms can't use their store, and while the server
+//! has lost the other nodes of its realm.
+//!
+//! `/readyz?local` is for load balancers, and fails only while the server is stopping: players can still meet when the
+//! nodes have lost each other or a store is down.
 //!
 //! Each check answers `OPTIONS` like `GET`, because HAProxy and Apache ask with that method. Unless HAProxy is given a
 //! path, it asks for `/`. So `OPTIONS` for a path without a route of its own is answered like `/readyz?local`.
@@ -31,6 +33,8 @@ struct Flags {
     isolated: AtomicBool,
     /// Whether there is a world counter that can't store anything.
     not_counting: AtomicBool,
+    /// Whether there is a store of kept rooms that can't be used.
+    not_keeping: AtomicBool,
 }
 
 impl Readiness {
@@ -49,6 +53,11 @@ impl Readiness {
         self.0.not_counting.store(!counting, Ordering::Relaxed);
     }
 
+    /// Sets whether the store of kept rooms can be used.
+    pub(crate) fn set_keeping(&self, keeping: bool) {
+        self.0.not_keeping.store(!keeping, Ordering::Relaxed);
+    }
+
     /// Why the server is not ready, if it is not. With `local`, only stopping counts: the rest affects no local game.
     fn obstacle(&self, local: bool) -> Option<&'static str> {
         if self.0.stopping.load(Ordering::Relaxed) {
@@ -61,6 +70,8 @@ impl Readiness {
             )
         } else if self.0.isolated.load(Ordering::Relaxed) {
             Some("NATS is not connected: only clients of this node reach each other\n")
+        } else if self.0.not_keeping.load(Ordering::Relaxed) {
+            Some("no room is kept: the store of `--keep-rooms` can't be used; see the log\n")
         } else {
             None
         }

@@ -12,9 +12,7 @@ use futures_util::{SinkExt, StreamExt};
 use protocol::peer::Channel;
 use serde_json::Value;
 use server::cli::Cli;
-use server::{
-    CertificateFiles, CertificateSource, Config, CounterConfig, NatsConfig, TrustedProxies,
-};
+use server::{CertificateFiles, CertificateSource, Config, TrustedProxies};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_rustls::client::TlsStream;
@@ -75,20 +73,21 @@ fn the_compose_file_keeps_the_state_in_its_volume_and_opens_the_ports_of_a_domai
 
 #[tokio::test]
 async fn every_metric_of_the_dashboard_exists() {
-    // The metrics of nodes exist even while NATS can't be reached.
-    let servers = vec!["nats://127.0.0.1:1".parse().expect("an address")];
-    let nats = Some(NatsConfig { servers, realm: "test".into() });
-    let metrics = Some(SocketAddr::from((Ipv4Addr::LOCALHOST, 0)));
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let names = vec!["world".parse().expect("a name")];
-    let counter = Some(CounterConfig { store: folder.path().join("store"), names });
-    let server = TestServer::start(Config { nats, metrics, counter, ..Config::default() });
-    let metrics = server.metrics.expect("the config asks for them");
+    let path = |name| folder.path().join(name).display().to_string();
+    let [node, single] = [free_address(), free_address()];
+    // The metrics of nodes exist even while NATS can't be reached. Only a single server counts its kept rooms.
+    let nats = format!("--nats=nats://{}", free_address());
+    let _servers = [
+        start_with(&[&format!("--metrics={node}"), "--store", &path("store"), &nats]).await,
+        start_with(&[&format!("--metrics={single}"), "--keep-rooms", &path("rooms")]).await,
+    ];
+    let of_single = request(single, "GET", "/metrics", &[]).await;
     let text = within(async {
         loop {
-            let response = request(metrics, "GET", "/metrics", &[]).await;
+            let response = request(node, "GET", "/metrics", &[]).await;
             if response.text().contains("seesaw_nodes") {
-                break response.text().to_owned();
+                break [response.text(), of_single.text()].concat();
             }
         }
     })

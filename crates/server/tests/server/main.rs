@@ -15,6 +15,7 @@ mod files;
 mod http;
 mod ice;
 mod invitation;
+mod kept;
 mod nats_login;
 mod nodes;
 mod operation;

@@ -26,13 +26,19 @@ const HEALED: Duration = Duration::from_secs(20);
 pub(crate) struct Nats {
     process: Child,
     pub(crate) address: SocketAddr,
+    options: Vec<String>,
 }
 
 impl Nats {
     /// Starts a server on a free port; `None` if the program is missing.
     pub(crate) fn start() -> Option<Self> {
+        Self::start_with(Vec::new())
+    }
+
+    /// As [`Nats::start`], with further options.
+    pub(crate) fn start_with(options: Vec<String>) -> Option<Self> {
         let address = free_address();
-        Some(Self { process: spawn(address)?, address })
+        Some(Self { process: spawn(address, &options)?, address, options })
     }
 
     pub(crate) fn kill(&mut self) {
@@ -41,7 +47,7 @@ impl Nats {
     }
 
     pub(crate) fn restart(&mut self) {
-        self.process = spawn(self.address).expect("the program exists");
+        self.process = spawn(self.address, &self.options).expect("the program exists");
     }
 }
 
@@ -51,11 +57,11 @@ impl Drop for Nats {
     }
 }
 
-fn spawn(address: SocketAddr) -> Option<Child> {
+fn spawn(address: SocketAddr, options: &[String]) -> Option<Child> {
     let port = address.port().to_string();
     let start = |program| {
         let mut command = Command::new(program);
-        command.args(["--addr", "127.0.0.1", "--port", &port]);
+        command.args(["--addr", "127.0.0.1", "--port", &port]).args(options);
         command.stdout(Stdio::null()).stderr(Stdio::null()).spawn()
     };
     // Debian has it where only administrators look for programs.

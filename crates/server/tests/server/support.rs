@@ -267,8 +267,9 @@ pub(crate) async fn try_request(
     method: &str,
     path: &str,
     headers: &[(&str, &str)],
-    body: &str,
+    body: impl AsRef<[u8]>,
 ) -> io::Result<Response> {
+    let body = body.as_ref();
     let mut head = format!("{method} {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n");
     if !body.is_empty() {
         head.push_str(&format!("Content-Length: {}\r\n", body.len()));
@@ -277,9 +278,8 @@ pub(crate) async fn try_request(
         head.push_str(&format!("{name}: {value}\r\n"));
     }
     head.push_str("\r\n");
-    head.push_str(body);
     let mut connection = TcpStream::connect(address).await?;
-    connection.write_all(head.as_bytes()).await?;
+    connection.write_all(&[head.as_bytes(), body].concat()).await?;
     let mut response = Vec::new();
     within(connection.read_to_end(&mut response)).await?;
 

@@ -1,0 +1,107 @@
+//! The options of kept rooms.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use bytesize::ByteSize;
+use clap::builder::{OsStringValueParser, TypedValueParser};
+use clap::{Args, value_parser};
+use protocol::kept::ROOM_BYTES;
+
+use super::limit;
+use crate::kept::{KeptRooms, Limits};
+
+/// Kept rooms.
+#[derive(Args, Clone, Debug)]
+#[command(next_help_heading = "Kept rooms")]
+pub(super) struct KeptOptions {
+    /// Keep the encrypted rooms of pages that ask for it, in this file, which is created if there is none; with
+    /// `--nats` the rooms are in JetStream, and the name is not used [default: no room is kept, and none with an empty
+    /// name]
+    #[arg(long, value_name = "FILE", env = "SEESAW_KEEP_ROOMS",
+          value_parser = OsStringValueParser::new().map(PathBuf::from))]
+    keep_rooms: Option<PathBuf>,
+
+    /// For how many days a room is kept after a page has last opened it
+    #[arg(long, value_name = "DAYS", default_value_t = 180, value_parser = days, env = "SEESAW_KEEP_DAYS")]
+    keep_days: u32,
+
+    /// The size of all kept rooms together, such as `500MB` or `20GiB`
+    #[arg(long, value_name = "SIZE", default_value = "1GiB", value_parser = size,
+          env = "SEESAW_MAX_KEPT_SIZE")]
+    max_kept_size: u64,
+
+    /// The size of one kept room; the default is also the most
+    #[arg(long, value_name = "SIZE", default_value = "12MiB", value_parser = room_size,
+          env = "SEESAW_MAX_ROOM_SIZE")]
+    max_room_size: u64,
+
+    /// How many kept rooms one address may create in an hour
+    #[arg(long, value_name = "ROOMS", default_value_t = 300, value_parser = limit,
+          env = "SEESAW_ADDRESS_ROOMS")]
+    address_rooms: usize,
+
+    /// How many NATS servers hold the kept rooms [default: 3 if NATS is a cluster, and otherwise 1]
+    #[arg(long, value_name = "SERVERS", value_parser = value_parser!(u8).range(1..=5),
+          env = "SEESAW_KEEP_REPLICAS")]
+    keep_replicas: Option<u8>,
+}
+
+impl KeptOptions {
+    pub(super) fn config(&self) -> Option<KeptRooms> {
+        let file = self.keep_rooms.clone().filter(|file| !file.as_os_str().is_empty())?;
+        let limits = Limits {
+            room_bytes: self.max_room_size,
+            store_bytes: self.max_kept_size,
+            address_rooms: self.address_rooms,
+            lifetime: Duration::from_hours(24) * self.keep_days,
+        };
+        Some(KeptRooms { file, replicas: self.keep_replicas.map(usize::from), limits })
+    }
+}
+
+/// Parses a number of days, which may be followed by its unit.
+fn days(text: &str) -> Result<u32, &'static str> {
+    let text = text.to_ascii_lowercase();
+    let number = ["days", "day", "d"].iter().find_map(|unit| text.strip_suffix(unit));
+    match number.unwrap_or(&text).trim_end().parse() {
+        Ok(0) => Err("0 would keep no room; for no limit give a large number"),
+        Ok(days) => Ok(days),
+        Err(_) => Err("it is no whole number of days, or it is too large"),
+    }
+}
+
+/// Parses a size. A small number without a unit was most likely meant in a larger unit.
+fn size(text: &str) -> Result<u64, &'static str> {
+    match text.parse() {
+        Ok(ByteSize(0)) => Err("0 would refuse everybody; for no limit give a large size"),
+        Ok(ByteSize(..1_000)) => Err("it is less than 1kB (a number without a unit is in bytes)"),
+        Ok(ByteSize(bytes)) => Ok(bytes),
+        Err(_) => Err("it is no size, such as 500MB or 20GiB"),
+    }
+}
+
+fn room_size(text: &str) -> Result<u64, String> {
+    match size(text)? {
+        bytes if bytes > ROOM_BYTES as u64 => {
+            Err(format!("a room has {}MiB at most", ROOM_BYTES >> 20))
+        }
+        bytes => Ok(bytes),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sizes_and_days_have_their_ordinary_spellings() {
+        for text in ["2000000", "2MB", "2 mb", "2M", "0.002GB", "2000kB"] {
+            assert_eq!(size(text), Ok(2_000_000), "{text}");
+        }
+        assert_eq!(room_size("12MiB"), Ok(ROOM_BYTES as u64));
+        assert!(["", "0", "500", "-1GB", "big", "13MiB"].iter().all(|it| room_size(it).is_err()));
+        assert_eq!(["30", "30d", "30 Days"].map(days), [Ok(30); 3]);
+        assert!(["0", "1y", "1.5", ""].iter().all(|text| days(text).is_err()));
+    }
+}

@@ -1,0 +1,150 @@
+//! Keeps the encrypted pieces of rooms, so that a page finds its room while nobody else is online. The messages are in
+//! [`protocol::kept`].
+//!
+//! [`route`] turns an HTTP request into a [`Visit`]. A store reads the room's [`index`], asks the [`rules`] for a plan,
+//! and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the nodes
+//! of a realm share a store in [`jetstream`].
+
+mod file;
+mod index;
+mod jetstream;
+mod memory;
+mod route;
+mod rules;
+mod statistics;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use protocol::kept::{Refusal, Response};
+use tokio::sync::oneshot;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use tracing::warn;
+
+pub use self::file::{RoomsCommand, RoomsError};
+use self::memory::{Memory, Reservation};
+pub(crate) use self::route::routes;
+pub(crate) use self::rules::Limits;
+use self::rules::{Rules, Visit};
+pub(crate) use self::statistics::Statistics;
+use crate::http::health::Readiness;
+use crate::nats::client::NatsConfig;
+use crate::nats::login::NatsLogin;
+
+/// How many requests may wait for the store. Further requests are refused as busy. A store works this many off in well
+/// under a second.
+const WAITING_VISITS: usize = 1_024;
+
+/// Where a server keeps rooms, and within which limits. Built by [`Cli::kept_rooms`](crate::cli::Cli::kept_rooms).
+#[derive(Clone, Debug)]
+pub struct KeptRooms {
+    /// The store of a server without NATS.
+    pub(crate) file: PathBuf,
+    /// How many NATS servers hold the rooms; `None` for three in a cluster, and otherwise one.
+    pub(crate) replicas: Option<usize>,
+    pub(crate) limits: Limits,
+}
+
+/// A store that does not serve yet.
+pub(crate) struct Opened {
+    place: Place,
+    limits: Limits,
+}
+
+enum Place {
+    File(file::Store),
+    JetStream(Box<jetstream::Settings>),
+}
+
+impl Opened {
+    /// Opens the file, unless the server is a node with `nats`.
+    pub(crate) fn new(
+        KeptRooms { file, replicas, limits }: KeptRooms,
+        nats: Option<NatsConfig>,
+        login: NatsLogin,
+    ) -> Result<Self, RoomsError> {
+        let Some(nats) = nats else {
+            return Ok(Self { place: Place::File(file::Store::open(file)?), limits });
+        };
+        if file.is_file() {
+            warn!(
+                file = %file.display(),
+                "with `--nats` the rooms are in JetStream, and this file is not used; a room of the file returns when \
+                 a page that has it is opened"
+            );
+        }
+        let settings = jetstream::Settings { nats, login, replicas };
+        Ok(Self { place: Place::JetStream(Box::new(settings)), limits })
+    }
+
+    /// Starts the store's work, which ends when the server stops.
+    pub(crate) fn start(
+        self,
+        readiness: Readiness,
+        stop: CancellationToken,
+        tasks: &TaskTracker,
+    ) -> Keeper {
+        let rules = Rules::new(self.limits);
+        let has_file = matches!(self.place, Place::File(_));
+        let statistics = Arc::new(Statistics::new(self.limits.store_bytes, has_file, readiness));
+        let shared = Arc::clone(&statistics);
+        let queue = match self.place {
+            Place::File(store) => Queue::File(file::start(store, rules, shared, tasks)),
+            Place::JetStream(settings) => {
+                Queue::JetStream(jetstream::start(*settings, rules, shared, stop, tasks))
+            }
+        };
+        Keeper { queue, memory: Arc::default(), statistics }
+    }
+}
+
+/// The handlers' access to a running store.
+#[derive(Clone)]
+pub(crate) struct Keeper {
+    queue: Queue,
+    memory: Arc<Memory>,
+    statistics: Arc<Statistics>,
+}
+
+/// The file's thread waits with a timeout, which only the channel of `std` offers.
+#[derive(Clone)]
+enum Queue {
+    File(std::sync::mpsc::SyncSender<Job>),
+    JetStream(tokio::sync::mpsc::Sender<Job>),
+}
+
+impl Keeper {
+    pub(crate) fn statistics(&self) -> Arc<Statistics> {
+        Arc::clone(&self.statistics)
+    }
+
+    /// Has the store serve a visit. The reservation covers the response.
+    async fn exchange(&self, visit: Visit) -> Result<(Response, Reservation), Refusal> {
+        let (reply, answer) = oneshot::channel();
+        let job = Job { visit, reply };
+        let is_queued = match &self.queue {
+            Queue::File(jobs) => jobs.try_send(job).is_ok(),
+            Queue::JetStream(jobs) => jobs.try_send(job).is_ok(),
+        };
+        if !is_queued {
+            return Err(Refusal::Busy);
+        }
+        answer.await.unwrap_or(Err(Refusal::Failed))
+    }
+}
+
+/// A visit that waits for its answer.
+struct Job {
+    visit: Visit,
+    reply: oneshot::Sender<Result<(Response, Reservation), Refusal>>,
+}
+
+impl Job {
+    /// Answers with a response whose lists are valid, or with a refusal alone.
+    fn finish(self, outcome: Result<Response, Refusal>) {
+        let memory = self.visit.into_memory();
+        // A page that has left needs no answer.
+        drop(self.reply.send(outcome.map(|response| (response, memory))));
+    }
+}

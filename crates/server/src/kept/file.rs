@@ -1,0 +1,189 @@
+//! The store of a single server: a [redb](https://docs.rs/redb) database in one file.
+//!
+//! This module opens the file. [`tables`] reads and changes rooms within a transaction, [`worker`] owns the store on a
+//! thread of its own, and [`backup`] copies a store while its server runs.
+
+mod backup;
+mod tables;
+mod worker;
+
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+use redb::{Builder, ConcurrencyMode, Database, ReadableDatabase};
+
+pub use self::backup::RoomsCommand;
+pub(super) use self::worker::start;
+use super::index::{FORMAT, UnreadableIndex};
+
+/// The size of redb's cache. The system caches the file too.
+const CACHE_BYTES: usize = 16 << 20;
+
+/// The store of kept rooms, or its back-up, can't be used.
+#[derive(Debug, thiserror::Error)]
+#[error("the store of rooms {} can't be used", path.display())]
+pub struct RoomsError {
+    path: PathBuf,
+    source: Fault,
+}
+
+/// What is wrong with a store.
+#[derive(Debug, thiserror::Error)]
+enum Fault {
+    #[error("the file is something else; name a new file, or one that `--keep-rooms` has made")]
+    Foreign,
+    #[error("the file has format {0}, and this program reads format {FORMAT}; use a newer version")]
+    Newer(u64),
+    #[error("another server has the file open; several nodes share their rooms with `--nats`")]
+    InUse,
+    #[error(
+        "the file is damaged; put a back-up in its place, or remove it and let the pages fill a new one"
+    )]
+    Damaged(#[source] Option<Box<redb::Error>>),
+    #[error("the file exists already, and a back-up overwrites nothing")]
+    Exists,
+    #[error(transparent)]
+    Index(#[from] UnreadableIndex),
+    // Not transparent, so that the program finds a missing permission among the causes.
+    #[error("reading or writing failed")]
+    Io(#[source] io::Error),
+    #[error(transparent)]
+    Database(Box<redb::Error>),
+}
+
+impl Fault {
+    fn at(self, path: &Path) -> RoomsError {
+        RoomsError { path: path.to_owned(), source: self }
+    }
+
+    fn is_lack_of_space(&self) -> bool {
+        use ErrorKind::{FileTooLarge, QuotaExceeded, StorageFull};
+        matches!(self, Self::Io(error) if matches!(error.kind(), StorageFull | QuotaExceeded | FileTooLarge))
+    }
+
+    /// This fault and its cause, for the log.
+    fn explain(&self) -> String {
+        std::error::Error::source(self)
+            .map_or_else(|| self.to_string(), |it| format!("{self}: {it}"))
+    }
+
+    fn of(error: impl Into<redb::Error>) -> Self {
+        match error.into() {
+            redb::Error::DatabaseAlreadyOpen => Self::InUse,
+            redb::Error::TableTypeMismatch { .. } => Self::Foreign,
+            redb::Error::Io(error) if error.kind() == ErrorKind::InvalidData => Self::Foreign,
+            redb::Error::Io(error) if error.kind() != ErrorKind::UnexpectedEof => Self::Io(error),
+            error @ (redb::Error::Corrupted(_) | redb::Error::Io(_)) => {
+                Self::Damaged(Some(Box::new(error)))
+            }
+            error => Self::Database(Box::new(error)),
+        }
+    }
+}
+
+/// Lets `?` convert each of redb's errors.
+macro_rules! faults_from {
+    ($($error:ty),*) => {$(
+        impl From<$error> for Fault {
+            fn from(error: $error) -> Self {
+                Self::of(error)
+            }
+        }
+    )*};
+}
+
+faults_from!(
+    io::Error,
+    redb::CommitError,
+    redb::DatabaseError,
+    redb::StorageError,
+    redb::TableError,
+    redb::TransactionError
+);
+
+/// A store's file.
+pub(super) struct Store {
+    path: PathBuf,
+    /// `None` after a fault, because redb must then be opened again.
+    database: Option<Database>,
+    /// Whether the whole file has been checked since the server started.
+    is_checked: bool,
+}
+
+impl Store {
+    /// Opens and checks the store, which is created if there is none. A full disk does not keep the server from
+    /// starting: the store is opened when there is space.
+    pub(super) fn open(path: PathBuf) -> Result<Self, RoomsError> {
+        let mut store = Self { path, database: None, is_checked: false };
+        match store.database().map(drop) {
+            Err(fault) if !fault.is_lack_of_space() => Err(fault.at(&store.path)),
+            _ => Ok(store),
+        }
+    }
+
+    /// The database, which is opened if necessary.
+    fn database(&mut self) -> Result<&Database, Fault> {
+        let database = match self.database.take() {
+            Some(database) => database,
+            None if has_content(&self.path) => open_existing(&self.path, !self.is_checked)?,
+            None => create(&self.path)?,
+        };
+        self.is_checked = true;
+        Ok(self.database.insert(database))
+    }
+
+    /// The free bytes on the store's disk, if the system tells them.
+    fn free_disk_bytes(&self) -> Option<u64> {
+        #[cfg(unix)]
+        if let Ok(disk) = rustix::fs::statvfs(&self.path) {
+            // Some network and user-space file systems report no size at all.
+            return (disk.f_blocks > 0).then(|| disk.f_bavail.saturating_mul(disk.f_frsize));
+        }
+        None
+    }
+}
+
+fn builder() -> Builder {
+    let mut builder = Builder::new();
+    // This mode lets another process read the file for a back-up.
+    builder.set_concurrency_mode(ConcurrencyMode::SingleWriter).set_cache_size(CACHE_BYTES);
+    builder
+}
+
+fn has_content(path: &Path) -> bool {
+    path.metadata().is_ok_and(|file| file.len() > 0)
+}
+
+fn open_existing(path: &Path, checks_all: bool) -> Result<Database, Fault> {
+    // Opening a database for writing changes its file, so another program's database is refused before. The second
+    // opening reports all other errors, and repairs a file after a crash.
+    if let Ok(database) = builder().open_read_only(path) {
+        tables::check_format(&database.begin_read()?)?;
+    }
+    let database = builder().set_check_integrity_on_open(checks_all).open(path)?;
+    if !tables::check_format(&database.begin_read()?)? {
+        tables::initialize(&database)?;
+    }
+    Ok(database)
+}
+
+fn create(path: &Path) -> Result<Database, Fault> {
+    let database = builder().create(path).map_err(Fault::of).or_else(|fault| {
+        if fault.is_lack_of_space() {
+            // Half a header would look like another program's file.
+            std::fs::File::create(path)?;
+        }
+        Err(fault)
+    })?;
+    tables::initialize(&database)?;
+    sync_name(path)?;
+    Ok(database)
+}
+
+/// Makes a new file's entry in its folder durable. Only Unix lets a program open a folder.
+fn sync_name(path: &Path) -> io::Result<()> {
+    match path.canonicalize()?.parent() {
+        Some(folder) if cfg!(unix) => std::fs::File::open(folder)?.sync_all(),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,229 @@
+//! The tables of the file, and what a transaction does with them.
+
+use std::ops::Bound;
+
+use protocol::kept::{Piece, PieceId, Refusal, Response};
+use redb::{
+    Database, ReadTransaction, ReadableTable, ReadableTableMetadata, Table, TableDefinition,
+    TableError, WriteTransaction,
+};
+
+use super::Fault;
+use crate::kept::index::{Entry, FORMAT, Index, RoomKey};
+use crate::kept::rules::{Change, Rules, Space, Visit};
+
+/// The numbers under [`FORMAT_KEY`] and [`BYTES_KEY`].
+pub(super) const NUMBERS: TableDefinition<&str, u64> = TableDefinition::new("seesaw kept rooms");
+/// Each room's [`Index`].
+pub(super) const ROOMS: TableDefinition<RoomKey, &[u8]> = TableDefinition::new("rooms");
+/// Each piece's content.
+pub(super) const PIECES: TableDefinition<(RoomKey, PieceId), &[u8]> =
+    TableDefinition::new("pieces");
+
+const FORMAT_KEY: &str = "format";
+/// The sum of all rooms' [`Index::charge`].
+const BYTES_KEY: &str = "bytes";
+
+/// How many rooms one transaction checks for expiry. Requests are served between two transactions.
+const SWEPT_ROOMS: usize = 64;
+
+/// Checks that a database is a store of this format. Returns `false` if the database is still empty.
+pub(super) fn check_format(transaction: &ReadTransaction) -> Result<bool, Fault> {
+    let numbers = match transaction.open_table(NUMBERS) {
+        Err(TableError::TableDoesNotExist(_)) => {
+            let is_empty = transaction.list_tables()?.next().is_none()
+                && transaction.list_multimap_tables()?.next().is_none();
+            return if is_empty { Ok(false) } else { Err(Fault::Foreign) };
+        }
+        numbers => numbers?,
+    };
+    match numbers.get(FORMAT_KEY)?.map(|format| format.value()) {
+        Some(format) if format == u64::from(FORMAT) => Ok(true),
+        Some(format) => Err(Fault::Newer(format)),
+        None => Err(Fault::Foreign),
+    }
+}
+
+/// Makes an empty database a store.
+pub(super) fn initialize(database: &Database) -> Result<(), Fault> {
+    let transaction = database.begin_write()?;
+    Tables::open(&transaction)?.numbers.insert(FORMAT_KEY, u64::from(FORMAT))?;
+    Ok(transaction.commit()?)
+}
+
+/// What a store holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Totals {
+    pub(super) rooms: u64,
+    pub(super) bytes: u64,
+}
+
+/// Runs `work` in one transaction. Its changes are durable when this function returns, and a transaction without
+/// changes writes nothing.
+pub(super) fn transact<T>(
+    database: &Database,
+    work: impl FnOnce(&mut Tables<'_>) -> Result<T, Fault>,
+) -> Result<(T, Totals), Fault> {
+    let mut transaction = database.begin_write()?;
+    // Without this, opening the file after a failed write would read all of it.
+    transaction.set_quick_repair(true);
+    let mut tables = Tables::open(&transaction)?;
+    let outcome = work(&mut tables)?;
+    let totals = Totals { rooms: tables.rooms.len()?, bytes: tables.bytes };
+    let is_changed = tables.is_changed;
+    if is_changed {
+        tables.numbers.insert(BYTES_KEY, totals.bytes)?;
+    }
+    drop(tables);
+    if is_changed {
+        transaction.commit()?
+    } else {
+        transaction.abort()?
+    }
+    Ok((outcome, totals))
+}
+
+/// The tables within one transaction.
+pub(super) struct Tables<'a> {
+    numbers: Table<'a, &'static str, u64>,
+    rooms: Table<'a, RoomKey, &'static [u8]>,
+    pieces: Table<'a, (RoomKey, PieceId), &'static [u8]>,
+    bytes: u64,
+    is_changed: bool,
+}
+
+impl<'a> Tables<'a> {
+    fn open(transaction: &'a WriteTransaction) -> Result<Self, Fault> {
+        let numbers = transaction.open_table(NUMBERS)?;
+        let bytes = numbers.get(BYTES_KEY)?.map_or(0, |bytes| bytes.value());
+        let (rooms, pieces) = (transaction.open_table(ROOMS)?, transaction.open_table(PIECES)?);
+        Ok(Self { numbers, rooms, pieces, bytes, is_changed: false })
+    }
+
+    /// What the rooms count towards the store's limit.
+    pub(super) const fn bytes(&self) -> u64 {
+        self.bytes
+    }
+
+    /// Serves a visit. The answer holds only if the transaction is committed.
+    pub(super) fn serve(
+        &mut self,
+        visit: &mut Visit,
+        rules: &Rules,
+        space: Space,
+        now_s: u64,
+    ) -> Result<Result<Response, Refusal>, Fault> {
+        let stored = self.rooms.get(visit.room)?.map(|index| Index::decode(index.value()));
+        let before = stored.transpose()?.unwrap_or_default();
+        let plan = match rules.plan(visit, &before, space, now_s) {
+            Ok(plan) => plan,
+            Err(refusal) => return Ok(Err(refusal)),
+        };
+        if let Some(change) = &plan.change {
+            if let Some(piece) = visit.request.add.as_ref().filter(|_| change.adds) {
+                self.pieces.insert((visit.room, piece.id), &*piece.bytes)?;
+            }
+            self.replace(visit.room, &before, change)?;
+        }
+        let pieces = plan.unknown.iter().map(|entry| self.piece(visit.room, entry));
+        let pieces = pieces.collect::<Result<_, _>>()?;
+        Ok(Ok(plan.into_response(pieces)))
+    }
+
+    /// Deletes the expired rooms among the next few rooms from `start`. Returns how many it deleted, and where to go on
+    /// if there may be more rooms.
+    pub(super) fn sweep(
+        &mut self,
+        start: Bound<RoomKey>,
+        rules: &Rules,
+        now_s: u64,
+    ) -> Result<(u64, Option<Bound<RoomKey>>), Fault> {
+        let (mut expired, mut next) = (Vec::new(), None);
+        for row in self.rooms.range((start, Bound::Unbounded))?.take(SWEPT_ROOMS) {
+            let (room, index) = row?;
+            let (room, index) = (room.value(), Index::decode(index.value())?);
+            next = Some(Bound::Excluded(room));
+            if rules.is_expired(&index, now_s) {
+                expired.push((room, index));
+            }
+        }
+        for (room, index) in &expired {
+            self.replace(*room, index, &Change::between(index, Index::default()))?;
+        }
+        Ok((expired.len() as u64, next))
+    }
+
+    fn piece(&self, room: RoomKey, entry: &Entry) -> Result<Piece, Fault> {
+        let bytes = self.pieces.get((room, entry.id))?.ok_or(Fault::Damaged(None))?;
+        Ok(Piece { id: entry.id, bytes: bytes.value().to_vec() })
+    }
+
+    /// Writes a room's next index, and removes the pieces that the index no longer has.
+    fn replace(&mut self, room: RoomKey, before: &Index, change: &Change) -> Result<(), Fault> {
+        for entry in &change.deleted {
+            self.pieces.remove((room, entry.id))?;
+        }
+        if change.index.exists() {
+            self.rooms.insert(room, &*change.index.encode())?;
+        } else {
+            self.rooms.remove(room)?;
+        }
+        self.bytes = (self.bytes + change.index.charge()).saturating_sub(before.charge());
+        self.is_changed = true;
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use redb::ReadableDatabase;
+    use redb::backends::InMemoryBackend;
+
+    use super::*;
+    use crate::kept::rules::tests::{DAY_S, LIMITS, visit};
+
+    fn database() -> Database {
+        let database = Database::builder().create_with_backend(InMemoryBackend::new()).unwrap();
+        initialize(&database).unwrap();
+        database
+    }
+
+    #[test]
+    fn rooms_that_nobody_opens_expire_and_leave_nothing() {
+        let (database, rules) = (database(), Rules::new(LIMITS));
+        let serve = |visits: Vec<Visit>, now_s| {
+            let all = |tables: &mut Tables<'_>| {
+                let serve = |mut it| tables.serve(&mut it, &rules, Space::Bytes(u64::MAX), now_s);
+                visits.into_iter().map(serve).collect::<Result<Vec<_>, _>>()
+            };
+            transact(&database, all).unwrap()
+        };
+        let sweep = |now_s| {
+            let (mut next, mut expired) = (Some(Bound::Unbounded), 0);
+            while let Some(start) = next {
+                let (step, _) = transact(&database, |it| it.sweep(start, &rules, now_s)).unwrap();
+                (expired, next) = (expired + step.0, step.1);
+            }
+            expired
+        };
+        serve((0..200).map(|room| visit(room, Some((1, 5)), &[])).collect(), 0);
+        serve(vec![visit(7, None, &[])], 5 * DAY_S);
+        assert_eq!([11, 12].map(|days| sweep(days * DAY_S)), [0, 199]);
+        let (answers, totals) = serve(vec![visit(7, None, &[]), visit(8, None, &[])], 5 * DAY_S);
+        let pieces: Vec<_> = answers.into_iter().map(|it| it.unwrap().pieces.len()).collect();
+        assert_eq!((pieces, totals.rooms), (vec![1, 0], 1));
+        assert_eq!(sweep(17 * DAY_S), 1);
+        assert_eq!(serve(Vec::new(), 0).1, Totals { rooms: 0, bytes: 0 });
+        assert!(database.begin_read().unwrap().open_table(PIECES).unwrap().is_empty().unwrap());
+    }
+
+    #[test]
+    fn a_newer_format_is_refused_by_name() {
+        let database = database();
+        let transaction = database.begin_write().unwrap();
+        transaction.open_table(NUMBERS).unwrap().insert(FORMAT_KEY, 2).unwrap();
+        transaction.commit().unwrap();
+        let fault = check_format(&database.begin_read().unwrap()).unwrap_err();
+        assert!(fault.to_string().contains("has format 2"), "{fault}");
+    }
+}

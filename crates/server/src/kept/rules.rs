@@ -1,0 +1,289 @@
+//! Decides what a request does to a room, and what its answer holds. Both stores follow these rules.
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
+use sha2::{Digest, Sha256};
+
+use super::index::{Entry, Index, RoomKey};
+use super::memory::Reservation;
+use crate::net::hourly_quota::HourlyQuota;
+
+/// How old a room's time of renewal must be before a read writes a new one. A room lives this much longer than its
+/// lifetime, so that it never expires early.
+const RENEWAL: Duration = Duration::from_hours(24);
+
+/// The operator's limits.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Limits {
+    /// The most bytes in the pieces of one room.
+    pub(crate) room_bytes: u64,
+    /// The most bytes of all rooms, as [`Index::charge`] counts them.
+    pub(crate) store_bytes: u64,
+    /// How many rooms one address may create in an hour.
+    pub(crate) address_rooms: usize,
+    /// How long a room is kept after a page has last opened it.
+    pub(crate) lifetime: Duration,
+}
+
+/// A request on its way through a store. A store may plan a visit more than once.
+pub(super) struct Visit {
+    pub(super) room: RoomKey,
+    pub(super) request: Request,
+    /// The [`Entry::upload`] of the added piece.
+    pub(super) upload: u64,
+    memory: Reservation,
+    /// Whether a new room has been taken from the address's quota for this visit.
+    has_quota: bool,
+}
+
+impl Visit {
+    pub(super) fn new(access: &[u8; 32], request: Request, memory: Reservation) -> Self {
+        Self { room: Sha256::digest(access).into(), request, upload: 0, memory, has_quota: false }
+    }
+
+    pub(super) fn wants_change(&self) -> bool {
+        self.request.add.is_some() || !self.request.delete.is_empty()
+    }
+
+    pub(super) fn into_memory(self) -> Reservation {
+        self.memory
+    }
+
+    /// The room's pieces as the request wants them.
+    fn apply_to(&self, before: &Index) -> Vec<Entry> {
+        let Request { add, delete, .. } = &self.request;
+        let mut deleted: BTreeSet<_> = delete.iter().collect();
+        let mut pieces = before.pieces.clone();
+        if let Some(Piece { id, bytes }) = add {
+            // The answer confirms the added piece, so the same request can't delete it.
+            deleted.remove(id);
+            if pieces.iter().all(|entry| entry.id != *id) {
+                pieces.push(Entry { id: *id, bytes: bytes.len(), upload: self.upload });
+            }
+        }
+        pieces.retain(|entry| !deleted.contains(&entry.id));
+        pieces
+    }
+
+    /// The pieces that the page lacks, and the ids that the page knows and the room lacks.
+    fn compare_with(&self, room: &Index) -> (Vec<Entry>, Vec<PieceId>) {
+        let Request { known, add, .. } = &self.request;
+        let pages: BTreeSet<_> = known.iter().chain(add.as_ref().map(|piece| &piece.id)).collect();
+        let rooms: BTreeSet<_> = room.pieces.iter().map(|entry| &entry.id).collect();
+        let unknown = room.pieces.iter().filter(|entry| !pages.contains(&entry.id));
+        (
+            unknown.copied().collect(),
+            known.iter().filter(|id| !rooms.contains(id)).copied().collect(),
+        )
+    }
+
+    /// Reserves memory for the request and for an answer with these pieces.
+    fn reserve(&mut self, answer: &[Entry]) -> Result<(), Refusal> {
+        let added = self.request.add.as_ref().map_or(0, |piece| piece.bytes.len());
+        self.memory.resize(added + answer.iter().map(|entry| entry.bytes).sum::<usize>())
+    }
+}
+
+/// What a store can take at the moment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Space {
+    /// The store may grow by this many bytes.
+    Bytes(u64),
+    /// A write has just failed for lack of space, so the store only reads.
+    ReadOnly,
+}
+
+/// What a store does for a visit.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Plan {
+    /// `None` if nothing is written.
+    pub(super) change: Option<Change>,
+    /// The pieces of the answer. The room has them both before and after the change.
+    pub(super) unknown: Vec<Entry>,
+    gone: Vec<PieceId>,
+    refusal: Option<Refusal>,
+}
+
+impl Plan {
+    /// The answer, once the change is durable. `pieces` are those of [`Plan::unknown`].
+    pub(super) fn into_response(self, pieces: Vec<Piece>) -> Response {
+        Response { pieces, gone: self.gone, refusal: self.refusal }
+    }
+}
+
+/// The difference between a room and its next version.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Change {
+    pub(super) index: Index,
+    /// Whether the request's piece is new.
+    pub(super) adds: bool,
+    pub(super) deleted: Vec<Entry>,
+}
+
+impl Change {
+    pub(super) fn between(before: &Index, index: Index) -> Self {
+        let kept: BTreeSet<_> = index.pieces.iter().map(|entry| entry.id).collect();
+        let deleted: Vec<_> =
+            before.pieces.iter().filter(|entry| !kept.contains(&entry.id)).copied().collect();
+        Self { adds: index.pieces.len() + deleted.len() > before.pieces.len(), index, deleted }
+    }
+}
+
+/// The limits, and how many rooms each address has created.
+pub(super) struct Rules {
+    limits: Limits,
+    new_rooms: Mutex<HourlyQuota>,
+}
+
+impl Rules {
+    pub(super) fn new(limits: Limits) -> Self {
+        Self { limits, new_rooms: Mutex::new(HourlyQuota::new(limits.address_rooms)) }
+    }
+
+    /// By how many bytes a store may grow if it holds `charged` bytes.
+    pub(super) const fn space(&self, charged: u64) -> u64 {
+        self.limits.store_bytes.saturating_sub(charged)
+    }
+
+    pub(super) fn is_expired(&self, room: &Index, now_s: u64) -> bool {
+        room.age(now_s) > self.limits.lifetime + RENEWAL
+    }
+
+    /// Plans a visit to the room `before`. Fails if there is no memory for the answer.
+    pub(super) fn plan(
+        &self,
+        visit: &mut Visit,
+        before: &Index,
+        space: Space,
+        now_s: u64,
+    ) -> Result<Plan, Refusal> {
+        let mut after = Index { renewed_s: now_s, pieces: visit.apply_to(before) };
+        let refusal = self.judge(visit, before, &after, space).err();
+        if refusal.is_some() {
+            after.pieces.clone_from(&before.pieces);
+        }
+        let (unknown, gone) = visit.compare_with(&after);
+        visit.reserve(&unknown)?;
+        let is_due = before.exists() && before.age(now_s) >= RENEWAL && space != Space::ReadOnly;
+        let change =
+            (after.pieces != before.pieces || is_due).then(|| Change::between(before, after));
+        Ok(Plan { change, unknown, gone, refusal })
+    }
+
+    /// Checks the limits. A room may stay above a limit that the operator has lowered, as long as it does not grow.
+    fn judge(
+        &self,
+        visit: &mut Visit,
+        before: &Index,
+        after: &Index,
+        space: Space,
+    ) -> Result<(), Refusal> {
+        if after.pieces.len() > PIECES || after.bytes() > self.limits.room_bytes.max(before.bytes())
+        {
+            return Err(Refusal::RoomFull);
+        }
+        let fits = match space {
+            Space::Bytes(free) => after.charge().saturating_sub(before.charge()) <= free,
+            Space::ReadOnly => !visit.wants_change(),
+        };
+        if !fits {
+            return Err(Refusal::StoreFull);
+        }
+        if after.exists() && !before.exists() && !visit.has_quota {
+            let mut new_rooms = self.new_rooms.lock().unwrap_or_else(PoisonError::into_inner);
+            new_rooms.take(visit.memory.source()).map_err(|_| Refusal::TooManyRooms)?;
+            visit.has_quota = true;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use std::net::IpAddr;
+    use std::sync::Arc;
+
+    use super::*;
+
+    pub(in crate::kept) const DAY_S: u64 = 86_400;
+    pub(in crate::kept) const LIMITS: Limits = Limits {
+        room_bytes: 1 << 20,
+        store_bytes: 1 << 30,
+        address_rooms: 1_000,
+        lifetime: Duration::from_secs(10 * DAY_S),
+    };
+    const PLENTY: Space = Space::Bytes(u64::MAX);
+
+    /// A visit to a room, which adds a piece with an id and a length.
+    pub(in crate::kept) fn visit(room: u8, add: Option<(u8, usize)>, delete: &[u8]) -> Visit {
+        let add = add.map(|(id, length)| Piece { id: [id; 16], bytes: vec![id; length] });
+        let delete = delete.iter().map(|id| [*id; 16]).collect();
+        let memory = Reservation::new(&Arc::default(), IpAddr::from([192, 0, 2, 1]).into());
+        Visit::new(&[room; 32], Request { known: Vec::new(), add, delete }, memory)
+    }
+
+    fn room(pieces: impl IntoIterator<Item = (u8, usize)>) -> Index {
+        let entry = |(id, bytes)| Entry { id: [id; 16], bytes, upload: 0 };
+        Index { renewed_s: 0, pieces: pieces.into_iter().map(entry).collect() }
+    }
+
+    fn plan(mut visit: Visit, before: &Index, space: Space, now_s: u64) -> Plan {
+        Rules::new(LIMITS).plan(&mut visit, before, space, now_s).unwrap()
+    }
+
+    #[test]
+    fn a_read_writes_once_a_day_and_never_creates_a_room() {
+        let renewed = |before: &Index, space, now_s| {
+            plan(visit(1, None, &[]), before, space, now_s).change.map(|it| it.index.renewed_s)
+        };
+        assert_eq!(renewed(&room([(1, 5)]), PLENTY, DAY_S - 1), None);
+        assert_eq!(renewed(&room([(1, 5)]), Space::Bytes(0), DAY_S), Some(DAY_S));
+        assert_eq!(renewed(&room([(1, 5)]), Space::ReadOnly, DAY_S), None);
+        assert_eq!(renewed(&Index::default(), PLENTY, DAY_S), None);
+    }
+
+    #[test]
+    fn a_room_lives_for_its_whole_lifetime_after_a_read_that_wrote_nothing() {
+        let rules = Rules::new(LIMITS);
+        assert!(!rules.is_expired(&room([(1, 5)]), DAY_S - 1 + 10 * DAY_S));
+        assert!(rules.is_expired(&room([(1, 5)]), 11 * DAY_S + 1));
+        assert!(!rules.is_expired(&Index { renewed_s: 99 * DAY_S, ..room([(1, 5)]) }, 0));
+    }
+
+    #[test]
+    fn a_room_with_the_most_pieces_can_only_be_compacted() {
+        let mut full = room([(1, 5)]);
+        full.pieces.extend(room([(2, 5); PIECES - 1]).pieces);
+        let refused = plan(visit(1, Some((3, 1)), &[]), &full, PLENTY, 0);
+        assert_eq!((refused.refusal, refused.change), (Some(Refusal::RoomFull), None));
+        assert_eq!(refused.unknown, full.pieces);
+        assert_eq!(plan(visit(1, Some((3, 9)), &[1]), &full, PLENTY, 0).refusal, None);
+    }
+
+    #[test]
+    fn a_room_above_a_lowered_limit_may_stay_as_large_as_it_is() {
+        let large = room([(1, 2 << 20)]);
+        let refusal =
+            |length| plan(visit(1, Some((2, length)), &[1]), &large, Space::Bytes(0), 0).refusal;
+        assert_eq!([2 << 20, (2 << 20) + 1].map(refusal), [None, Some(Refusal::RoomFull)]);
+    }
+
+    #[test]
+    fn an_empty_piece_needs_space_too() {
+        let planned = plan(visit(1, Some((2, 0)), &[]), &room([(1, 5)]), Space::Bytes(0), 0);
+        assert_eq!(planned.refusal, Some(Refusal::StoreFull));
+    }
+
+    #[test]
+    fn a_visit_that_is_planned_again_takes_one_new_room() {
+        let rules = Rules::new(Limits { address_rooms: 1, ..LIMITS });
+        let refusal =
+            |it: &mut Visit| rules.plan(it, &Index::default(), PLENTY, 0).unwrap().refusal;
+        let (mut first, mut second) = (visit(1, Some((1, 1)), &[]), visit(2, Some((1, 1)), &[]));
+        assert_eq!([refusal(&mut first), refusal(&mut first)], [None, None]);
+        assert_eq!(refusal(&mut second), Some(Refusal::TooManyRooms));
+    }
+}

@@ -1,0 +1,131 @@
+//! What a page may expect of either store. With JetStream, `a` and `b` are different nodes.
+
+use std::collections::BTreeSet;
+
+use futures_util::future::join_all;
+use protocol::kept::{PIECE_BYTES, Piece, PieceId, ROUTE, Refusal, Request, Response};
+
+use super::{Node, decoded, ids, piece, post};
+
+pub(super) async fn pieces_are_added_read_and_replaced(a: &Node, b: &Node) {
+    let known = Request { known: ids(&[9]), ..Request::default() };
+    assert_eq!(a.ask(1, &known).await, Response { gone: ids(&[9]), ..Response::default() });
+    assert_eq!(a.put(1, piece(1, 10), &[]).await, None);
+    let add = Request { add: Some(piece(2, 0)), ..Request::default() };
+    assert_eq!(
+        b.ask(1, &add).await,
+        Response { pieces: vec![piece(1, 10)], ..Response::default() }
+    );
+    assert_eq!(b.put(1, piece(1, 99), &[1]).await, None, "a piece never changes");
+    assert_eq!(a.read(1).await, [piece(1, 10), piece(2, 0)]);
+    assert_eq!(b.put(2, piece(7, 1), &[1, 2]).await, None);
+    assert_eq!(b.read(2).await, [piece(7, 1)], "another token is another room");
+
+    let compact = Request { known: ids(&[1]), add: Some(piece(3, 5)), delete: ids(&[1, 8]) };
+    let expected = Response { pieces: vec![piece(2, 0)], gone: ids(&[1]), refusal: None };
+    assert_eq!(a.ask(1, &compact).await, expected);
+    assert_eq!(b.ask(1, &compact).await, expected, "a request can be repeated");
+    let clear = Request { delete: ids(&[2, 3]), ..Request::default() };
+    assert_eq!((a.ask(1, &clear).await, b.read(1).await), (Response::default(), Vec::new()));
+    assert_eq!(b.put(1, piece(1, 4), &[]).await, None);
+    assert_eq!(a.read(1).await, [piece(1, 4)]);
+}
+
+pub(super) async fn the_largest_piece_is_kept(a: &Node, b: &Node) {
+    assert_eq!(a.put(3, piece(1, PIECE_BYTES), &[]).await, None);
+    assert!(b.read(3).await == [piece(1, PIECE_BYTES)]);
+}
+
+/// The options of [`limits_refuse_growth_and_lose_nothing`].
+pub(super) const LIMITS: [&str; 4] =
+    ["--max-room-size=30kB", "--max-kept-size=50kB", "--address-rooms=2", "--proxied"];
+
+pub(super) async fn limits_refuse_growth_and_lose_nothing(node: &mut Node) {
+    assert_eq!(node.put(1, piece(1, 20_000), &[]).await, None);
+    assert_eq!(node.put(1, piece(2, 10_000), &[]).await, None);
+    let grow = Request { known: ids(&[1, 9]), add: Some(piece(3, 10_001)), delete: ids(&[2]) };
+    let (pieces, gone) = (vec![piece(2, 10_000)], ids(&[9]));
+    assert_eq!(
+        node.ask(1, &grow).await,
+        Response { pieces, gone, refusal: Some(Refusal::RoomFull) }
+    );
+    node.until_logged("--max-room-size").await;
+
+    assert_eq!(node.put(2, piece(1, 10_000), &[]).await, None);
+    assert_eq!(node.put(3, piece(1, 1), &[]).await, Some(Refusal::TooManyRooms));
+    node.until_logged("--address-rooms").await;
+    assert_eq!(node.read(3).await, []);
+    assert_eq!(node.put(2, piece(2, 1), &[]).await, None, "the address still edits its rooms");
+    let new = Request { add: Some(piece(1, 1)), ..Request::default() }.encode(&[3; 32]);
+    let neighbour = post(node.address, ROUTE, &[("X-Forwarded-For", "192.0.2.7")], &new).await;
+    assert_eq!(decoded(&neighbour).refusal, None);
+
+    assert_eq!(node.put(2, piece(3, 15_000), &[2]).await, Some(Refusal::StoreFull));
+    node.until_logged("--max-kept-size").await;
+    assert_eq!(node.read(2).await, [piece(1, 10_000), piece(2, 1)]);
+    assert_eq!(node.put(1, piece(4, 30_000), &[1, 2]).await, None, "a compaction passes");
+    for reason in ["room_full", "too_many_rooms", "store_full"] {
+        assert_eq!(
+            node.metric(&format!("seesaw_kept_refused_total{{reason=\"{reason}\"}}")).await,
+            1
+        );
+    }
+    assert_eq!(node.put(1, piece(5, 10), &[4]).await, None);
+    crate::support::within(async { while node.metric("seesaw_kept_bytes").await > 20_000 {} })
+        .await;
+    assert_eq!(node.put(2, piece(3, 15_000), &[2]).await, None, "freed space is used again");
+}
+
+/// A page whose state is a set of numbers. A piece holds a subset.
+#[derive(Default)]
+struct Page {
+    numbers: BTreeSet<u8>,
+    known: Vec<PieceId>,
+}
+
+impl Page {
+    async fn exchange(&mut self, node: &Node, add: Option<Piece>, delete: Vec<PieceId>) {
+        let request = Request { known: self.known.clone(), add, delete };
+        let response = node.ask(4, &request).await;
+        assert_eq!(response.refusal, None);
+        self.known.retain(|id| !response.gone.contains(id));
+        for piece in response.pieces.into_iter().chain(request.add) {
+            self.numbers.extend(piece.bytes);
+            self.known.push(piece.id);
+        }
+    }
+}
+
+pub(super) async fn pages_that_compact_at_once_lose_nothing(a: &Node, b: &Node) {
+    const CHANGES: u8 = 15;
+    let confirmed = std::cell::RefCell::new(BTreeSet::new());
+    let write = async |(node, first): (&Node, u8)| {
+        let mut page = Page::default();
+        for number in first..first + CHANGES {
+            page.exchange(node, Some(Piece { id: [number; 16], bytes: vec![number] }), Vec::new())
+                .await;
+            confirmed.borrow_mut().insert(number);
+            let all =
+                Piece { id: [number + 128; 16], bytes: page.numbers.iter().copied().collect() };
+            page.exchange(node, Some(all), page.known.clone()).await;
+        }
+    };
+    // A newcomer gets everything that was confirmed before it asked, whichever pieces hold it by then.
+    let read = async |node| loop {
+        let (before, mut newcomer) = (confirmed.borrow().clone(), Page::default());
+        newcomer.exchange(node, None, Vec::new()).await;
+        assert!(
+            newcomer.numbers.is_superset(&before),
+            "{:?} lacks some of {before:?}",
+            newcomer.numbers
+        );
+        if before.len() == usize::from(4 * CHANGES) {
+            break;
+        }
+    };
+    tokio::join!(join_all([(a, 0), (b, 30), (a, 60), (b, 90)].map(write)), read(a), read(b));
+    let mut last = Page::default();
+    last.exchange(a, None, Vec::new()).await;
+    assert_eq!(last.numbers, *confirmed.borrow());
+    assert!(last.known.len() <= 4, "{} pieces are left", last.known.len());
+}

@@ -1,0 +1,196 @@
+//! The store in a file: crashes, full disks, back-ups and wrong files.
+
+use std::fs;
+use std::path::PathBuf;
+
+use futures_util::future::join_all;
+use protocol::kept::Refusal;
+use tempfile::TempDir;
+
+use super::{Node, check_released_rooms, contract, piece};
+use crate::program::program;
+use crate::support::within;
+
+const RELEASED: &[u8] = include_bytes!("../../released/rooms/store");
+
+/// A folder for the store `rooms`.
+pub(super) struct Folder(TempDir);
+
+impl Folder {
+    pub(super) fn new() -> Self {
+        Self(tempfile::tempdir().expect("a temporary folder"))
+    }
+
+    pub(super) async fn start(&self, options: &[&str]) -> Node {
+        let store = format!("--keep-rooms={}", self.path("rooms").display());
+        Node::start(&[&[&*store], options].concat()).await
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    /// Runs the program in the folder to its end. Returns its output, or its error.
+    async fn run(&self, words: &str) -> Result<String, String> {
+        let mut command = program(&words.split(' ').collect::<Vec<_>>());
+        let output = within(command.current_dir(self.0.path()).output()).await.expect("it starts");
+        let text = |bytes| String::from_utf8(bytes).expect("it is text");
+        if output.status.success() { Ok(text(output.stdout)) } else { Err(text(output.stderr)) }
+    }
+}
+
+#[tokio::test]
+async fn pieces_are_added_read_and_replaced() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    contract::pieces_are_added_read_and_replaced(&node, &node).await;
+    assert_eq!(node.read(9).await, []);
+    assert_eq!(node.metric("seesaw_kept_rooms").await, 2, "a read creates no room");
+    let stored = fs::read(folder.path("rooms")).expect("the store exists");
+    assert!(!stored.windows(32).any(|bytes| bytes == [2; 32]), "the store has no token");
+    contract::the_largest_piece_is_kept(&node, &node).await;
+}
+
+#[tokio::test]
+async fn limits_refuse_growth_and_lose_nothing() {
+    let folder = Folder::new();
+    contract::limits_refuse_growth_and_lose_nothing(&mut folder.start(&contract::LIMITS).await)
+        .await;
+}
+
+#[tokio::test]
+async fn pages_that_compact_at_once_lose_nothing() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    contract::pages_that_compact_at_once_lose_nothing(&node, &node).await;
+}
+
+#[tokio::test]
+async fn what_a_class_was_confirmed_survives_kill_9() {
+    let folder = Folder::new();
+    for round in 1..=3 {
+        let node = folder.start(&[]).await;
+        for room in 0..35 {
+            let expected = (round > 1).then(|| piece(round - 1, 2_000));
+            assert_eq!(node.read(room).await, expected.as_slice());
+        }
+        let old = [round - 1];
+        let refusals =
+            join_all((0..35).map(|room| node.put(room, piece(round, 2_000), &old))).await;
+        node.kill().await;
+        assert_eq!(refusals, [None; 35]);
+    }
+}
+
+#[tokio::test]
+async fn a_back_up_of_a_running_or_killed_server_is_a_store() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    assert_eq!(node.put(1, piece(0, 50_000), &[]).await, None);
+    let compacting = async {
+        for id in (0..=u8::MAX).cycle() {
+            assert_eq!(node.put(1, piece(id.wrapping_add(1), 50_000), &[id]).await, None);
+        }
+    };
+    let said = tokio::select! {
+        said = folder.run("rooms back-up --keep-rooms rooms running") => said,
+        () = compacting => unreachable!("it never ends"),
+    };
+    assert_eq!(said.as_deref(), Ok("rooms in running: 1\n"));
+    let again = folder.run("rooms backup --keep-rooms rooms running").await;
+    assert!(
+        again.is_err_and(|error| error.contains("running") && error.contains("exists already"))
+    );
+    assert_eq!(node.put(2, piece(1, 1), &[]).await, None);
+    node.kill().await;
+    let said = folder.run("rooms back-up --keep-rooms rooms killed").await;
+    assert_eq!(said.as_deref(), Ok("rooms in killed: 2\n"));
+
+    for (copy, rooms) in [("running", 1), ("killed", 2)] {
+        fs::rename(folder.path(copy), folder.path("rooms")).expect("the copy exists");
+        let node = folder.start(&[]).await;
+        let pieces = node.read(1).await;
+        assert!(pieces == [piece(pieces[0].id[0], 50_000)]);
+        assert_eq!(node.metric("seesaw_kept_rooms").await, rooms);
+        node.kill().await;
+    }
+}
+
+#[tokio::test]
+async fn a_wrong_file_is_named_with_its_cause_and_left_as_it_is() {
+    let folder = Folder::new();
+    let counter = include_bytes!("../../released/clean/counter");
+    let mut flipped = RELEASED.to_vec();
+    let content = &piece(3, 1_000).bytes;
+    let copies = RELEASED.windows(content.len()).enumerate().filter(|(_, it)| it == content);
+    copies.for_each(|(at, _)| flipped[at] ^= 1);
+    for (name, content, cause) in [
+        ("notes.txt", &b"milk\n"[..], "something else"),
+        ("counter", counter, "something else"),
+        ("cut", &RELEASED[..RELEASED.len() / 2], "damaged"),
+        ("flipped", &flipped, "damaged"),
+    ] {
+        fs::write(folder.path(name), content).expect("it is writable");
+        let error = folder.run(&format!("--port=0 --keep-rooms={name}")).await.expect_err(name);
+        assert!(error.contains(name) && error.contains(cause), "{error}");
+        let is_same = fs::read(folder.path(name)).expect("it exists") == content;
+        assert!(is_same || cause == "damaged", "{name}");
+    }
+    let _running = folder.start(&[]).await;
+    for (words, cause) in [
+        ("--port=0 --keep-rooms=rooms", "another server"),
+        ("--port=0 --keep-rooms=both --store=both", "something else"),
+        ("--port=0 --keep-rooms=no/folder", "no/folder"),
+        ("--port=0 --keep-rooms=.", "store of rooms ."),
+        ("rooms back-up --keep-rooms=missing copy", "missing"),
+        ("rooms back-up --keep-rooms=counter copy", "something else"),
+    ] {
+        let error = folder.run(words).await.expect_err(words);
+        assert!(error.contains(cause), "{error}");
+    }
+    assert!(!folder.path("missing").exists() && !folder.path("copy").exists());
+}
+
+#[tokio::test]
+async fn the_released_store_opens_whole() {
+    let folder = Folder::new();
+    fs::write(folder.path("rooms"), RELEASED).expect("it is writable");
+    check_released_rooms(&folder.start(&["--keep-days=36500"]).await).await;
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn a_full_disk_refuses_changes_and_loses_nothing_until_there_is_space() {
+    use tokio::process::Command;
+
+    let folder = Folder::new();
+    // A limit for the size of files stands for a full disk. Its signal would end the program.
+    let mut command = Command::new("sh");
+    command.args(["-c", r#"trap '' XFSZ; exec "$0" "$@""#, env!("CARGO_BIN_EXE_seesaw-server")]);
+    let store = format!("--keep-rooms={}", folder.path("rooms").display());
+    let mut node = Node::run(command, &[&store]).await;
+    let id = node.process.id().expect("it runs");
+    let limit = async |bytes: &str| {
+        let limit = [format!("--pid={id}"), format!("--fsize={bytes}:unlimited")];
+        assert!(Command::new("prlimit").args(limit).status().await.is_ok_and(|it| it.success()));
+    };
+    assert_eq!(node.put(1, piece(1, 100), &[]).await, None);
+
+    limit("2000000").await;
+    assert_eq!(node.put(1, piece(2, 3_000_000), &[1]).await, Some(Refusal::StoreFull));
+    assert_eq!(node.read(1).await, [piece(1, 100)]);
+    node.until_logged("the store of rooms has failed").await;
+
+    // Some file systems can't even overwrite a block when they are full.
+    limit("0").await;
+    within(async { while node.put(1, piece(2, 100), &[1]).await != Some(Refusal::Failed) {} })
+        .await;
+    assert_eq!(node.metric("seesaw_kept_ready").await, 0);
+
+    limit("unlimited").await;
+    node.until_ready().await;
+    assert_eq!(node.read(1).await, [piece(1, 100)]);
+    within(async { while node.put(1, piece(2, 3_000_000), &[]).await.is_some() {} }).await;
+    node.kill().await;
+    assert!(folder.start(&[]).await.read(1).await == [piece(1, 100), piece(2, 3_000_000)]);
+}

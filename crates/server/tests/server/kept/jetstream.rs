@@ -1,0 +1,160 @@
+//! The store in JetStream, with a real NATS server. The tests are left out where there is no `nats-server`.
+
+use async_nats::jetstream::{self, Context, stream::Config};
+use protocol::kept::{Refusal, Request, Response};
+use tempfile::TempDir;
+
+use super::{Node, check_released_rooms, contract, piece};
+use crate::nodes::Nats;
+use crate::program::program;
+use crate::support::{free_address, within};
+
+const STREAM: &str = "seesaw-kept-rooms";
+
+/// A NATS server with JetStream.
+struct Bus {
+    nats: Nats,
+    _folder: TempDir,
+}
+
+impl Bus {
+    /// `configuration` is added to the server's configuration file, and `limits` to its section `jetstream`.
+    fn start(limits: &str, configuration: &str) -> Option<Self> {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let file = folder.path().join("nats.conf");
+        let text = format!(
+            "jetstream {{ store_dir: '{}'\n{limits} }}\n{configuration}",
+            folder.path().display()
+        );
+        std::fs::write(&file, text).expect("it is writable");
+        let nats = Nats::start_with(vec![format!("--config={}", file.display())])?;
+        Some(Self { nats, _folder: folder })
+    }
+
+    async fn node(&self, options: &[&str]) -> Node {
+        let nats = format!("--nats=nats://{}", self.nats.address);
+        Node::start(&[&[&*nats, "--keep-rooms=nats"], options].concat()).await
+    }
+
+    async fn context(&self) -> Context {
+        let options = async_nats::ConnectOptions::new().retry_on_initial_connect();
+        jetstream::new(options.connect(self.nats.address.to_string()).await.expect("it is valid"))
+    }
+
+    async fn info(&self) -> jetstream::stream::Info {
+        self.context().await.get_stream(STREAM).await.expect("it exists").cached_info().clone()
+    }
+
+    /// Creates the stream with a description.
+    async fn create_stream(&self, description: &str) -> Context {
+        let config = Config {
+            name: STREAM.into(),
+            description: Some(description.into()),
+            subjects: vec!["seesaw.kept.>".into()],
+            max_messages_per_subject: 1,
+            ..Config::default()
+        };
+        let context = self.context().await;
+        context.create_stream(config).await.expect("JetStream works");
+        context
+    }
+}
+
+#[tokio::test]
+async fn pieces_are_added_read_and_replaced_at_any_node() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let (a, b) = tokio::join!(bus.node(&[]), bus.node(&[]));
+    contract::pieces_are_added_read_and_replaced(&a, &b).await;
+    contract::the_largest_piece_is_kept(&a, &b).await;
+    assert_eq!(b.put(3, piece(2, 1), &[1]).await, None);
+    // Three rooms, each with its index and one chunk.
+    within(async { while bus.info().await.state.messages != 6 {} }).await;
+}
+
+#[tokio::test]
+async fn limits_refuse_growth_and_lose_nothing() {
+    let Some(bus) = Bus::start("", "") else { return };
+    contract::limits_refuse_growth_and_lose_nothing(&mut bus.node(&contract::LIMITS).await).await;
+}
+
+#[tokio::test]
+async fn pages_that_compact_at_once_at_different_nodes_lose_nothing() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let (a, b) = tokio::join!(bus.node(&[]), bus.node(&[]));
+    contract::pages_that_compact_at_once_lose_nothing(&a, &b).await;
+}
+
+#[tokio::test]
+async fn a_piece_survives_the_node_that_took_it_and_a_crash_of_nats() {
+    let Some(mut bus) = Bus::start("", "") else { return };
+    let (a, b, c) = tokio::join!(bus.node(&[]), bus.node(&[]), bus.node(&[]));
+    assert_eq!(a.put(1, piece(1, 300_000), &[]).await, None);
+    a.kill().await;
+    assert!(b.read(1).await == [piece(1, 300_000)]);
+    assert_eq!(b.put(1, piece(2, 5), &[1]).await, None);
+    b.kill().await;
+    bus.nats.kill();
+    let failed = Response { refusal: Some(Refusal::Failed), ..Response::default() };
+    assert_eq!(c.ask(1, &Request::default()).await, failed);
+    bus.nats.restart();
+    within(async { while c.ask(1, &Request::default()).await == failed {} }).await;
+    assert_eq!(c.read(1).await, [piece(2, 5)]);
+}
+
+#[tokio::test]
+async fn a_cluster_of_nats_holds_three_copies() {
+    let routes = [(); 3].map(|()| free_address());
+    let listed = routes.map(|route| format!("'nats://{route}'")).join(",");
+    let start = |route: std::net::SocketAddr| {
+        let cluster = format!("cluster {{ name: c, listen: '{route}', routes: [{listed}] }}");
+        Bus::start("", &format!("server_name: n{}\n{cluster}", route.port()))
+    };
+    let [Some(first), Some(second), Some(_third)] = routes.map(start) else { return };
+    let (a, b) = tokio::join!(first.node(&[]), second.node(&[]));
+    assert_eq!(first.info().await.config.num_replicas, 3);
+    contract::pages_that_compact_at_once_lose_nothing(&a, &b).await;
+}
+
+#[tokio::test]
+async fn a_full_jetstream_refuses_a_piece_and_still_serves_the_room() {
+    let Some(bus) = Bus::start("max_file_store: 1MB", "") else { return };
+    let node = bus.node(&[]).await;
+    assert_eq!(node.put(1, piece(1, 100), &[]).await, None);
+    assert_eq!(node.put(1, piece(2, 2_000_000), &[1]).await, Some(Refusal::StoreFull));
+    assert_eq!(node.read(1).await, [piece(1, 100)]);
+    within(async { while node.put(1, piece(3, 100), &[]).await.is_some() {} }).await;
+}
+
+#[tokio::test]
+async fn a_nats_without_jetstream_and_a_newer_stream_are_explained() {
+    let (Some(plain), Some(newer)) = (Nats::start(), Bus::start("", "")) else { return };
+    newer.create_stream("Seesaw's kept rooms, format 2").await;
+    for (nats, cause) in [(&plain, "--jetstream"), (&newer.nats, "a newer version")] {
+        let nats = format!("--nats=nats://{}", nats.address);
+        let mut node = Node::run(program(&[]), &[&nats, "--keep-rooms=nats"]).await;
+        node.until_logged(cause).await;
+        assert_eq!(node.put(1, piece(1, 1), &[]).await, Some(Refusal::Failed));
+        assert_eq!(node.metric("seesaw_kept_ready").await, 0);
+    }
+}
+
+#[tokio::test]
+async fn the_released_messages_open_whole_and_a_forgotten_room_expires() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let context = bus.create_stream("Seesaw's kept rooms, format 1").await;
+    // A room of 1970, with one piece of one byte.
+    let room = format!("seesaw.kept.00.{}", "00".repeat(31));
+    let old = format!("{room}.index 010001{}0109\n{room}.0000000000000009.0 ff", "07".repeat(16));
+    let released = include_str!("../../released/rooms/jetstream.txt");
+    for line in released.lines().chain(old.lines()) {
+        let (subject, payload) = line.split_once(' ').expect("a subject and a payload");
+        let payload = hex::decode(payload).expect("it is hexadecimal");
+        let sent = context.publish(subject.to_owned(), payload.into()).await.expect("it is sent");
+        sent.await.expect("it is stored");
+    }
+    let node = bus.node(&["--keep-days=18000"]).await;
+    within(async { while bus.info().await.state.messages != released.lines().count() as u64 {} })
+        .await;
+    assert_eq!(node.metric("seesaw_kept_expired_total").await, 1);
+    check_released_rooms(&node).await;
+}
