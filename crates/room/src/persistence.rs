@@ -111,6 +111,12 @@ impl Saved {
         }
     }
 
+    /// The room and the player of a saved session in any format.
+    pub(crate) fn owner(bytes: &[u8]) -> Option<(RoomId, PlayerId)> {
+        let (_, room, player) = postcard::from_bytes::<(u32, RoomId, PlayerId)>(bytes).ok()?;
+        Some((room, player))
+    }
+
     /// Whether these bytes were saved for this player of this room by a page whose format this one can't read.
     fn is_of_unknown_format(bytes: &[u8], room: RoomId, player: PlayerId) -> bool {
         Self::format(bytes, room, player).is_some_and(|it| !(FIRST_FORMAT..=FORMAT).contains(&it))

@@ -293,7 +293,7 @@ impl Room {
             format: FORMAT,
             room: self.identity.room,
             player,
-            now: self.clock.shared(self.now),
+            now: self.clock.shared(self.now).max(app.latest_time(self.now)),
             state,
             presence: self.membership.presence().players().to_vec(),
             followed: self.membership.followed(),

@@ -1,27 +1,34 @@
-//! An [`Application`] that keeps any CRDT equal on all pages of a room, and carries passing messages between them.
+//! An [`Application`] that keeps a state equal on all pages of a room, and carries passing messages between them.
 //!
 //! A guest sends its changes to the host, and the host forwards them to the other guests. When two pages become host
-//! and guest, they first compare a hash of their states, and exchange them whole if the hashes differ. So nothing is
-//! lost with a link or a host, as long as one page has it. Changes travel on the reliable channel, and need no repair.
+//! and guest, they first send each other what the other lacks. So nothing is lost with a link or a host, as long as one
+//! page has it. Changes travel on the reliable channel, and need no repair.
 //!
 //! Any member can write any part of the state: nothing proves who has made a change.
-//!
-//! | file | owns |
-//! | --- | --- |
-//! | `value.rs` | the state, its encoding and its size |
-//! | `stream.rs` | the state's way over one link, in parts |
-//! | `roster.rs` | the way of the [`RoomState`] over one link |
-//! | `passing.rs` | the passing messages that wait for one link |
-//! | `pace.rs` | how often one link may carry a frame |
-//! | `frame.rs` | the wire format |
-//! | `session.rs` | what a page's user can do |
 
+// | file | owns |
+// | --- | --- |
+// | `value.rs` | the state, its encoding and its size |
+// | `readings.rs` | the application's clock |
+// | `keeping.rs` | the state's way to the device and to the server |
+// | `stream.rs` | the state's way over one link, in parts |
+// | `roster.rs` | the way of the `RoomState` over one link |
+// | `passing.rs` | the passing messages that wait for one link |
+// | `pace.rs` | how often one link may carry a frame |
+// | `frame.rs` | the wire format |
+// | `start.rs` | what a new session takes over |
+// | `session.rs` | what a page's user and its shell can do |
+
+mod error;
 mod frame;
+mod keeping;
 pub mod limits;
 mod pace;
 mod passing;
+mod readings;
 mod roster;
 mod session;
+mod start;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -29,50 +36,70 @@ mod value;
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
+use core::mem::take;
 
-use crdt::Lattice;
 use litemap::LiteMap;
 use protocol::delta::Delta;
 use protocol::id::PlayerId;
 use protocol::peer::{Channel, Message};
+use protocol::time::{Instant, RoomTime};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::conditions::Conditions;
 use crate::input::LinkId;
 use crate::output::RefusalReason;
-use crate::persistence::Saved;
 use crate::role::Relation;
 use crate::room::{Application, Change, Received, Room, Step};
 use crate::state::RoomState;
 use crate::status::Ending;
+pub use error::Error;
+use error::Reports;
 use frame::{Frame, Passing};
+use keeping::Keeping;
+pub use keeping::Kept;
+#[doc(hidden)]
+pub use keeping::{Errand, Keep, Store};
 use passing::Queue;
+use readings::Readings;
 use roster::Roster;
-pub use session::{Error, IntoDelta};
+#[doc(hidden)]
+pub use session::Draft;
+pub use session::IntoDelta;
+pub use start::Origin;
+#[doc(hidden)]
+pub use start::{Setup, is_readable};
 use stream::Stream;
-use value::Value;
-
-/// A type that a room can share. Every type with these traits is one.
-///
-/// Each page begins with the default value, which should be the empty state. Values travel in the format of
-/// [postcard], which does not describe itself. So `flatten`, `untagged` and `skip_serializing_if` of serde don't work.
-pub trait State: Lattice + Default + Clone + Serialize + DeserializeOwned {}
-
-impl<T: Lattice + Default + Clone + Serialize + DeserializeOwned> State for T {}
+use value::Author;
+#[doc(hidden)]
+pub use value::{Edit, Edited, Plain, Value};
+pub use value::{Shareable, State};
 
 /// A type of passing messages. Every type with these traits is one. The format is that of a [`State`].
 pub trait PassingMessage: Serialize + DeserializeOwned {}
 
 impl<M: Serialize + DeserializeOwned> PassingMessage for M {}
 
-/// Replicates a state of the type `T`, and carries passing messages of the type `M`. [`Session::shared`] starts one.
+/// Replicates a lattice of the type `T`, and carries passing messages of the type `M`. [`Session::shared`] starts one.
+/// Only `seesaw-yew` needs the parameter `V`, with which it shows the lattice as a struct that is edited in place.
 ///
 /// [`Session::shared`]: crate::Session::shared
 #[derive(Debug)]
-pub struct Shared<T, M = ()> {
+pub struct Shared<T, M = (), V = Plain<T>> {
     room: RoomState,
-    value: Value<T>,
+    value: V,
+    /// How often the state has changed.
+    version: u64,
+    /// Whether the room is still to be told that there is something to save.
+    is_unsaved: bool,
+    author: Author,
+    /// When the session began.
+    started: Instant,
+    /// It is never `Missing`, which depends on the connection.
+    origin: Origin,
+    readings: Readings,
+    keeping: Keeping<T>,
+    reports: Reports,
     links: LiteMap<LinkId, Link<T>>,
     /// The messages that have arrived, with their senders: at most [`limits::INBOX`].
     inbox: VecDeque<(PlayerId, M)>,
@@ -86,21 +113,63 @@ struct Link<T> {
     passing: Queue,
 }
 
-impl<T: State, M: PassingMessage> Shared<T, M> {
-    fn new(saved: Option<&Saved>) -> Self {
-        let mut room = RoomState::default();
-        if let Some(saved) = saved {
-            room.merge(&saved.state);
-        }
-        let value = saved.and_then(|it| frame::decode(&it.data).ok()).unwrap_or_default();
-        Self { room, value: Value::new(value), links: LiteMap::new(), inbox: VecDeque::new() }
+/// Where a delta comes from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Source {
+    /// This page, or an earlier page of this tab.
+    Tab,
+    Link(LinkId),
+    Store(Store),
+}
+
+impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
+    /// A delta has raised the state. Queues it for every link and store but its source.
+    fn spread(&mut self, now: Instant, delta: &T, from: Source) {
+        (self.version, self.is_unsaved) = (self.version + 1, true);
+        self.queue_for_links(delta, from);
+        let is_own = matches!(from, Source::Tab | Source::Store(Store::Device));
+        let store = if let Source::Store(store) = from { Some(store) } else { None };
+        self.keeping.queue(now, delta, is_own, store);
     }
 
-    /// A delta has raised the state. Queues it for every link but the one on which it came.
-    fn spread(&mut self, room: &mut Room, delta: &T, from: Option<LinkId>) {
-        room.outbox().mark_unsaved();
-        for (_, link) in self.links.iter_mut().filter(|(id, _)| Some(**id) != from) {
+    fn queue_for_links(&mut self, delta: &T, from: Source) {
+        for (_, link) in self.links.iter_mut().filter(|(id, _)| Source::Link(**id) != from) {
             link.stream.queue(delta);
+        }
+    }
+
+    /// Merges a delta that was not made now and here, and whose encoding has so many `bytes`.
+    fn take_in(
+        &mut self,
+        now: Instant,
+        delta: &T,
+        bytes: usize,
+        from: Source,
+    ) -> Result<(), Error> {
+        // What a store has must open, so that a user can remove some of it.
+        let is_stored = matches!(from, Source::Store(_));
+        let limit = if is_stored { protocol::kept::ROOM_BYTES } else { limits::MERGED_BYTES };
+        let news = self.value.merge(delta, bytes, limit)?;
+        if self.origin == Origin::Searching && (news.is_some() || from != Source::Tab) {
+            self.origin = Origin::Found;
+        }
+        let Some(news) = news else { return Ok(()) };
+        self.spread(now, &news, from);
+        let age = now.saturating_since(self.started);
+        let now_ms = self.author.loaded_ms + age.as_secs() * 1_000;
+        if let Some(note) =
+            self.value.review(self.author, now_ms, &mut |it| self.reports.report(it))
+        {
+            self.spread(now, &note, Source::Tab);
+        }
+        Ok(())
+    }
+
+    /// Follows the reading that came with a delta. After a jump, an empty delta carries the time to the other peers.
+    fn observe(&mut self, now: Instant, reading: RoomTime, from: Source) {
+        if self.readings.observe(now, reading) > limits::CLOCK_LEAD {
+            self.is_unsaved = true;
+            self.queue_for_links(&T::default(), from);
         }
     }
 
@@ -125,28 +194,30 @@ impl<T: State, M: PassingMessage> Shared<T, M> {
             _ if frame.channel() != channel => Err(RefusalReason::OutOfPlace),
             Frame::Subscribe { hash } => link.stream.receive_subscription(hash),
             Frame::Acknowledge => link.stream.receive_acknowledgement(),
-            Frame::Part { bytes, is_last } => {
-                match link.stream.receive_part(id, bytes, is_last, room.outbox())? {
-                    Some(bytes) => self.receive_delta(room, id, &bytes),
-                    None => Ok(()),
-                }
+            Frame::Part { bytes, is_last } => self.receive_part(room, id, (bytes, is_last)),
+            Frame::TimedPart { reading, bytes } => {
+                self.observe(room.view().now, reading, Source::Link(id));
+                self.receive_part(room, id, (bytes, true))
             }
             Frame::Passing(messages) => self.receive_passing(room, id, messages),
         }
     }
 
     /// Of two pages whose states are too large together, the guest has to go.
-    fn receive_delta(
+    fn receive_part(
         &mut self,
         room: &mut Room,
-        link: LinkId,
-        bytes: &[u8],
+        id: LinkId,
+        part: (&[u8], bool),
     ) -> Result<(), RefusalReason> {
-        let delta = frame::decode(bytes)?;
-        match self.value.merge(&delta, bytes.len(), limits::MERGED_BYTES) {
-            Ok(true) => self.spread(room, &delta, Some(link)),
-            Ok(false) => {}
-            Err(_) if room.role().host_link() == Some(link) => room.end(self, Ending::Full),
+        let Some(link) = self.links.get_mut(&id) else { return Ok(()) };
+        let Some(bytes) = link.stream.receive_part(id, part, &self.value, room.outbox())? else {
+            return Ok(());
+        };
+        match self.take_in(room.view().now, &frame::decode(&bytes)?, bytes.len(), Source::Link(id))
+        {
+            Ok(()) => {}
+            Err(_) if room.role().host_link() == Some(id) => room.end(self, Ending::Full),
             Err(_) => return Err(RefusalReason::Full),
         }
         Ok(())
@@ -203,14 +274,20 @@ impl<T: State, M: PassingMessage> Shared<T, M> {
     fn flush(&mut self, room: &mut Room) {
         self.flush_rosters(room);
         let (view, out) = room.split();
+        if take(&mut self.is_unsaved) {
+            out.mark_unsaved();
+        }
+        self.readings.observe(view.now, view.clock.shared(view.now));
+        let reading = self.readings.bound(view.now);
         for (&id, link) in self.links.iter_mut() {
-            link.stream.flush(id, &mut self.value, &view, out);
+            link.stream.flush(id, &mut self.value, reading, (&view, out));
             link.passing.flush(id, &view, out);
         }
+        self.keeping.advance(view.now, reading, self.value.size(), out);
     }
 }
 
-impl<T: State, M: PassingMessage> Application for Shared<T, M> {
+impl<T: State, M: PassingMessage, V: Value<Delta = T>> Application for Shared<T, M, V> {
     fn state(&self) -> &RoomState {
         &self.room
     }
@@ -275,9 +352,11 @@ impl<T: State, M: PassingMessage> Application for Shared<T, M> {
             Change::Presence { .. } => self.flush_rosters(room),
             Change::Leaving(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
-                    link.stream.flush_at_once(id, room.outbox());
+                    let (view, out) = room.split();
+                    link.stream.flush_at_once(id, self.readings.bound(view.now), (&view, out));
                 }
             }
+            Change::Stopping => self.keeping.stop(self.readings.bound(room.view().now)),
             _ => {}
         }
     }
@@ -295,7 +374,13 @@ impl<T: State, M: PassingMessage> Application for Shared<T, M> {
     }
 
     fn save(&mut self) -> (Delta, Vec<u8>) {
-        (self.room.delta(&self.room.keys()), self.value.encoded().to_vec())
+        let is_kept = self.keeping.is_on_device();
+        let state = if is_kept { Vec::new() } else { self.value.encoded().to_vec() };
+        (self.room.delta(&self.room.keys()), state)
+    }
+
+    fn latest_time(&self, now: Instant) -> RoomTime {
+        self.readings.bound(now)
     }
 
     fn has_state_of(&self, host: LinkId) -> bool {

@@ -133,7 +133,7 @@ pub(crate) fn announcement(feature: Feature) -> Vec<u8> {
 /// scores, and a host that declares scores has asked for the reveal before.
 pub(crate) fn notices(round: RoundId, hash: Option<SealHash>, is_from_host: bool) -> Vec<Notice> {
     if round.round_no == ANNOUNCEMENT {
-        let known = Feature::ANNOUNCED.iter().copied().filter(|&it| announcing(it) == round);
+        let known = Feature::READ.iter().copied().filter(|&it| announcing(it) == round);
         known.map(Notice::Understands).collect()
     } else if is_from_host {
         let scores = hash.map(|hash| Notice::FinalScores { round, hash });

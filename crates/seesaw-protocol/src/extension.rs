@@ -19,11 +19,16 @@ pub enum Feature {
     FinalScores = 2,
     /// [`Notice::CompleteCounts`].
     CompleteCounts = 3,
+    /// In a room with a shared state: deltas that carry a reading of the application's clock.
+    Readings = 4,
 }
 
 impl Feature {
     /// The features that this version announces after the handshake. Its hello implies the others.
     pub const ANNOUNCED: &[Self] = &[Self::CompleteCounts];
+
+    /// The features whose announcements this version can read. An application announces its own by itself.
+    pub(crate) const READ: &[Self] = &[Self::CompleteCounts, Self::Readings];
 }
 
 /// The features that a peer understands, as far as this version knows them.

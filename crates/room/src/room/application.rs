@@ -9,6 +9,7 @@ use protocol::extension::Notice;
 use protocol::id::PlayerId;
 use protocol::peer::{Channel, Message, Present};
 use protocol::stage::Term;
+use protocol::time::{Instant, RoomTime};
 
 use super::Room;
 use crate::conditions::Conditions;
@@ -67,6 +68,12 @@ pub trait Application {
 
     /// What a reload must bring back: [`Saved::state`](crate::Saved::state) and [`Saved::data`](crate::Saved::data).
     fn save(&mut self) -> (Delta, Vec<u8>);
+
+    /// The room's time after a reload goes on from no earlier than this.
+    #[doc(hidden)]
+    fn latest_time(&self, _now: Instant) -> RoomTime {
+        RoomTime::default()
+    }
 
     /// Adds the signatures of the application's own entries in a peer's delta.
     ///

@@ -4,6 +4,8 @@ use alloc::vec::Vec;
 
 use protocol::id::PlayerId;
 use protocol::peer::{self, Channel, DecodeError};
+use protocol::time::RoomTime;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::input::LinkId;
@@ -25,6 +27,13 @@ pub(super) enum Frame<'a> {
     /// The sender has got another [`PART_BYTES`](super::limits::PART_BYTES).
     Acknowledge,
     Passing(Vec<Passing<'a>>),
+    /// The last [`Part`](Self::Part) of a delta, for a peer that has [announced](protocol::extension::Feature::Readings)
+    /// that it can decode this. No reading of the application's clock that went into the delta is above `reading`.
+    TimedPart {
+        reading: RoomTime,
+        #[serde(with = "serde_bytes")]
+        bytes: &'a [u8],
+    },
 }
 
 /// An encoded passing message.
@@ -58,6 +67,12 @@ pub(super) fn encode(value: &impl Serialize) -> Vec<u8> {
     postcard::to_allocvec(value).unwrap_or_default()
 }
 
+/// Encodes a value, unless it could not be decoded. Such bytes would cost this page its link.
+pub(super) fn encode_checked<V: Serialize + DeserializeOwned>(value: &V) -> Option<Vec<u8>> {
+    let bytes = encode(value);
+    decode::<V>(&bytes).is_ok().then_some(bytes)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -70,6 +85,7 @@ mod tests {
             (Frame::Subscribe { hash: 300 }, &[0, 0xac, 2][..]),
             (Frame::Part { is_last: true, bytes: &[7, 8] }, &[1, 1, 2, 7, 8]),
             (Frame::Acknowledge, &[2]),
+            (Frame::TimedPart { reading: RoomTime::from_micros(5), bytes: &[7] }, &[4, 5, 1, 7]),
             (Frame::Passing([passing].into()), &[&[3, 1], &sender[..], &[1, 9]].concat()),
         ] {
             assert_eq!(encode(&frame), bytes);

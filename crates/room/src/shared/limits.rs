@@ -41,3 +41,42 @@ pub(super) const TERM_INTERVAL: Duration = Duration::from_secs(2);
 
 /// How far frames may run ahead of their intervals.
 pub(super) const BURST: Duration = Duration::from_millis(250);
+
+/// A page tells its peers at once when the application's clock has jumped by more than this. Smaller steps travel with
+/// the next change.
+pub(super) const CLOCK_LEAD: Duration = Duration::from_millis(100);
+
+/// How far the wall clocks of two devices may differ, in milliseconds, before one of them counts as wrong.
+pub(super) const CLOCK_SKEW_MS: u64 = 60_000;
+
+// Kept rooms.
+
+/// How often a store may be written to.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Pacing {
+    /// The least time from one write to the next.
+    pub(super) gap: Duration,
+    /// How long the change of another page waits. That page usually stores it meanwhile, which a read then shows.
+    pub(super) patience: Duration,
+}
+
+/// A crash may lose at most the last second. The gap joins the changes of a stroke of the pen into one piece.
+pub(super) const DEVICE_PACING: Pacing =
+    Pacing { gap: Duration::from_millis(100), patience: Duration::ZERO };
+
+/// A busy page sends two requests a second, and a page that only watches sends a few a minute.
+pub(super) const SERVER_PACING: Pacing =
+    Pacing { gap: Duration::from_millis(500), patience: Duration::from_secs(5) };
+
+/// The wait after a failed request. It doubles with each further failure, up to [`IDLE_INTERVAL`].
+pub(super) const FIRST_RETRY: Duration = Duration::from_secs(1);
+
+/// How often an idle page reads a store. That finds a store that has lost its data, and keeps a room from expiring.
+pub(super) const IDLE_INTERVAL: Duration = Duration::from_secs(60);
+
+/// With so many pieces in a store, the next write joins the small ones. Each request names all pieces, in 16 bytes each.
+pub(super) const LOOSE_PIECES: usize = 32;
+
+/// By how much the pieces may exceed twice the state before they are all replaced, so that a small state is not
+/// written whole at every change.
+pub(super) const SLACK_BYTES: usize = 16_000;

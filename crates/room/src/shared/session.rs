@@ -1,37 +1,18 @@
-//! What the user of a page can do with a shared state.
+//! What the user of a page, and its shell, can do with a shared state.
 
-use alloc::vec::Vec;
+use core::mem::take;
+use core::time::Duration;
 
-use protocol::application::ApplicationId;
 use protocol::id::{PlayerId, Replica};
+use protocol::kept::Response;
 use protocol::time::Instant;
 
+use super::error::Error;
 use super::frame::{self, Passing};
-use super::value::TooLarge;
-use super::{PassingMessage, Shared, State, limits};
-use crate::config::Config;
+use super::keeping::{Arrival, Errand, Kept, Store};
+use super::value::{Author, Edit, State, Value};
+use super::{PassingMessage, Shared, Source, limits};
 use crate::session::Session;
-
-/// Why a change or a passing message was refused. Nothing has changed then, and the room goes on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
-pub enum Error {
-    /// The state would grow beyond [`STATE_BYTES`](limits::STATE_BYTES).
-    #[error("the shared state would be larger than {} bytes", limits::STATE_BYTES)]
-    StateTooLarge,
-    /// The message is longer than [`MESSAGE_BYTES`](limits::MESSAGE_BYTES).
-    #[error("the message is longer than {} bytes", limits::MESSAGE_BYTES)]
-    MessageTooLarge,
-    /// Other pages could not decode the value. See [`State`] for the attributes of serde that cause this.
-    #[error("the value does not survive postcard's encoding")]
-    Encoding,
-    /// The CRDT has refused the change.
-    #[error(transparent)]
-    Crdt(#[from] crdt::Error),
-    /// The session is over.
-    #[error("this page is no longer in the room")]
-    Ended,
-}
 
 /// What a change may return: a delta, or the result of a method such as `increment_delta`.
 pub trait IntoDelta<T> {
@@ -55,24 +36,31 @@ impl<T> IntoDelta<T> for Result<T, crdt::Error> {
     }
 }
 
-impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
-    /// As [`new`](Self::new), for a shared state. Pages with another `application` name are refused. Choose a new name
-    /// whenever the encoding of `T` or `M` changes.
-    #[must_use]
-    pub fn shared(config: Config, application: &str, now: Instant) -> Self {
-        Self::new(config, ApplicationId::named(application), now, Shared::new)
-    }
+/// The state while it is [lent out](Session::lend) for an edit.
+#[derive(Debug)]
+#[must_use]
+pub struct Draft<V> {
+    value: V,
+    author: Author,
+}
 
+impl<V: Value> Draft<V> {
+    /// Makes the edit. Returns its delta if anything has changed.
+    ///
+    /// # Errors
+    ///
+    /// The edit has failed or is refused.
+    pub fn edit(&mut self, edit: Edit<'_, V::State>) -> Result<Option<V::Delta>, Error> {
+        self.value.edit(self.author, edit)
+    }
+}
+
+/// A plain lattice.
+impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
     /// The shared state, as this page knows it.
     #[must_use]
     pub const fn state(&self) -> &T {
-        self.application().value.state()
-    }
-
-    /// A number that rises whenever the [state](Self::state) changes.
-    #[must_use]
-    pub const fn version(&self) -> u64 {
-        self.application().value.version()
+        self.application().value.lattice()
     }
 
     /// Changes the state, also while there is no connection.
@@ -98,14 +86,26 @@ impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
     ///
     /// The state would be too large, the delta can't be encoded, or the session is over.
     pub fn merge(&mut self, now: Instant, delta: &T) -> Result<(), Error> {
-        let bytes = encode(delta)?.len();
-        let merged = self.act(now, |shared, room| {
-            if shared.value.merge(delta, bytes, limits::STATE_BYTES)? {
-                shared.spread(room, delta, None);
-            }
+        self.edit(now, &mut |empty| {
+            empty.clone_from(delta);
             Ok(())
-        });
-        merged.ok_or(Error::Ended)?.map_err(|TooLarge| Error::StateTooLarge)
+        })
+    }
+}
+
+/// Either kind of state.
+impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
+    /// A number that rises whenever the state changes.
+    #[must_use]
+    pub const fn version(&self) -> u64 {
+        self.application().version
+    }
+
+    /// Reads the application's clock, for the stamp of a write. Each reading is above the one before, and above every
+    /// reading that went into a change which this page has merged. Only differences between readings have a meaning.
+    #[must_use]
+    pub fn now(&self, now: Instant) -> Duration {
+        Duration::from_micros(self.application().readings.read(now).as_micros())
     }
 
     /// Sends a message to all other pages that are connected now. It may be lost, or overtake another.
@@ -114,7 +114,7 @@ impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
     ///
     /// The message is too large or can't be encoded, or the session is over.
     pub fn send(&mut self, now: Instant, message: &M) -> Result<(), Error> {
-        let bytes = &encode(message)?;
+        let bytes = &frame::encode_checked(message).ok_or(Error::Encoding)?;
         if bytes.len() > limits::MESSAGE_BYTES {
             return Err(Error::MessageTooLarge);
         }
@@ -126,11 +126,103 @@ impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
     pub fn poll_message(&mut self) -> Option<(PlayerId, M)> {
         self.parts_mut().0.inbox.pop_front()
     }
+
+    /// Takes the oldest error that no call could return, such as [`Error::Unreadable`].
+    pub fn poll_error(&mut self) -> Option<Error> {
+        self.parts_mut().0.reports.poll()
+    }
 }
 
-/// Encodes a value, and makes sure that it can be decoded. Otherwise it would cost this page its link.
-fn encode<V: PassingMessage>(value: &V) -> Result<Vec<u8>, Error> {
-    let bytes = frame::encode(value);
-    frame::decode::<V>(&bytes).map_err(|_| Error::Encoding)?;
-    Ok(bytes)
+/// Edits, for `seesaw-yew`.
+#[doc(hidden)]
+impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
+    /// The state as the application sees it.
+    #[must_use]
+    pub fn value(&self) -> &V::State {
+        self.application().value.state()
+    }
+
+    /// Makes a change as [`Value::edit`] does, and sends it to the other pages.
+    ///
+    /// # Errors
+    ///
+    /// The edit has failed or is refused, or the session is over.
+    pub fn edit(&mut self, now: Instant, edit: Edit<'_, V::State>) -> Result<(), Error> {
+        let mut draft = self.lend()?;
+        let delta = draft.edit(edit);
+        self.take_back(now, draft, delta)
+    }
+
+    /// Lends the state out, so that the application's code can read the session during an edit. Nothing may change
+    /// the session before [`take_back`](Self::take_back).
+    ///
+    /// # Errors
+    ///
+    /// The session is over.
+    pub fn lend(&mut self) -> Result<Draft<V>, Error> {
+        match self.parts_mut() {
+            (_, room) if room.ending().is_some() => Err(Error::Ended),
+            (shared, _) => Ok(Draft { value: take(&mut shared.value), author: shared.author }),
+        }
+    }
+
+    /// Ends an edit with the result of [`Draft::edit`].
+    ///
+    /// # Errors
+    ///
+    /// The error of the edit.
+    pub fn take_back(
+        &mut self,
+        now: Instant,
+        draft: Draft<V>,
+        delta: Result<Option<T>, Error>,
+    ) -> Result<(), Error> {
+        self.parts_mut().0.value = draft.value;
+        if let Some(delta) = delta? {
+            self.act(now, |shared, _| shared.spread(now, &delta, Source::Tab));
+        }
+        Ok(())
+    }
+}
+
+/// The stores of a kept room, for `seesaw-yew`.
+#[doc(hidden)]
+impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
+    /// How safe this page's changes are.
+    #[must_use]
+    pub fn kept(&self) -> Kept {
+        self.application().keeping.kept()
+    }
+
+    /// Whether the state that the device keeps is still to come.
+    #[must_use]
+    pub fn is_loading(&self) -> bool {
+        self.application().keeping.awaits(Store::Device) && self.room().ending().is_none()
+    }
+
+    /// The next request for a store. The shell calls this whenever it has polled the outputs.
+    pub fn poll_errand(&mut self) -> Option<Errand> {
+        self.parts_mut().0.keeping.poll()
+    }
+
+    /// Takes the answer to an awaited errand; `None` if the store has failed or can't be reached.
+    pub fn handle_response(&mut self, now: Instant, store: Store, response: Option<Response>) {
+        self.act(now, |shared, _| {
+            let was_on_device = shared.keeping.is_on_device();
+            let Arrival { delta, bytes, reading, .. } =
+                shared.keeping.receive::<V>(now, store, response, &mut shared.reports);
+            shared.is_unsaved |= was_on_device && !shared.keeping.is_on_device();
+            let from = Source::Store(store);
+            shared.observe(now, reading, from);
+            if let Some(Err(error)) = delta.map(|it| shared.take_in(now, &it, bytes, from)) {
+                shared.keeping.disown(store);
+                shared.reports.report(error);
+            }
+        });
+    }
+
+    /// A store may have changed, or may be within reach again.
+    pub fn look_at(&mut self, now: Instant, store: Store) {
+        self.act(now, |shared, _| shared.keeping.look(now, store));
+    }
 }

@@ -1,19 +1,23 @@
 //! Carries the shared state over one link, in both directions.
 //!
-//! Each side subscribes once it takes the other for its host or its guest. When both have, each sends its whole
-//! state, or an empty one if the other has the same. From then on it sends every delta that raises its state. That goes
-//! on for as long as the link lasts, whoever hosts later. So the peer of such a link has all of this page's state, or
-//! is about to get it.
+//! Each side subscribes once it takes the other for its host or its guest. When both have, each sends its
+//! [opening](Value::opening). For a plain lattice, that is the whole state, or an empty one if the other has the same.
+//! For a state that is edited in place, it is a summary, which the other side answers with what is lacking.
+//!
+//! From then on each side sends every delta that raises its state. That goes on for as long as the link lasts, whoever
+//! hosts later. So the peer of such a link has all of this page's state, or is about to get it.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use super::State;
+use protocol::extension::{Feature, Notice};
+use protocol::time::RoomTime;
+
 use super::frame::{self, Frame};
 use super::limits::{MERGED_BYTES, PART_BYTES, STATE_INTERVAL, WINDOW_BYTES};
 use super::pace::Pace;
-use super::value::Value;
+use super::value::{State, Value};
 use crate::input::LinkId;
 use crate::outbox::Outbox;
 use crate::output::RefusalReason;
@@ -25,6 +29,8 @@ use crate::room::View;
 pub(super) struct Stream<T> {
     has_subscribed: bool,
     peer: Subscriber,
+    /// Whether all that the peer lacked is sent or waits, so that it needs only the deltas from now on.
+    is_served: bool,
     /// The encoded delta that is being sent, and how many of its bytes have left.
     sending: Option<(Arc<[u8]>, usize)>,
     /// The join of the deltas that wait behind it. So a slow link costs no more memory than one state.
@@ -36,7 +42,7 @@ pub(super) struct Stream<T> {
     arriving: Vec<u8>,
     /// The bytes that have arrived and are not acknowledged yet.
     unacknowledged: usize,
-    /// Whether the first delta has arrived, which has the whole state of the peer.
+    /// Whether the first delta has arrived, which has all that this page lacked.
     has_peers_state: bool,
 }
 
@@ -47,60 +53,78 @@ enum Subscriber {
     Absent,
     /// The peer has subscribed, and its state had this hash.
     Waiting(u64),
-    Served,
+    /// This page's opening is sent, or is being sent.
+    Opened,
 }
 
 /// Sending.
 impl<T: State> Stream<T> {
     pub(super) fn queue(&mut self, delta: &T) {
         match &mut self.waiting {
-            _ if self.peer != Subscriber::Served => {}
+            _ if !self.is_served => {}
             Some(waiting) => _ = waiting.merge(delta),
             None => self.waiting = Some(delta.clone()),
         }
     }
 
     /// Subscribes if it is time, and sends as much as the window and the pace allow.
-    pub(super) fn flush(
+    pub(super) fn flush<V: Value<Delta = T>>(
         &mut self,
         link: LinkId,
-        value: &mut Value<T>,
-        view: &View<'_>,
-        out: &mut Outbox,
+        value: &mut V,
+        reading: RoomTime,
+        (view, out): (&View<'_>, &mut Outbox),
     ) {
         if !self.has_subscribed && view.role.relation_to(link) != Relation::Other {
             self.has_subscribed = true;
+            // So the peer knows the feature before it sends its first part.
+            view.peers.notify(link, &Notice::Understands(Feature::Readings), out);
             Frame::Subscribe { hash: value.hash() }.send(link, out);
         }
         if let (true, Subscriber::Waiting(hash)) = (self.has_subscribed, self.peer) {
-            self.peer = Subscriber::Served;
-            let empty = || frame::encode(&T::default()).into();
-            self.sending = Some((if hash == value.hash() { empty() } else { value.encoded() }, 0));
+            self.peer = Subscriber::Opened;
+            self.is_served |= !V::HAS_SUMMARIES;
+            self.sending = Some((value.opening(hash), 0));
         }
         while self.can_send() && self.pace.take(STATE_INTERVAL, view, out) {
-            self.send_part(link, out);
+            self.send_part(link, reading, (view, out));
         }
     }
 
     /// Sends as much as the window allows, because the link is about to end.
-    pub(super) fn flush_at_once(&mut self, link: LinkId, out: &mut Outbox) {
+    pub(super) fn flush_at_once(
+        &mut self,
+        link: LinkId,
+        reading: RoomTime,
+        (view, out): (&View<'_>, &mut Outbox),
+    ) {
         while self.can_send() {
-            self.send_part(link, out);
+            self.send_part(link, reading, (view, out));
         }
     }
 
-    const fn can_send(&self) -> bool {
-        (self.sending.is_some() || self.waiting.is_some()) && self.in_flight < WINDOW_BYTES
+    fn can_send(&self) -> bool {
+        let has_bytes = self.sending.is_some() || self.waiting.is_some();
+        has_bytes && self.peer == Subscriber::Opened && self.in_flight < WINDOW_BYTES
     }
 
-    fn send_part(&mut self, link: LinkId, out: &mut Outbox) {
+    fn send_part(
+        &mut self,
+        link: LinkId,
+        reading: RoomTime,
+        (view, out): (&View<'_>, &mut Outbox),
+    ) {
         let next = || Some((frame::encode(&self.waiting.take()?).into(), 0));
-        let Some((bytes, start)) = self.sending.take().or_else(next) else { return };
-        let end = bytes.len().min(start + PART_BYTES);
-        let is_last = end == bytes.len();
-        Frame::Part { is_last, bytes: &bytes[start..end] }.send(link, out);
+        let Some((whole, start)) = self.sending.take().or_else(next) else { return };
+        let end = whole.len().min(start + PART_BYTES);
+        let (is_last, bytes) = (end == whole.len(), &whole[start..end]);
+        if is_last && view.peers.get(link).is_some_and(|it| it.understands(Feature::Readings)) {
+            Frame::TimedPart { reading, bytes }.send(link, out);
+        } else {
+            Frame::Part { is_last, bytes }.send(link, out);
+        }
         self.in_flight += end - start;
-        self.sending = (!is_last).then_some((bytes, end));
+        self.sending = (!is_last).then_some((whole, end));
     }
 }
 
@@ -123,12 +147,12 @@ impl<T> Stream<T> {
         Ok(())
     }
 
-    /// Returns the encoded delta if this part completes it.
-    pub(super) fn receive_part(
+    /// Returns the encoded delta if this part completes one. Answers a summary.
+    pub(super) fn receive_part<V: Value<Delta = T>>(
         &mut self,
         link: LinkId,
-        bytes: &[u8],
-        is_last: bool,
+        (bytes, is_last): (&[u8], bool),
+        value: &V,
         out: &mut Outbox,
     ) -> Result<Option<Vec<u8>>, RefusalReason> {
         if !self.has_subscribed {
@@ -142,7 +166,15 @@ impl<T> Stream<T> {
             self.unacknowledged -= PART_BYTES;
             Frame::Acknowledge.send(link, out);
         }
-        self.has_peers_state |= is_last;
-        Ok(is_last.then(|| take(&mut self.arriving)))
+        if !is_last {
+            return Ok(None);
+        }
+        let whole = take(&mut self.arriving);
+        if V::HAS_SUMMARIES && !self.is_served {
+            (self.waiting, self.is_served) = (Some(value.lacking(&whole)?), true);
+            return Ok(None);
+        }
+        self.has_peers_state = true;
+        Ok(Some(whole))
     }
 }

@@ -1,6 +1,10 @@
 //! One real session among scripted peers. `simulation::shared` runs many real ones under faults.
 
+mod keeping;
+mod readings;
+mod released;
 mod roster;
+mod saves;
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -34,7 +38,7 @@ impl Subject for Page {
     type Event = Event;
 
     fn start(config: Config, now: Instant) -> Self {
-        Self::new(config, ApplicationId::SEESAW, now, Shared::new)
+        Self::open_as(config, ApplicationId::SEESAW, &Setup::default(), now)
     }
 
     fn step(&mut self, now: Instant, input: Input, events: &mut Vec<Event>) -> Vec<Command> {
@@ -73,7 +77,9 @@ impl Script {
     }
 
     fn subscribe(&mut self, link: LinkId, state: &Board) {
-        self.frame(link, &Frame::Subscribe { hash: Value::new(state.clone()).hash() });
+        let mut value = Plain::default();
+        value.merge(state, 0, usize::MAX).unwrap();
+        self.frame(link, &Frame::Subscribe { hash: value.hash() });
     }
 
     fn frame(&mut self, link: LinkId, frame: &Frame<'_>) {
@@ -101,6 +107,15 @@ impl Script {
             _ => None,
         });
         sent.map(|bytes| frame::decode(bytes).unwrap()).collect()
+    }
+
+    /// Closes the page, and returns what it has saved last.
+    fn unload(&mut self) -> Option<Vec<u8>> {
+        self.input(Input::Unloading);
+        self.commands.iter().rev().find_map(|command| match command {
+            Command::Save(bytes) => Some(bytes.clone()),
+            _ => None,
+        })
     }
 
     /// The bytes of all parts that were sent on a link.
@@ -309,11 +324,7 @@ fn a_change_that_the_pace_held_back_leaves_after_one_interval_which_is_longer_in
 fn a_reloaded_page_has_the_state_and_the_members_that_it_saved() {
     let mut script = Script::room_of(2);
     script.write(&note(0, 3)).unwrap();
-    script.input(Input::Unloading);
-    let saved = script.commands.iter().rev().find_map(|command| match command {
-        Command::Save(bytes) => Some(bytes.clone()),
-        _ => None,
-    });
+    let saved = script.unload();
     let reloaded = Script::new(Config { saved, incarnation: 1, ..config(0, Opening::Join) }, true);
     assert_eq!(reloaded.session.state(), &note(0, 3));
     assert!(reloaded.session.application().room.is_member(player(1)));

@@ -1,81 +1,134 @@
-//! The shared state, with its encoding and a bound on its size.
+//! What the replication needs of a state. There are two kinds: a [`Plain`] lattice, and an [`Edited`] struct.
 
+mod edited;
+mod plain;
+
+use alloc::borrow::Cow;
 use alloc::sync::Arc;
-use core::hash::Hasher;
 
-use fnv::FnvHasher;
+use crdt::Lattice;
+use crdt::document::{self, Root};
+use protocol::peer::DecodeError;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 
-use super::{State, frame};
+use super::error::Error;
+pub use edited::Edited;
+pub use plain::Plain;
 
-/// The state would be too large.
-#[derive(Debug)]
-pub(super) struct TooLarge;
+/// A lattice that a room can share. Every type with these traits is one.
+///
+/// Each page begins with the default value, which should be the empty state. A clone must be independent of its
+/// original: if both share their data, as with `Rc<RefCell<_>>` or a `yrs` document, no change is ever sent or saved.
+///
+/// Values travel in the format of [postcard], which does not describe itself. So `flatten`, `untagged` and
+/// `skip_serializing_if` of serde don't work.
+pub trait State: Lattice + Default + Clone + Serialize + DeserializeOwned {}
 
-/// A state that only merges can change.
-#[derive(Debug)]
-pub(super) struct Value<T> {
-    state: T,
-    /// How many merges have raised the state.
-    version: u64,
-    /// The encoding of the present state, once somebody has needed it. The links that send it share it.
-    encoded: Option<Arc<[u8]>>,
-    /// The length of the last encoding plus that of all deltas since. A join is no larger than its parts together.
-    most_bytes: usize,
+impl<T: Lattice + Default + Clone + Serialize + DeserializeOwned> State for T {}
+
+/// A type that a room can share: one with `#[derive(Shared)]`, one of the types of its fields, or a [`State`].
+#[diagnostic::on_unimplemented(
+    message = "a room can't share `{Self}`",
+    note = "put `#[derive(Shared)]` on the struct"
+)]
+pub trait Shareable {
+    #[doc(hidden)]
+    type Value: Value<State = Self>;
 }
 
-impl<T: State> Value<T> {
-    pub(super) fn new(state: T) -> Self {
-        let mut value = Self { state, version: 0, encoded: None, most_bytes: 0 };
-        value.encoded();
-        value
-    }
+impl<T: Root<Form: Form<T>>> Shareable for T {
+    type Value = <T::Form as Form<T>>::Value;
+}
 
-    pub(super) const fn state(&self) -> &T {
-        &self.state
-    }
+/// Chooses the kind of [`Value`]. Two blanket implementations of [`Shareable`] would overlap.
+pub trait Form<T> {
+    /// The kind.
+    type Value: Value<State = T>;
+}
 
-    pub(super) const fn version(&self) -> u64 {
-        self.version
-    }
+impl<T: State> Form<T> for document::Plain {
+    type Value = Plain<T>;
+}
 
-    pub(super) fn encoded(&mut self) -> Arc<[u8]> {
-        let encoded = self.encoded.get_or_insert_with(|| frame::encode(&self.state).into());
-        self.most_bytes = encoded.len();
-        Arc::clone(encoded)
-    }
+impl<T: crdt::Shared> Form<T> for document::Derived {
+    type Value = Edited<T>;
+}
 
-    pub(super) fn hash(&mut self) -> u64 {
-        let mut hasher = FnvHasher::default();
-        hasher.write(&self.encoded());
-        hasher.finish()
-    }
+/// This page as the author of changes.
+#[derive(Clone, Copy, Debug)]
+pub struct Author {
+    /// A number under which no other page has ever written.
+    pub(super) writer: u64,
+    /// When the page was loaded, in milliseconds since 1970.
+    pub(super) loaded_ms: u64,
+}
 
-    /// Merges a delta whose encoding has so many `bytes`, and returns whether that raised the state. The state stays
-    /// as it is if it would grow beyond `limit`. Only near the limit does that need a copy and an encoding.
-    pub(super) fn merge(
+/// The function of an application that makes a change.
+pub type Edit<'a, T> = &'a mut dyn FnMut(&mut T) -> Result<(), Error>;
+
+/// The owner of a state. Only edits and merges change the state.
+pub trait Value: Default {
+    /// What the application sees.
+    type State;
+    /// What travels and is stored. A whole state is a delta too.
+    type Delta: State;
+
+    /// Whether two pages begin with summaries, and then send each other only what is lacking.
+    const HAS_SUMMARIES: bool;
+
+    /// The state.
+    fn state(&self) -> &Self::State;
+
+    /// The whole state as an encoded delta.
+    fn encoded(&mut self) -> Arc<[u8]>;
+
+    /// About the length of [`encoded`](Self::encoded), without the work of encoding.
+    fn size(&self) -> usize;
+
+    /// What a page announces of its state when it subscribes.
+    fn hash(&mut self) -> u64;
+
+    /// The first bytes for a peer that has announced this hash: a summary, or else a delta with all that it may lack.
+    fn opening(&mut self, peers_hash: u64) -> Arc<[u8]>;
+
+    /// What the page with this summary lacks.
+    ///
+    /// # Errors
+    ///
+    /// The bytes are no summary.
+    fn lacking(&self, summary: &[u8]) -> Result<Self::Delta, DecodeError>;
+
+    /// Merges a delta whose encoding has so many `bytes`. Returns what was news in it, if anything.
+    ///
+    /// # Errors
+    ///
+    /// The state would grow beyond `limit`, and stays as it is.
+    fn merge<'a>(
         &mut self,
-        delta: &T,
+        delta: &'a Self::Delta,
         bytes: usize,
         limit: usize,
-    ) -> Result<bool, TooLarge> {
-        if self.most_bytes + bytes <= limit {
-            if !self.state.merge(delta) {
-                return Ok(false);
-            }
-            (self.encoded, self.most_bytes) = (None, self.most_bytes + bytes);
-        } else {
-            let mut state = self.state.clone();
-            if !state.merge(delta) {
-                return Ok(false);
-            }
-            let encoded = frame::encode(&state);
-            if encoded.len() > limit.max(self.encoded().len()) {
-                return Err(TooLarge);
-            }
-            (self.state, self.most_bytes) = (state, encoded.len());
-            self.encoded = Some(encoded.into());
-        }
-        self.version += 1;
-        Ok(true)
+    ) -> Result<Option<Cow<'a, Self::Delta>>, Error>;
+
+    /// Joins `delta` into `known`. Returns a delta with at least the part that `known` lacked, if it lacked any.
+    fn absorb(known: &mut Self::Delta, delta: Self::Delta) -> Option<Self::Delta>;
+
+    /// Makes a change of this page, and returns its delta if anything has changed. `edit` gets the state itself if that
+    /// is edited in place, and otherwise an empty delta to fill in.
+    ///
+    /// # Errors
+    ///
+    /// The edit has failed or is refused. The state stays as it is.
+    fn edit(
+        &mut self,
+        by: Author,
+        edit: Edit<'_, Self::State>,
+    ) -> Result<Option<Self::Delta>, Error>;
+
+    /// After a merge: compares this page's type with the state, and reports where they differ. Returns the delta of any
+    /// change that this made.
+    fn review(&mut self, _: Author, _now_ms: u64, _: &mut dyn FnMut(Error)) -> Option<Self::Delta> {
+        None
     }
 }

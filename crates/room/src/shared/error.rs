@@ -1,0 +1,88 @@
+//! What can go wrong with a shared state, and the errors that wait for the application.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+
+use protocol::kept::Refusal;
+
+use super::limits;
+
+/// Why a change or a passing message was refused, or what else the application must know. A refused change has changed
+/// nothing. The room goes on after every error but [`Ended`](Self::Ended).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum Error {
+    /// The state would grow beyond [`STATE_BYTES`](limits::STATE_BYTES).
+    #[error("the shared state would be larger than {} bytes", limits::STATE_BYTES)]
+    StateTooLarge,
+    /// The message is longer than [`MESSAGE_BYTES`](limits::MESSAGE_BYTES).
+    #[error("the message is longer than {} bytes", limits::MESSAGE_BYTES)]
+    MessageTooLarge,
+    /// Other pages could not decode the value. See [`State`](super::State) for the attributes of serde that cause this.
+    #[error("the value does not survive postcard's encoding")]
+    Encoding,
+    /// The CRDT has refused the change.
+    #[error(transparent)]
+    Crdt(crdt::Error),
+    /// The session is over.
+    #[error("this page is no longer in the room")]
+    Ended,
+    /// The edit concerns a row that was removed.
+    #[error("that row has been removed")]
+    Gone,
+    /// A page that was loaded later has another type of state. This page goes on, and damages nothing.
+    #[error("there is a newer version of this page, so please reload it")]
+    Outdated,
+    /// Stored data does not fit this page's type. It is left as it is, for a page that can read it.
+    #[error("some stored data is from another version of this page, and is not shown")]
+    Unreadable,
+    /// The browser's storage is full or forbidden, or was cleared. The page tries again.
+    #[error("this browser's storage is full or forbidden, or was cleared")]
+    Storage,
+    /// The server does not keep the room's changes. They stay on the device, and the page tries again.
+    #[error(transparent)]
+    NotKept(Refusal),
+    /// The room's key is that of a room that was not kept. It is too short to encrypt data for the server.
+    #[error("this invitation is too short for the server to keep its room")]
+    ShortKey,
+    /// The server has sent a piece of the state that no holder of the invitation has made. It was ignored.
+    #[error("the server has sent forged or damaged data, which was ignored")]
+    Forged,
+}
+
+impl From<crdt::Error> for Error {
+    fn from(error: crdt::Error) -> Self {
+        match error {
+            crdt::Error::TooLarge => Self::StateTooLarge,
+            crdt::Error::Encoding => Self::Encoding,
+            crdt::Error::Gone => Self::Gone,
+            other => Self::Crdt(other),
+        }
+    }
+}
+
+/// The errors that no call could return. Each is reported once, until its cause has gone.
+#[derive(Debug, Default)]
+pub(super) struct Reports {
+    waiting: VecDeque<Error>,
+    standing: Vec<Error>,
+}
+
+impl Reports {
+    pub(super) fn report(&mut self, error: Error) {
+        if !self.standing.contains(&error) {
+            self.standing.push(error);
+            self.waiting.retain(|it| *it != error);
+            self.waiting.push_back(error);
+        }
+    }
+
+    /// The cause of these errors has gone, so they are news if they come again.
+    pub(super) fn withdraw(&mut self, is_over: impl Fn(&Error) -> bool) {
+        self.standing.retain(|error| !is_over(error));
+    }
+
+    pub(super) fn poll(&mut self) -> Option<Error> {
+        self.waiting.pop_front()
+    }
+}

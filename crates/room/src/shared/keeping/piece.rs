@@ -1,0 +1,66 @@
+//! The bytes of a piece: a delta as the device or the server stores it.
+//!
+//! A piece is the byte [`FORMAT`], a reading of the [application's clock](crate::shared::readings) as a varint, and the
+//! encoded delta. For the server, that is encrypted with XChaCha20-Poly1305 and follows its nonce. The piece's id is
+//! the associated data.
+
+use alloc::vec::Vec;
+
+use chacha20poly1305::aead::{Aead, Payload};
+use chacha20poly1305::{KeyInit, XChaCha20Poly1305};
+use proof::hash::{Purpose, hash, truncated};
+use proof::key::Secret;
+use protocol::kept::Piece;
+use protocol::time::RoomTime;
+
+use crate::shared::frame;
+use crate::shared::value::State;
+
+const FORMAT: u8 = 1;
+
+pub(super) fn encode<D: State>(reading: RoomTime, delta: &D) -> Vec<u8> {
+    frame::encode(&(FORMAT, reading, delta))
+}
+
+/// `None` if the piece is of another format or type.
+pub(super) fn decode<D: State>(bytes: &[u8]) -> Option<(RoomTime, D)> {
+    frame::decode(bytes.strip_prefix(&[FORMAT])?).ok()
+}
+
+/// Gives pieces their ids, and encrypts them if it has a key.
+#[derive(Debug)]
+pub(super) struct Sealer {
+    key: Option<Secret>,
+    /// Random bytes that no other page has, of which ids and nonces are derived.
+    seed: Secret,
+    sealed: u64,
+}
+
+impl Sealer {
+    pub(super) const fn new(key: Option<Secret>, seed: Secret) -> Self {
+        Self { key, seed, sealed: 0 }
+    }
+
+    pub(super) fn seal(&mut self, plain: &[u8]) -> Piece {
+        self.sealed += 1;
+        let (number, place) = (self.sealed.to_be_bytes(), [u8::from(self.key.is_some())]);
+        let random = |what| hash(Purpose::Nonce, &[what, &self.seed.0, &place, &number]);
+        let id = truncated(random(b"piece id"));
+        let Some(key) = &self.key else { return Piece { id, bytes: plain.to_vec() } };
+        let nonce: [u8; 24] = truncated(random(b"piece iv"));
+        let sealed = cipher(key).encrypt(&nonce.into(), Payload { msg: plain, aad: &id });
+        let sealed = sealed.expect("a piece is far shorter than the cipher's limit of 256 GB");
+        Piece { id, bytes: [&nonce, &sealed[..]].concat() }
+    }
+
+    /// `None` if no holder of the key has made the piece.
+    pub(super) fn open(&self, Piece { id, bytes }: Piece) -> Option<Vec<u8>> {
+        let Some(key) = &self.key else { return Some(bytes) };
+        let (nonce, msg) = bytes.split_first_chunk::<24>()?;
+        cipher(key).decrypt(&(*nonce).into(), Payload { msg, aad: &id }).ok()
+    }
+}
+
+fn cipher(key: &Secret) -> XChaCha20Poly1305 {
+    XChaCha20Poly1305::new(&key.0.into())
+}

@@ -1,0 +1,72 @@
+//! When a page next talks to one store, and whether it may write then.
+
+use core::time::Duration;
+
+use protocol::time::Instant;
+
+use crate::shared::limits::{FIRST_RETRY, IDLE_INTERVAL, Pacing};
+
+#[derive(Debug)]
+pub(super) struct Schedule {
+    pacing: Pacing,
+    /// When there is something to do.
+    due: Instant,
+    /// The end of the gap after a write, or of the wait after a failure.
+    not_before: Instant,
+    /// The wait after the next failure.
+    retry: Duration,
+    /// Whether a read has shown what the store lacks, and no request has failed since.
+    is_informed: bool,
+    /// Whether the last request was a read.
+    has_just_read: bool,
+}
+
+impl Schedule {
+    pub(super) const fn new(pacing: Pacing, now: Instant) -> Self {
+        let (is_informed, has_just_read) = (false, false);
+        Self { pacing, due: now, not_before: now, retry: FIRST_RETRY, is_informed, has_just_read }
+    }
+
+    pub(super) fn next(&self) -> Instant {
+        self.due.max(self.not_before)
+    }
+
+    /// A change waits to be stored.
+    pub(super) fn record_change(&mut self, now: Instant, is_own: bool) {
+        self.due = self.due.min(if is_own { now } else { now + self.pacing.patience });
+    }
+
+    /// The store may have changed, or may be within reach again.
+    pub(super) fn look(&mut self, now: Instant) {
+        (self.due, self.not_before) = (now, self.not_before.min(now + self.pacing.gap));
+    }
+
+    pub(super) const fn may_write(&self, is_own: bool) -> bool {
+        self.is_informed && (is_own || self.has_just_read || self.pacing.patience.is_zero())
+    }
+
+    pub(super) fn record_request(&mut self, now: Instant, is_write: bool, has_more: bool) {
+        self.due = if has_more { now } else { now + IDLE_INTERVAL };
+        self.has_just_read = has_more;
+        if is_write {
+            self.not_before = now + self.pacing.gap;
+        }
+    }
+
+    /// The store has answered. If it lacks nothing, there is nothing to do for a while.
+    pub(super) fn record_answer(&mut self, now: Instant, has_more: bool, was_write: bool) {
+        self.is_informed = true;
+        if was_write || !has_more {
+            self.retry = FIRST_RETRY;
+        }
+        if self.has_just_read && !has_more {
+            (self.due, self.has_just_read) = (now + IDLE_INTERVAL, false);
+        }
+    }
+
+    /// The request may or may not have been carried out, so the next one is a read.
+    pub(super) fn record_failure(&mut self, now: Instant) {
+        (self.due, self.not_before, self.is_informed) = (now, now + self.retry, false);
+        self.retry = IDLE_INTERVAL.min(self.retry * 2);
+    }
+}

@@ -1,0 +1,80 @@
+//! The pieces that one store has, as far as this page knows, and the choice of those to compact.
+
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use protocol::kept::PieceId;
+
+use super::piece;
+use crate::shared::limits::{LOOSE_PIECES, MERGED_BYTES, SLACK_BYTES};
+use crate::shared::value::State;
+
+/// What this page has made of a piece.
+#[derive(Debug)]
+pub(super) enum Content {
+    /// It is merged into the state. These are its plain bytes.
+    Merged(Vec<u8>),
+    /// Nobody can read it, so it may be deleted.
+    Forged,
+    /// Another version of the page can read it, so it must stay.
+    Unreadable,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Shelf(Vec<(PieceId, Content)>);
+
+impl Shelf {
+    pub(super) fn ids(&self) -> Vec<PieceId> {
+        self.0.iter().map(|(id, _)| *id).collect()
+    }
+
+    pub(super) fn insert(&mut self, id: PieceId, content: Content) {
+        self.remove(id);
+        self.0.push((id, content));
+    }
+
+    pub(super) fn remove(&mut self, id: PieceId) {
+        self.0.retain(|(other, _)| *other != id);
+    }
+
+    /// The delta of a piece that was merged.
+    pub(super) fn delta<D: State>(&self, id: PieceId) -> Option<D> {
+        match self.0.iter().find(|(other, _)| *other == id)? {
+            (_, Content::Merged(bytes)) => piece::decode(bytes).map(|(_, delta)| delta),
+            _ => None,
+        }
+    }
+
+    /// The pieces that the next piece should replace, while the state has so many bytes.
+    ///
+    /// If the pieces are much larger than the state, these are all of them, so that removed data leaves the store. If
+    /// there are only too many, a piece stays that is larger than all smaller ones together. A byte is so written
+    /// again only a few times, and saving a change costs about as much as the change.
+    pub(super) fn to_compact(&self, state_bytes: usize, is_full: bool) -> Vec<PieceId> {
+        let size = |(id, content): &(PieceId, Content)| match content {
+            Content::Merged(bytes) => Some((Reverse(bytes.len()), *id)),
+            Content::Forged => Some((Reverse(0), *id)),
+            Content::Unreadable => None,
+        };
+        let mut pieces = Vec::new();
+        for piece in self.0.iter().filter_map(size) {
+            pieces.insert(pieces.partition_point(|other| *other < piece), piece);
+        }
+        let mut rest: usize = pieces.iter().map(|(bytes, _)| bytes.0).sum();
+        let staying = if state_bytes > MERGED_BYTES {
+            // No store would take a piece with everything.
+            pieces.len()
+        } else if is_full || rest > 2 * state_bytes + SLACK_BYTES {
+            0
+        } else if pieces.len() < LOOSE_PIECES {
+            pieces.len()
+        } else {
+            let large = pieces.iter().take_while(|(Reverse(bytes), _)| {
+                rest -= bytes;
+                *bytes > rest
+            });
+            large.count()
+        };
+        pieces[staying..].iter().map(|(_, id)| *id).collect()
+    }
+}

@@ -1,0 +1,168 @@
+//! Starts a session with a shared state, and takes over what earlier pages of the tab have saved.
+
+use alloc::collections::VecDeque;
+use alloc::format;
+use alloc::vec::Vec;
+use core::time::Duration;
+
+use litemap::LiteMap;
+use proof::hash::{Purpose, hash, truncated};
+use protocol::application::ApplicationId;
+use protocol::id::RoomId;
+use protocol::time::{Instant, RoomTime};
+
+use super::error::{Error, Reports};
+use super::keeping::{Keep, Keeping, Store};
+use super::readings::Readings;
+use super::value::{Author, State, Value};
+use super::{PassingMessage, Shared, Source, frame};
+use crate::config::{Config, Opening};
+use crate::persistence::Saved;
+use crate::session::Session;
+use crate::state::RoomState;
+
+/// Where this page's state has come from. An empty state alone does not tell a new room from one whose members are away.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Origin {
+    /// This page has created the room, so it may add the first content. After a reload, the origin is `Found`.
+    Created,
+    /// The page has an invitation, and still looks for the room's state.
+    Searching,
+    /// The state has come from a member, the browser's storage or the server.
+    Found,
+    /// Nobody is in the room, and nothing of it is stored. Its members may be asleep, or the invitation may be dead.
+    /// The origin becomes `Found` when another member comes.
+    Missing,
+}
+
+/// What a shell knows beyond the [`Config`].
+#[derive(Clone, Debug, Default)]
+pub struct Setup {
+    /// When the page was loaded, in milliseconds since 1970.
+    pub loaded_ms: u64,
+    /// Whether this member has created the room on an earlier day.
+    pub was_creator: bool,
+    /// Where the room is kept.
+    pub keep: Keep,
+    /// Further saved sessions of this room, whose states are merged too.
+    pub also_saved: Vec<Vec<u8>>,
+}
+
+/// Whether a page of this room can take over all that is in a saved session. If not, a shell must not save over it.
+#[must_use]
+pub fn is_readable<T: State>(saved: &[u8], room: RoomId) -> bool {
+    read::<T>(saved, room).is_some()
+}
+
+/// The time and the state of a saved session, whoever its player was. A kept room's session has no state.
+fn read<T: State>(bytes: &[u8], room: RoomId) -> Option<(RoomTime, Option<T>)> {
+    let Saved { now, data, .. } = Saved::decode(bytes, room, Saved::owner(bytes)?.1)?;
+    Some((now, if data.is_empty() { None } else { Some(frame::decode(&data).ok()?) }))
+}
+
+impl<T: State, M: PassingMessage> Session<Shared<T, M>> {
+    /// As [`new`](Self::new), for a shared state. Pages with another `application` name are refused. Choose a new name
+    /// whenever the encoding of `T` or `M` changes.
+    ///
+    /// The state in [`Config::saved`] is taken over even if another player of the room has saved it. If it can't be
+    /// read, [`poll_error`](Self::poll_error) says so at once, and the shell should keep those bytes.
+    #[must_use]
+    pub fn shared(config: Config, application: &str, now: Instant) -> Self {
+        Self::open(config, application, &Setup::default(), now)
+    }
+}
+
+impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
+    /// As [`shared`](Session::shared), for either kind of state.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn open(config: Config, application: &str, setup: &Setup, now: Instant) -> Self {
+        // The two kinds can't decode each other's frames.
+        let kind = if V::HAS_SUMMARIES { "\0edited in place" } else { "" };
+        Self::open_as(config, ApplicationId::named(&format!("{application}{kind}")), setup, now)
+    }
+
+    pub(super) fn open_as(
+        mut config: Config,
+        id: ApplicationId,
+        setup: &Setup,
+        now: Instant,
+    ) -> Self {
+        let room = config.invitation.game;
+        let mut shared = Shared::new(&config, setup, now);
+        let owner = config.saved.as_deref().and_then(Saved::owner);
+        if owner.is_some_and(|(of, player)| of == room && player != config.player()) {
+            // The room has gone on without this player, whose key is new.
+            config.opening = Opening::Join;
+        }
+        let saved = config.saved.iter().filter(|_| owner.is_none_or(|(of, _)| of == room));
+        for bytes in saved.chain(&setup.also_saved).filter(|it| !it.is_empty()) {
+            if let Err(error) = shared.restore(now, bytes, room, config.saved_age) {
+                shared.reports.report(error);
+            }
+        }
+        Self::new(config, id, now, |saved| {
+            if let Some(saved) = saved {
+                shared.room.merge(&saved.state);
+            }
+            shared
+        })
+    }
+
+    /// Where the state has come from.
+    #[must_use]
+    pub fn origin(&self) -> Origin {
+        let Shared { origin, keeping, .. } = self.application();
+        let is_awaiting = keeping.awaits(Store::Device) || keeping.awaits(Store::Server);
+        match origin {
+            Origin::Searching if self.room().role().is_host() && !is_awaiting => Origin::Missing,
+            origin => *origin,
+        }
+    }
+}
+
+impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
+    fn new(config: &Config, setup: &Setup, now: Instant) -> Self {
+        Self {
+            room: RoomState::default(),
+            value: V::default(),
+            version: 0,
+            is_unsaved: false,
+            author: Author { writer: writer(config), loaded_ms: setup.loaded_ms },
+            started: now,
+            origin: match (config.opening, config.incarnation) {
+                (Opening::Create, 0) => Origin::Created,
+                (Opening::Create, _) => Origin::Found,
+                (Opening::Join, _) if setup.was_creator => Origin::Found,
+                (Opening::Join, _) => Origin::Searching,
+            },
+            readings: Readings::default(),
+            keeping: Keeping::new(setup.keep.clone(), &config.secret, now),
+            reports: Reports::default(),
+            links: LiteMap::new(),
+            inbox: VecDeque::new(),
+        }
+    }
+
+    /// Merges the state of a session that was saved so long ago.
+    fn restore(
+        &mut self,
+        now: Instant,
+        saved: &[u8],
+        room: RoomId,
+        age: Duration,
+    ) -> Result<(), Error> {
+        let (saved_at, state) = read(saved, room).ok_or(Error::Unreadable)?;
+        self.observe(now, saved_at + age, Source::Tab);
+        state.map_or(Ok(()), |state| self.take_in(now, &state, saved.len(), Source::Tab))
+    }
+}
+
+/// The state lists every writer for ever, and writers that differ little take little room. So a writer is half of the
+/// player's id, the incarnation, and random bits for a tab that a browser has restored with an old incarnation.
+fn writer(config: &Config) -> u64 {
+    let random =
+        u16::from_be_bytes(truncated(hash(Purpose::Nonce, &[b"writer", &config.secret.0])));
+    config.player().to_bits() << 32 | u64::from(config.incarnation) << 16 | u64::from(random)
+}

@@ -1,0 +1,301 @@
+//! Kept rooms, with pages that are never connected to each other. `simulation::kept` adds faults.
+
+use alloc::string::ToString;
+use core::time::Duration;
+
+use crdt::{List, Register};
+use proof::key::Secret;
+use protocol::kept::{Piece, PieceId, Refusal, Request, Response};
+
+use super::*;
+use crate::shared::limits::{IDLE_INTERVAL, LOOSE_PIECES, SLACK_BYTES};
+
+type Words = List<Register<String>>;
+
+/// A store as the server and the browser are to behave.
+#[derive(Clone, Default)]
+pub(super) struct Shelf {
+    pub(super) pieces: BTreeMap<PieceId, Vec<u8>>,
+    refusal: Option<Refusal>,
+    is_down: bool,
+    written: usize,
+    requests: usize,
+}
+
+impl Shelf {
+    fn answer(&mut self, Request { known, add, delete }: Request) -> Option<Response> {
+        self.requests += 1;
+        if self.is_down {
+            return None;
+        }
+        let refusal = self.refusal.filter(|it| add.is_some() || *it == Refusal::Off);
+        let added = add.as_ref().map(|piece| piece.id);
+        if let (Some(Piece { id, bytes }), None) = (add, refusal) {
+            self.written += bytes.len();
+            self.pieces.insert(id, bytes);
+            self.pieces.retain(|id, _| !delete.contains(id));
+        }
+        let new = self.pieces.iter().filter(|(id, _)| !known.contains(id) && Some(**id) != added);
+        let pieces = new.map(|(&id, bytes)| Piece { id, bytes: bytes.clone() }).collect();
+        let gone = known.into_iter().filter(|id| !self.pieces.contains_key(id)).collect();
+        Some(Response { pieces, gone, refusal })
+    }
+
+    fn bytes(&self) -> usize {
+        self.pieces.values().map(Vec::len).sum()
+    }
+}
+
+pub(super) struct Tab<T: crdt::Shared = Words> {
+    pub(super) session: Session<Shared<crdt::document::Tree, (), Edited<T>>>,
+    now: Instant,
+    pub(super) device: Shelf,
+}
+
+impl<T: crdt::Shared> Tab<T> {
+    /// Pages with a higher `number` were loaded later.
+    pub(super) fn open(number: u8, device: Shelf, server: &mut Shelf) -> Self {
+        let config =
+            Config { secret: Secret([number; 32]), ..config(number.into(), Opening::Join) };
+        let keep = Keep::Everywhere(Secret([7; 32]));
+        let setup = Setup { loaded_ms: number.into(), keep, ..Setup::default() };
+        let now = Instant::default();
+        let mut tab = Self { session: Session::open(config, "test", &setup, now), now, device };
+        assert!(tab.session.is_loading());
+        tab.pass(Duration::ZERO, server);
+        tab
+    }
+
+    fn edit(&mut self, mut edit: impl FnMut(&mut T)) {
+        let edited = self.session.edit(self.now, &mut |state| {
+            edit(state);
+            Ok(())
+        });
+        edited.unwrap();
+    }
+
+    fn pass(&mut self, span: Duration, server: &mut Shelf) {
+        let end = self.now + span;
+        loop {
+            while let Some(Errand { store, request, is_awaited }) = self.session.poll_errand() {
+                let shelf = if store == Store::Device { &mut self.device } else { &mut *server };
+                let response = shelf.answer(request);
+                if is_awaited {
+                    self.session.handle_response(self.now, store, response);
+                }
+            }
+            while self.session.poll_output().is_some() {}
+            let Some(wake) = self.session.next_wake().filter(|&at| at <= end) else { break };
+            self.now = wake;
+            self.session.handle_input(wake, Input::Tick);
+        }
+        self.now = end;
+    }
+
+    fn errors(&mut self) -> Vec<Error> {
+        core::iter::from_fn(|| self.session.poll_error()).collect()
+    }
+}
+
+impl Tab {
+    fn new(number: u8, server: &mut Shelf) -> Self {
+        Self::open(number, Shelf::default(), server)
+    }
+
+    fn add(&mut self, word: &str, server: &mut Shelf) {
+        self.edit(|words| _ = words.push(word.into()));
+        self.pass(SECOND, server);
+    }
+
+    pub(super) fn words(&self) -> Vec<&str> {
+        self.session.value().iter().map(|(_, word)| word.get().as_str()).collect()
+    }
+}
+
+#[test]
+fn a_friend_finds_the_state_on_a_server_that_can_not_read_it() {
+    let server = &mut Shelf::default();
+    let mut ana = Tab::new(1, server);
+    ana.edit(|words| _ = words.push("marmalade".into()));
+    assert_eq!(ana.session.kept(), Kept::Nowhere);
+    ana.pass(Duration::ZERO, server);
+    assert_eq!(ana.session.kept(), Kept::OnServer);
+    let has_word =
+        |it: &Shelf| it.pieces.values().any(|it| it.windows(9).any(|it| it == b"marmalade"));
+    assert_eq!((has_word(&ana.device), has_word(server)), (true, false));
+
+    let ben = Tab::new(2, server);
+    assert_eq!((ben.words(), ben.session.origin()), (vec!["marmalade"], Origin::Found));
+    let offline = &mut Shelf { is_down: true, ..Shelf::default() };
+    assert_eq!(Tab::<Words>::open(3, ben.device, offline).words(), ["marmalade"]);
+}
+
+#[test]
+fn changes_made_offline_wait_on_the_device_for_a_later_visit() {
+    let server = &mut Shelf { is_down: true, ..Shelf::default() };
+    let mut ana = Tab::new(1, server);
+    ana.add("tea", server);
+    ana.pass(10 * IDLE_INTERVAL, server);
+    assert_eq!((ana.session.kept(), ana.errors()), (Kept::OnDevice, vec![]));
+    assert!(server.requests < 20, "{}", server.requests);
+    server.is_down = false;
+    assert_eq!(Tab::<Words>::open(2, ana.device, server).session.kept(), Kept::OnServer);
+    assert_eq!(Tab::new(3, server).words(), ["tea"]);
+}
+
+#[test]
+fn a_visit_that_changes_nothing_writes_nothing() {
+    let server = &mut Shelf::default();
+    let mut ana = Tab::new(1, server);
+    ["tea", "jam", "oil"].into_iter().for_each(|word| ana.add(word, server));
+    ana.edit(|words| words.retain(|word| word.get() != "jam"));
+    ana.pass(SECOND, server);
+    let before = (server.written, ana.device.written);
+    let mut ana = Tab::<Words>::open(2, ana.device, server);
+    ana.pass(2 * IDLE_INTERVAL, server);
+    assert_eq!((server.written, ana.device.written), before);
+}
+
+#[test]
+fn a_server_that_has_lost_its_store_or_has_an_old_one_is_filled_again() {
+    for is_open in [false, true] {
+        let server = &mut Shelf::default();
+        let mut ana = Tab::new(1, server);
+        ana.add("tea", server);
+        let backup = server.clone();
+        ana.add("jam", server);
+        for (number, old) in [(2, backup), (3, Shelf::default())] {
+            *server = old;
+            if !is_open {
+                ana = Tab::open(number, ana.device, server);
+            }
+            ana.pass(IDLE_INTERVAL + SECOND, server);
+            assert_eq!(Tab::new(9, server).words(), ["tea", "jam"]);
+        }
+    }
+}
+
+#[test]
+fn a_refusal_is_reported_once_and_loses_nothing() {
+    for refusal in [Refusal::Off, Refusal::StoreFull, Refusal::RoomFull] {
+        let server = &mut Shelf { refusal: Some(refusal), ..Shelf::default() };
+        let mut ana = Tab::new(1, server);
+        ana.add("tea", server);
+        ana.pass(5 * IDLE_INTERVAL, server);
+        assert_eq!(
+            (ana.errors(), ana.session.kept()),
+            (vec![Error::NotKept(refusal)], Kept::OnDevice)
+        );
+        assert!(server.requests < 30, "{}", server.requests);
+        server.refusal = None;
+        ana.pass(IDLE_INTERVAL, server);
+        assert_eq!(Tab::new(2, server).words(), ["tea"]);
+    }
+}
+
+#[test]
+fn a_device_that_fails_or_is_cleared_is_reported_and_filled_again() {
+    for is_cleared in [false, true] {
+        let server = &mut Shelf::default();
+        let mut ana = Tab::new(1, server);
+        ana.add("tea", server);
+        if is_cleared {
+            ana.device.pieces.clear()
+        } else {
+            ana.device.is_down = true
+        }
+        ana.add("jam", server);
+        assert_eq!((ana.errors(), ana.session.kept()), (vec![Error::Storage], Kept::OnServer));
+        ana.device.is_down = false;
+        ana.pass(IDLE_INTERVAL, server);
+        assert_eq!(
+            Tab::<Words>::open(2, ana.device, &mut Shelf::default()).words(),
+            ["tea", "jam"]
+        );
+    }
+}
+
+#[test]
+fn a_forged_piece_is_ignored_and_reported() {
+    let server = &mut Shelf::default();
+    Tab::new(1, server).add("tea", server);
+    let mut forged = server.pieces.values().next().unwrap().clone();
+    server.pieces.insert([1; 16], forged.clone());
+    *forged.last_mut().unwrap() ^= 1;
+    server.pieces.extend([([2; 16], forged), ([3; 16], vec![])]);
+    let mut ben = Tab::new(2, server);
+    assert_eq!((ben.errors(), ben.words()), (vec![Error::Forged], vec!["tea"]));
+}
+
+#[test]
+fn a_piece_of_a_later_format_is_reported_and_survives_compaction() {
+    let server = &mut Shelf::default();
+    let device = Shelf { pieces: [([1; 16], vec![2; 40])].into(), ..Shelf::default() };
+    let mut ana = Tab::open(1, device, server);
+    (0..2 * LOOSE_PIECES).for_each(|_| ana.add("tea", server));
+    assert_eq!(ana.errors(), [Error::Unreadable]);
+    assert!(
+        ana.device.pieces.len() <= LOOSE_PIECES + 1 && ana.device.pieces.contains_key(&[1; 16])
+    );
+}
+
+#[test]
+fn saving_costs_about_as_much_as_the_changes_and_removed_data_leaves_the_stores() {
+    let server = &mut Shelf::default();
+    let mut ana = Tab::new(1, server);
+    ana.add(&"x".repeat(500_000), server);
+    (0..300).for_each(|number| ana.add(&number.to_string(), server));
+    for store in [&ana.device, &*server] {
+        assert!(store.written - 500_000 < 300 * 300, "{}", store.written);
+        assert!(store.pieces.len() <= LOOSE_PIECES);
+    }
+    ana.edit(Words::clear);
+    ana.pass(SECOND, server);
+    assert!(ana.device.bytes().max(server.bytes()) < SLACK_BYTES / 10);
+}
+
+#[test]
+fn a_page_that_closes_hands_over_its_last_change() {
+    let server = &mut Shelf::default();
+    let mut ana = Tab::new(1, server);
+    for word in ["tea", "jam"] {
+        ana.edit(|words| _ = words.push(word.into()));
+        ana.pass(Duration::ZERO, server);
+    }
+    assert_eq!(ana.session.kept(), Kept::Nowhere, "the pace holds it back");
+    ana.session.handle_input(ana.now, Input::Unloading);
+    ana.pass(Duration::ZERO, server);
+    assert_eq!(Tab::new(2, server).words(), ["tea", "jam"]);
+    assert_eq!(Tab::<Words>::open(3, ana.device, &mut Shelf::default()).words(), ["tea", "jam"]);
+}
+
+#[test]
+fn of_two_pages_with_different_types_the_one_that_was_loaded_first_is_told_to_reload() {
+    #[derive(crdt::Shared)]
+    struct Narrow {
+        title: Register<String>,
+    }
+    #[derive(crdt::Shared)]
+    struct Wide {
+        words: Words,
+        title: Register<String>,
+    }
+    // A field is added, or else it is removed.
+    for (narrow_number, wide_number) in [(1, 2), (2, 1)] {
+        let server = &mut Shelf::default();
+        let mut narrow = Tab::<Narrow>::open(narrow_number, Shelf::default(), server);
+        let mut wide = Tab::<Wide>::open(wide_number, Shelf::default(), server);
+        wide.edit(|state| _ = state.words.push("tea".into()));
+        for title in ["a", "b", "c"] {
+            wide.pass(IDLE_INTERVAL + SECOND, server);
+            narrow.edit(|state| state.title.set(title.into()));
+            narrow.pass(IDLE_INTERVAL + SECOND, server);
+        }
+        let told = |number| Vec::from_iter((number == 1).then_some(Error::Outdated));
+        assert_eq!((narrow.errors(), wide.errors()), (told(narrow_number), told(wide_number)));
+        let mut reloaded = Tab::<Wide>::open(3, narrow.device, &mut Shelf::default());
+        assert_eq!(reloaded.errors(), []);
+        let state = reloaded.session.value();
+        assert_eq!((state.title.get().as_str(), state.words.len()), ("c", 1));
+    }
+}
