@@ -1,15 +1,19 @@
 //! The provider and the hooks.
 //!
-//! [`provider`] finds the room in the page's [`address`], lets the [`tab`] choose its player, and starts a [`page`],
-//! which runs the session. The hooks reach the page through Yew's contexts.
+//! [`provider`] finds the room's [`key`] in the page's [`address`], lets the [`tab`] choose its member, and starts a
+//! [`page`], which runs the session. The page stores through [`saves`] and [`kept`]. The hooks reach the page through
+//! Yew's contexts.
 
 mod address;
 mod handle;
+mod kept;
+mod key;
 mod listeners;
 mod members;
 mod messages;
 mod page;
 mod provider;
+mod saves;
 mod tab;
 #[cfg(test)]
 #[cfg(target_arch = "wasm32")]
@@ -17,11 +21,12 @@ mod tests;
 
 use core::any::type_name;
 
-pub use address::new_invitation;
 pub use handle::{RoomHandle, use_room, use_selector};
-pub use members::{Member, use_connection, use_members};
+pub use kept::{forget_room, kept_rooms};
+pub use key::{RoomKey, new_invitation};
+pub use members::{Member, use_connection, use_kept, use_members, use_origin};
 pub use messages::use_messages;
-pub use provider::{RoomProvider, RoomProviderProps};
+pub use provider::{Room, RoomProps, RoomProvider, RoomProviderProps};
 use yew::prelude::*;
 
 /// A context of the provider. `Wanted` is the type that the provider must have been given.
@@ -30,6 +35,7 @@ fn use_provided<Context, Wanted>() -> Context
 where
     Context: Clone + PartialEq + 'static,
 {
-    use_context()
-        .unwrap_or_else(|| panic!("no RoomProvider above provides {}", type_name::<Wanted>()))
+    use_context().unwrap_or_else(|| {
+        panic!("no Room or RoomProvider above provides {}", type_name::<Wanted>())
+    })
 }

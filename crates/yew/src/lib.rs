@@ -1,44 +1,49 @@
-//! Yew hooks for a state that is shared between browsers, peer to peer.
+//! Yew hooks for a state that browsers share, peer to peer. It works offline, and is still there tomorrow.
 //!
 //! ```
-//! use seesaw_yew::crdt::PnCounter;
-//! use seesaw_yew::{Replica, RoomProvider, use_room, use_selector};
+//! use seesaw_yew::crdt::{Counter, Shared};
+//! use seesaw_yew::{Room, use_room, use_selector};
 //! use yew::prelude::*;
 //!
-//! type Count = PnCounter<Replica>;
+//! #[derive(Shared)]
+//! struct Post {
+//!     likes: Counter,
+//! }
 //!
 //! #[component]
-//! fn Counter() -> Html {
-//!     let room = use_room::<Count>();
-//!     let value = use_selector(|counter: &Count| counter.value());
-//!     let up = room.callback(|counter, me| counter.increment_delta(me, 1));
-//!     html! { <><output>{ value }</output><button onclick={up}>{ "+" }</button></> }
+//! fn Likes() -> Html {
+//!     let room = use_room::<Post>();
+//!     let likes = use_selector(|post: &Post| post.likes.value());
+//!     let like = room.edit_callback(|post, _| post.likes.add(1));
+//!     html! { <button onclick={like}>{ likes }{ " likes" }</button> }
 //! }
 //!
 //! #[component]
 //! fn App() -> Html {
-//!     html! { <RoomProvider<Count> application="counter"><Counter /></RoomProvider<Count>> }
+//!     html! { <Room<Post> application="likes" keep=true><Likes /></Room<Post>> }
 //! }
 //!
 //! # #[cfg(target_arch = "wasm32")]
 //! yew::Renderer::<App>::new().render();
 //! ```
 //!
-//! The first visitor creates a *room*, and the page's address becomes its invitation. Whoever opens that address joins.
-//! The browsers connect directly where they can, and through the relay of `seesaw-server` where they can't. One of them
-//! is the *host* and forwards all changes; when it is lost, another one takes over.
+//! The first visitor creates a *room*, and the page's address gets its key. Whoever opens that address joins. The
+//! browsers connect directly where they can, and through the relay of `seesaw-server` where they can't.
 //!
-//! | in a component below [`RoomProvider`] | gives |
+//! | in a component below [`Room`] | gives |
 //! | --- | --- |
-//! | [`use_room`] | a handle that changes the state, and reads the room's clock |
+//! | [`use_room`] | a handle that edits the state |
 //! | [`use_selector`] | a value that is computed from the state |
-//! | [`use_members`] | who is connected, and who hosts |
+//! | [`use_kept`] | whether the changes are on this device, or on the server too |
+//! | [`use_origin`] | whether this page has created the room, or has found nobody in it |
+//! | [`use_members`] | who is connected |
 //! | [`use_connection`] | whether this page is connected, or why not |
 //! | [`use_messages`] | passing messages, which are not stored and may be lost |
 //!
-//! The state is any CRDT that implements [`Lattice`](crdt::Lattice), `Default`, `Clone` and serde's traits. The module
-//! [`crdt`] has counters, sets and registers, and [`lattice!`](crdt::lattice) combines them in a struct. Any member can
-//! write any part of the state. `docs/ROOMS.md` in the repository has a tutorial and the limits.
+//! The state is a struct with [`#[derive(Shared)]`](crdt::Shared), whose fields are [registers](crdt::Register),
+//! [counters](crdt::Counter), [sets](crdt::Set), [maps](crdt::Map) and [lists](crdt::List). Any member can write any
+//! part of it. Show the errors of [`on_error`](RoomProps::on_error) to your users. `docs/ROOMS.md` in the repository has
+//! a tutorial and the limits.
 
 #[cfg(feature = "hooks")]
 mod hooks;
@@ -46,12 +51,14 @@ pub mod shell;
 
 #[cfg(feature = "hooks")]
 pub use hooks::{
-    Member, RoomHandle, RoomProvider, RoomProviderProps, new_invitation, use_connection,
-    use_members, use_messages, use_room, use_selector,
+    Member, Room, RoomHandle, RoomKey, RoomProps, RoomProvider, RoomProviderProps, forget_room,
+    kept_rooms, new_invitation, use_connection, use_kept, use_members, use_messages, use_origin,
+    use_room, use_selector,
 };
 pub use protocol::id::{PlayerId, Replica};
 pub use protocol::invitation::Invitation;
-pub use room::shared::{Error, IntoDelta, PassingMessage, State, limits};
+pub use protocol::kept::Refusal;
+pub use room::shared::{Error, IntoDelta, Kept, Origin, PassingMessage, Shareable, State, limits};
 pub use room::{Connection, Ending, crdt};
 
 /// The code of the tutorial, as tests.

@@ -20,5 +20,5 @@ pub mod platform;
 pub mod queue;
 pub mod random;
 pub mod storage;
-mod tab_channel;
+pub(crate) mod tab_channel;
 pub mod web;

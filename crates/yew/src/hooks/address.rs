@@ -1,58 +1,68 @@
-//! The invitation in the fragment of the page's address. A browser never sends the fragment to a server.
+//! The room's key in the fragment of the page's address. A browser never sends the fragment to a server.
+//!
+//! The fragment is the key, or else a route of a hash router with the key as a parameter: `#/about?room=KEY`.
 
-use gloo::events::EventListener;
-use protocol::id::RoomId;
-use protocol::invitation::{Invitation, InviteCode};
-use room::Opening;
+use core::cell::Cell;
+use std::rc::Rc;
+
+use gloo::timers::callback::{Interval, Timeout};
 use wasm_bindgen::JsValue;
 
-use crate::shell::{random, web};
+use super::key::RoomKey;
+use crate::shell::web;
+
+/// The parameter that holds the key in a route.
+const PARAMETER: &str = "room=";
+
+/// A route that begins with so long a word is more likely a key that was cut off.
+const LONG_WORD: usize = 20;
+
+/// How often the address is checked. A router changes it without an event.
+const CHECK_MS: u32 = 200;
 
 /// The room that a page is to enter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Destination {
-    pub(super) invitation: Invitation,
-    pub(super) opening: Opening,
-    /// Whether the address has a fragment that is no invitation. The page then fails, and makes no room of its own.
+    pub(super) key: RoomKey,
+    /// Whether the address has a fragment that is no key. The page then fails, and makes no room of its own.
     pub(super) is_damaged: bool,
 }
 
 impl Destination {
-    pub(super) const fn joining(invitation: Invitation) -> Self {
-        Self { invitation, opening: Opening::Join, is_damaged: false }
+    pub(super) const fn of(key: RoomKey) -> Self {
+        Self { key, is_damaged: false }
     }
 
-    /// The room of the page's address. If there is none, makes one and writes its invitation into the address.
-    pub(super) fn of_address() -> Self {
+    /// The room of the page's address. If there is none, writes a `new` key into the address.
+    pub(super) fn of_address(new: fn() -> RoomKey) -> Self {
         let fragment = fragment();
-        if let Some(invitation) = parse(&fragment) {
-            return Self::joining(invitation);
+        if let Some(key) = parse(&fragment) {
+            return Self::of(key);
         }
-        let new = Self::joining(new_invitation());
-        if !fragment.is_empty() {
-            return Self { is_damaged: true, ..new };
+        let destination = Self { key: new(), is_damaged: is_damaged(&fragment) };
+        if !destination.is_damaged {
+            show(destination.key);
         }
-        show(new.invitation);
-        Self { opening: Opening::Create, ..new }
+        destination
     }
 
-    /// Calls `go` when the address gets another invitation, until the listener is dropped. After any other fragment,
-    /// such as that of a link to a heading, this puts the invitation back.
-    pub(super) fn watch_address(self, go: impl Fn(Self) + 'static) -> EventListener {
-        EventListener::new(&web::window(), "hashchange", move |_| match parse(&fragment()) {
-            Some(invitation) if invitation != self.invitation => go(Self::joining(invitation)),
-            None if !self.is_damaged => show(self.invitation),
+    /// Calls `go` when the address gets another key, until the result is dropped. If a router or a link to a heading
+    /// takes the key out of the address, this puts it back.
+    pub(super) fn watch_address(self, go: impl Fn(Self) + 'static) -> impl Sized {
+        let check = Rc::new(move || match parse(&fragment()) {
+            Some(key) if key != self.key => go(Self::of(key)),
+            None if !self.is_damaged => show(self.key),
             _ => {}
-        })
-    }
-}
-
-/// The invitation to a new room, for a page that [keeps invitations by itself](super::RoomProviderProps::invitation).
-#[must_use]
-pub fn new_invitation() -> Invitation {
-    Invitation {
-        game: RoomId::from_random(random::bits()),
-        code: InviteCode::from_random(random::bits()),
+        });
+        let check = move || check();
+        // The router renders first, because its new route may have no place for this room.
+        let (timeout, later) = (Rc::new(Cell::new(None)), check.clone());
+        let check_soon = move || timeout.set(Some(Timeout::new(0, later.clone())));
+        (
+            web::listen(["click", "submit", "popstate"], check_soon),
+            web::listen(["hashchange"], check.clone()),
+            Interval::new(CHECK_MS, check),
+        )
     }
 }
 
@@ -61,16 +71,37 @@ fn fragment() -> String {
 }
 
 /// Programs that detect links often include the punctuation after one, or append parameters.
-fn parse(fragment: &str) -> Option<Invitation> {
-    let mut words = fragment.split(|letter: char| !letter.is_ascii_alphanumeric());
-    words.find(|word| !word.is_empty())?.to_ascii_lowercase().parse().ok()
+fn first_word(text: &str) -> &str {
+    let mut words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
+    words.find(|word| !word.is_empty()).unwrap_or_default()
 }
 
-fn show(invitation: Invitation) {
+fn parameter(fragment: &str) -> Option<&str> {
+    fragment.split(['?', '&']).skip(1).find_map(|it| it.strip_prefix(PARAMETER))
+}
+
+fn parse(fragment: &str) -> Option<RoomKey> {
+    [Some(fragment), parameter(fragment)].into_iter().find_map(|it| first_word(it?).parse().ok())
+}
+
+/// Whether a fragment without a key was meant to have one.
+fn is_damaged(fragment: &str) -> bool {
+    let is_route = fragment.starts_with("#/") && first_word(fragment).len() < LONG_WORD;
+    !fragment.is_empty() && (!is_route || parameter(fragment).is_some())
+}
+
+fn with_key(fragment: &str, key: RoomKey) -> String {
+    if !fragment.starts_with("#/") || is_damaged(fragment) {
+        return format!("#{key}");
+    }
+    format!("{fragment}{}{PARAMETER}{key}", if fragment.contains('?') { '&' } else { '?' })
+}
+
+fn show(key: RoomKey) {
     let (window, location) = (web::window(), web::window().location());
     let (path, query) = (location.pathname(), location.search());
     // A bare fragment would be relative to the page's `base` element.
-    let url = format!("{}{}#{invitation}", path.unwrap_or_default(), query.unwrap_or_default());
+    let url = path.unwrap_or_default() + &query.unwrap_or_default() + &with_key(&fragment(), key);
     if let Ok(history) = window.history() {
         // Some browsers refuse hundreds of changes in a minute. The room works all the same.
         let _ = history.replace_state_with_url(
@@ -86,16 +117,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_invitation_is_read_in_capitals_and_before_other_text() {
-        let invitation = new_invitation();
-        let text = invitation.to_string();
-        for fragment in
-            [format!("#{text}"), format!("#/{text})."), format!("#{}?a=b", text.to_uppercase())]
-        {
-            assert_eq!(parse(&fragment), Some(invitation), "{fragment}");
+    fn a_key_is_read_in_capitals_and_before_other_text() {
+        for key in [RoomKey::random(), crate::new_invitation().into()] {
+            let text = key.to_string();
+            let capitals = format!("#{}?a=b", text.to_uppercase());
+            for fragment in [format!("#{text}"), format!("#/{text})."), capitals] {
+                assert_eq!(parse(&fragment), Some(key), "{fragment}");
+            }
+            let cut = [format!("#/{}", &text[1..]), format!("#/a?room={}", &text[1..])];
+            for fragment in ["#top", &text[1..], &format!("#{text}0"), &cut[0], &cut[1]] {
+                assert!(parse(fragment).is_none() && is_damaged(fragment), "{fragment}");
+                assert_eq!(with_key(fragment, key), format!("#{key}"));
+            }
         }
-        for fragment in ["", "#", "#top", &text[1..], &format!("#{text}0")] {
-            assert_eq!(parse(fragment), None, "{fragment}");
+    }
+
+    #[test]
+    fn a_route_of_a_hash_router_gets_the_key_as_a_parameter() {
+        let key = RoomKey::random();
+        for (route, start) in
+            [("", "#"), ("#/", "#/?room="), ("#/poll/7?a=b", "#/poll/7?a=b&room=")]
+        {
+            assert!(parse(route).is_none() && !is_damaged(route), "{route}");
+            assert_eq!(with_key(route, key), format!("{start}{key}"));
+            assert_eq!(parse(&with_key(route, key)), Some(key));
         }
     }
 }

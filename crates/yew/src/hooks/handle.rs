@@ -7,9 +7,11 @@ use std::rc::Rc;
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::name::{Name, NameError};
-use room::shared::{Error, IntoDelta, State};
+use room::crdt::Shared;
+use room::shared::{Edit, Error, IntoDelta, Shareable, State};
 use yew::prelude::*;
 
+use super::key::RoomKey;
 use super::listeners::{Listeners, use_listener};
 use super::use_provided;
 
@@ -18,10 +20,11 @@ pub(super) trait Access<T> {
     fn state(&self) -> Ref<'_, T>;
     /// They are told at most once a frame that the state has changed.
     fn watchers(&self) -> &Listeners<()>;
-    fn merge(&self, delta: &T) -> Result<(), Error>;
+    fn edit(&self, edit: Edit<'_, T>) -> Result<(), Error>;
     fn report(&self, error: Error);
     fn me(&self) -> Replica;
     fn now(&self) -> Duration;
+    fn key(&self) -> RoomKey;
     fn invitation(&self) -> Invitation;
     fn name_of(&self, member: PlayerId) -> Option<AttrValue>;
     fn set_name(&self, name: Name);
@@ -31,46 +34,51 @@ pub(super) trait Access<T> {
 /// This page's way into a room with a state of the type `T`. It is cheap to clone.
 pub struct RoomHandle<T>(pub(super) Rc<dyn Access<T>>);
 
-impl<T: State + 'static> RoomHandle<T> {
-    /// Changes the state. This page shows the change in its next frame, also while there is no connection.
-    ///
-    /// `change` gets a copy of the state and [this page's replica](Self::me). It returns a *delta*: a small state that
-    /// has only the change, such as the result of `increment_delta`. The delta is merged into the state, and sent to the
-    /// other pages. The copy is dropped.
+/// A state with `#[derive(Shared)]`.
+impl<T: Shared + 'static> RoomHandle<T> {
+    /// Edits the state in place, and returns the result of `edit`. This page shows the edit in its next frame, also
+    /// while there is no connection. The other pages get only what has changed.
     ///
     /// # Errors
     ///
-    /// The CRDT has refused the change, the state would be too large, or this page is no longer in the room.
-    pub fn change<D: IntoDelta<T>>(
-        &self,
-        change: impl FnOnce(&mut T, Replica) -> D,
-    ) -> Result<(), Error> {
-        let mut copy = self.0.state().clone();
-        self.0.merge(&change(&mut copy, self.me()).into_delta()?)
+    /// The state would be too large, a row is [gone](Error::Gone), or this page is no longer in the room. Nothing has
+    /// changed then.
+    ///
+    /// # Panics
+    ///
+    /// If `edit` starts another edit of the same room.
+    pub fn edit<R>(&self, edit: impl FnOnce(&mut T) -> R) -> Result<R, Error> {
+        self.try_write(|state| Ok(edit(state)))
     }
 
-    /// A callback that makes a [change](Self::change) at each event. An error goes to the provider's
-    /// [`on_error`](super::RoomProviderProps::on_error).
-    pub fn callback<Event, D: IntoDelta<T>>(
+    /// As [`edit`](Self::edit), for an edit that can fail. If it does, nothing has changed.
+    ///
+    /// # Errors
+    ///
+    /// The error of `edit`, or one of those of [`edit`](Self::edit).
+    pub fn try_edit<R, E: From<Error>>(
         &self,
-        change: impl Fn(&mut T, Replica) -> D + 'static,
-    ) -> Callback<Event> {
-        self.callback_with(move |state, me, _| change(state, me))
+        edit: impl FnOnce(&mut T) -> Result<R, E>,
+    ) -> Result<R, E> {
+        self.try_write(edit)
     }
 
-    /// As [`callback`](Self::callback), for a change that depends on the event.
-    pub fn callback_with<Event, D: IntoDelta<T>>(
+    /// A callback that makes an [edit](Self::edit) at each event. An error goes to the provider's
+    /// [`on_error`](super::RoomProps::on_error).
+    pub fn edit_callback<Event, R>(
         &self,
-        change: impl Fn(&mut T, Replica, Event) -> D + 'static,
+        edit: impl Fn(&mut T, Event) -> R + 'static,
     ) -> Callback<Event> {
         let room = self.clone();
         Callback::from(move |event| {
-            if let Err(error) = room.change(|state, me| change(state, me, event)) {
+            if let Err(error) = room.edit(|state| drop(edit(state, event))) {
                 room.0.report(error);
             }
         })
     }
+}
 
+impl<T> RoomHandle<T> {
     /// The id under which this page writes, and no other. Its `player` is the [member](super::Member::id), which stays
     /// the same over a reload.
     #[must_use]
@@ -78,13 +86,21 @@ impl<T: State + 'static> RoomHandle<T> {
         self.0.me()
     }
 
-    /// The room's clock, which all connected pages take from the host. Only differences between readings have a meaning.
+    /// Reads the clock that all connected pages share. Each reading is above the one before, and above every reading
+    /// that went into a change which this page has merged. Only differences between readings have a meaning.
     #[must_use]
     pub fn now(&self) -> Duration {
         self.0.now()
     }
 
-    /// The room's invitation. Whoever has it can join.
+    /// The room's key. Whoever has it can join.
+    #[must_use]
+    pub fn key(&self) -> RoomKey {
+        self.0.key()
+    }
+
+    /// The invitation with which a [`RoomProvider`](super::RoomProvider) joins the room. It does not lead to what the
+    /// server keeps, so make links with [`key`](Self::key).
     #[must_use]
     pub fn invitation(&self) -> Invitation {
         self.0.invitation()
@@ -106,9 +122,77 @@ impl<T: State + 'static> RoomHandle<T> {
         Name::clean(name).map(|name| self.0.set_name(name))
     }
 
+    /// Hands an error to the provider's [`on_error`](super::RoomProps::on_error), as callbacks do with theirs.
+    pub fn report(&self, error: Error) {
+        self.0.report(error);
+    }
+
     /// Leaves the room. Closing the page or removing the provider does that too.
     pub fn leave(&self) {
         self.0.leave();
+    }
+
+    fn try_write<R, E: From<Error>>(
+        &self,
+        write: impl FnOnce(&mut T) -> Result<R, E>,
+    ) -> Result<R, E> {
+        let (mut write, mut outcome) = (Some(write), None);
+        let written = self.0.edit(&mut |state| {
+            outcome = write.take().map(|write| write(state));
+            // Any error undoes the edit. The caller gets its own.
+            if matches!(outcome, Some(Ok(_))) { Ok(()) } else { Err(Error::Ended) }
+        });
+        match (outcome, written) {
+            (Some(Err(error)), _) => Err(error),
+            (Some(Ok(result)), Ok(())) => Ok(result),
+            (_, written) => Err(written.err().unwrap_or(Error::Ended).into()),
+        }
+    }
+}
+
+/// A state that is a plain [`Lattice`](room::crdt::Lattice).
+impl<T: State + 'static> RoomHandle<T> {
+    /// Changes the state. This page shows the change in its next frame, also while there is no connection.
+    ///
+    /// `change` gets a copy of the state and [this page's replica](Self::me). It returns a *delta*: a small state that
+    /// has only the change, such as the result of `increment_delta`. The delta is merged into the state, and sent to the
+    /// other pages. The copy is dropped.
+    ///
+    /// # Errors
+    ///
+    /// The CRDT has refused the change, the state would be too large, or this page is no longer in the room.
+    pub fn change<D: IntoDelta<T>>(
+        &self,
+        change: impl FnOnce(&mut T, Replica) -> D,
+    ) -> Result<(), Error> {
+        let mut copy = self.0.state().clone();
+        let delta = change(&mut copy, self.me()).into_delta()?;
+        self.try_write(|empty| {
+            *empty = delta;
+            Ok(())
+        })
+    }
+
+    /// A callback that makes a [change](Self::change) at each event. An error goes to the provider's
+    /// [`on_error`](super::RoomProps::on_error).
+    pub fn callback<Event, D: IntoDelta<T>>(
+        &self,
+        change: impl Fn(&mut T, Replica) -> D + 'static,
+    ) -> Callback<Event> {
+        self.callback_with(move |state, me, _| change(state, me))
+    }
+
+    /// As [`callback`](Self::callback), for a change that depends on the event.
+    pub fn callback_with<Event, D: IntoDelta<T>>(
+        &self,
+        change: impl Fn(&mut T, Replica, Event) -> D + 'static,
+    ) -> Callback<Event> {
+        let room = self.clone();
+        Callback::from(move |event| {
+            if let Err(error) = room.change(|state, me| change(state, me, event)) {
+                room.0.report(error);
+            }
+        })
     }
 }
 
@@ -124,13 +208,13 @@ impl<T> PartialEq for RoomHandle<T> {
     }
 }
 
-/// The room of the nearest [`RoomProvider<T>`](super::RoomProvider). This hook never makes its component render again.
+/// The room of the nearest [`Room<T>`](super::Room). This hook never makes its component render again.
 ///
 /// # Panics
 ///
 /// If there is no such provider above the component.
 #[hook]
-pub fn use_room<T: State + 'static>() -> RoomHandle<T> {
+pub fn use_room<T: Shareable + 'static>() -> RoomHandle<T> {
     use_provided::<RoomHandle<T>, T>()
 }
 
@@ -139,11 +223,11 @@ pub fn use_room<T: State + 'static>() -> RoomHandle<T> {
 ///
 /// # Panics
 ///
-/// If there is no [`RoomProvider<T>`](super::RoomProvider) above the component.
+/// If there is no [`Room<T>`](super::Room) above the component.
 #[hook]
 pub fn use_selector<T, V, F>(select: F) -> V
 where
-    T: State + 'static,
+    T: Shareable + 'static,
     V: Clone + PartialEq + 'static,
     F: Fn(&T) -> V + 'static,
 {

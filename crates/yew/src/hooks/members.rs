@@ -1,8 +1,9 @@
-//! Who is in the room, and how this page is connected to it.
+//! Who is in the room, and how this page stands to it.
 
 use std::rc::Rc;
 
 use protocol::id::PlayerId;
+use room::shared::{Kept, Origin};
 use room::{Connection, Role, Room, RoomState};
 use yew::prelude::*;
 
@@ -50,7 +51,7 @@ pub(super) fn members_of(room: &Room, state: &RoomState) -> Rc<[Member]> {
 ///
 /// # Panics
 ///
-/// If there is no [`RoomProvider`](super::RoomProvider) above the component.
+/// If there is no [`Room`](super::Room) above the component.
 #[hook]
 pub fn use_members() -> Rc<[Member]> {
     use_provided::<Rc<[Member]>, Member>()
@@ -61,8 +62,30 @@ pub fn use_members() -> Rc<[Member]> {
 ///
 /// # Panics
 ///
-/// If there is no [`RoomProvider`](super::RoomProvider) above the component.
+/// If there is no [`Room`](super::Room) above the component.
 #[hook]
 pub fn use_connection() -> Connection {
     use_provided::<Connection, Connection>()
+}
+
+/// How safe this page's changes are, in a room that is [kept](super::RoomProps::keep). The component renders again
+/// when that changes.
+///
+/// # Panics
+///
+/// If there is no [`Room`](super::Room) above the component.
+#[hook]
+pub fn use_kept() -> Kept {
+    use_provided::<Kept, Kept>()
+}
+
+/// Whether this page has created the room, has found its state, or has found nobody. The component renders again when
+/// that changes.
+///
+/// # Panics
+///
+/// If there is no [`Room`](super::Room) above the component.
+#[hook]
+pub fn use_origin() -> Origin {
+    use_provided::<Origin, Origin>()
 }

@@ -11,7 +11,7 @@ use super::use_provided;
 
 /// A page, whatever the type of its state is.
 pub(super) trait Post<M> {
-    fn send(&self, message: &M);
+    fn send(&self, message: M);
     fn receivers(&self) -> &Listeners<(PlayerId, M)>;
 }
 
@@ -35,11 +35,11 @@ impl<M> PartialEq for Mailbox<M> {
 ///
 /// A passing message is not stored. It may be lost, or overtake another. That suits data which the next message
 /// replaces, such as a pointer's position. An error goes to the provider's
-/// [`on_error`](super::RoomProviderProps::on_error).
+/// [`on_error`](super::RoomProps::on_error).
 ///
 /// # Panics
 ///
-/// If there is no [`RoomProvider<_, M>`](super::RoomProvider) above the component.
+/// If there is no [`Room<_, M>`](super::Room) above the component.
 #[hook]
 pub fn use_messages<M, F>(receive: F) -> Callback<M>
 where
@@ -51,5 +51,5 @@ where
         mailbox.0.receivers(),
         Rc::new(move |(sender, message)| receive(*sender, message)),
     );
-    use_callback(mailbox, |message, mailbox| mailbox.0.send(&message))
+    use_callback(mailbox, |message, mailbox| mailbox.0.send(message))
 }

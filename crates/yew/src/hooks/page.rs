@@ -3,30 +3,28 @@
 //! The session runs on events and on an alarm. Only the components wait for a frame, so a host in a hidden tab goes on
 //! forwarding.
 
-use core::cell::{Cell, Ref, RefCell};
-use core::time::Duration;
+mod access;
+
+use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
 use gloo::events::EventListener;
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
-use protocol::delta::{Colour, Profile};
-use protocol::id::{PlayerId, Replica, RoomId};
-use protocol::invitation::Invitation;
-use protocol::name::Name;
-use room::engine::Engine;
-use room::shared::{Error, PassingMessage, Shared, State};
+use protocol::id::{PlayerId, RoomId};
+use room::engine::{Engine, Task};
+use room::shared::{Error, Keep, Kept, Origin, PassingMessage, Setup, Shared, Store, Value};
 use room::transport::Incoming;
-use room::{Application, Connection, Ending, Event, Input, Session};
-use yew::{AttrValue, Callback};
+use room::{Application, Command, Connection, Ending, Event, Input};
+use yew::Callback;
 
-use super::handle::Access;
+use super::kept::{Courier, News};
+use super::key::RoomKey;
 use super::listeners::Listeners;
-use super::members::{Member, members_of, name_of};
-use super::messages::Post;
-use super::tab::Entry;
+use super::members::{Member, members_of};
+use super::saves::{self, Slot};
+use super::tab::{self, Entry, Plan};
 use crate::shell::alarm::Alarm;
-use crate::shell::identity::{self, Identity};
 use crate::shell::other_tabs::TabResponder;
 use crate::shell::platform::{self, Platform};
 use crate::shell::queue::{InputQueue, Queued};
@@ -35,92 +33,130 @@ use crate::shell::{clock, page_lifecycle, web};
 /// A hidden tab gets no frames. Its components are told after this time, so that it can still change its title.
 const HIDDEN_FRAME_MS: u32 = 250;
 
-/// The members and the connection.
-pub(super) type Status = (Rc<[Member]>, Connection);
+type Session<V, M> = room::Session<Shared<<V as Value>::Delta, M, V>>;
 
-/// Keeps a page in its room. Dropping it says goodbye.
-pub(super) struct Visit<T: State + 'static, M: PassingMessage + 'static> {
-    pub(super) page: Rc<Page<T, M>>,
+/// What the provider passes down, besides the state.
+#[derive(Clone, PartialEq)]
+pub(super) struct Status {
+    pub(super) members: Rc<[Member]>,
+    pub(super) connection: Connection,
+    pub(super) kept: Kept,
+    pub(super) origin: Origin,
+    /// Whether the state that the device keeps is still to come.
+    pub(super) is_loading: bool,
+}
+
+/// How a page calls its provider, at most once a frame.
+pub(super) struct Callbacks {
+    pub(super) on_status: Callback<Connection>,
+    pub(super) on_error: Callback<Error>,
+}
+
+/// Keeps a page in its room. Dropping it says goodbye, and ends the session for all handles that are left.
+pub(super) struct Visit<V: Value + 'static, M: PassingMessage + 'static> {
+    pub(super) page: Rc<Page<V, M>>,
     _lifecycle: [EventListener; 4],
     _responder: TabResponder,
 }
 
-impl<T: State + 'static, M: PassingMessage + 'static> Visit<T, M> {
-    /// `on_status` is called at most once a frame, when the status has changed.
-    pub(super) fn start(
-        application: &str,
-        entry: Entry,
-        on_status: Callback<()>,
-        on_error: Callback<Error>,
-    ) -> Self {
-        let Entry { config, keys, stored_as } = entry;
-        let responder = TabResponder::of(stored_as, config.token.clone(), || ());
-        let page = Rc::new_cyclic(|this: &Weak<Page<T, M>>| {
-            let page = this.clone();
-            let feed = move |incoming| {
-                if let Some(page) = page.upgrade() {
-                    page.feed(incoming);
-                }
-            };
-            let platform = Platform::new(stored_as, keys, Rc::new(feed));
-            let transport = Some(platform::transport(&config));
-            let alarm = Alarm::new(task(this, |page| page.feed(Input::Tick.into())));
-            let invitation = config.invitation;
-            let session = Session::shared(config, application, clock::now());
-            Page {
-                this: this.clone(),
-                stored_as,
-                invitation,
-                engine: RefCell::new(Engine::new(session, transport)),
-                platform: RefCell::new(platform),
-                alarm: RefCell::new(alarm),
-                queue: RefCell::default(),
-                frame: RefCell::default(),
-                shown_version: Cell::default(),
-                shown_status: RefCell::default(),
-                watchers: Listeners::default(),
-                receivers: Listeners::default(),
-                on_status,
-                on_error,
-            }
-        });
+impl<V: Value + 'static, M: PassingMessage + 'static> Visit<V, M> {
+    pub(super) fn start(plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
+        let responder = TabResponder::of(entry.stored_as, entry.config.token.clone(), || ());
+        let page = Rc::new_cyclic(|this| Page::new(this, plan, entry, callbacks));
         page.work();
         let lifecycle = page_lifecycle::listen(
             task(&page.this, Page::hide),
             task(&page.this, Page::come_back),
-            task(&page.this, |page| page.feed(Input::Resumed.into())),
+            task(&page.this, Page::wake),
         );
         Self { page, _lifecycle: lifecycle, _responder: responder }
     }
 }
 
-impl<T: State + 'static, M: PassingMessage + 'static> Drop for Visit<T, M> {
+impl<V: Value + 'static, M: PassingMessage + 'static> Drop for Visit<V, M> {
     fn drop(&mut self) {
-        self.page.hide();
+        self.page.end(Ending::Left);
+        self.page.release();
+        self.page.storage.take();
     }
 }
 
 /// The state that the browser's callbacks and the hooks share.
-pub(super) struct Page<T, M> {
+pub(super) struct Page<V: Value, M> {
     this: Weak<Self>,
+    key: RoomKey,
     stored_as: RoomId,
-    invitation: Invitation,
     /// It is never borrowed mutably while code of the application runs.
-    engine: RefCell<Engine<Session<Shared<T, M>>>>,
+    engine: RefCell<Engine<Session<V, M>>>,
+    /// Whether the session has lent its state to an edit, and must not run.
+    is_editing: Cell<bool>,
     platform: RefCell<Platform>,
+    /// `None` once nothing may be stored any more.
+    storage: RefCell<Option<Storage>>,
     alarm: RefCell<Alarm>,
     queue: RefCell<InputQueue<()>>,
     /// The request for the next frame, once something may have changed.
     frame: RefCell<Option<(Timeout, AnimationFrame)>>,
     shown_version: Cell<u64>,
     shown_status: RefCell<Option<Status>>,
+    /// The errors that the next frame reports.
+    errors: RefCell<Vec<Error>>,
     watchers: Listeners<()>,
     receivers: Listeners<(PlayerId, M)>,
-    on_status: Callback<()>,
-    on_error: Callback<Error>,
+    callbacks: Callbacks,
 }
 
-impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
+struct Storage {
+    slot: Slot,
+    /// Only a kept room has one.
+    courier: Option<Rc<Courier>>,
+}
+
+impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
+    fn new(this: &Weak<Self>, plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
+        let Entry { mut config, keys, stored_as, record, is_kept_member } = entry;
+        let is_readable =
+            |saved: &[u8]| room::shared::is_readable::<V::Delta>(saved, config.invitation.game);
+        let (slot, earlier) = Slot::choose(stored_as, &is_readable);
+        config.saved = earlier.own;
+        let server = plan.key.server_keys(&plan.application);
+        let (access, cipher) = server.map(|keys| (keys.access, keys.cipher)).unzip();
+        let setup = Setup {
+            loaded_ms: clock::wall_millis().saturating_sub(clock::now().as_micros() / 1_000),
+            was_creator: record.as_ref().is_some_and(|record| record.is_creator),
+            keep: if plan.is_kept {
+                cipher.map_or(Keep::Device, Keep::Everywhere)
+            } else {
+                Keep::No
+            },
+            also_saved: earlier.others,
+        };
+        let errors = matches!(setup.keep, Keep::Device).then_some(Error::ShortKey);
+        let courier = plan.is_kept.then(|| {
+            Courier::new(stored_as, (record, is_kept_member), access, handler(this, Self::hear))
+        });
+        let transport = Some(platform::transport(&config));
+        let session = Session::open(config, &plan.application, &setup, clock::now());
+        Self {
+            this: this.clone(),
+            key: plan.key,
+            stored_as,
+            engine: RefCell::new(Engine::new(session, transport)),
+            is_editing: Cell::new(false),
+            platform: RefCell::new(Platform::new(stored_as, keys, handler(this, Self::feed))),
+            storage: RefCell::new(Some(Storage { slot, courier })),
+            alarm: RefCell::new(Alarm::new(task(this, |page| page.feed(Input::Tick.into())))),
+            queue: RefCell::default(),
+            frame: RefCell::default(),
+            shown_version: Cell::default(),
+            shown_status: RefCell::default(),
+            errors: RefCell::new(Vec::from_iter(errors)),
+            watchers: Listeners::default(),
+            receivers: Listeners::default(),
+            callbacks,
+        }
+    }
+
     /// The transport notices a dead socket some seconds before the session does.
     pub(super) fn status(&self) -> Status {
         let engine = self.engine.borrow();
@@ -129,7 +165,13 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
         if let Connection::Connected { server } = &mut connection {
             *server &= !engine.is_server_silent();
         }
-        (members_of(session.room(), session.application().state()), connection)
+        Status {
+            members: members_of(session.room(), session.application().state()),
+            connection,
+            kept: session.kept(),
+            origin: session.origin(),
+            is_loading: session.is_loading(),
+        }
     }
 
     pub(super) fn end(&self, ending: Ending) {
@@ -137,7 +179,7 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
     }
 
     /// Lets the page's user act on the session, and carries out what follows.
-    fn act<R>(&self, act: impl FnOnce(&mut Session<Shared<T, M>>) -> R) -> R {
+    fn act<R>(&self, act: impl FnOnce(&mut Session<V, M>) -> R) -> R {
         let result = self.engine.borrow_mut().act(clock::now(), act);
         self.work();
         result
@@ -148,17 +190,32 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
         self.work();
     }
 
+    fn hear(&self, news: News) {
+        match news {
+            News::Answer(store, response) => {
+                self.act(|session| session.handle_response(clock::now(), store, response));
+                // The first rendering does not wait for a frame.
+                self.show_status();
+            }
+            News::Written => self.act(|session| session.look_at(clock::now(), Store::Device)),
+            News::Forgotten => {
+                self.storage.take();
+                self.end(Ending::Left);
+                saves::forget(self.stored_as);
+            }
+            News::Failure(error) => self.callbacks.on_error.emit(error),
+        }
+    }
+
     /// Handles inputs and carries out commands until there are none left. A command can cause an input at once. That
     /// input waits in the queue for the call that is already running.
     fn work(&self) {
-        let Ok(mut engine) = self.engine.try_borrow_mut() else { return };
+        let (false, Ok(mut engine)) = (self.is_editing.get(), self.engine.try_borrow_mut()) else {
+            return;
+        };
         loop {
             while let Some(task) = engine.poll_task(clock::now()) {
-                if let Some(Event::Refused { reason, .. }) =
-                    self.platform.borrow_mut().carry_out(task)
-                {
-                    web::log(&format!("A message of another page was refused: {reason}"));
-                }
+                self.carry_out(task);
             }
             let Some(Queued::Incoming(incoming)) = self.queue.borrow_mut().pop() else { break };
             if matches!(incoming, Incoming::Input(Input::Tick)) {
@@ -168,8 +225,12 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
             engine.handle_input(clock::now(), incoming);
         }
         self.alarm.borrow_mut().set(engine.next_wake(), clock::now());
-        let messages: Vec<_> =
-            core::iter::from_fn(|| engine.session_mut().poll_message()).collect();
+        let session = engine.session_mut();
+        while let Some(errand) = session.poll_errand() {
+            self.with_courier(|courier| courier.run(errand));
+        }
+        self.errors.borrow_mut().extend(core::iter::from_fn(|| session.poll_error()));
+        let messages: Vec<_> = core::iter::from_fn(|| session.poll_message()).collect();
         drop(engine);
         messages.iter().for_each(|message| self.receivers.tell(message));
         self.frame.borrow_mut().get_or_insert_with(|| {
@@ -178,26 +239,57 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
         });
     }
 
+    fn carry_out(&self, task: Task<Event>) {
+        match task {
+            Task::Command(Command::Save(bytes)) => {
+                let saved = self.storage.borrow_mut().as_mut().map(|it| it.slot.save(&bytes));
+                self.errors.borrow_mut().extend(saved.and_then(Result::err));
+            }
+            Task::Event(Event::Refused { reason, .. }) => {
+                web::log(&format!("A message of another page was refused: {reason}"));
+            }
+            task => _ = self.platform.borrow_mut().carry_out(task),
+        }
+    }
+
+    fn with_courier(&self, act: impl FnOnce(&Rc<Courier>)) {
+        if let Some(Storage { courier: Some(courier), .. }) = &*self.storage.borrow() {
+            act(courier);
+        }
+    }
+
     fn draw(&self) {
         self.frame.take();
         let version = self.engine.borrow().session().version();
         if self.shown_version.replace(version) != version {
             self.watchers.tell(&());
         }
-        let status = self.status();
-        if status.1 == Connection::Ended(Ending::Replaced) {
-            // After a reload, this tab would write under the same replica as the other one.
-            identity::forget(self.stored_as);
-        }
-        if self.shown_status.replace(Some(status.clone())) != Some(status) {
-            self.on_status.emit(());
-        }
+        self.errors.take().into_iter().for_each(|error| self.callbacks.on_error.emit(error));
+        self.show_status();
     }
 
-    /// The page is unloaded or enters the back/forward cache, or the provider is removed.
+    fn show_status(&self) {
+        let status = self.status();
+        if self.shown_status.replace(Some(status.clone())).as_ref() == Some(&status) {
+            return;
+        }
+        if status.connection == Connection::Ended(Ending::Replaced) {
+            // After a reload, this tab would write under the same replica as the other one.
+            tab::forget_member(self.stored_as);
+            self.storage.take();
+        }
+        self.callbacks.on_status.emit(status.connection);
+    }
+
+    /// The page is unloaded, or enters the back/forward cache.
     fn hide(&self) {
         self.feed(Input::Unloading.into());
+        self.release();
+    }
+
+    fn release(&self) {
         self.platform.borrow_mut().page_hides();
+        self.with_courier(|courier| courier.release());
     }
 
     /// The page is restored from the back/forward cache.
@@ -205,68 +297,16 @@ impl<T: State + 'static, M: PassingMessage + 'static> Page<T, M> {
         for input in self.platform.borrow_mut().page_returns() {
             self.queue.borrow_mut().push(input.into());
         }
+        self.with_courier(|courier| courier.hold());
+        self.wake();
+    }
+
+    /// The tab is visible again, or the network is back.
+    fn wake(&self) {
         self.feed(Input::Resumed.into());
-    }
-}
-
-impl<T: State + 'static, M: PassingMessage + 'static> Access<T> for Page<T, M> {
-    fn state(&self) -> Ref<'_, T> {
-        Ref::map(self.engine.borrow(), |engine| engine.session().state())
-    }
-
-    fn watchers(&self) -> &Listeners<()> {
-        &self.watchers
-    }
-
-    fn merge(&self, delta: &T) -> Result<(), Error> {
-        self.act(|session| session.merge(clock::now(), delta))
-    }
-
-    fn report(&self, error: Error) {
-        self.on_error.emit(error);
-    }
-
-    fn me(&self) -> Replica {
-        self.engine.borrow().session().room().view().identity.me
-    }
-
-    fn now(&self) -> Duration {
-        let time = self.engine.borrow().session().room().view().clock.shared(clock::now());
-        Duration::from_micros(time.as_micros())
-    }
-
-    fn invitation(&self) -> Invitation {
-        self.invitation
-    }
-
-    fn name_of(&self, member: PlayerId) -> Option<AttrValue> {
-        name_of(self.engine.borrow().session().application().state(), member)
-    }
-
-    fn set_name(&self, name: Name) {
-        let profile = Profile::new(name, Colour::default());
-        if let Some(player) = Identity::load(self.stored_as) {
-            Identity { profile: profile.clone(), ..player }.save(self.stored_as);
+        for store in [Store::Device, Store::Server] {
+            self.act(|session| session.look_at(clock::now(), store));
         }
-        self.act(|session| {
-            session.act(clock::now(), |shared, room| room.set_profile(shared, profile))
-        });
-    }
-
-    fn leave(&self) {
-        self.end(Ending::Left);
-    }
-}
-
-impl<T: State + 'static, M: PassingMessage + 'static> Post<M> for Page<T, M> {
-    fn send(&self, message: &M) {
-        if let Err(error) = self.act(|session| session.send(clock::now(), message)) {
-            self.report(error);
-        }
-    }
-
-    fn receivers(&self) -> &Listeners<(PlayerId, M)> {
-        &self.receivers
     }
 }
 
@@ -278,4 +318,14 @@ fn task<P: 'static>(page: &Weak<P>, act: fn(&P)) -> impl Fn() + Clone + 'static 
             act(&page);
         }
     }
+}
+
+/// As [`task`], for a function with an argument.
+fn handler<P: 'static, A: 'static>(page: &Weak<P>, act: fn(&P, A)) -> Rc<dyn Fn(A)> {
+    let page = page.clone();
+    Rc::new(move |argument| {
+        if let Some(page) = page.upgrade() {
+            act(&page, argument);
+        }
+    })
 }

@@ -1,78 +1,129 @@
-//! The component that enters a room, and provides it to the hooks below.
+//! The components that enter a room, and provide it to the hooks below.
 
 use core::cell::RefCell;
 use std::rc::Rc;
 
 use protocol::invitation::Invitation;
-use room::shared::{Error, PassingMessage, State};
+use room::shared::{Error, Kept, Origin, PassingMessage, Shareable, State, Value};
 use room::{Connection, Ending};
 use yew::prelude::*;
 
 use super::address::Destination;
 use super::handle::RoomHandle;
+use super::key::{RoomKey, new_invitation};
 use super::members::Member;
 use super::messages::Mailbox;
-use super::page::Visit;
-use super::tab;
+use super::page::{Callbacks, Status, Visit};
+use super::tab::{self, Plan};
 use crate::shell::web;
 
-/// The properties of a [`RoomProvider`].
+/// The properties of a [`Room`].
 #[derive(Debug, PartialEq, Properties)]
-pub struct RoomProviderProps {
-    /// The name of the application. Pages with another name are refused. Choose a new name whenever the type of the
-    /// state or of the messages changes, so that an old page gets a clear reason.
+#[non_exhaustive]
+pub struct RoomProps {
+    /// The name of the application. Under one key, each application has a room of its own.
     pub application: AttrValue,
-    /// The room to enter, for a page that needs the fragment of its address for something else. The provider then
-    /// leaves the address alone. [`new_invitation`](super::new_invitation) makes one.
+    /// Whether the room outlives its pages. The browser then keeps the state and this member, and a server with
+    /// `--keep-rooms` keeps the state in encrypted form.
     #[prop_or_default]
-    pub invitation: Option<Invitation>,
+    pub keep: bool,
+    /// The room to enter, for a page that has the key somewhere else than in its address. The provider then leaves the
+    /// address alone. [`RoomKey::random`] makes the key of a new room.
+    #[prop_or_default]
+    pub room_key: Option<RoomKey>,
     /// The name with which a new member enters. The default is one such as "Visitor 472".
     #[prop_or_default]
     pub member_name: AttrValue,
-    /// Takes the errors of [callbacks](RoomHandle::callback) and of passing messages. By default they go to the console.
+    /// Takes every error that no call can return. By default they go to the console.
     #[prop_or_default]
     pub on_error: Option<Callback<Error>>,
-    /// They appear as soon as the tab has its key, and do not wait for a connection.
+    /// They appear as soon as the browser's storage is read, and do not wait for a connection.
     #[prop_or_default]
     pub children: Html,
 }
 
 /// Enters a room that shares a state of the type `T`, and passing messages of the type `M`.
 ///
-/// The invitation is the fragment of the page's address. If there is none, this creates a room and sets the fragment.
+/// The room's key is in the fragment of the page's address. If there is none, this creates a room and adds its key.
 ///
 /// The page must be served by `seesaw-server`, or by a proxy in front of one. Otherwise it names the server in an
 /// element such as `<meta name="seesaw-signalling" content="wss://example.org/peerjs?key=peerjs">`.
+#[component]
+pub fn Room<T, M = ()>(props: &RoomProps) -> Html
+where
+    T: Shareable + 'static,
+    T::Value: 'static,
+    M: PassingMessage + 'static,
+{
+    use_provider::<T::Value, M>(props, RoomKey::random)
+}
+
+/// The properties of a [`RoomProvider`]. They mean the same as in [`RoomProps`].
+#[derive(Debug, PartialEq, Properties)]
+pub struct RoomProviderProps {
+    /// The name of the application. Pages with another name are refused. Choose a new name whenever the type of the
+    /// state or of the messages changes, so that an old page gets a clear reason.
+    pub application: AttrValue,
+    /// The room to enter, in place of the one in the address. [`new_invitation`] makes one.
+    #[prop_or_default]
+    pub invitation: Option<Invitation>,
+    /// The name with which a new member enters.
+    #[prop_or_default]
+    pub member_name: AttrValue,
+    /// Takes every error that no call can return.
+    #[prop_or_default]
+    pub on_error: Option<Callback<Error>>,
+    /// The components that use the room.
+    #[prop_or_default]
+    pub children: Html,
+}
+
+/// A [`Room`] whose new rooms have an [`Invitation`] as their key, which pages of version 0.1.4 can read.
 #[component]
 pub fn RoomProvider<T, M = ()>(props: &RoomProviderProps) -> Html
 where
     T: State + 'static,
     M: PassingMessage + 'static,
 {
-    let destination = use_destination(props.invitation);
-    let visit = use_visit::<T, M>(props, destination);
+    let props = RoomProps {
+        application: props.application.clone(),
+        keep: false,
+        room_key: props.invitation.map(RoomKey::from),
+        member_name: props.member_name.clone(),
+        on_error: props.on_error.clone(),
+        children: props.children.clone(),
+    };
+    use_provider::<<T as Shareable>::Value, M>(&props, || new_invitation().into())
+}
+
+#[hook]
+fn use_provider<V, M>(props: &RoomProps, new_key: fn() -> RoomKey) -> Html
+where
+    V: Value + 'static,
+    M: PassingMessage + 'static,
+{
+    let destination = use_destination(props.room_key, new_key);
+    let visit = use_visit::<V, M>(props, destination);
     let Some(page) = visit.borrow().as_ref().map(|visit| Rc::clone(&visit.page)) else {
         return Html::default();
     };
-    let (members, connection) = page.status();
-    html! {
-        <ContextProvider<RoomHandle<T>> context={RoomHandle(page.clone())}>
-            <ContextProvider<Mailbox<M>> context={Mailbox(page)}>
-                <ContextProvider<Rc<[Member]>> context={members}>
-                    <ContextProvider<Connection> context={connection}>
-                        { props.children.clone() }
-                    </ContextProvider<Connection>>
-                </ContextProvider<Rc<[Member]>>>
-            </ContextProvider<Mailbox<M>>>
-        </ContextProvider<RoomHandle<T>>>
-    }
+    let Status { members, connection, kept, origin, is_loading: false } = page.status() else {
+        return Html::default();
+    };
+    let children = provide::<Kept>(kept, provide::<Origin>(origin, props.children.clone()));
+    let children = provide::<Rc<[Member]>>(members, provide(connection, children));
+    provide(RoomHandle::<V::State>(page.clone()), provide(Mailbox::<M>(page), children))
 }
 
-/// The room of the `given` invitation, or else that of the page's address.
+fn provide<C: Clone + PartialEq + 'static>(context: C, children: Html) -> Html {
+    html! { <ContextProvider<C> {context}>{ children }</ContextProvider<C>> }
+}
+
+/// The room of the `given` key, or else that of the page's address.
 #[hook]
-fn use_destination(given: Option<Invitation>) -> Destination {
+fn use_destination(given: Option<RoomKey>, new_key: fn() -> RoomKey) -> Destination {
     let first = use_memo(given, |given| {
-        RefCell::new(given.map_or_else(Destination::of_address, Destination::joining))
+        RefCell::new(given.map_or_else(|| Destination::of_address(new_key), Destination::of))
     });
     let (destination, component) = (*first.borrow(), use_force_update());
     use_effect_with((given, destination), move |_| {
@@ -80,43 +131,54 @@ fn use_destination(given: Option<Invitation>) -> Destination {
             first.replace(next);
             component.force_update();
         };
-        let listener = given.is_none().then(|| destination.watch_address(go));
-        move || drop(listener)
+        let watch = given.is_none().then(|| destination.watch_address(go));
+        move || drop(watch)
     });
     destination
 }
 
-/// The visit to a room, once it has begun. It ends with the component, or when the room or the application changes.
+/// The visit to a room, once it has begun. It ends with the component, or when the plan changes.
 #[hook]
-fn use_visit<T, M>(props: &RoomProviderProps, to: Destination) -> Rc<RefCell<Option<Visit<T, M>>>>
+fn use_visit<V, M>(props: &RoomProps, to: Destination) -> Rc<RefCell<Option<Visit<V, M>>>>
 where
-    T: State + 'static,
+    V: Value + 'static,
     M: PassingMessage + 'static,
 {
     let (component, on_error) = (use_force_update(), use_mut_ref(|| None::<Callback<Error>>));
     on_error.replace(props.on_error.clone());
-    let (application, name) = (props.application.clone(), props.member_name.clone());
-    let visit = use_memo((application.clone(), to), |_| RefCell::new(None));
-    let slot = Rc::downgrade(&visit);
-    use_effect_with((application.clone(), to), move |_| {
+    let replacements = use_memo(to, |_| RefCell::new(0));
+    let plan = Plan {
+        application: props.application.to_string(),
+        key: to.key,
+        is_kept: props.keep && !to.is_damaged,
+        replacements: *replacements.borrow(),
+    };
+    let visit = use_memo(plan.clone(), |_| RefCell::new(None));
+    let (slot, name) = (Rc::downgrade(&visit), props.member_name.clone());
+    use_effect_with(plan, move |plan| {
+        let (plan, is_kept) = (plan.clone(), plan.is_kept);
+        let on_status = Callback::from(move |connection| {
+            // The state is on the device, so the tab enters again as a member of its own.
+            if is_kept && connection == Connection::Ended(Ending::Replaced) {
+                *replacements.borrow_mut() += 1;
+            }
+            component.force_update();
+        });
+        let on_error = Callback::from(move |error: Error| {
+            let on_error = on_error.borrow().clone();
+            on_error.map_or_else(|| web::log(&format!("Room: {error}")), |it| it.emit(error));
+        });
         web::spawn(async move {
-            let Some(entry) = tab::enter(&application, to, &name).await else {
-                return web::log(
-                    "This browser can't make the key pair with which a page joins a room.",
-                );
-            };
+            let entry = tab::enter(&plan, &name).await;
             let Some(slot) = slot.upgrade() else { return };
-            let render = Callback::from(move |()| component.force_update());
-            let report = Callback::from(move |error: Error| match on_error.borrow().clone() {
-                Some(on_error) => on_error.emit(error),
-                None => web::log(&format!("The room refused a change or a message: {error}")),
-            });
-            let visit = Visit::start(&application, entry, render.clone(), report);
+            let callbacks = Callbacks { on_status: on_status.clone(), on_error };
+            let visit = Visit::start(&plan, entry, callbacks);
             if to.is_damaged {
                 visit.page.end(Ending::Uninvited);
             }
+            let connection = visit.page.status().connection;
             slot.replace(Some(visit));
-            render.emit(());
+            on_status.emit(connection);
         });
     });
     visit

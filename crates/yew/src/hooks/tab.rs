@@ -1,19 +1,33 @@
-//! Chooses the player as which this tab enters a room: the one from before a reload, or a new one.
+//! Chooses the member as which this tab enters a room: the one from before, or a new one.
+//!
+//! A tab remembers its member over a reload. In a kept room the browser remembers one, which the first open tab is.
+//! A further tab is a member of its own with the same name, because a room has each member only once.
 
 use js_sys::{Function, Promise};
-use proof::hash::{Purpose, hash, truncated};
 use protocol::delta::{Colour, Profile};
 use protocol::id::RoomId;
 use protocol::name::Name;
-use room::Config;
+use room::{Config, Opening};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 
-use super::address::Destination;
+use super::kept::{self, Record};
+use super::key::RoomKey;
 use crate::shell::identity::{self, Identity};
 use crate::shell::keys::KeyPair;
 use crate::shell::other_tabs::{ANSWER_MS, Probe};
 use crate::shell::random;
+use crate::shell::storage::Memory;
+
+/// Which room a tab enters, and how.
+#[derive(Clone, PartialEq)]
+pub(super) struct Plan {
+    pub(super) application: String,
+    pub(super) key: RoomKey,
+    pub(super) is_kept: bool,
+    /// How often another tab has taken this tab's member in a kept room.
+    pub(super) replacements: u32,
+}
 
 /// All that a session needs to start.
 pub(super) struct Entry {
@@ -21,31 +35,68 @@ pub(super) struct Entry {
     pub(super) keys: KeyPair,
     /// The id under which the tab stores its identity and its session.
     pub(super) stored_as: RoomId,
+    /// The record of a kept room, unless the device has failed.
+    pub(super) record: Option<Record>,
+    /// Whether the tab is the member of that record.
+    pub(super) is_kept_member: bool,
 }
 
-/// Enters as the stored player, or else as a new one with this `name`. Returns `None` if there is no key pair.
-pub(super) async fn enter(application: &str, to: Destination, name: &str) -> Option<Entry> {
-    let Destination { invitation, opening, .. } = to;
-    // Two applications of one site must not read each other's sessions, even if they are given the same invitation.
-    let digest =
-        hash(Purpose::Transcript, &[invitation.to_string().as_bytes(), application.as_bytes()]);
-    let stored_as = RoomId::from_random(u64::from_be_bytes(truncated(digest)));
-    let player = returning_player(stored_as).await.unwrap_or_else(|| {
-        identity::forget(stored_as);
-        Identity::fresh(opening, profile(name))
-    });
-    player.save(stored_as);
-    let keys = KeyPair::open(&player.token).await?;
-    Some(Entry { config: player.config(invitation, stored_as, keys.public()), keys, stored_as })
+/// Enters as the stored member, or else as a new one with this `name`.
+pub(super) async fn enter(plan: &Plan, name: &str) -> Entry {
+    let Plan { application, key, is_kept, replacements } = plan;
+    let (stored_as, name) = (key.stored_as(application), clean(name));
+    let (mut record, mut is_kept_member) = (None, false);
+    if *is_kept {
+        let is_taken = match kept::token_in_use(stored_as) {
+            Some(token) => is_in_another_tab(&token).await,
+            None => false,
+        };
+        let is_free = !is_taken && *replacements == 0;
+        // The session meets the same failure of the device, and reports it.
+        record = kept::enter(application, *key, &name, is_free).await.ok();
+        is_kept_member = is_free && record.is_some();
+    }
+    let (member, keys) = match &record {
+        Some(record) if is_kept_member => kept_member(record),
+        Some(record) => tabs_member(stored_as, Opening::Join, record.name.clone()).await,
+        None => tabs_member(stored_as, key.opening(), name).await,
+    };
+    let config = member.config(key.invitation(application), stored_as, keys.public());
+    Entry { config, keys, stored_as, record, is_kept_member }
 }
 
-/// The next incarnation of the stored player. There is none if this tab is a duplicate of one that is still open.
-async fn returning_player(stored_as: RoomId) -> Option<Identity> {
-    let player = Identity::load(stored_as)?;
-    if identity::is_held(stored_as) && is_in_another_tab(&player.token).await {
+/// The tab is a new member at its next load. What it has saved stays, and is merged then.
+pub(super) fn forget_member(stored_as: RoomId) {
+    Memory::Tab.forget(&identity::identity_key(stored_as));
+}
+
+fn kept_member(record: &Record) -> (Identity, KeyPair) {
+    let is_creating = record.is_creator && record.incarnation == 0;
+    let member = Identity {
+        incarnation: record.incarnation,
+        token: record.token.clone(),
+        opening: if is_creating { Opening::Create } else { Opening::Join },
+        profile: Profile::new(record.name.clone(), Colour::default()),
+    };
+    (member, KeyPair::with_private_key(&record.private_key))
+}
+
+async fn tabs_member(stored_as: RoomId, opening: Opening, name: Name) -> (Identity, KeyPair) {
+    let fresh = || Identity::fresh(opening, Profile::new(name, Colour::default()));
+    let member = returning_member(stored_as).await.unwrap_or_else(fresh);
+    member.save(stored_as);
+    let for_this_page = || KeyPair::with_private_key(&random::secret().0);
+    let keys = KeyPair::open(&member.token).await.unwrap_or_else(for_this_page);
+    (member, keys)
+}
+
+/// The next incarnation of the stored member. There is none if this tab is a duplicate of one that is still open.
+async fn returning_member(stored_as: RoomId) -> Option<Identity> {
+    let member = Identity::load(stored_as)?;
+    if identity::is_held(stored_as) && is_in_another_tab(&member.token).await {
         return None;
     }
-    player.next_incarnation()
+    member.next_incarnation()
 }
 
 async fn is_in_another_tab(token: &str) -> bool {
@@ -60,8 +111,7 @@ async fn is_in_another_tab(token: &str) -> bool {
 }
 
 /// A name in which nothing is visible gives way to one such as "Visitor 472".
-fn profile(name: &str) -> Profile {
+fn clean(name: &str) -> Name {
     let made_up = || Name::clean(&format!("Visitor {}", 100 + random::bits() % 900));
-    let name = Name::clean(name).or_else(|_| made_up()).expect("letters are a name");
-    Profile::new(name, Colour::default())
+    Name::clean(name).or_else(|_| made_up()).expect("letters are a name")
 }

@@ -116,15 +116,15 @@ impl Identity {
     }
 }
 
-fn identity_key(room: RoomId) -> String {
+pub(crate) fn identity_key(room: RoomId) -> String {
     format!("seesaw.{room}")
 }
 
-fn saved_key(room: RoomId) -> String {
+pub(crate) fn saved_key(room: RoomId) -> String {
     format!("seesaw.{room}.saved")
 }
 
-fn saved_at_key(room: RoomId) -> String {
+pub(crate) fn saved_at_key(room: RoomId) -> String {
     format!("seesaw.{room}.saved-at")
 }
 

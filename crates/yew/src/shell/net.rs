@@ -25,6 +25,8 @@ pub use ice::warm_up;
 use link::{ClosingLink, Connection, Link};
 pub use offer::prepare as prepare_offer;
 pub use socket::Socket;
+#[cfg(feature = "hooks")]
+pub(crate) use socket::signalling_server;
 
 /// The function that takes each [`Input`] of the network, as it happens.
 pub type Sink = Rc<dyn Fn(Input)>;

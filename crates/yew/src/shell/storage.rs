@@ -60,6 +60,12 @@ impl Memory {
         self.save(key, &text);
     }
 
+    /// Whether the text under this key is only in the page's memory.
+    #[cfg(feature = "hooks")]
+    pub(crate) fn has_refused(self, key: &str) -> bool {
+        REFUSED.with_borrow(|refused| refused.iter().any(|it| (it.0, it.1.as_str()) == (self, key)))
+    }
+
     fn forget_refused(self, key: &str) {
         REFUSED.with_borrow_mut(|refused| {
             refused.retain(|(memory, k, _)| (*memory, k.as_str()) != (self, key));

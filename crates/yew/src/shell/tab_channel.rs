@@ -5,18 +5,18 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{BroadcastChannel, MessageEvent};
 
 /// An open channel. Dropping it closes it.
-pub(super) struct TabChannel {
+pub(crate) struct TabChannel {
     channel: BroadcastChannel,
     _on_message: EventListener,
 }
 
 /// Sends on the channel that a message came from.
-pub(super) struct Reply<'channel>(&'channel BroadcastChannel);
+pub(crate) struct Reply<'channel>(&'channel BroadcastChannel);
 
 impl TabChannel {
     /// Opens the channel of this name, and calls `on_message` for each message of another tab.
     /// `None` where the browser has no such channels.
-    pub(super) fn open(
+    pub(crate) fn open(
         name: &str,
         on_message: impl Fn(Reply<'_>, String) + 'static,
     ) -> Option<Self> {
@@ -33,14 +33,14 @@ impl TabChannel {
     }
 
     /// Sends a message to the other tabs.
-    pub(super) fn send(&self, message: &str) {
+    pub(crate) fn send(&self, message: &str) {
         Reply(&self.channel).send(message);
     }
 }
 
 impl Reply<'_> {
     /// Sends a message to the other tabs.
-    pub(super) fn send(&self, message: &str) {
+    pub(crate) fn send(&self, message: &str) {
         // `post_message` throws only on a closed channel, which has no listener any more.
         let _ = self.0.post_message(&message.into());
     }

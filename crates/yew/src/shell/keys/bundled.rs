@@ -3,7 +3,7 @@
 
 use ed25519_dalek::{Signature, Signer, SigningKey, VerifyingKey};
 use js_sys::{Array, Promise};
-use wasm_bindgen::prelude::{Closure, JsValue, wasm_bindgen};
+use wasm_bindgen::prelude::{Closure, JsCast, JsValue, wasm_bindgen};
 use wasm_bindgen_futures::JsFuture;
 
 use super::KeyPair;
@@ -29,6 +29,22 @@ impl KeyPair {
         FUNCTIONS.with(use_module);
         Self::of(JsFuture::from(open(name)).await.ok()?)
     }
+
+    /// The key pair with this private key, which the caller stores.
+    pub(crate) fn with_private_key(private_key: &[u8; 32]) -> Self {
+        let key = SigningKey::from_bytes(private_key);
+        let public = key.verifying_key().to_bytes().into();
+        let sign = move |statement: Vec<u8>| key.sign(&statement).to_bytes().to_vec();
+        // Each check is a key, a statement and a signature.
+        let verify = |checks: Vec<u8>| {
+            checks.chunks(128).all(|it| is_valid(&it[..32], &it[32..64], &it[64..]))
+        };
+        Self {
+            public,
+            sign: Closure::<dyn Fn(_) -> _>::new(sign).into_js_value().unchecked_into(),
+            verify: Closure::<dyn Fn(_) -> _>::new(verify).into_js_value().unchecked_into(),
+        }
+    }
 }
 
 fn signing_key(private_key: &JsValue) -> Option<SigningKey> {
@@ -47,7 +63,10 @@ fn sign(private_key: JsValue, statement: Vec<u8>) -> Option<Vec<u8>> {
 
 #[expect(clippy::needless_pass_by_value, reason = "JavaScript passes values")]
 fn verify(public_key: JsValue, statement: Vec<u8>, signature: Vec<u8>) -> bool {
-    let key = super::bytes(&public_key).and_then(|key| VerifyingKey::from_bytes(&key).ok());
-    key.zip(Signature::from_slice(&signature).ok())
-        .is_some_and(|(key, signature)| key.verify_strict(&statement, &signature).is_ok())
+    super::bytes::<32>(&public_key).is_some_and(|key| is_valid(&key, &statement, &signature))
+}
+
+fn is_valid(public_key: &[u8], statement: &[u8], signature: &[u8]) -> bool {
+    let parts = VerifyingKey::try_from(public_key).ok().zip(Signature::from_slice(signature).ok());
+    parts.is_some_and(|(key, signature)| key.verify_strict(statement, &signature).is_ok())
 }

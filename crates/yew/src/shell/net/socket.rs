@@ -160,12 +160,17 @@ impl Shared {
 
 /// The address of a new socket, by the protocol of `PeerServer`.
 pub(super) fn url(id: &str, token: &str) -> Result<String, JsValue> {
-    let server = meta(SIGNALLING_META).unwrap_or_else(|| OWN_SERVER.into());
-    let server = Url::new_with_base(&server, &window().location().href()?)?.href();
+    let server = signalling_server()?;
     // `http` and `https` become `ws` and `wss`, as WebSocket itself does it in newer browsers.
     let (scheme, rest) = server.strip_prefix("http").map_or(("", &*server), |rest| ("ws", rest));
     let token = js_sys::encode_uri_component(token);
     // A server that supports neither leases nor the relay ignores both parameters.
     let (lease, relay) = (SIGNAL_LEASE.as_secs(), relay::PARAMETER);
     Ok(format!("{scheme}{rest}&id={id}&token={token}&lease={lease}&{relay}=1"))
+}
+
+/// The absolute URL of the signalling server, with the scheme in which the page names it.
+pub(crate) fn signalling_server() -> Result<String, JsValue> {
+    let server = meta(SIGNALLING_META).unwrap_or_else(|| OWN_SERVER.into());
+    Ok(Url::new_with_base(&server, &window().location().href()?)?.href())
 }

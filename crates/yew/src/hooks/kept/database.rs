@@ -1,0 +1,184 @@
+//! The IndexedDB database of kept rooms.
+//!
+//! Version 1 has two stores. `rooms` has the encoded [`Record`] of each room, under the id as which the room is stored.
+//! `pieces` has the bytes of each piece, under that id, a slash and the piece's id as 32 hexadecimal digits.
+
+use core::cell::RefCell;
+use core::future::{Future, IntoFuture, poll_fn};
+use core::pin::pin;
+use core::task::Poll;
+use std::rc::Rc;
+
+use gloo::timers::future::TimeoutFuture;
+use idb::{
+    Database, DatabaseEvent, Factory, KeyRange, ObjectStore, ObjectStoreParams, Transaction,
+    TransactionMode,
+};
+use js_sys::Uint8Array;
+use protocol::id::RoomId;
+use protocol::kept::{Piece, PieceId, Request, Response};
+use wasm_bindgen::{JsCast, JsValue};
+
+use super::record::Record;
+
+const NAME: &str = "seesaw rooms";
+const ROOMS: &str = "rooms";
+const PIECES: &str = "pieces";
+
+/// Some browsers never answer a request to open a database, such as Safari 14.
+const OPENING_MS: u32 = 5_000;
+
+thread_local! {
+    /// It stays open, because a page that is being unloaded can't wait for a new connection.
+    static CONNECTION: RefCell<Option<Rc<Database>>> = const { RefCell::new(None) };
+}
+
+/// The browser has refused, or has something else than what this file stores.
+pub(super) struct Failure;
+
+impl From<idb::Error> for Failure {
+    fn from(_: idb::Error) -> Self {
+        Self
+    }
+}
+
+impl From<Failure> for room::shared::Error {
+    fn from(_: Failure) -> Self {
+        Self::Storage
+    }
+}
+
+/// Replaces a room's record by what `update` makes of it, unless that is `None`. No other tab comes in between.
+pub(super) async fn update_record(
+    room: RoomId,
+    update: &mut dyn FnMut(Option<Record>) -> Option<Record>,
+) -> Result<(), Failure> {
+    let (transaction, rooms) = begin(ROOMS).await?;
+    let key = JsValue::from(room.to_string());
+    let stored = rooms.get(key.clone())?.await?;
+    if let Some(record) = update(stored.map(|it| record(&it)).transpose()?) {
+        rooms.put(&Uint8Array::from(&record.encode()[..]), Some(&key))?;
+    }
+    finish(transaction).await
+}
+
+pub(super) async fn records() -> Result<Vec<Record>, Failure> {
+    let (_, rooms) = begin(ROOMS).await?;
+    rooms.get_all(None, None)?.await?.iter().map(record).collect()
+}
+
+/// Deletes a room's pieces, and then its record.
+pub(super) async fn forget(room: RoomId) -> Result<(), Failure> {
+    let (transaction, pieces) = begin(PIECES).await?;
+    pieces.delete(pieces_of(room)?)?;
+    finish(transaction).await?;
+    let (transaction, rooms) = begin(ROOMS).await?;
+    rooms.delete(JsValue::from(room.to_string()))?;
+    finish(transaction).await
+}
+
+/// Carries out a request as a server would, in one transaction.
+pub(super) async fn exchange(room: RoomId, request: &Request) -> Result<Response, Failure> {
+    let (transaction, pieces) = begin(PIECES).await?;
+    write(&pieces, room, request)?;
+    let mut response = Response { gone: request.known.clone(), ..Response::default() };
+    let mut reads = Vec::new();
+    for key in pieces.get_all_keys(Some(pieces_of(room)?.into()), None)?.await? {
+        let id = piece_id(&key).ok_or(Failure)?;
+        response.gone.retain(|it| *it != id);
+        if !request.known.contains(&id) && request.add.as_ref().is_none_or(|it| it.id != id) {
+            reads.push((id, pieces.get(key)?));
+        }
+    }
+    // Requests finish in their order, so each is awaited before its answer comes.
+    for (id, read) in reads {
+        response.pieces.push(Piece { id, bytes: bytes(&read.await?.ok_or(Failure)?)? });
+    }
+    finish(transaction).await?;
+    Ok(response)
+}
+
+/// Hands the write of a request to the browser at once, which finishes it even if the page is gone by then.
+pub(super) fn write_at_once(room: RoomId, request: &Request) -> Result<(), Failure> {
+    let (transaction, pieces) = begin_connected(PIECES)?;
+    write(&pieces, room, request)?;
+    transaction.commit()?;
+    Ok(())
+}
+
+fn write(pieces: &ObjectStore, room: RoomId, request: &Request) -> Result<(), Failure> {
+    let key = |id| JsValue::from(format!("{room}/{:032x}", u128::from_be_bytes(id)));
+    if let Some(Piece { id, bytes }) = &request.add {
+        pieces.put(&Uint8Array::from(&bytes[..]), Some(&key(*id)))?;
+    }
+    for &id in &request.delete {
+        pieces.delete(key(id))?;
+    }
+    Ok(())
+}
+
+fn pieces_of(room: RoomId) -> Result<KeyRange, idb::Error> {
+    KeyRange::bound(&format!("{room}/").into(), &format!("{room}/~").into(), None, None)
+}
+
+fn piece_id(key: &JsValue) -> Option<PieceId> {
+    u128::from_str_radix(key.as_string()?.split_once('/')?.1, 16).ok().map(u128::to_be_bytes)
+}
+
+fn bytes(value: &JsValue) -> Result<Vec<u8>, Failure> {
+    value.dyn_ref().map(Uint8Array::to_vec).ok_or(Failure)
+}
+
+fn record(value: &JsValue) -> Result<Record, Failure> {
+    Record::decode(&bytes(value)?).ok_or(Failure)
+}
+
+/// The browser closes the connection when it clears the site's data.
+async fn begin(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
+    if let Ok(begun) = begin_connected(store) {
+        return Ok(begun);
+    }
+    let database = connect().await?;
+    // Another task may have connected meanwhile.
+    if let Ok(begun) = begin_connected(store) {
+        database.close();
+        return Ok(begun);
+    }
+    CONNECTION.set(Some(Rc::new(database)));
+    begin_connected(store)
+}
+
+fn begin_connected(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
+    let database = CONNECTION.with_borrow(Clone::clone).ok_or(Failure)?;
+    let transaction = database.transaction(&[store], TransactionMode::ReadWrite)?;
+    let store = transaction.object_store(store)?;
+    Ok((transaction, store))
+}
+
+async fn finish(transaction: Transaction) -> Result<(), Failure> {
+    if transaction.await?.is_committed() { Ok(()) } else { Err(Failure) }
+}
+
+async fn connect() -> Result<Database, Failure> {
+    let mut opening = Factory::new()?.open(NAME, Some(1))?;
+    opening.on_upgrade_needed(|event| {
+        // Without its stores, the database fails every transaction, and that is reported.
+        if let Ok(database) = event.database() {
+            for store in [ROOMS, PIECES] {
+                let _ = database.create_object_store(store, ObjectStoreParams::new());
+            }
+        }
+    });
+    let (mut opening, mut timeout) =
+        (pin!(opening.into_future()), pin!(TimeoutFuture::new(OPENING_MS)));
+    let mut database = poll_fn(|context| match opening.as_mut().poll(context) {
+        Poll::Ready(opened) => Poll::Ready(opened.map_err(Failure::from)),
+        Poll::Pending => timeout.as_mut().poll(context).map(|()| Err(Failure)),
+    })
+    .await?;
+    // An open connection would block whoever deletes or upgrades the database.
+    database.on_version_change(|_| {
+        CONNECTION.with_borrow(|database| database.iter().for_each(|it| it.close()));
+    });
+    Ok(database)
+}

@@ -1,0 +1,112 @@
+//! What the hooks do with a page.
+
+use core::cell::Ref;
+use core::time::Duration;
+
+use protocol::delta::{Colour, Profile};
+use protocol::id::{PlayerId, Replica};
+use protocol::invitation::Invitation;
+use protocol::name::Name;
+use room::shared::{Edit, Error, PassingMessage, Value};
+use room::{Application, Ending};
+use yew::AttrValue;
+
+use super::Page;
+use crate::hooks::handle::Access;
+use crate::hooks::key::RoomKey;
+use crate::hooks::listeners::Listeners;
+use crate::hooks::members::name_of;
+use crate::hooks::messages::Post;
+use crate::shell::identity::Identity;
+use crate::shell::{clock, web};
+
+impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
+    /// Acts at once, or right after the edit that is running.
+    fn outside_edits(&self, act: impl FnOnce(&Self) + 'static) {
+        match self.this.upgrade().filter(|_| self.is_editing.get()) {
+            Some(page) => web::spawn(async move { act(&page) }),
+            None => act(self),
+        }
+    }
+
+    fn rename(&self, name: Name) {
+        let profile = Profile::new(name.clone(), Colour::default());
+        let renamed = self.act(|session| {
+            session.act(clock::now(), |shared, room| room.set_profile(shared, profile.clone()))
+        });
+        if renamed.is_none() {
+            return;
+        }
+        if let Some(member) = Identity::load(self.stored_as) {
+            Identity { profile, ..member }.save(self.stored_as);
+        }
+        self.with_courier(|courier| courier.store_record(Some(name)));
+    }
+}
+
+impl<V: Value + 'static, M: PassingMessage + 'static> Access<V::State> for Page<V, M> {
+    fn state(&self) -> Ref<'_, V::State> {
+        Ref::map(self.engine.borrow(), |engine| engine.session().value())
+    }
+
+    fn watchers(&self) -> &Listeners<()> {
+        &self.watchers
+    }
+
+    fn edit(&self, edit: Edit<'_, V::State>) -> Result<(), Error> {
+        assert!(!self.is_editing.get(), "an edit of a room can't start another edit of that room");
+        let mut draft = self.engine.borrow_mut().session_mut().lend()?;
+        self.is_editing.set(true);
+        let delta = draft.edit(edit);
+        self.is_editing.set(false);
+        self.act(|session| session.take_back(clock::now(), draft, delta))
+    }
+
+    fn report(&self, error: Error) {
+        self.callbacks.on_error.emit(error);
+    }
+
+    fn me(&self) -> Replica {
+        self.engine.borrow().session().room().view().identity.me
+    }
+
+    fn now(&self) -> Duration {
+        self.engine.borrow().session().now(clock::now())
+    }
+
+    fn key(&self) -> RoomKey {
+        self.key
+    }
+
+    fn invitation(&self) -> Invitation {
+        let engine = self.engine.borrow();
+        let view = engine.session().room().view();
+        Invitation { game: view.identity.room, code: view.membership.codes().present() }
+    }
+
+    fn name_of(&self, member: PlayerId) -> Option<AttrValue> {
+        name_of(self.engine.borrow().session().application().state(), member)
+    }
+
+    fn set_name(&self, name: Name) {
+        self.outside_edits(|page| page.rename(name));
+    }
+
+    fn leave(&self) {
+        self.outside_edits(|page| page.end(Ending::Left));
+    }
+}
+
+impl<V: Value + 'static, M: PassingMessage + 'static> Post<M> for Page<V, M> {
+    fn send(&self, message: M) {
+        self.outside_edits(move |page| {
+            if let Err(error) = page.act(|session| session.send(clock::now(), &message)) {
+                page.report(error);
+            }
+        });
+    }
+
+    fn receivers(&self) -> &Listeners<(PlayerId, M)> {
+        &self.receivers
+    }
+}
