@@ -2,7 +2,7 @@
 //!
 //! `cargo xtask app` builds it into `dist/`, with a target folder of its own: the cargo that runs this script
 //! holds the lock of the usual one. With `SEESAW_APP_IS_BUILT` set, `dist/` is taken as it is. A development
-//! build reads that folder at run time, and needs nothing.
+//! build reads that folder at run time, and needs nothing. With the feature `without-game`, there is no app.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -26,7 +26,10 @@ const OF_THIS_BUILD: [&str; 5] = [
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    if let Err(message) = provide_app(&variable("CARGO_MANIFEST_DIR").join("../..")) {
+    println!("cargo::rustc-check-cfg=cfg(without_game)");
+    if cfg!(all(feature = "without-game", not(feature = "packed"))) {
+        println!("cargo::rustc-cfg=without_game");
+    } else if let Err(message) = provide_app(&variable("CARGO_MANIFEST_DIR").join("../..")) {
         for line in message.lines() {
             println!("cargo::error={line}");
         }

@@ -54,6 +54,8 @@ enum Way {
     Domain,
     /// `cargo install --git`, of the last commit
     Git,
+    /// The same with the feature `without-game`; the game's files come from `--dist`
+    WithoutGame,
     /// `trunk serve`, on its usual ports
     TrunkServe,
     /// `trunk build --release`, over plain HTTP
@@ -96,6 +98,7 @@ fn try_ways(suite: &mut Suite<'_>, workspace: &Workspace, ways: &[Way]) {
             Way::Debian => ("the Debian package", |trial| trial.debian()),
             Way::Domain => ("--domain", |trial| trial.domain()),
             Way::Git => ("cargo install --git", |trial| trial.git()),
+            Way::WithoutGame => ("cargo install without the game", |trial| trial.without_game()),
             Way::TrunkServe => ("trunk serve", |trial| trial.trunk_serve()),
             Way::TrunkBuild => ("trunk build --release", |trial| trial.trunk_build()),
         };
@@ -141,15 +144,38 @@ impl Trial<'_> {
     }
 
     fn git(&self) -> Result<()> {
+        let program = self.install_from_git("")?;
+        self.play_on(self.server(&program))
+    }
+
+    fn without_game(&self) -> Result<()> {
+        const WORDS: &str = "This server has no game";
+        let program = self.install_from_git("--features without-game")?;
+        let mut bare = Running::start(self.server(&program), self.folder)?;
+        bare.wait_for_line(WORDS)?;
+        let mut curl = command("curl", "--silent --show-error --noproxy *");
+        curl.arg(bare.wait_for_line("listening on")?);
+        let page = capture(curl)?;
+        ensure!(page.starts_with(WORDS), "the server answers `/` with: {page}");
+        drop(bare);
+        app::build(self.workspace)?;
+        let mut server = self.server(&program);
+        server.arg("--dist").arg(self.workspace.dist());
+        self.play_on(server)
+    }
+
+    /// Installs the server of the last commit with these further `options`, and returns its path.
+    fn install_from_git(&self, options: &str) -> Result<PathBuf> {
         let mut head = command("git", "rev-parse HEAD");
         head.current_dir(self.workspace.root());
         let head = capture(head)?;
-        let mut install = self.workspace.cargo(&format!("install --locked server --rev {head}"));
+        let line = format!("install --locked server {options} --rev {head}");
+        let mut install = self.workspace.cargo(&line);
         install.arg("--git").arg(format!("file://{}", self.workspace.root().display()));
         install.arg("--root").arg(self.folder).current_dir(self.folder).env_remove(APP_IS_BUILT);
         install.arg("--target-dir").arg(self.workspace.scratch().join("installed"));
         run_openly(install)?;
-        self.play_on(self.server(&self.find(SERVER.1)?))
+        self.find(SERVER.1)
     }
 
     fn trunk_serve(&self) -> Result<()> {

@@ -47,6 +47,11 @@ impl From<Bytes> for Asset {
 }
 
 impl Assets {
+    /// Whether these are the files of a binary that was built without the game.
+    pub(crate) const fn are_left_out(&self) -> bool {
+        cfg!(without_game) && matches!(self, Self::Embedded)
+    }
+
     /// The file at a requested path (without its leading slash); `None` if there is no such file,
     /// or if the path may lead out of the folder.
     pub(crate) async fn load(&self, path: &str) -> Option<Asset> {
@@ -54,6 +59,7 @@ impl Assets {
             return None;
         }
         match self {
+            Self::Embedded if cfg!(without_game) => None,
             Self::Embedded if cfg!(debug_assertions) => read(Path::new(BUILT_APP), path).await,
             Self::Embedded => embedded(path),
             Self::Folder(folder) => read(folder, path).await,

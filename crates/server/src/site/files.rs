@@ -40,6 +40,11 @@ const PREVIEW: &str = "preview.png";
 const NOT_BUILT: &str = "The game is not built yet: run `cargo xtask play`, which builds and \
                          serves it, or pass the folder of the built app with `--dist`.\n";
 
+/// What a server without the game says at its start and at `/`, unless it has a folder to serve.
+const WITHOUT_GAME: &str = "This server has no game: it was built with the feature `without-game`. It connects \
+                            the pages of your own application. To serve their files too, pass their folder with \
+                            `--dist`.";
+
 /// `Cache-Control` for a file whose name contains the hash of its contents: never revalidate.
 const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 
@@ -110,7 +115,12 @@ impl Site {
 
 /// The files of the folder `dist`, or without one those in the binary.
 pub(crate) fn assets(dist: Option<&Path>) -> Assets {
-    let Some(folder) = dist else { return Assets::Embedded };
+    let Some(folder) = dist else {
+        if Assets::Embedded.are_left_out() {
+            warn!("{WITHOUT_GAME}");
+        }
+        return Assets::Embedded;
+    };
     if !folder.join(PAGE).exists() {
         warn!("there is no game to serve in {}: it has no {PAGE}", folder.display());
     }
@@ -205,6 +215,9 @@ fn full_response(path: &str, encoding: Encoding, asset: &Asset) -> Response {
 /// The response to a path without a file: a page with a link to the game if the client accepts HTML, or else one line
 /// of text.
 async fn not_found(site: &Site, path: &str, headers: &HeaderMap) -> Response {
+    if path == PAGE && site.assets.are_left_out() {
+        return (StatusCode::NOT_FOUND, format!("{WITHOUT_GAME}\n")).into_response();
+    }
     if path == PAGE {
         return (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response();
     }
