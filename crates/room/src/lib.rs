@@ -25,7 +25,7 @@
 //! let now = Instant::from_micros(0);
 //! let mut page = Page::shared(config.clone(), "counter", now);
 //! page.change(now, |counter, me| counter.increment_delta(me, 3))?;
-//! assert!(page.room().role().is_host());
+//! assert_eq!(page.state().value(), 3);
 //!
 //! // The page is reloaded. Its shell carries out the session's commands; this one only saves.
 //! page.handle_input(now, Input::Unloading);
@@ -44,11 +44,11 @@
 //!
 //! # The parts
 //!
-//! - A [`Session`] is one page's [`Room`] together with its [`Application`], which keeps the replicated state.
-//!   [`shared`] has an application for any CRDT. The game Seesaw has one of its own.
+//! - A [`Session`] is one page's part of a room, together with the replicated state. [`shared`] replicates any CRDT.
 //! - A *shell* runs a session. It hands in each [`Input`] with the time, carries out each [`Command`], and sends an
 //!   [`Input::Tick`] at [`Session::next_wake`].
-//! - A [`transport::Transport`] between the two carries each link over WebRTC or through the server's relay.
+//!
+//! The items that only the game Seesaw and the browser's shell use are hidden from this documentation.
 //!
 //! # Words
 //!
@@ -76,6 +76,7 @@ pub mod engine;
 mod identity;
 mod input;
 mod keys;
+#[doc(hidden)]
 pub mod limits;
 mod membership;
 #[cfg(feature = "mutants")]
@@ -95,33 +96,40 @@ mod statistics;
 mod status;
 mod terms;
 #[cfg(any(test, feature = "testing"))]
+#[doc(hidden)]
 pub mod testing;
 #[cfg(test)]
 mod tests;
 mod token_bucket;
+#[doc(hidden)]
 pub mod transport;
 
 pub use {crdt, proof, protocol};
 
-pub use clock::{Clock, ClockJump};
-pub use conditions::Conditions;
 pub use config::{Config, Opening, profile};
-pub use deafness::Deafness;
-pub use identity::Identity;
 pub use input::{Input, LinkId, SocketId};
-pub use keys::Keys;
-pub use membership::{Membership, Presence};
-pub use outbox::Outbox;
 pub use output::{Command, Event, Output, RefusalReason};
-pub use peers::{Checks, Peer, Peers};
-pub use persistence::Saved;
-pub use role::{Relation, Role};
-pub use room::{Application, Change, Received, Room, Step, View};
 pub use session::Session;
-pub use state::{RoomKeys, RoomState};
-pub use statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics};
 pub use status::{Connection, Ending};
-pub use token_bucket::TokenBucket;
+
+// What only an application of its own kind needs, such as the game.
+#[doc(hidden)]
+pub use {
+    clock::{Clock, ClockJump},
+    conditions::Conditions,
+    deafness::Deafness,
+    identity::Identity,
+    keys::Keys,
+    membership::{Membership, Presence},
+    outbox::Outbox,
+    peers::{Checks, Peer, Peers},
+    persistence::Saved,
+    role::{Relation, Role},
+    room::{Application, Change, Received, Room, Step, View},
+    state::{RoomKeys, RoomState},
+    statistics::{Leadership, LeadershipRole, LinkStatistics, SessionStatistics},
+    token_bucket::TokenBucket,
+};
 
 /// The election's rules for a claim, for the model check.
 #[doc(hidden)]

@@ -23,7 +23,9 @@
 
 extern crate alloc;
 
+#[doc(hidden)]
 pub mod chain;
+#[doc(hidden)]
 pub mod hash;
 pub mod ideal;
 pub mod key;
