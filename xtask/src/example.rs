@@ -1,11 +1,15 @@
 //! Builds `examples/shared-counter` as its reader does: copied out of the repository, with a git dependency, and by a
 //! plain `trunk build --release`.
 
+mod project;
+
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
 use fs_err as fs;
 
+use self::project::PATH_DEPENDENCY;
+pub(crate) use self::project::Project;
 use crate::{
     app::compress,
     files::{copy_below, files_below, has_extension, update},
@@ -16,9 +20,6 @@ use crate::{
 };
 
 const FILES: [&str; 4] = ["Cargo.toml", "Trunk.toml", "index.html", "src/main.rs"];
-
-/// What the example's manifest has where a reader writes the git URL.
-const PATH_DEPENDENCY: &str = r#"path = "../../crates/yew""#;
 
 /// The most lines of the example's `main.rs`.
 const LINES: usize = 100;

@@ -30,6 +30,7 @@ mod poll;
 mod process;
 mod program;
 mod progress;
+mod release;
 mod report;
 mod running;
 mod rust;

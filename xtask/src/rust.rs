@@ -1,17 +1,22 @@
 //! The parts of the Rust toolchain beyond the compiler: the libraries for other targets, clippy and
 //! rustfmt. They are obtained from rustup where it is installed.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
 
 use crate::{
+    files,
     process::{capture, command, run_quietly},
-    progress::Step,
+    progress::{Skip, Step},
 };
 
 /// The target that the app is compiled for.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
+
+/// A rustdoc that takes unstable options, and ignores `#[doc(hidden)]`. Only rustdoc may see the variable that allows
+/// this: build scripts watch the variable, so cargo would compile most dependencies again.
+const RUSTDOC: &str = "#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec rustdoc \"$@\" -Z unstable-options --document-hidden-items\n";
 
 /// The version of the compiler, such as `1.95.0`.
 ///
@@ -28,6 +33,20 @@ pub(crate) fn version() -> Result<String> {
 /// There is no compiler.
 pub(crate) fn host() -> Result<String> {
     Ok(capture(command("rustc", "--print host-tuple"))?.trim().to_owned())
+}
+
+/// Writes [`RUSTDOC`] into `folder`, and returns its path.
+///
+/// # Errors
+/// It can't be written, or a [`Skip`] on a system without `sh`.
+pub(crate) fn rustdoc_of_hidden_items(folder: &Path) -> Result<PathBuf> {
+    if !cfg!(unix) {
+        bail!(Skip("it needs a Unix shell".to_owned()));
+    }
+    let path = folder.join("rustdoc-of-hidden-items");
+    files::update(&path, RUSTDOC.as_bytes())?;
+    files::permit(&path, 0o755)?;
+    Ok(path)
 }
 
 /// Adds the browser's target if it is missing.

@@ -22,6 +22,7 @@ use crate::{
     process::{capture, command, run_openly, run_quietly},
     program::{self, Build, SERVER},
     progress::{self, Step},
+    release::Release,
     suite::Suite,
     tools,
     workspace::{USUAL_PACKAGES, Workspace},
@@ -43,6 +44,9 @@ pub(crate) const CORE: [&str; 10] = [
     "released::",
 ];
 
+/// The stories in which a page of the last release meets today's.
+pub(crate) const OF_TWO_VERSIONS: &str = "two_versions::";
+
 /// More threads than stories, so that all stories start at once and the testbed can schedule them itself.
 const THREADS: &str = "--test-threads 512";
 
@@ -50,7 +54,7 @@ const THREADS: &str = "--test-threads 512";
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
 /// What some stories need besides Chromium: its name, parts of those stories' names, and how it is provided.
-const NEEDS: [(&str, &[&str], Provide); 10] = [
+const NEEDS: [(&str, &[&str], Provide); 11] = [
     ("Firefox", &["firefox"], |step, workspace, stories| {
         Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(stories))
     }),
@@ -81,6 +85,10 @@ const NEEDS: [(&str, &[&str], Provide); 10] = [
     }),
     ("the example", &["shared_counter::"], |step, workspace, stories| {
         stories.env("SEESAW_EXAMPLE", example::build(step, workspace)?);
+        Ok(())
+    }),
+    ("the released example", &[OF_TWO_VERSIONS], |step, workspace, stories| {
+        stories.env("SEESAW_RELEASED_EXAMPLE", Release::find(workspace)?.example(step)?);
         Ok(())
     }),
     ("the app's tests", &["web_tests::"], |step, workspace, stories| {

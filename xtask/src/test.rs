@@ -7,6 +7,7 @@ mod background;
 mod compatibility;
 mod crdt_release;
 mod lints;
+mod packaged;
 mod part;
 mod released;
 mod scripts;
@@ -91,6 +92,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
                 suite.quiet("Windows", |step| lints::check_for_windows(step, workspace));
             }
             TestPart::Crdt => crdt_release::check(suite, workspace),
+            TestPart::Packages => {
+                suite.quiet("the packaged library", |step| packaged::check(step, workspace));
+            }
             TestPart::Api => released::check_api(suite, workspace),
             TestPart::Released => released::check(suite, workspace),
             TestPart::Counts => count(suite, workspace),

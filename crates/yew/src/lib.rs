@@ -47,6 +47,7 @@
 
 #[cfg(feature = "hooks")]
 mod hooks;
+#[doc(hidden)]
 pub mod shell;
 
 #[cfg(feature = "hooks")]
@@ -60,8 +61,3 @@ pub use protocol::invitation::Invitation;
 pub use protocol::kept::Refusal;
 pub use room::shared::{Error, IntoDelta, Kept, Origin, PassingMessage, Shareable, State, limits};
 pub use room::{Connection, Ending, crdt};
-
-/// The code of the tutorial, as tests.
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/ROOMS.md")]
-struct Tutorial;

@@ -25,6 +25,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("protocol", &["seesaw-protocol"]),
     ("seesaw-room", &["delta-crdt", "seesaw-proof", "seesaw-protocol"]),
     ("seesaw-yew", &["seesaw-proof", "seesaw-protocol", "seesaw-room"]),
+    ("tutorial", &["seesaw-yew"]),
     ("game", &["delta-crdt", "seesaw-proof", "seesaw-protocol", "seesaw-room"]),
     ("broker", &["seesaw-protocol"]),
     ("counter", &["left-out", "delta-crdt", "seesaw-protocol"]),

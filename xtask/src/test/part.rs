@@ -29,9 +29,11 @@ pub(super) enum TestPart {
     Windows,
     /// What publishing `delta-crdt` needs (--all)
     Crdt,
-    /// Whether the public API of the last release still compiles; the first half of `released`
+    /// Whether the examples build from the packages of `seesaw-yew` and of the crates beneath it (--all)
+    Packages,
+    /// Whether the public API of the last release still compiles; the first step of `released`
     Api,
-    /// The public API of the last release, and rounds between its bots and today's (--all)
+    /// The public API of the last release, and its bots and pages beside today's (--all)
     Released,
     /// Instructions and allocations of a press and a merge (--all)
     Counts,
@@ -66,7 +68,8 @@ impl TestPart {
 
     /// Whether the part passes even with very little processor time, so that it can run in the background.
     pub(super) const fn has_no_time_limit(self) -> bool {
-        matches!(self, Self::Clippy | Self::Docs | Self::Simulation | Self::Crdt | Self::Counts)
+        use TestPart::{Clippy, Counts, Crdt, Docs, Packages, Simulation};
+        matches!(self, Clippy | Docs | Simulation | Crdt | Packages | Counts)
     }
 
     /// Its name on the command line.

@@ -1,25 +1,26 @@
-//! Checks today's code against the last [release]: programs that use the released [API](api) still compile,
-//! and released bots still [play](round) with today's bots.
+//! Checks today's code against the last [`Release`]: programs that use the released [API](api) still compile,
+//! released bots still [play](round) with today's bots, and released pages share a room with today's.
 
 mod api;
-mod build;
-mod release;
 mod round;
 
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
 
-use self::{release::Release, round::Route};
+use self::round::Route;
 use crate::{
+    e2e::Setup,
     invariants::version,
     process::{capture, command},
     program::{BOT, SERVER},
+    release::{Release, build},
+    stories,
     suite::Suite,
     workspace::Workspace,
 };
 
-/// Checks the API, the programs' versions, and a round with each side as the host on each route.
+/// Checks the API, the programs' versions, a round with each side as the host on each route, and the pages.
 pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
     check_api(suite, workspace);
     let programs = suite.quiet("today's server and bot", |step| {
@@ -37,6 +38,11 @@ pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
     suite.quiet("the released bot as guest", |_| {
         let [server, bot] = programs.get()?;
         play_on_each_route(server, bot, released_bot.get()?)
+    });
+    suite.tests("the released page beside today's", |list| {
+        let [server, _] = programs.get()?;
+        let setup = Setup::obtain(workspace, server.clone())?;
+        stories::prepare(workspace, &setup, &[stories::OF_TWO_VERSIONS])?.run(list)
     });
 }
 

@@ -20,11 +20,11 @@ use anyhow::{Context, Result, anyhow, ensure};
 use cargo_metadata::{Artifact, Message, semver::Version};
 use rustdoc_types::Crate;
 
-use super::build;
 use crate::{
     files,
     process::{capture_with_progress, command, run_quietly},
     progress::Step,
+    release::build,
     workspace::Workspace,
 };
 

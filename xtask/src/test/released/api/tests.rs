@@ -6,7 +6,8 @@ use super::{compiler, program};
 use crate::{
     process::{capture, command},
     progress::Skip,
-    test::released::release::{json_rustdoc, read_description},
+    release::{AS_JSON, read_description},
+    rust::rustdoc_of_hidden_items,
 };
 
 const RELEASED: &str = "
@@ -26,10 +27,13 @@ const RELEASED: &str = "
     }
     impl Iterator for Pen { type Item = u16; fn next(&mut self) -> Option<Self::Item> { None } }
     pub trait Paper { fn width(&self) -> u8; fn height(&self) -> u8 { 1 } }
+    #[doc(hidden)]
+    pub mod tools { pub fn sharpen(times: u8) {} }
+    impl shapes::Point { #[doc(hidden)] pub fn nudge(&self) {} }
 ";
 
 /// Each pair is a text of [`RELEASED`] and a replacement that breaks some program.
-const BREAKS: [(&str, &str); 18] = [
+const BREAKS: [(&str, &str); 21] = [
     ("pub const LIMIT", "const LIMIT"),
     ("LIMIT: u8", "LIMIT: u16"),
     ("pub mod shapes", "pub mod figures"),
@@ -48,6 +52,9 @@ const BREAKS: [(&str, &str); 18] = [
     ("-> u32", "-> u64"),
     ("Item = u16", "Item = u32"),
     ("-> u8 { 1 }", "-> u8;"),
+    ("pub mod tools", "mod tools"),
+    ("times: u8", "times: u16"),
+    ("pub fn nudge", "fn nudge"),
 ];
 
 /// The libraries and the program, in a temporary folder.
@@ -59,9 +66,9 @@ impl Trial {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path();
         fs::write(path.join("drawing.rs"), RELEASED).unwrap();
-        let description = json_rustdoc(path).and_then(|script| {
+        let description = rustdoc_of_hidden_items(path).and_then(|script| {
             let mut rustdoc = command("sh", "");
-            rustdoc.arg(script).args(["--edition=2024", "drawing.rs"]).current_dir(path);
+            rustdoc.arg(script).args([AS_JSON, "--edition=2024", "drawing.rs"]).current_dir(path);
             capture(rustdoc)?;
             read_description(&path.join("doc/drawing.json"))
         });
@@ -116,7 +123,7 @@ fn items_may_move_to_another_crate_and_become_generic() {
         .replace("impl Iterator for Pen", "impl<I> Iterator for Tool<I>")
         .replace("Red", "Red, Green");
     trial.compile("lower", Some(&lower), None).unwrap();
-    let upper = "pub use lower::{LIMIT, Paper, shapes}; pub type Pen = lower::Tool<u8>;";
+    let upper = "pub use lower::{LIMIT, Paper, shapes, tools}; pub type Pen = lower::Tool<u8>;";
     trial.compile("drawing", Some(upper), Some("lower")).unwrap();
     trial.compile_program().unwrap();
 }

@@ -18,7 +18,7 @@ use crate::{
 const AS_TESTED: &str = "--workspace --example two_replicas";
 
 /// Builds a program of the workspace that has this `manifest`, or of today's workspace.
-pub(super) fn program(
+pub(crate) fn program(
     step: &Step,
     workspace: &Workspace,
     manifest: Option<&Path>,
@@ -31,7 +31,7 @@ pub(super) fn program(
 
 /// Cargo for the workspace that has this `manifest`, or for today's workspace. Both use today's target folder, so that
 /// they share the compiled dependencies.
-pub(super) fn cargo(workspace: &Workspace, manifest: Option<&Path>, line: &str) -> Command {
+pub(crate) fn cargo(workspace: &Workspace, manifest: Option<&Path>, line: &str) -> Command {
     let mut cargo = workspace.cargo(&format!("{line} {AS_TESTED}"));
     if let Some(manifest) = manifest {
         cargo.arg("--locked").arg("--manifest-path").arg(manifest);

@@ -1,6 +1,8 @@
 //! The last release, and what is built from its commit. The results are kept in the cache of the tools, because a
 //! commit never changes.
 
+pub(crate) mod build;
+
 use std::{
     collections::BTreeMap,
     env::consts::EXE_SUFFIX,
@@ -16,8 +18,8 @@ use rustdoc_types::{Crate, FORMAT_VERSION};
 use serde_json::Value;
 use tempfile::{NamedTempFile, TempDir};
 
-use super::build;
 use crate::{
+    example::Project,
     files,
     process::{capture, command, run_quietly},
     program::BOT,
@@ -29,13 +31,11 @@ use crate::{
 /// The commit of version 0.1.4. Each release keeps the API of the releases before it.
 const COMMIT: &str = "c16008af7ea6a28796fea7bca0d7d588562131a2";
 
-/// A rustdoc that writes JSON. Only rustdoc may see the variable that allows this: build scripts watch the variable,
-/// so cargo would compile most dependencies again.
-const JSON_RUSTDOC: &str =
-    "#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec rustdoc \"$@\" -Z unstable-options --output-format json\n";
+/// Makes the rustdoc of [`rust::rustdoc_of_hidden_items`] write JSON.
+pub(crate) const AS_JSON: &str = "--output-format=json";
 
 /// The last release.
-pub(super) struct Release<'a> {
+pub(crate) struct Release<'a> {
     workspace: &'a Workspace,
     cache: PathBuf,
 }
@@ -45,7 +45,7 @@ impl<'a> Release<'a> {
     ///
     /// # Errors
     /// A [`Skip`] if git or the commit is missing, as in an archive or a shallow clone.
-    pub(super) fn find(workspace: &'a Workspace) -> Result<Self> {
+    pub(crate) fn find(workspace: &'a Workspace) -> Result<Self> {
         if capture(git(workspace, &format!("cat-file -e {COMMIT}"))).is_err() {
             bail!(Skip(format!("git's history lacks the released commit {COMMIT:.8}")));
         }
@@ -59,7 +59,7 @@ impl<'a> Release<'a> {
     ///
     /// # Errors
     /// It can't be built.
-    pub(super) fn bot(&self, step: &Step) -> Result<PathBuf> {
+    pub(crate) fn bot(&self, step: &Step) -> Result<PathBuf> {
         let kept = self.cache.join(format!("{}{EXE_SUFFIX}", BOT.1));
         if !kept.exists() {
             let sources = self.unpack()?;
@@ -72,16 +72,42 @@ impl<'a> Release<'a> {
         Ok(kept)
     }
 
-    /// Rustdoc's description of each released library, by the name of its package.
+    /// Rustdoc's description of each released library with its hidden items, by the name of its package.
     ///
     /// # Errors
     /// The libraries can't be documented, or a [`Skip`] if this Rust describes them in another format.
-    pub(super) fn libraries(&self, step: &Step) -> Result<BTreeMap<String, Crate>> {
-        let kept = self.cache.join("libraries.json");
+    pub(crate) fn libraries(&self, step: &Step) -> Result<BTreeMap<String, Crate>> {
+        let kept = self.cache.join("api.json");
         if !kept.exists() {
             self.keep(&kept, &serde_json::to_vec(&self.document(step)?)?)?;
         }
         Ok(serde_json::from_slice(&fs::read(kept)?)?)
+    }
+
+    /// Builds the released `examples/shared-counter` twice into one folder, and returns the folder: `released.html`
+    /// has the released crates, and `today.html` has today's.
+    ///
+    /// # Errors
+    /// The example does not compile with one of them.
+    pub(crate) fn example(&self, step: &Step) -> Result<PathBuf> {
+        let sources = self.unpack()?;
+        let example = sources.path().join("examples/shared-counter");
+        let build = |name: &str, root: &Path, site: &Path| {
+            let project = Project::copy(self.workspace, &example)?;
+            project.depend_on_path(&root.join("crates/yew"))?;
+            project.bundle(&project.compile(step)?, name, site)
+        };
+        let kept = self.cache.join("example");
+        if !kept.exists() {
+            let fresh = TempDir::new_in(&self.cache)?;
+            build("released", sources.path(), fresh.path())?;
+            fs::rename(fresh.keep(), &kept)?;
+        }
+        let site = self.workspace.scratch().join("released-example");
+        files::copy_below(&kept, &site)?;
+        build("today", self.workspace.root(), &site)
+            .context("the released example does not compile with today's crates")?;
+        Ok(site)
     }
 
     /// Documents the libraries of the product: the app's, and those in `crates/`.
@@ -89,7 +115,8 @@ impl<'a> Release<'a> {
         let sources = self.unpack()?;
         let manifest = sources.path().join("Cargo.toml");
         let mut doc = build::cargo(self.workspace, Some(&manifest), "doc --lib --no-deps");
-        doc.env("RUSTDOC", json_rustdoc(sources.path())?).env_remove("RUSTDOCFLAGS");
+        doc.env("RUSTDOC", rust::rustdoc_of_hidden_items(sources.path())?);
+        doc.env("RUSTDOCFLAGS", AS_JSON);
         run_quietly(step, doc)?;
         let metadata = MetadataCommand::new().manifest_path(&manifest).no_deps().exec()?;
         let crates = metadata.workspace_root.join("crates");
@@ -129,25 +156,11 @@ impl<'a> Release<'a> {
     }
 }
 
-/// Writes [`JSON_RUSTDOC`] into `folder`, and returns its path.
-///
-/// # Errors
-/// It can't be written, or a [`Skip`] on a system without `sh`.
-pub(super) fn json_rustdoc(folder: &Path) -> Result<PathBuf> {
-    if !cfg!(unix) {
-        bail!(Skip("it needs a Unix shell".to_owned()));
-    }
-    let path = folder.join("json-rustdoc");
-    fs::write(&path, JSON_RUSTDOC)?;
-    files::permit(&path, 0o755)?;
-    Ok(path)
-}
-
-/// Reads a file that [`json_rustdoc`] wrote.
+/// Reads a file that rustdoc wrote with [`AS_JSON`].
 ///
 /// # Errors
 /// It can't be read, or a [`Skip`] if it has another format than `rustdoc-types` reads.
-pub(super) fn read_description(file: &Path) -> Result<Crate> {
+pub(crate) fn read_description(file: &Path) -> Result<Crate> {
     let json: Value = serde_json::from_slice(&fs::read(file)?)?;
     let format = &json["format_version"];
     if *format != FORMAT_VERSION {
