@@ -57,21 +57,12 @@ impl<'a> Project<'a> {
         self.depend_on(&format!("path = {}", Value::from(path.display().to_string())))
     }
 
-    /// Takes `seesaw-yew` from the registry, or from its [patch](Self::patch).
+    /// Takes `seesaw-yew` from the registry.
     ///
     /// # Errors
     /// The manifest lacks the usual dependency.
     pub(crate) fn depend_on_version(&self, version: &str) -> Result<()> {
         self.depend_on(&format!(r#"version = "={version}""#))
-    }
-
-    /// Lets a folder of the project stand in for a package of the registry.
-    ///
-    /// # Errors
-    /// The manifest can't be written.
-    pub(crate) fn patch(&self, package: &str, folder: &str) -> Result<()> {
-        let patch = format!("\n[patch.crates-io.{package}]\npath = \"{folder}\"\n");
-        Ok(fs::write(self.manifest(), fs::read_to_string(self.manifest())? + &patch)?)
     }
 
     /// Compiles the example for a browser, and returns the path of its WebAssembly. All projects share one target

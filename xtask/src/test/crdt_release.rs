@@ -2,12 +2,13 @@
 //! with the oldest versions of its dependencies that it allows, and its public API is the one that is
 //! listed in `public-api.txt`.
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
 use fs_err as fs;
 use serde::Deserialize;
 
+use super::packaged::Packages;
 use crate::{
-    process::{capture, command, run_quietly},
+    process::{capture, run_quietly},
     progress::{Skip, Step},
     rust,
     suite::Suite,
@@ -49,20 +50,10 @@ pub(super) fn check(suite: &mut Suite<'_>, workspace: &Workspace) {
 /// Unpacks the package as it would be published, and compiles it with the oldest versions of its
 /// direct dependencies.
 fn check_oldest_dependencies(step: &Step, workspace: &Workspace) -> Result<()> {
-    let packaged = workspace.scratch().join("package");
-    let line = format!("package --package {PACKAGE} --no-verify --allow-dirty --target-dir");
-    let mut package = workspace.cargo(&line);
-    package.arg(&packaged);
-    run_quietly(step, package)?;
-    let packages = workspace.packages();
-    let version = packages.iter().find(|package| *package.name == PACKAGE).map(|it| &it.version);
-    let name = format!("{PACKAGE}-{}", version.context("the package is not in the workspace")?);
-    let archive = packaged.join("package").join(format!("{name}.crate"));
-    let unpacked = tempfile::tempdir()?;
-    let mut tar = command("tar", "-xzf");
-    tar.arg(&archive).arg("-C").arg(unpacked.path());
-    run_quietly(step, tar)?;
-    let manifest = unpacked.path().join(name).join("Cargo.toml");
+    let (packages, unpacked) = (Packages::make(step, workspace)?, tempfile::tempdir()?);
+    let folder = unpacked.path().join(packages.unpack(PACKAGE, unpacked.path())?);
+    packages.stand_in_for_registry(&folder)?;
+    let manifest = folder.join("Cargo.toml");
     // A workspace of its own, without our lock file.
     fs::write(&manifest, fs::read_to_string(&manifest)? + "\n[workspace]\n")?;
     fs::remove_file(manifest.with_file_name("Cargo.lock"))?;
