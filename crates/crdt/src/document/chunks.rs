@@ -2,16 +2,20 @@
 //! which matters in a browser, and is faster when items arrive in order.
 
 use alloc::vec::Vec;
-use core::fmt::{self, Debug, Formatter};
+use core::{
+    fmt::{self, Debug, Formatter},
+    sync::atomic::{AtomicUsize, Ordering::Relaxed},
+};
 
 /// The most items in a chunk, and so the most that an insertion moves.
 const CHUNK: usize = 64;
 
 /// Items in an order that the caller keeps. No chunk is empty.
-#[derive(Clone)]
 pub(crate) struct Chunks<T> {
     chunks: Vec<Vec<T>>,
     len: usize,
+    /// The chunk that the last search found. An edit or a load mostly searches there again.
+    recent: AtomicUsize,
 }
 
 /// The place of an item, or the end. Any insertion or removal invalidates it.
@@ -23,7 +27,7 @@ pub(crate) struct Cursor {
 
 impl<T> Chunks<T> {
     pub(crate) const fn new() -> Self {
-        Self { chunks: Vec::new(), len: 0 }
+        Self { chunks: Vec::new(), len: 0, recent: AtomicUsize::new(0) }
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -36,7 +40,13 @@ impl<T> Chunks<T> {
         if self.chunks.last().is_none_or(ends_before) {
             return Cursor { chunk: self.chunks.len(), offset: 0 };
         }
-        let chunk = bisect(&self.chunks, ends_before);
+        let mut chunk = self.recent.load(Relaxed);
+        if self.chunks.get(chunk).is_none_or(ends_before)
+            || (chunk > 0 && !ends_before(&self.chunks[chunk - 1]))
+        {
+            chunk = bisect(&self.chunks, ends_before);
+            self.recent.store(chunk, Relaxed);
+        }
         Cursor { chunk, offset: bisect(&self.chunks[chunk], is_before) }
     }
 
@@ -148,6 +158,12 @@ fn bisect<T>(items: &[T], is_before: impl Fn(&T) -> bool) -> usize {
         }
     }
     low
+}
+
+impl<T: Clone> Clone for Chunks<T> {
+    fn clone(&self) -> Self {
+        Self { chunks: self.chunks.clone(), len: self.len, recent: AtomicUsize::new(0) }
+    }
 }
 
 impl<T> Default for Chunks<T> {

@@ -76,14 +76,29 @@ impl<T: Shared> List<T> {
         self.blank.take();
         self.has_missed_row = false;
         for node in nodes {
-            let known = self.take(node.dot);
-            let node = if is_whole { Some(node) } else { visit.node(reader.tree, node.dot) };
-            if let Some(node) = node {
-                let is_new = known.is_none();
-                let mut value = known.unwrap_or_else(T::empty);
-                value.visit(visit.enter(&[node.dot], is_new));
-                self.put(read_position(reader.tree, node), value);
+            let id = node.dot;
+            let node = if is_whole { Some(node) } else { visit.node(reader.tree, id) };
+            let position = node.map(|node| read_position(reader.tree, node));
+            match (self.row_mut(id), position) {
+                (Some(row), Some(position)) => {
+                    row.value.visit(visit.enter(&[id], false));
+                    if row.position != position {
+                        self.reposition(position);
+                    }
+                }
+                (None, Some(position)) => {
+                    let mut value = T::empty();
+                    value.visit(visit.enter(&[id], true));
+                    self.put(position, value);
+                }
+                (_, None) => _ = self.take(id),
             }
+        }
+    }
+
+    fn reposition(&mut self, position: Position) {
+        if let Some(value) = self.take(position.id()) {
+            self.put(position, value);
         }
     }
 }
