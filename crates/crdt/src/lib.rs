@@ -1,6 +1,13 @@
-//! State-based conflict-free replicated data types: counters, sets and registers. Any number of
-//! replicas may change them at the same time without coordination, and all replicas that have
-//! received the same changes are equal.
+//! State-based conflict-free replicated data types: counters, sets, registers, maps and lists. Any
+//! number of replicas may change them at the same time without coordination, and all replicas that
+//! have received the same changes are equal.
+//!
+//! **For the state of an application**, turn on the feature `shared`, and start at the trait
+//! `Shared` and the module `document`. Their `Register`, `Counter`, `Set`, `Map` and `List` are
+//! edited in place, and forget what was removed. The crate has no type for text that several people
+//! type into at once: use [Yjs](https://yjs.dev) or [Loro](https://loro.dev) for that.
+//!
+//! The rest of this page is about the classic types, which you merge yourself.
 //!
 //! ```
 //! use delta_crdt::{Error, Lattice, PnCounter};
@@ -245,13 +252,15 @@
 //!
 //! - `concurrent` (off by default) adds `ConcurrentCounter`, a counter for many threads of one
 //!   process. It needs 64-bit atomics.
-//! - `serde` (off by default) implements `Serialize` and `Deserialize` for every type but
-//!   `ConcurrentCounter`. A G-Counter is a list of (replica, count), a PN-Counter a list of
+//! - `serde` (off by default) implements `Serialize` and `Deserialize` for every lattice and
+//!   the handoff counter. A G-Counter is a list of (replica, count), a PN-Counter a list of
 //!   (replica, increments, decrements), and a set a list of values, in every format, so that JSON
 //!   works with keys of any type. Equal states have equal bytes. (The encoding of a `BTreeMap` is
 //!   `serde`'s own; its keys in JSON must be strings or numbers.)
+//! - `shared` (off by default) adds the types that are edited in place. It needs `serde`, `postcard`
+//!   and a derive macro.
 //!
-//! The crate is `no_std` and needs `alloc`. Without `serde` it has no dependencies.
+//! The crate is `no_std` and needs `alloc`. Without features it has no dependencies.
 //!
 //! # Sources
 //!
@@ -261,7 +270,7 @@
 //!   RR-7687, 2011: strong eventual consistency, and the proof that semilattices have it.
 //! - P. S. Almeida, A. Shoker, C. Baquero, *Delta State Replicated Data Types*, Journal of Parallel
 //!   and Distributed Computing 111, 2018, [arXiv 1603.01529](https://arxiv.org/abs/1603.01529):
-//!   delta mutators, and deltas as states that are joined.
+//!   delta mutators, deltas as states that are joined, and the dot store beneath a document.
 //! - V. Enes, P. S. Almeida, C. Baquero, J. Leitão, *Efficient Synchronization of State-based
 //!   CRDTs*, ICDE 2019, [arXiv 1803.02750](https://arxiv.org/abs/1803.02750): the smallest delta
 //!   between two states.
