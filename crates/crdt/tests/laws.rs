@@ -10,6 +10,8 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
+use crate::document::trees::tree;
+
 type Verdict = Result<(), TestCaseError>;
 
 /// A lattice that a law can copy, compare and show.
@@ -195,6 +197,17 @@ keeps_the_laws! {
 }
 
 proptest! {
+    /// A tree has no `Hash`, and takes long to generate, so one test has all its laws.
+    #[test]
+    fn tree_keeps_the_laws(a in tree(), b in tree(), c in tree()) {
+        commutative(&a, &b)?;
+        associative(&a, &b, &c)?;
+        idempotent(&a)?;
+        monotone(&a, &b)?;
+        flag_is_right(&a, &b)?;
+        round_trip(&a, &b)?;
+    }
+
     #[test]
     fn gcounter_delta_equals_full(a in gcounter(), b in gcounter()) {
         delta_equals_full(&a, &b, GCounter::delta_since)?;

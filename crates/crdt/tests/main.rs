@@ -4,6 +4,7 @@ mod collections;
 mod concurrent;
 mod counter_laws;
 mod deltas;
+mod document;
 mod encoding;
 mod handoff;
 mod laws;

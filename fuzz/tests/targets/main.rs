@@ -3,5 +3,6 @@
 mod chain;
 mod counter;
 mod decoders;
+mod document;
 mod parsers;
 mod session;

@@ -82,6 +82,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     (
         "fuzz",
         &[
+            "delta-crdt",
             "seesaw-proof",
             "seesaw-protocol",
             "game",

@@ -1,5 +1,6 @@
-//! The tests of `delta-crdt` that need heavy dependencies, which that crate itself should not have.
+//! The tests of `delta-crdt` that take long, or need heavy dependencies that the crate should not have.
 
 mod allocations;
 mod handoff_oracle;
+mod long_lists;
 mod shard_model;
