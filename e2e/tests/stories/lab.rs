@@ -28,7 +28,18 @@ const SCENES: [(&str, &[&str]); 9] = [
     ),
     ("Why P and N", &["hers to 3", "reads 3 too", "falls to 2", "Lost: 1", "3 − 1 = 2"]),
     ("The game", &["count: 2", "scores 4", "min(7, 8) = 7", "by 4 to 2, and takes the pot of 7"]),
-    ("A removal", &["guest list", "2 guests", "removes herself", "brings her back", "stays out"]),
+    (
+        "A removal",
+        &[
+            "guest list",
+            "2 guests",
+            "removes herself",
+            "brings her back",
+            "stays out",
+            "Lost: 1",
+            "so Ana returns",
+        ],
+    ),
     ("A hand-off", &["5 presses", "Slot for Ben", "Token", "made: 5 · Counted: 5", "Ana reads 5"]),
 ];
 

@@ -10,7 +10,7 @@ const LAB: &str = "lab";
 const FREE: &str = "free";
 
 /// The letters of [`Rule::ALL`] and of [`Payload::ALL`].
-const RULES: &str = "molasuph";
+const RULES: &str = "molasuphr";
 const PAYLOADS: &str = "wd";
 
 /// The most bytes of a fragment that are read: three for an action, and room for the rest.

@@ -2,7 +2,7 @@
 
 use crdt::Lattice;
 
-use super::state::{Counter, State, count};
+use super::state::{Counter, State, count, open};
 use super::{Column, Id, Payload, Setup, Side, Table};
 
 /// A replica, or the copy of one that travels in a message.
@@ -37,6 +37,7 @@ impl Replica {
             State::Signed(numbers) => numbers.iter().sum(),
             State::Union(set) => set.iter().map(|_| 1).sum(),
             State::PairOfSets(sets) => sets.iter().map(|_| 1).sum(),
+            State::ObservedRemove(tree) => open(tree).state().iter().map(|_| 1).sum(),
             _ => self.sums().map_or(0, |[negative, positive]| positive - negative),
         }
     }
@@ -114,6 +115,9 @@ impl Replica {
                 State::Signed(net) => (net[id] - i64::from(positive) + i64::from(negative)).abs(),
                 State::Union(set) => (set.contains(&id) != is_wanted).into(),
                 State::PairOfSets(sets) => (sets.contains(&id) != is_wanted).into(),
+                State::ObservedRemove(tree) => {
+                    (open(tree).state().contains(&id) != is_wanted).into()
+                }
                 _ => 0,
             }
         };

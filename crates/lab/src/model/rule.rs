@@ -19,11 +19,13 @@ pub(crate) enum Rule {
     PairOfSets,
     /// A handoff counter, with one node and its clients.
     Handoff,
+    /// A set in which a removal cancels only the additions that it has seen.
+    ObservedRemove,
 }
 
 impl Rule {
     /// All rules, in the order of their declaration.
-    pub(crate) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::Maximum,
         Self::Overwrite,
         Self::LastWriter,
@@ -32,6 +34,7 @@ impl Rule {
         Self::Union,
         Self::PairOfSets,
         Self::Handoff,
+        Self::ObservedRemove,
     ];
 
     /// The rules with which this one is compared, itself included. A history is possible under all of them or none.
@@ -41,14 +44,16 @@ impl Rule {
                 &[Self::Maximum, Self::Overwrite, Self::LastWriter, Self::Add]
             }
             Self::Signed => &[Self::Signed, Self::Maximum],
-            Self::Union | Self::PairOfSets => &[Self::Union, Self::PairOfSets],
+            Self::Union | Self::PairOfSets | Self::ObservedRemove => {
+                &[Self::Union, Self::PairOfSets, Self::ObservedRemove]
+            }
             Self::Handoff => &[Self::Handoff],
         }
     }
 
     /// Whether a press adds or removes an element.
     pub(crate) const fn is_of_sets(self) -> bool {
-        matches!(self, Self::Union | Self::PairOfSets)
+        matches!(self, Self::Union | Self::PairOfSets | Self::ObservedRemove)
     }
 }
 

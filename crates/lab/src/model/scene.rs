@@ -1,6 +1,8 @@
 //! The guided scenes. A scene lists only actions; its results come from replaying them.
 
-use super::Rule::{self, Add, Handoff, LastWriter, Maximum, Overwrite, PairOfSets, Signed, Union};
+use super::Rule::{
+    self, Add, Handoff, LastWriter, Maximum, ObservedRemove, Overwrite, PairOfSets, Signed, Union,
+};
 use super::{Action, History, Payload, Setup};
 
 /// A few steps, each with a sentence in `text`.
@@ -86,6 +88,8 @@ pub(crate) const SCENES: [Scene; 9] = [
             (Union, "l0"),
             (Union, "s10 m0"),
             (PairOfSets, "s01 m0"),
+            (PairOfSets, "r0 s01 m0"),
+            (ObservedRemove, ""),
         ],
     },
     Scene {
@@ -194,10 +198,10 @@ mod tests {
     }
 
     #[test]
-    fn a_removed_element_returns_unless_there_is_a_pair_of_sets() {
-        assert_eq!(values("removal")[1..], [[2, 2], [1, 2], [2, 2], [1, 1]]);
+    fn only_an_observed_remove_set_keeps_both_a_removal_and_a_return() {
+        assert_eq!(values("removal")[1..], [[2, 2], [1, 2], [2, 2], [1, 1], [1, 1], [2, 2]]);
         let lost: Vec<_> = worlds("removal").iter().map(|it| Verdict::of(it).lost).collect();
-        assert_eq!(lost, [0, 0, 0, 1, 0]);
+        assert_eq!(lost, [0, 0, 0, 1, 0, 1, 0]);
     }
 
     #[test]

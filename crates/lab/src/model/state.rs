@@ -1,6 +1,7 @@
 //! The state of one replica under each rule. The correct merges come from `delta-crdt`; the faulty ones are here.
 
-use crdt::{GSet, HandoffCounter, Lattice, LwwRegister, PnCounter, TwoPhaseSet};
+use crdt::document::{Document, Tree};
+use crdt::{Error, GSet, HandoffCounter, Lattice, LwwRegister, PnCounter, Set, TwoPhaseSet};
 use serde::Serialize;
 
 use super::{Column, Id, Label, Payload, Rule, Side, Table};
@@ -30,9 +31,10 @@ pub(super) enum State {
     LastWriter(Stamped),
     Add(Counter),
     Signed(Vec<i64>),
-    /// In both kinds of set, a replica adds and removes its own id.
+    /// In each kind of set, a replica adds and removes its own id.
     Union(GSet<Id>),
     PairOfSets(TwoPhaseSet<Id>),
+    ObservedRemove(Tree),
     Handoff(HandoffCounter<Id, (u32, u32)>),
 }
 
@@ -46,6 +48,7 @@ impl State {
             Rule::Signed => Self::Signed(vec![0; replicas]),
             Rule::Union => Self::Union(GSet::new()),
             Rule::PairOfSets => Self::PairOfSets(TwoPhaseSet::new()),
+            Rule::ObservedRemove => Self::ObservedRemove(Tree::default()),
             Rule::Handoff => Self::Handoff(HandoffCounter::new(id, tier(id))),
         }
     }
@@ -68,6 +71,12 @@ impl State {
             Self::Union(set) => *set = set.iter().copied().filter(|it| *it != id).collect(),
             Self::PairOfSets(sets) if is_right => _ = sets.insert(id),
             Self::PairOfSets(sets) => _ = sets.remove(id),
+            Self::ObservedRemove(tree) => {
+                let edited = open(tree).edit(id as u64, usize::MAX, |set| {
+                    Ok::<_, Error>(if is_right { set.insert(id) } else { set.remove(&id) })
+                });
+                tree.merge(&edited.expect(IS_BOUNDED).1);
+            }
             Self::Handoff(counter) => {
                 counter.add(&(is_right.into(), (!is_right).into())).expect(IS_BOUNDED);
             }
@@ -85,6 +94,9 @@ impl State {
             (Self::Union(ours), Self::Union(theirs)) => Self::Union(ours.delta_since(theirs)),
             (Self::PairOfSets(ours), Self::PairOfSets(theirs)) => {
                 Self::PairOfSets(ours.delta_since(theirs))
+            }
+            (Self::ObservedRemove(ours), Self::ObservedRemove(theirs)) => {
+                Self::ObservedRemove(theirs.clone().absorb(ours).unwrap_or_default())
             }
             _ => self.clone(),
         }
@@ -107,6 +119,7 @@ impl State {
             }
             (Self::Union(ours), Self::Union(theirs)) => _ = ours.merge(theirs),
             (Self::PairOfSets(ours), Self::PairOfSets(theirs)) => _ = ours.merge(theirs),
+            (Self::ObservedRemove(ours), Self::ObservedRemove(theirs)) => _ = ours.merge(theirs),
             (Self::Handoff(ours), Self::Handoff(theirs)) => {
                 let view = theirs.view(ours.id(), ours.tier());
                 ours.merge(&view).expect("a cable joins the node and a client");
@@ -125,6 +138,7 @@ impl State {
             Self::Signed(numbers) => bytes(numbers),
             Self::Union(set) => bytes(set),
             Self::PairOfSets(sets) => bytes(sets),
+            Self::ObservedRemove(tree) => bytes(tree),
             Self::Handoff(counter) => bytes(&counter.view(&receiver, tier(receiver))),
         }
     }
@@ -150,6 +164,9 @@ impl State {
                 let is_removed = sets.removed().any(|it| *it == id);
                 vec![is_removed.into(), sets.added().any(|it| *it == id).into()]
             }),
+            Self::ObservedRemove(tree) => {
+                Self::Union(open(tree).state().iter().copied().collect()).table(replicas)
+            }
             Self::Handoff(counter) => {
                 let mut rows = vec![(Label::Replica(*counter.id()), cells(*counter.own()))];
                 rows.extend(counter.slots().map(|(id, _)| (Label::Slot(*id), Vec::new())));
@@ -167,6 +184,13 @@ pub(super) fn count(counter: &mut Counter, id: Id, side: Side) {
         Side::Right => counter.increment(id, 1),
     };
     counted.expect(IS_BOUNDED);
+}
+
+/// The observed-remove set that a tree stands for.
+pub(super) fn open(tree: &Tree) -> Document<Set<Id>> {
+    let mut document = Document::default();
+    document.merge(tree, usize::MAX).expect("there is no limit");
+    document
 }
 
 /// Replaces each count of `ours` by a function of it and the same count of `theirs`.

@@ -68,6 +68,7 @@ catalogue::catalogue! {
             "One set",
             "Pair of sets",
             "Hand-off",
+            "Observed-remove",
         ],
         rule_descriptions: [
             "Each entry keeps the greater number. Order and repetition make no difference.",
@@ -78,6 +79,7 @@ catalogue::catalogue! {
             "A removal deletes the element, and a merge is the union.",
             "Additions and removals only grow. A removed element never returns.",
             "Clients hand their counts to a node, which then forgets them.",
+            "A removal cancels only the additions that it has seen, so an element can return.",
         ],
         sending: "Messages carry",
         payloads: ["Whole states", "Deltas"],
@@ -148,6 +150,8 @@ catalogue::catalogue! {
             "Ana removes herself from her list.",
             "Ben’s list still has her, so the union brings her back.",
             "A second set remembers the removals, as N does the decrements, and Ana stays out.",
+            "Ana changes her mind and adds herself again, but the second set keeps her out for ever.",
+            "An observed-remove set numbers each addition, and a removal cancels only the numbers that it has seen, so Ana returns.",
         ],
         hand_off: [
             "Ben is a passing client with {right 1} presses, and Ana is a node that can’t keep a row for every visitor.",

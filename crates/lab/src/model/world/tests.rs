@@ -55,6 +55,11 @@ proptest! {
     }
 
     #[test]
+    fn an_observed_remove_set_loses_no_press(history in any_history(Rule::ObservedRemove)) {
+        prop_assert!(!Verdict::of(&history.replay()).is_wrong());
+    }
+
+    #[test]
     fn a_handoff_counter_converges_and_its_node_keeps_no_client(history in any_history(Rule::Handoff)) {
         assert_converges(&history);
         prop_assert_eq!(healed(history.replay()).replicas()[NODE].table().rows.len(), 1);
