@@ -2,7 +2,7 @@
 
 use delta_crdt::{Counter, List, Register, RowId};
 
-use super::{Dice, Item, Page, Shopping, bytes, item, shopping};
+use super::{Dice, Item, Page, Shopping, bytes, shopping};
 
 type Marks = List<Register<u8>>;
 
