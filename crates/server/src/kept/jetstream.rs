@@ -90,6 +90,7 @@ impl Node {
     async fn watch(&self, replicas: Option<usize>) {
         let (mut is_first, mut logged) = (true, String::new());
         loop {
+            let asked_at = self.statistics.bytes.get();
             match self.stream.prepare(replicas, is_first).await {
                 Ok(info) => {
                     if !self.statistics.is_ready() {
@@ -99,7 +100,10 @@ impl Node {
                     // The option is applied once, so that nodes with different options do not take turns for ever.
                     is_first = false;
                     logged.clear();
-                    self.statistics.bytes.set(info.state.bytes);
+                    // The answer may lack what this node has added since it asked.
+                    let (estimate, told) = (self.statistics.bytes.get(), info.state.bytes);
+                    let added = estimate.saturating_sub(asked_at);
+                    self.statistics.bytes.set(estimate.clamp(told, told.saturating_add(added)));
                     self.statistics.set_ready(true);
                     sleep(WATCH_INTERVAL).await;
                 }

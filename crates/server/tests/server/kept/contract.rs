@@ -6,6 +6,7 @@ use futures_util::future::join_all;
 use protocol::kept::{PIECE_BYTES, Piece, PieceId, ROUTE, Refusal, Request, Response};
 
 use super::{Node, decoded, ids, piece, post};
+use crate::support::within;
 
 pub(super) async fn pieces_are_added_read_and_replaced(a: &Node, b: &Node) {
     let known = Request { known: ids(&[9]), ..Request::default() };
@@ -38,7 +39,7 @@ pub(super) async fn the_largest_piece_is_kept(a: &Node, b: &Node) {
 
 /// The options of [`limits_refuse_growth_and_lose_nothing`].
 pub(super) const LIMITS: [&str; 4] =
-    ["--max-room-size=30kB", "--max-kept-size=50kB", "--address-rooms=2", "--proxied"];
+    ["--max-room-size=30kB", "--max-kept-size=70kB", "--address-rooms=2", "--proxied"];
 
 pub(super) async fn limits_refuse_growth_and_lose_nothing(node: &mut Node) {
     assert_eq!(node.put(1, piece(1, 20_000), &[]).await, None);
@@ -60,20 +61,25 @@ pub(super) async fn limits_refuse_growth_and_lose_nothing(node: &mut Node) {
     let neighbour = post(node.address, ROUTE, &[("X-Forwarded-For", "192.0.2.7")], &new).await;
     assert_eq!(decoded(&neighbour).refusal, None);
 
-    assert_eq!(node.put(2, piece(3, 15_000), &[2]).await, Some(Refusal::StoreFull));
+    // The rooms have 40 kB. The store counts its keys too, and with JetStream its size is an estimate.
+    let mut taken = 0;
+    while node.put(2 + taken % 2, piece(10 + taken, 2_000), &[]).await.is_none() {
+        taken += 1;
+    }
+    assert!((8..15).contains(&taken), "{taken}");
+    assert_eq!(node.put(3, piece(3, 9_000), &[1]).await, Some(Refusal::StoreFull));
     node.until_logged("--max-kept-size").await;
-    assert_eq!(node.read(2).await, [piece(1, 10_000), piece(2, 1)]);
+    assert_eq!(node.read(3).await[0], piece(1, 1));
     assert_eq!(node.put(1, piece(4, 30_000), &[1, 2]).await, None, "a compaction passes");
-    for reason in ["room_full", "too_many_rooms", "store_full"] {
+    for (reason, count) in [("room_full", 1), ("too_many_rooms", 1), ("store_full", 2)] {
         assert_eq!(
             node.metric(&format!("seesaw_kept_refused_total{{reason=\"{reason}\"}}")).await,
-            1
+            count
         );
     }
     assert_eq!(node.put(1, piece(5, 10), &[4]).await, None);
-    crate::support::within(async { while node.metric("seesaw_kept_bytes").await > 20_000 {} })
-        .await;
-    assert_eq!(node.put(2, piece(3, 15_000), &[2]).await, None, "freed space is used again");
+    within(async { while node.metric("seesaw_kept_bytes").await > 45_000 {} }).await;
+    assert_eq!(node.put(3, piece(3, 9_000), &[1]).await, None, "freed space is used again");
 }
 
 /// A page whose state is a set of numbers. A piece holds a subset.
