@@ -83,6 +83,8 @@ enum Measurement {
     Counter,
     /// A counter for each of 100,000 pages, beside Redis and on three nodes (3 minutes)
     Pages,
+    /// The server's memory and disk for 10,000 kept rooms (1 minute)
+    Rooms,
     /// The signalling server under attack, and the delays of well-behaved clients (2 minutes)
     Abuse,
 }
@@ -162,7 +164,7 @@ impl Measurement {
                 let others = progress::step("Redis and NATS", counterparts::obtain_for_counter)?;
                 load::measurement(workspace, name, &others)?
             }
-            Self::Abuse => load::measurement(workspace, name, &[])?,
+            Self::Rooms | Self::Abuse => load::measurement(workspace, name, &[])?,
         };
         if matches!(
             self,

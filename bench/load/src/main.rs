@@ -1,5 +1,5 @@
-//! Measures the signalling server, under load and under attack, and the world counter. `cargo xtask
-//! bench` builds the servers and runs this program.
+//! Measures the signalling server, under load and under attack, the world counter, and kept rooms.
+//! `cargo xtask bench` builds the servers and runs this program.
 //!
 //! All traffic stays on the loopback network. Each server runs pinned to the first processor; the
 //! commands pin this program to the others.
@@ -12,6 +12,7 @@ mod delays;
 mod honest;
 mod pages;
 mod report;
+mod rooms;
 mod server;
 mod signalling;
 
@@ -41,6 +42,8 @@ enum Command {
     Counter { ours: PathBuf, redis: PathBuf, nats: PathBuf, webdis: Option<PathBuf> },
     /// Measure a counter for each of many pages: beside Redis, and on three nodes
     Pages { ours: PathBuf, redis: PathBuf, nats: PathBuf },
+    /// Measure the memory and the disk for many kept rooms
+    Rooms { ours: PathBuf },
     /// Attack our server
     Abuse { ours: PathBuf },
     /// Check the memory of idle clients, and attack our server on a small scale
@@ -58,6 +61,7 @@ async fn main() -> ExitCode {
             counter::measure(&ours, &redis, webdis.as_deref(), &nats, connections).await
         }
         Command::Pages { ours, redis, nats } => pages::measure(&ours, &redis, &nats).await,
+        Command::Rooms { ours } => rooms::measure(&ours).await,
         Command::Abuse { ours } => abuse::run(ours, abuse::LONG).await,
         Command::Check { ours } => match signalling::check_memory(&ours).await {
             Ok(()) => abuse::run(ours, abuse::SHORT).await,

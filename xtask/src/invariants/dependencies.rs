@@ -12,7 +12,7 @@ use crate::{process::capture, workspace::Workspace};
 const ARROWS: &[(&str, &[&str])] = &[
     ("artwork", &[]),
     ("left-out", &[]),
-    ("load", &[]),
+    ("load", &["seesaw-protocol"]),
     ("seesaw-derive", &[]),
     ("delta-crdt", &["seesaw-derive"]),
     ("seesaw-proof", &[]),
