@@ -19,6 +19,10 @@ use super::index::{FORMAT, UnreadableIndex};
 /// The size of redb's cache. The system caches the file too.
 const CACHE_BYTES: usize = 16 << 20;
 
+/// The longest file that is checked before the server starts. Checking a longer file would delay the signalling, so
+/// only the rooms wait for that.
+const QUICKLY_CHECKED_BYTES: u64 = 16 << 20;
+
 /// The store of kept rooms, or its back-up, can't be used.
 #[derive(Debug, thiserror::Error)]
 #[error("the store of rooms {} can't be used", path.display())]
@@ -111,7 +115,7 @@ pub(super) struct Store {
 }
 
 impl Store {
-    /// Opens and checks the store, which is created if there is none. A full disk does not keep the server from
+    /// Opens the store, which is created if there is none. A full disk does not keep the server from
     /// starting: the store is opened when there is space.
     pub(super) fn open(path: PathBuf) -> Result<Self, RoomsError> {
         let mut store = Self { path, database: None, is_checked: false };
@@ -125,11 +129,26 @@ impl Store {
     fn database(&mut self) -> Result<&Database, Fault> {
         let database = match self.database.take() {
             Some(database) => database,
-            None if has_content(&self.path) => open_existing(&self.path, !self.is_checked)?,
-            None => create(&self.path)?,
+            None => match self.path.metadata().map_or(0, |file| file.len()) {
+                0 => create(&self.path)?,
+                bytes => {
+                    let checks = !self.is_checked && bytes <= QUICKLY_CHECKED_BYTES;
+                    let database = open_existing(&self.path, checks)?;
+                    self.is_checked |= checks;
+                    database
+                }
+            },
         };
-        self.is_checked = true;
         Ok(self.database.insert(database))
+    }
+
+    /// Checks the whole file, unless that happened when it was opened.
+    fn check(&mut self) -> Result<(), Fault> {
+        if let Some(database) = self.database.as_mut().filter(|_| !self.is_checked) {
+            database.check_integrity()?;
+            self.is_checked = true;
+        }
+        Ok(())
     }
 
     /// The free bytes on the store's disk, if the system tells them.
@@ -148,10 +167,6 @@ fn builder() -> Builder {
     // This mode lets another process read the file for a back-up.
     builder.set_concurrency_mode(ConcurrencyMode::SingleWriter).set_cache_size(CACHE_BYTES);
     builder
-}
-
-fn has_content(path: &Path) -> bool {
-    path.metadata().is_ok_and(|file| file.len() > 0)
 }
 
 fn open_existing(path: &Path, checks_all: bool) -> Result<Database, Fault> {

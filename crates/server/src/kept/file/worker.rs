@@ -39,7 +39,7 @@ pub(in crate::kept) fn start(
     tasks: &TaskTracker,
 ) -> SyncSender<Job> {
     let (sender, jobs) = sync_channel(WAITING_VISITS);
-    statistics.set_ready(store.database.is_some());
+    statistics.set_ready(store.database.is_some() && store.is_checked);
     let sweep = Sweep { due: Instant::now(), start: Bound::Unbounded };
     let worker = Worker { store, rules, statistics, sweep, trouble: None };
     let running = tasks.token();
@@ -75,6 +75,12 @@ type Answers = Vec<Result<Response, Refusal>>;
 
 impl Worker {
     fn run(mut self, jobs: &Receiver<Job>) {
+        if let Err(fault) = self.store.check() {
+            self.note(&fault);
+            if matches!(fault, Fault::Damaged(_)) {
+                return jobs.iter().for_each(|job| job.finish(Err(Refusal::Failed)));
+            }
+        }
         loop {
             if Instant::now() >= self.sweep.due {
                 self.sweep();

@@ -4,12 +4,12 @@ use std::fs;
 use std::path::PathBuf;
 
 use futures_util::future::join_all;
-use protocol::kept::Refusal;
+use protocol::kept::{PIECE_BYTES, Refusal};
 use tempfile::TempDir;
 
 use super::{Node, check_released_rooms, contract, piece};
 use crate::program::program;
-use crate::support::within;
+use crate::support::{request, within};
 
 const RELEASED: &[u8] = include_bytes!("../../released/rooms/store");
 
@@ -149,6 +149,28 @@ async fn a_wrong_file_is_named_with_its_cause_and_left_as_it_is() {
         assert!(error.contains(cause), "{error}");
     }
     assert!(!folder.path("missing").exists() && !folder.path("copy").exists());
+}
+
+#[tokio::test]
+async fn damage_in_a_large_store_stops_the_rooms_and_not_the_server() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    for room in [1, 2] {
+        assert_eq!(node.put(room, piece(room, PIECE_BYTES), &[]).await, None);
+    }
+    node.kill().await;
+    let mut bytes = fs::read(folder.path("rooms")).expect("the store exists");
+    let start = piece(2, 251).bytes;
+    let at = (0..bytes.len()).step_by(4_099).find(|at| bytes[*at..].starts_with(&start));
+    bytes[at.expect("the piece repeats at every offset")] ^= 1;
+    fs::write(folder.path("rooms"), bytes).expect("it is writable");
+    let store = format!("--keep-rooms={}", folder.path("rooms").display());
+    let mut node = Node::run(program(&[]), &[&store]).await;
+    node.until_logged("the file is damaged").await;
+    assert_eq!(node.put(1, piece(3, 1), &[]).await, Some(Refusal::Failed));
+    for (path, status) in [("/readyz", 503), ("/readyz?local", 200)] {
+        assert_eq!(request(node.address, "GET", path, &[]).await.status, status);
+    }
 }
 
 #[tokio::test]
