@@ -12,7 +12,8 @@
 //!   moment. There is no lock server.
 //! - **One holder.** If two nodes hold or claim an id, both apply [`Holding::prevails_over`], which
 //!   gives the same answer on both: of two different clients, the earlier one wins; of two sockets of
-//!   the same client, the newer one. The other node gives the id up.
+//!   the same client, the newer one. The other node gives the id up. It takes an id from a client for another
+//!   client only after it has asked again, because news can be old after a partition.
 //! - **Copies.** A node announces what it takes and gives up. Its heartbeat carries a [`Summary`] of
 //!   all that it holds; a node whose copy has another summary asks for the whole list. This repairs
 //!   lost announcements, informs new nodes, and heals partitions.
@@ -21,6 +22,7 @@
 
 mod claims;
 mod directory;
+mod doubts;
 mod holding;
 mod messages;
 mod node_id;
@@ -34,6 +36,7 @@ use protocol::time::Instant;
 
 use self::claims::{Claim, Claims};
 use self::directory::{Change, Directory};
+use self::doubts::{Doubt, Doubts};
 pub use self::holding::{ClaimStamp, Holding, Summary, TokenDigest};
 pub use self::messages::NodeMessage;
 pub use self::node_id::NodeId;
@@ -166,6 +169,7 @@ pub struct Cluster<P> {
     summary: Summary,
     directory: Directory,
     claims: Claims,
+    doubts: Doubts,
     outputs: VecDeque<ClusterOutput<P>>,
 }
 
@@ -183,6 +187,7 @@ impl<P> Cluster<P> {
             summary: Summary::default(),
             directory: Directory::default(),
             claims: Claims::default(),
+            doubts: Doubts::default(),
             outputs: VecDeque::new(),
         }
     }
@@ -311,6 +316,9 @@ impl<P> Cluster<P> {
     /// its list and resolve the conflict.
     fn win(&mut self, claim: Claim) {
         self.output(ClusterOutput::Admit { socket: claim.socket });
+        for node in claim.waiting {
+            self.directory.note_missed(node, claim.wanted.claimed);
+        }
         let change = self.directory.forget(&claim.wanted.id);
         self.report(change);
         self.summary.add(&claim.wanted);
@@ -329,6 +337,7 @@ impl<P> Cluster<P> {
     fn release(&mut self, id: &PeerId) {
         if let Some(holding) = self.held.remove(id) {
             self.summary.remove(&holding);
+            self.doubts.forget_id(id);
             let Holding { id, claimed, .. } = holding;
             self.broadcast(NodeMessage::Released { id, claimed });
         }
@@ -358,19 +367,23 @@ impl<P> Cluster<P> {
             NodeMessage::Alive(summary) => self.compare(now, from, summary),
             NodeMessage::Claim(wanted) => self.judge(from, &wanted),
             NodeMessage::Granted(claimed) => {
+                self.doubts.answer(now, claimed);
                 if let Some(claim) = self.claims.grant(claimed, from, self.is_joining(now)) {
                     self.win(claim);
                 }
             }
-            NodeMessage::Denied(claimed) => self.concede(claimed),
-            NodeMessage::Held(holding) => self.learn(from, &holding),
+            NodeMessage::Denied(claimed) => match self.doubts.answer(now, claimed) {
+                Some(id) => self.evict(&id, false),
+                None => self.concede(claimed),
+            },
+            NodeMessage::Held(holding) => self.learn(now, from, &holding),
             NodeMessage::Released { id, claimed } => {
                 let change = self.directory.remove(from, &id, claimed);
                 self.report(change);
             }
             NodeMessage::WantHoldings => self.list(),
             NodeMessage::Holdings { first, last, part } => {
-                self.learn_all(from, first, last, part);
+                self.learn_all(now, from, first, last, part);
             }
             NodeMessage::Relay { message, source } => {
                 self.output(ClusterOutput::Deliver { message, source });
@@ -388,12 +401,13 @@ impl<P> Cluster<P> {
         if self.nodes() >= NODES {
             return false;
         }
-        self.directory.add_node(now, from);
+        self.directory.add_node(now, from, self.sequence);
         self.beat(now);
         true
     }
 
     fn lose(&mut self, now: Instant, node: NodeId) {
+        self.doubts.forget_node(node);
         let changes = self.directory.remove_node(node);
         self.report(changes);
         for claim in self.claims.give_up_waiting_for(node, self.is_joining(now)) {
@@ -401,18 +415,26 @@ impl<P> Cluster<P> {
         }
     }
 
-    /// Requests a node's full list of holdings if its summary differs from this node's copy.
+    /// Requests a node's full list of holdings if its summary differs from this node's copy, and repeats the questions
+    /// that it has not answered.
     fn compare(&mut self, now: Instant, from: NodeId, summary: Summary) {
         if self.directory.wants_list(now, from, summary) {
             self.output(ClusterOutput::Send { to: from, message: NodeMessage::WantHoldings });
+        }
+        for (id, token) in self.doubts.overdue(now, from) {
+            self.ask(now, from, id, token);
         }
     }
 
     /// Grants or denies the claim of another node.
     fn judge(&mut self, from: NodeId, wanted: &Holding) {
         let claimed = wanted.claimed;
-        let is_denied = match (self.held.get(&wanted.id), self.claims.of_id(&wanted.id)) {
-            (Some(held), _) => held.token != wanted.token,
+        let held = self.held.get(&wanted.id);
+        // This node does not give way yet, but it must not drive out a client that came before its own.
+        let is_earlier =
+            self.doubts.find(&wanted.id, from).is_some_and(|doubt| doubt.token == wanted.token);
+        let is_denied = match (held, self.claims.of_id(&wanted.id)) {
+            (Some(held), _) => held.token != wanted.token && !is_earlier,
             (None, Some(mine)) => mine.wanted.prevails_over(wanted),
             (None, None) => false,
         };
@@ -420,7 +442,15 @@ impl<P> Cluster<P> {
             let message = NodeMessage::Denied(claimed);
             return self.output(ClusterOutput::Send { to: from, message });
         }
-        self.evict(&wanted.id, true);
+        // A claim that follows the node's grant is the newer one, whatever the clocks say. Any other may have been
+        // under way for long.
+        let is_replaced = |held: &Holding| {
+            held.token == wanted.token
+                && (self.directory.has_granted(from, held.claimed) || wanted.prevails_over(held))
+        };
+        if held.is_some_and(is_replaced) {
+            self.evict(&wanted.id, true);
+        }
         if let Some(mine) = self.claims.of_id(&wanted.id) {
             self.concede(mine.wanted.claimed);
         }
@@ -442,19 +472,20 @@ impl<P> Cluster<P> {
     }
 
     /// Another node holds an id. If this node does too, one of them gives it up.
-    fn learn(&mut self, from: NodeId, holding: &Holding) {
-        self.settle(holding);
+    fn learn(&mut self, now: Instant, from: NodeId, holding: &Holding) {
+        self.settle(now, from, holding);
         let change = self.directory.insert(from, holding);
         self.report(change);
     }
 
-    fn settle(&mut self, theirs: &Holding) {
+    fn settle(&mut self, now: Instant, from: NodeId, theirs: &Holding) {
         if let Some(mine) = self.held.get(&theirs.id) {
             if mine.prevails_over(theirs) {
                 self.broadcast(NodeMessage::Held(mine.clone()));
-            } else {
-                let same_client = mine.token == theirs.token;
-                self.evict(&theirs.id, same_client);
+            } else if mine.token == theirs.token {
+                self.evict(&theirs.id, true);
+            } else if self.doubts.find(&theirs.id, from).is_none() {
+                self.ask(now, from, theirs.id.clone(), theirs.token);
             }
         }
         if let Some(mine) = self.claims.of_id(&theirs.id)
@@ -464,12 +495,32 @@ impl<P> Cluster<P> {
         }
     }
 
-    fn learn_all(&mut self, from: NodeId, first: bool, last: bool, part: Vec<Holding>) {
+    /// Asks a node whether its client with this token still holds an id that this node holds too.
+    fn ask(&mut self, now: Instant, to: NodeId, id: PeerId, token: TokenDigest) {
+        let Some(mine) = self.held.get(&id).cloned() else { return };
+        self.sequence += 1;
+        let claimed = ClaimStamp { sequence: self.sequence, ..mine.claimed };
+        self.doubts.insert(id, to, Doubt { token, claimed, asked: now });
+        // The holding goes first, because the node may have given the id to a later client meanwhile.
+        let question = NodeMessage::Claim(Holding { claimed, ..mine.clone() });
+        for message in [NodeMessage::Held(mine), question] {
+            self.output(ClusterOutput::Send { to, message });
+        }
+    }
+
+    fn learn_all(
+        &mut self,
+        now: Instant,
+        from: NodeId,
+        first: bool,
+        last: bool,
+        part: Vec<Holding>,
+    ) {
         let Some(all) = self.directory.collect(from, first, last, part) else {
             return;
         };
         for holding in &all {
-            self.settle(holding);
+            self.settle(now, from, holding);
         }
         let changes = self.directory.replace(from, &all);
         self.report(changes);

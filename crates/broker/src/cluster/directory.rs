@@ -35,6 +35,8 @@ struct Node {
     summary: Summary,
     /// When it was asked for its list.
     asked: Option<Instant>,
+    /// The sequence number of this node's last claim that it may not have granted.
+    missed: u64,
     /// The parts of its list that have arrived.
     parts: Option<Vec<Holding>>,
 }
@@ -73,10 +75,22 @@ impl Directory {
         known.map(|node| node.heard = now).is_some()
     }
 
-    /// Adds a node that holds nothing yet.
-    pub(super) fn add_node(&mut self, now: Instant, node: NodeId) {
+    /// Adds a node that holds nothing yet, and has missed this node's claims up to the sequence number `missed`.
+    pub(super) fn add_node(&mut self, now: Instant, node: NodeId, missed: u64) {
         let summary = Summary::default();
-        self.nodes.insert(node, Node { heard: now, summary, asked: None, parts: None });
+        self.nodes.insert(node, Node { heard: now, summary, asked: None, missed, parts: None });
+    }
+
+    /// Notes that a claim of this node has succeeded without a node's answer.
+    pub(super) fn note_missed(&mut self, node: NodeId, claimed: ClaimStamp) {
+        if let Some(node) = self.nodes.get_mut(&node) {
+            node.missed = node.missed.max(claimed.sequence);
+        }
+    }
+
+    /// Whether a node is known to have granted a claim with which this node got an id.
+    pub(super) fn has_granted(&self, node: NodeId, claimed: ClaimStamp) -> bool {
+        self.nodes.get(&node).is_some_and(|node| node.missed < claimed.sequence)
     }
 
     /// Removes a node and all that it held.

@@ -31,6 +31,7 @@ fn calm(nodes: usize) -> impl Strategy<Value = Step> {
 fn stormy(nodes: usize) -> impl Strategy<Value = Step> {
     let fault = prop_oneof![
         Just(Fault::Part),
+        Just(Fault::Stall),
         (0..nodes).prop_map(Fault::Disconnect),
         (0..nodes).prop_map(Fault::Restart),
         (0..40_u8).prop_map(Fault::Lose),
@@ -99,6 +100,45 @@ fn the_first_of_two_clients_keeps_an_id_that_both_halves_gave() {
     realm.fault(Fault::Heal);
     realm.advance(1_500);
     assert_eq!(realm.holders("anna"), [(0, 1)]);
+}
+
+/// Lets clients, given by node and token, take an id one after the other during a stall. Those before `staying` leave
+/// again. Returns the holders after the stall.
+fn after_a_stall(seed: u64, clients: &[(usize, u8)], staying: usize) -> Vec<(usize, u8)> {
+    let mut realm = Realm::new(3, seed);
+    realm.advance(1_000);
+    realm.fault(Fault::Stall);
+    // The first client comes before or after the nodes have lost each other.
+    realm.advance(seed % 2 * 3_000);
+    for (number, (node, token)) in clients.iter().enumerate() {
+        realm.claim(*node, "anna", *token);
+        realm.advance(1_000);
+        if number < staying {
+            realm.close(*node, "anna");
+        }
+    }
+    realm.advance(seed % 3 * 15_000);
+    realm.fault(Fault::Heal);
+    realm.advance(5_000);
+    realm.check_settled();
+    realm.holders("anna")
+}
+
+#[test]
+fn old_news_of_a_client_that_has_left_takes_the_id_from_nobody() {
+    for seed in 0..120 {
+        assert_eq!(after_a_stall(seed, &[(0, 1), (1, 2)], 1), [(1, 2)], "seed {seed}");
+        assert_eq!(after_a_stall(seed, &[(1, 1), (0, 2)], 1), [(0, 2)], "seed {seed}");
+        assert_eq!(after_a_stall(seed, &[(0, 1), (1, 1)], 1), [(1, 1)], "it moved, seed {seed}");
+    }
+}
+
+#[test]
+fn after_a_stall_the_first_client_that_is_still_there_keeps_the_id() {
+    for seed in 0..120 {
+        assert_eq!(after_a_stall(seed, &[(0, 1), (1, 2)], 0), [(0, 1)], "seed {seed}");
+        assert_eq!(after_a_stall(seed, &[(0, 1), (1, 2), (0, 3)], 1), [(1, 2)], "seed {seed}");
+    }
 }
 
 #[test]

@@ -19,6 +19,8 @@ const CLOCK_SKEW_MS: u64 = 700;
 pub(crate) enum Fault {
     /// The nodes with even and with odd numbers don't hear each other.
     Part,
+    /// As `Part`, but their messages wait and arrive afterwards, as on a TCP connection.
+    Stall,
     /// A node loses the bus.
     Disconnect(usize),
     /// A node is killed and starts anew; its clients are gone.
@@ -49,6 +51,8 @@ pub(crate) struct Realm {
     numbers: u64,
     random: u64,
     parted: bool,
+    /// The messages that wait during a stall.
+    stalled: Option<Vec<(Lane, NodeMessage<u8>)>>,
     loss_percent: u8,
     always_unique: bool,
 }
@@ -64,6 +68,7 @@ impl Realm {
             numbers: 0,
             random: seed | 1,
             parted: false,
+            stalled: None,
             loss_percent: 0,
             always_unique: false,
         };
@@ -126,6 +131,7 @@ impl Realm {
     pub(crate) fn fault(&mut self, fault: Fault) {
         match fault {
             Fault::Part => self.parted = true,
+            Fault::Stall => self.stalled = self.stalled.take().or(Some(Vec::new())),
             Fault::Lose(percent) => self.loss_percent = percent,
             Fault::Disconnect(node) => {
                 self.nodes[node].connected = false;
@@ -138,6 +144,9 @@ impl Realm {
             }
             Fault::Heal => {
                 (self.parted, self.loss_percent) = (false, 0);
+                for (lane, message) in self.stalled.take().unwrap_or_default() {
+                    self.send(lane, message);
+                }
                 for node in 0..self.nodes.len() {
                     if !std::mem::replace(&mut self.nodes[node].connected, true) {
                         self.input(node, ClusterInput::Connected);
@@ -260,6 +269,9 @@ impl Realm {
         let is_lost = self.draw(100) < u64::from(self.loss_percent);
         if !self.nodes[sender].connected || is_parted || is_lost {
             return;
+        }
+        if let Some(stalled) = self.stalled.as_mut().filter(|_| sender % 2 != receiver % 2) {
+            return stalled.push((lane, message));
         }
         let earliest = self.last_arrival.get(&lane).copied().unwrap_or_default();
         let arrival = (self.now_ms + 1 + self.draw(MAX_DELAY_MS)).max(earliest);
