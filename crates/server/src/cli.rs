@@ -35,6 +35,7 @@ use crate::http::base_path::BasePath;
 use crate::http::public_url::PublicUrl;
 use crate::kept::KeptRooms;
 use crate::logs::{LEVEL, filter};
+use crate::site::allowance::PageAllowance;
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
 
@@ -62,7 +63,8 @@ pub struct Cli {
     #[arg(long, default_value = "/", env = "SEESAW_PATH")]
     pub path: BasePath,
 
-    /// Serve the app from this folder instead of the copy embedded in this binary
+    /// Serve the site in this folder, such as trunk's `dist`, instead of the game; without a `404.html`
+    /// in it, a route such as `/poll/7` gets its `index.html`; names that begin with a dot are not served
     #[arg(long, value_name = "DIR", env = "SEESAW_DIST")]
     pub dist: Option<PathBuf>,
 
@@ -86,6 +88,13 @@ pub struct Cli {
     #[arg(long, alias = "frame-ancestor", value_name = "ORIGIN", value_delimiter = ',', num_args = 1..,
           env = "SEESAW_FRAME_ANCESTORS")]
     pub frame_ancestors: Vec<FrameAncestor>,
+
+    /// What pages may use beyond their own origin: an origin such as `https://cdn.example`, for all but
+    /// scripts; an origin for one of image, font, media, style, connect, frame, form, script and worker, as in
+    /// `script=https://cdn.example`; or a device such as `camera`, `microphone` or `geolocation`; may be given
+    /// several times, or with commas [default: nothing]
+    #[arg(long, value_name = "WHAT", value_delimiter = ',', num_args = 1.., env = "SEESAW_PAGE_ALLOW")]
+    page_allow: Vec<PageAllowance>,
 
     #[command(flatten)]
     ice: IceOptions,
@@ -187,6 +196,13 @@ impl Cli {
     #[must_use]
     pub fn kept_rooms(&self) -> Option<KeptRooms> {
         self.kept.config()
+    }
+
+    /// The settings for [`Server::with_page_allowances`](crate::Server::with_page_allowances), which are not a part of
+    /// the [`Config`].
+    #[must_use]
+    pub fn page_allowances(&self) -> Vec<PageAllowance> {
+        self.page_allow.clone()
     }
 
     /// Parses the command line, which begins with the program's name, and the environment variables. Unlike

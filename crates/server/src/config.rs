@@ -33,7 +33,7 @@ pub struct Config {
     pub listen: Option<IpAddr>,
     /// The port to listen on; 0 for any free port.
     pub port: u16,
-    /// The folder to serve the app from, instead of the copy embedded in the binary.
+    /// The folder of a site to serve, instead of the game in the binary.
     pub dist: Option<PathBuf>,
     /// The URL at which players open the game, for link previews; `None` if it is not known.
     pub public_url: Option<PublicUrl>,

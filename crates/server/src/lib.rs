@@ -12,7 +12,7 @@
 //! | `/kept-rooms` | with `POST`, the encrypted pieces of a kept room |
 //! | `/health`, `/healthz`, `/readyz` | whether the server runs, and whether everything works |
 //! | `/readyz?local` | for balancers: whether new clients should come here |
-//! | other paths | the app's files, which release builds embed |
+//! | other paths | the game's files, which release builds embed, or those of [`Config::dist`] |
 //!
 //! It answers STUN on the UDP port with the same number. The rules of the signalling protocol and of the relay are in
 //! [`broker`]; this crate does the I/O.
@@ -91,6 +91,7 @@ pub use net::listener::BindError;
 pub use net::proxies::{FORWARDED_FOR, TrustedProxies};
 pub use net::tally::{Refusal, Tally};
 pub use service::{RealmFailed, Reload, Server, StartError};
+pub use site::allowance::{PageAllowance, PageAllowanceError};
 pub use site::frame_ancestor::{FrameAncestor, FrameAncestorError};
 pub use site::signalling_url::{SignallingUrl, SignallingUrlError};
 pub use system::file_limit::raise_file_limit;

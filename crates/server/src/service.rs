@@ -5,8 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
+use axum::handler::Handler;
 use axum::http::StatusCode;
-use axum::routing::{MethodFilter, get};
+use axum::routing::{MethodFilter, get, post_service};
 use tokio::net::TcpListener;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -33,8 +34,11 @@ use crate::net::listener::{BindError, listen};
 use crate::net::permits::Permits;
 use crate::net::tally::Tally;
 use crate::signalling::realm::Realm;
+use crate::site::allowance::PageAllowance;
+use crate::site::csp::Policy;
 use crate::site::files::Site;
 use crate::site::invite::Invitation;
+use crate::site::page::Settings;
 use crate::site::{files, invite, qr};
 use crate::system::file_limit;
 use crate::tls::{CertificateError, CertificateSource, Tls};
@@ -56,6 +60,7 @@ pub struct Server {
     counter: Option<Opened>,
     access: CounterAccess,
     kept: Option<kept::Opened>,
+    allowances: Vec<PageAllowance>,
 }
 
 /// Why the server can't start.
@@ -148,6 +153,7 @@ impl Server {
             counter,
             access,
             kept,
+            allowances: Vec::new(),
         })
     }
 
@@ -166,6 +172,12 @@ impl Server {
         let (nats, login) = (self.config.nats.clone(), self.config.nats_login.clone());
         let kept = rooms.map(|rooms| kept::Opened::new(rooms, nats, login)).transpose()?;
         Ok(Self { kept, ..self })
+    }
+
+    /// Sets what the site's pages may use beyond their own origin.
+    #[must_use]
+    pub fn with_page_allowances(self, allowances: Vec<PageAllowance>) -> Self {
+        Self { allowances, ..self }
     }
 
     /// The address that the server listens on, with the actual port.
@@ -338,38 +350,43 @@ impl Server {
             self.stun.as_ref().map(Stun::address),
         );
         let probe = health::for_any_path(readiness.clone());
-        let files = get(files::serve).with_state(site(config));
-        // `GET` stays with the site, which may have a file of this name.
         let kept = config.origins.guard(kept::routes(keeper));
-        let kept = files.clone().on_service(MethodFilter::POST.or(MethodFilter::OPTIONS), kept);
-        let app = Router::new()
+        let routes = Router::new()
             .route("/health", health::as_json())
             .route("/invite.json", get(invite::serve).with_state(invitation))
             .route("/ice", get(servers::serve).with_state(Arc::new(ice)))
             .route("/qr.svg", get(qr::serve).with_state(realm))
-            .route(protocol::kept::ROUTE, kept)
-            .merge(config.origins.guard(guarded))
-            .fallback_service(files.merge(probe.clone()));
+            .merge(config.origins.guard(guarded));
+        let site =
+            self.site(routes.clone().route(protocol::kept::ROUTE, post_service(kept.clone())));
+        let files = get(files::serve).with_state(Arc::clone(&site));
+        // `GET` stays with the site, which may have a file of this name.
+        let kept = files.clone().on_service(MethodFilter::POST.or(MethodFilter::OPTIONS), kept);
+        let others =
+            files.merge(probe.clone()).fallback_service(files::other_method.with_state(site));
+        let app = routes.route(protocol::kept::ROUTE, kept).fallback_service(others);
         // The health checks are at the root too, where a balancer looks for them.
         config.path.mount(app, probe).merge(health::routes(readiness.clone()))
+    }
+
+    /// The site, beside the server's own `routes`.
+    fn site(&self, routes: Router) -> Arc<Site> {
+        let config = &self.config;
+        let settings = Settings {
+            path: config.path.clone(),
+            public_url: config.public_url.clone(),
+            signalling: config.signalling.clone(),
+            is_relay_only: config.ice.relay_only,
+            has_counter: config.counter.as_ref().is_some_and(CounterConfig::has_world),
+        };
+        let (ancestors, allowances) = (config.frame_ancestors.clone(), self.allowances.clone());
+        Site::new(config.dist.as_deref(), settings, Policy { ancestors, allowances }, routes)
     }
 
     /// A self-signed certificate gets no HSTS: it is for a local network, where other services under the same host name
     /// may have no TLS.
     const fn wants_hsts(&self) -> bool {
         self.config.acme.is_some() || matches!(self.config.tls, Some(CertificateSource::Files(_)))
-    }
-}
-
-fn site(config: &Config) -> Site {
-    Site {
-        assets: files::assets(config.dist.as_deref()),
-        path: config.path.clone(),
-        public_url: config.public_url.clone(),
-        signalling: config.signalling.clone(),
-        is_relay_only: config.ice.relay_only,
-        frame_ancestors: config.frame_ancestors.as_slice().into(),
-        has_counter: config.counter.as_ref().is_some_and(CounterConfig::has_world),
     }
 }
 

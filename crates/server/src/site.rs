@@ -1,11 +1,23 @@
-//! Serves the app's files, writes the server's settings into `index.html`, and answers the routes for invitations.
+//! Serves the game or the folder of `--dist`, writes the server's settings into pages, and answers the routes for
+//! invitations.
+//!
+//! [`files`] is the handler. It finds a file in the [`assets`], which are embedded or in a [`folder`]. A [`page`] gets
+//! the server's settings and a policy. What is made from a folder's files, such as compressed [`copies`], is made once
+//! and kept in a [`memo`].
 
+pub(crate) mod allowance;
 mod assets;
-mod counter_script;
-mod csp;
+mod copies;
+pub(crate) mod csp;
 mod encoding;
 pub(crate) mod files;
+mod folder;
 pub(crate) mod frame_ancestor;
+mod html;
 pub(crate) mod invite;
+mod memo;
+mod names;
+pub(crate) mod page;
 pub(crate) mod qr;
 pub(crate) mod signalling_url;
+mod target;

@@ -4,7 +4,7 @@
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
 
 /// Disables the browser APIs that the app does not use, so that injected code can't use them either.
-const PERMISSIONS: &str = "camera=(), microphone=(), geolocation=(), payment=(), usb=(), serial=(), \
+pub(crate) const PERMISSIONS: &str = "camera=(), microphone=(), geolocation=(), payment=(), usb=(), serial=(), \
                            hid=(), midi=(), display-capture=()";
 
 /// For two years browsers use TLS only. Subdomains are left to their operators.

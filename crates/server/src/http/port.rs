@@ -9,10 +9,11 @@ use std::convert::Infallible;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use axum::Router;
-use axum::body::Body;
+use axum::body::{Body, HttpBody};
 use axum::extract::ConnectInfo;
 use axum::http::uri::Authority;
 use axum::http::{HeaderValue, Request, StatusCode, Version, header};
@@ -45,6 +46,14 @@ const ACCEPT_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The grace period for a connection's last responses after its lifetime ends. The longest response is a stream of
 /// events, which lasts one more lifetime.
 const LAST_RESPONSES_TIMEOUT: Duration = Duration::from_secs(240);
+
+/// The slowest download that is not cut, in bytes a second. A long response extends the grace period accordingly.
+const SLOWEST_DOWNLOAD: u64 = 4_000;
+
+/// The most unsent bytes that the kernel keeps for a connection. Behind its usual megabytes, a slow download would seem
+/// to stand still for longer than the write timeout.
+#[cfg(target_os = "linux")]
+const UNSENT_BYTES: u32 = 128 * 1024;
 
 /// The idle timeout for connections of a trusted proxy. The proxy must close first, because a request fails if it is
 /// sent while the server closes the connection. Google's load balancers wait for 600 s, and others for less.
@@ -99,9 +108,8 @@ impl Port {
                 let is_proxy = port.proxies.trusts(client.ip());
                 match port.permits.acquire((!is_proxy).then(|| client.ip().into())) {
                     Ok(permit) => {
-                        // Signalling messages are small and latency matters more than packet count.
-                        if let Err(error) = stream.set_nodelay(true) {
-                            debug!(%error, "can't disable Nagle's algorithm");
+                        if let Err(error) = tune(&stream) {
+                            debug!(%error, "can't set the options of a socket");
                         }
                         port.tasks.spawn(Arc::clone(&port).serve_requests(stream, client, permit));
                     }
@@ -124,8 +132,10 @@ impl Port {
         let stream = ClientStream::new(stream, self.write_timeout);
         let permit = Arc::new(permit);
         let end = Instant::now() + self.lifetime;
+        let download_secs = AtomicU64::new(0);
         let answer = service_fn(async |request: Request<Incoming>| {
             let mut response = self.respond(request.map(Body::new), client, &permit).await;
+            download_secs.store(length(&response) / SLOWEST_DOWNLOAD, Ordering::Relaxed);
             if Instant::now() >= end {
                 // Announce the close, so that the client does not send another request, which would be lost. The
                 // response to an upgrade already has a `Connection` header.
@@ -144,13 +154,17 @@ impl Port {
             .serve_connection(TokioIo::new(stream), answer)
             .with_upgrades();
         let mut connection = std::pin::pin!(connection);
+        let overdue = async {
+            sleep_until(end + LAST_RESPONSES_TIMEOUT + head_timeout).await;
+            sleep(Duration::from_secs(download_secs.load(Ordering::Relaxed))).await;
+        };
         let ended = tokio::select! {
             ended = connection.as_mut() => ended,
             () = self.stop.cancelled() => {
                 connection.as_mut().graceful_shutdown();
                 connection.await
             }
-            () = sleep_until(end + LAST_RESPONSES_TIMEOUT + head_timeout) => return,
+            () = overdue => return,
         };
         if let Err(error) = ended {
             debug!(%error, "a connection failed");
@@ -211,6 +225,21 @@ impl Port {
     fn head_timeout(&self, client: SocketAddr) -> Duration {
         if self.proxies.trusts(client.ip()) { PROXY_IDLE_TIMEOUT } else { self.head_timeout }
     }
+}
+
+fn tune(stream: &TcpStream) -> io::Result<()> {
+    // Signalling messages are small and latency matters more than packet count.
+    stream.set_nodelay(true)?;
+    #[cfg(target_os = "linux")]
+    socket2::SockRef::from(stream).set_tcp_notsent_lowat(UNSENT_BYTES)?;
+    Ok(())
+}
+
+/// The length of a response's body as far as it is known, in bytes.
+fn length(response: &Response) -> u64 {
+    let announced = response.headers().get(header::CONTENT_LENGTH);
+    let announced = announced.and_then(|length| length.to_str().ok()?.parse().ok());
+    announced.unwrap_or_else(|| response.body().size_hint().lower())
 }
 
 /// Whether a request names its host as RFC 9112 section 3.2 demands.

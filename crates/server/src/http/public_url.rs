@@ -9,13 +9,6 @@ use thiserror::Error;
 
 use crate::http::origins::Origin;
 
-/// How the built page refers to its preview picture.
-const RELATIVE_PREVIEW: &str = r#"content="preview.png""#;
-
-/// A script that adds the trailing slash to the page's URL before the page loads any file. A proxy that strips `/game`
-/// sends the same request for `/game` and for `/game/`, so the server can't redirect.
-const ADD_SLASH: &str = r#"<script>/\/(index\.html)?$/.test(location.pathname)||history.replaceState(null,"",location.pathname+"/"+location.search+location.hash)</script>"#;
-
 /// The characters that are allowed besides ASCII letters and digits. Other characters of a URL have
 /// no use here or a meaning in HTML.
 const ALLOWED_PUNCTUATION: &str = "-._~:/[]%";
@@ -72,16 +65,6 @@ impl PublicUrl {
         let path = self.0.match_indices('/').nth(2);
         self.0.split_at(path.expect("parsing has put a slash behind the host").0)
     }
-
-    /// Adapts the page to this URL: makes the preview picture's URL absolute and, below the root, adds the script that
-    /// supplies a missing trailing slash.
-    pub(crate) fn in_page(&self, page: &str) -> String {
-        let page = page.replace(RELATIVE_PREVIEW, &format!(r#"content="{}preview.png""#, self.0));
-        if self.split().1 == "/" {
-            return page;
-        }
-        page.replacen("<head>", &format!("<head>{ADD_SLASH}"), 1)
-    }
 }
 
 #[cfg(test)]
@@ -101,17 +84,5 @@ mod tests {
         {
             assert_eq!(text.parse::<PublicUrl>(), Err(PublicUrlError::Character(character)));
         }
-    }
-
-    #[test]
-    fn the_page_is_adapted_exactly_once() {
-        let url: PublicUrl = "https://seesaw.example/games".parse().expect("a public URL");
-        let built = include_str!("../../../../index.html");
-        let page = url.in_page(built);
-        let picture = r#"property="og:image" content="https://seesaw.example/games/preview.png""#;
-        assert_eq!(page.matches(picture).count(), 1);
-        assert_eq!(page.len() - built.len(), url.0.len() + ADD_SLASH.len());
-        assert!(page.find(ADD_SLASH) < page.find("href="), "it comes before the first file");
-        assert!(page.find("charset") < Some(1_000), "browsers look no further for the encoding");
     }
 }

@@ -1,16 +1,14 @@
-//! Loads the app's files, from the binary itself or from a folder.
+//! Finds the site's files, in the binary itself or in a folder.
 
 use std::borrow::Cow;
-use std::path::{Component, Path, PathBuf};
-use std::time::Duration;
+use std::io;
+use std::path::{Path, PathBuf};
 
 use axum::body::Bytes;
 use rust_embed::RustEmbed;
 use sha2::{Digest, Sha256};
-use tokio::time::timeout;
 
-/// How long reading a file may take, for a folder on a network drive that does not respond.
-const READ_TIMEOUT: Duration = Duration::from_secs(10);
+use crate::site::folder::DiskFile;
 
 /// The folder of the app, which development builds read at run time.
 const BUILT_APP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
@@ -23,20 +21,27 @@ const BUILT_APP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
 #[cfg_attr(feature = "packed", exclude = "*.wasm")]
 struct EmbeddedApp;
 
-/// The source of the app's files.
+/// The source of the site's files.
 #[derive(Clone, Debug)]
 pub(crate) enum Assets {
-    /// The files in the binary.
+    /// The game in the binary.
     Embedded,
-    /// The files of a folder, read again for each request.
+    /// The files of a folder, which may change while the server runs.
     Folder(PathBuf),
+}
+
+/// A file of the site, or what is sent in its place.
+#[derive(Clone, Debug)]
+pub(crate) enum File {
+    Memory(Asset),
+    Disk(DiskFile),
 }
 
 /// The contents of a file and their hash.
 #[derive(Clone, Debug)]
 pub(crate) struct Asset {
     pub(crate) bytes: Bytes,
-    pub(crate) sha256: [u8; 32],
+    sha256: [u8; 32],
 }
 
 impl From<Bytes> for Asset {
@@ -52,56 +57,47 @@ impl Assets {
         cfg!(without_game) && matches!(self, Self::Embedded)
     }
 
-    /// The file at a requested path (without its leading slash); `None` if there is no such file,
-    /// or if the path may lead out of the folder.
-    pub(crate) async fn load(&self, path: &str) -> Option<Asset> {
-        if !is_inside(path) {
-            return None;
-        }
-        match self {
+    /// The file of this name, which must not lead out of the site; `None` if there is no such file.
+    pub(crate) async fn find(&self, name: &str) -> io::Result<Option<File>> {
+        Ok(match self {
             Self::Embedded if cfg!(without_game) => None,
-            Self::Embedded if cfg!(debug_assertions) => read(Path::new(BUILT_APP), path).await,
-            Self::Embedded => embedded(path),
-            Self::Folder(folder) => read(folder, path).await,
-        }
+            Self::Embedded if cfg!(debug_assertions) => built(name).await?.map(File::Memory),
+            Self::Embedded => embedded(name).map(File::Memory),
+            Self::Folder(folder) => DiskFile::find(folder, name).await?.map(File::Disk),
+        })
     }
 }
 
-/// A file in a folder.
-async fn read(folder: &Path, path: &str) -> Option<Asset> {
-    let bytes = timeout(READ_TIMEOUT, tokio::fs::read(folder.join(path))).await.ok()?.ok()?;
-    Some(Bytes::from(bytes).into())
+impl File {
+    /// The entity tag. Each encoding has its own.
+    pub(crate) fn etag(&self) -> String {
+        match self {
+            Self::Memory(Asset { sha256, .. }) => {
+                let half = sha256.first_chunk().expect("a SHA-256 has 32 bytes, a u128 has 16");
+                format!("\"{:032x}\"", u128::from_be_bytes(*half))
+            }
+            Self::Disk(file) => file.etag(),
+        }
+    }
+
+    /// Whether this file is a copy of an earlier version of `original`.
+    pub(crate) fn is_outdated_by(&self, original: &Self) -> bool {
+        matches!((self, original), (Self::Disk(own), Self::Disk(its)) if own.is_outdated_by(its))
+    }
+}
+
+/// A file that a release build would embed.
+async fn built(name: &str) -> io::Result<Option<Asset>> {
+    let Some(file) = DiskFile::find(Path::new(BUILT_APP), name).await? else { return Ok(None) };
+    Ok(Some(Bytes::from(tokio::fs::read(file.path()).await?).into()))
 }
 
 /// A file in the binary.
-fn embedded(path: &str) -> Option<Asset> {
-    let file = EmbeddedApp::get(path)?;
+fn embedded(name: &str) -> Option<Asset> {
+    let file = EmbeddedApp::get(name)?;
     let bytes = match file.data {
         Cow::Borrowed(bytes) => Bytes::from_static(bytes),
         Cow::Owned(bytes) => bytes.into(),
     };
     Some(Asset { bytes, sha256: file.metadata.sha256_hash() })
-}
-
-/// Whether a path stays within the folder. Percent-encoding (`%2e`) is not decoded: no file of the
-/// app needs it.
-fn is_inside(path: &str) -> bool {
-    let mut components = Path::new(path).components();
-    components.all(|component| matches!(component, Component::Normal(_)))
-        && !path.contains(['\\', ':', '\0'])
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_that_leave_the_folder_are_recognised() {
-        for path in ["index.html", "snippets/a-1/inline0.js"] {
-            assert!(is_inside(path), "{path}");
-        }
-        for path in ["../secret", "a/../../secret", "/etc/passwd", "c:\\x", "..\\x", "\0"] {
-            assert!(!is_inside(path), "{path}");
-        }
-    }
 }

@@ -1,18 +1,20 @@
-//! The content security policy of the app's pages ([CSP level 3](https://www.w3.org/TR/CSP3/)).
+//! The content security policy of the site's pages ([CSP level 3](https://www.w3.org/TR/CSP3/)).
 
+use axum::http::{HeaderMap, HeaderValue, header};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest, Sha256};
 
+use crate::site::allowance::{self, PageAllowance};
 use crate::site::frame_ancestor::{self, FrameAncestor};
-use crate::site::signalling_url::origin_in_page;
+use crate::site::signalling_url::origin;
 
 /// The version prefixes of Chromium 94 to 96 in a user agent. The product name before them varies between TVs.
 const OLD_CHROMIUM: [&str; 3] = ["94.0.4606.", "95.0.4638.", "96.0.4664."];
 
 /// The narrowest permission with which a browser runs WebAssembly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Eval {
+enum Eval {
     /// For WebAssembly alone.
     Wasm,
     /// Also allows `eval` of JavaScript. Chromium before 97 has no narrower permission.
@@ -22,7 +24,7 @@ pub(crate) enum Eval {
 impl Eval {
     /// The permission for the browser with this `User-Agent`. Scripts of other sites can't set that header on the
     /// request for a page, so they can't weaken the policy of a newer browser.
-    pub(crate) fn for_user_agent(user_agent: &str) -> Self {
+    fn for_user_agent(user_agent: &str) -> Self {
         let is_old = |word: &str| OLD_CHROMIUM.iter().any(|version| word.starts_with(version));
         if user_agent.split([' ', '/']).any(is_old) { Self::Any } else { Self::Wasm }
     }
@@ -35,76 +37,120 @@ impl Eval {
     }
 }
 
-/// The value of the `Content-Security-Policy` header for a page with this HTML.
-///
-/// It allows scripts from this server, WebAssembly, and the inline scripts of the page itself,
-/// which are listed by hash: trunk starts the app with one. Inline styles are allowed because Yew
-/// sets `style` attributes, and workers from blobs because the app's timer worker is one. The page
-/// may connect to its own origin, and to the signalling server that it names. Only `ancestors` may embed it.
-pub(crate) fn policy(html: &str, ancestors: &[FrameAncestor], eval: Eval) -> String {
-    // A browser hashes a script after its parser has normalised the line ends.
-    let hashes: String = inline_scripts(&html.replace("\r\n", "\n").replace('\r', "\n"))
-        .map(|script| format!(" 'sha256-{}'", STANDARD.encode(Sha256::digest(script))))
-        .collect();
-    let signalling = origin_in_page(html).map(|origin| format!(" {origin}")).unwrap_or_default();
-    let ancestors = frame_ancestor::sources(ancestors);
-    let eval = eval.source();
-    format!(
-        "default-src 'self'; \
-         script-src 'self' {eval}{hashes}; \
-         style-src 'self' 'unsafe-inline'; \
-         img-src 'self' data: blob:; \
-         connect-src 'self'{signalling}; \
-         worker-src 'self' blob:; \
-         object-src 'none'; \
-         base-uri 'self'; \
-         form-action 'none'; \
-         frame-ancestors {ancestors}"
-    )
+/// The sources that one page needs.
+#[derive(Debug, Default)]
+pub(crate) struct Needs {
+    /// The hashes of the inline scripts, each after a space. Trunk starts an application with such a script.
+    scripts: String,
+    /// The origin of the signalling server after a space, unless it is the page's own.
+    signalling: String,
 }
 
-/// The texts of the page's inline scripts. The page comes from our own build, so its tags have the
-/// form in which trunk writes them: lower case, and without a `>` in an attribute.
-fn inline_scripts(html: &str) -> impl Iterator<Item = &str> {
-    html.split("<script").skip(1).filter_map(|rest| {
-        let (attributes, rest) = rest.split_once('>')?;
-        let (script, _) = rest.split_once("</script>")?;
-        (!attributes.contains(" src=")).then_some(script)
-    })
+impl Needs {
+    pub(crate) fn add_script(&mut self, text: &str) {
+        let source = format!(" 'sha256-{}'", STANDARD.encode(Sha256::digest(text)));
+        if !self.scripts.contains(&source) {
+            self.scripts.push_str(&source);
+        }
+    }
+
+    pub(crate) fn add_signalling(&mut self, address: &str) {
+        self.signalling.extend(origin(address).map(|origin| format!(" {origin}")));
+    }
+
+    pub(crate) const fn bytes(&self) -> usize {
+        self.scripts.len() + self.signalling.len()
+    }
+}
+
+/// What the operator allows all pages.
+#[derive(Debug, Default)]
+pub(crate) struct Policy {
+    /// Who may embed the pages.
+    pub(crate) ancestors: Vec<FrameAncestor>,
+    pub(crate) allowances: Vec<PageAllowance>,
+}
+
+impl Policy {
+    /// Adds a page's policies to its response, for the browser that has sent `request`.
+    pub(crate) fn add_to(&self, response: &mut HeaderMap, needs: &Needs, request: &HeaderMap) {
+        let user_agent = request.get(header::USER_AGENT).and_then(|agent| agent.to_str().ok());
+        let text = self.text(needs, Eval::for_user_agent(user_agent.unwrap_or_default()));
+        let value = |text: String| HeaderValue::try_from(text).expect("a policy is ASCII");
+        response.insert(header::CONTENT_SECURITY_POLICY, value(text));
+        response.insert("permissions-policy", value(allowance::permissions(&self.allowances)));
+    }
+
+    /// The value of `Content-Security-Policy`.
+    ///
+    /// It allows scripts from this server, WebAssembly, and the inline scripts of the page itself. Inline styles are
+    /// allowed because Yew sets `style` attributes, and workers from blobs because the room's timer is one. The page
+    /// may connect to its own origin, and to the signalling server that it names.
+    fn text(&self, needs: &Needs, eval: Eval) -> String {
+        let added = |directive: &str| allowance::sources(&self.allowances, directive).join(" ");
+        // Browsers ignore `'unsafe-inline'` beside a hash.
+        let has_all_inline = added("script-src").contains("'unsafe-inline'");
+        let hashes = if has_all_inline { "" } else { &needs.scripts };
+        let open = |directive: &str, own: &str| {
+            format!("{directive} {own} {}", added(directive)).trim_end().to_owned()
+        };
+        let mut directives = vec![
+            "default-src 'self'".to_owned(),
+            open("script-src", &format!("'self' {}{hashes}", eval.source())),
+            open("style-src", "'self' 'unsafe-inline'"),
+            open("img-src", "'self' data: blob:"),
+            open("connect-src", &format!("'self'{}", needs.signalling)),
+            open("worker-src", "'self' blob:"),
+        ];
+        let widened = ["font-src", "media-src", "frame-src"].into_iter();
+        directives.extend(widened.filter(|it| !added(it).is_empty()).map(|it| open(it, "'self'")));
+        let forms = if added("form-action").is_empty() { "'none'" } else { "'self'" };
+        directives.extend([
+            "object-src 'none'".to_owned(),
+            "base-uri 'self'".to_owned(),
+            open("form-action", forms),
+            format!("frame-ancestors {}", frame_ancestor::sources(&self.ancestors)),
+        ]);
+        directives.join("; ")
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn only_inline_scripts_are_listed_by_hash() {
-        let html = r#"<head><script src="/a.js"></script>
-            <script type="module" nonce="x">alert(1)</script><style>p{}</style></head>"#;
-        assert_eq!(inline_scripts(html).collect::<Vec<_>>(), ["alert(1)"]);
-        // printf 'alert(1)' | openssl dgst -sha256 -binary | base64
-        let hash = "'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='";
-        assert!(
-            policy(html, &[], Eval::Wasm)
-                .contains(&format!("script-src 'self' 'wasm-unsafe-eval' {hash};"))
-        );
-        assert!(policy("<p>", &[], Eval::Wasm).contains("script-src 'self' 'wasm-unsafe-eval';"));
+    fn text(allowances: &[&str], signalling: &str) -> String {
+        let mut needs = Needs::default();
+        needs.add_script("alert(1)");
+        needs.add_script("alert(1)");
+        needs.add_signalling(signalling);
+        let allowances = allowances.iter().map(|text| text.parse().unwrap()).collect();
+        Policy { allowances, ..Policy::default() }.text(&needs, Eval::Wasm)
     }
 
     #[test]
-    fn a_script_is_allowed_whatever_its_line_ends_are() {
-        let with = |end| policy(&format!("<script>{end}a(){end}</script>"), &[], Eval::Wasm);
-        assert_eq!(with("\r\n"), with("\n"));
-        assert_eq!(with("\r"), with("\n"));
+    fn the_default_allows_only_the_pages_own_origin_and_scripts() {
+        // printf 'alert(1)' | openssl dgst -sha256 -binary | base64
+        let expected = "default-src 'self'; \
+             script-src 'self' 'wasm-unsafe-eval' 'sha256-bhHHL3z2vDgxUt0W3dWQOrprscmda2Y5pLsLg4GF+pI='; \
+             style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; connect-src 'self'; \
+             worker-src 'self' blob:; object-src 'none'; base-uri 'self'; form-action 'none'; \
+             frame-ancestors 'none'";
+        assert_eq!(text(&[], "peerjs?key=peerjs"), expected);
     }
 
     #[test]
     fn the_signalling_server_that_the_page_names_may_be_reached() {
-        let page = |address| format!(r#"<meta name="seesaw-signalling" content="{address}">"#);
-        let elsewhere = policy(&page("https://peers.example/peerjs?key=peerjs"), &[], Eval::Wasm);
-        assert!(elsewhere.contains("connect-src 'self' wss://peers.example;"), "{elsewhere}");
+        let policy = text(&[], "https://peers.example/peerjs?key=peerjs");
+        assert!(policy.contains("connect-src 'self' wss://peers.example;"), "{policy}");
+    }
+
+    #[test]
+    fn no_hash_cancels_the_permission_for_all_inline_scripts() {
+        let policy = text(&["script=unsafe-inline"], "");
         assert!(
-            policy(&page("peerjs?key=peerjs"), &[], Eval::Wasm).contains("connect-src 'self';")
+            policy.contains("script-src 'self' 'wasm-unsafe-eval' 'unsafe-inline';"),
+            "{policy}"
         );
     }
 }

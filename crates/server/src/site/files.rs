@@ -1,40 +1,30 @@
-//! Serves the app's files, in the encoding that the browser prefers and with headers for its cache.
+//! Serves the site's files, in the encoding that the browser prefers and with headers for its cache.
 //! This is the fallback for all paths that no route matches.
 
-use std::io::{self, Write};
-use std::ops::RangeInclusive;
+use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
-use axum::body::Bytes;
-use axum::extract::State;
-use axum::http::{HeaderMap, HeaderValue, StatusCode, Uri, header};
-use axum::response::{Html, IntoResponse, Response};
-use flate2::Compression;
-use flate2::write::GzEncoder;
+use axum::Router;
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
+use axum::response::{Html, IntoResponse, Redirect, Response};
+use tokio::time::timeout;
+use tower::ServiceExt;
 use tracing::warn;
 
-use crate::http::base_path::BasePath;
 use crate::http::etag::is_known;
-use crate::http::public_url::PublicUrl;
-use crate::site::assets::{Asset, Assets};
-use crate::site::counter_script::with_counter;
-use crate::site::csp::{self, Eval};
+use crate::site::assets::{Assets, File};
+use crate::site::copies::Copies;
+use crate::site::csp::Policy;
 use crate::site::encoding::{Encoding, by_preference};
-use crate::site::frame_ancestor::FrameAncestor;
-use crate::site::signalling_url::{SignallingUrl, with_relay_only};
-
-/// The app's only page.
-const PAGE: &str = "index.html";
-
-/// The page for addresses at which there is nothing.
-const NO_SUCH_PAGE: &str = "404.html";
-
-/// The link to the game in [`NO_SUCH_PAGE`]. It is replaced when served, because it would break at a nested path.
-const RELATIVE_HOME: &str = r#"href="./""#;
-
-/// The picture in link previews, which pages of other sites show.
-const PREVIEW: &str = "preview.png";
+use crate::site::memo::Memo;
+use crate::site::names::{INDEX, NO_SUCH_PAGE, content_type, is_hashed, is_page, may_shrink};
+use crate::site::page::{PREVIEW, Page, Role, Settings};
+use crate::site::target::{Target, asks_for_page};
 
 /// The response to `/` if there is no app to serve.
 const NOT_BUILT: &str = "The game is not built yet: run `cargo xtask play`, which builds and \
@@ -51,263 +41,257 @@ const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 /// `Cache-Control` for all other files: keep them, but revalidate at each use.
 const REVALIDATE: &str = "no-cache";
 
-/// How many hexadecimal digits a hash in a file name has. A shorter sequence may be a word, such as
-/// `facade`.
-const HASH_DIGITS: RangeInclusive<usize> = 8..=16;
+/// How long it may take until a response begins, for a folder on a network drive that does not respond.
+const READ_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// The state of the handler: where the files are, and what to write into the page.
-#[derive(Clone, Debug)]
+/// The longest page that is prepared, in bytes. A longer one is sent as it is, and its inline scripts don't run.
+const PAGE_BYTES: u64 = 32 << 20;
+
+/// The memory for prepared pages, in bytes. A page without changes takes about a kilobyte, and the longest changed
+/// page fits. Further pages are prepared for each request.
+const ALL_PAGES_BYTES: usize = 96 << 20;
+
+/// The routes that a page gets beside itself, wherever it is.
+const BESIDE_PAGE: [&str; 2] = ["ice", "peerjs"];
+
+/// The state of the handler.
+#[derive(Debug)]
 pub(crate) struct Site {
-    pub(crate) assets: Assets,
-    pub(crate) path: BasePath,
-    pub(crate) public_url: Option<PublicUrl>,
-    pub(crate) signalling: Option<SignallingUrl>,
-    pub(crate) has_counter: bool,
-    pub(crate) is_relay_only: bool,
-    pub(crate) frame_ancestors: Arc<[FrameAncestor]>,
+    assets: Assets,
+    settings: Settings,
+    policy: Policy,
+    /// The server's own routes.
+    routes: Router,
+    pages: Arc<Memo<Arc<Page>>>,
+    copies: Copies,
 }
 
-impl Site {
-    /// Whether the page is served as it was built.
-    const fn serves_page_as_built(&self) -> bool {
-        self.public_url.is_none()
-            && self.signalling.is_none()
-            && !self.has_counter
-            && !self.is_relay_only
-    }
-
-    /// The content security policy of a page, for the browser that has sent these headers.
-    fn policy(&self, html: &str, request: &HeaderMap) -> HeaderValue {
-        let user_agent = request.get(header::USER_AGENT).and_then(|agent| agent.to_str().ok());
-        let eval = Eval::for_user_agent(user_agent.unwrap_or_default());
-        let policy = csp::policy(html, &self.frame_ancestors, eval);
-        HeaderValue::try_from(policy).expect("a policy is ASCII")
-    }
-
-    /// The text of a page; empty if there is none at this path.
-    async fn html(&self, path: &str) -> String {
-        if path == PAGE {
-            return self.page().await.unwrap_or_default();
-        }
-        let bytes = self.assets.load(path).await.map(|asset| asset.bytes).unwrap_or_default();
-        String::from_utf8_lossy(&bytes).into_owned()
-    }
-
-    /// The page with the server's settings written into it; `None` if there is no page.
-    async fn page(&self) -> Option<String> {
-        let built = self.assets.load(PAGE).await?;
-        let mut page = String::from_utf8_lossy(&built.bytes).into_owned();
-        if let Some(url) = &self.public_url {
-            page = url.in_page(&page);
-        }
-        if let Some(url) = &self.signalling {
-            page = url.in_page(&page);
-        }
-        if self.is_relay_only {
-            page = with_relay_only(&page);
-        }
-        if self.has_counter {
-            page = with_counter(&page);
-        }
-        Some(page)
-    }
-}
-
-/// The files of the folder `dist`, or without one those in the binary.
-pub(crate) fn assets(dist: Option<&Path>) -> Assets {
-    let Some(folder) = dist else {
-        if Assets::Embedded.are_left_out() {
-            warn!("{WITHOUT_GAME}");
-        }
-        return Assets::Embedded;
-    };
-    if !folder.join(PAGE).exists() {
-        warn!("there is no game to serve in {}: it has no {PAGE}", folder.display());
-    }
-    Assets::Folder(folder.to_owned())
-}
-
-/// Responds with the file at the requested path, or with 304, 404 or 503.
-pub(crate) async fn serve(State(site): State<Site>, uri: Uri, headers: HeaderMap) -> Response {
-    let path = match uri.path().trim_start_matches('/') {
-        "" => PAGE,
-        path => path,
-    };
-    let Some((encoding, asset)) = load_encoded(&site, path, &headers).await else {
-        return not_found(&site, path, &headers).await;
-    };
-    let etag = etag(&asset);
-    let mut response = if is_known(&headers, &etag) {
-        StatusCode::NOT_MODIFIED.into_response()
-    } else {
-        full_response(path, encoding, &asset)
-    };
-    let cache = if is_hashed(path) { IMMUTABLE } else { REVALIDATE };
-    let (request, headers) = (&headers, response.headers_mut());
-    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static(cache));
-    headers
-        .insert(header::ETAG, HeaderValue::try_from(etag).expect("hexadecimal digits in quotes"));
-    headers.insert(header::VARY, HeaderValue::from_static("accept-encoding"));
-    // These are in a 304 too: its headers replace those that the browser has stored.
-    if content_type(path) == HTML {
-        headers
-            .insert(header::CONTENT_SECURITY_POLICY, site.policy(&site.html(path).await, request));
-        headers.insert(header::VARY, HeaderValue::from_static("accept-encoding, user-agent"));
-    }
-    if path == PREVIEW {
-        let any = HeaderValue::from_static("cross-origin");
-        headers.insert("cross-origin-resource-policy", any);
-    }
-    response
-}
-
-/// Loads a file in the browser's preferred encoding. Files are served as they are stored; only a page that the server
-/// has modified is compressed on the fly.
-async fn load_encoded(site: &Site, path: &str, headers: &HeaderMap) -> Option<(Encoding, Asset)> {
-    let accept: Vec<_> = headers
-        .get_all(header::ACCEPT_ENCODING)
-        .iter()
-        .filter_map(|value| value.to_str().ok())
-        .collect();
-    let preferred = by_preference(&accept.join(","));
-    if path == PAGE && !site.serves_page_as_built() {
-        return Some(encode(site.page().await?, &preferred));
-    }
-    // With the feature `packed`, the WebAssembly is embedded only in compressed form, so fall back to gzip. All
-    // browsers accept gzip, even if a proxy has removed `Accept-Encoding`.
-    for encoding in preferred.into_iter().chain([Encoding::Gzip]) {
-        if let Some(asset) = site.assets.load(&format!("{path}{}", encoding.suffix())).await {
-            return Some((encoding, asset));
-        }
-    }
-    None
-}
-
-/// Encodes a text in gzip if the browser accepts it. Brotli would save another 300 bytes of
-/// the page's 3 kB, which is not worth a dependency.
-fn encode(text: String, preferred: &[Encoding]) -> (Encoding, Asset) {
-    if preferred.contains(&Encoding::Gzip)
-        && let Ok(bytes) = gzip(text.as_bytes())
-    {
-        return (Encoding::Gzip, Bytes::from(bytes).into());
-    }
-    (Encoding::Identity, Bytes::from(text).into())
-}
-
-fn gzip(bytes: &[u8]) -> io::Result<Vec<u8>> {
-    let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
-    encoder.write_all(bytes)?;
-    encoder.finish()
-}
-
-/// A response with the file as its body.
-fn full_response(path: &str, encoding: Encoding, asset: &Asset) -> Response {
-    let mut response = asset.bytes.clone().into_response();
-    let headers = response.headers_mut();
-    let content_type = HeaderValue::try_from(content_type(path)).expect("a media type is ASCII");
-    headers.insert(header::CONTENT_TYPE, content_type);
-    if encoding != Encoding::Identity {
-        headers.insert(header::CONTENT_ENCODING, HeaderValue::from_static(encoding.name()));
-    }
-    response
-}
-
-/// The response to a path without a file: a page with a link to the game if the client accepts HTML, or else one line
-/// of text.
-async fn not_found(site: &Site, path: &str, headers: &HeaderMap) -> Response {
-    if path == PAGE && site.assets.are_left_out() {
-        return (StatusCode::NOT_FOUND, format!("{WITHOUT_GAME}\n")).into_response();
-    }
-    if path == PAGE {
-        return (StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response();
-    }
-    let accept = headers.get(header::ACCEPT).and_then(|accept| accept.to_str().ok());
-    let is_person = accept.is_some_and(|accept| accept.contains("text/html"));
-    if !is_person || site.assets.load(NO_SUCH_PAGE).await.is_none() {
-        return (StatusCode::NOT_FOUND, "There is no such page here.\n").into_response();
-    }
-    let page = site.html(NO_SUCH_PAGE).await;
-    // A proxy may have removed a part of the path.
-    let home = site.public_url.as_ref().map_or(site.path.as_str().into(), PublicUrl::to_string);
-    let page = page.replace(RELATIVE_HOME, &format!(r#"href="{home}""#));
-    // This page runs no WebAssembly, so all browsers get the same policy.
-    let headers = [(header::CONTENT_SECURITY_POLICY, site.policy(&page, &HeaderMap::new()))];
-    (StatusCode::NOT_FOUND, headers, Html(page)).into_response()
-}
-
-/// The entity tag: the first 128 bits of the hash of the encoded bytes, so each encoding has its
-/// own.
-fn etag(asset: &Asset) -> String {
-    let hash = u128::from_be_bytes(
-        *asset.sha256.first_chunk().expect("a SHA-256 has 32 bytes, a u128 has 16"),
-    );
-    format!("\"{hash:032x}\"")
-}
-
-const HTML: &str = "text/html; charset=utf-8";
-
-fn content_type(path: &str) -> String {
-    let kind = mime_guess::from_path(path).first_or_octet_stream();
-    match (kind.type_().as_str(), kind.subtype().as_str()) {
-        ("text", subtype) => format!("text/{subtype}; charset=utf-8"),
-        _ => kind.to_string(),
-    }
-}
-
-/// Whether a file's name contains the hash of its contents, in trunk's form: `name-<hexadecimal
-/// digits>.ext` or `name-<…>_bg.wasm`. The hash is a 64-bit number without leading zeros, so it
-/// almost never has fewer than [`HASH_DIGITS`].
-fn is_hashed(path: &str) -> bool {
-    let name = path.rsplit('/').next().unwrap_or(path);
-    let Some((stem, _extension)) = name.split_once('.') else {
-        return false;
-    };
-    let stem = stem.strip_suffix("_bg").unwrap_or(stem);
-    stem.rsplit_once('-').is_some_and(|(_, hash)| {
-        HASH_DIGITS.contains(&hash.len()) && hash.bytes().all(|byte| byte.is_ascii_hexdigit())
+/// Responds with the file at the requested path, or with what stands in for it.
+pub(crate) async fn serve(State(site): State<Arc<Site>>, request: Request) -> Response {
+    let (request, _) = request.into_parts();
+    let uri = request.uri.clone();
+    let response = timeout(READ_TIMEOUT, Box::pin(site.respond(request))).await;
+    response.unwrap_or_else(|late| Err(late.into())).unwrap_or_else(|error| {
+        warn!(%error, path = uri.path(), "a file of the site can't be read");
+        let is_denied = error.kind() == ErrorKind::PermissionDenied;
+        let status =
+            if is_denied { StatusCode::FORBIDDEN } else { StatusCode::SERVICE_UNAVAILABLE };
+        (status, "The server can't read this file.\n").into_response()
     })
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+/// Responds to other methods than `GET`. A page posts its kept rooms beside itself.
+pub(crate) async fn other_method(State(site): State<Arc<Site>>, request: Request) -> Response {
+    if request.method() == Method::POST && request.uri().path().ends_with(protocol::kept::ROUTE) {
+        return site.at_root(request).await;
+    }
+    StatusCode::METHOD_NOT_ALLOWED.into_response()
+}
 
-    #[test]
-    fn names_with_a_hash_are_recognised() {
-        for path in [
-            "seesaw-0123456789abcdef.js",
-            "seesaw-app-0123456789abcdef_bg.wasm",
-            "assets/style-fedcba9876543210.css",
-            "style-744c34e79866a51.css",
-        ] {
-            assert!(is_hashed(path), "{path}");
+impl Site {
+    /// The site in the folder `dist`, or without one the game in the binary. `routes` are the server's own.
+    pub(crate) fn new(
+        dist: Option<&Path>,
+        settings: Settings,
+        policy: Policy,
+        routes: Router,
+    ) -> Arc<Self> {
+        if let Some(folder) = dist.filter(|folder| !folder.join(INDEX).exists()) {
+            warn!("there is no page to serve in {}: it has no {INDEX}", folder.display());
         }
-        for path in [
-            "index.html",
-            "seesaw-facade.js",
-            "seesaw-0123456789abcdeg.js",
-            "seesaw-00123456789abcdef.js",
-            "0123456789abcdef.js",
-            "seesaw-0123456789abcdef",
-            "app-0123456789abcdef/inline0.js",
-        ] {
-            assert!(!is_hashed(path), "{path}");
+        let assets = dist.map_or(Assets::Embedded, |folder| Assets::Folder(folder.to_owned()));
+        if assets.are_left_out() {
+            warn!("{WITHOUT_GAME}");
         }
+        let (pages, copies) = (Memo::new(ALL_PAGES_BYTES), Copies::default());
+        Arc::new(Self { assets, settings, policy, routes, pages, copies })
     }
 
-    #[test]
-    fn content_types_follow_from_file_names() {
-        let cases = [
-            ("index.html", HTML),
-            ("a.js", "text/javascript; charset=utf-8"),
-            ("a.css", "text/css; charset=utf-8"),
-            ("a_bg.wasm", "application/wasm"),
-            ("a.webmanifest", "application/manifest+json"),
-            ("a.svg", "image/svg+xml"),
-            ("a", "application/octet-stream"),
-        ];
-        for (path, expected) in cases {
-            assert_eq!(content_type(path), expected, "{path}");
+    async fn respond(&self, request: Parts) -> io::Result<Response> {
+        let Some(target) = Target::parse(request.uri.path()) else {
+            return self.not_found(&request.headers).await;
+        };
+        let name = target.file();
+        let role = if name == INDEX { Role::Home } else { Role::Other };
+        if let Some(response) = self.file(&name, role, &request).await? {
+            return Ok(response);
+        }
+        if name == INDEX && self.assets.are_left_out() {
+            return Ok((StatusCode::NOT_FOUND, format!("{WITHOUT_GAME}\n")).into_response());
+        }
+        if name == INDEX {
+            return Ok((StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response());
+        }
+        if self.assets.find(&target.index()).await?.is_some() {
+            return Ok(to_folder(&request.uri));
+        }
+        if matches!(self.assets, Assets::Folder(_)) {
+            if BESIDE_PAGE.contains(&last_segment(&request.uri)) && !asks_for_page(&request.headers)
+            {
+                return Ok(self.at_root(Request::from_parts(request, Body::empty())).await);
+            }
+            if let Some(response) = self.route(&target, &request).await? {
+                return Ok(response);
+            }
+        }
+        self.not_found(&request.headers).await
+    }
+
+    /// The application's page at one of its routes. `None` for a missing file, or if the site has a page for those.
+    async fn route(&self, target: &Target, request: &Parts) -> io::Result<Option<Response>> {
+        if !target.may_be_route(&request.headers) || self.assets.find(NO_SUCH_PAGE).await?.is_some()
+        {
+            return Ok(None);
+        }
+        let role = if target.is_nested() { Role::NestedRoute } else { Role::Other };
+        let mut response = self.file(INDEX, role, request).await?;
+        if let Some(response) = &mut response {
+            response.headers_mut().append(header::VARY, HeaderValue::from_static("accept"));
+        }
+        Ok(response)
+    }
+
+    /// The response of the server's route that the path ends with.
+    async fn at_root(&self, mut request: Request) -> Response {
+        let (route, query) = (last_segment(request.uri()), request.uri().query());
+        let uri = format!("/{route}?{}", query.unwrap_or_default()).parse();
+        *request.uri_mut() = uri.expect("its parts come from a valid URI");
+        let Ok(response) = self.routes.clone().oneshot(request).await;
+        response
+    }
+
+    /// The response with a file; `None` if there is no such file.
+    async fn file(&self, name: &str, role: Role, request: &Parts) -> io::Result<Option<Response>> {
+        let plain = self.assets.find(name).await?;
+        let page = match &plain {
+            Some(file) if is_page(name) => self.page(file, role).await?,
+            _ => Arc::default(),
+        };
+        let preferred = self.preferred(&request.headers);
+        let chosen = match &page.changed {
+            Some(page) if preferred.contains(&Encoding::Gzip) => {
+                Some((Encoding::Gzip, File::Memory(page.gzip.clone())))
+            }
+            Some(page) => Some((Encoding::Identity, File::Memory(page.plain.clone()))),
+            None => self.encoded(name, plain, &preferred).await?,
+        };
+        let Some((encoding, file)) = chosen else { return Ok(None) };
+        let mut response = send(name, encoding, file, request).await?;
+        // These are in a 304 too: its headers replace those that the browser has stored.
+        let headers = response.headers_mut();
+        if is_page(name) {
+            self.policy.add_to(headers, &page.needs, &request.headers);
+            headers.insert(header::VARY, HeaderValue::from_static("accept-encoding, user-agent"));
+        }
+        if name == PREVIEW {
+            let any = HeaderValue::from_static("cross-origin");
+            headers.insert("cross-origin-resource-policy", any);
+        }
+        Ok(Some(response))
+    }
+
+    /// The encodings to try, the preferred first. A range counts the bytes of the plain file.
+    fn preferred(&self, request: &HeaderMap) -> Vec<Encoding> {
+        if request.contains_key(header::RANGE) && matches!(self.assets, Assets::Folder(_)) {
+            return vec![Encoding::Identity];
+        }
+        let accept = request.get_all(header::ACCEPT_ENCODING).iter();
+        by_preference(&accept.filter_map(|it| it.to_str().ok()).collect::<Vec<_>>().join(","))
+    }
+
+    /// A file in the best encoding that there is: a copy that is stored beside it, one that is made here, or itself.
+    async fn encoded(
+        &self,
+        name: &str,
+        plain: Option<File>,
+        preferred: &[Encoding],
+    ) -> io::Result<Option<(Encoding, File)>> {
+        // With the feature `packed`, the WebAssembly is embedded only in compressed form, so fall back to gzip. All
+        // browsers accept gzip, even if a proxy has removed `Accept-Encoding`.
+        let last = plain.is_none().then_some(Encoding::Gzip);
+        let compressed = preferred.iter().copied().filter(|it| *it != Encoding::Identity);
+        for encoding in compressed.chain(last) {
+            if let Some(copy) = self.assets.find(&format!("{name}{}", encoding.suffix())).await?
+                && !plain.as_ref().is_some_and(|plain| copy.is_outdated_by(plain))
+            {
+                return Ok(Some((encoding, copy)));
+            }
+        }
+        if let Some(File::Disk(file)) = &plain
+            && may_shrink(name)
+            && let Some((encoding, copy)) = self.copies.best(file, preferred).await
+        {
+            return Ok(Some((encoding, File::Memory(copy))));
+        }
+        Ok(plain.map(|plain| (Encoding::Identity, plain)))
+    }
+
+    async fn page(&self, file: &File, role: Role) -> io::Result<Arc<Page>> {
+        let file = match file {
+            File::Memory(asset) => return Ok(Page::new(&asset.bytes, &self.settings, role).into()),
+            File::Disk(file) => file,
+        };
+        let (path, length, settings) = (file.path(), file.length(), self.settings.clone());
+        let prepare = move |_| {
+            if length > PAGE_BYTES {
+                warn!(page = %path.display(), "a page over 32 MiB gets no settings and runs no inline script");
+                return Ok((Arc::default(), 0));
+            }
+            let page = Page::new(&std::fs::read(path)?, &settings, role);
+            let bytes = page.bytes();
+            Ok((Arc::new(page), bytes))
+        };
+        self.pages.value(file, role as u8, prepare).wait().await
+    }
+
+    /// The response to a path without a file: the site's page for that if the client accepts HTML, or else one line of
+    /// text.
+    async fn not_found(&self, request: &HeaderMap) -> io::Result<Response> {
+        if asks_for_page(request)
+            && let Some(file) = self.assets.find(NO_SUCH_PAGE).await?
+            && let page = self.page(&file, Role::NotFound).await?
+            && let Some(changed) = &page.changed
+        {
+            let mut headers = HeaderMap::new();
+            // The response does not vary, so all browsers get the same policy.
+            self.policy.add_to(&mut headers, &page.needs, &HeaderMap::new());
+            let html = Html(changed.plain.bytes.clone());
+            return Ok((StatusCode::NOT_FOUND, headers, html).into_response());
+        }
+        Ok((StatusCode::NOT_FOUND, "There is no such page here.\n").into_response())
+    }
+}
+
+/// The response with `file`, which holds the file `name` in an encoding.
+async fn send(name: &str, encoding: Encoding, file: File, request: &Parts) -> io::Result<Response> {
+    let etag = file.etag();
+    let mut response = match file {
+        _ if is_known(&request.headers, &etag) => StatusCode::NOT_MODIFIED.into_response(),
+        File::Memory(asset) => asset.bytes.into_response(),
+        File::Disk(file) => file.send(request).await?,
+    };
+    let (status, headers) = (response.status(), response.headers_mut());
+    if status.is_success() {
+        let kind = HeaderValue::try_from(content_type(name)).expect("a media type is ASCII");
+        headers.insert(header::CONTENT_TYPE, kind);
+        if encoding != Encoding::Identity {
+            headers.insert(header::CONTENT_ENCODING, HeaderValue::from_static(encoding.name()));
         }
     }
+    let cache = if is_hashed(name) && !status.is_client_error() { IMMUTABLE } else { REVALIDATE };
+    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static(cache));
+    headers.insert(header::ETAG, etag.try_into().expect("hexadecimal digits in quotes"));
+    headers.insert(header::VARY, HeaderValue::from_static("accept-encoding"));
+    Ok(response)
+}
+
+/// Adds the slash that the relative links of a folder's page need. The location is relative, because a proxy may have
+/// removed a part of the path.
+fn to_folder(uri: &Uri) -> Response {
+    let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
+    Redirect::temporary(&format!("./{}/{query}", last_segment(uri))).into_response()
+}
+
+fn last_segment(uri: &Uri) -> &str {
+    uri.path().rsplit('/').next().unwrap_or_default()
 }

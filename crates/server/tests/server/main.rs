@@ -26,4 +26,5 @@ mod released;
 mod restart;
 mod security;
 mod signalling;
+mod site;
 mod support;

@@ -191,6 +191,15 @@ async fn a_missing_permission_at_nats_is_in_the_log_once() {
     assert_eq!(violations.len(), 3, "{violations:?}");
 }
 
+/// A figure of the program's memory in `/proc`, in bytes.
+#[cfg(target_os = "linux")]
+pub(crate) fn memory(child: &Child, figure: &str) -> u64 {
+    let status = format!("/proc/{}/status", child.id().expect("the program runs"));
+    let status = std::fs::read_to_string(status).expect("Linux has the file");
+    let mut words = status.split_whitespace().skip_while(|word| !word.starts_with(figure));
+    1_024 * words.nth(1).and_then(|kib| kib.parse::<u64>().ok()).expect("it has the figure")
+}
+
 pub(crate) async fn signal(child: &Child, name: &str) {
     let pid = child.id().expect("the program runs").to_string();
     let killed = Command::new("kill").args([name, &pid]).status().await;
@@ -296,24 +305,21 @@ async fn a_client_can_not_forge_a_line_of_the_log() {
     }
 }
 
-/// Reading from a pipe without a writer never ends, like reading from a network drive that does not
-/// respond.
+/// Reading from a pipe without a writer would never end.
 #[cfg(unix)]
 #[tokio::test]
-async fn a_file_that_can_not_be_read_does_not_block_a_stop() {
+async fn a_pipe_in_the_folder_blocks_neither_a_request_nor_a_stop() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let pipe = folder.path().join("index.html");
     let made = Command::new("mkfifo").arg(&pipe).status().await;
     assert!(made.expect("every Unix has mkfifo").success());
     let dist = folder.path().to_str().expect("the path is text");
     let (mut child, address) = start_with(&["--dist", dist]).await;
-    let reading = tokio::spawn(request(address, "GET", "/", &[]));
-    assert_eq!(request(address, "GET", "/healthz", &[]).await.status, 200);
+    assert_eq!(request(address, "GET", "/", &[]).await.status, 503);
     signal(&child, "-TERM").await;
     let stopped = tokio::time::timeout(std::time::Duration::from_secs(5), child.wait()).await;
     let status = stopped.expect("it stops at once").expect("it can be waited for");
     assert_eq!(status.code(), Some(0));
-    reading.abort();
 }
 
 #[cfg(unix)]

@@ -1,0 +1,128 @@
+//! The files of a folder on the disk. tower-http's [`ServeDir`] streams them, whole or in ranges.
+
+use std::fs::Metadata;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
+
+use axum::body::Body;
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderValue, Request, header};
+use axum::response::Response;
+use httpdate::HttpDate;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use tower_http::services::ServeDir;
+
+/// The size of the pieces in which a file is read, in bytes. A download holds about three of them.
+const PIECE_BYTES: usize = 32 * 1024;
+
+/// How much older than its original a compressed copy may be. Copying a folder writes its files in any order.
+const COPYING_TIME: Duration = Duration::from_secs(2);
+
+/// Tells the versions of a file apart, without reading it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Version {
+    length: u64,
+    modified: Option<SystemTime>,
+    /// On Unix, the inode and the time of its last change. Reproducible builds give each version the same `modified`.
+    inode: (u64, i64, i64),
+}
+
+impl Version {
+    pub(crate) fn of(file: &Metadata) -> Self {
+        #[cfg(unix)]
+        let inode = {
+            use std::os::unix::fs::MetadataExt;
+            (file.ino(), file.ctime(), file.ctime_nsec())
+        };
+        #[cfg(not(unix))]
+        let inode = Default::default();
+        Self { length: file.len(), modified: file.modified().ok(), inode }
+    }
+}
+
+/// A regular file in a folder, as it was when it was found.
+#[derive(Clone, Debug)]
+pub(crate) struct DiskFile {
+    folder: PathBuf,
+    name: String,
+    pub(crate) version: Version,
+}
+
+impl DiskFile {
+    /// The file of this name, which must not lead out of the folder; `None` if there is none.
+    pub(crate) async fn find(folder: &Path, name: &str) -> io::Result<Option<Self>> {
+        use ErrorKind::{InvalidFilename, NotADirectory, NotFound};
+        let found = match tokio::fs::metadata(folder.join(name)).await {
+            Err(error) if matches!(error.kind(), NotFound | NotADirectory | InvalidFilename) => {
+                return Ok(None);
+            }
+            found => found?,
+        };
+        let (folder, name, version) = (folder.to_owned(), name.to_owned(), Version::of(&found));
+        Ok(found.is_file().then_some(Self { folder, name, version }))
+    }
+
+    pub(crate) fn path(&self) -> PathBuf {
+        self.folder.join(&self.name)
+    }
+
+    pub(crate) const fn length(&self) -> u64 {
+        self.version.length
+    }
+
+    /// Whether this file is a copy of an earlier version of `original`.
+    pub(crate) fn is_outdated_by(&self, original: &Self) -> bool {
+        let times = original.version.modified.zip(self.version.modified);
+        times.is_some_and(|(its, own)| its.duration_since(own).is_ok_and(|by| by > COPYING_TIME))
+    }
+
+    /// The entity tag. That of [`ServeDir`] would not notice a new version with the same length and time.
+    pub(crate) fn etag(&self) -> String {
+        let mut hasher = DefaultHasher::new();
+        (&self.name, self.version).hash(&mut hasher);
+        format!("\"{:016x}\"", hasher.finish())
+    }
+
+    /// The response to a request whose `If-None-Match` does not name this version.
+    pub(crate) async fn send(&self, request: &Parts) -> io::Result<Response> {
+        let uri = format!("/{}", utf8_percent_encode(&self.name, NON_ALPHANUMERIC));
+        let mut inner = Request::new(Body::empty());
+        *inner.uri_mut() = uri.parse().map_err(io::Error::other)?;
+        *inner.method_mut() = request.method.clone();
+        *inner.headers_mut() = self.conditions(request.headers.clone());
+        let files = ServeDir::new(&self.folder).with_buf_chunk_size(PIECE_BYTES);
+        let response = files.ignore_multi_range_requests(true).try_call(inner).await?;
+        Ok(response.map(Body::new))
+    }
+
+    /// Evaluates the conditions that concern our entity tag, and leaves the others to [`ServeDir`] (RFC 9110 section
+    /// 13.2.2).
+    fn conditions(&self, mut headers: HeaderMap) -> HeaderMap {
+        let etag = self.etag();
+        if headers.remove(header::IF_NONE_MATCH).is_some() {
+            headers.remove(header::IF_MODIFIED_SINCE);
+        }
+        let expected = headers.get(header::IF_MATCH).and_then(|tags| tags.to_str().ok());
+        if expected.is_some_and(|tags| tags.split(',').any(|tag| tag.trim() == etag)) {
+            headers.insert(header::IF_MATCH, HeaderValue::from_static("*"));
+        }
+        // A download must not go on with a part of another version.
+        let date = || self.version.modified.map(|time| HttpDate::from(time).to_string());
+        let is_same = |known: &HeaderValue| *known == etag || date().is_some_and(|it| *known == it);
+        let is_same = headers.get(header::IF_RANGE).is_none_or(is_same);
+        let range = headers.remove(header::RANGE).filter(|_| is_same);
+        headers.extend(range.and_then(|it| self.range(it)).map(|it| (header::RANGE, it)));
+        headers
+    }
+
+    /// Adapts the valid ranges that [`ServeDir`] would refuse: an unknown unit is ignored, and a suffix may be longer
+    /// than the file (RFC 9110 section 14).
+    fn range(&self, range: HeaderValue) -> Option<HeaderValue> {
+        let bytes = range.to_str().ok()?.strip_prefix("bytes=")?;
+        let suffix = bytes.strip_prefix('-').and_then(|length| length.parse::<u64>().ok());
+        let is_whole = suffix.is_some_and(|suffix| suffix > self.length());
+        Some(if is_whole { HeaderValue::from_static("bytes=0-") } else { range })
+    }
+}

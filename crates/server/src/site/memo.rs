@@ -1,0 +1,182 @@
+//! Keeps what is made from a folder's files, so that the work is done once for each version of a file.
+//!
+//! A value is dropped only when its file has changed or is gone. So no order of requests can make the server repeat the
+//! work, and slow downloads hold no values beyond the limit.
+
+use std::collections::HashMap;
+use std::io::{self, ErrorKind};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use tokio::sync::{Semaphore, watch};
+use tokio::task::spawn_blocking;
+
+use crate::site::folder::{DiskFile, Version};
+
+/// What a slot takes besides its value, in bytes. This bounds the number of slots.
+const SLOT_BYTES: usize = 1_024;
+
+/// The least time between two searches for the values of files that are gone.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(10);
+
+/// A file, and which of its values is meant.
+type Key = (PathBuf, u8);
+
+/// Values of files. They are made one at a time, on a thread that serves no requests.
+#[derive(Debug)]
+pub(crate) struct Memo<V> {
+    most_bytes: usize,
+    turn: Semaphore,
+    state: Mutex<State<V>>,
+}
+
+#[derive(Debug)]
+struct State<V> {
+    slots: HashMap<Key, Slot<V>>,
+    /// The sum of the slots' bytes.
+    bytes: usize,
+    swept: Option<Instant>,
+}
+
+#[derive(Debug)]
+struct Slot<V> {
+    version: Version,
+    promise: Promise<V>,
+    bytes: usize,
+}
+
+/// A value that is made, or will be.
+#[derive(Clone, Debug)]
+pub(crate) struct Promise<V>(watch::Receiver<Option<Result<V, ErrorKind>>>);
+
+impl<V: Clone> Promise<V> {
+    /// The value, if it is made.
+    pub(crate) fn peek(&self) -> Option<V> {
+        self.0.borrow().clone()?.ok()
+    }
+
+    pub(crate) async fn wait(mut self) -> io::Result<V> {
+        let made = self.0.wait_for(Option::is_some).await.map_err(io::Error::other)?;
+        Ok(made.clone().expect("it was waited for")?)
+    }
+}
+
+impl<V: Clone + Send + Sync + 'static> Memo<V> {
+    pub(crate) fn new(most_bytes: usize) -> Arc<Self> {
+        let state = Mutex::new(State { slots: HashMap::new(), bytes: 0, swept: None });
+        Arc::new(Self { most_bytes, turn: Semaphore::new(1), state })
+    }
+
+    /// The value number `kind` of a file. If it is new, `make` gets the free room in bytes, and returns the value with
+    /// its size. An error, or a value that finds no room, reaches those who wait for it and is not kept.
+    pub(crate) fn value(
+        self: &Arc<Self>,
+        file: &DiskFile,
+        kind: u8,
+        make: impl FnOnce(usize) -> io::Result<(V, usize)> + Send + 'static,
+    ) -> Promise<V> {
+        let (key, version) = ((file.path(), kind), file.version);
+        let mut state = self.state();
+        if let Some(slot) = state.slots.get(&key).filter(|slot| slot.version == version) {
+            return slot.promise.clone();
+        }
+        let (sender, receiver) = watch::channel(None);
+        state.remove(&key);
+        let has_slot = state.bytes + SLOT_BYTES <= self.most_bytes;
+        if has_slot {
+            let slot = Slot { version, promise: Promise(receiver.clone()), bytes: SLOT_BYTES };
+            state.insert(key.clone(), slot);
+        }
+        let memo = Arc::clone(self);
+        tokio::spawn(async move {
+            // Without a slot, the value is of no use once its request has ended.
+            let _turn = tokio::select! {
+                turn = memo.turn.acquire() => turn,
+                () = sender.closed() => return,
+            };
+            let inner = Arc::clone(&memo);
+            let made = spawn_blocking(move || {
+                inner.sweep();
+                let room = inner.most_bytes - inner.state().bytes;
+                make(if has_slot { room } else { 0 })
+            });
+            let made = made.await.unwrap_or_else(|panic| Err(io::Error::other(panic)));
+            memo.settle(key, version, made.as_ref().ok().map(|(_, bytes)| *bytes));
+            sender.send_replace(Some(made.map(|(value, _)| value).map_err(|error| error.kind())));
+        });
+        Promise(receiver)
+    }
+
+    /// Charges the size of a value to its slot, or gives the slot up if there is no value or no room.
+    fn settle(&self, key: Key, version: Version, bytes: Option<usize>) {
+        let mut state = self.state();
+        if state.slots.get(&key).is_some_and(|slot| slot.version == version)
+            && let Some(slot) = state.remove(&key)
+            && let Some(bytes) = bytes.map(|bytes| bytes + SLOT_BYTES)
+            && state.bytes + bytes <= self.most_bytes
+        {
+            state.insert(key, Slot { bytes, ..slot });
+        }
+    }
+
+    /// Drops the values of files that have changed or are gone. Each build of an application has new names.
+    fn sweep(&self) {
+        let mut state = self.state();
+        if state.swept.is_some_and(|at| at.elapsed() < SWEEP_INTERVAL) {
+            return;
+        }
+        state.swept = Some(Instant::now());
+        let known: Vec<_> = state.slots.iter().map(|(key, it)| (key.clone(), it.version)).collect();
+        drop(state);
+        for (key, version) in known {
+            if !key.0.metadata().is_ok_and(|file| Version::of(&file) == version) {
+                self.settle(key, version, None);
+            }
+        }
+    }
+
+    fn state(&self) -> MutexGuard<'_, State<V>> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl<V> State<V> {
+    fn insert(&mut self, key: Key, slot: Slot<V>) {
+        self.bytes += slot.bytes;
+        self.slots.insert(key, slot);
+    }
+
+    fn remove(&mut self, key: &Key) -> Option<Slot<V>> {
+        self.slots.remove(key).inspect(|slot| self.bytes -= slot.bytes)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_value_is_made_once_for_each_version_while_there_is_room() {
+        let folder = tempfile::tempdir().unwrap();
+        let write = |name, text| fs::write(folder.path().join(name), text).unwrap();
+        let memo = Memo::new(10 * SLOT_BYTES);
+        let value = async |name, new: u8| {
+            let file = DiskFile::find(folder.path(), name).await.unwrap().unwrap();
+            memo.value(&file, 0, move |_| Ok((new, 5 * SLOT_BYTES))).wait().await.unwrap()
+        };
+        write("a", "old");
+        assert_eq!(tokio::join!(value("a", 1), value("a", 1), value("a", 1)), (1, 1, 1));
+        assert_eq!(value("a", 2).await, 1);
+        write("a", "newer");
+        assert_eq!([value("a", 3).await, value("a", 4).await], [3, 3]);
+
+        write("b", "");
+        assert_eq!([value("b", 5).await, value("b", 6).await, value("a", 7).await], [5, 6, 3]);
+        fs::remove_file(folder.path().join("a")).unwrap();
+        memo.state().swept = None;
+        assert_eq!([value("b", 8).await, value("b", 9).await], [8, 8]);
+    }
+}

@@ -1,0 +1,105 @@
+//! The place in the site that a request asks for.
+
+use axum::http::{HeaderMap, header};
+use percent_encoding::percent_decode_str;
+
+use crate::site::names::{INDEX, is_usual_file};
+
+/// The only name that begins with a dot and is served (RFC 8615).
+const WELL_KNOWN: &str = ".well-known";
+
+/// The beginnings of the server's own routes that an option may switch off. A program that asks for one must not get
+/// a page in its place.
+const OWN_ROUTES: [&str; 6] = ["counter", "counters", "live", "metrics", "nodes", "peerjs"];
+
+/// A decoded path that stays within the site, and names nothing hidden.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Target {
+    /// The segments, joined by slashes. Empty for the root.
+    path: String,
+    /// Whether the path is the root or ends with a slash.
+    is_folder: bool,
+}
+
+impl Target {
+    /// `None` if nothing may be served at this path of a URL.
+    pub(crate) fn parse(encoded: &str) -> Option<Self> {
+        let decoded = percent_decode_str(encoded).decode_utf8().ok()?;
+        let segments: Vec<_> = decoded.split('/').filter(|segment| !segment.is_empty()).collect();
+        let is_folder = segments.is_empty() || encoded.ends_with('/');
+        segments
+            .iter()
+            .all(|it| is_public(it))
+            .then(|| Self { path: segments.join("/"), is_folder })
+    }
+
+    /// The name of the file that is asked for.
+    pub(crate) fn file(&self) -> String {
+        if self.is_folder { self.index() } else { self.path.clone() }
+    }
+
+    /// The name of the page that this place has if it is a folder.
+    pub(crate) fn index(&self) -> String {
+        if self.path.is_empty() { INDEX.to_owned() } else { format!("{}/{INDEX}", self.path) }
+    }
+
+    /// Whether a relative URL leads to another file from here than from the root.
+    pub(crate) fn is_nested(&self) -> bool {
+        self.file().contains('/')
+    }
+
+    /// Whether a request for this place may be for a route of the application, and not for a missing file.
+    pub(crate) fn may_be_route(&self, request: &HeaderMap) -> bool {
+        let first = self.path.split('/').next().unwrap_or_default();
+        let accepts_anything = request.get(header::ACCEPT).is_some_and(|accept| accept == "*/*");
+        // Scripts accept anything too. Link previews and `curl` differ from them by this header.
+        let is_visitor = accepts_anything && !request.contains_key("sec-fetch-dest");
+        if first == WELL_KNOWN {
+            false
+        } else if asks_for_page(request) {
+            self.is_folder || !is_usual_file(&self.path)
+        } else {
+            is_visitor && !self.path.contains('.') && !OWN_ROUTES.contains(&first)
+        }
+    }
+}
+
+/// Whether a request is that of a browser that opens a page.
+pub(crate) fn asks_for_page(request: &HeaderMap) -> bool {
+    let accept = request.get(header::ACCEPT).and_then(|accept| accept.to_str().ok());
+    accept.is_some_and(|accept| accept.contains("text/html"))
+}
+
+fn is_public(segment: &str) -> bool {
+    // On Windows a colon names a drive or a stream, and `GIT~1` is another name of `.git`.
+    let is_alias = cfg!(windows) && (segment.contains(':') || segment.contains("~1"));
+    let is_hidden = segment.starts_with('.') && segment != WELL_KNOWN;
+    !is_hidden && !is_alias && !segment.contains(['\\', '\0'])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_path_is_decoded_once() {
+        for (path, file) in [
+            ("/", "index.html"),
+            ("/about/", "about/index.html"),
+            ("//a//b.js", "a/b.js"),
+            ("/my%20photo.png", "my photo.png"),
+            ("/%252eenv", "%2eenv"),
+            ("/.well-known/security.txt", ".well-known/security.txt"),
+        ] {
+            assert_eq!(Target::parse(path).map(|it| it.file()).as_deref(), Some(file), "{path}");
+        }
+    }
+
+    #[test]
+    fn paths_that_leave_the_folder_or_are_hidden_are_refused() {
+        for path in ["/../a", "/a/%2e%2e/b", "/a%2f.git/config", "/..%5ca", "/%00", "/%ff", "/.env"]
+        {
+            assert_eq!(Target::parse(path), None, "{path}");
+        }
+    }
+}

@@ -1,0 +1,347 @@
+//! Tests of `--dist` with a site that is not the game.
+
+use std::fs::{self, File};
+use std::io::Read;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
+
+use flate2::read::GzDecoder;
+use futures_util::future::join_all;
+use server::{Config, IceConfig};
+use tempfile::TempDir;
+use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, sink};
+use tokio::net::TcpStream;
+
+use crate::program::start_with;
+use crate::support::{Client, Response, TestServer, request, within};
+
+/// A page as trunk writes it with `public_url = "./"`.
+const APP: &str = r#"<!doctype html><html><head><meta charset="utf-8">
+<script type="module">import init from './app-0123456789abcdef.js'; await init();</script>
+<link rel="modulepreload" href="./app-0123456789abcdef.js"></head><body></body></html>"#;
+
+const BROWSER: (&str, &str) = ("Accept", "text/html,application/xhtml+xml,*/*;q=0.8");
+
+/// A folder with [`APP`] as its page.
+struct Folder(TempDir);
+
+impl Folder {
+    fn with(files: &[(&str, &str)]) -> Self {
+        // The temporary folder's own name begins with a dot, which must not hide the site.
+        let folder = Self(tempfile::tempdir().expect("a temporary folder"));
+        for (name, contents) in [("index.html", APP)].iter().chain(files) {
+            folder.write(name, contents);
+        }
+        folder
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    fn write(&self, name: &str, contents: &str) {
+        let path = self.path(name);
+        fs::create_dir_all(path.parent().expect("it is in the folder")).expect("it is writable");
+        fs::write(path, contents).expect("the folder is writable");
+    }
+
+    fn write_zeros(&self, name: &str, length: u64) {
+        File::create(self.path(name)).and_then(|it| it.set_len(length)).expect("it is writable");
+    }
+
+    fn serve(&self, config: Config) -> TestServer {
+        TestServer::start(Config { dist: Some(self.path("")), ..config })
+    }
+
+    fn option(&self) -> String {
+        format!("--dist={}", self.path("").display())
+    }
+}
+
+fn set_modified(path: &Path, secs: u64) {
+    let time = SystemTime::UNIX_EPOCH + Duration::from_secs(secs);
+    let file = File::options().write(true).open(path);
+    file.and_then(|file| file.set_modified(time)).expect("the file is writable");
+}
+
+fn decoded(response: &Response) -> String {
+    let (mut text, body) = (String::new(), &*response.body);
+    match response.header("content-encoding") {
+        Some("gzip") => GzDecoder::new(body).read_to_string(&mut text),
+        Some("br") => brotli::Decompressor::new(body, 4_096).read_to_string(&mut text),
+        _ => Read::read_to_string(&mut &*body, &mut text),
+    }
+    .expect("the body is in its encoding");
+    text
+}
+
+fn tag(response: &Response) -> &str {
+    response.header("etag").expect("a file has a tag")
+}
+
+/// Sends a request, and reads the head of the response.
+async fn begin_download(address: std::net::SocketAddr, path: &str) -> TcpStream {
+    let mut stream = TcpStream::connect(address).await.expect("the server listens");
+    let request = format!("GET {path} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+    stream.write_all(request.as_bytes()).await.expect("it is open");
+    let mut head = Vec::new();
+    while !head.ends_with(b"\r\n\r\n") {
+        head.push(within(stream.read_u8()).await.expect("the server responds"));
+    }
+    assert!(head.starts_with(b"HTTP/1.1 200"), "{}", String::from_utf8_lossy(&head));
+    stream
+}
+
+#[tokio::test]
+async fn hidden_files_are_not_served_except_the_well_known() {
+    let names = [".env", ".git/config", "a/.htpasswd", ".well-known/.key", ".well-known/a.txt"];
+    let folder = Folder::with(&names.map(|name| (name, "secret")));
+    let server = folder.serve(Config::default());
+    for path in [
+        "/.env",
+        "/%2Eenv",
+        "/.git/config",
+        "/.git/",
+        "/a%2f.htpasswd",
+        "/.well-known/../.env",
+        "/.well-known/.key",
+        "/.well-known/missing",
+    ] {
+        assert_eq!(server.get(path, &[BROWSER]).await.status, 404, "{path}");
+    }
+    assert_eq!(server.get("/.well-known/a.txt", &[]).await.text(), "secret");
+}
+
+#[tokio::test]
+async fn a_file_is_found_whatever_its_name_needs_escaped() {
+    let cases = [
+        ("my photo.png", "/my%20photo.png"),
+        ("茶/grün.png", "/%E8%8C%B6/gr%C3%BCn.png"),
+        ("100%20#1.png", "/100%2520%231.png"),
+        ("a+b (1)&[2].png", "/a+b%20(1)&%5B2%5D.png?v=2"),
+    ];
+    let folder = Folder::with(&cases);
+    let server = folder.serve(Config::default());
+    for (_, path) in cases {
+        let response = server.get(path, &[]).await;
+        assert_eq!((response.text(), response.header("content-type")), (path, Some("image/png")));
+    }
+    for path in [format!("/{}.png", "x".repeat(300)), "/index.html/a.png".to_owned()] {
+        assert_eq!(server.get(&path, &[]).await.status, 404, "{path}");
+    }
+}
+
+#[tokio::test]
+async fn a_range_is_a_part_of_the_plain_file_in_the_version_that_the_client_knows() {
+    let folder = Folder::with(&[("a.txt", "0123456789"), ("a.txt.gz", "in gzip")]);
+    let server = folder.serve(Config::default());
+    for (range, status, part, body) in [
+        ("bytes=0-1", 206, Some("bytes 0-1/10"), "01"),
+        ("bytes=8-", 206, Some("bytes 8-9/10"), "89"),
+        ("bytes=8-99", 206, Some("bytes 8-9/10"), "89"),
+        ("bytes=-3", 206, Some("bytes 7-9/10"), "789"),
+        ("bytes=-99", 206, Some("bytes 0-9/10"), "0123456789"),
+        ("bytes=10-", 416, Some("bytes */10"), ""),
+        ("bytes=0-1,4-5", 200, None, "0123456789"),
+        ("lines=0-1", 200, None, "0123456789"),
+    ] {
+        let got = server.get("/a.txt", &[("Range", range), ("Accept-Encoding", "gzip")]).await;
+        assert_eq!((got.status, got.header("content-range"), got.text()), (status, part, body));
+    }
+    let whole = server.get("/a.txt", &[]).await;
+    assert_eq!(whole.header("accept-ranges"), Some("bytes"));
+    let date = whole.header("last-modified").expect("a file has a date");
+    for (condition, status) in [
+        (("If-Range", tag(&whole)), 206),
+        (("If-Range", date), 206),
+        (("If-Range", "\"other\""), 200),
+        (("If-Match", tag(&whole)), 206),
+        (("If-Match", "\"other\""), 412),
+        (("If-Modified-Since", date), 304),
+    ] {
+        let response = server.get("/a.txt", &[("Range", "bytes=0-1"), condition]).await;
+        assert_eq!(response.status, status, "{condition:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_folders_page_is_served_behind_a_slash_with_its_own_policy() {
+    let about = "<SCRIPT>start()</SCRIPT>";
+    let folder = Folder::with(&[("about/index.html", about), ("pictures/a.png", "")]);
+    let path = "/site".parse().expect("a path");
+    let server = folder.serve(Config { path, ..Config::default() });
+    let response = server.get("/site/about/", &[]).await;
+    assert_eq!((response.status, response.text()), (200, about));
+    let policy = response.header("content-security-policy").expect("a page has a policy");
+    assert!(policy.contains("'sha256-DIm7WJS6ZKDYe5qFLPy+h4JFI9Bol5QmYC57mt3Fb00='"), "{policy}");
+    let bare = server.get("/site/about?a=b", &[BROWSER]).await;
+    assert_eq!((bare.status, bare.header("location")), (307, Some("./about/?a=b")));
+    assert_eq!(server.get("/site/pictures/", &[]).await.status, 404, "nothing is listed");
+}
+
+#[tokio::test]
+async fn a_route_gets_the_application_and_a_missing_file_does_not() {
+    let folder = Folder::with(&[("poll/logo.png", "")]);
+    let server = folder.serve(Config::default());
+    let nested = APP.replace("<head>", r#"<head><base href="/">"#);
+    let home = server.get("/", &[]).await;
+    for (path, accept, page) in [
+        ("/poll", BROWSER, APP),
+        ("/poll/", BROWSER, &nested),
+        ("/poll/7?a=b.png", BROWSER, &nested),
+        ("/users/jane.doe", BROWSER, &nested),
+        ("/poll/7", ("Accept", "*/*"), &nested),
+    ] {
+        let response = server.get(path, &[accept]).await;
+        assert_eq!((response.status, response.text()), (200, page), "{path}");
+        for name in ["content-security-policy", "content-type", "cache-control"] {
+            assert_eq!(response.header(name), home.header(name), "{path}");
+        }
+    }
+    let anything = ("Accept", "*/*");
+    for (path, headers) in [
+        ("/poll/app.js", &[anything][..]),
+        ("/missing.js", &[BROWSER]),
+        ("/missing.PNG", &[BROWSER]),
+        ("/avatars/7", &[("Accept", "image/avif,image/*,*/*;q=0.8")]),
+        ("/api/7", &[anything, ("Sec-Fetch-Dest", "empty")]),
+        ("/metrics", &[anything]),
+    ] {
+        assert_eq!(server.get(path, headers).await.status, 404, "{path}");
+    }
+    folder.write("404.html", "gone");
+    let response = server.get("/poll/7", &[BROWSER]).await;
+    assert_eq!((response.status, response.text()), (404, "gone"));
+}
+
+/// A router may also move the page to a route after it has loaded.
+#[tokio::test]
+async fn a_page_at_a_route_finds_the_servers_routes_beside_itself() {
+    let folder = Folder::with(&[]);
+    let ice = IceConfig { relay_only: true, ..IceConfig::default() };
+    let path = "/site".parse().expect("a path");
+    let server = folder.serve(Config { ice, path, ..Config::default() });
+    let url = format!("ws://{}/site/poll/peerjs?key=peerjs&id=a&token=t", server.address);
+    let mut client = Client::open(&url, &[]).await.expect("the handshake succeeds");
+    assert_eq!(client.json().await["type"], "OPEN");
+    let ice = server.get("/site/poll/7/ice?", &[("Accept", "*/*")]).await;
+    assert_eq!(crate::counter::json(&ice)["iceTransportPolicy"], "relay");
+    let post = async |path| request(server.address, "POST", path, &[]).await.status;
+    assert_eq!(post("/site/poll/kept-rooms").await, 400, "the route has read the empty request");
+    assert_eq!(post("/site/poll/7").await, 405);
+    let route = server.get("/site/flavours/ice", &[BROWSER]).await;
+    assert!(route.text().contains(r#"<base href="/site/">"#), "{route:?}");
+}
+
+#[tokio::test]
+async fn an_option_allows_other_origins_and_devices() {
+    let folder = Folder::with(&[]);
+    let allow = "--page-allow=https://cdn.example,script=https://js.example camera";
+    let (_program, address) = start_with(&[&folder.option(), allow]).await;
+    let response = request(address, "GET", "/poll/7", &[BROWSER]).await;
+    let policy = response.header("content-security-policy").expect("a page has a policy");
+    let with = |origin| {
+        let directives = policy.split("; ").filter(|directive| directive.contains(origin));
+        directives.filter_map(|directive| directive.split(' ').next()).collect::<Vec<_>>().join(" ")
+    };
+    let all = "style-src img-src connect-src font-src media-src frame-src form-action";
+    assert_eq!(with("https://cdn.example"), all);
+    assert_eq!(
+        [with("wss://cdn.example"), with("https://js.example")],
+        ["connect-src", "script-src"]
+    );
+    let permissions = response.header("permissions-policy").expect("it is set");
+    let expected = r#"camera=(self "https://cdn.example"), microphone=(),"#;
+    assert!(permissions.starts_with(expected), "{permissions}");
+}
+
+#[tokio::test]
+async fn a_reload_gets_a_changed_file_even_with_the_same_length_and_date() {
+    let name = "menu-20261229.json";
+    let (old, new) = ("soup ".repeat(100), "fish ".repeat(100));
+    let folder = Folder::with(&[(name, &old)]);
+    set_modified(&folder.path(name), 1);
+    let server = folder.serve(Config::default());
+    let get = async |headers: &[(&str, &str)]| server.get(&format!("/{name}"), headers).await;
+    let encodings = ["identity", "gzip"].map(|encoding| ("Accept-Encoding", encoding));
+    let first = [get(&encodings[..1]).await, get(&encodings[1..]).await];
+    folder.write("new", &new);
+    set_modified(&folder.path("new"), 1);
+    fs::rename(folder.path("new"), folder.path(name)).expect("the folder is writable");
+    for (first, encoding) in first.iter().zip(encodings) {
+        assert_eq!(
+            (decoded(first), first.header("cache-control")),
+            (old.clone(), Some("no-cache"))
+        );
+        let date = ("If-Modified-Since", "Thu, 01 Jan 1970 00:00:01 GMT");
+        let second = get(&[encoding, ("If-None-Match", tag(first)), date]).await;
+        assert_eq!(decoded(&second), new);
+        assert_eq!(get(&[encoding, ("If-None-Match", tag(&second))]).await.status, 304);
+    }
+}
+
+#[tokio::test]
+async fn the_compressed_copy_of_an_earlier_version_is_not_sent() {
+    let folder = Folder::with(&[("menu.json", "new"), ("menu.json.gz", "old")]);
+    set_modified(&folder.path("menu.json.gz"), 1);
+    let server = folder.serve(Config::default());
+    assert_eq!(server.get("/menu.json", &[("Accept-Encoding", "gzip")]).await.text(), "new");
+}
+
+#[tokio::test]
+async fn webassembly_without_copies_is_compressed_and_a_picture_is_not() {
+    let module = "\0asm".repeat(5_000);
+    let folder = Folder::with(&[("app_bg.wasm", &module), ("a.png", &module)]);
+    let server = folder.serve(Config::default());
+    for (accept, encoding) in
+        [("gzip", Some("gzip")), ("br", Some("br")), ("gzip, br", Some("br")), ("", None)]
+    {
+        let response = server.get("/app_bg.wasm", &[("Accept-Encoding", accept)]).await;
+        assert_eq!(
+            (response.header("content-encoding"), decoded(&response)),
+            (encoding, module.clone())
+        );
+        assert_eq!(response.body.len() < 200, encoding.is_some());
+        assert_eq!(response.header("content-type"), Some("application/wasm"));
+    }
+    let picture = server.get("/a.png", &[("Accept-Encoding", "gzip, br")]).await;
+    assert_eq!(picture.header("content-encoding"), None);
+    assert_eq!(folder.0.path().read_dir().expect("it exists").count(), 3, "nothing is written");
+}
+
+#[tokio::test]
+async fn an_input_named_counter_stays_an_input() {
+    let page = r#"<input id="counter" type="number">"#;
+    let folder = Folder::with(&[("index.html", page)]);
+    let store = tempfile::tempdir().expect("a temporary folder");
+    let server = folder.serve(crate::counter::config(store.path()));
+    assert_eq!(server.get("/", &[]).await.text(), page);
+}
+
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn eight_downloads_of_a_large_file_take_little_memory() {
+    let folder = Folder::with(&[]);
+    folder.write_zeros("film.mp4", 100_000_000);
+    let (program, address) = start_with(&[&folder.option()]).await;
+    let mut downloads = join_all((0..8).map(|_| begin_download(address, "/film.mp4"))).await;
+    let head = request(address, "HEAD", "/film.mp4", &[]).await;
+    assert_eq!(head.header("content-length"), Some("100000000"));
+    let length = within(copy(&mut downloads[0], &mut sink())).await.expect("it is open");
+    assert_eq!(length, 100_000_000);
+    let peak = crate::program::memory(&program, "VmHWM");
+    assert!(peak < 80_000_000, "{peak} bytes");
+}
+
+#[tokio::test]
+async fn a_slow_download_outlasts_the_lifetime_of_its_connection() {
+    let folder = Folder::with(&[]);
+    folder.write_zeros("film.mp4", 20_000_000);
+    let write_timeout = Duration::from_secs(3_600);
+    let server = folder.serve(Config { write_timeout, ..Config::default() });
+    let mut download = begin_download(server.address, "/film.mp4").await;
+    tokio::time::pause();
+    tokio::time::advance(Duration::from_secs(1_000)).await;
+    tokio::time::resume();
+    assert_eq!(within(copy(&mut download, &mut sink())).await.ok(), Some(20_000_000));
+}
