@@ -3,6 +3,7 @@
 //! [`routes`] accepts a [`socket`], whose task calls the [`realm`]. The realm answers through the socket's
 //! [`outbox`], and reaches other nodes over the [`bus`].
 
+mod attendance;
 pub(crate) mod bus;
 mod outbox;
 pub(crate) mod realm;

@@ -31,6 +31,8 @@ struct Flags {
     stopping: AtomicBool,
     /// Whether the server belongs to a realm of several nodes and is not connected to them.
     isolated: AtomicBool,
+    /// Whether the server is connected, but all other nodes have fallen silent.
+    cut_off: AtomicBool,
     /// Whether there is a world counter that can't store anything.
     not_counting: AtomicBool,
     /// Whether there is a store of kept rooms that can't be used.
@@ -46,6 +48,11 @@ impl Readiness {
     /// Sets whether the connection to the other nodes is lost.
     pub(crate) fn set_isolated(&self, isolated: bool) {
         self.0.isolated.store(isolated, Ordering::Relaxed);
+    }
+
+    /// Sets whether all other nodes have fallen silent.
+    pub(crate) fn set_cut_off(&self, cut_off: bool) {
+        self.0.cut_off.store(cut_off, Ordering::Relaxed);
     }
 
     /// Sets whether the world counter can store what it counts.
@@ -72,6 +79,10 @@ impl Readiness {
             Some("NATS is not connected: only clients of this node reach each other\n")
         } else if self.0.not_keeping.load(Ordering::Relaxed) {
             Some("no room is kept: the store of `--keep-rooms` can't be used; see the log\n")
+        } else if self.0.cut_off.load(Ordering::Relaxed) {
+            Some(
+                "the other nodes are lost: only clients of this node reach each other; see the log\n",
+            )
         } else {
             None
         }

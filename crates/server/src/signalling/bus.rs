@@ -23,6 +23,7 @@ use uuid::Uuid;
 use crate::http::health::Readiness;
 use crate::nats::client::{NatsConfig, connect, publish};
 use crate::nats::login::NatsLogin;
+use crate::signalling::attendance::Attendance;
 use crate::signalling::realm::{Outbound, ParcelOutgoing, RawPayload, Realm};
 
 /// How many messages may wait to be published. The oldest is less than a second old then.
@@ -71,7 +72,8 @@ pub(crate) async fn serve(
     else {
         return;
     };
-    let bus = Bus { client, name: config.realm, node, realm, readiness, heard: None };
+    let attendance = Attendance::default();
+    let bus = Bus { client, name: config.realm, node, realm, readiness, heard: None, attendance };
     let subscribed = async {
         // The probes' subject comes last, so that a received probe proves that all subscriptions are active.
         let relay = bus.client.subscribe(bus.relay_subject(node)).await?;
@@ -96,6 +98,7 @@ struct Bus {
     readiness: Readiness,
     /// When the last probe arrived; `None` while the node is disconnected.
     heard: Option<Instant>,
+    attendance: Attendance,
 }
 
 impl Bus {
@@ -136,7 +139,33 @@ impl Bus {
             warn!("NATS does not respond");
             self.disconnect();
         }
+        self.report_lost_nodes();
         self.publish(self.subject(Some(self.node)), &()).await;
+    }
+
+    fn report_lost_nodes(&mut self) {
+        let now = Instant::now();
+        let lost: Vec<_> = self.attendance.take_lost(now).iter().map(NodeId::to_string).collect();
+        if !lost.is_empty() {
+            let (nodes, still_heard) = (lost.join(", "), self.attendance.heard());
+            warn!(
+                nodes,
+                still_heard, "nodes are lost: they have failed, or the line to them is cut"
+            );
+        }
+        self.readiness.set_cut_off(self.attendance.is_cut_off(now));
+    }
+
+    fn note_attendance(&mut self, node: NodeId, message: &NodeMessage<RawPayload>) {
+        match message {
+            NodeMessage::Alive(_) if node != self.node => {
+                if self.attendance.hear(Instant::now(), node) {
+                    info!(%node, "a lost node is heard again");
+                }
+            }
+            NodeMessage::Bye => self.attendance.excuse(node),
+            _ => {}
+        }
     }
 
     fn disconnect(&mut self) {
@@ -148,7 +177,10 @@ impl Bus {
 
     fn receive(&mut self, message: &Message) {
         match serde_json::from_slice::<Packet<NodeMessage<RawPayload>>>(&message.payload) {
-            Ok(Packet { from, message }) => self.realm.received_from(from, message),
+            Ok(Packet { from, message }) => {
+                self.note_attendance(from, &message);
+                self.realm.received_from(from, message);
+            }
             Err(error) => match serde_json::from_slice::<Packet<()>>(&message.payload) {
                 Ok(probe) if probe.from == self.node => self.hear_probe(),
                 _ => warn!(%error, "a message on NATS is not of a node"),
@@ -166,7 +198,7 @@ impl Bus {
 
     fn hear_probe(&mut self) {
         if self.heard.replace(Instant::now()).is_none() {
-            info!(realm = self.name, "joined the realm on NATS");
+            info!(realm = self.name, node = %self.node, "joined the realm on NATS");
             self.readiness.set_isolated(false);
             self.realm.set_connected(true);
         }

@@ -27,7 +27,7 @@ use crate::support::{
 
 const SECRET: &str = "0123456789abcdef";
 
-fn deploy(file: &str) -> String {
+pub(crate) fn deploy(file: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../deploy").join(file);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }

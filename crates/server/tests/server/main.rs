@@ -20,6 +20,7 @@ mod nats_login;
 mod nodes;
 mod operation;
 mod program;
+mod regions;
 mod relay;
 mod released;
 #[cfg(unix)]

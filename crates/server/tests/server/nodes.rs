@@ -88,7 +88,7 @@ pub(crate) async fn node(nats: SocketAddr) -> TestServer {
     server
 }
 
-async fn until_ready(address: SocketAddr, status: u16) {
+pub(crate) async fn until_ready(address: SocketAddr, status: u16) {
     let reached = async { while request(address, "GET", "/readyz", &[]).await.status != status {} };
     timeout(2 * HEALED, reached).await.expect("the node notices in time");
 }

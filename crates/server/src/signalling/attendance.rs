@@ -1,0 +1,100 @@
+//! Notices which nodes have fallen silent without saying that they stop, for the log and for `/readyz`. A node's own
+//! connection to NATS shows nothing of a cut line between two NATS servers.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use broker::cluster::{NODE_TIMEOUT, NodeId};
+use tokio::time::Instant;
+
+/// How long a silent node is missed. A node that was killed never comes back under its number.
+const MISSED_FOR: Duration = Duration::from_hours(1);
+
+/// The most nodes that are remembered. At the limit, the node that has been silent longest is forgotten.
+const NODES: usize = 256;
+
+/// The other nodes that are heard or missed.
+#[derive(Debug, Default)]
+pub(super) struct Attendance {
+    /// The time of each node's last heartbeat, and whether the node is lost.
+    nodes: BTreeMap<NodeId, (Instant, bool)>,
+    /// When the last node that was heard fell silent; `None` if a node was heard since.
+    alone_since: Option<Instant>,
+}
+
+impl Attendance {
+    /// Notes a heartbeat. Returns whether its node was lost.
+    pub(super) fn hear(&mut self, now: Instant, node: NodeId) -> bool {
+        self.alone_since = None;
+        let was_lost = matches!(self.nodes.insert(node, (now, false)), Some((_, true)));
+        if self.nodes.len() > NODES
+            && let Some((&silent, _)) = self.nodes.iter().min_by_key(|(_, (heard, _))| *heard)
+        {
+            self.nodes.remove(&silent);
+        }
+        was_lost
+    }
+
+    /// Forgets a node that has said that it stops.
+    pub(super) fn excuse(&mut self, node: NodeId) {
+        self.nodes.remove(&node);
+    }
+
+    /// The nodes that were lost since the last call.
+    pub(super) fn take_lost(&mut self, now: Instant) -> Vec<NodeId> {
+        let mut lost = Vec::new();
+        for (node, (heard, is_lost)) in &mut self.nodes {
+            if !*is_lost && *heard + NODE_TIMEOUT <= now {
+                *is_lost = true;
+                lost.push(*node);
+            }
+        }
+        if !lost.is_empty() && self.heard() == 0 {
+            self.alone_since = Some(now);
+        }
+        lost
+    }
+
+    /// How many nodes are heard.
+    pub(super) fn heard(&self) -> usize {
+        self.nodes.values().filter(|(_, is_lost)| !is_lost).count()
+    }
+
+    /// Whether this node has lost all other nodes, and still misses them.
+    pub(super) fn is_cut_off(&self, now: Instant) -> bool {
+        self.alone_since.is_some_and(|since| now < since + MISSED_FOR)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NODE: NodeId = NodeId(1);
+    const OTHER: NodeId = NodeId(2);
+
+    #[test]
+    fn a_node_is_cut_off_from_the_loss_of_its_last_neighbour_until_it_hears_one() {
+        let (mut attendance, mut now) = (Attendance::default(), Instant::now());
+        assert!(!attendance.hear(now, NODE));
+        now += NODE_TIMEOUT;
+        attendance.hear(now, OTHER);
+        assert_eq!((attendance.take_lost(now), attendance.is_cut_off(now)), (vec![NODE], false));
+        now += NODE_TIMEOUT;
+        assert_eq!((attendance.take_lost(now), attendance.is_cut_off(now)), (vec![OTHER], true));
+        assert_eq!(attendance.take_lost(now), [], "a loss is reported once");
+        assert!(!attendance.is_cut_off(now + MISSED_FOR), "the others may be gone for good");
+        assert!(attendance.hear(now, NODE));
+        assert!(!attendance.is_cut_off(now));
+    }
+
+    #[test]
+    fn the_first_node_and_the_last_after_a_shutdown_are_ready() {
+        let (mut attendance, now) = (Attendance::default(), Instant::now());
+        assert_eq!((attendance.take_lost(now), attendance.is_cut_off(now)), (vec![], false));
+        attendance.hear(now, NODE);
+        attendance.excuse(NODE);
+        let later = now + NODE_TIMEOUT;
+        assert_eq!((attendance.take_lost(later), attendance.is_cut_off(later)), (vec![], false));
+    }
+}

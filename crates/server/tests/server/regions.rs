@@ -1,0 +1,130 @@
+//! Two regions with the configuration in `deploy/nats`, and a cut in the line between them.
+
+use std::fs;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::Path;
+
+use tokio::io::{AsyncBufReadExt, BufReader, Lines, copy_bidirectional};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::process::{Child, ChildStderr};
+use tokio::sync::watch;
+
+use crate::counter::json;
+use crate::deploy::deploy;
+use crate::nodes::{Nats, introduce, until_ready};
+use crate::program::start_with;
+use crate::support::{Client, free_address, request, within};
+
+/// A NATS server, and a node with a counter.
+struct Region {
+    address: SocketAddr,
+    log: Lines<BufReader<ChildStderr>>,
+    _running: (Child, Nats),
+}
+
+impl Region {
+    async fn start(file: &Path, configuration: &str) -> Option<Self> {
+        fs::write(file, configuration).expect("the folder is writable");
+        let nats = Nats::start_with(vec![format!("--config={}", file.display())])?;
+        let (mut node, address) = start_with(&[
+            "--listen=127.0.0.1",
+            &format!("--nats=nats://{}", nats.address),
+            &format!("--store={}.store", file.display()),
+            // The test asks for `/readyz` in a loop.
+            "--address-rate=1000000000",
+        ])
+        .await;
+        let log = BufReader::new(node.stderr.take().expect("it is piped")).lines();
+        Some(Self { address, log, _running: (node, nats) })
+    }
+
+    /// The next line of the log with this text.
+    async fn logged(&mut self, text: &str) -> String {
+        loop {
+            let line = within(self.log.next_line()).await.expect("it is text").expect("it goes on");
+            if line.contains(text) {
+                return line;
+            }
+        }
+    }
+
+    async fn client(&self, id: &str, token: &str) -> Client {
+        let query = format!("key=peerjs&id={id}&token={token}");
+        let mut client = Client::connect(self.address, &query).await;
+        assert_eq!(client.json().await["type"], "OPEN");
+        client
+    }
+}
+
+/// A line to `far`. While it is cut, bytes wait, as they do when packets are lost and TCP repeats them.
+async fn line(far: SocketAddr) -> (SocketAddr, watch::Sender<bool>) {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a free port");
+    let address = listener.local_addr().expect("it is bound");
+    let (cut, is_cut) = watch::channel(false);
+    tokio::spawn(async move {
+        while let Ok((mut near, _)) = listener.accept().await {
+            let mut is_cut = is_cut.clone();
+            tokio::spawn(async move {
+                let mut far = TcpStream::connect(far).await.ok()?;
+                let mut copying = std::pin::pin!(copy_bidirectional(&mut near, &mut far));
+                loop {
+                    is_cut.wait_for(|is_cut| !is_cut).await.ok()?;
+                    tokio::select! {
+                        biased;
+                        _ = is_cut.wait_for(|is_cut| *is_cut) => {}
+                        ended = &mut copying => return ended.ok(),
+                    }
+                }
+            });
+        }
+    });
+    (address, cut)
+}
+
+#[tokio::test]
+async fn a_cut_between_regions_is_reported_and_costs_no_count_and_no_id() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let path = |name: &str| folder.path().join(name);
+    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
+    fs::write(path("hub.crt"), made.cert.pem()).expect("the folder is writable");
+    fs::write(path("hub.key"), made.signing_key.serialize_pem()).expect("as before");
+    let hub = free_address();
+    let (to_hub, cut) = line(hub).await;
+    let adapted = |file| {
+        deploy(file)
+            .replace("0.0.0.0:7422", &hub.to_string())
+            .replace("hub.example:7422", &to_hub.to_string())
+            .replace("/etc/nats", &folder.path().to_string_lossy().replace('\\', "/"))
+    };
+    let Some(mut east) = Region::start(&path("hub"), &adapted("nats/hub.conf")).await else {
+        return;
+    };
+    let west = Region::start(&path("leaf"), &adapted("nats/leaf.conf")).await;
+    let mut west = west.expect("the program exists");
+    let joined = west.logged("joined the realm").await;
+    let number = joined.rsplit('=').next().expect("the line names the node");
+    let (mut alice, mut bob) = (east.client("alice", "a").await, west.client("bob", "b").await);
+    introduce(&mut alice, &mut bob, "bob").await;
+    introduce(&mut bob, &mut alice, "alice").await;
+
+    cut.send_replace(true);
+    let warning = east.logged("nodes are lost").await;
+    assert!(warning.contains("WARN") && warning.contains(number), "{number}: {warning}");
+    for address in [east.address, west.address] {
+        until_ready(address, 503).await;
+        assert_eq!(request(address, "GET", "/readyz?local", &[]).await.status, 200);
+        assert_eq!(request(address, "POST", "/counters/world/increment", &[]).await.status, 200);
+    }
+    east.client("carl", "first").await.leave().await;
+    let mut carl = west.client("carl", "second").await;
+
+    cut.send_replace(false);
+    assert!(east.logged("heard again").await.contains(number));
+    for address in [east.address, west.address] {
+        until_ready(address, 200).await;
+        let value = async || json(&request(address, "GET", "/counters/world", &[]).await);
+        within(async { while value().await["value"] != "2" {} }).await;
+    }
+    introduce(&mut alice, &mut carl, "carl").await;
+    introduce(&mut carl, &mut alice, "alice").await;
+}
