@@ -97,6 +97,10 @@ impl<F: StorageBackend> Log<F> {
     /// Adds a record, and waits until it is durable. Returns false if there is no room for it. After an
     /// error the log must not be used any more.
     pub(crate) fn append(&mut self, rows: &[Row]) -> io::Result<bool> {
+        // Rows that can't fit are not encoded, because those of an import take tens of megabytes.
+        if rows.iter().map(|(key, _)| key.len()).sum::<usize>() > self.capacity {
+            return Ok(false);
+        }
         let mut body =
             postcard::to_allocvec(rows).expect("a vector has room, and plain data no errors");
         body.extend_from_slice(mark(&self.start));

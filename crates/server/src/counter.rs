@@ -12,6 +12,7 @@ mod checkpoints;
 mod counting;
 mod followers;
 mod handle;
+mod importer;
 mod limits;
 mod live;
 mod owner;

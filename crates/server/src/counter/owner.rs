@@ -12,11 +12,11 @@ use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{post, put};
 use futures_util::StreamExt;
-use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use super::change::{for_each_parameter, read_value};
 use super::counting::Counting;
+use super::importer::Importer;
 use super::limits::TABLE_BYTES;
 use super::problem::Problem;
 use super::table;
@@ -32,6 +32,9 @@ const BODY_TIMEOUT: Duration = Duration::from_mins(2);
 pub(super) fn routes(counting: Counting) -> Router {
     let guard = middleware::from_fn_with_state(counting.clone(), only_owner);
     let one = put(set).delete(retire).route_layer(guard.clone());
+    let importer = Importer::start();
+    let import =
+        move |State(counting), RawQuery(query), body| import(importer, counting, query, body);
     Router::new()
         .route("/counters", post(import).route_layer(guard).merge(one.clone()))
         .route("/counter", one.clone())
@@ -55,7 +58,7 @@ async fn set(
     body: Body,
 ) -> Result<Response, Problem> {
     let name = name_in(path, query.as_deref())?;
-    let value = read_value(&name, query.as_deref(), &read_body(body).await?)?;
+    let value = read_value(&name, query.as_deref(), &read_body(body, Vec::new()).await?)?;
     correct_one(&counting, &name, Correction::Set(value)).await
 }
 
@@ -76,14 +79,18 @@ async fn retire(
 
 /// Sets and retires the counters of a table: all of them, or none. A dry run only answers.
 async fn import(
-    State(counting): State<Counting>,
-    RawQuery(query): RawQuery,
+    importer: Importer,
+    counting: Counting,
+    query: Option<String>,
     body: Body,
 ) -> Result<Response, Problem> {
-    let bytes = read_body(body).await?;
+    let turn = importer.turn().await;
+    let announced = usize::try_from(body.size_hint().lower()).ok().filter(|length| *length > 0);
+    let length = announced.map_or(TABLE_BYTES, |length| length.min(TABLE_BYTES));
+    let bytes = read_body(body, turn.run(move || Vec::with_capacity(length)).await?).await?;
     let options = table::Options::read(&query.unwrap_or_default())?;
     let (server, is_dry_run) = (counting.clone(), options.is_dry_run);
-    let read = spawn_blocking(move || {
+    let read = turn.run(move || {
         let room = |counters| server.counter.node().check_total(counters).map_err(Problem::Refused);
         let report = table::read(bytes, &options, &|name| server.name(name), &room)?;
         let mut length = Length::default();
@@ -91,13 +98,14 @@ async fn import(
         let corrections = report.corrections(|name| server.counter.value(name) != Value::default());
         Ok::<_, Problem>((report, corrections, length))
     });
-    let (report, corrections, Length(length)) = read.await.map_err(|_| Problem::Stopping)??;
+    let (report, corrections, Length(length)) = read.await??;
     if is_dry_run {
         counting.counter.node().check_corrections(&corrections).map_err(Problem::Refused)?;
     } else {
         counting.correct(corrections).await?;
     }
-    let answer = streamed::body(move |out| report.write_json(is_dry_run, out));
+    let (answer, write) = streamed::body(move |out| report.write_json(is_dry_run, out));
+    turn.spawn(write);
     Ok((JSON, [(header::CONTENT_LENGTH, length)], answer).into_response())
 }
 
@@ -120,10 +128,8 @@ async fn correct_one(
     }
 }
 
-/// Reads the body into one buffer. Collecting its pieces first, as `to_bytes` does, would take twice the memory.
-async fn read_body(body: Body) -> Result<Vec<u8>, Problem> {
-    let announced = usize::try_from(body.size_hint().lower()).unwrap_or(usize::MAX);
-    let mut bytes = Vec::with_capacity(announced.min(TABLE_BYTES));
+/// Reads the body into an empty buffer. Collecting its pieces first, as `to_bytes` does, would take twice the memory.
+async fn read_body(body: Body, mut bytes: Vec<u8>) -> Result<Vec<u8>, Problem> {
     let mut pieces = body.into_data_stream();
     let read = async {
         while let Some(piece) = pieces.next().await {

@@ -41,7 +41,11 @@ pub(super) fn read(
     let Options { choice, keep, .. } = options;
     let mut text = text_file::decode(&bytes).ok_or(Problem::Encoding)?;
     drop(bytes);
-    text = text.replace("\r\n", "\n").replace('\r', "\n");
+    for line_end in ["\r\n", "\r"] {
+        if text.contains(line_end) {
+            text = text.replace(line_end, "\n");
+        }
+    }
     let delimiter = delimiter(&text);
     let is_name =
         |cell: &str| Page::read(cell, keep).is_some() || allowed(&shortened(cell)).is_ok();

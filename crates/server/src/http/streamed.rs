@@ -6,7 +6,6 @@ use std::io::{self, BufWriter, Write};
 use axum::body::{Body, Bytes};
 use futures_util::stream::poll_fn;
 use tokio::sync::mpsc;
-use tokio::task::spawn_blocking;
 
 /// The size of the pieces, in bytes.
 const PIECE_BYTES: usize = 64 * 1024;
@@ -14,19 +13,21 @@ const PIECE_BYTES: usize = 64 * 1024;
 /// How many pieces the writer may be ahead of the client.
 const WAITING_PIECES: usize = 4;
 
-/// A body with what `write` writes. `write` runs on a thread that may block, and its writes fail once the client has
-/// left.
+/// A body with what `write` writes, and the job that runs `write`. The job needs a thread that may block. Its writes fail
+/// once the client has left.
 pub(crate) fn body(
     write: impl FnOnce(&mut BufWriter<Pieces>) -> io::Result<()> + Send + 'static,
-) -> Body {
+) -> (Body, impl FnOnce() + Send + 'static) {
     let (sender, mut pieces) = mpsc::channel(WAITING_PIECES);
-    spawn_blocking(move || {
+    let job = move || {
         let mut out = BufWriter::with_capacity(PIECE_BYTES, Pieces(sender));
-        write(&mut out).and_then(|()| out.flush())
-    });
-    Body::from_stream(poll_fn(move |context| {
+        // Nobody is left to tell of an error.
+        let _ = write(&mut out).and_then(|()| out.flush());
+    };
+    let body = Body::from_stream(poll_fn(move |context| {
         pieces.poll_recv(context).map(|piece| piece.map(Ok::<_, Infallible>))
-    }))
+    }));
+    (body, job)
 }
 
 /// Passes what is written to the body.

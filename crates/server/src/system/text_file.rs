@@ -26,13 +26,16 @@ pub(crate) fn read(path: &Path) -> io::Result<String> {
 
 /// The text without byte order marks; `None` if the bytes are no text.
 pub(crate) fn decode(bytes: &[u8]) -> Option<String> {
-    let text = match bytes {
+    let mut text = match bytes {
         [0xff, 0xfe, ..] => utf_16(bytes, u16::from_le_bytes)?,
         [0xfe, 0xff, ..] => utf_16(bytes, u16::from_be_bytes)?,
         _ => str::from_utf8(bytes).ok()?.to_owned(),
     };
     // UTF-16 without its mark looks like UTF-8 with zeros.
-    (!text.contains('\0')).then(|| text.replace(MARK, ""))
+    (!text.contains('\0')).then(|| {
+        text.retain(|character| character != MARK);
+        text
+    })
 }
 
 fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {

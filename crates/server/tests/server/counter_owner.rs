@@ -201,3 +201,26 @@ async fn a_table_of_too_many_counters_is_refused_within_a_cap_on_memory() {
     assert_eq!(answer.text().matches("in the address is ignored").count(), 50_000);
     assert!(answer.text().contains(r#""name":"page-/","value":"500""#));
 }
+
+/// The tables are short, so that a debug build imports them within seconds. They are sent at once, as a script may.
+#[cfg(target_os = "linux")]
+#[tokio::test]
+async fn repeated_imports_take_no_more_memory_than_one() {
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let store = format!("--store={}", folder.path().join("counter").display());
+    let options = [&store, "--public-tallies=page-*", "--counter-secret=0123456789abcdef"];
+    let (program, address) = start_with(&options).await;
+    let import = async |count: usize| {
+        let name = "x".repeat(500);
+        let table: String = (0..200).map(|page| format!("/{page}/{name},{count}\n")).collect();
+        let answer = try_request(address, "POST", "/counters", OWNER, &table).await;
+        assert_eq!(answer.expect("the server responds").status, 200);
+    };
+    // This is the figure that `prlimit --data` caps.
+    let memory = || crate::program::memory(&program, "VmData");
+    import(1).await;
+    import(2).await;
+    let before = memory();
+    futures_util::future::join_all((3..7).map(import)).await;
+    assert!(memory() < before + 2_000_000, "{before} bytes became {}", memory());
+}
