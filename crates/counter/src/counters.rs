@@ -306,17 +306,18 @@ impl Counters {
         !self.news.is_empty()
     }
 
-    /// Takes the pending announcements. The flag says whether heartbeats name the counter.
-    pub(crate) fn announce(&mut self) -> Vec<(News, bool)> {
+    /// Takes the pending announcements, which the caller must read to the end. The flag says whether heartbeats
+    /// name the counter.
+    pub(crate) fn announce(&mut self) -> impl Iterator<Item = (News, bool)> {
         let ids = mem::take(&mut self.news);
-        let announce = |id: Id| {
+        let announce = move |id: Id| {
             let news = self.all[id].announce();
             if news.own.is_some() {
                 self.refresh(id);
             }
             (news, id < self.named)
         };
-        ids.into_iter().map(announce).collect()
+        ids.into_iter().map(announce)
     }
 
     /// Expires old idempotency keys and slots.

@@ -29,6 +29,9 @@ use crate::value::Value;
 use crate::walks::{self, Walks};
 use crate::wire::{self, Envelope, Message};
 
+/// The queue of outputs keeps room for this many. An import fills it with one for each counter.
+const USUAL_OUTPUTS: usize = 16_384;
+
 /// A node of the world counter. The crate's documentation shows how it is used.
 #[derive(Debug)]
 pub struct Node {
@@ -187,6 +190,7 @@ impl Node {
     /// inputs of a batch share one commit.
     pub fn poll_output(&mut self) -> Option<Output> {
         if self.outputs.is_empty() {
+            self.outputs.shrink_to(USUAL_OUTPUTS);
             self.commit();
         }
         self.outputs.pop_front()
@@ -231,6 +235,13 @@ impl Node {
     pub fn value(&self, counter: &CounterName) -> Option<Value> {
         self.allows(counter)
             .then(|| self.counters.find(counter).map(Counter::value).unwrap_or_default())
+    }
+
+    /// The node's own copy of a name, if the counter is allowed and has counts. Its clones share its memory.
+    #[must_use]
+    pub fn counted(&self, name: &CounterName) -> Option<&CounterName> {
+        let counter = self.counters.find(name).filter(|it| it.value() != Value::default())?;
+        self.allows(name).then(|| counter.name())
     }
 
     /// The counters whose names begin with `prefix` and come after `after`, in byte order. A counter that only a

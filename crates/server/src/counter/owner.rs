@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ::counter::{Correction, CounterName, Refusal, Value};
+use ::counter::{Correction, CounterName, Refusal};
 use axum::Router;
-use axum::body::{Body, HttpBody};
+use axum::body::Body;
 use axum::extract::{Path, RawQuery, Request, State};
 use axum::http::header;
 use axum::middleware::{self, Next};
@@ -27,6 +27,10 @@ use crate::http::streamed::{self, Length};
 
 /// How long the owner may take to send a body. The longest table needs 2 Mbit/s.
 const BODY_TIMEOUT: Duration = Duration::from_mins(2);
+
+/// The buffer for a table, in bytes. Pages that are not written take no memory. glibc returns a block of over 32 MiB to
+/// the system when it is freed, but may keep a smaller one for good.
+const TABLE_BUFFER_BYTES: usize = 33 << 20;
 
 /// The routes. They refuse a request without the secret before they read its body.
 pub(super) fn routes(counting: Counting) -> Router {
@@ -85,9 +89,7 @@ async fn import(
     body: Body,
 ) -> Result<Response, Problem> {
     let turn = importer.turn().await;
-    let announced = usize::try_from(body.size_hint().lower()).ok().filter(|length| *length > 0);
-    let length = announced.map_or(TABLE_BYTES, |length| length.min(TABLE_BYTES));
-    let bytes = read_body(body, turn.run(move || Vec::with_capacity(length)).await?).await?;
+    let bytes = read_body(body, Vec::with_capacity(TABLE_BUFFER_BYTES)).await?;
     let options = table::Options::read(&query.unwrap_or_default())?;
     let (server, is_dry_run) = (counting.clone(), options.is_dry_run);
     let read = turn.run(move || {
@@ -95,7 +97,7 @@ async fn import(
         let report = table::read(bytes, &options, &|name| server.name(name), &room)?;
         let mut length = Length::default();
         report.write_json(is_dry_run, &mut length).expect("counting bytes does not fail");
-        let corrections = report.corrections(|name| server.counter.value(name) != Value::default());
+        let corrections = report.corrections(|name| server.counter.node().counted(name).cloned());
         Ok::<_, Problem>((report, corrections, length))
     });
     let (report, corrections, Length(length)) = read.await??;

@@ -39,13 +39,7 @@ pub(super) fn read(
     room: Room<'_>,
 ) -> Result<Report, Problem> {
     let Options { choice, keep, .. } = options;
-    let mut text = text_file::decode(&bytes).ok_or(Problem::Encoding)?;
-    drop(bytes);
-    for line_end in ["\r\n", "\r"] {
-        if text.contains(line_end) {
-            text = text.replace(line_end, "\n");
-        }
-    }
+    let text = with_line_feeds(text_file::into_text(bytes).ok_or(Problem::Encoding)?);
     let delimiter = delimiter(&text);
     let is_name =
         |cell: &str| Page::read(cell, keep).is_some() || allowed(&shortened(cell)).is_ok();
@@ -68,6 +62,23 @@ pub(super) fn read(
         room(import.report.needed_counters())?;
     }
     import.report.finish().ok_or(Problem::NoRows)
+}
+
+/// Makes each line end with `\n`, without a copy of the text.
+fn with_line_feeds(text: String) -> String {
+    if !text.contains('\r') {
+        return text;
+    }
+    let (mut bytes, mut follows_return) = (text.into_bytes(), false);
+    bytes.retain_mut(|byte| {
+        let is_second_half = follows_return && *byte == b'\n';
+        follows_return = *byte == b'\r';
+        if follows_return {
+            *byte = b'\n';
+        }
+        !is_second_half
+    });
+    String::from_utf8(bytes).expect("only ASCII has changed")
 }
 
 /// Collects the rows that count.
@@ -145,7 +156,11 @@ mod tests {
     }
 
     fn values(report: &Report) -> String {
-        report.corrections(|_| true).iter().map(|(name, it)| format!("{name} {it:?}; ")).collect()
+        report
+            .corrections(|name| Some(name.clone()))
+            .iter()
+            .map(|(name, it)| format!("{name} {it:?}; "))
+            .collect()
     }
 
     fn answer(report: &Report) -> Value {
@@ -279,7 +294,7 @@ mod tests {
         let read = |table: &str| super::read(table.into(), &Options::default(), &allowed, &room);
         assert!(matches!(read("/a,1\n/b,1\n/c,1\n/d,wrong"), Err(Problem::Stopping)));
         let report = read("/a,1\n/a/,2\n/b,1\n/b/,-1\n/c,0\n/d,retire\n/e,retire\n/f,1").unwrap();
-        let changed = report.corrections(|name| name.as_str() == "page-/d");
+        let changed = report.corrections(|name| (name.as_str() == "page-/d").then(|| name.clone()));
         let changed: Vec<_> = changed.keys().map(CounterName::as_str).collect();
         assert_eq!(changed, ["page-/a", "page-/d", "page-/f"]);
     }

@@ -26,14 +26,21 @@ pub(crate) fn read(path: &Path) -> io::Result<String> {
 
 /// The text without byte order marks; `None` if the bytes are no text.
 pub(crate) fn decode(bytes: &[u8]) -> Option<String> {
-    let mut text = match bytes {
-        [0xff, 0xfe, ..] => utf_16(bytes, u16::from_le_bytes)?,
-        [0xfe, 0xff, ..] => utf_16(bytes, u16::from_be_bytes)?,
-        _ => str::from_utf8(bytes).ok()?.to_owned(),
+    into_text(bytes.to_vec())
+}
+
+/// As [`decode`], but UTF-8 stays in its buffer.
+pub(crate) fn into_text(bytes: Vec<u8>) -> Option<String> {
+    let mut text = match bytes[..] {
+        [0xff, 0xfe, ..] => utf_16(&bytes, u16::from_le_bytes)?,
+        [0xfe, 0xff, ..] => utf_16(&bytes, u16::from_be_bytes)?,
+        _ => String::from_utf8(bytes).ok()?,
     };
     // UTF-16 without its mark looks like UTF-8 with zeros.
     (!text.contains('\0')).then(|| {
-        text.retain(|character| character != MARK);
+        if text.contains(MARK) {
+            text.retain(|character| character != MARK);
+        }
         text
     })
 }

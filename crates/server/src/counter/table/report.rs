@@ -101,18 +101,19 @@ impl Report {
         (!self.sums.is_empty()).then_some(self)
     }
 
-    /// The corrections for the node. Retiring a counter or setting it to zero changes nothing unless the counter
-    /// `has_counts`. Such rows are left out, because no limit bounds their number.
+    /// The corrections for the node. Retiring a counter or setting it to zero changes nothing unless the counter has counts.
+    /// Such rows are left out, because no limit bounds their number. For a counter with counts, `counted` returns the
+    /// node's own copy of the name, so that a repeated import takes no memory for names.
     pub(crate) fn corrections(
         &self,
-        has_counts: impl Fn(&CounterName) -> bool,
+        counted: impl Fn(&CounterName) -> Option<CounterName>,
     ) -> BTreeMap<CounterName, Correction> {
         let correction = |Group { number, text, .. }| {
             let name = CounterName::from_text(text).expect("it was added as a name");
             let sum = self.sums[number];
             let correction =
                 if self.is_retired[number] { Correction::Retire } else { Correction::Set(sum) };
-            (sum != 0 || has_counts(&name)).then_some((name, correction))
+            Some((counted(&name).or((sum != 0).then_some(name))?, correction))
         };
         self.names.groups().filter_map(correction).collect()
     }
