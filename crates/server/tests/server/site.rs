@@ -227,7 +227,7 @@ async fn a_page_at_a_route_finds_the_servers_routes_beside_itself() {
     let ice = server.get("/site/poll/7/ice?", &[("Accept", "*/*")]).await;
     assert_eq!(crate::counter::json(&ice)["iceTransportPolicy"], "relay");
     let post = async |path| request(server.address, "POST", path, &[]).await.status;
-    assert_eq!(post("/site/poll/kept-rooms").await, 400, "the route has read the empty request");
+    assert_eq!(post("/site/poll/kept-rooms").await, 200, "it answers that it keeps no rooms");
     assert_eq!(post("/site/poll/7").await, 405);
     let route = server.get("/site/flavours/ice", &[BROWSER]).await;
     assert!(route.text().contains(r#"<base href="/site/">"#), "{route:?}");
