@@ -157,14 +157,11 @@ impl Bus {
     }
 
     fn note_attendance(&mut self, node: NodeId, message: &NodeMessage<RawPayload>) {
-        match message {
-            NodeMessage::Alive(_) if node != self.node => {
-                if self.attendance.hear(Instant::now(), node) {
-                    info!(%node, "a lost node is heard again");
-                }
-            }
-            NodeMessage::Bye => self.attendance.excuse(node),
-            _ => {}
+        let is_heartbeat = matches!(message, NodeMessage::Alive(_)) && node != self.node;
+        if is_heartbeat && self.attendance.hear(Instant::now(), node) {
+            info!(%node, "a lost node is heard again");
+        } else if matches!(message, NodeMessage::Bye) {
+            self.attendance.excuse(node);
         }
     }
 
