@@ -12,7 +12,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use cargo_metadata::MetadataCommand;
+use cargo_metadata::{MetadataCommand, Target};
 use fs_err as fs;
 use rustdoc_types::{Crate, FORMAT_VERSION};
 use serde_json::Value;
@@ -122,7 +122,10 @@ impl<'a> Release<'a> {
         let crates = metadata.workspace_root.join("crates");
         let mut libraries = BTreeMap::new();
         for package in metadata.workspace_packages() {
-            if package.manifest_path.starts_with(&crates) || *package.name == "seesaw" {
+            // The library that re-exports a macro covers it.
+            let is_macro = package.targets.iter().any(Target::is_proc_macro);
+            if package.manifest_path.starts_with(&crates) && !is_macro || *package.name == "seesaw"
+            {
                 let library = package.targets.iter().find(|it| it.is_lib() || it.is_rlib());
                 let name = &library.context("each package of the product has a library")?.name;
                 let json = self.workspace.target().join(format!("doc/{name}.json"));

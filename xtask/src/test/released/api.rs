@@ -84,6 +84,8 @@ fn add_libraries(rustc: &mut Command, mut artifacts: Vec<Artifact>) {
         // Libraries for build scripts and macros are compiled, not only checked, and so have further files.
         if let [file] = &*artifact.filenames
             && file.extension() == Some("rmeta")
+            // A macro of this workspace is checked too, but the compiler can't load the result.
+            && !artifact.target.is_proc_macro()
         {
             libraries.insert(&artifact.target.name, file);
         }

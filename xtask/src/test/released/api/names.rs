@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use rustdoc_types::{Crate, Id, ItemEnum, ItemKind, ItemSummary};
 
 /// Items of other projects whose public path does not follow the rule of [`foreign_path`].
-const FOREIGN_PATHS: [(&str, &str); 2] = [
+const FOREIGN_PATHS: [(&str, &str); 3] = [
     ("rustls_pki_types::pem::Error", "rustls_pki_types::pem::Error"),
+    ("serde_core::de::DeserializeOwned", "serde_core::de::DeserializeOwned"),
     ("tracing_subscriber::filter::targets::Targets", "tracing_subscriber::filter::Targets"),
 ];
 

@@ -275,7 +275,7 @@ fn use_trait(syntax: Syntax<'_>, path: &str, trait_: &Trait) -> Vec<String> {
     let supertraits = syntax.bounds(&supertraits);
     let items: Vec<_> = trait_.items.iter().map(|id| &syntax.library.index[id]).collect();
     let mut uses = Vec::new();
-    if seals.is_empty() {
+    if seals.is_empty() && !is_alias(syntax, trait_) {
         uses.push(implement(syntax, &parameters, &bound, &supertraits, &items));
     }
     let has_types = items.iter().any(|item| matches!(item.inner, ItemEnum::AssocType { .. }));
@@ -291,6 +291,14 @@ fn use_trait(syntax: Syntax<'_>, path: &str, trait_: &Trait) -> Vec<String> {
     uses
 }
 
+/// Whether a trait only names its supertraits, and is implemented for every type that has them. No program can
+/// implement it again.
+fn is_alias(syntax: Syntax<'_>, trait_: &Trait) -> bool {
+    let mut blocks = trait_.implementations.iter().map(|id| &syntax.library.index[id].inner);
+    trait_.items.is_empty()
+        && blocks.any(|it| matches!(it, ItemEnum::Impl(Impl { for_: Type::Generic(_), .. })))
+}
+
 /// Implements a trait for a new type. Each associated type is a parameter of the new type, with the released bounds.
 fn implement(
     syntax: Syntax<'_>,
@@ -300,7 +308,10 @@ fn implement(
     items: &[&Item],
 ) -> String {
     let mut parameters = parameters.clone();
-    let (mut types, mut body) = ("Any, ".to_owned(), String::new());
+    // The new type contains the trait's parameters, so it can't be one of them, as in `impl<T> Trait<T> for T`.
+    let of_trait = parameters.declarations.iter().filter(|it| !it.starts_with("const "));
+    let mut types = join(of_trait, "", |name| format!("{name}, ")) + "Any, ";
+    let mut body = String::new();
     parameters.declarations.push("Any".to_owned());
     parameters.predicates.push(format!("Self: {supertraits}"));
     for item in items {

@@ -22,18 +22,23 @@ const RELEASED: &str = "
     pub struct Pen { ink: u8 }
     impl Pen {
         pub const fn new() -> Self { loop {} }
+        #[doc(hidden)]
+        pub fn nudge(&self) {}
         pub fn name(&self, language: &str) -> &str { loop {} }
         pub fn draw<T: Copy>(&mut self, shapes: impl Iterator<Item = T>) -> u32 { loop {} }
     }
     impl Iterator for Pen { type Item = u16; fn next(&mut self) -> Option<Self::Item> { None } }
     pub trait Paper { fn width(&self) -> u8; fn height(&self) -> u8 { 1 } }
+    pub trait Becomes<T> { fn change(self) -> T; }
+    impl<T> Becomes<T> for T { fn change(self) -> T { self } }
+    pub trait Plain: Clone {}
+    impl<P: Clone> Plain for P {}
     #[doc(hidden)]
     pub mod tools { pub fn sharpen(times: u8) {} }
-    impl shapes::Point { #[doc(hidden)] pub fn nudge(&self) {} }
 ";
 
 /// Each pair is a text of [`RELEASED`] and a replacement that breaks some program.
-const BREAKS: [(&str, &str); 21] = [
+const BREAKS: [(&str, &str); 22] = [
     ("pub const LIMIT", "const LIMIT"),
     ("LIMIT: u8", "LIMIT: u16"),
     ("pub mod shapes", "pub mod figures"),
@@ -52,6 +57,7 @@ const BREAKS: [(&str, &str); 21] = [
     ("-> u32", "-> u64"),
     ("Item = u16", "Item = u32"),
     ("-> u8 { 1 }", "-> u8;"),
+    ("P: Clone", "P: Copy"),
     ("pub mod tools", "mod tools"),
     ("times: u8", "times: u16"),
     ("pub fn nudge", "fn nudge"),
@@ -123,7 +129,7 @@ fn items_may_move_to_another_crate_and_become_generic() {
         .replace("impl Iterator for Pen", "impl<I> Iterator for Tool<I>")
         .replace("Red", "Red, Green");
     trial.compile("lower", Some(&lower), None).unwrap();
-    let upper = "pub use lower::{LIMIT, Paper, shapes, tools}; pub type Pen = lower::Tool<u8>;";
+    let upper = "pub use lower::{Becomes, LIMIT, Paper, Plain, shapes, tools}; pub type Pen = lower::Tool<u8>;";
     trial.compile("drawing", Some(upper), Some("lower")).unwrap();
     trial.compile_program().unwrap();
 }
