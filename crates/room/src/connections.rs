@@ -200,6 +200,10 @@ impl Connections {
         self.signalling.has_first_host_address()
     }
 
+    pub(crate) fn has_host_socket(&self) -> bool {
+        self.signalling.has_host_socket()
+    }
+
     /// Registers a host address, or gives it up.
     pub(crate) fn set_hosting(&mut self, now: Instant, is_host: bool) {
         if is_host { self.signalling.start_hosting(now) } else { self.signalling.stop_hosting() }

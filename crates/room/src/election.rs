@@ -11,6 +11,7 @@
 //! decides about a claim. The submodules say when something is due within one state, and never change the state.
 
 mod case;
+mod contest;
 mod discovery;
 mod facts;
 mod hand_back;
@@ -308,10 +309,10 @@ impl Election {
             (Verdict::MeetHolder, Some(it)) => {
                 self.events.extend(facts.unmet(it.term.host.player).map(Event::Dial));
             }
-            (Verdict::Outbid, Some(claim)) => {
-                self.outbid(claim.term, facts);
-                self.events.extend((via != Via::Admission).then_some(Event::WasRival(link)));
+            (Verdict::Outbid, Some(claim)) if via == Via::Admission => {
+                _ = self.outbid(claim.term, facts);
             }
+            (Verdict::Outbid, Some(claim)) => self.contest(sender.player(), link, claim, facts),
             (Verdict::Note, Some(claim)) => self.events.push(Event::Learned(claim)),
             (Verdict::Succeed, Some(claim)) => {
                 self.events.push(Event::Learned(claim));
@@ -327,20 +328,37 @@ impl Election {
         }
     }
 
+    /// As the incumbent: outbids a rival's claim, now or after a pause.
+    fn contest(&mut self, rival: PlayerId, link: LinkId, claim: Claim, facts: &Facts) {
+        if let State::Host(hosting) = &mut self.state
+            && hosting.contests.hold(rival, (link, claim), facts.now)
+        {
+            return;
+        }
+        if self.outbid(claim.term, facts)
+            && let State::Host(hosting) = &mut self.state
+        {
+            hosting.contests.record(rival, facts.now);
+        }
+        self.events.push(Event::WasRival(link));
+    }
+
     /// Keeps hosting, in the term after `rival`. An honest follower of the rival comes from a partitioned group that
-    /// this host's group has not heard of. The higher term makes that player follow this host.
-    fn outbid(&mut self, rival: Term, facts: &Facts) {
+    /// this host's group has not heard of. The higher term makes that player follow this host. Returns whether
+    /// the limits on term numbers allowed it.
+    fn outbid(&mut self, rival: Term, facts: &Facts) -> bool {
         let number = rival.number.saturating_add(1);
         let rise = number.saturating_sub(facts.state.host_term().map_or(0, |term| term.number));
-        if self.own_terms.take(facts.now, rise.saturating_mul(limits::OWN_TERM_COST))
-            && facts.is_possible(number)
-        {
+        let is_allowed = self.own_terms.take(facts.now, rise.saturating_mul(limits::OWN_TERM_COST))
+            && facts.is_possible(number);
+        if is_allowed {
             self.events.push(Event::Outbid(Term { number, host: facts.me }));
             // The guests get the term with the next delta. Sending each a claim would let rivals flood them.
             self.events.extend(
                 facts.peers.find_all(&|it| !it.follows(facts.me)).into_iter().map(Event::Tell),
             );
         }
+        is_allowed
     }
 
     /// Follows the holder of the highest term, unless that is this player.
@@ -528,14 +546,23 @@ impl Election {
     }
 
     /// The deferred claims that are due to be judged again.
-    pub(crate) fn due_claims(&self, facts: &Facts, out: &mut Outbox) -> Vec<Input> {
+    pub(crate) fn due_claims(&mut self, facts: &Facts, out: &mut Outbox) -> Vec<Input> {
+        if let State::Host(hosting) = &mut self.state {
+            let due = hosting.contests.advance(facts, out).into_iter();
+            return due.map(|(link, claim)| Input::Claim(link, Some(claim), Via::Claim)).collect();
+        }
         let due = suspicion::due_claims(self.role(), facts, out).into_iter();
         due.map(|(link, claim)| Input::Claim(link, Some(claim), Via::Deferred)).collect()
     }
 
     fn position(&self, link: LinkId, sender: PlayerId, facts: &Facts) -> Position {
+        // A rival that does not give way may have got the first host address since this host has lost the server.
+        let is_outranked = !facts.connections.has_host_socket()
+            && matches!(&self.state, State::Host(hosting) if hosting.contests.has(sender));
         match self.role() {
-            Role::Host if self.is_incumbent_against(link, facts) => Position::Incumbent,
+            Role::Host if !is_outranked && self.is_incumbent_against(link, facts) => {
+                Position::Incumbent
+            }
             Role::Host => Position::Host,
             Role::Guest(host_link) if host_link == link => Position::GuestOfSender,
             Role::Guest(it) if facts.peers.get(it).is_some_and(|it| it.player() != sender) => {

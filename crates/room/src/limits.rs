@@ -217,6 +217,10 @@ pub const CLAIM_PATIENCE: Duration = Duration::from_millis(1_500);
 /// long.
 pub const SILENCE_AT_CLAIM: Duration = Duration::from_secs(1);
 
+/// The least time between two terms with which a host outbids one rival. Two hosts that both take themselves for the
+/// incumbent so stay within [`CLAIMS`] and [`TERMS`], until one of them notices that its socket is dead.
+pub(crate) const OUTBID_PAUSE: Duration = Duration::from_secs(1);
+
 /// For how long a host that has just taken over, or was alone, waits for players who were connected before.
 /// Until then its application should take no decision that needs them.
 pub const NEW_HOST_PATIENCE: Duration = Duration::from_secs(3);

@@ -247,7 +247,7 @@ impl Room {
         let conditions = app.conditions();
         self.advance_links(app, &conditions);
         for claim in
-            self.with_election(app.state(), &conditions, |it, facts, out| it.due_claims(facts, out))
+            self.with_election(app.state(), &conditions, Election::due_claims)
         {
             self.elect(app, claim);
         }

@@ -92,6 +92,11 @@ impl Signalling {
         self.host.as_ref().is_some_and(HostSockets::has_first)
     }
 
+    /// Whether a socket under a host address is open, as far as this player knows.
+    pub(crate) fn has_host_socket(&self) -> bool {
+        self.host.as_ref().is_some_and(HostSockets::is_registered)
+    }
+
     /// As the host: the indices of the host addresses after its own. It meets the holders of earlier ones when it tries
     /// to register there.
     pub(crate) fn rival_addresses(&self) -> Range<u8> {

@@ -6,6 +6,7 @@ use protocol::id::{PlayerId, Replica};
 use protocol::peer::Message;
 use protocol::time::Instant;
 
+use super::contest::Contests;
 use super::facts::Facts;
 use crate::limits;
 use crate::outbox::Outbox;
@@ -21,11 +22,12 @@ pub(super) struct Hosting {
     ask_at: Option<Instant>,
     /// When the next beacon is due.
     beacon_at: Option<Instant>,
+    pub(super) contests: Contests,
 }
 
 impl Hosting {
-    pub(super) const fn new(former: Option<FormerHost>) -> Self {
-        Self { former, asked: None, ask_at: None, beacon_at: None }
+    pub(super) fn new(former: Option<FormerHost>) -> Self {
+        Self { former, asked: None, ask_at: None, beacon_at: None, contests: Contests::default() }
     }
 
     /// Whether `player` may take over: this host has asked it to, or it is the former host.

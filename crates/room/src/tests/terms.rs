@@ -5,9 +5,10 @@ use protocol::handshake::Side;
 use protocol::peer::Message;
 
 use super::Script;
-use crate::count;
 use crate::election::{Input, Via};
+use crate::testing::SECOND;
 use crate::testing::{address, claim, hello, player, removal, term};
+use crate::{SocketId, count, limits};
 
 #[test]
 fn a_peer_that_names_a_lower_term_is_told_the_present_one() {
@@ -47,6 +48,52 @@ fn the_incumbent_sends_its_next_claim_to_the_rival_alone() {
     script.receive(script.link(2), Message::Claim(claim(term(2, 2))));
     let next = Message::Claim(claim(term(3, 0)));
     assert_eq!([1, 2].map(|index| script.sent(script.link(index)).contains(&next)), [false, true]);
+}
+
+/// Player 2 takes itself for the incumbent too. It outbids each term of player 0, for so many seconds.
+fn contest(script: &mut Script, seconds: u32) {
+    let mut outbid = 0;
+    for _ in 0..100 * seconds {
+        let known = script.state().host_term().unwrap();
+        if script.is_host() && known.number > outbid {
+            outbid = known.number;
+            script.receive(script.link(2), Message::Claim(claim(term(outbid + 1, 2))));
+        } else {
+            script.pass(SECOND / 100);
+        }
+    }
+}
+
+#[test]
+fn of_two_hosts_that_outbid_each_other_the_one_without_the_server_steps_down() {
+    let mut script = Script::incumbent(3);
+    script.input(crate::Input::SocketClosed { socket: SocketId(2) });
+    contest(&mut script, 1);
+    assert_eq!(script.room().role().host_link(), Some(script.link(2)));
+    assert_eq!(script.state().host_term(), Some(term(4, 2)));
+}
+
+/// The script's server never answers a heartbeat on the socket of the host address.
+#[test]
+fn a_host_whose_socket_has_died_unnoticed_steps_down_before_its_rival_loses_the_link() {
+    let mut script = Script::incumbent(3);
+    contest(&mut script, 4);
+    assert!(script.is_host(), "a host with the address stays");
+    contest(&mut script, 8);
+    assert_eq!(script.room().role().host_link(), Some(script.link(2)));
+    assert!(script.state().host_term().unwrap().number < 30 && script.refusals().is_empty());
+}
+
+#[test]
+fn an_incumbent_without_the_server_keeps_its_place_against_a_rival_that_gives_way() {
+    let mut script = Script::incumbent(3);
+    script.input(crate::Input::SocketClosed { socket: SocketId(2) });
+    for number in [2, 4] {
+        script.receive(script.link(2), Message::Claim(claim(term(number, 2))));
+        script.receive(script.link(2), Message::Claim(claim(term(number + 1, 0))));
+        script.pass(limits::OUTBID_PAUSE);
+        assert_eq!(script.state().host_term(), Some(term(number + 1, 0)));
+    }
 }
 
 #[test]

@@ -49,6 +49,10 @@ impl HostSockets {
         self.has_first
     }
 
+    pub(super) const fn is_registered(&self) -> bool {
+        self.held.is_some()
+    }
+
     pub(super) const fn retry_at(&self) -> Option<Instant> {
         self.retry_at
     }

@@ -1,0 +1,60 @@
+//! The rivals that a host has outbid, and that do not follow it yet. If such a rival claims again, it takes itself for
+//! the incumbent too. Only one of the two can hold the first host address, and the other must step down.
+
+use alloc::vec::Vec;
+
+use protocol::id::PlayerId;
+use protocol::stage::Claim;
+use protocol::time::Instant;
+
+use super::facts::Facts;
+use crate::input::LinkId;
+use crate::limits;
+use crate::outbox::Outbox;
+
+/// At most one contest for each linked player.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Contests(Vec<Contest>);
+
+#[derive(Clone, Debug)]
+struct Contest {
+    rival: PlayerId,
+    /// The earliest time at which this host outbids the rival again.
+    pause_until: Instant,
+    /// The rival's last claim during the pause.
+    waiting: Option<(LinkId, Claim)>,
+}
+
+impl Contests {
+    /// This host has outbid a rival.
+    pub(super) fn record(&mut self, rival: PlayerId, now: Instant) {
+        self.0.retain(|it| it.rival != rival);
+        self.0.push(Contest { rival, pause_until: now + limits::OUTBID_PAUSE, waiting: None });
+    }
+
+    pub(super) fn has(&self, rival: PlayerId) -> bool {
+        self.0.iter().any(|it| it.rival == rival)
+    }
+
+    /// Keeps a claim for later, if its sender was outbid only just now. Returns whether it did.
+    pub(super) fn hold(&mut self, rival: PlayerId, claim: (LinkId, Claim), now: Instant) -> bool {
+        let contest = self.0.iter_mut().find(|it| it.rival == rival && it.pause_until > now);
+        contest.map(|it| it.waiting = Some(claim)).is_some()
+    }
+
+    /// Ends the contests whose rivals follow this host or are gone, and takes the claims whose pause is over.
+    pub(super) fn advance(&mut self, facts: &Facts, out: &mut Outbox) -> Vec<(LinkId, Claim)> {
+        self.0.retain(|contest| {
+            facts.peers.iter().any(|(_, it)| it.player() == contest.rival && !it.follows(facts.me))
+        });
+        let mut due = Vec::new();
+        for contest in self.0.iter_mut().filter(|it| it.waiting.is_some()) {
+            if contest.pause_until > facts.now {
+                out.wake_at(contest.pause_until);
+            } else {
+                due.extend(contest.waiting.take());
+            }
+        }
+        due
+    }
+}
