@@ -137,9 +137,9 @@ pub(crate) struct Election {
 }
 
 impl Election {
-    pub(crate) fn new(now: Instant) -> Self {
+    pub(crate) fn new(terms: limits::Rate, now: Instant) -> Self {
         let (state, own_terms) =
-            (State::Searching(Discovery::new(now)), TokenBucket::new(limits::TERMS, now));
+            (State::Searching(Discovery::new(now)), TokenBucket::new(terms, now));
         Self { state, relieved_by: None, own_terms, events: Vec::new() }
     }
 

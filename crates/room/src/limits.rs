@@ -245,7 +245,19 @@ pub const HAND_BACK_INTERVAL: Duration = Duration::from_secs(1);
 /// The most players that a room remembers, including those who left or were removed: four times as many as may be
 /// connected at once. At the bound, a newcomer is refused, and a merge of two partitioned groups keeps the members with
 /// the lowest seats.
+/// A room with a [shared state](crate::shared) forgets the members who have been away longest instead.
 pub const MEMBERS: usize = 4 * PLAYERS;
+
+/// The most players that a room with a shared state remembers. One place stays free, so the room is never full.
+pub(crate) const REMEMBERED: usize = MEMBERS - 1;
+
+/// How many of the [`REMEMBERED`] places are kept for the players whom a page has seen itself. The other places suffice
+/// for all connected players, whose entries reach a guest before it learns that they are connected.
+pub(crate) const MET: usize = REMEMBERED - PLAYERS;
+
+/// How many removals a room with a shared state remembers, however old they are. With their signers and the connected
+/// players they fit into [`MET`]. An earlier removal is forgotten like an absent member.
+pub(crate) const SPARED_REMOVALS: usize = 100;
 
 // Deltas.
 
@@ -259,6 +271,11 @@ pub const ENTRIES_PER_MESSAGE: usize = 80;
 /// had, and the rate is too low to exhaust the numbers. A change of host takes more than a second.
 pub const TERMS: Rate = Rate { burst: 256, per_second: 1 };
 
+/// Replaces [`TERMS`] where a [newcomer may host](crate::Conditions::newcomer_may_host). Such a room begins anew at term 1
+/// whenever it is empty, and a member may return after years, so two honest pages can be any part of the room's life
+/// apart. At a hundred changes of host a day, a host can outbid the terms of 28 years.
+pub(crate) const LASTING_TERMS: Rate = Rate { burst: 1 << 22, per_second: 1 };
+
 /// To outbid rivals, a host raises its own term this many times more slowly than [`TERMS`] allows. So rivals can't push
 /// the term beyond what the guests accept, even a guest that was away for ten minutes.
 pub const OWN_TERM_COST: u32 = 4;
@@ -267,7 +284,8 @@ pub const OWN_TERM_COST: u32 = 4;
 /// numbers for a century.
 pub const FIRST_TERM: u32 = u32::MAX / 2;
 
-/// The highest seat number. Real members have lower seats, unless the room was partitioned many times.
+/// The highest seat number. The members of a game have lower seats, unless it was partitioned many times. The host of a
+/// shared state renumbers the seats when it reaches this number.
 pub const SEATS: u32 = 2_048;
 
 /// How much a player's incarnation can have risen since anybody heard of it.

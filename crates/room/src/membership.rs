@@ -94,7 +94,7 @@ impl Membership {
     ) {
         self.presence = Presence::new(connected);
         let last = state.host_term().map(|term| term.host.player);
-        last.into_iter().chain(followed).for_each(|host| self.record_host(host));
+        last.into_iter().chain(followed).for_each(|host| self.record_host(host, state));
         // The invitation with which the page was opened may be older than the state, or newer.
         let invited_with = self.codes.present();
         self.codes = stored_codes.unwrap_or(self.codes);

@@ -42,7 +42,7 @@ use crate::peers::Peers;
 use crate::persistence::{FORMAT, Saved, Start};
 use crate::state::RoomState;
 use crate::status::Ending;
-use crate::terms::Terms;
+use crate::terms::{self, Terms};
 pub use application::{Application, Change, Received, Step};
 pub use view::View;
 
@@ -76,6 +76,7 @@ impl Room {
         let (id, player) = (config.invitation.game, config.player());
         let me = Replica { player, incarnation: config.incarnation };
         let Start { saved, time, has_old_state } = start;
+        let term_rate = terms::rate(&app.conditions());
         let mut room = Self {
             identity: Identity {
                 room: id,
@@ -95,8 +96,8 @@ impl Room {
                 config.invitation.code,
                 has_old_state,
             ),
-            election: Election::new(now),
-            terms: Terms::new(now),
+            election: Election::new(term_rate, now),
+            terms: Terms::new(term_rate, now),
             lost: VecDeque::new(),
             outbox: Outbox::default(),
         };
@@ -246,9 +247,7 @@ impl Room {
     fn advance_election(&mut self, app: &mut dyn Application) {
         let conditions = app.conditions();
         self.advance_links(app, &conditions);
-        for claim in
-            self.with_election(app.state(), &conditions, Election::due_claims)
-        {
+        for claim in self.with_election(app.state(), &conditions, Election::due_claims) {
             self.elect(app, claim);
         }
         self.elect(app, election::Input::Tick);

@@ -12,6 +12,7 @@
 // | `readings.rs` | the application's clock |
 // | `keeping.rs` | the state's way to the device and to the server |
 // | `stream.rs` | the state's way over one link, in parts |
+// | `directory.rs` | the `RoomState`, and which members it forgets |
 // | `roster.rs` | the way of the `RoomState` over one link |
 // | `passing.rs` | the passing messages that wait for one link |
 // | `pace.rs` | how often one link may carry a frame |
@@ -19,6 +20,7 @@
 // | `start.rs` | what a new session takes over |
 // | `session.rs` | what a page's user and its shell can do |
 
+mod directory;
 mod error;
 mod frame;
 mod keeping;
@@ -53,6 +55,7 @@ use crate::role::Relation;
 use crate::room::{Application, Change, Received, Room, Step};
 use crate::state::RoomState;
 use crate::status::Ending;
+use directory::Directory;
 pub use error::Error;
 use error::Reports;
 use frame::{Frame, Passing};
@@ -86,7 +89,7 @@ impl<M: Serialize + DeserializeOwned> PassingMessage for M {}
 /// [`Session::shared`]: crate::Session::shared
 #[derive(Debug)]
 pub struct Shared<T, M = (), V = Plain<T>> {
-    room: RoomState,
+    room: Directory,
     value: V,
     /// How often the state has changed.
     version: u64,
@@ -302,7 +305,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Application for Shared<T,
         delta: &Delta,
         from: Option<LinkId>,
     ) -> Result<(), RefusalReason> {
-        let changes = self.room.merge(delta);
+        let changes = self.room.merge(delta, room.view().identity.me.player);
         if !changes.is_empty() {
             room.outbox().mark_unsaved();
             for (_, link) in self.links.iter_mut().filter(|(id, _)| Some(**id) != from) {
@@ -348,8 +351,23 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Application for Shared<T,
             Change::BecameGuest(link) | Change::GuestArrived { link, .. } => {
                 roster::send_term(&self.room, room, link);
             }
-            // The names of those who came must arrive before the report that lists them.
-            Change::Presence { .. } => self.flush_rosters(room),
+            Change::BecameHost(_) | Change::Enrolled(_) => {
+                if let Some(delta) = self.room.renumbering() {
+                    room.merge(self, &delta);
+                }
+            }
+            Change::Presence { came, left } => {
+                let view = room.view();
+                let seen = left.iter().chain(view.presence().players()).copied();
+                self.room.meet(seen, view.identity.me.player);
+                for (_, link) in
+                    self.links.iter_mut().filter(|it| Some(*it.0) != view.role.host_link())
+                {
+                    link.roster.queue_players(came);
+                }
+                // The names of those who came must arrive before the report that lists them.
+                self.flush_rosters(room);
+            }
             Change::Leaving(id) => {
                 if let Some(link) = self.links.get_mut(&id) {
                     let (view, out) = room.split();

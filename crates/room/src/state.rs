@@ -3,6 +3,7 @@
 //!
 //! Every collection has a size limit. When one is full, the order of the keys decides which entries are kept, and not
 //! the order of arrival. So replicas that receive the same entries in different orders still hold the same state.
+//! Only a room with a [shared state](crate::shared) stays below these limits instead, by forgetting absent members.
 
 mod screening;
 
@@ -236,6 +237,13 @@ impl RoomState {
             }
         }
         changes
+    }
+
+    /// Drops all entries of a player. This is no merge, so other replicas may bring the entries back.
+    pub(crate) fn forget(&mut self, player: PlayerId) {
+        self.seats.remove(&player);
+        self.removals.remove(&player);
+        self.profiles.remove(&player);
     }
 
     /// A player's profile, if it is signed. Only this player's own profile can still be waiting for its signature.

@@ -4,8 +4,14 @@
 use protocol::stage::Term;
 use protocol::time::Instant;
 
-use crate::limits;
+use crate::conditions::Conditions;
+use crate::limits::{self, Rate};
 use crate::token_bucket::TokenBucket;
+
+/// How fast the term number may rise in the room of an application.
+pub(crate) const fn rate(conditions: &Conditions) -> Rate {
+    if conditions.newcomer_may_host { limits::LASTING_TERMS } else { limits::TERMS }
+}
 
 /// How far the term number may still rise because of what others say.
 #[derive(Clone, Debug)]
@@ -17,8 +23,8 @@ pub(crate) struct Terms {
 }
 
 impl Terms {
-    pub(crate) const fn new(now: Instant) -> Self {
-        Self { rise: TokenBucket::new(limits::TERMS, now), last: None }
+    pub(crate) const fn new(rate: Rate, now: Instant) -> Self {
+        Self { rise: TokenBucket::new(rate, now), last: None }
     }
 
     /// Whether the term `number` is within reach of the highest `known` term. A player that knows no term accepts any
@@ -56,14 +62,14 @@ mod tests {
     #[test]
     fn a_newcomer_believes_the_first_half_of_all_numbers() {
         for (number, is_believed) in [(limits::FIRST_TERM, true), (limits::FIRST_TERM + 1, false)] {
-            assert_eq!(Terms::new(NOW).is_possible(NOW, None, number), is_believed);
-            assert_eq!(Terms::new(NOW).take(NOW, None, number), is_believed);
+            assert_eq!(Terms::new(limits::TERMS, NOW).is_possible(NOW, None, number), is_believed);
+            assert_eq!(Terms::new(limits::TERMS, NOW).take(NOW, None, number), is_believed);
         }
     }
 
     #[test]
     fn a_player_that_has_discarded_its_state_knows_the_term_that_it_knew() {
-        let mut terms = Terms::new(NOW);
+        let mut terms = Terms::new(limits::TERMS, NOW);
         assert!(terms.take(NOW, None, 7));
         assert!(!terms.is_possible(NOW, None, limits::FIRST_TERM));
         assert!(!terms.take(NOW, None, limits::FIRST_TERM));

@@ -192,7 +192,8 @@ const NO_CONDITIONS: &Conditions = &Conditions {
 };
 
 /// This is no constant, because no function is `const` in the build of `cargo xtask mutate`.
-static TERMS: LazyLock<Terms> = LazyLock::new(|| Terms::new(Instant::from_micros(0)));
+static TERMS: LazyLock<Terms> =
+    LazyLock::new(|| Terms::new(crate::limits::TERMS, Instant::from_micros(0)));
 
 impl Owners {
     pub(crate) fn membership(&mut self) -> (&mut membership::Membership, membership::Facts<'_>) {

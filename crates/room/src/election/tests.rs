@@ -98,7 +98,7 @@ fn step(election: &mut Election, owners: &Owners, input: Input) -> Vec<Event> {
 /// A guest of player 0 among three players, which has just lost its host. Also returns the events of the loss.
 fn after_loss(me: u64) -> (Election, Owners, Vec<Event>) {
     let mut owners = Owners::new(me, 3);
-    let (mut election, link) = (Election::new(owners.now), owners.link(0));
+    let (mut election, link) = (Election::new(limits::TERMS, owners.now), owners.link(0));
     let met = step(&mut election, &owners, Input::Met { link, stays: true, is_known: true });
     assert_eq!((met, election.role()), (Vec::from([Event::BecameGuest(link)]), Role::Guest(link)));
     let lost = Lost { link, failure: Failure::BrokenOff, peer: owners.peers.remove(link) };
@@ -147,7 +147,7 @@ fn a_later_one_claims_in_its_turn_if_no_claim_comes() {
 #[test]
 fn a_host_that_steps_down_tells_everybody_and_searches_if_it_has_no_link_to_the_winner() {
     let mut owners = Owners::new(0, 3);
-    let mut election = Election::new(owners.now);
+    let mut election = Election::new(limits::TERMS, owners.now);
     step(&mut election, &owners, Input::Alone);
     owners.peers.remove(owners.link(2));
     let (link, claim) = (owners.link(1), claim(term(5, 2)));
@@ -168,7 +168,7 @@ fn a_lost_host_has_more_time_to_come_back_if_its_page_is_loaded_again() {
 
 #[test]
 fn a_dial_is_over_when_it_has_met_a_removed_player() {
-    let mut election = Election::new(Instant::default());
+    let mut election = Election::new(limits::TERMS, Instant::default());
     election.record_dial(LinkId(1));
     election.record_own_refusal(LinkId(1), RefusalReason::Removed);
     assert_eq!(election.search().cloned().unwrap().take_dials(), []);
@@ -178,7 +178,7 @@ fn a_dial_is_over_when_it_has_met_a_removed_player() {
 fn a_second_link_to_the_host_is_no_rival_and_takes_the_place_of_the_first() {
     let mut owners = Owners::new(1, 3);
     let (first, second) = (owners.link(0), owners.connect(0, &hello(0, Some(term(1, 0))), true));
-    let (mut election, facts) = (Election::new(owners.now), owners.election_facts());
+    let (mut election, facts) = (Election::new(limits::TERMS, owners.now), owners.election_facts());
     election.become_guest(first, &facts);
     assert_eq!(election.position(second, player(0), &facts), Position::GuestOnOtherLink);
     election.close(first, &facts);

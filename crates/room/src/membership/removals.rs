@@ -91,8 +91,12 @@ impl Membership {
         state.is_removed(self.me).then_some(Ending::Removed)
     }
 
-    /// This player follows a host.
-    pub(crate) fn record_host(&mut self, host: PlayerId) {
+    /// This player follows a host. At the bound, the hosts that the state has forgotten make room.
+    pub(crate) fn record_host(&mut self, host: PlayerId, state: &RoomState) {
+        if self.followed.len() >= limits::MEMBERS {
+            self.followed =
+                self.followed.iter().copied().filter(|&it| state.remembers(it)).collect();
+        }
         if self.followed.len() < limits::MEMBERS {
             self.followed.insert(host);
         }

@@ -105,3 +105,14 @@ fn a_player_without_a_host_shows_no_round_trips() {
         assert_eq!(round_trip.is_some(), role.is_host());
     }
 }
+
+#[test]
+fn a_new_host_is_recorded_however_many_forgotten_hosts_came_before() {
+    let mut owners = Owners::new(1, 3);
+    let (membership, facts) = owners.membership();
+    for host in [0].into_iter().chain(10..10 + 2 * limits::MEMBERS as u64).chain([2]) {
+        membership.record_host(player(host), facts.state);
+    }
+    assert!(membership.has_followed(player(0)) && membership.has_followed(player(2)));
+    assert!(membership.followed().len() <= limits::MEMBERS);
+}

@@ -109,7 +109,7 @@ impl Room {
                 self.clock.resample();
                 self.peers.probe(link);
                 if let Some(host) = self.peers.get(link) {
-                    self.membership.record_host(host.player());
+                    self.membership.record_host(host.player(), app.state());
                 }
                 app.handle_change(self, Change::BecameGuest(link));
             }

@@ -11,6 +11,7 @@ use protocol::application::ApplicationId;
 use protocol::id::RoomId;
 use protocol::time::{Instant, RoomTime};
 
+use super::directory::Directory;
 use super::error::{Error, Reports};
 use super::keeping::{Keep, Keeping, Store};
 use super::readings::Readings;
@@ -19,7 +20,6 @@ use super::{PassingMessage, Shared, Source, frame};
 use crate::config::{Config, Opening};
 use crate::persistence::Saved;
 use crate::session::Session;
-use crate::state::RoomState;
 
 /// Where this page's state has come from. An empty state alone does not tell a new room from one whose members are away.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -103,9 +103,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
             }
         }
         Self::new(config, id, now, |saved| {
-            if let Some(saved) = saved {
-                shared.room.merge(&saved.state);
-            }
+            shared.room = Directory::new(saved);
             shared
         })
     }
@@ -125,7 +123,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
 impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
     fn new(config: &Config, setup: &Setup, now: Instant) -> Self {
         Self {
-            room: RoomState::default(),
+            room: Directory::default(),
             value: V::default(),
             version: 0,
             is_unsaved: false,

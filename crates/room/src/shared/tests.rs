@@ -5,6 +5,7 @@ mod readings;
 mod released;
 mod roster;
 mod saves;
+mod years;
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;

@@ -18,9 +18,21 @@ impl RoomState {
     /// As the host of `term`: leaves out of a guest's delta its term, and the members, removals and profiles that can't
     /// be true. The application decides when a guest may send members and removals at all.
     pub fn screen_from_guest(&self, delta: &mut Delta, term: Term, guest: PlayerId) {
+        // There must still be room for newcomers.
+        self.screen_with_places(delta, term, guest, PLAYERS.saturating_sub(self.remembered()));
+    }
+
+    /// As [`screen_from_guest`](Self::screen_from_guest), keeping at most `places` unknown members.
+    pub(crate) fn screen_with_places(
+        &self,
+        delta: &mut Delta,
+        term: Term,
+        guest: PlayerId,
+        places: usize,
+    ) {
         let Delta { claim, members, removals, profiles, .. } = delta;
         *claim = None;
-        self.admit_members(members);
+        self.admit_members(members, places);
         let is_member = |player| self.remembers_with(members, player);
         removals.retain(|removal| is_removal_possible(removal, Some(term), &is_member));
         profiles.retain(|&(player, _)| player == guest || is_member(player));
@@ -48,10 +60,8 @@ impl RoomState {
         leap.is_some() || members.len() < offered
     }
 
-    /// Keeps all known members. Keeps unknown members only until the room remembers [`PLAYERS`] players, so that there
-    /// is still room for newcomers.
-    fn admit_members(&self, members: &mut Vec<Member>) {
-        let mut places = PLAYERS.saturating_sub(self.remembered());
+    /// Keeps all known members, and at most `places` unknown ones.
+    fn admit_members(&self, members: &mut Vec<Member>, mut places: usize) {
         members.retain(|member| {
             if self.remembers(member.player) {
                 return true;
@@ -92,7 +102,7 @@ mod tests {
             members: [0, 1].map(member).into(),
             ..Delta::default()
         });
-        let is_blamed = held.screen_from_host(now, &mut delta, &mut Terms::new(now));
+        let is_blamed = held.screen_from_host(now, &mut delta, &mut Terms::new(limits::TERMS, now));
         (delta, is_blamed)
     }
 
