@@ -4,12 +4,15 @@
 //! ledger records what they did. No page may ever hold more than that. Once the faults are over, all pages must follow
 //! one host and hold the same state, with every change that no crash can have destroyed.
 //!
+//! Most rooms live for one sitting. One in 250 lives for months, and must come to agree on each of its days.
+//!
 //! ```
 //! let report = simulation::shared::run(7);
 //! assert_eq!(report.failure, None, "{report}");
 //! ```
 
 mod ledger;
+mod months;
 mod world;
 
 use core::time::Duration;
@@ -25,6 +28,7 @@ use crate::report::Report;
 use crate::scene::Scene;
 use crate::shell::Shell;
 use crate::time::Moment;
+use months::{Day, Kept};
 use world::World;
 
 /// For how long the users change the state.
@@ -35,6 +39,11 @@ const BUSY: Duration = Duration::from_secs(30);
 const AGREEMENT: Duration = Duration::from_secs(120);
 
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
+
+/// One seed in so many is a room that lasts for months. Such a run takes as long as hundreds of others.
+const LASTING: u64 = 250;
+
+const NIGHT: Duration = Duration::from_secs(24 * 3_600);
 
 /// Runs a seed.
 #[must_use]
@@ -64,33 +73,72 @@ fn plan(rng: &mut Rng, seed: u64) -> Plan {
 fn play(seed: u64, verbose: bool) -> (Report, Vec<String>) {
     let mut rng = Rng::new(seed);
     let plan = plan(&mut rng, seed);
-    let mut faults = Faults::new(plan.faults.clone(), Moment::default() + BUSY);
-    let mut world = World::new(Scene::new(plan, rng, verbose));
-    let queue = &mut world.scene_mut().env.queue;
-    faults.schedule(queue);
-    queue.at(Moment::default() + BUSY + CHECK_INTERVAL, Event::Check);
-    while world.scene().failure.is_none()
-        && let Some(event) = world.scene_mut().env.queue.pop()
-    {
-        let now = world.scene().env.now();
-        match event {
-            Event::Look { tab } => world.look(tab, now < Moment::default() + BUSY),
-            Event::Check => {
-                let waited = now.since(faults.healed_at(now).max(Moment::default() + BUSY));
-                match world.agreement() {
-                    Ok(()) if !waited.is_zero() => {
-                        let ms = u64::try_from(waited.as_millis()).unwrap_or(u64::MAX);
-                        world.scene_mut().env.tally.agreement_ms = ms;
-                        break;
-                    }
-                    Err(violation) if waited > AGREEMENT => world.fail(violation),
-                    _ => world.scene_mut().env.queue.after(CHECK_INTERVAL, Event::Check),
-                }
-            }
-            event => dispatch(&mut world, &mut faults, event),
-        }
+    let is_lasting = seed % LASTING == LASTING - 1;
+    let plan = if is_lasting { months::with_ten_people(plan) } else { plan };
+    let longest_blob = if is_lasting { 2_000 } else { 100_000 };
+    let mut world = World::new(Scene::new(plan, rng, verbose), longest_blob);
+    if is_lasting {
+        live_for_months(&mut world);
+    } else {
+        let Scene { tabs, plan, .. } = world.scene();
+        let visits =
+            tabs.ids().zip(&plan.players).map(|(tab, it)| (tab, it.opens_at, Kept::Session));
+        let (busy_until, faults) = (Moment::default() + BUSY, plan.faults.clone());
+        let day = Day { visits: visits.collect(), busy_until, faults };
+        pass_day(&mut world, day);
     }
     let Scene { env, tabs, failure, .. } = world.into_scene();
     let (players, ended_at, trace) = (tabs.len(), env.now(), env.trace.hash());
     (Report { seed, players, ended_at, trace, tally: env.tally, failure }, env.trace.into_lines())
+}
+
+fn live_for_months(world: &mut World) {
+    for index in 0..months::DAYS {
+        world.close_for(NIGHT);
+        world.scene_mut().env.queue.after(NIGHT, Event::Check);
+        run_until_check(world, &mut Faults::new(Vec::new(), Moment::default()), Moment::default());
+        let Scene { env, ledger, failure: None, .. } = world.scene_mut() else { return };
+        // Earlier changes may be only in the tabs of people who stay at home today. On the last day everybody comes.
+        ledger.excuse_earlier_changes(index < months::DAYS - 1);
+        let dawn = env.now();
+        let day = months::day(&mut env.rng, index, dawn);
+        pass_day(world, day);
+    }
+}
+
+/// Runs until the faults are over and all pages agree, or until a violation.
+fn pass_day(world: &mut World, Day { visits, busy_until, faults }: Day) {
+    visits.into_iter().for_each(|(tab, at, kept)| world.plan_visit(tab, at, kept));
+    let mut faults = Faults::new(faults, busy_until);
+    let queue = &mut world.scene_mut().env.queue;
+    faults.schedule(queue);
+    queue.at(busy_until + CHECK_INTERVAL, Event::Check);
+    while run_until_check(world, &mut faults, busy_until) {
+        let now = world.scene().env.now();
+        let waited = now.since(faults.healed_at(now).max(busy_until));
+        match world.agreement() {
+            Ok(()) if !waited.is_zero() => {
+                let ms = u64::try_from(waited.as_millis()).unwrap_or(u64::MAX);
+                let longest = &mut world.scene_mut().env.tally.agreement_ms;
+                *longest = ms.max(*longest);
+                return;
+            }
+            Err(violation) if waited > AGREEMENT => world.fail(violation),
+            _ => world.scene_mut().env.queue.after(CHECK_INTERVAL, Event::Check),
+        }
+    }
+}
+
+/// Handles the events before the next [`Event::Check`]. Returns `false` if a violation ends the run first.
+fn run_until_check(world: &mut World, faults: &mut Faults, busy_until: Moment) -> bool {
+    while world.scene().failure.is_none()
+        && let Some(event) = world.scene_mut().env.queue.pop()
+    {
+        match event {
+            Event::Look { tab } => world.look(tab, world.scene().env.now() < busy_until),
+            Event::Check => return true,
+            event => dispatch(world, faults, event),
+        }
+    }
+    false
 }

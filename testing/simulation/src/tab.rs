@@ -379,9 +379,19 @@ impl<P: Program> Tab<P> {
 
 /// Players who are no longer in the game.
 impl<P: Program> Tab<P> {
-    /// No page will be opened in this tab again.
+    /// No page will be opened in this tab again, unless its user [comes back](Self::come_back).
     pub(crate) fn leave(&mut self) {
         self.has_left = true;
+    }
+
+    /// The user comes back on another day.
+    pub(crate) const fn come_back(&mut self) {
+        self.has_left = false;
+    }
+
+    /// The next page has this key, and no saved session. Another key makes it another player.
+    pub(crate) fn start_afresh(&mut self, game: GameId, key: PublicKey) {
+        (self.key, self.player, self.saved) = (key, PlayerId::of(game, key), None);
     }
 
     pub(crate) const fn has_left(&self) -> bool {

@@ -31,6 +31,8 @@ pub(crate) struct Ledger {
     blobs: BTreeMap<Replica, usize>,
     /// The replicas whose last changes may have been lost with their page.
     destroyed: BTreeSet<Replica>,
+    /// The replicas whose changes no open page needs to have at present.
+    excused: BTreeSet<Replica>,
 }
 
 impl Ledger {
@@ -46,6 +48,12 @@ impl Ledger {
     pub(super) fn destroy(&mut self, last: Replica) {
         let earlier = (0..=last.incarnation).map(|incarnation| Replica { incarnation, ..last });
         self.destroyed.extend(earlier);
+    }
+
+    /// Sets whether the open pages may lack the changes that were made until now.
+    pub(super) fn excuse_earlier_changes(&mut self, are_excused: bool) {
+        let earlier = self.counts.keys().chain(self.blobs.keys());
+        self.excused = earlier.copied().filter(|_| are_excused).collect();
     }
 
     /// A replica for which the state has a higher count than its user made.
@@ -64,6 +72,6 @@ impl Ledger {
         let length = |replica| state.blobs.get(replica).map(|blob| blob.value().len());
         let blobs = self.blobs.iter().filter(|(it, made)| length(it) != Some(**made));
         let mut lacking = counts.map(|it| *it.0).chain(blobs.map(|it| *it.0));
-        lacking.find(|replica| !self.destroyed.contains(replica))
+        lacking.find(|replica| !self.destroyed.contains(replica) && !self.excused.contains(replica))
     }
 }

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 
 use crdt::Max;
 use game::{Config, Control, Input};
+use proof::ideal;
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::time::Instant;
@@ -12,12 +13,14 @@ use room::shared::Shared;
 use room::{Application, Connection, Ending, Output, RefusalReason, RoomState};
 
 use super::ledger::{Board, Ledger};
+use super::months::Kept;
 use crate::describe;
 use crate::event::Event;
 use crate::ids::TabId;
 use crate::program::Program;
 use crate::scene::Scene;
 use crate::shell::Shell;
+use crate::time::Moment;
 use crate::violation::{Failure, Violation};
 
 /// A passing message is the id of its sender.
@@ -54,15 +57,46 @@ pub(super) struct World {
     scene: Scene<Session>,
     /// For each tab, the state of its last page if that was closed in good order. The next page must have all of it.
     left_behind: Vec<Option<Board>>,
+    /// For each tab, the version of its page's state that was last compared with the ledger.
+    checked: Vec<Option<u64>>,
+    longest_blob: usize,
 }
 
 impl World {
-    pub(super) fn new(mut scene: Scene<Session>) -> Self {
-        for (tab, player) in scene.tabs.ids().zip(&scene.plan.players) {
-            scene.env.queue.at(player.opens_at, Event::OpenPage { tab });
-            scene.env.queue.at(player.opens_at, Event::Look { tab });
+    pub(super) fn new(scene: Scene<Session>, longest_blob: usize) -> Self {
+        let tabs = scene.tabs.len();
+        Self { left_behind: vec![None; tabs], checked: vec![None; tabs], longest_blob, scene }
+    }
+
+    /// A user will open the room. The last tab that holds a change keeps its session, whatever the plan says.
+    pub(super) fn plan_visit(&mut self, tab: TabId, at: Moment, kept: Kept) {
+        let Scene { env, tabs, game, .. } = &mut self.scene;
+        let is_dispensable = self.left_behind[tab.index()].as_ref().is_some_and(|own| {
+            let others = tabs.ids().filter(|&other| other != tab);
+            others.filter_map(|it| self.left_behind[it.index()].as_ref()).any(|it| it.includes(own))
+        });
+        let key = match kept {
+            Kept::Key if is_dispensable => Some(tabs[tab].key()),
+            Kept::Nothing if is_dispensable => Some(ideal::key(env.rng.bits())),
+            _ => None,
+        };
+        if let Some(key) = key {
+            tabs[tab].start_afresh(*game, key);
+            self.left_behind[tab.index()] = None;
         }
-        Self { left_behind: vec![None; scene.tabs.len()], scene }
+        tabs[tab].come_back();
+        env.queue.at(at, Event::OpenPage { tab });
+        env.queue.at(at, Event::Look { tab });
+    }
+
+    /// All users close their pages, and switch their machines off for so long.
+    pub(super) fn close_for(&mut self, night: Duration) {
+        for tab in self.scene.tabs.ids() {
+            self.step(tab, Input::Unloading);
+            self.close_page(tab);
+            self.scene.tabs[tab].leave();
+            self.scene.tabs[tab].hold_clock(night);
+        }
     }
 
     pub(super) fn into_scene(self) -> Scene<Session> {
@@ -72,24 +106,27 @@ impl World {
     /// The user of a tab reloads a page that could not join. Otherwise, while it `is_busy`, it does something.
     pub(super) fn look(&mut self, tab: TabId, is_busy: bool) {
         let Scene { env, tabs, plan, ledger, .. } = &mut self.scene;
+        if tabs[tab].has_left() {
+            return;
+        }
         env.queue.after(plan.players[tab.index()].pace, Event::Look { tab });
         let page = &mut tabs[tab];
         let (now, me) = (page.local(env.now()), page.replica());
         let takes_clicks = page.running().is_some() || page.is_deaf();
         let Some(session) = page.session_mut().filter(|_| takes_clicks) else { return };
         match session.room().ending() {
-            Some(Ending::ServerUnreachable | Ending::NoRoute) => {
+            Some(Ending::NoRoute) => {
+                self.left_behind[tab.index()] = Some(session.state().clone());
                 env.queue.after(RELOAD_AFTER, Event::OpenPage { tab });
                 return self.close_page(tab);
             }
             Some(ending) => return self.blame(tab, format!("has ended: {ending}")),
-            // A page saves nothing before it has joined.
-            None if !is_busy || !session.room_state().is_member(me.player) => return,
+            None if !is_busy => return,
             None => {}
         }
         let done = match env.rng.below(100) {
             0 if !session.state().blobs.contains_key(&me) && session.state().blobs.len() < 4 => {
-                let blob = "x".repeat(env.rng.index(100_000));
+                let blob = "x".repeat(env.rng.index(self.longest_blob));
                 ledger.record_blob(me, blob.len());
                 session
                     .merge(now, &Board { blobs: [(me, Max::new(blob))].into(), ..Board::default() })
@@ -174,7 +211,10 @@ impl World {
             }
         }
         let Scene { tabs, ledger, .. } = &self.scene;
-        if let Some(replica) = tabs[tab].session().and_then(|it| ledger.invented(it.state())) {
+        if let Some(session) = tabs[tab].session()
+            && self.checked[tab.index()].replace(session.version()) != Some(session.version())
+            && let Some(replica) = ledger.invented(session.state())
+        {
             self.blame(tab, format!("counts more for {replica:?} than its user did"));
         }
     }
@@ -222,6 +262,7 @@ impl Shell for World {
         env.note(|| format!("{tab} opens, life {}", config.incarnation));
         env.tally.pages += 1;
         page.open(config, env.now());
+        self.checked[tab.index()] = None;
         let before = self.left_behind[tab.index()].take();
         if page.session().zip(before).is_some_and(|(it, before)| !it.state().includes(&before)) {
             self.blame(tab, "has lost changes in a reload".into());
@@ -235,12 +276,12 @@ impl Shell for World {
 
     fn step_session(&mut self, tab: TabId, input: Input, inputs: &mut VecDeque<Input>) {
         let Scene { env, tabs, .. } = &mut self.scene;
-        let (now, me) = (tabs[tab].local(env.now()), tabs[tab].player());
+        let now = tabs[tab].local(env.now());
         let Some(session) = tabs[tab].session_mut() else { return };
         env.tally.steps += 1;
         env.trace.mix(env.now().as_micros());
         env.note(|| describe::input(tab, &input));
-        if input == Input::Unloading && session.room_state().is_member(me) {
+        if input == Input::Unloading {
             self.left_behind[tab.index()] = Some(session.state().clone());
         }
         match room::Input::try_from(input) {
