@@ -80,7 +80,8 @@ fn check_rule(root: &Path, rule: &Rule) -> Result<Vec<String>> {
 fn check_text(file: &str, text: &str, rule: &Rule) -> Vec<String> {
     let mut violations = Vec::new();
     for (line, number) in text.lines().zip(1..) {
-        let code = line.split("//").next().unwrap_or_default();
+        // The derive looks for this package in its user's manifest. A string imports nothing.
+        let code = line.split("//").next().unwrap_or_default().replace("\"seesaw-yew\"", "");
         let identifiers = code.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
         violations.extend(
             identifiers
@@ -115,6 +116,12 @@ mod tests {
     fn comments_and_longer_words_are_not_violations() {
         let text = "// web_sys is used elsewhere\nfn gloomy() {} // gloo";
         assert_eq!(found("crates", text), Vec::<String>::new());
+    }
+
+    #[test]
+    fn the_name_of_our_package_is_not_a_violation_and_hides_none() {
+        assert_eq!(found("crates", r#"find("seesaw-yew")"#), Vec::<String>::new());
+        assert_eq!(found("crates", r#"yew::find("seesaw-yew")"#).len(), 1);
     }
 
     #[test]
