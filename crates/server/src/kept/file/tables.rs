@@ -76,9 +76,9 @@ pub(super) fn transact<T>(
     }
     drop(tables);
     if is_changed {
-        transaction.commit()?
+        transaction.commit()?;
     } else {
-        transaction.abort()?
+        transaction.abort()?;
     }
     Ok((outcome, totals))
 }

@@ -87,7 +87,7 @@ impl Worker {
             }
             match jobs.recv_timeout(self.sweep.due.saturating_duration_since(Instant::now())) {
                 Ok(first) => {
-                    self.serve(iter::once(first).chain(jobs.try_iter()).take(BATCH).collect())
+                    self.serve(iter::once(first).chain(jobs.try_iter()).take(BATCH).collect());
                 }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
