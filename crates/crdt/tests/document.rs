@@ -110,9 +110,9 @@ fn sent<T: Serialize + DeserializeOwned>(value: &T) -> T {
     postcard::from_bytes(&bytes(value)).expect("what was encoded decodes")
 }
 
-/// For properties whose cases are whole histories: an eighth of `PROPTEST_CASES`.
+/// For properties whose cases are whole histories. `PROPTEST_CASES` overrides the number.
 fn long_cases() -> ProptestConfig {
-    ProptestConfig::with_cases(ProptestConfig::default().cases.div_ceil(8))
+    ProptestConfig::with_cases(32)
 }
 
 /// Numbers that follow from a seed (SplitMix64).
