@@ -12,7 +12,6 @@ use crate::{process::capture, workspace::Workspace};
 const ARROWS: &[(&str, &[&str])] = &[
     ("artwork", &[]),
     ("left-out", &[]),
-    ("load", &["seesaw-protocol"]),
     ("seesaw-derive", &[]),
     ("delta-crdt", &["seesaw-derive"]),
     ("seesaw-proof", &[]),
@@ -23,6 +22,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("seesaw-protocol", &["seesaw-proof"]),
     ("proof", &["seesaw-proof"]),
     ("protocol", &["seesaw-protocol"]),
+    ("load", &["seesaw-protocol"]),
     ("seesaw-room", &["delta-crdt", "seesaw-proof", "seesaw-protocol"]),
     ("seesaw-yew", &["seesaw-proof", "seesaw-protocol", "seesaw-room"]),
     ("tutorial", &["seesaw-yew"]),

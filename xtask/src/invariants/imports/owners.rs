@@ -24,7 +24,7 @@ const ROOM: Layers = Layers {
     sources: "crates/room/src",
     parent: &["crate"],
     owners: &["page_lifecycle", "outbox", "connections", "peers", "membership", "election"],
-    routers: &["room", "session", "shared", "testing"],
+    routers: &["engine", "room", "session", "shared", "testing"],
 };
 
 const GAME: Layers = Layers {
