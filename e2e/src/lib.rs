@@ -56,6 +56,7 @@ mod slow_network;
 mod static_site;
 mod testbed;
 pub mod wait;
+pub mod yjs;
 
 pub use bare_pages::connect_bare_pages;
 pub use browser::{Browser, ColorScheme, Device, Engine};

@@ -4,6 +4,7 @@
 pub(crate) mod callgrind;
 pub(crate) mod counts;
 mod crdt;
+mod library;
 
 use std::{num::NonZeroUsize, path::PathBuf};
 
@@ -63,6 +64,8 @@ enum Measurement {
     Latency,
     /// The time from a click to the other screens in `examples/shared-counter`, beside bare pages (2 minutes)
     Example,
+    /// A kept list of 10,000 rows beside Yjs: a tick, the opening, and the size after removals (4 minutes)
+    Library,
     /// The time from a key to the other screen, with two pages and up to 14 bots (2 minutes)
     Show,
     /// Whether a slow phone keeps up, as host and as guest, direct and relayed (3 minutes)
@@ -133,6 +136,13 @@ impl Measurement {
                 let dist = progress::step("the example", |step| example::build(step, workspace))?;
                 let mut program = e2e::program(workspace, name, server)?;
                 program.env("SEESAW_EXAMPLE", dist);
+                program
+            }
+            Self::Library => {
+                let mut program = e2e::program(workspace, name, server)?;
+                progress::step("the two pages", |step| {
+                    library::build_for(step, workspace, &mut program)
+                })?;
                 program
             }
             Self::Show

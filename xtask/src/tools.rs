@@ -149,6 +149,10 @@ pub(crate) const FRAMEWORKS: Tool = Tool {
     programs: &[],
 };
 
+/// The library beside which ours is measured, with its network and its store.
+pub(crate) const YJS: Tool =
+    Tool { name: "yjs", source: Source::Npm(&["y-indexeddb", "y-webrtc"]), programs: &[] };
+
 /// The tools that make the released app small. It can be built without them.
 pub(crate) const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
 
@@ -515,6 +519,7 @@ mod tests {
             &PEER_SERVER,
             &PEERJS,
             &FRAMEWORKS,
+            &YJS,
         ]) {
             let version = tool.version(&workspace).unwrap();
             let numbers = version.split('.').filter(|number| number.parse::<u32>().is_ok());

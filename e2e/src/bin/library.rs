@@ -1,0 +1,288 @@
+//! Measures a kept list of our library beside one of Yjs, for `cargo xtask bench library`. The two pages are in the
+//! folder `library`, and take turns in the same browsers.
+
+use anyhow::{Result, ensure};
+use e2e::{
+    Device, Player, Testbed, example, named_story, percentile, print_table, wait::until_page, yjs,
+};
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+/// The id of the button that adds each list, and its rows.
+const LISTS: [(&str, usize); 2] = [("short", 10), ("long", 10_000)];
+
+const TURNS: usize = 5;
+const OPENINGS: usize = 15;
+const NEWCOMERS: usize = 3;
+
+/// An odd multiple of the ten rows that a page shows, so that they all end ticked.
+const TICKS: u8 = 30;
+
+/// Records in `shownAt` when the page's document first has a row.
+const WATCH: &str = "new MutationObserver((_, observer) => {
+        if (!document.querySelector('li')) return;
+        window.shownAt = performance.now();
+        observer.disconnect();
+    }).observe(document, { subtree: true, childList: true });";
+
+/// Presses a button until the list has so many rows. y-webrtc can't send a message of more than 256 KiB, so the rows
+/// are added in portions, and after the second page has joined.
+const FILL: &str = "const length = () => Number(document.querySelector('output').textContent);
+    for (let before = 0; before < arguments[1]; before = length()) {
+        document.getElementById(arguments[0]).click();
+        do await new Promise(resolve => setTimeout(resolve, 100)); while (length() === before);
+    }";
+
+/// Ticks the rows that are shown. The pause is too long for a page to join two ticks in one write to its storage, and
+/// the last pause leaves time for the write to the server.
+const TICK: &str = "const pause = ms => new Promise(resolve => setTimeout(resolve, ms));
+    for (let ticks = 0; ticks < arguments[0]; ticks++) {
+        document.querySelectorAll('input')[ticks % 10].click();
+        await pause(107);
+    }
+    await pause(600);";
+
+/// The time of one call in each of seven bursts of 40, in milliseconds.
+const BURSTS: &str = "const times = [], button = document.getElementById('burst');
+    while (times.length < 7) {
+        await new Promise(resolve => setTimeout(resolve, 300));
+        const start = performance.now();
+        button.click();
+        times.push((performance.now() - start) / 40);
+    }
+    return times;";
+
+const CHURN: &str = "for (let edits = 0; edits < 10; edits++) {
+        document.getElementById('churn').click();
+        await new Promise(resolve => setTimeout(resolve));
+    }";
+
+/// The bytes of all values in the site's databases. A read waits for the writes before it.
+const STORED: &str = "const result = request => new Promise((resolve, reject) =>
+        Object.assign(request, { onsuccess: () => resolve(request.result), onerror: reject }));
+    let bytes = 0;
+    for (const { name } of await indexedDB.databases()) {
+        const database = await result(indexedDB.open(name));
+        for (const store of database.objectStoreNames)
+            for (const value of await result(database.transaction(store).objectStore(store).getAll()))
+                bytes += value.byteLength;
+        database.close();
+    }
+    return bytes;";
+
+/// One library's page, and its samples. Times are in milliseconds.
+#[derive(Default)]
+struct Side {
+    home: String,
+    /// In the order of [`LISTS`].
+    lists: [List; 2],
+    from_page_start: Vec<f64>,
+    from_code_start: Vec<f64>,
+    bytes_after_churn: f64,
+}
+
+#[derive(Default)]
+struct List {
+    /// The room of the last turn.
+    address: String,
+    calls: Vec<f64>,
+    /// The processor time of a tick in the main thread of its own page, and of the other page.
+    work: [Vec<f64>; 2],
+    from_server: Vec<f64>,
+}
+
+fn main() -> Result<()> {
+    let (sides, bytes_of_return) = named_story("library", measure)?;
+    print(&sides, bytes_of_return);
+    Ok(())
+}
+
+/// Returns our side and that of Yjs, and the bytes that Yjs exchanges with a peer that returns.
+async fn measure(testbed: &Testbed) -> Result<([Side; 2], f64)> {
+    let store = format!("--keep-rooms={}", testbed.path("rooms.db").display());
+    let ours = example::serve(testbed, &[&store, "--no-stun"]).await?;
+    let mut sides = [ours, yjs::serve(testbed).await?]
+        .map(|server| Side { home: server.address().to_owned(), ..Side::default() });
+    let [ana, ben] = testbed.players(["Ana", "Ben"]).await?;
+    ana.browser().add_preload_script(WATCH).await?;
+    // This comes first, while Ben's storage is empty.
+    for side in &mut sides {
+        side.bytes_after_churn = churn(&ana, &ben, &side.home).await?;
+    }
+    for _ in 0..TURNS {
+        for (index, size) in LISTS.into_iter().enumerate() {
+            for side in &mut sides {
+                side.lists[index].tick([&ana, &ben], &side.home, size).await?;
+            }
+        }
+    }
+    let bytes_of_return = run(&ana, "return bytesOfReturn()").await?;
+    leave(&ben).await?;
+    for _ in 0..OPENINGS {
+        for side in &mut sides {
+            let [page, code] = open(&ana, &side.lists[1].address, LISTS[1].1).await?;
+            side.from_page_start.push(page);
+            side.from_code_start.push(code);
+        }
+    }
+    leave(&ana).await?;
+    for turn in 0..NEWCOMERS {
+        for (list, (name, rows)) in sides[0].lists.iter_mut().zip(LISTS) {
+            let newcomer = testbed.player(&format!("{name}-{turn}"), Device::Desktop).await?;
+            newcomer.browser().add_preload_script(WATCH).await?;
+            list.from_server.push(open(&newcomer, &list.address, rows).await?[0]);
+            leave(&newcomer).await?;
+            newcomer.browser().kill()?;
+        }
+    }
+    Ok((sides, bytes_of_return))
+}
+
+impl List {
+    /// Makes the list in a new room with both pages, and ticks its rows on the first page.
+    async fn tick(&mut self, pages: [&Player; 2], home: &str, size: (&str, usize)) -> Result<()> {
+        let ([ana, ben], (button, rows)) = (pages, size);
+        create(ana, home).await?;
+        self.address = join(ana, ben).await?;
+        ana.browser().script::<()>(&asynchronous(FILL), vec![button.into(), rows.into()]).await?;
+        until_length(ben, rows).await?;
+        settle(pages).await?;
+        self.calls.extend(run::<Vec<f64>>(ana, BURSTS).await?);
+        settle(pages).await?;
+        let unticked: String = run(ana, &format!("return {}", boxes("!box.checked"))).await?;
+        let before = [thread_ms(ana).await?, thread_ms(ben).await?];
+        ana.browser().script::<()>(&asynchronous(TICK), vec![TICKS.into()]).await?;
+        for ((page, before), work) in pages.into_iter().zip(before).zip(&mut self.work) {
+            work.push((thread_ms(page).await? - before) / f64::from(TICKS));
+        }
+        until_page(ben, &format!("{} === '{unticked}'", boxes("box.checked"))).await?;
+        settle(pages).await
+    }
+}
+
+/// Adds and removes 100,000 rows. Returns the bytes of the state. Ours are all that a page stores which joins
+/// afterwards. The state of Yjs is too large for y-webrtc, so its page encodes it.
+async fn churn(ana: &Player, ben: &Player, home: &str) -> Result<f64> {
+    create(ana, home).await?;
+    for _ in 0..10 {
+        run::<()>(ana, CHURN).await?;
+    }
+    until_saved(ana).await?;
+    until_length(ana, 20).await?;
+    if let Some(bytes) = run(ana, "return window.bytesOfState?.()").await? {
+        return Ok(bytes);
+    }
+    join(ana, ben).await?;
+    until_length(ben, 20).await?;
+    settle([ana, ben]).await?;
+    run(ben, STORED).await
+}
+
+/// Opens a list. Returns the time until it is shown, from the start of the page and of the application's code.
+async fn open(player: &Player, address: &str, rows: usize) -> Result<[f64; 2]> {
+    leave(player).await?;
+    player.browser().open(address).await?;
+    until_page(player, "window.shownAt").await?;
+    let script = "return [shownAt, performance.getEntriesByName('start')[0].startTime,
+        Number(document.querySelector('output').textContent)]";
+    let (shown, start, length): (f64, f64, usize) = run(player, script).await?;
+    ensure!(length == rows, "{} shows {length} of {rows} rows", player.name());
+    until_saved(player).await?;
+    Ok([shown, shown - start])
+}
+
+async fn create(player: &Player, home: &str) -> Result<()> {
+    leave(player).await?;
+    player.browser().open(home).await?;
+    until_page(player, "location.hash && document.querySelector('output')").await
+}
+
+/// Brings the guest into the owner's room, and returns the room's address.
+async fn join(owner: &Player, guest: &Player) -> Result<String> {
+    let address = owner.browser().address().await?;
+    leave(guest).await?;
+    guest.browser().open(&address).await?;
+    for page in [owner, guest] {
+        until_page(page, "document.querySelector('[role=status]')?.textContent === 'connected'")
+            .await?;
+    }
+    Ok(address)
+}
+
+async fn until_length(player: &Player, rows: usize) -> Result<()> {
+    until_page(player, &format!("document.querySelector('output').textContent === '{rows}'")).await
+}
+
+async fn leave(player: &Player) -> Result<()> {
+    player.browser().open("about:blank").await
+}
+
+/// Waits until both pages show the same ticks, and have stored them.
+async fn settle([ana, ben]: [&Player; 2]) -> Result<()> {
+    let ticked = boxes("box.checked");
+    let expected: String = run(ana, &format!("return {ticked}")).await?;
+    until_page(ben, &format!("{ticked} === '{expected}'")).await?;
+    for page in [ana, ben] {
+        until_saved(page).await?;
+    }
+    Ok(())
+}
+
+/// Yjs does not tell when it has saved, but a transaction begins after those before it.
+async fn until_saved(player: &Player) -> Result<()> {
+    until_page(player, "!document.querySelector('[aria-busy=true]')").await?;
+    let script = "if (!window.bytesOfReturn) return;
+        const request = indexedDB.open(location.hash);
+        await new Promise(resolve => request.onsuccess = resolve);
+        await new Promise(resolve => request.result.transaction('updates').oncomplete = resolve);
+        request.result.close();";
+    run(player, script).await
+}
+
+/// An expression for a text with this property of each checkbox.
+fn boxes(property: &str) -> String {
+    format!("Array.from(document.querySelectorAll('input'), box => {property}).join()")
+}
+
+/// The processor time that the page's main thread has used. Other programs hardly change it.
+async fn thread_ms(player: &Player) -> Result<f64> {
+    Ok(player.browser().metrics().await?("ThreadTime")? * 1_000.0)
+}
+
+async fn run<T: DeserializeOwned>(player: &Player, body: &str) -> Result<T> {
+    player.browser().script(&asynchronous(body), Vec::new()).await
+}
+
+fn asynchronous(body: &str) -> String {
+    format!("return (async () => {{ {body} }})()")
+}
+
+fn print(sides: &[Side; 2], bytes_of_return: f64) {
+    let median = |samples: &[f64]| percentile(samples, 50);
+    let row = |name: &str, figure: &dyn Fn(&Side) -> f64| {
+        let [ours, theirs] = sides.each_ref().map(figure);
+        json!([name, ours, theirs, ours / theirs])
+    };
+    let tick = |name: &str, samples: fn(&List) -> &[f64]| {
+        let micros = |side: &Side, list: usize| median(samples(&side.lists[list])) * 1_000.0;
+        [
+            row(&format!("{name}, 10 rows, in µs"), &|side| micros(side, 0)),
+            row(&format!("{name}, 10,000 rows, in µs"), &|side| micros(side, 1)),
+            row(&format!("{name}, 10,000 rows ÷ 10"), &|side| micros(side, 1) / micros(side, 0)),
+        ]
+    };
+    let mut rows: Vec<Value> = Vec::new();
+    rows.extend(tick("a tick's call", |list| &list.calls));
+    rows.extend(tick("a tick with all that follows", |list| &list.work[0]));
+    rows.extend(tick("a tick on the other page", |list| &list.work[1]));
+    let [short, long] = sides[0].lists.each_ref().map(|list| median(&list.from_server));
+    rows.extend([
+        row("10,000 stored rows, from the page's start, in ms", &|it| median(&it.from_page_start)),
+        row("10,000 stored rows, from the code's start, in ms", &|it| median(&it.from_code_start)),
+        json!(["10 rows from the server in a new browser, in ms", short, null, null]),
+        json!(["10,000 rows from the server in a new browser, in ms", long, null, null]),
+        row("20 rows that are left of 100,000, in bytes", &|side| side.bytes_after_churn),
+        json!(["a peer returns with one tick, in bytes", null, bytes_of_return, null]),
+    ]);
+    print_table(&["a kept list", "seesaw-yew", "Yjs", "ratio"], &rows);
+}

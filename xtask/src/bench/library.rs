@@ -1,0 +1,44 @@
+//! Builds the two pages of `e2e/library`: a list with our library, and the same list with Yjs.
+
+use std::{path::PathBuf, process::Command};
+
+use anyhow::Result;
+
+use crate::{
+    example::Project,
+    process::run_quietly,
+    progress::Step,
+    tools::{ESBUILD, Toolbox, WITH_TRUNK, YJS},
+    workspace::Workspace,
+};
+
+/// Builds the pages, and passes their paths to the `program` that measures them.
+///
+/// # Errors
+/// A tool can't be installed, or a page does not build.
+pub(super) fn build_for(step: &Step, workspace: &Workspace, program: &mut Command) -> Result<()> {
+    let toolbox = Toolbox::obtain(step, workspace, &[&ESBUILD, &YJS])?;
+    let (packages, bundle) = (toolbox.packages(&YJS)?, workspace.scratch().join("yjs.js"));
+    let mut esbuild =
+        toolbox.command("esbuild", "e2e/library/yjs.js --bundle --minify --format=esm")?;
+    esbuild.current_dir(workspace.root()).env("NODE_PATH", packages);
+    esbuild.arg(format!("--outfile={}", bundle.display()));
+    run_quietly(step, esbuild)?;
+    program
+        .env("YJS_BUNDLE", bundle)
+        .env("YJS_SIGNALLING", packages.join("y-webrtc/bin/server.js"))
+        .env("SEESAW_EXAMPLE", build_ours(step, workspace)?);
+    Ok(())
+}
+
+/// Returns the page's `dist` folder. The target folder is that of the examples, which have the same dependencies.
+fn build_ours(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+    let project = Project::copy(workspace, &workspace.root().join("e2e/library"))?;
+    project.depend_on_path(&workspace.root().join("crates/yew"))?;
+    let (scratch, toolbox) = (workspace.scratch(), Toolbox::obtain(step, workspace, &WITH_TRUNK)?);
+    let dist = scratch.join("library");
+    let mut trunk = toolbox.command("trunk", "--skip-version-check build --release --dist")?;
+    trunk.arg(&dist).current_dir(project.folder()).env_remove("NO_COLOR");
+    trunk.env("CARGO_TARGET_DIR", scratch.join("example/target"));
+    run_quietly(step, trunk).map(|_| dist)
+}
