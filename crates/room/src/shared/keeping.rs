@@ -148,9 +148,9 @@ impl<D: State> Keeping<D> {
     /// The page stops, and may never see another answer.
     pub(super) fn stop(&mut self, reading: RoomTime) {
         for (store, keeper) in &mut self.keepers {
-            self.is_device_behind |= *store == Store::Device && !keeper.has_all();
-            let errand = |request| Errand { store: *store, request, is_awaited: false };
-            self.errands.extend(keeper.last_request(reading).map(errand));
+            let Some(request) = keeper.last_request(reading) else { continue };
+            self.is_device_behind |= *store == Store::Device;
+            self.errands.push_back(Errand { store: *store, request, is_awaited: false });
         }
     }
 

@@ -130,14 +130,15 @@ impl<D: State> Keeper<D> {
         request
     }
 
-    /// For a page that stops: a request that stores its last changes, and whose answer nobody awaits.
+    /// For a page that stops: a request that stores all unconfirmed changes, and whose answer nobody awaits. Those of
+    /// other pages are among them, because their authors may have crashed.
     pub(super) fn last_request(&mut self, reading: RoomTime) -> Option<Request> {
         let writing = self.request.iter().flatten().map(|write| &write.changes);
         let mut last = Unsent::default();
         for delta in writing.chain([&self.unsent]).filter_map(|it| it.delta.as_ref()) {
             last.add(delta, true);
         }
-        let delta = last.delta.filter(|_| self.has_read && !self.has_all())?;
+        let delta = last.delta.filter(|_| self.has_read)?;
         let add = Some(self.sealer.seal(&piece::encode(reading, &delta)));
         Some(Request { known: self.shelf.ids(), add, ..Request::default() })
     }

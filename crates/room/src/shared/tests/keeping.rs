@@ -270,6 +270,18 @@ fn a_page_that_closes_hands_over_its_last_change() {
 }
 
 #[test]
+fn a_page_that_closes_keeps_what_it_has_just_received() {
+    let server = &mut Shelf::default();
+    let mut ana = Tab::new(1, server);
+    Tab::new(2, server).add("tea", server);
+    ana.edit(|words| _ = words.push("jam".into()));
+    ana.pass(Duration::ZERO, server);
+    ana.session.handle_input(ana.now, Input::Unloading);
+    ana.pass(Duration::ZERO, server);
+    assert_eq!(Tab::<Words>::open(3, ana.device, &mut Shelf::default()).words().len(), 2);
+}
+
+#[test]
 fn of_two_pages_with_different_types_the_one_that_was_loaded_first_is_told_to_reload() {
     #[derive(crdt::Shared)]
     struct Narrow {
