@@ -37,8 +37,8 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     run_sim(cargo, &options.options)
 }
 
-/// Runs the first `seeds` seeds of the match simulation and of the counter simulation. It uses the edited copy, whose
-/// edits are off by default, so that `cargo xtask test --all` needs one build for all its simulations.
+/// Runs the first `seeds` seeds of matches, rooms and counters, and checks a room's traffic. It uses the edited copy,
+/// whose edits are off by default, so that `cargo xtask test --all` needs one build for all its simulations.
 ///
 /// # Errors
 /// Those of [`run`].
@@ -46,7 +46,10 @@ pub(crate) fn play_first(seeds: u64) -> Result<()> {
     let workspace = Workspace::load()?;
     let seeds = ["--seeds".into(), seeds.to_string().into()];
     run_sim(in_edited_copy(&workspace, "run")?, &seeds)?;
-    run_sim(in_edited_copy(&workspace, "run")?, &[&seeds[..], &["--counter".into()]].concat())
+    for subject in ["--shared", "--counter"] {
+        run_sim(in_edited_copy(&workspace, "run")?, &[&seeds[..], &[subject.into()]].concat())?;
+    }
+    run_sim(in_edited_copy(&workspace, "run")?, &["--traffic".into()])
 }
 
 /// Breaks rules of the game on purpose, one at a time, and finds a seed that notices each.

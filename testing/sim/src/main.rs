@@ -18,11 +18,15 @@ use std::{ops::Range, process::ExitCode};
 
 use anyhow::{Result, bail};
 use clap::Parser;
+use simulation::shared::Traffic;
 
 use subject::{Counters, FalseAlarms, Matches, Rooms, Subject};
 
 /// How many violations are printed again at the end.
 const SHOWN: usize = 20;
+
+/// The budget of `--traffic`.
+const LINK_BYTES: usize = 10_000;
 
 /// Run simulated matches, or worlds of counters, in which everything goes wrong, and check them for
 /// violations
@@ -35,6 +39,9 @@ struct Options {
     /// Run rooms with a shared state in place of matches
     #[arg(long, conflicts_with_all = ["counter", "mutants", "suspicion", "false_alarms", "crowd"])]
     shared: bool,
+    /// Measure the bytes of new links in a room of 20 with a list of 10,000 rows, and fail above 10 kB
+    #[arg(long, exclusive = true)]
+    traffic: bool,
     /// How many seeds to run
     #[arg(long, default_value_t = 2_000)]
     seeds: u64,
@@ -89,11 +96,24 @@ fn run(options: &Options) -> Result<()> {
             let (first, count) = replay.map_or((from, seeds), |seed| (seed, 1));
             crowd::run(players.into(), first..first.saturating_add(count), replay.is_some())
         }
+        Options { traffic: true, .. } => print_traffic(),
         Options { counter: true, .. } => run_subject::<Counters>(options),
         Options { shared: true, .. } => run_subject::<Rooms>(options),
         Options { false_alarms: true, .. } => run_subject::<FalseAlarms>(options),
         _ => run_subject::<Matches>(options),
     }
+}
+
+fn print_traffic() -> Result<()> {
+    let Traffic { joining, return_of_a_guest, change_of_host, .. } = simulation::shared::traffic();
+    println!("| occasion | most bytes that a page sends over one link |\n| --- | ---: |");
+    println!("| a newcomer joins | {joining} |");
+    println!("| a guest returns with one change | {return_of_a_guest} |");
+    println!("| a change of host while somebody edits | {change_of_host} |");
+    if return_of_a_guest.max(change_of_host) > LINK_BYTES {
+        bail!("a link between pages that lack little has cost more than {LINK_BYTES} bytes");
+    }
+    Ok(())
 }
 
 fn run_subject<S: Subject>(options: &Options) -> Result<()> {

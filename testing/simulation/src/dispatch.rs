@@ -15,7 +15,11 @@ pub(crate) fn dispatch(world: &mut impl Shell, faults: &mut Faults, event: Event
         Event::Wake { tab, ticket } => return world.wake(tab, ticket),
         Event::Strike { fault } => return strike::strike(world, faults, fault),
         Event::Repair { repair } => return strike::repair(world, faults, &repair),
-        Event::Press { .. } | Event::Look { .. } | Event::Misbehave { .. } | Event::Check => {
+        Event::Press { .. }
+        | Event::Look { .. }
+        | Event::Misbehave { .. }
+        | Event::Errand { .. }
+        | Event::Check => {
             unreachable!("each kind of run handles {event:?} by itself")
         }
         Event::Signature { tab, life, input } => {

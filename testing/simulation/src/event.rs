@@ -5,6 +5,7 @@ use transport::Incoming;
 
 use crate::fault::Repair;
 use crate::ids::{EndId, SocketNo, TabId};
+use crate::shared::Trip;
 
 /// Something that is going to happen at a planned time.
 #[derive(Debug)]
@@ -53,6 +54,9 @@ pub(crate) enum Event {
     SocketStale { socket: SocketNo, epoch: u32 },
     /// The server's alarm goes off.
     ServerWake { ticket: u64 },
+
+    /// A request reaches a store of a kept room, or the answer reaches its page.
+    Errand { trip: Box<Trip> },
 
     /// A planned fault strikes, named by its index in the plan.
     Strike { fault: usize },

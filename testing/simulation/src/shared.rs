@@ -1,8 +1,12 @@
 //! Rooms with a [shared state](room::shared), on the same network and under the same faults as games.
 //!
-//! Users count, add blobs that need several frames, and send passing messages, whether they are connected or not. A
-//! ledger records what they did. No page may ever hold more than that. Once the faults are over, all pages must follow
-//! one host and hold the same state, with every change that no crash can have destroyed.
+//! Users change the state and send passing messages, whether they are connected or not. A ledger records what they did.
+//! No page may ever hold more than that. Once the faults are over, all pages must follow one host and hold the same
+//! state. A change that returned `Ok` shows on its own page, and in the end on all, unless a later change has replaced
+//! it or a crash can have destroyed it.
+//!
+//! Half of the small rooms share a struct that is edited in place, and all others a plain lattice. A third of the small
+//! rooms are kept, and their server must hold every change that it has confirmed.
 //!
 //! Most rooms live for one sitting. One in 250 lives for months, and must come to agree on each of its days.
 //!
@@ -11,8 +15,12 @@
 //! assert_eq!(report.failure, None, "{report}");
 //! ```
 
+mod board;
+mod desk;
 mod ledger;
 mod months;
+mod stores;
+mod traffic;
 mod world;
 
 use core::time::Duration;
@@ -28,7 +36,13 @@ use crate::report::Report;
 use crate::scene::Scene;
 use crate::shell::Shell;
 use crate::time::Moment;
+use board::Board;
+use desk::Desk;
+use ledger::Modelled;
 use months::{Day, Kept};
+use stores::Stores;
+pub(crate) use stores::Trip;
+pub use traffic::{Traffic, traffic};
 use world::World;
 
 /// For how long the users change the state.
@@ -42,6 +56,9 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// One seed in so many is a room that lasts for months. Such a run takes as long as hundreds of others.
 const LASTING: u64 = 250;
+
+/// Only rooms of up to so many members are edited in place or kept. The models of larger ones take seconds to check.
+const SMALL_ROOM: usize = 6;
 
 const NIGHT: Duration = Duration::from_secs(24 * 3_600);
 
@@ -73,10 +90,28 @@ fn plan(rng: &mut Rng, seed: u64) -> Plan {
 fn play(seed: u64, verbose: bool) -> (Report, Vec<String>) {
     let mut rng = Rng::new(seed);
     let plan = plan(&mut rng, seed);
+    if seed.is_multiple_of(2) && plan.players.len() <= SMALL_ROOM {
+        play_with::<Desk>(seed, (plan, rng), verbose)
+    } else {
+        play_with::<Board>(seed, (plan, rng), verbose)
+    }
+}
+
+fn play_with<T: Modelled>(
+    seed: u64,
+    (plan, mut rng): (Plan, Rng),
+    verbose: bool,
+) -> (Report, Vec<String>) {
     let is_lasting = seed % LASTING == LASTING - 1;
     let plan = if is_lasting { months::with_ten_people(plan) } else { plan };
-    let longest_blob = if is_lasting { 2_000 } else { 100_000 };
-    let mut world = World::new(Scene::new(plan, rng, verbose), longest_blob);
+    let is_kept = seed.is_multiple_of(3) && plan.players.len() <= SMALL_ROOM;
+    let longest_blob = match (is_lasting, is_kept) {
+        (true, _) => 2_000,
+        (false, true) => 20_000,
+        (false, false) => 100_000,
+    };
+    let stores = is_kept.then(|| Stores::new(&mut rng, Moment::default() + BUSY));
+    let mut world = World::<T>::new(Scene::new(plan, rng, verbose), longest_blob, stores);
     if is_lasting {
         live_for_months(&mut world);
     } else {
@@ -92,7 +127,7 @@ fn play(seed: u64, verbose: bool) -> (Report, Vec<String>) {
     (Report { seed, players, ended_at, trace, tally: env.tally, failure }, env.trace.into_lines())
 }
 
-fn live_for_months(world: &mut World) {
+fn live_for_months(world: &mut World<impl Modelled>) {
     for index in 0..months::DAYS {
         world.close_for(NIGHT);
         world.scene_mut().env.queue.after(NIGHT, Event::Check);
@@ -107,7 +142,7 @@ fn live_for_months(world: &mut World) {
 }
 
 /// Runs until the faults are over and all pages agree, or until a violation.
-fn pass_day(world: &mut World, Day { visits, busy_until, faults }: Day) {
+fn pass_day(world: &mut World<impl Modelled>, Day { visits, busy_until, faults }: Day) {
     visits.into_iter().for_each(|(tab, at, kept)| world.plan_visit(tab, at, kept));
     let mut faults = Faults::new(faults, busy_until);
     let queue = &mut world.scene_mut().env.queue;
@@ -130,12 +165,17 @@ fn pass_day(world: &mut World, Day { visits, busy_until, faults }: Day) {
 }
 
 /// Handles the events before the next [`Event::Check`]. Returns `false` if a violation ends the run first.
-fn run_until_check(world: &mut World, faults: &mut Faults, busy_until: Moment) -> bool {
+fn run_until_check(
+    world: &mut World<impl Modelled>,
+    faults: &mut Faults,
+    busy_until: Moment,
+) -> bool {
     while world.scene().failure.is_none()
         && let Some(event) = world.scene_mut().env.queue.pop()
     {
         match event {
             Event::Look { tab } => world.look(tab, world.scene().env.now() < busy_until),
+            Event::Errand { trip } => world.continue_trip(*trip),
             Event::Check => return true,
             event => dispatch(world, faults, event),
         }

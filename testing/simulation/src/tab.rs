@@ -209,11 +209,20 @@ impl<P: Program> Tab<P> {
     }
 
     pub(crate) fn open(&mut self, config: Config, now: Moment) {
+        self.open_with(config, now, P::start);
+    }
+
+    pub(crate) fn open_with(
+        &mut self,
+        config: Config,
+        now: Moment,
+        start: impl FnOnce(Config, Instant) -> P,
+    ) {
         let webrtc =
             if self.reach == Reach::WithoutWebRtc { WebRtc::Missing } else { WebRtc::Available };
         self.page = Some(Box::new(Page {
             transport: Transport::new(&config, webrtc),
-            session: P::start(config, self.local(now)),
+            session: start(config, self.local(now)),
             activity: Activity::Running,
             inbox: Vec::new(),
             alarm: None,

@@ -1,50 +1,65 @@
-//! The state that the simulated users share, and the record of what they really did to it.
+//! The record of what the simulated users really did to a state, and which of it must have survived.
 
-use std::collections::{BTreeMap, BTreeSet};
+use core::fmt::Debug;
+use std::collections::BTreeSet;
 
-use crdt::{Lattice, Max, PnCounter, lattice};
-use protocol::id::Replica;
-use serde::{Deserialize, Serialize};
+use crdt::Lattice;
+use practice::random::Rng;
+use protocol::id::{PlayerId, Replica};
+use protocol::time::Instant;
+use room::shared::{Shareable, Shared, Value};
 
-lattice! {
-    /// A counter, and at most one blob for each page.
-    #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-    pub(crate) struct Board {
-        pub(super) counter: PnCounter<Replica>,
-        pub(super) blobs: BTreeMap<Replica, Max<String>>,
-    }
+/// A passing message is the id of its sender.
+pub(crate) type Session<T> = room::Session<Shared<Delta<T>, PlayerId, <T as Shareable>::Value>>;
+
+pub(crate) type Delta<T> = <<T as Shareable>::Value as Value>::Delta;
+
+/// A state that users change, with a naive model of what it should show. An `Err` says what is wrong.
+pub(crate) trait Modelled:
+    Shareable<Value: Value<Delta: Debug> + Debug> + PartialEq + Sized
+{
+    /// Every change that a session has accepted. It uses no delta of a session.
+    type Record: Debug + Default;
+    /// Says which changes a state has.
+    type Changes: Lattice + Clone + Default;
+
+    /// Makes a change of at most about so many bytes, and checks that it shows on its own page.
+    fn change(
+        record: &mut Self::Record,
+        page: (&mut Session<Self>, Instant),
+        rng: &mut Rng,
+        bytes: usize,
+    ) -> Result<(), String>;
+
+    /// All changes in this state, or only those that one replica has made.
+    fn changes(&self, record: &Self::Record, by: Option<Replica>) -> Self::Changes;
+
+    /// Checks a state at any time: it has nothing that no user made.
+    fn check(&self, record: &Self::Record) -> Result<(), String>;
+
+    /// Checks the state on which all agree: it shows each change of the replicas that are `due`, unless a later change
+    /// has replaced it.
+    fn check_end(&self, record: &Self::Record, due: &dyn Fn(Replica) -> bool)
+    -> Result<(), String>;
 }
 
-impl Board {
-    /// Whether this state has everything of another.
-    pub(super) fn includes(&self, other: &Self) -> bool {
-        !self.clone().merge(other)
-    }
+/// Whether the first changes include the second.
+pub(super) fn includes<C: Lattice + Clone>(all: &C, some: &C) -> bool {
+    !all.clone().merge(some)
 }
 
-/// Every change that a session has accepted. It counts them by itself, and uses no delta of a session.
 #[derive(Debug, Default)]
-pub(crate) struct Ledger {
-    /// The increments and the decrements of each replica.
-    counts: BTreeMap<Replica, (u64, u64)>,
-    /// The length of each replica's blob.
-    blobs: BTreeMap<Replica, usize>,
+pub(crate) struct Ledger<R> {
+    pub(super) record: R,
+    /// The replicas that have made changes.
+    pub(super) authors: BTreeSet<Replica>,
     /// The replicas whose last changes may have been lost with their page.
     destroyed: BTreeSet<Replica>,
     /// The replicas whose changes no open page needs to have at present.
     excused: BTreeSet<Replica>,
 }
 
-impl Ledger {
-    pub(super) fn record_count(&mut self, replica: Replica, is_up: bool) {
-        let (up, down) = self.counts.entry(replica).or_default();
-        *if is_up { up } else { down } += 1;
-    }
-
-    pub(super) fn record_blob(&mut self, replica: Replica, length: usize) {
-        self.blobs.insert(replica, length);
-    }
-
+impl<R> Ledger<R> {
     pub(super) fn destroy(&mut self, last: Replica) {
         let earlier = (0..=last.incarnation).map(|incarnation| Replica { incarnation, ..last });
         self.destroyed.extend(earlier);
@@ -52,26 +67,11 @@ impl Ledger {
 
     /// Sets whether the open pages may lack the changes that were made until now.
     pub(super) fn excuse_earlier_changes(&mut self, are_excused: bool) {
-        let earlier = self.counts.keys().chain(self.blobs.keys());
-        self.excused = earlier.copied().filter(|_| are_excused).collect();
+        self.excused = self.authors.iter().copied().filter(|_| are_excused).collect();
     }
 
-    /// A replica for which the state has a higher count than its user made.
-    pub(super) fn invented(&self, state: &Board) -> Option<Replica> {
-        let mut counts = state.counter.iter();
-        let found = counts.find(|(replica, up, down)| {
-            let made = self.counts.get(replica).copied().unwrap_or_default();
-            *up > made.0 || *down > made.1
-        });
-        found.map(|(replica, ..)| *replica)
-    }
-
-    /// A replica whose changes must have survived, and are not all in the state.
-    pub(super) fn lost(&self, state: &Board) -> Option<Replica> {
-        let counts = self.counts.iter().filter(|(it, made)| state.counter.counts(it) != **made);
-        let length = |replica| state.blobs.get(replica).map(|blob| blob.value().len());
-        let blobs = self.blobs.iter().filter(|(it, made)| length(it) != Some(**made));
-        let mut lacking = counts.map(|it| *it.0).chain(blobs.map(|it| *it.0));
-        lacking.find(|replica| !self.destroyed.contains(replica) && !self.excused.contains(replica))
+    pub(super) fn check_end(&self, state: &impl Modelled<Record = R>) -> Result<(), String> {
+        let due = |it| !self.destroyed.contains(&it) && !self.excused.contains(&it);
+        state.check_end(&self.record, &due)
     }
 }

@@ -1,19 +1,24 @@
 //! Drives sessions with a shared state, plays their users, and checks them.
 
-use core::time::Duration;
-use std::collections::VecDeque;
+mod keeping;
 
-use crdt::Max;
+use core::fmt::Debug;
+use core::mem::take;
+use core::time::Duration;
+use std::collections::{BTreeMap, VecDeque};
+
 use game::{Config, Control, Input};
 use proof::ideal;
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::Invitation;
+use protocol::peer::Channel;
 use protocol::time::Instant;
-use room::shared::Shared;
-use room::{Application, Connection, Ending, Output, RefusalReason, RoomState};
+use room::shared::{Error, Setup, Shared, State, Value};
+use room::{Application, Command, Connection, Ending, LinkId, Output, RefusalReason, RoomState};
 
-use super::ledger::{Board, Ledger};
+use super::ledger::{Ledger, Modelled, Session, includes};
 use super::months::Kept;
+use super::stores::Stores;
 use crate::describe;
 use crate::event::Event;
 use crate::ids::TabId;
@@ -23,17 +28,18 @@ use crate::shell::Shell;
 use crate::time::Moment;
 use crate::violation::{Failure, Violation};
 
-/// A passing message is the id of its sender.
-type Session = room::Session<Shared<Board, PlayerId>>;
-
 /// How long a user takes to load a page again that could not join.
 const RELOAD_AFTER: Duration = Duration::from_secs(1);
 
-impl Program for Session {
-    type Ledger = Ledger;
+impl<D, V> Program for room::Session<Shared<D, PlayerId, V>>
+where
+    D: State + Debug,
+    V: Value<Delta = D, State: Modelled> + Debug,
+{
+    type Ledger = Ledger<<V::State as Modelled>::Record>;
 
     fn start(config: Config, now: Instant) -> Self {
-        Self::shared(config, "simulation", now)
+        Self::open(config, "simulation", &Setup::default(), now)
     }
 
     fn next_wake(&self) -> Option<Instant> {
@@ -48,24 +54,60 @@ impl Program for Session {
         self.application().state()
     }
 
-    fn destroy(ledger: &mut Ledger, last: Replica) {
+    fn destroy(ledger: &mut Self::Ledger, last: Replica) {
         ledger.destroy(last);
     }
 }
 
-pub(super) struct World {
-    scene: Scene<Session>,
-    /// For each tab, the state of its last page if that was closed in good order. The next page must have all of it.
-    left_behind: Vec<Option<Board>>,
+pub(super) struct World<T: Modelled> {
+    scene: Scene<Session<T>>,
+    /// For each tab, the changes of its last page if that was closed in good order. The next page must have them all.
+    left_behind: Vec<Option<T::Changes>>,
     /// For each tab, the version of its page's state that was last compared with the ledger.
     checked: Vec<Option<u64>>,
     longest_blob: usize,
+    /// Only a kept room has them.
+    stores: Option<Stores>,
+    /// The changes that the server has confirmed since it last lost its data.
+    confirmed: T::Changes,
+    /// The bytes that each page has sent over the reliable channel of each link.
+    sent: BTreeMap<(TabId, LinkId), usize>,
 }
 
-impl World {
-    pub(super) fn new(scene: Scene<Session>, longest_blob: usize) -> Self {
+impl<T: Modelled> World<T> {
+    pub(super) fn new(
+        scene: Scene<Session<T>>,
+        longest_blob: usize,
+        stores: Option<Stores>,
+    ) -> Self {
         let tabs = scene.tabs.len();
-        Self { left_behind: vec![None; tabs], checked: vec![None; tabs], longest_blob, scene }
+        Self {
+            left_behind: vec![None; tabs],
+            checked: vec![None; tabs],
+            longest_blob,
+            stores,
+            confirmed: T::Changes::default(),
+            sent: BTreeMap::new(),
+            scene,
+        }
+    }
+
+    /// The user of a tab makes an edit that the ledger does not record.
+    pub(super) fn edit(&mut self, tab: TabId, edit: &mut dyn FnMut(&mut T)) {
+        let now = self.scene.tabs[tab].local(self.scene.env.now());
+        let edited = self.scene.tabs[tab].session_mut().map(|session| {
+            session.edit(now, &mut |state| {
+                edit(state);
+                Ok(())
+            })
+        });
+        assert_eq!(edited, Some(Ok(())));
+        self.resume(tab);
+    }
+
+    /// The most bytes that a page has sent over one link since the last call.
+    pub(super) fn take_busiest_link(&mut self) -> usize {
+        take(&mut self.sent).into_values().max().unwrap_or_default()
     }
 
     /// A user will open the room. The last tab that holds a change keeps its session, whatever the plan says.
@@ -73,7 +115,9 @@ impl World {
         let Scene { env, tabs, game, .. } = &mut self.scene;
         let is_dispensable = self.left_behind[tab.index()].as_ref().is_some_and(|own| {
             let others = tabs.ids().filter(|&other| other != tab);
-            others.filter_map(|it| self.left_behind[it.index()].as_ref()).any(|it| it.includes(own))
+            others
+                .filter_map(|it| self.left_behind[it.index()].as_ref())
+                .any(|it| includes(it, own))
         });
         let key = match kept {
             Kept::Key if is_dispensable => Some(tabs[tab].key()),
@@ -99,7 +143,7 @@ impl World {
         }
     }
 
-    pub(super) fn into_scene(self) -> Scene<Session> {
+    pub(super) fn into_scene(self) -> Scene<Session<T>> {
         self.scene
     }
 
@@ -116,38 +160,23 @@ impl World {
         let Some(session) = page.session_mut().filter(|_| takes_clicks) else { return };
         match session.room().ending() {
             Some(Ending::NoRoute) => {
-                self.left_behind[tab.index()] = Some(session.state().clone());
+                self.left_behind[tab.index()] = Some(session.value().changes(&ledger.record, None));
                 env.queue.after(RELOAD_AFTER, Event::OpenPage { tab });
                 return self.close_page(tab);
             }
             Some(ending) => return self.blame(tab, format!("has ended: {ending}")),
-            None if !is_busy => return,
+            None if !is_busy || session.is_loading() => return,
             None => {}
         }
-        let done = match env.rng.below(100) {
-            0 if !session.state().blobs.contains_key(&me) && session.state().blobs.len() < 4 => {
-                let blob = "x".repeat(env.rng.index(self.longest_blob));
-                ledger.record_blob(me, blob.len());
-                session
-                    .merge(now, &Board { blobs: [(me, Max::new(blob))].into(), ..Board::default() })
-            }
-            0..20 => session.send(now, &me.player),
-            draw => {
-                let is_up = draw < 70;
-                ledger.record_count(me, is_up);
-                env.tally.presses += 1;
-                session.change(now, |Board { counter, .. }, me| {
-                    let delta = if is_up {
-                        counter.increment_delta(me, 1)
-                    } else {
-                        counter.decrement_delta(me, 1)
-                    };
-                    delta.map(|counter| Board { counter, ..Board::default() })
-                })
-            }
+        let done = if env.rng.percent(20) {
+            session.send(now, &me.player).map_err(|error| format!("refused its user: {error}"))
+        } else {
+            env.tally.presses += 1;
+            ledger.authors.insert(me);
+            T::change(&mut ledger.record, (session, now), &mut env.rng, self.longest_blob)
         };
-        if let Err(error) = done {
-            self.blame(tab, format!("refused its user: {error}"));
+        if let Err(what) = done {
+            self.blame(tab, what);
         }
         self.resume(tab);
     }
@@ -170,13 +199,17 @@ impl World {
                 return fail("does not see exactly those who stay");
             } else if present.iter().any(|&it| session.room_state().profile(it).is_none()) {
                 return fail("lacks a name");
-            } else if session.state() != host.state() {
+            } else if session.value() != host.value() {
                 return fail("holds another state than the host");
-            } else if let Some(replica) = ledger.lost(session.state()) {
-                return fail(&format!("lacks changes of {replica:?}"));
             }
         }
-        Ok(())
+        let Some((tab, session)) = tabs.stayers().find_map(|it| Some((it.id(), it.running()?)))
+        else {
+            return Ok(());
+        };
+        let checked =
+            ledger.check_end(session.value()).and_then(|()| self.check_server_has_all(session));
+        checked.map_err(|what| Violation::Shared { tab, what })
     }
 
     fn blame(&mut self, tab: TabId, what: String) {
@@ -192,10 +225,14 @@ impl World {
 
     /// Carries out the commands of a session, and checks its events, its messages and its state.
     fn settle(&mut self, tab: TabId, inputs: &mut VecDeque<Input>) {
-        while let Some(output) = self.scene.tabs[tab].session_mut().and_then(Session::poll_output) {
+        while let Some(output) = self.scene.tabs[tab].session_mut().and_then(|it| it.poll_output())
+        {
             match output {
                 Output::Command(command) => {
                     self.scene.env.note(|| describe::command(tab, &command));
+                    if let Command::Send { link, channel: Channel::Control, bytes } = &command {
+                        *self.sent.entry((tab, *link)).or_default() += bytes.len();
+                    }
                     self.transmit(tab, command, inputs);
                 }
                 Output::Event(event) => self.check_event(tab, &event),
@@ -204,19 +241,38 @@ impl World {
         self.scene.tabs[tab].note_membership(self.scene.env.now());
         let me = self.scene.tabs[tab].player();
         while let Some((sender, written)) =
-            self.scene.tabs[tab].session_mut().and_then(Session::poll_message)
+            self.scene.tabs[tab].session_mut().and_then(|it| it.poll_message())
         {
             if sender != written || sender == me {
                 self.blame(tab, format!("got a message of {written} as one of {sender}"));
             }
         }
-        let Scene { tabs, ledger, .. } = &self.scene;
-        if let Some(session) = tabs[tab].session()
-            && self.checked[tab.index()].replace(session.version()) != Some(session.version())
-            && let Some(replica) = ledger.invented(session.state())
-        {
-            self.blame(tab, format!("counts more for {replica:?} than its user did"));
+        self.send_errands(tab);
+        while let Some(error) = self.scene.tabs[tab].session_mut().and_then(|it| it.poll_error()) {
+            if self.stores.is_none() || !matches!(error, Error::Storage | Error::NotKept(_)) {
+                self.blame(tab, format!("reports: {error}"));
+            }
         }
+        if let Err(what) = self.check_state(tab) {
+            self.blame(tab, what);
+        }
+    }
+
+    fn check_state(&mut self, tab: TabId) -> Result<(), String> {
+        let Scene { tabs, ledger, .. } = &self.scene;
+        let Some(session) = tabs[tab].session().filter(|it| !it.is_loading()) else {
+            return Ok(());
+        };
+        let last_checked = self.checked[tab.index()].replace(session.version());
+        if last_checked.is_none()
+            && let Some(before) = self.left_behind[tab.index()].take()
+            && !includes(&session.value().changes(&ledger.record, None), &before)
+        {
+            return Err("has lost changes in a reload".into());
+        } else if last_checked != Some(session.version()) {
+            session.value().check(&ledger.record)?;
+        }
+        Ok(())
     }
 
     fn check_event(&mut self, tab: TabId, event: &room::Event) {
@@ -236,14 +292,14 @@ impl World {
     }
 }
 
-impl Shell for World {
-    type Program = Session;
+impl<T: Modelled> Shell for World<T> {
+    type Program = Session<T>;
 
-    fn scene(&self) -> &Scene<Session> {
+    fn scene(&self) -> &Scene<Session<T>> {
         &self.scene
     }
 
-    fn scene_mut(&mut self) -> &mut Scene<Session> {
+    fn scene_mut(&mut self) -> &mut Scene<Session<T>> {
         &mut self.scene
     }
 
@@ -261,12 +317,11 @@ impl Shell for World {
         let config = page.next_config(Invitation::public(*game), env.rng.bits(), false);
         env.note(|| format!("{tab} opens, life {}", config.incarnation));
         env.tally.pages += 1;
-        page.open(config, env.now());
+        let setup = self.stores.as_ref().map_or_else(Setup::default, |_| Stores::setup());
+        page.open_with(config, env.now(), |it, now| {
+            Session::<T>::open(it, "simulation", &setup, now)
+        });
         self.checked[tab.index()] = None;
-        let before = self.left_behind[tab.index()].take();
-        if page.session().zip(before).is_some_and(|(it, before)| !it.state().includes(&before)) {
-            self.blame(tab, "has lost changes in a reload".into());
-        }
         self.resume(tab);
     }
 
@@ -275,14 +330,14 @@ impl Shell for World {
     }
 
     fn step_session(&mut self, tab: TabId, input: Input, inputs: &mut VecDeque<Input>) {
-        let Scene { env, tabs, .. } = &mut self.scene;
+        let Scene { env, tabs, ledger, .. } = &mut self.scene;
         let now = tabs[tab].local(env.now());
         let Some(session) = tabs[tab].session_mut() else { return };
         env.tally.steps += 1;
         env.trace.mix(env.now().as_micros());
         env.note(|| describe::input(tab, &input));
-        if input == Input::Unloading {
-            self.left_behind[tab.index()] = Some(session.state().clone());
+        if input == Input::Unloading && !session.is_loading() {
+            self.left_behind[tab.index()] = Some(session.value().changes(&ledger.record, None));
         }
         match room::Input::try_from(input) {
             Ok(input) => session.handle_input(now, input),

@@ -1,0 +1,207 @@
+//! A state that is edited in place, with a register, a set, a map and a list, and a naive model of all four.
+//!
+//! Each edit also adds its number to a journal in the state, so a state says which edits it has. The model keeps every
+//! edit for ever, with the earlier edits of the same target that its page had. An edit shows unless such a later edit
+//! has overruled it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crdt::{GSet, List, Map, Register, RowId, Set, Shared};
+use practice::random::Rng;
+use protocol::id::Replica;
+use protocol::time::Instant;
+
+use super::ledger::{Modelled, Session};
+
+/// How many values the set has, and how many keys the map has. With so few, edits often meet.
+const KEYS: usize = 3;
+
+/// A register holds the number of the edit that wrote it. Edits count from 1.
+#[derive(Debug, PartialEq, Shared)]
+pub(crate) struct Desk {
+    journal: Set<usize>,
+    title: Register<usize>,
+    tags: Set<usize>,
+    notes: Map<usize, Register<usize>>,
+    pub(super) rows: List<Row>,
+}
+
+#[derive(Debug, Default, PartialEq, Shared)]
+pub(super) struct Row {
+    /// The edit that inserted the row.
+    pub(super) origin: Register<usize>,
+    pub(super) mark: Register<usize>,
+    pub(super) text: Register<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Target {
+    Title,
+    Tag(usize),
+    Note(usize),
+    /// The row with this origin.
+    Row(usize),
+    Mark(usize),
+    /// The order of the rows, on which pages only have to agree.
+    Order,
+}
+
+#[derive(Debug)]
+pub(crate) struct Edit {
+    author: Replica,
+    target: Target,
+    is_removal: bool,
+    overruled: Vec<usize>,
+    /// The last edit of each replica that its page had.
+    after: Vec<usize>,
+}
+
+impl Desk {
+    /// Makes the edit with this number. Returns its target, and whether it is a removal.
+    fn edit(
+        &mut self,
+        number: usize,
+        rng: &mut Rng,
+        bytes: usize,
+    ) -> Result<(Target, bool), String> {
+        self.journal.insert(number);
+        let (key, is_removal, rows) = (rng.index(KEYS), rng.percent(40), self.rows.len());
+        let row = self.rows.iter().nth(rng.index(rows + 1)).map(|(id, it)| (id, *it.origin.get()));
+        let target = match (rng.below(8), row) {
+            (0, _) => {
+                self.title.set(number);
+                return Ok((Target::Title, false));
+            }
+            (1, _) => {
+                _ = if is_removal { self.tags.remove(&key) } else { self.tags.insert(key) };
+                Target::Tag(key)
+            }
+            (2, _) => {
+                _ = if is_removal {
+                    self.notes.remove(&key)
+                } else {
+                    self.notes.insert(key, number.into())
+                };
+                Target::Note(key)
+            }
+            (3, Some((id, origin))) => {
+                self.rows[id].mark.set(number);
+                return Ok((Target::Mark(origin), false));
+            }
+            (4, Some((id, _))) => {
+                let index = rng.index(rows);
+                self.rows.move_to(id, index);
+                return self.is_at(id, index).map(|()| (Target::Order, true));
+            }
+            (5 | 6, Some((id, origin))) => {
+                self.rows.remove(id);
+                return Ok((Target::Row(origin), true));
+            }
+            _ => {
+                let text = "x".repeat(if rng.percent(2) { rng.index(bytes) } else { 0 }).into();
+                let row = Row { origin: number.into(), text, ..Row::default() };
+                self.rows.insert(rng.index(rows + 1), row);
+                return Ok((Target::Row(number), false));
+            }
+        };
+        Ok((target, is_removal))
+    }
+
+    fn is_at(&self, id: RowId, index: usize) -> Result<(), String> {
+        if self.rows.index_of(id) == Some(index) { Ok(()) } else { Err("misplaces a row".into()) }
+    }
+
+    /// What the state shows, with the edit that it has from, if it says so.
+    fn shown(&self) -> Vec<(Target, Option<usize>)> {
+        let written = |it: &Register<usize>| Some(*it.get()).filter(|&number| number > 0);
+        let mut shown = Vec::from_iter(written(&self.title).map(|it| (Target::Title, Some(it))));
+        shown.extend(self.tags.iter().map(|&tag| (Target::Tag(tag), None)));
+        shown.extend(self.notes.iter().map(|(&key, it)| (Target::Note(key), Some(*it.get()))));
+        for (_, Row { origin, mark, .. }) in &self.rows {
+            shown.push((Target::Row(*origin.get()), None));
+            shown.extend(written(mark).map(|it| (Target::Mark(*origin.get()), Some(it))));
+        }
+        shown.sort_unstable();
+        shown
+    }
+
+    /// For each target that should show, the edits that nothing in the journal has overruled.
+    fn expected(&self, record: &[Edit]) -> BTreeMap<Target, Vec<usize>> {
+        let edits = || self.journal.iter().map(|&number| (number, &record[number - 1]));
+        let overruled: BTreeSet<_> = edits().flat_map(|(_, edit)| &edit.overruled).collect();
+        let mut expected = BTreeMap::<_, Vec<_>>::new();
+        for (number, edit) in edits().filter(|(n, it)| !it.is_removal && !overruled.contains(n)) {
+            expected.entry(edit.target).or_default().push(number);
+        }
+        let rows: BTreeSet<_> = expected.keys().copied().collect();
+        expected
+            .retain(|it, _| !matches!(*it, Target::Mark(row) if !rows.contains(&Target::Row(row))));
+        expected
+    }
+
+    /// A state that has an edit without those before it, as a store with lost pieces can, shows too much for a while.
+    fn compare(&self, record: &[Edit]) -> Result<(), String> {
+        let mut earlier = self.journal.iter().flat_map(|number| &record[number - 1].after);
+        if record.is_empty() || !earlier.all(|number| self.journal.contains(number)) {
+            return Ok(());
+        }
+        let (shown, expected) = (self.shown(), self.expected(record));
+        let is_right = shown.len() == expected.len()
+            && shown.iter().zip(&expected).all(|((target, from), (due, edits))| {
+                target == due && from.is_none_or(|it| edits.contains(&it))
+            });
+        if is_right { Ok(()) } else { Err(format!("shows {shown:?}, and the model {expected:?}")) }
+    }
+}
+
+impl Modelled for Desk {
+    type Record = Vec<Edit>;
+    type Changes = GSet<usize>;
+
+    fn change(
+        record: &mut Vec<Edit>,
+        (session, now): (&mut Session<Self>, Instant),
+        rng: &mut Rng,
+        bytes: usize,
+    ) -> Result<(), String> {
+        let (author, number) = (session.room().view().identity.me, record.len() + 1);
+        let had = Vec::from_iter(session.value().journal.iter().map(|&it| (it, &record[it - 1])));
+        let (mut made, mut order) = (Err(String::new()), Vec::new());
+        let edited = session.edit(now, &mut |desk| {
+            made = desk.edit(number, rng, bytes);
+            order = desk.rows.ids().collect();
+            Ok(())
+        });
+        edited.map_err(|error| format!("refused its user: {error}"))?;
+        let (target, is_removal) = made?;
+        let overruled = had.iter().filter(|(_, it)| it.target == target && !it.is_removal);
+        let last: BTreeMap<_, _> =
+            had.iter().map(|(number, edit)| (edit.author, *number)).collect();
+        let (overruled, after) = (overruled.map(|it| it.0).collect(), last.into_values().collect());
+        record.push(Edit { author, target, is_removal, overruled, after });
+        if !session.value().rows.ids().eq(order) {
+            return Err("shows its rows in another order than its user left them in".into());
+        }
+        if rng.percent(10) { session.value().compare(record) } else { Ok(()) }
+    }
+
+    fn changes(&self, record: &Vec<Edit>, by: Option<Replica>) -> GSet<usize> {
+        let is_wanted = |number: &usize| by.is_none_or(|by| record[number - 1].author == by);
+        self.journal.iter().copied().filter(is_wanted).collect()
+    }
+
+    fn check(&self, record: &Vec<Edit>) -> Result<(), String> {
+        match self.journal.iter().next_back() {
+            Some(&last) if last > record.len() => Err(format!("has invented the edit {last}")),
+            _ => Ok(()),
+        }
+    }
+
+    fn check_end(&self, record: &Vec<Edit>, due: &dyn Fn(Replica) -> bool) -> Result<(), String> {
+        let mut edits = (1..).zip(record);
+        match edits.find(|(number, edit)| due(edit.author) && !self.journal.contains(number)) {
+            Some((number, edit)) => Err(format!("lacks the edit {number} of {:?}", edit.author)),
+            None => self.compare(record),
+        }
+    }
+}

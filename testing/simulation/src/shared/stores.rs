@@ -1,0 +1,150 @@
+//! The stores of a kept room: one on each device, and one on a server that crashes, fills up and loses its data.
+
+use core::time::Duration;
+use std::collections::BTreeMap;
+
+use game::{Config, Opening};
+use practice::random::Rng;
+use proof::ideal;
+use proof::key::Secret;
+use protocol::invitation::Invitation;
+use protocol::kept::{Piece, PieceId, Refusal, Request, Response};
+use protocol::time::Instant;
+use room::shared::{Errand, Keep, Setup, Store};
+
+use super::ledger::{Modelled, Session};
+use crate::environment::Environment;
+use crate::event::Event;
+use crate::ids::TabId;
+use crate::time::Moment;
+
+const KEY: Secret = Secret([7; 32]);
+
+/// The pieces of one store.
+#[derive(Debug, Default)]
+struct Pieces(BTreeMap<PieceId, Vec<u8>>);
+
+impl Pieces {
+    fn answer(&mut self, Request { known, add, delete }: Request) -> Response {
+        let added = add.as_ref().map(|piece| piece.id);
+        if let Some(Piece { id, bytes }) = add {
+            self.0.insert(id, bytes);
+            self.0.retain(|id, _| !delete.contains(id));
+        }
+        self.read(known, added)
+    }
+
+    fn read(&self, known: Vec<PieceId>, added: Option<PieceId>) -> Response {
+        let new = self.0.iter().filter(|(id, _)| !known.contains(id) && Some(**id) != added);
+        let pieces = new.map(|(&id, bytes)| Piece { id, bytes: bytes.clone() }).collect();
+        let gone = known.into_iter().filter(|id| !self.0.contains_key(id)).collect();
+        Response { pieces, gone, refusal: None }
+    }
+}
+
+/// An errand of the page that was loaded as the `life`th in a tab.
+#[derive(Debug)]
+pub(crate) struct Trip {
+    pub(super) tab: TabId,
+    pub(super) life: u16,
+    pub(super) store: Store,
+    pub(super) leg: Leg,
+}
+
+#[derive(Debug)]
+pub(super) enum Leg {
+    There {
+        request: Request,
+        is_awaited: bool,
+    },
+    /// The answer, and how often the server had lost its data before.
+    Back {
+        response: Option<Response>,
+        losses: u32,
+    },
+}
+
+#[derive(Debug)]
+pub(super) struct Stores {
+    devices: BTreeMap<TabId, Pieces>,
+    server: Pieces,
+    /// The share of requests that meet a fault, in percent, and until when.
+    faults: (u64, Moment),
+    pub(super) losses: u32,
+}
+
+impl Stores {
+    pub(super) fn new(rng: &mut Rng, faults_until: Moment) -> Self {
+        let faults = (rng.pick(&[0, 2, 10]), faults_until);
+        Self { devices: BTreeMap::new(), server: Pieces::default(), faults, losses: 0 }
+    }
+
+    pub(super) fn setup() -> Setup {
+        Setup { keep: Keep::Everywhere(KEY), ..Setup::default() }
+    }
+
+    /// Sends an errand on its way. Those to the server take long enough for pages to compact at once.
+    pub(super) fn send(env: &mut Environment, (tab, life): (TabId, u16), errand: Errand) {
+        let Errand { store, request, is_awaited } = errand;
+        Self::travel(env, Trip { tab, life, store, leg: Leg::There { request, is_awaited } });
+    }
+
+    pub(super) fn travel(env: &mut Environment, trip: Trip) {
+        let span = match trip.store {
+            Store::Device => Duration::from_millis(2),
+            Store::Server => env.rng.millis(5, 400),
+        };
+        env.queue.after(span, Event::Errand { trip: Box::new(trip) });
+    }
+
+    /// A store carries out a request, or fails to.
+    pub(super) fn answer(
+        &mut self,
+        env: &mut Environment,
+        (tab, store): (TabId, Store),
+        request: Request,
+    ) -> Option<Response> {
+        let is_faulty = env.now() < self.faults.1 && env.rng.percent(self.faults.0);
+        let pieces = match store {
+            Store::Device if is_faulty => return None,
+            Store::Device => self.devices.entry(tab).or_default(),
+            Store::Server => &mut self.server,
+        };
+        match is_faulty.then(|| env.rng.below(20)) {
+            None => return Some(pieces.answer(request)),
+            Some(0) => (*pieces, self.losses) = (Pieces::default(), self.losses + 1),
+            // The disk is full.
+            Some(1..8) => {
+                return Some(Response {
+                    refusal: Some(Refusal::StoreFull),
+                    ..pieces.read(request.known, None)
+                });
+            }
+            // The server crashes: before the request, between adding and deleting, or before its answer has left.
+            Some(8..12) => {}
+            Some(12..16) => _ = pieces.answer(Request { delete: Vec::new(), ..request }),
+            Some(_) => _ = pieces.answer(request),
+        }
+        None
+    }
+
+    /// The page of a friend who comes while nobody is online, once the server has answered it.
+    pub(super) fn visit<T: Modelled>(&self, invitation: Invitation) -> Session<T> {
+        let config = Config {
+            invitation,
+            key: ideal::key(0),
+            incarnation: 0,
+            token: String::new(),
+            profile: room::profile("Friend", 0).expect("letters are a name"),
+            opening: Opening::Join,
+            saved: None,
+            saved_age: Duration::ZERO,
+            seed: 0,
+            secret: Secret([0; 32]),
+        };
+        let now = Instant::default();
+        let mut session = Session::<T>::open(config, "simulation", &Self::setup(), now);
+        session.handle_response(now, Store::Server, Some(self.server.read(Vec::new(), None)));
+        session
+    }
+}
