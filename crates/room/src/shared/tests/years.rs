@@ -157,7 +157,11 @@ fn a_removed_member_is_not_forgotten_with_the_others() {
 fn a_member_that_has_missed_many_terms_follows_the_present_host() {
     for missed in [300, 1_000_000] {
         let mut script = Script::guest(1, 2).reload(1);
-        let link = script.connect(Side::Offerer, &hello(0, Some(term(1 + missed, 0))));
+        let host = Replica { incarnation: 300, ..replica(0) };
+        let present = protocol::stage::Term { number: 1 + missed, host };
+        let link =
+            script.connect(Side::Offerer, &Hello { incarnation: 300, ..hello(0, Some(present)) });
+        assert_eq!(script.session.application().state().host_term(), Some(present));
         assert_eq!(script.room().role().host_link(), Some(link));
     }
 }
