@@ -95,6 +95,12 @@ impl Tree {
     }
 
     pub(crate) fn apply(&mut self, delta: &Self) -> Change {
+        // A tree with an index is the result of merges, such as the join of a store's pieces.
+        if self.is_empty() && delta.children.len() == delta.nodes.len() {
+            *self = delta.clone();
+            let (seen, added) = (self.seen.spans().collect(), self.nodes.iter().cloned().collect());
+            return Change { seen, added, ..Change::default() };
+        }
         if self.children.len() != self.nodes.len() {
             for node in self.nodes.iter() {
                 self.children.insert(node);
