@@ -40,7 +40,9 @@ impl Destination {
             return Self::of(key);
         }
         let destination = Self { key: new(), is_damaged: is_damaged(&fragment) };
-        if !destination.is_damaged {
+        if destination.is_damaged {
+            destination.key.disown();
+        } else {
             show(destination.key);
         }
         destination

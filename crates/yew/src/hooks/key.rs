@@ -53,6 +53,11 @@ impl RoomKey {
         self
     }
 
+    /// The room may exist elsewhere by now, so this page must look for it like any other.
+    pub(super) fn disown(self) {
+        MADE_HERE.with_borrow_mut(|keys| keys.retain(|it| *it != self));
+    }
+
     /// How a new member of this page comes to the room.
     pub(super) fn opening(self) -> Opening {
         if MADE_HERE.with_borrow(|it| it.contains(&self)) { Opening::Create } else { Opening::Join }

@@ -165,11 +165,15 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         if let Connection::Connected { server } = &mut connection {
             *server &= !engine.is_server_silent();
         }
+        let origin = match (session.origin(), connection) {
+            (Origin::Searching, Connection::Ended(Ending::Uninvited)) => Origin::Missing,
+            (origin, _) => origin,
+        };
         Status {
             members: members_of(session.room(), session.application().state()),
             connection,
             kept: session.kept(),
-            origin: session.origin(),
+            origin,
             is_loading: session.is_loading(),
         }
     }
@@ -199,6 +203,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             }
             News::Written => self.act(|session| session.look_at(clock::now(), Store::Device)),
             News::Forgotten => {
+                self.key.disown();
                 self.storage.take();
                 self.end(Ending::Left);
                 saves::forget(self.stored_as);

@@ -52,7 +52,7 @@ pub(super) async fn enter(plan: &Plan, name: &str) -> Entry {
             None => false,
         };
         let is_free = !is_taken && *replacements == 0;
-        // The session meets the same failure of the device, and reports it.
+        // The page reports the failure when it first reads the device.
         record = kept::enter(application, *key, &name, is_free).await.ok();
         is_kept_member = is_free && record.is_some();
     }

@@ -1,15 +1,24 @@
-//! The hooks of one page. No server answers it, so it hosts a room of its own.
+//! The hooks of one page. No server answers it, so it hosts only the rooms that it has created. To mount a provider
+//! again stands for a reload.
 
-use core::cell::{Cell, RefCell};
+mod edits;
+mod kept;
+mod rendering;
+mod rooms;
+mod routers;
+mod saves;
+
+use core::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
 use js_sys::Promise;
-use room::crdt::Max;
-use room::shared::{Error, limits};
+use room::Connection;
+use room::crdt::{List, Max, Register, Shared};
+use room::shared::{Error, Kept, Origin, Shareable};
+use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
-use wasm_bindgen_test::wasm_bindgen_test;
 use yew::AppHandle;
 use yew::prelude::*;
 
@@ -18,133 +27,158 @@ use crate::shell::web;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 
+/// A plain lattice.
 type Notes = BTreeMap<u8, Max<String>>;
 
 fn note(key: u8, text: &str) -> Notes {
     [(key, Max::new(text.into()))].into()
 }
 
-/// What the test sees of the components.
-#[derive(Default)]
-struct Seen {
-    room: RefCell<Option<RoomHandle<Notes>>>,
-    renderings: Cell<usize>,
-    errors: RefCell<Vec<Error>>,
+/// A state that is edited in place.
+#[derive(Shared)]
+struct Shopping {
+    items: List<Register<String>>,
 }
 
-#[derive(Clone, Default, Properties)]
-struct Props {
-    seen: Rc<Seen>,
+/// What the hooks have returned to a component.
+struct View<T> {
+    room: RoomHandle<T>,
+    members: Rc<[Member]>,
+    connection: Connection,
+    kept: Kept,
+    origin: Origin,
 }
 
-impl PartialEq for Props {
+#[derive(Properties)]
+struct ProbeProps<T: 'static> {
+    show: Callback<View<T>>,
+}
+
+impl<T> PartialEq for ProbeProps<T> {
     fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.seen, &other.seen)
+        self.show == other.show
     }
 }
 
 #[component]
-fn FirstNote(Props { seen }: &Props) -> Html {
-    seen.room.replace(Some(use_room::<Notes>()));
-    seen.renderings.set(seen.renderings.get() + 1);
-    let text = use_selector(|notes: &Notes| notes.get(&0).map(|it| it.value().clone()));
-    html! { text.unwrap_or_default() }
+fn Probe<T: Shareable + 'static>(ProbeProps { show }: &ProbeProps<T>) -> Html {
+    let (room, members, connection) = (use_room(), use_members(), use_connection());
+    show.emit(View { room, members, connection, kept: use_kept(), origin: use_origin() });
+    Html::default()
+}
+
+#[derive(PartialEq, Properties)]
+struct AppProps {
+    content: Html,
 }
 
 #[component]
-fn Names() -> Html {
-    use_members().iter().map(|it| html! { format!(" {} {}", it.name, it.is_host) }).collect()
+fn App(AppProps { content }: &AppProps) -> Html {
+    content.clone()
 }
 
-#[component]
-fn App(Props { seen }: &Props) -> Html {
-    let errors = Rc::clone(seen);
-    let on_error = Callback::from(move |error| errors.errors.borrow_mut().push(error));
-    html! {
-        <RoomProvider<Notes> application="notes" member_name="Ana" {on_error}>
-            <FirstNote seen={Rc::clone(seen)} /><Names />
-        </RoomProvider<Notes>>
-    }
-}
-
-struct Mounted {
+/// An application on the page, with a provider of the state `T`.
+struct Mounted<T> {
     app: AppHandle<App>,
     root: web_sys::Element,
-    seen: Rc<Seen>,
-    room: RoomHandle<Notes>,
+    view: Rc<RefCell<Option<View<T>>>>,
+    errors: Rc<RefCell<Vec<Error>>>,
 }
 
-impl Mounted {
-    /// Mounts the app in the room of the page's address.
-    async fn again() -> Self {
-        let (root, props) = (web::document().create_element("div").unwrap(), Props::default());
-        let app = yew::Renderer::<App>::with_root_and_props(root.clone(), props.clone()).render();
-        for _ in 0..6_000 {
-            if let Some(room) = props.seen.room.take() {
-                return Self { app, root, seen: props.seen, room };
-            }
-            TimeoutFuture::new(10).await;
-        }
-        panic!("the provider has not entered its room within a minute");
+impl<T: Shareable + 'static> Mounted<T> {
+    /// Mounts what `content` makes of a child for the provider and of its `on_error`, and waits for that child.
+    async fn new(content: impl FnOnce(Html, Callback<Error>) -> Html) -> Self {
+        let (view, errors) = (Rc::new(RefCell::new(None)), Rc::new(RefCell::new(Vec::new())));
+        let (last, all) = (Rc::clone(&view), Rc::clone(&errors));
+        let show = Callback::from(move |view| drop(last.replace(Some(view))));
+        let on_error = Callback::from(move |error| all.borrow_mut().push(error));
+        let props = AppProps { content: content(html! { <Probe<T> {show} /> }, on_error) };
+        let root = web::document().create_element("div").unwrap();
+        web::document().body().unwrap().append_child(&root).unwrap();
+        let app = yew::Renderer::<App>::with_root_and_props(root.clone(), props).render();
+        until("the provider's children", || view.borrow().is_some()).await;
+        Self { app, root, view, errors }
     }
 
-    async fn in_new_room() -> Self {
-        let history = web::window().history().unwrap();
-        history.replace_state_with_url(&0.into(), "", Some("#")).unwrap();
-        Self::again().await
+    fn view<R>(&self, read: impl FnOnce(&View<T>) -> R) -> R {
+        read(self.view.borrow().as_ref().unwrap())
+    }
+
+    fn room(&self) -> RoomHandle<T> {
+        self.view(|it| it.room.clone())
+    }
+
+    /// The errors so far, without those of the missing server.
+    fn errors(&self) -> Vec<Error> {
+        let all = self.errors.borrow();
+        all.iter().copied().filter(|it| !matches!(it, Error::NotKept(_))).collect()
+    }
+
+    async fn wait_for_error(&self, error: Error) {
+        until(&error.to_string(), || self.errors().contains(&error)).await;
     }
 
     /// The text after the next frame.
     async fn text(&self) -> String {
-        let frame = Promise::new(&mut |resolve, _| {
-            web::window().request_animation_frame(&resolve).unwrap();
-        });
-        JsFuture::from(frame).await.unwrap();
-        yew::scheduler::flush().await;
+        next_frame().await;
         self.root.text_content().unwrap()
     }
-}
 
-#[wasm_bindgen_test]
-async fn a_component_renders_once_a_frame_and_only_if_its_value_has_changed() {
-    let page = Mounted::in_new_room().await;
-    assert_eq!((page.text().await, page.seen.renderings.get()), (" Ana true".into(), 1));
-    for text in ["a", "b", "c"] {
-        page.room.change(|_, _| note(0, text)).unwrap();
+    async fn unmount(self) {
+        self.app.destroy();
         yew::scheduler::flush().await;
+        self.root.remove();
     }
-    assert_eq!((page.text().await, page.seen.renderings.get()), ("c Ana true".into(), 2));
-    page.room.change(|_, _| note(1, "another note")).unwrap();
-    page.room.set_name("Bo").unwrap();
-    assert_eq!((page.text().await, page.seen.renderings.get()), ("c Bo true".into(), 2));
-    page.app.destroy();
 }
 
-#[wasm_bindgen_test]
-async fn a_change_may_read_the_room_and_its_error_goes_to_the_provider() {
-    let page = Mounted::in_new_room().await;
-    let room = page.room.clone();
-    let write = page.room.callback_with(move |_, me, length| {
-        assert!(room.me() == me && !room.now().is_zero());
-        note(0, &"x".repeat(length))
+impl Mounted<Notes> {
+    /// A `RoomProvider` in the room of the page's address.
+    async fn notes() -> Self {
+        Self::new(|probe, on_error| {
+            html! { <RoomProvider<Notes> application="notes" {on_error}>{ probe }</RoomProvider<Notes>> }
+        })
+        .await
+    }
+
+    fn write(&self, key: u8, text: &str) {
+        self.room().change(|_, _| note(key, text)).unwrap();
+    }
+
+    fn texts(&self) -> Vec<String> {
+        self.room().0.state().values().map(|it| it.value().clone()).collect()
+    }
+}
+
+impl Mounted<Shopping> {
+    fn add(&self, text: &str) {
+        self.room().edit(|list| list.items.push(text.to_owned().into())).unwrap();
+    }
+
+    fn texts(&self) -> Vec<String> {
+        self.room().0.state().items.iter().map(|(_, it)| it.get().clone()).collect()
+    }
+}
+
+async fn next_frame() {
+    let frame = Promise::new(&mut |resolve, _| {
+        web::window().request_animation_frame(&resolve).unwrap();
     });
-    [limits::STATE_BYTES, 2].into_iter().for_each(|length| write.emit(length));
-    assert_eq!(page.text().await, "xx Ana true");
-    assert_eq!(*page.seen.errors.borrow(), [Error::StateTooLarge]);
-    page.app.destroy();
+    JsFuture::from(frame).await.unwrap();
+    yew::scheduler::flush().await;
 }
 
-#[wasm_bindgen_test]
-async fn a_provider_that_returns_has_its_member_and_its_state_but_a_new_replica() {
-    let page = Mounted::in_new_room().await;
-    page.room.change(|_, _| note(0, "kept")).unwrap();
-    page.room.set_name("Bo").unwrap();
-    let before = page.room.me();
-    page.app.destroy();
-    yew::scheduler::flush().await;
-    let page = Mounted::again().await;
-    assert_eq!(page.text().await, "kept Bo true");
-    assert_eq!(page.room.name_of(before.player).as_deref(), Some("Bo"));
-    assert_eq!((page.room.me().player, page.room.me().incarnation), (before.player, 1));
-    page.app.destroy();
+async fn until(what: &str, holds: impl Fn() -> bool) {
+    for _ in 0..3_000 {
+        if holds() {
+            return;
+        }
+        TimeoutFuture::new(10).await;
+    }
+    panic!("waited half a minute for: {what}");
+}
+
+/// Changes the page's address, as before a load of the page.
+fn set_address(address: &str) {
+    let history = web::window().history().unwrap();
+    history.replace_state_with_url(&JsValue::NULL, "", Some(address)).unwrap();
 }

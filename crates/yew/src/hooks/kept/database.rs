@@ -14,10 +14,11 @@ use idb::{
     Database, DatabaseEvent, Factory, KeyRange, ObjectStore, ObjectStoreParams, Transaction,
     TransactionMode,
 };
-use js_sys::Uint8Array;
+use js_sys::{Promise, Uint8Array};
 use protocol::id::RoomId;
 use protocol::kept::{Piece, PieceId, Request, Response};
 use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::JsFuture;
 
 use super::record::Record;
 
@@ -155,8 +156,14 @@ fn begin_connected(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     Ok((transaction, store))
 }
 
-async fn finish(transaction: Transaction) -> Result<(), Failure> {
-    if transaction.await?.is_committed() { Ok(()) } else { Err(Failure) }
+/// Waits for the very end. The future of a `Transaction` returns at a failed request, and the browser would then call
+/// its dropped listener for the abort.
+async fn finish(mut transaction: Transaction) -> Result<(), Failure> {
+    let end = Promise::new(&mut |resolve, reject| {
+        transaction.on_complete(move |_| drop(resolve.call0(&JsValue::NULL)));
+        transaction.on_abort(move |_| drop(reject.call0(&JsValue::NULL)));
+    });
+    JsFuture::from(end).await.map(drop).map_err(|_| Failure)
 }
 
 async fn connect() -> Result<Database, Failure> {

@@ -31,3 +31,33 @@ impl Record {
         postcard::from_bytes(bytes.strip_prefix(&[FORMAT])?).ok()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// What a page of version 0.1.5 stores.
+    const RELEASED: &[u8] = include_bytes!("released/record-0.1.5.bin");
+
+    #[test]
+    fn a_released_record_opens_with_all_its_values() {
+        let record = Record {
+            application: "list".into(),
+            key: "0123456789abc0defghjkmnpqr".into(),
+            opened_ms: 1_800_000_000_000,
+            is_creator: true,
+            name: Name::clean("Zoë").unwrap(),
+            incarnation: 300,
+            token: "token".into(),
+            private_key: core::array::from_fn(|index| u8::try_from(index).unwrap()),
+        };
+        assert_eq!(record.encode(), RELEASED);
+        assert_eq!(Record::decode(RELEASED), Some(record));
+    }
+
+    #[test]
+    fn a_record_that_is_cut_off_or_of_another_format_is_refused() {
+        assert!((0..RELEASED.len()).all(|length| Record::decode(&RELEASED[..length]).is_none()));
+        assert_eq!(Record::decode(&[&[FORMAT + 1], &RELEASED[1..]].concat()), None);
+    }
+}

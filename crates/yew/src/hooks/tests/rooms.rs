@@ -1,0 +1,80 @@
+//! Which room a provider enters, and how it has come there.
+
+use room::Ending;
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use super::*;
+
+async fn enter(application: &'static str, room_key: Option<RoomKey>) -> Mounted<Shopping> {
+    Mounted::new(|probe, on_error| {
+        html! { <Room<Shopping> {application} {room_key} {on_error}>{ probe }</Room<Shopping>> }
+    })
+    .await
+}
+
+/// Whether the page is the host of a new room, without having looked for another host.
+fn has_created<T: Shareable + 'static>(page: &Mounted<T>) -> bool {
+    page.view(|it| it.origin == Origin::Created && it.members[0].is_host)
+}
+
+#[wasm_bindgen_test]
+async fn a_new_key_as_a_property_makes_its_room_at_once_and_leaves_the_address_alone() {
+    set_address("#top");
+    let key = RoomKey::random();
+    let page = enter("list", Some(key)).await;
+    assert!(has_created(&page) && page.room().key() == key);
+    page.unmount().await;
+
+    let invitation = new_invitation();
+    let page = Mounted::<Notes>::new(|probe, _| {
+        html! { <RoomProvider<Notes> application="notes" {invitation}>{ probe }</RoomProvider<Notes>> }
+    })
+    .await;
+    assert!(has_created(&page) && page.room().invitation() == invitation);
+    assert_eq!(web::window().location().hash().unwrap(), "#top");
+    page.unmount().await;
+}
+
+#[wasm_bindgen_test]
+async fn one_address_leads_to_two_rooms_of_two_applications() {
+    set_address("#");
+    let (list, chat) = (enter("list", None).await, enter("chat", None).await);
+    assert!(has_created(&list) && has_created(&chat));
+    assert_eq!(list.room().key(), chat.room().key());
+    assert_ne!(list.room().invitation().game, chat.room().invitation().game);
+    list.add("tea");
+    chat.add("hello");
+    list.unmount().await;
+    chat.unmount().await;
+    for (application, text) in [("chat", "hello"), ("list", "tea")] {
+        let page = enter(application, None).await;
+        assert_eq!(page.texts(), [text]);
+        page.unmount().await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn only_the_first_load_of_the_creator_may_add_the_first_content() {
+    set_address("#");
+    for origin in [Origin::Created, Origin::Found] {
+        let page = enter("list", None).await;
+        assert_eq!(page.view(|it| it.origin), origin);
+        page.unmount().await;
+    }
+    let page = enter("list", Some("0123456789abc0defghjkmnpqr".parse().unwrap())).await;
+    assert!(page.view(|it| it.origin == Origin::Searching && !it.members[0].is_host));
+    page.unmount().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_damaged_address_leads_to_no_room_until_it_is_mended() {
+    let key = RoomKey::random();
+    set_address(&format!("#{}", &key.to_string()[1..]));
+    let page = enter("list", None).await;
+    let ended = Connection::Ended(Ending::Uninvited);
+    assert_eq!(page.view(|it| (it.connection, it.origin)), (ended, Origin::Missing));
+    web::window().location().set_hash(&key.to_string()).unwrap();
+    until("the room of the mended address", || page.room().key() == key).await;
+    page.add("tea");
+    page.unmount().await;
+}
