@@ -2,8 +2,8 @@
 //! is still there tomorrow.
 
 use seesaw_yew::crdt::{List, Register, RowId, Shared};
-use seesaw_yew::{Error, Origin, Room};
-use seesaw_yew::{use_kept, use_members, use_origin, use_room, use_selector};
+use seesaw_yew::{Connection, Error, Origin, Room};
+use seesaw_yew::{use_connection, use_kept, use_members, use_origin, use_room, use_selector};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -67,7 +67,7 @@ fn Row(&RowProps { id }: &RowProps) -> Html {
     let remove = room.edit_callback(move |list, _| list.items.remove(id));
     html! {
         <li>
-            <label><input type="checkbox" checked={is_done} onchange={tick} />{ text }</label>
+            <label><input type="checkbox" checked={is_done} onchange={tick} /><span>{ text }</span></label>
             <button aria-label="Up" onclick={up}>{ "↑" }</button>
             <button aria-label="Remove" onclick={remove}>{ "×" }</button>
         </li>
@@ -93,8 +93,14 @@ fn Items() -> Html {
 
 #[component]
 fn Status() -> Html {
-    let (kept, here) = (use_kept(), use_members().len());
-    html! { <p role="status">{ kept.to_string() } if here > 1 { { format!(" · {here} here") } }</p> }
+    let (connection, kept, here) = (use_connection(), use_kept(), use_members().len());
+    html! {
+        if let Connection::Ended(reason) = connection {
+            <p role="alert">{ reason.to_string() }</p>
+        } else {
+            <p role="status">{ kept.to_string() } if here > 1 { { format!(" · {here} here") } }</p>
+        }
+    }
 }
 
 #[component]
