@@ -24,6 +24,7 @@ use thirtyfour::{
             network::EmulateNetworkConditions,
         },
     },
+    common::command::Command,
 };
 use tokio::sync::Mutex;
 
@@ -64,7 +65,7 @@ pub struct Browser {
 
 impl Browser {
     /// Starts a browser with its profile and logs in `folder`, which must not exist yet. A `launcher` starts
-    /// Chromium on another machine.
+    /// Chromium on another machine. With a `profile`, the browser keeps its data in that folder instead.
     ///
     /// # Errors
     /// If the browser or its driver is missing, or their versions don't match.
@@ -73,14 +74,19 @@ impl Browser {
         device: Device,
         motion: Motion,
         launcher: Option<&Path>,
+        profile: Option<&Path>,
         folder: &Path,
     ) -> Result<Self> {
         fs::create_dir(folder).with_context(|| format!("can't create {}", folder.display()))?;
         let Driver { process, address, capabilities, hint } = match engine {
             Engine::Chromium => {
-                chromium::launch_config(device, motion, launcher)?.start_driver(folder).await?
+                chromium::launch_config(device, motion, launcher, profile)?
+                    .start_driver(folder)
+                    .await?
             }
-            Engine::Firefox => firefox::launch_config(device)?.start_driver(folder).await?,
+            Engine::Firefox => {
+                firefox::launch_config(device, profile)?.start_driver(folder).await?
+            }
             Engine::WebKit => webkit::start_driver(device, folder).await?,
         };
         let driver = WebDriver::builder(format!("http://{address}"), capabilities)
@@ -177,6 +183,26 @@ impl Browser {
         let quota = json!({ "origin": origin, "quotaSize": 1 });
         self.cdp()?.send_raw("Storage.overrideQuotaForOrigin", quota).await?;
         Ok(())
+    }
+
+    /// Deletes all that the site of this page has stored, as the browser's settings do.
+    pub async fn clear_storage(&self) -> Result<()> {
+        let origin: String = self.script("return origin", Vec::new()).await?;
+        let site = json!({ "origin": origin, "storageTypes": "all" });
+        self.cdp()?.send_raw("Storage.clearDataForOrigin", site).await?;
+        Ok(())
+    }
+
+    /// Opens an empty tab, and switches to it.
+    pub async fn new_tab(&self) -> Result<()> {
+        Ok(self.driver.switch_to_window(self.driver.new_tab().await?).await?)
+    }
+
+    /// Switches to the other one of two tabs.
+    pub async fn switch_tab(&self) -> Result<()> {
+        let this = self.driver.window().await?;
+        let other = self.driver.windows().await?.into_iter().find(|tab| *tab != this);
+        Ok(self.driver.switch_to_window(other.context("there is only one tab")?).await?)
     }
 
     /// Closes all tabs but this one.
@@ -339,6 +365,13 @@ impl Browser {
         let other = json!({ "url": "about:blank", "background": true });
         self.cdp()?.send_raw("Target.createTarget", other).await?;
         Ok(self.driver.close_window().await?)
+    }
+
+    /// Ends the browser as its menu does.
+    pub async fn quit(&self) -> Result<()> {
+        self.read_console().await?;
+        self.driver.cmd(Command::DeleteSession).await?;
+        self.kill()
     }
 
     /// Kills the browser as a crash or a power cut does: the page can't send anything.

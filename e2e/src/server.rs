@@ -2,13 +2,22 @@
 
 use std::{
     env,
+    net::Ipv4Addr,
     path::{Path, PathBuf},
     time::Duration,
 };
 
 use anyhow::{Result, bail};
+use tokio::{
+    io::{AsyncReadExt, AsyncWriteExt},
+    net::TcpStream,
+};
 
-use crate::{drawing::processor_time, process::Process};
+use crate::{
+    drawing::processor_time,
+    process::Process,
+    wait::{Poll, until},
+};
 
 /// The environment variable with the path of the server's binary.
 const PATH_VARIABLE: &str = "SEESAW_SERVER";
@@ -51,8 +60,20 @@ impl Server {
         processor_time(self.process.group())
     }
 
+    /// Waits until it is ready, which a node is when it has reached NATS.
+    pub async fn wait_until_ready(&self) -> Result<()> {
+        until("the server to be ready", async || {
+            let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, self.port()?)).await?;
+            stream.write_all(b"GET /readyz HTTP/1.0\r\n\r\n").await?;
+            let mut answer = String::new();
+            stream.read_to_string(&mut answer).await?;
+            Ok(Poll::ready_if(answer.split(' ').nth(1) == Some("200"), answer))
+        })
+        .await
+    }
+
     /// The log so far.
-    pub(crate) fn log(&self) -> Result<String> {
+    pub fn log(&self) -> Result<String> {
         self.process.log()
     }
 

@@ -196,7 +196,8 @@ impl Testbed {
     /// Starts another server with these options, whose landing page further players open. It runs until
     /// the end of the story.
     pub async fn start_server(&self, options: &[String]) -> Result<Rc<Server>> {
-        let server = self.keep(Server::start(LOOPBACK, options, &self.path("other-server")).await?);
+        let folder = self.path(&format!("server-{}", self.programs.borrow().len()));
+        let server = self.keep(Server::start(LOOPBACK, options, &folder).await?);
         self.set_home(server.address());
         Ok(server)
     }
@@ -239,8 +240,24 @@ impl Testbed {
         device: Device,
     ) -> Result<Rc<Player>> {
         let browser =
-            Browser::start(engine, device, self.motion.get(), None, &self.path(name)).await?;
+            Browser::start(engine, device, self.motion.get(), None, None, &self.path(name)).await?;
         self.add_player(name, browser).await
+    }
+
+    /// Starts a player in Chromium or Firefox, whose profile stays on the disk. The next browser that is started
+    /// under this name finds the profile.
+    pub async fn player_with_profile(
+        &self,
+        engine: Engine,
+        name: &str,
+        device: Device,
+    ) -> Result<Rc<Player>> {
+        let profile = self.path(&format!("{name}-profile"));
+        fs::create_dir_all(&profile)?;
+        let folder = self.path(&format!("{name}-{}", self.players.borrow().len()));
+        let browser =
+            Browser::start(engine, device, self.motion.get(), None, Some(&profile), &folder);
+        self.add_player(name, browser.await?).await
     }
 
     /// Starts a player in Chromium, on a machine of its own at a new site.
@@ -257,6 +274,7 @@ impl Testbed {
             Device::Desktop,
             self.motion.get(),
             Some(&launcher),
+            None,
             &folder,
         );
         self.add_player(name, browser.await?).await

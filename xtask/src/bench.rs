@@ -133,7 +133,9 @@ impl Measurement {
         let mut program = match self {
             Self::Loading | Self::Latency | Self::Drawing => e2e::program(workspace, name, server)?,
             Self::Example => {
-                let dist = progress::step("the example", |step| example::build(step, workspace))?;
+                let dist = progress::step("the example", |step| {
+                    example::build(step, workspace, example::SHARED_COUNTER)
+                })?;
                 let mut program = e2e::program(workspace, name, server)?;
                 program.env("SEESAW_EXAMPLE", dist);
                 program

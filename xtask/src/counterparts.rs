@@ -79,6 +79,14 @@ pub(crate) fn obtain_for_counter(step: &Step) -> Result<[PathBuf; 2]> {
     Ok([obtain(step, REDIS)?, obtain(step, NATS)?])
 }
 
+/// Obtains nats-server.
+///
+/// # Errors
+/// A [`Skip`], if it can't be obtained.
+pub(crate) fn obtain_nats(step: &Step) -> Result<PathBuf> {
+    obtain(step, NATS)
+}
+
 /// Obtains Webdis, which gives Redis an interface over HTTP.
 ///
 /// # Errors

@@ -1,5 +1,5 @@
-//! Builds `examples/shared-counter` as its reader does: copied out of the repository, with a git dependency, and by a
-//! plain `trunk build --release`.
+//! Builds an example as its reader does: copied out of the repository, with a git dependency, and by a plain
+//! `trunk build --release`.
 
 mod project;
 
@@ -21,20 +21,33 @@ use crate::{
 
 const FILES: [&str; 4] = ["Cargo.toml", "Trunk.toml", "index.html", "src/main.rs"];
 
-/// The most lines of the example's `main.rs`.
-const LINES: usize = 100;
+/// A project in the folder `examples`.
+#[derive(Clone, Copy)]
+pub(crate) struct Example {
+    name: &'static str,
+    /// The most lines of each of its files.
+    lines: usize,
+}
 
-/// Builds the example unless it is up to date, and returns its `dist` folder. The step's outcome is the download.
+/// The smallest application.
+pub(crate) const SHARED_COUNTER: Example = Example { name: "shared-counter", lines: 100 };
+
+/// The application that the tutorial builds.
+pub(crate) const SHOPPING_LIST: Example = Example { name: "shopping-list", lines: 150 };
+
+/// Builds an example unless it is up to date, and returns its `dist` folder. The step's outcome is the download. All
+/// examples share one target folder, so that their dependencies are compiled once.
 ///
 /// # Errors
 /// A tool can't be installed, or the example does not build, is too long, or depends on the game.
-pub(crate) fn build(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+pub(crate) fn build(step: &Step, workspace: &Workspace, example: Example) -> Result<PathBuf> {
     let folder = workspace.scratch().join("example");
-    let (repository, dist, stamp) = (folder.join("git"), folder.join("dist"), folder.join("built"));
+    let (repository, dist) = (folder.join("git"), folder.join(example.name));
+    let stamp = dist.with_extension("built");
     let hashes = publish(workspace.root(), &repository)?;
     if fs::read_to_string(&stamp).unwrap_or_default() != hashes {
         let project = tempfile::tempdir()?;
-        copy_out(workspace.root(), project.path(), &repository)?;
+        example.copy_out(workspace.root(), project.path(), &repository)?;
         let tools = Toolbox::obtain(step, workspace, &tools::WITH_TRUNK)?;
         let mut trunk = tools.command("trunk", "--skip-version-check build --release")?;
         // Some systems set `NO_COLOR` to 1, but trunk accepts only true or false.
@@ -86,16 +99,19 @@ fn is_source(name: &str) -> bool {
     name.starts_with("examples/") || has_extension(Path::new(name), &["rs", "toml", "js"])
 }
 
-fn copy_out(root: &Path, project: &Path, repository: &Path) -> Result<()> {
-    let path = repository.display().to_string().replace('\\', "/");
-    let dependency = format!(r#"git = "file:///{}""#, path.trim_start_matches('/'));
-    for name in FILES {
-        let text = fs::read_to_string(root.join("examples/shared-counter").join(name))?;
-        ensure!(text.lines().count() <= LINES, "the example's {name} has more than {LINES} lines");
-        update(&project.join(name), text.replace(PATH_DEPENDENCY, &dependency).as_bytes())?;
+impl Example {
+    fn copy_out(self, root: &Path, project: &Path, repository: &Path) -> Result<()> {
+        let path = repository.display().to_string().replace('\\', "/");
+        let dependency = format!(r#"git = "file:///{}""#, path.trim_start_matches('/'));
+        let Self { name, lines } = self;
+        for file in FILES {
+            let text = fs::read_to_string(root.join("examples").join(name).join(file))?;
+            ensure!(text.lines().count() <= lines, "{file} of {name} has more than {lines} lines");
+            update(&project.join(file), text.replace(PATH_DEPENDENCY, &dependency).as_bytes())?;
+        }
+        // The installed wasm-bindgen fits only the version in this file.
+        update(&project.join("Cargo.lock"), &fs::read(root.join("Cargo.lock"))?)
     }
-    // The installed wasm-bindgen fits only the version in this file.
-    update(&project.join("Cargo.lock"), &fs::read(root.join("Cargo.lock"))?)
 }
 
 /// The bytes of all files after brotli.

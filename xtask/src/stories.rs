@@ -54,7 +54,7 @@ const THREADS: &str = "--test-threads 512";
 type Provide = fn(&Step, &Workspace, &mut Command) -> Result<()>;
 
 /// What some stories need besides Chromium: its name, parts of those stories' names, and how it is provided.
-const NEEDS: [(&str, &[&str], Provide); 11] = [
+const NEEDS: [(&str, &[&str], Provide); 13] = [
     ("Firefox", &["firefox"], |step, workspace, stories| {
         Firefox::obtain(step, workspace).map(|firefox| firefox.pass_to(stories))
     }),
@@ -84,9 +84,15 @@ const NEEDS: [(&str, &[&str], Provide); 11] = [
         Ok(())
     }),
     ("the example", &["shared_counter::"], |step, workspace, stories| {
-        stories.env("SEESAW_EXAMPLE", example::build(step, workspace)?);
+        stories.env("SEESAW_EXAMPLE", example::build(step, workspace, example::SHARED_COUNTER)?);
         Ok(())
     }),
+    ("the shopping list", &["shopping_list::"], |step, workspace, stories| {
+        stories
+            .env("SEESAW_SHOPPING_LIST", example::build(step, workspace, example::SHOPPING_LIST)?);
+        Ok(())
+    }),
+    ("NATS", &["three_nodes"], |step, _, _| counterparts::obtain_nats(step).map(drop)),
     ("the released example", &[OF_TWO_VERSIONS], |step, workspace, stories| {
         stories.env("SEESAW_RELEASED_EXAMPLE", Release::find(workspace)?.example(step)?);
         Ok(())

@@ -40,12 +40,13 @@ pub(super) fn launch_config(
     device: Device,
     motion: Motion,
     launcher: Option<&Path>,
+    profile: Option<&Path>,
 ) -> Result<LaunchConfig> {
     Ok(LaunchConfig {
         program: env::var_os("CHROMEDRIVER").unwrap_or_else(|| "chromedriver".into()),
         arguments: &["--port=0"],
         parse_port,
-        capabilities: capabilities(device, motion, launcher)?.into(),
+        capabilities: capabilities(device, motion, launcher, profile)?.into(),
         hint: HINT,
     })
 }
@@ -54,6 +55,7 @@ fn capabilities(
     device: Device,
     motion: Motion,
     launcher: Option<&Path>,
+    profile: Option<&Path>,
 ) -> Result<ChromeCapabilities> {
     let mut capabilities = ChromeCapabilities::new();
     let more = env::var("CHROME_FLAGS").unwrap_or_default();
@@ -71,6 +73,9 @@ fn capabilities(
             let emulation = json!({ "deviceMetrics": metrics });
             capabilities.add_experimental_option("mobileEmulation", emulation)?;
         }
+    }
+    if let Some(profile) = profile {
+        capabilities.add_arg(&format!("--user-data-dir={}", profile.display()))?;
     }
     if launcher.is_some() {
         capabilities.add_arg("--remote-debugging-pipe")?;

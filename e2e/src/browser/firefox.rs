@@ -1,6 +1,6 @@
 //! Launches Firefox through geckodriver.
 
-use std::env;
+use std::{env, path::Path};
 
 use anyhow::{Context, Result, bail};
 use serde_json::json;
@@ -14,7 +14,7 @@ const FLAGS: [&str; 3] = ["-headless", "--width=1440", "--height=900"];
 const HINT: &str = "the tests need Firefox and geckodriver: on PATH, or named by FIREFOX and \
                       GECKODRIVER; `cargo xtask setup` obtains them";
 
-pub(super) fn launch_config(device: Device) -> Result<LaunchConfig> {
+pub(super) fn launch_config(device: Device, profile: Option<&Path>) -> Result<LaunchConfig> {
     if device == Device::Phone {
         bail!("Firefox can't emulate a phone");
     }
@@ -23,15 +23,19 @@ pub(super) fn launch_config(device: Device) -> Result<LaunchConfig> {
         // The second port is that of BiDi; its default would be the same for every Firefox.
         arguments: &["--port=0", "--websocket-port=0"],
         parse_port,
-        capabilities: capabilities()?.into(),
+        capabilities: capabilities(profile)?.into(),
         hint: HINT,
     })
 }
 
-fn capabilities() -> Result<FirefoxCapabilities> {
+fn capabilities(profile: Option<&Path>) -> Result<FirefoxCapabilities> {
     let mut capabilities = FirefoxCapabilities::new();
     for flag in FLAGS {
         capabilities.add_arg(flag)?;
+    }
+    if let Some(profile) = profile {
+        capabilities.add_arg("-profile")?;
+        capabilities.add_arg(&profile.display().to_string())?;
     }
     if let Some(firefox) = env::var_os("FIREFOX") {
         capabilities.set_firefox_binary(firefox.to_str().context("FIREFOX is not UTF-8")?)?;

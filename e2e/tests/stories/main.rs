@@ -35,6 +35,7 @@ mod released;
 mod service_worker;
 mod shared_counter;
 mod shared_device;
+mod shopping_list;
 mod small_screens;
 mod static_hosting;
 mod teams_and_twists;

@@ -1,0 +1,98 @@
+//! A store fails: the page says so, and the room goes on.
+
+use anyhow::Result;
+use e2e::{
+    Testbed,
+    shopping_list::{self, ON_DEVICE, ON_SERVER, ShoppingList},
+    story,
+};
+
+use super::{serve, start};
+
+/// What a browser does in which sites may store no data.
+const FORBID_STORAGE: &str =
+    "const refuse = () => { throw new DOMException('Access is denied', 'SecurityError'); };
+    IDBFactory.prototype.open = refuse;
+    for (const name of ['localStorage', 'sessionStorage'])
+        Object.defineProperty(window, name, { get: refuse });";
+
+const STORAGE_FAILS: &str = "storage is full or forbidden, or was cleared";
+
+/// Ana's page, whose storage has failed, still shares its list with the server and with a friend.
+async fn go_on(testbed: &Testbed, ana: &ShoppingList) -> Result<()> {
+    ana.add("tea").await?;
+    ana.wait_for_error(STORAGE_FAILS).await?;
+    ana.wait_for_status(ON_SERVER).await?;
+    let ben = start(testbed, "Ben").await?;
+    ben.open(&ana.browser().address().await?).await?;
+    ben.wait_for_items(&["tea"]).await?;
+    ben.add("jam").await?;
+    ana.wait_for_items(&["tea", "jam"]).await?;
+    ben.browser().quit().await?;
+    ana.browser().reload().await?;
+    ana.wait_for_items(&["tea", "jam"]).await
+}
+
+#[test]
+fn the_room_goes_on_where_storage_is_forbidden() -> Result<()> {
+    story(async |testbed| {
+        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        ana.browser().add_preload_script(FORBID_STORAGE).await?;
+        ana.open(server.address()).await?;
+        go_on(testbed, &ana).await
+    })
+}
+
+#[test]
+fn the_room_goes_on_where_storage_is_full() -> Result<()> {
+    story(async |testbed| {
+        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        // Chromium goes on granting the space that it has promised to an open database.
+        ana.browser().open(&format!("{}healthz", server.address())).await?;
+        ana.browser().fill_storage().await?;
+        ana.open(server.address()).await?;
+        go_on(testbed, &ana).await
+    })
+}
+
+#[test]
+fn storage_that_is_cleared_under_an_open_page_is_filled_again() -> Result<()> {
+    story(async |testbed| {
+        let server = shopping_list::serve(testbed, &[]).await?;
+        let ana = start(testbed, "Ana").await?;
+        let link = ana.open(server.address()).await?;
+        ana.add("tea").await?;
+        ana.wait_for_status(ON_DEVICE).await?;
+        ana.wait_for_error("--keep-rooms").await?;
+        ana.browser().clear_storage().await?;
+        ana.add("jam").await?;
+        ana.wait_for_error(STORAGE_FAILS).await?;
+        ana.wait_for_status(ON_DEVICE).await?;
+        ana.browser().kill()?;
+
+        let ana = start(testbed, "Ana").await?;
+        ana.open(&link).await?;
+        ana.wait_for_items(&["tea", "jam"]).await
+    })
+}
+
+#[test]
+fn a_server_that_keeps_no_rooms_says_so_and_the_device_keeps_the_list() -> Result<()> {
+    story(async |testbed| {
+        let server = shopping_list::serve(testbed, &[]).await?;
+        let ana = start(testbed, "Ana").await?;
+        let link = ana.open(server.address()).await?;
+        ana.wait_for_error("started without --keep-rooms").await?;
+        ana.add("tea").await?;
+        ana.wait_for_status(ON_DEVICE).await?;
+        ana.browser().quit().await?;
+
+        let ben = start(testbed, "Ben").await?;
+        ben.open(&link).await?;
+        ben.wait_for_text("nobody who has it is online").await?;
+        let ana = start(testbed, "Ana").await?;
+        ana.open(&link).await?;
+        ana.wait_for_items(&["tea"]).await?;
+        ben.wait_for_items(&["tea"]).await
+    })
+}
