@@ -1,4 +1,4 @@
-//! The page's controls, its looks, and the addresses at which it works.
+//! The page's controls, its looks, its addresses and its tabs.
 
 use anyhow::Result;
 use e2e::{
@@ -60,6 +60,28 @@ fn a_page_at_a_nested_route_finds_the_routes_of_the_server() -> Result<()> {
         ben.open(&link).await?;
         ben.wait_for_status("2 here").await?;
         wait_for_direct_paths(&ben, 1).await?;
+        check_no_error(&ana).await
+    })
+}
+
+#[test]
+fn a_tab_whose_member_another_tab_has_taken_enters_again() -> Result<()> {
+    story(async |testbed| {
+        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        let link = ana.open(server.address()).await?;
+        ana.add("tea").await?;
+        // The next tab does not learn of this one, as if this one were suspended.
+        ana.browser().script::<()>("localStorage.clear()", Vec::new()).await?;
+        ana.browser().new_tab().await?;
+        ana.open(&link).await?;
+        ana.wait_for_status("2 here").await?;
+        ana.add("jam").await?;
+        ana.browser().switch_tab().await?;
+        ana.wait_for_status("2 here").await?;
+        ana.wait_for_items(&["tea", "jam"]).await?;
+        ana.add("milk").await?;
+        ana.browser().switch_tab().await?;
+        ana.wait_for_items(&["tea", "jam", "milk"]).await?;
         check_no_error(&ana).await
     })
 }

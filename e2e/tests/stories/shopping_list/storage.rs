@@ -49,6 +49,7 @@ fn the_room_goes_on_where_storage_is_full() -> Result<()> {
         let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
         // Chromium goes on granting the space that it has promised to an open database.
         ana.browser().open(&format!("{}healthz", server.address())).await?;
+        ana.browser().ignore_console("favicon.ico");
         ana.browser().fill_storage().await?;
         ana.open(server.address()).await?;
         go_on(testbed, &ana).await

@@ -46,12 +46,12 @@ async fn the_next_visit_has_the_same_member_and_name_and_even_the_last_edit() {
 }
 
 #[wasm_bindgen_test]
-async fn a_second_tab_is_another_member_of_the_same_name_and_sees_each_edit() {
+async fn a_second_tab_has_the_same_name_and_sees_each_edit() {
     let key = RoomKey::random();
     let first = with_tea("list", key).await;
     first.room().set_name("Bo").unwrap();
     let second = enter::<Shopping>("list", key).await;
-    assert_ne!(first.room().me().player, second.room().me().player);
+    assert_ne!(first.room().me(), second.room().me());
     assert_eq!(second.view(|it| it.members[0].name.clone()), "Bo");
     first.add("jam");
     second.add("milk");

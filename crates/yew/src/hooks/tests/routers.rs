@@ -1,5 +1,7 @@
 //! A provider with the routers of `yew-router`.
 
+#![expect(clippy::disallowed_types, reason = "the derive of `Routable` uses a hash map")]
+
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew_router::prelude::*;
