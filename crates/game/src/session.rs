@@ -110,6 +110,13 @@ impl Session {
         self.game().rounds.writer(round)
     }
 
+    /// The times at which this player plays the round that runs; `None` if it does not play. They differ from those of
+    /// the stage only if its group has met a parted group that began the same round at another time.
+    #[must_use]
+    pub fn playing_time(&self) -> Option<core::ops::Range<GameTime>> {
+        self.game().replication.own_span().map(|span| span.starts_at..span.ends_at)
+    }
+
     /// The game's time, as this session estimates it.
     #[must_use]
     pub fn game_time(&self, now: Instant) -> GameTime {

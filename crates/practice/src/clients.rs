@@ -137,6 +137,8 @@ pub struct Clients {
     paths_blocked: bool,
     /// The clients without a network.
     offline: BTreeSet<usize>,
+    /// The clients that are parted from all others.
+    parted: BTreeSet<usize>,
     /// The player whose channels open after the peer's first message.
     opens_late: Option<PlayerId>,
 }
@@ -163,6 +165,7 @@ impl Clients {
             cut_path: None,
             paths_blocked: false,
             offline: BTreeSet::new(),
+            parted: BTreeSet::new(),
             opens_late: None,
         }
     }

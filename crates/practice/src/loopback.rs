@@ -189,6 +189,11 @@ impl Loopback {
         }
     }
 
+    /// The client at the other end of a client's link.
+    pub(crate) fn peer(&self, client: usize, link: LinkId) -> Option<usize> {
+        self.other(End { client, link }).map(|end| end.client)
+    }
+
     fn other(&self, end: End) -> Option<End> {
         self.connections.iter().find_map(|&[a, b]| match end {
             _ if end == a => Some(b),

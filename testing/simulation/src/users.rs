@@ -8,7 +8,7 @@ use game::{
     Connection, Control, Direction, Ending, Input, Phase as Shown, PlayerSnapshot, Session,
     Snapshot,
 };
-use protocol::delta::Participation;
+use protocol::delta::{Participation, Team};
 use protocol::gesture::{REACTIONS, Reaction};
 use protocol::id::PlayerId;
 use protocol::stage::{RoundId, Stage};
@@ -316,7 +316,10 @@ impl Users {
     }
 }
 
-/// Whether nobody else is there who plays.
+/// Whether nobody else is there who plays, or nobody of the other team.
 fn is_left_alone(snapshot: &Snapshot) -> bool {
-    snapshot.players.iter().filter(|player| player.connected && player.plays).count() < 2
+    let connected = || snapshot.players.iter().filter(|player| player.connected);
+    let wanting = || connected().filter(|player| player.participation == Participation::Player);
+    let has_all = |team| wanting().all(|player| player.team == Some(team));
+    connected().filter(|player| player.plays).count() < 2 || Team::ALL.into_iter().any(has_all)
 }

@@ -152,7 +152,13 @@ impl Game {
     ) -> Result<bool, RefusalReason> {
         let (view, out) = room.split();
         let must_call_again = self.replication.screen_guests(origin, delta, &view, out)?;
+        // A catch-up may come from a parted group. Of that group's stage and this host's, the merge keeps the greater.
+        let lesser_stage = (origin.delivery == Delivery::CatchUp)
+            .then(|| delta.stage.as_ref().min(self.replication.state().stage()).cloned());
         let is_refuted = room.merge_received(self, origin.link, delta).is_err();
+        if let Some(other) = lesser_stage {
+            self.play(room, |it, facts, _| it.join_groups(other.as_ref(), facts));
+        }
         if must_call_again {
             self.call_again(room);
         }

@@ -8,6 +8,7 @@ mod broadcast;
 mod buffers;
 mod comparison;
 mod delta_queue;
+mod first_call;
 mod live_counts;
 mod replicated;
 #[cfg(test)]
@@ -26,7 +27,7 @@ use protocol::time::Instant;
 use crate::changes::{Changes, MergeOutcome};
 use crate::limits;
 use crate::match_numbers::MatchNumbers;
-use crate::state::{GameState, following_round};
+use crate::state::{GameState, Span, following_round};
 use crate::writer::Writer;
 use absences::Absences;
 pub(super) use admission::Origin;
@@ -35,6 +36,7 @@ use broadcast::Broadcast;
 use buffers::Buffers;
 pub(super) use comparison::StartedOver;
 use delta_queue::DeltaQueue;
+use first_call::FirstCall;
 use live_counts::UnprovedCounts;
 use replicated::Replicated;
 use room::LinkId;
@@ -51,6 +53,7 @@ pub(super) struct Replication {
     remotes: LiteMap<LinkId, Remote>,
     numbers: MatchNumbers,
     absences: Absences,
+    first_call: Option<FirstCall>,
     /// The last [`limits::LONE_TERMS`] terms in which somebody has hosted alone while this host had guests.
     lone_terms: Vec<Term>,
     broadcast: Broadcast,
@@ -76,6 +79,7 @@ impl Replication {
         }
         Self {
             me,
+            first_call: FirstCall::after(None, replicated.state(), me),
             replicated,
             version: 0,
             remotes: LiteMap::new(),
@@ -90,6 +94,15 @@ impl Replication {
 
     pub(super) fn state(&self) -> &GameState {
         self.replicated.state()
+    }
+
+    /// The times at which this player plays the round that runs; `None` if it does not play. They are those of the
+    /// stage, unless its group has met one that [plays the round at other times](first_call).
+    pub(super) fn own_span(&self) -> Option<Span> {
+        let held = self.state().round_span()?;
+        let is_called = self.state().roster().contains(&self.me);
+        let first = self.first_call.and_then(|first| first.own_span(held, is_called));
+        first.or(is_called.then_some(held))
     }
 
     /// A number that changes whenever a merge changes the state.
@@ -108,6 +121,9 @@ impl Replication {
     ) -> bool {
         let MergeOutcome { changes, refuted } =
             self.replicated.merge(self.buffers.take_changes(), delta);
+        if changes.stage {
+            self.first_call = FirstCall::after(self.first_call, self.state(), self.me);
+        }
         let changes = self.queue(changes, from, view, out);
         self.buffers.give_back_changes(changes);
         refuted > 0

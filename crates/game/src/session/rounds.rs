@@ -156,18 +156,18 @@ impl Rounds {
     /// A key was pressed. It counts if the round ran at the time stamp of the key event.
     pub(super) fn press(&mut self, key: Direction, at: Instant, facts: &Facts) -> Option<Event> {
         let (state, me) = (facts.state(), facts.me());
-        let Some((record, span)) = state.stage().zip(state.round_span()) else {
+        let Some(record) = state.stage().filter(|record| !record.stage.is_pause()) else {
             self.warm_up(key, facts);
             return None;
         };
+        let span = facts.replication.own_span()?;
         // A time stamp from the future is a fault of the shell, and gains nothing.
         let pressed_at = at.min(facts.now);
         let at = facts.clock.shared(pressed_at);
         let since_start = at.saturating_since(span.starts_at);
         let is_early = since_start < party::late_start(record.settings, span.round.round_no)
             && stages::leads_alone(record, &Scores::of(state), me);
-        let counts = state.roster().contains(&me)
-            && !state.is_sealed(span.round, me)
+        let counts = !state.is_sealed(span.round, me)
             && (span.starts_at..span.ends_at).contains(&at)
             && !is_early;
         if !counts {
@@ -208,8 +208,9 @@ impl Rounds {
         {
             return Some(event);
         }
-        let times = [span.starts_at, span.ends_at, span.ends_at + limits::SEAL_GRACE];
-        let times = times.into_iter().chain(self.next_party_change(span, facts));
+        let own = facts.replication.own_span().unwrap_or(span);
+        let times = [own.starts_at, own.ends_at, span.ends_at + limits::SEAL_GRACE];
+        let times = times.into_iter().chain(self.next_party_change(own, facts));
         times
             .map(|at| facts.clock.local(at))
             .filter(|&at| at > facts.now)

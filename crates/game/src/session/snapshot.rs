@@ -136,8 +136,7 @@ impl View<'_> {
         let at = record.next_at?;
         let is_last =
             record.stage == Stage::Result && record.round.round_no >= record.settings.rounds();
-        let is_lonely =
-            !is_last && stages::present_players(self.state(), self.presence()).len() < 2;
+        let is_lonely = !is_last && !stages::has_opponents(self.state(), self.presence(), record);
         let game = self.room.clock.shared(self.room.now);
         let is_late = game > at + Duration::from_secs(1);
         let left = at.saturating_since(game);
@@ -204,7 +203,9 @@ impl View<'_> {
             Stage::Lobby => Phase::Lobby,
             Stage::Round { starts_at, .. } => {
                 let now = self.room.clock.shared(self.room.now);
-                let ends_at = starts_at + record.settings.round_length();
+                let own = self.replication.own_span().map(|own| (own.starts_at, own.ends_at));
+                let (starts_at, ends_at) =
+                    own.unwrap_or((starts_at, starts_at + record.settings.round_length()));
                 if now < starts_at {
                     Phase::Countdown { left: starts_at.saturating_since(now) }
                 } else if now < ends_at {
@@ -301,7 +302,8 @@ impl View<'_> {
         match phase {
             Phase::Lobby | Phase::Unknown => stages::present_players(self.state(), self.presence()),
             Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
-                self.state().roster().to_vec()
+                let me = self.replication.own_span().map(|_| self.me());
+                self.state().roster().iter().copied().chain(me).collect()
             }
             Phase::Result { .. } => {
                 tallies.keys().copied().chain(round.into_iter().flat_map(sealed)).collect()

@@ -133,6 +133,12 @@ impl Clients {
         self.offline.remove(&client);
     }
 
+    /// Parts the network: from now on no message passes between `group` and the other clients. All of them still reach
+    /// the signalling server. An empty group ends the partition.
+    pub fn part(&mut self, group: &[usize]) {
+        self.parted = group.iter().copied().collect();
+    }
+
     /// Cuts the path between two clients, until ICE is restarted on their link.
     pub fn cut_path(&mut self, client: usize, other: usize) {
         self.cut_path = Some((client, other));

@@ -77,6 +77,44 @@ fn two_players_who_choose_the_same_team_play_against_each_other() {
     }
 }
 
+/// Clients 0 and 2 at the result of round 1. Client 1, who was the whole other team, has left.
+fn without_a_team() -> Clients {
+    let mut clients = playing(3, one_round().with_rounds(2).with_teams(true));
+    score(&mut clients, 1, 9);
+    clients.pass(6 * SECOND);
+    clients.control(1, Control::Leave);
+    clients
+}
+
+#[test]
+fn no_round_is_played_against_an_empty_team() {
+    let mut clients = without_a_team();
+    crate::ready(&mut clients, &[2, 0]);
+    clients.control(0, Control::Next);
+    clients.pass(30 * SECOND);
+    for snapshot in [0, 2].map(|client| clients.snapshot(client)) {
+        assert!(matches!(snapshot.phase, Phase::Result { .. }), "{:?}", snapshot.phase);
+        assert_eq!((snapshot.round, snapshot.next_in), (1, None));
+    }
+    clients.control(0, Control::EndMatch);
+    clients.control(0, Control::Rematch(clients.snapshot(0).settings));
+    let members = clients.snapshot(2).teams.map(|teams| teams.map(|team| team.members));
+    assert_eq!(members, Some([1, 1]), "the next match has new teams");
+}
+
+#[test]
+fn a_newcomer_fills_the_empty_team_whichever_it_chooses() {
+    let mut clients = without_a_team();
+    clients.pass(30 * SECOND);
+    let mut config = clients::config(3, Opening::Join);
+    config.profile.team = Some(Team::Left);
+    clients.join(config, Duration::ZERO);
+    clients.pass(7 * SECOND);
+    let snapshot = clients.snapshot(0);
+    let team = snapshot.player(player(3)).and_then(|it| it.team);
+    assert_eq!((snapshot.round, team), (2, Some(Team::Right)));
+}
+
 #[test]
 fn swapped_sides_change_the_keys_at_half_time() {
     let mut clients = playing(2, one_round().with_twist(Some(Twist::SwappedSides)));

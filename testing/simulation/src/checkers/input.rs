@@ -77,7 +77,8 @@ impl BeforeInput {
 
 /// The round in which a press at the local time `at` must count. This applies the rules once more,
 /// independently of the session: the time lies within the round, the player is in its roster, and
-/// the player's count is not closed. Where the sides are swapped, the keys have changed their meaning
+/// the player's count is not closed. A page that has committed to the round under another stage has met a parted group,
+/// and its times are taken from the session. Where the sides are swapped, the keys have changed their meaning
 /// in its second half. Who leads and therefore starts later, the light of a final and the player's fouls are
 /// taken from the session.
 fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direction)> {
@@ -87,17 +88,17 @@ fn due(session: &Session, key: Direction, at: Instant) -> Option<(RoundId, Direc
     let Stage::Round { starts_at, roster } = &record.stage else { return None };
     let game = session.game_time(at);
     let length = record.settings.round_length();
-    let since_start = game.saturating_since(*starts_at);
-    let counts = roster.contains(&me)
-        && !state.is_sealed(record.round, me)
-        && !is_closed(session, record.round)
-        && *starts_at <= game
-        && game < *starts_at + length
+    let called = roster.contains(&me).then(|| *starts_at..*starts_at + length);
+    let times = session.writer(record.round).and(session.playing_time()).or(called)?;
+    let since_start = game.saturating_since(times.start);
+    let is_open = !state.is_sealed(record.round, me) && !is_closed(session, record.round);
+    let counts = is_open
+        && times.contains(&game)
         && !(since_start < party::late_start(record.settings, record.round.round_no)
             && session.snapshot(at).starts_late)
         && session.lights().is_none_or(|lights| lights.at(since_start).light != Light::Red)
         && session.fouls().is_none_or(|fouls| fouls.held_for(since_start).is_none());
-    let left = (*starts_at + length).saturating_since(game);
+    let left = (times.start + length).saturating_since(game);
     let is_swapped = record.settings.twist() == Some(Twist::SwappedSides) && 2 * left <= length;
     let counted = match key {
         Direction::Left if is_swapped => Direction::Right,

@@ -3,7 +3,8 @@
 //! - Each stage was called by a host: a guest can't control the match (SECURITY.md).
 //! - The stage can be true (SECURITY.md): its round is one of the match, and starts within seconds.
 //! - No host starts a round again, or goes back in it (RELIABILITY.md). The next host may do so: it may come
-//!   from a parted group, or may not have heard of the result (ELECTION.md).
+//!   from a parted group, or may not have heard of the result (ELECTION.md). A host that lets the players of a parted
+//!   group into its round may move the start to that group's, if that is later.
 //!
 //! The check for forgeries bounds the number of the match.
 
@@ -75,7 +76,7 @@ impl StageChecker {
         if !is_called || !is_possible(record, game_time) {
             return Err(Violation::Forged { tab, what: Forgery::Stage(record.round) });
         }
-        if before.is_some_and(|before| goes_back(&before, record)) {
+        if before.is_some_and(|before| goes_back(&before, record, &self.called)) {
             return Err(Violation::Backwards { tab });
         }
         Ok(())
@@ -99,12 +100,20 @@ fn is_possible(record: &StageRecord, now: Option<GameTime>) -> bool {
 }
 
 /// Whether a host went back in a round, or has started it again.
-fn goes_back(before: &StageRecord, record: &StageRecord) -> bool {
+fn goes_back(before: &StageRecord, record: &StageRecord, called: &BTreeSet<StageRecord>) -> bool {
     before.round == record.round
         && before.term == record.term
         && match (&before.stage, &record.stage) {
-            (Stage::Round { starts_at: first, .. }, Stage::Round { starts_at, .. }) => {
-                first != starts_at
+            (
+                Stage::Round { starts_at: first, roster: few },
+                Stage::Round { starts_at, roster },
+            ) => {
+                let is_of_others = |it: &StageRecord| {
+                    (it.round == record.round && it.term != record.term)
+                        && matches!(it.stage, Stage::Round { starts_at: at, .. } if at == *starts_at)
+                };
+                let is_joined = first < starts_at && few.len() < roster.len();
+                first != starts_at && !(is_joined && called.iter().any(is_of_others))
             }
             (before, stage) => before > stage,
         }

@@ -100,14 +100,18 @@ impl Replication {
         let Some((peer, term)) = view.peers.get(id).zip(held.host_term()) else {
             return Ok(false);
         };
-        let span = held.round_span();
+        let away = |player| {
+            let Some(span) = held.round_span() else { return Duration::ZERO };
+            let head_start = self.first_call.map(|first| first.head_start(span));
+            self.absences.away(player, span).max(head_start.unwrap_or_default())
+        };
         let guard = Guard {
             held,
             term,
             now: view.clock.latest(view.now),
             guest: peer.replica(),
             has_others: view.peers.has_any_besides(peer.player()),
-            away: &|player| span.map_or(Duration::ZERO, |span| self.absences.away(player, span)),
+            away: &away,
         };
         match guard.admit(delta, delivery) {
             Ok(()) => {}

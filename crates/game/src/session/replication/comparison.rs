@@ -132,7 +132,7 @@ impl Replication {
         if is_host
             && peer.record_lead(sections.iter().any(|&it| is_written_by_hosts_only(state, it)))
         {
-            self.replicated = Replicated::default();
+            (self.replicated, self.first_call) = (Replicated::default(), None);
             peer.start_pull();
             return Some(StartedOver);
         }

@@ -23,7 +23,7 @@ impl Replication {
         self.remotes.get_mut(&id).expect("it is linked").anti_entropy.start_pull();
     }
 
-    pub(crate) fn away(&self, player: PlayerId, span: crate::state::Span) -> Duration {
+    pub(crate) fn away(&self, player: PlayerId, span: Span) -> Duration {
         self.absences.away(player, span)
     }
 

@@ -90,6 +90,16 @@ impl Rounds {
         self.call(record?, facts)
     }
 
+    /// Lets the players of a parted group into the round that runs, if they play it too. `other` is that group's stage,
+    /// or this host's own if that group's has replaced it.
+    pub(crate) fn join_groups(
+        &mut self,
+        other: Option<&StageRecord>,
+        facts: &Facts,
+    ) -> Option<Event> {
+        self.call(stages::with_other_group(facts.state(), other)?, facts)
+    }
+
     /// Calls the result when every connected player has sealed, or the time for it is up.
     pub(super) fn close_round(
         &mut self,

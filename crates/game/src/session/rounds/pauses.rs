@@ -178,14 +178,15 @@ impl Rounds {
         if missing.is_empty() && !players.is_empty() {
             return Some(Step::End);
         }
-        let hurries_host = players.len() > 1 && missing == [facts.me()] && !self.votes.is_busy;
+        let has_opponents = stages::has_opponents(facts.state(), facts.presence(), record);
+        let hurries_host = has_opponents && missing == [facts.me()] && !self.votes.is_busy;
         let keeps_deadline = is_timed(record) && !self.holds_pause(facts.state());
         let game = facts.game_time();
         match record.next_at {
             None => hurries_host.then_some(Step::SetDeadline),
             Some(at) if at > game + limits::DEADLINE_AHEAD => Some(Step::SetDeadline),
             Some(_) if !hurries_host && !keeps_deadline => Some(Step::ClearDeadline),
-            Some(at) if players.len() > 1 && at + limits::DEADLINE_MISSED_AFTER < game => {
+            Some(at) if has_opponents && at + limits::DEADLINE_MISSED_AFTER < game => {
                 Some(Step::Postpone)
             }
             Some(at) => (at <= game).then_some(Step::End),

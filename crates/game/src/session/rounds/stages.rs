@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use protocol::delta::{Profile, Team};
+use protocol::delta::{Profile, Section, Team};
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
 use protocol::settings::Settings;
@@ -30,6 +30,15 @@ pub(crate) fn unsealed(state: &GameState, presence: &Presence) -> Vec<PlayerId> 
 pub(crate) fn present_players(state: &GameState, presence: &Presence) -> Vec<PlayerId> {
     let plays = |player: &&PlayerId| state.profile(**player).is_some_and(Profile::plays);
     presence.players().iter().filter(plays).take(PLAYERS).copied().collect()
+}
+
+/// Whether the present players are enough to end a pause: two, and before a further round of a match with teams, one
+/// for each team.
+pub(crate) fn has_opponents(state: &GameState, presence: &Presence, record: &StageRecord) -> bool {
+    let players = present_players(state, presence);
+    let goes_on = record.stage == Stage::Result && record.round.round_no < record.settings.rounds();
+    let has_all = |team| players.iter().all(|&player| record.teams.contains(&(player, team)));
+    players.len() > 1 && !(goes_on && Team::ALL.into_iter().any(has_all))
 }
 
 /// Whether this player may start the match.
@@ -60,18 +69,18 @@ pub(super) fn after_pause(
     }
 }
 
-/// The next round of the match; `None` with fewer than two players. A player who is left alone waits for the others, or
-/// ends the match.
+/// The next round of the match; `None` without [opponents](has_opponents). A player or a team that is left alone waits
+/// for the others, or ends the match.
 fn next_round(
     state: &GameState,
     presence: &Presence,
     record: &StageRecord,
     now: GameTime,
 ) -> Option<StageRecord> {
-    let roster = present_players(state, presence);
-    if roster.len() < 2 {
+    if !has_opponents(state, presence, record) {
         return None;
     }
+    let roster = present_players(state, presence);
     let starts_at = now + limits::COUNTDOWN_LEAD + limits::COUNTDOWN;
     let teams = teams(state, record, &roster);
     let stage = Stage::Round { starts_at, roster };
@@ -103,6 +112,42 @@ pub(super) fn with_latecomers(
     Some(StageRecord { teams, stage, ..record.clone() })
 }
 
+/// The round that runs, with the players added who play it in a parted group: those in the roster of the `other` stage,
+/// and those who have committed to a count. It has the later of the two starts, so that both groups can finish. `None`
+/// if nobody is added, so a guest can't delay a round again and again.
+pub(super) fn with_other_group(
+    state: &GameState,
+    other: Option<&StageRecord>,
+) -> Option<StageRecord> {
+    let mut record = state.stage()?.clone();
+    let Stage::Round { mut starts_at, mut roster } = record.stage.clone() else { return None };
+    let mut others = Vec::new();
+    if let Some(other) = other.filter(|other| other.round == record.round)
+        && let Stage::Round { starts_at: other_start, roster: other_roster } = &other.stage
+    {
+        starts_at = starts_at.max(*other_start);
+        others.clone_from(other_roster);
+        let is_new = |(player, _): &&(PlayerId, Team)| {
+            other_roster.contains(player) && record.teams.iter().all(|(it, _)| it != player)
+        };
+        let their_teams: Vec<_> = other.teams.iter().filter(is_new).copied().collect();
+        record.teams.extend(their_teams);
+    }
+    let committed = state.section(Section::Commitments(record.round)).commitments;
+    others.extend(committed.iter().map(|(_, replica)| replica.player));
+    let before = roster.len();
+    for player in others {
+        let plays = state.is_member(player) && !state.is_sealed(record.round, player);
+        if plays && !roster.contains(&player) && roster.len() < PLAYERS {
+            roster.push(player);
+        }
+    }
+    (roster.len() > before).then(|| {
+        let teams = teams(state, &record, &roster);
+        StageRecord { teams, stage: Stage::Round { starts_at, roster }, ..record }
+    })
+}
+
 /// The teams for the next round with this roster. Players who have played in the match keep their team. The others get
 /// the team that they chose, unless the other team would be empty, or are dealt one. If the match has had more players
 /// than can be connected at once, the teams of some who left are forgotten.
@@ -120,7 +165,11 @@ pub(crate) fn teams(
         return first_teams(state, &scores, &record.teams, roster);
     }
     let wish = |&it: &PlayerId| (it, held(it).or(chosen_team(state, it)), scores.strength(it));
-    let mut teams = rules::deal(&roster.iter().map(wish).collect::<Vec<_>>());
+    let mut players: Vec<_> = roster.iter().map(wish).collect();
+    if all_want_one_team(&players) {
+        players.iter_mut().for_each(|(player, wanted, _)| *wanted = held(*player));
+    }
+    let mut teams = rules::deal(&players);
     teams.extend(record.teams.iter().filter(|(player, _)| !roster.contains(player)));
     teams.truncate(PLAYERS);
     teams
@@ -147,12 +196,16 @@ fn first_teams(
         (player, wanted.or(chosen_team(state, player)), strength)
     };
     let mut players: Vec<_> = roster.iter().map(wish).collect();
-    let want_all = |team| players.iter().all(|&(_, wanted, _)| wanted == Some(team));
-    if players.len() > 1 && Team::ALL.into_iter().any(want_all) {
-        // Each team needs a player.
+    if all_want_one_team(&players) {
         players.iter_mut().for_each(|(_, wanted, _)| *wanted = None);
     }
     rules::deal(&players)
+}
+
+/// Whether the wishes of several players would leave a team without a player.
+fn all_want_one_team(players: &[(PlayerId, Option<Team>, u64)]) -> bool {
+    let want_all = |team| players.iter().all(|&(_, wanted, _)| wanted == Some(team));
+    players.len() > 1 && Team::ALL.into_iter().any(want_all)
 }
 
 /// Even teams for the players of a match that is over, from the strongest player to the weakest.
