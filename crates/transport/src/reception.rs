@@ -25,6 +25,9 @@ pub use keeper::{Keeper, Policy};
 pub use knocker::{Answer, Knocker};
 pub use member::{Member, Situation};
 
+/// The text that a keeper sends before each `wait` while its host is in a round. Older knockers ignore it.
+const IN_ROUND: &str = "round";
+
 /// An input from the shell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "it is moved once, to a side of the reception")]

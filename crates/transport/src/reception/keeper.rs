@@ -19,7 +19,7 @@ use protocol::signalling::{Envelope, Kind, Payload};
 use protocol::time::Instant;
 
 use super::line::{Line, text_of};
-use super::{Action, Heard, Side};
+use super::{Action, Heard, IN_ROUND, Side};
 use room::transport::cipher::KeyPair;
 
 /// The most knocks that are stored: enough for a school class. Further callers are told to wait, and knock again.
@@ -84,6 +84,7 @@ pub struct Keeper {
     /// The pause after the next loss of the socket.
     pause: Duration,
     policy: Policy,
+    is_in_round: bool,
     knocks: Vec<Knock>,
     last_number: u32,
     /// The rate limit's window: when the current second ends, and how many calls have arrived in it.
@@ -113,6 +114,7 @@ impl Keeper {
             next: (now, Step::Open),
             pause: RETRY[0],
             policy: Policy::Ask,
+            is_in_round: false,
             knocks: Vec::new(),
             last_number: 0,
             calls: (now, 0),
@@ -140,6 +142,11 @@ impl Keeper {
                 self.decide(number, policy == Policy::Open);
             }
         }
+    }
+
+    /// Sets whether the host is in a round. Those who wait learn it with their next knock.
+    pub(super) const fn set_in_round(&mut self, is_in_round: bool) {
+        self.is_in_round = is_in_round;
     }
 
     /// Admits or refuses the waiting knock `number`. An admitted newcomer receives the invitation.
@@ -230,6 +237,9 @@ impl Keeper {
             if self.policy != Policy::Ask {
                 return self.decide(number, self.policy == Policy::Open);
             }
+        }
+        if self.is_in_round && reply == Reply::Wait {
+            self.line.send(Kind::Answer, caller.into(), IN_ROUND.into());
         }
         self.line.send(Kind::Answer, caller.into(), reply.encode());
     }

@@ -14,7 +14,7 @@ use protocol::time::Instant;
 use protocol::transport::Record;
 
 use super::line::{Line, text_of};
-use super::{Action, Heard, Side};
+use super::{Action, Heard, IN_ROUND, Side};
 use room::transport::cipher::KeyPair;
 
 /// The interval of the knocks. Two may be lost before the host forgets the newcomer.
@@ -55,6 +55,9 @@ pub struct Knocker {
     /// The knocker's own signalling id.
     id: String,
     answer: Answer,
+    /// Whether the host has said since its last `wait` that it is in a round.
+    has_heard_of_round: bool,
+    waits_for_round: bool,
     next_knock: Instant,
     gives_up_at: Instant,
 }
@@ -86,6 +89,8 @@ impl Knocker {
             line: Line::default(),
             id: String::new(),
             answer: Answer::NotYet,
+            has_heard_of_round: false,
+            waits_for_round: false,
             next_knock: now,
             gives_up_at: now + PATIENCE,
         };
@@ -97,6 +102,12 @@ impl Knocker {
     #[must_use]
     pub const fn answer(&self) -> Answer {
         self.answer
+    }
+
+    /// Whether the host is in a round, and will be asked when that is over.
+    #[must_use]
+    pub const fn waits_for_round(&self) -> bool {
+        self.waits_for_round
     }
 
     const fn waits(&self) -> bool {
@@ -127,7 +138,14 @@ impl Knocker {
         match (envelope.kind, Reply::decode(text_of(envelope))) {
             // `EXPIRE` is final only before the first reply. After a reply, the code may be passing to a new host.
             (Kind::Expire, _) if self.answer == Answer::NotYet => Some(Answer::Unknown),
-            (Kind::Answer, Some(Reply::Wait)) => Some(Answer::Heard),
+            (Kind::Answer, Some(Reply::Wait)) => {
+                self.waits_for_round = core::mem::take(&mut self.has_heard_of_round);
+                Some(Answer::Heard)
+            }
+            (Kind::Answer, None) if text_of(envelope) == IN_ROUND => {
+                self.has_heard_of_round = true;
+                None
+            }
             (Kind::Answer, Some(Reply::No)) => Some(Answer::Refused),
             // If the proof belongs to another game, `former` is dropped and the next knock is an ordinary one.
             (Kind::Answer, Some(Reply::Here(proof))) => {

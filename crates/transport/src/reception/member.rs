@@ -74,6 +74,13 @@ impl Member {
 
     /// Becomes a keeper, a finder or idle, as the situation requires. `secret` must return a new secret at each call.
     pub fn follow(&mut self, now: Instant, situation: Situation, secret: impl FnOnce() -> Secret) {
+        self.choose_duty(now, situation, secret);
+        if let Some(keeper) = self.keeper_mut() {
+            keeper.set_in_round(situation.is_in_round);
+        }
+    }
+
+    fn choose_duty(&mut self, now: Instant, situation: Situation, secret: impl FnOnce() -> Secret) {
         let Situation { host, is_host, is_connected, is_in_round } = situation;
         let is_outdated = match &self.duty {
             Duty::Idle => false,

@@ -10,7 +10,9 @@ use protocol::join_code::JoinCode;
 use protocol::name::Name;
 use protocol::signalling::{Envelope, Kind};
 use protocol::time::Instant;
-use transport::reception::{Action, Answer, Finder, Heard, Keeper, Knocker, Policy, Side};
+use transport::reception::{
+    Action, Answer, Finder, Heard, Keeper, Knocker, Member, Policy, Side, Situation,
+};
 
 const START: Instant = Instant::from_micros(0);
 
@@ -100,6 +102,18 @@ fn only_whom_the_host_admits_gets_the_link_and_the_server_never_sees_it() {
     let secret = &link().to_string()[12..];
     let in_hex = protocol::join_code::to_hex(secret.as_bytes());
     assert!(!server.seen.contains(secret) && !server.seen.contains(&in_hex));
+}
+
+#[test]
+fn a_friend_who_knocks_hears_of_a_round_only_while_one_runs() {
+    let (mut server, mut host) = (Server::default(), Member::new(link(), None));
+    let mut friend = knocker(START, 2);
+    for is_in_round in [false, true, true, false] {
+        let situation = Situation { host: None, is_host: true, is_connected: true, is_in_round };
+        host.follow(server.now(), situation, || Secret([1; 32]));
+        server.run(3, &mut [&mut host, &mut friend]);
+        assert_eq!((friend.answer(), friend.waits_for_round()), (Answer::Heard, is_in_round));
+    }
 }
 
 #[test]
