@@ -106,9 +106,9 @@ impl Component for App {
         let on_shortcut = ctx.link().callback(Msg::Shortcut);
         let content = Content::of_page(false);
         let delay_ms = if content == Content::Landing { PAINT_FIRST_MS } else { 0 };
-        scores::assign_old_scores();
-        // Store the random colour, so that every form suggests the same character.
         let suggestion = person::suggestion();
+        scores::assign_old_scores(&suggestion.name);
+        // Store the random colour, so that every form suggests the same character.
         person::remember(&suggestion);
         Self {
             content,

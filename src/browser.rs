@@ -25,6 +25,7 @@ pub(crate) mod paddles;
 pub(crate) mod reachable_origin;
 pub mod reactions;
 mod remote;
+mod rest;
 pub(crate) mod service_worker;
 pub(crate) mod share_sheet;
 pub(crate) mod sheets;
@@ -34,7 +35,6 @@ pub(crate) mod sound;
 pub(crate) mod vibration;
 pub(crate) mod wake_lock;
 
-use gloo::timers::callback::Timeout;
 use js_sys::JsString;
 pub use seesaw_yew::shell::storage;
 use seesaw_yew::shell::web::{SIGNALLING_META, call, document, has, listen, meta};
@@ -74,12 +74,6 @@ pub(crate) fn set_title(title: &str) {
 #[must_use]
 pub(crate) fn shell() -> Element {
     document().get_element_by_id("app").expect("index.html has the element")
-}
-
-/// Calls `act` once events have this time stamp, unless the returned timer is dropped first.
-#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "the cast saturates")]
-fn timer_until(time_stamp_ms: f64, act: impl FnOnce() + 'static) -> Timeout {
-    Timeout::new((time_stamp_ms - clock::time_stamp()).ceil() as u32, act)
 }
 
 /// Whether the page names a signalling server. Without that server, only games on this device can be played.

@@ -37,7 +37,7 @@ use crate::driver::engine::Engine;
 use crate::driver::screen::Screen;
 use crate::driver::unseen::Unseen;
 use crate::memory::preferences;
-use crate::view_model::{self, Press, Reach, Seat, Statistics};
+use crate::view_model::{self, Press, Reach, Seat, Seating, Statistics};
 
 pub(crate) use backend::{prepare, warm_up};
 pub(crate) use reception::ReceptionDriver;
@@ -157,6 +157,7 @@ struct Core {
     /// The last `Reach` that was sent to the page.
     reach: RefCell<Reach>,
     gamepads: Gamepads,
+    seating: RefCell<Seating>,
     wake_lock: WakeLock,
     in_round: Rc<Cell<bool>>,
 }
@@ -190,6 +191,7 @@ impl Core {
                 unseen: RefCell::default(),
                 reach: RefCell::default(),
                 gamepads: Gamepads::new(weak_callback(this, Self::press_on_gamepad)),
+                seating: RefCell::default(),
                 wake_lock: WakeLock::default(),
                 in_round: Rc::default(),
             }
@@ -211,8 +213,8 @@ impl Core {
     }
 
     fn presses_of(&self, seat: Seat) -> impl Fn(Press) + use<> {
-        let press_in_seat = weak_callback(&self.this, Self::press_in_seat);
-        move |press| press_in_seat((seat, press))
+        let press_by_hand = weak_callback(&self.this, Self::press_by_hand);
+        move |press| press_by_hand((seat, press))
     }
 
     fn press(&self, (direction, time_stamp_ms): Press) {
@@ -221,7 +223,13 @@ impl Core {
         self.feed(Input::Press { direction, at });
     }
 
-    fn press_in_seat(&self, (seat, press): (Seat, Press)) {
+    /// Takes a press of a seat's keys or paddles.
+    fn press_by_hand(&self, (seat, press): (Seat, Press)) {
+        self.seating.borrow_mut().record_hands(seat);
+        self.press_in_seat(seat, press);
+    }
+
+    fn press_in_seat(&self, seat: Seat, press: Press) {
         if seat == Seat::Second {
             return self.press(press);
         }
@@ -234,7 +242,8 @@ impl Core {
 
     fn press_on_gamepad(&self, (gamepad, press): (usize, Press)) {
         if self.is_duel {
-            self.press_in_seat((Seat::ALL[gamepad % Seat::ALL.len()], press));
+            let seat = self.seating.borrow_mut().of_gamepad(gamepad);
+            self.press_in_seat(seat, press);
         } else {
             self.press(press);
         }

@@ -77,7 +77,7 @@ pub(crate) struct GamePageProps {
     pub(crate) on_leave: Callback<()>,
     /// This tab no longer has an identity in the game, so the person must be asked for a name.
     pub(crate) on_identity_lost: Callback<()>,
-    /// The player ends a practice and starts a game with this profile.
+    /// The player ends a practice and starts a game with this profile, or a duel on a site without a server.
     pub(crate) on_start: Callback<Profile>,
     pub(crate) on_preference: Callback<Preference>,
 }
@@ -290,6 +290,7 @@ impl GamePage {
         let Some(playing) = self.entry.playing_mut() else { return false };
         match effect {
             Effect::TakeColour(colour) => playing.take_colour(colour),
+            Effect::RestoreSettings => playing.restore_settings(),
             Effect::StartMatch => playing.control(Control::Start),
             Effect::Draw => {
                 let Some(new) = new else { return false };

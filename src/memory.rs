@@ -1,12 +1,14 @@
 //! What the app keeps in the browser's storage. A tab stores who its player is in a game, so that the player survives a
-//! reload. The device stores the person's name, colour and preferences, the scores of each name, and the last game.
-//! `other_tabs` makes sure that only one tab at a time plays as a given player.
+//! reload. The device stores the person's name, colour and preferences, the scores of each name, the last game and
+//! its settings. `other_tabs` makes sure that only one tab at a time plays as a given player.
 
 pub(crate) mod identity;
 pub(crate) mod last_game;
+pub(crate) mod match_settings;
 pub(crate) mod person;
 pub(crate) mod preferences;
 pub(crate) mod scores;
 pub(crate) mod solo_result;
+mod suggested_name;
 
 pub(crate) use seesaw_yew::shell::other_tabs;

@@ -20,7 +20,7 @@ mod undecided;
 
 pub use crate::components::SharedLink;
 pub use crate::view_model::{Best, Emphasis, Recording};
-pub(crate) use connecting::Connecting;
+pub(crate) use connecting::{Connecting, Door};
 pub use connecting::{Knocking, KnockingProps};
 pub(crate) use duel::Duel;
 pub(crate) use failure::FailurePage;

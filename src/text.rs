@@ -4,6 +4,7 @@
 //! functions here choose the text for a situation and fill values into it, as in "Ana wins round 2".
 
 mod failure;
+mod keys;
 mod language;
 mod name;
 mod number;
@@ -19,19 +20,20 @@ use game::party::Light;
 use game::{Connection, Direction, Event, Phase, PlayerSnapshot, RefusalReason, Snapshot};
 use protocol::name::Name;
 
-use crate::view_model::{self, Lesson, News};
+use crate::view_model::{self, News};
 
 pub(crate) use catalogue::{fill, fill_in};
 pub(crate) use failure::{
     Failure, Remedy, failure, failure_of, failure_of_knock, no_server, no_web_rtc, not_loaded,
     unreadable_challenge, wrong_link,
 };
+pub(crate) use keys::Keys;
 pub(crate) use language::{
     Language, current_language, language_of_tag, languages, offer, set_language,
 };
 pub(crate) use name::{isolated, name};
 pub(crate) use number::{decimal, team_numbers};
-pub(crate) use pause::{settings, twist_rule, waiting_in_pause};
+pub(crate) use pause::{lack, settings, twist_rule, waiting_in_pause};
 pub(crate) use place::{Step, matches_won, own_place, place_in_a_line, steps, team, team_scores};
 pub(crate) use result::{
     against_best, award, best_before, caveats, challenged, in_words, left_out, new_best, why,
@@ -52,16 +54,6 @@ pub(crate) fn suggested_name(words: &Words, random: u64) -> Name {
     let animal = pick(words.animals(), random >> 32);
     let name = fill(words.suggested_name(), &[adjective, animal]);
     Name::clean(&name).expect("every suggested name has visible characters")
-}
-
-/// The line that teaches the rule.
-#[must_use]
-pub(crate) fn lesson(words: &Words, lesson: Lesson) -> String {
-    match lesson {
-        Lesson::Rule | Lesson::Learned => words.tagline().into(),
-        Lesson::NowHit(side) => fill(words.now_hit(), &[arrow(side)]),
-        Lesson::ScoreStaysZero(side) => fill(words.score_stays_zero(), &[arrow(side)]),
-    }
 }
 
 /// The arrow on the key of a side.

@@ -32,7 +32,7 @@ mod recording;
 mod rhythm;
 mod round;
 mod route;
-mod run_on;
+mod shield;
 mod shortcut;
 mod sounds;
 mod statistics;
@@ -42,7 +42,7 @@ pub(crate) use awards::{Award, awards};
 pub(crate) use character::{Character, Mood, Stroke};
 pub(crate) use connection::ConnectionQuality;
 pub(crate) use cues::{Cue, Cues};
-pub(crate) use duel::{Duellist, Seat, share_screen};
+pub(crate) use duel::{Duellist, Seat, Seating, share_screen};
 pub(crate) use effect::{Company, Effect, Score, Shown};
 pub use emphasis::Emphasis;
 pub use facts::Best;
@@ -51,12 +51,12 @@ pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
 pub(crate) use finished_round::FinishedRound;
 pub(crate) use frame_schedule::FrameSchedule;
 pub(crate) use news::News;
-pub(crate) use onward::{Onward, PAUSE_MS};
+pub(crate) use onward::{NEW_PAGE_MS, Onward};
 pub(crate) use page::Page;
 pub(crate) use pasted::{Pasted, has_relay_parameter};
 pub(crate) use place::{Gap, Place, TieBreak, place_of};
 pub(crate) use player::{
-    all_left, has_won, keep_rows, on_podium, taken_colours, waited_for, winners,
+    Lack, has_won, keep_rows, lack, lacks_opponent, on_podium, taken_colours, waited_for, winners,
 };
 pub(crate) use press_log::{PlayedRound, PressLog};
 pub(crate) use progress::{Achievement, Progress, heavier_side, paces, recent_after};
@@ -71,7 +71,7 @@ pub(crate) use round::{
 pub(crate) use route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,
 };
-pub(crate) use run_on::RunOn;
+pub(crate) use shield::{Shield, Taps};
 pub(crate) use shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use sounds::Note;
 pub(crate) use statistics::{Flow, Statistics, Traffic};

@@ -13,12 +13,12 @@ use super::second_part::{GameCode, SecondPart};
 use super::update_notice::UpdateNoticeProps;
 use super::{App, Msg};
 use crate::browser::{self, address};
-use crate::components::{NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
+use crate::components::{Device, NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
 use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
 use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, Join};
-use crate::text::{self, Language, Remedy};
+use crate::text::{self, Keys, Language, Remedy};
 use crate::view_model::Route;
 
 impl App {
@@ -33,19 +33,26 @@ impl App {
             extra_keys: preferences::wants_extra_keys(),
             one_key: preferences::wants_one_key(),
             statistics: None,
-            scores_of: Some(self.suggestion.name.clone()),
+            scores_of: Some(self.suggestion.name.clone()).filter(|it| Scores::of(it).exist()),
             on_forget: ctx.link().callback(|()| Msg::ForgetScores),
             on_choice: ctx.link().callback(Msg::PreferenceChosen),
         };
         let notice = UpdateNoticeProps {
             is_display: matches!(self.content, Content::Game { is_display: true, .. }),
         };
+        let device = Device {
+            keys: if preferences.one_key { Keys::One } else { Keys::Arrows },
+            lacks_server: !browser::has_signalling(),
+            suggested_name: Some(person::suggested_name()),
+        };
         html! {
             <ContextProvider<&'static Language> context={text::current_language()}>
-                { self.page(ctx) }
-                if !has_own_menu {
-                    { menu(words, "outside of a game", self.second_part.sheet(words, |code| (code.preferences)(preferences))) }
-                }
+                <ContextProvider<Device> context={device}>
+                    { self.page(ctx) }
+                    if !has_own_menu {
+                        { menu(words, "outside of a game", self.second_part.sheet(words, |code| (code.preferences)(preferences))) }
+                    }
+                </ContextProvider<Device>>
                 if let SecondPart::Loaded(code) = self.second_part {
                     { (code.update_notice)(notice) }
                 }
@@ -95,7 +102,10 @@ impl App {
                     statistics: self.statistics,
                     on_leave,
                     on_identity_lost: link.callback(|()| Msg::AddressChanged),
-                    on_start: link.callback(Msg::GameStarted),
+                    on_start: link.callback(|profile| match browser::has_signalling() {
+                        true => Msg::GameStarted(profile),
+                        false => Msg::Go(Route::Duel),
+                    }),
                     on_preference: link.callback(Msg::PreferenceChosen),
                 };
                 // The key recreates the component for another game, or on a switch between player and display.

@@ -44,11 +44,9 @@ struct Reading {
 }
 
 impl Reading {
-    /// Lets a button of [`CONFIRM`] stand for both sides.
-    fn confirm_with_both_sides(&mut self) {
-        if CONFIRM.iter().any(|&at| self.buttons.get(at) == Some(&true)) {
-            self.buttons.fill(true);
-        }
+    /// Whether a button of [`CONFIRM`] is down.
+    fn confirms(&self) -> bool {
+        CONFIRM.iter().any(|&at| self.buttons.get(at) == Some(&true))
     }
 }
 
@@ -153,7 +151,7 @@ type OnPress = Rc<dyn Fn((usize, Press))>;
 /// times a second, which costs more than an idle page does.
 pub(crate) struct Gamepads {
     press: OnPress,
-    confirms: bool,
+    confirm: Option<Rc<dyn Fn()>>,
     listeners: RefCell<Option<[EventListener; 2]>>,
 }
 
@@ -161,12 +159,12 @@ impl Gamepads {
     /// `press` will get the number of the gamepad, from 0, and its press.
     #[must_use]
     pub(crate) fn new(press: impl Fn((usize, Press)) + 'static) -> Self {
-        Self { press: Rc::new(press), confirms: false, listeners: RefCell::default() }
+        Self { press: Rc::new(press), confirm: None, listeners: RefCell::default() }
     }
 
-    /// Also reports the buttons with which games go on, as a press of both sides.
-    pub(crate) fn confirming(self) -> Self {
-        Self { confirms: true, ..self }
+    /// Also calls `confirm` for the buttons with which games go on.
+    pub(crate) fn confirming(self, confirm: impl Fn() + 'static) -> Self {
+        Self { confirm: Some(Rc::new(confirm)), ..self }
     }
 
     /// Starts to listen, or stops.
@@ -180,7 +178,7 @@ impl Gamepads {
     fn listen(&self) -> [EventListener; 2] {
         let (reading, press) =
             (Rc::new(RefCell::<Option<Interval>>::default()), Rc::clone(&self.press));
-        let (pads, confirms) = (Rc::default(), self.confirms);
+        let (pads, confirm) = (Rc::default(), self.confirm.clone());
         let update = move || {
             let mut reading = reading.borrow_mut();
             if connected().next().is_none() {
@@ -190,7 +188,7 @@ impl Gamepads {
                 paddles::set_held(Direction::Right, false);
             } else if reading.is_none() {
                 // One reading covers all gamepads.
-                *reading = Some(read(Rc::clone(&pads), confirms, Rc::clone(&press)));
+                *reading = Some(read(Rc::clone(&pads), confirm.clone(), Rc::clone(&press)));
             }
         };
         // The connection event fires only once per gamepad, and may have fired before this listener existed.
@@ -200,18 +198,20 @@ impl Gamepads {
 }
 
 /// Reads the buttons until the interval is dropped.
-fn read(pads: Rc<RefCell<Pads>>, confirms: bool, press: OnPress) -> Interval {
+fn read(pads: Rc<RefCell<Pads>>, confirm: Option<Rc<dyn Fn()>>, press: OnPress) -> Interval {
+    // A button that is down from the start has confirmed the previous page, or is stuck.
+    let mut was_confirming = usize::MAX;
     Interval::new(INTERVAL_MS, move || {
-        let readings = connected().map(|(device, gamepad)| {
-            let mut reading = reading(&gamepad);
-            if confirms {
-                reading.confirm_with_both_sides();
-            }
-            (device, reading)
-        });
-        let changes = pads.borrow_mut().read(&readings.collect::<Vec<_>>());
+        let readings: Vec<_> = connected().map(|(device, it)| (device, reading(&it))).collect();
+        let confirming = readings.iter().filter(|(_, reading)| reading.confirms()).count();
+        if confirming > core::mem::replace(&mut was_confirming, confirming)
+            && let Some(confirm) = &confirm
+        {
+            confirm();
+        }
+        let changes = pads.borrow_mut().read(&readings);
         for (direction, number) in changes {
-            if !confirms {
+            if confirm.is_none() {
                 paddles::set_held(direction, number.is_some());
             }
             if let Some(number) = number {

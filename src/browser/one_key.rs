@@ -95,14 +95,15 @@ impl State {
     }
 }
 
-/// Whether the element with the focus needs the key. The menu's button gets the focus back when a helper has turned this
-/// preference on with a pointer, and must not take the switch from the player then.
+/// Whether the element with the focus needs the key. A button that was clicked keeps the focus, and must not take the
+/// switch from the player. A button that was reached with Tab does.
 fn is_for_control(event: &Event, in_round: bool, by_pointer: bool) -> bool {
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let is_in =
         |selector| target.as_ref().is_some_and(|it| matches!(it.closest(selector), Ok(Some(_))));
-    let plays_anyway = in_round || (by_pointer && is_in(".menu"));
-    is_in("dialog, .question") || (is_in("a, button, input, select, textarea") && !plays_anyway)
+    let is_needed = is_in("input:not([type=checkbox], [type=radio]), select, textarea")
+        || (is_in("a, button, input") && !by_pointer);
+    is_in("dialog[open], .question") || (is_needed && !in_round)
 }
 
 #[cfg(test)]

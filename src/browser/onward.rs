@@ -1,48 +1,42 @@
 //! Lets keys and gamepads press the button that continues after a round or a match.
 
-use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
-use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlElement};
 
 use crate::browser::gamepad::Gamepads;
 use crate::browser::keyboard::{self, Keyboard};
-use crate::browser::sleep::Sleep;
+use crate::browser::rest::Rest;
 use crate::browser::{self, clock};
-use crate::view_model::{Onward, Page};
+use crate::view_model::Page;
 
 /// The button that continues. A player who is ready stays so, however often it presses.
 const BUTTON: &str = "main [aria-keyshortcuts=Enter]:not([aria-pressed=true])";
 
-/// The attribute of the root element by which the style sheet hides the hint that names these keys.
-const RUNS_ON: &str = "data-runs-on";
-
 /// Listens until it is dropped.
 pub(crate) struct OnwardKeys {
-    shared: Rc<Shared>,
+    rest: Rc<Rest>,
     /// Listens to both sides from the start of a round until the page that offers to go on is gone.
-    sides: Option<(Keyboard, Gamepads)>,
+    _sides: Option<(Keyboard, Gamepads)>,
     _enter: EventListener,
 }
 
-#[derive(Default)]
-struct Shared {
-    onward: RefCell<Onward>,
-    /// Shows the hint.
-    opens: Cell<Option<Timeout>>,
-}
-
 impl OnwardKeys {
-    pub(crate) fn new() -> Self {
-        let shared = Rc::new(Shared::default());
-        let listener = Rc::clone(&shared);
+    /// `one_key` returns whether Enter and Space count in a round.
+    pub(crate) fn new(one_key: fn() -> bool) -> Self {
+        let rest = Rest::new();
+        let listener = Rc::clone(&rest);
         let keydown = move |event: &Event| {
+            // A control that has the focus gets the key, unless the key was taken as a press.
+            let is_free = || {
+                event.default_prevented()
+                    || find(":is(a, button, input, select, textarea):focus").is_none()
+            };
             if is_confirmation(event)
-                && listener.tell(|onward| onward.confirm(event.time_stamp()))
-                && find(":is(a, button, input, select, textarea):focus").is_none()
+                && listener.tell(|onward| onward.confirm(event.time_stamp(), one_key()))
+                && is_free()
                 && go_on()
             {
                 event.prevent_default();
@@ -51,42 +45,33 @@ impl OnwardKeys {
         let options = EventListenerOptions::enable_prevent_default();
         let _enter =
             EventListener::new_with_options(&browser::window(), "keydown", options, keydown);
-        Self { shared, sides: None, _enter }
+        Self { rest, _sides: None, _enter }
     }
 
-    /// Call this when another page is shown. `extra_keys` returns whether A, D and gamepads play.
-    pub(crate) fn page_appears(&mut self, page: Page, extra_keys: fn() -> bool, sleep: &Sleep) {
-        self.shared.tell(|onward| onward.page_appears(page, clock::time_stamp()));
-        let (shared, prolong_sleep) = (Rc::clone(&self.shared), sleep.prolonger());
-        let is_offered = matches!(page, Page::Result | Page::Podium);
-        let press = move |press| {
-            if is_offered {
-                prolong_sleep();
-            }
-            if shared.tell(|onward| onward.press(press)) {
-                go_on();
-            }
-        };
-        self.sides = (is_offered || matches!(page, Page::Playing | Page::Tally)).then(|| {
+    /// Call this before a page is drawn. `extra_keys` returns whether A, D and gamepads play.
+    pub(crate) fn show(&mut self, page: Page, extra_keys: fn() -> bool) {
+        if !self.rest.show(page) {
+            return;
+        }
+        let listens = matches!(page, Page::Playing | Page::Tally | Page::Result | Page::Podium);
+        self._sides = listens.then(|| {
+            let rest = Rc::clone(&self.rest);
+            let press = move |press| {
+                if rest.tell(|onward| onward.press(press)) {
+                    go_on();
+                }
+            };
+            let rest = Rc::clone(&self.rest);
+            let confirm = move || {
+                if rest.tell(|onward| onward.confirm(clock::time_stamp(), false)) {
+                    go_on();
+                }
+            };
             let keyboard = Keyboard::listen(Rc::default(), extra_keys, press.clone());
-            let gamepads = Gamepads::new(move |(_, it)| press(it)).confirming();
+            let gamepads = Gamepads::new(move |(_, it)| press(it)).confirming(confirm);
             gamepads.set_wanted(extra_keys());
             (keyboard, gamepads)
         });
-    }
-}
-
-impl Shared {
-    /// Tells [`Onward`] of an event, and hides the hint for as long as a key that it names would do nothing.
-    fn tell<T>(&self, event: impl FnOnce(&mut Onward) -> T) -> T {
-        let mut onward = self.onward.borrow_mut();
-        let answer = event(&mut onward);
-        if let Some(opens_at_ms) = onward.opens_at_ms() {
-            browser::mark_root(RUNS_ON, true);
-            let show = || browser::mark_root(RUNS_ON, false);
-            self.opens.set(Some(browser::timer_until(opens_at_ms, show)));
-        }
-        answer
     }
 }
 

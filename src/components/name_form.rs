@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::icon::{AFTER, BEFORE, icon_button};
 use super::mark::character;
-use super::use_words;
+use super::{use_device, use_words};
 use crate::text::Words;
 use crate::view_model::{Mood, Pasted, Route};
 
@@ -91,14 +91,15 @@ pub(super) struct NameFieldProps {
     pub(super) suggestion: Name,
 }
 
-/// The field for a name.
+/// The field for a name. Its placeholder is the name that the app has suggested.
 #[component]
 pub(super) fn NameField(NameFieldProps { field, suggestion }: &NameFieldProps) -> Html {
     let words = use_words();
+    let placeholder = use_device().suggested_name.map(|name| name.to_string());
     html! {
         <label class="named">
             <span>{ words.your_name() }</span>
-            <input ref={field} type="text" name="name" ~defaultValue={suggestion.to_string()}
+            <input ref={field} type="text" name="name" ~defaultValue={suggestion.to_string()} {placeholder}
                 aria-label={words.your_name()} autocomplete="nickname" spellcheck="false" dir="auto"
                 onfocus={select_suggestion} oninput={accept_again} />
         </label>
@@ -119,13 +120,17 @@ pub(super) fn handle_no_name(
     }
 }
 
-/// The profile with the name in the field.
+/// The profile with the name in the field. An empty field gets the suggested name back.
 ///
 /// # Errors
 ///
 /// The field holds a link, or nothing visible.
 pub(super) fn entered(field: &NodeRef, profile: &Profile) -> Result<Profile, Option<Pasted>> {
-    let text = field.cast::<HtmlInputElement>().ok_or(None)?.value();
+    let field = field.cast::<HtmlInputElement>().ok_or(None)?;
+    if field.value().trim().is_empty() {
+        field.set_value(&field.placeholder());
+    }
+    let text = field.value();
     if let Some(link) = Pasted::in_place_of_name(&text) {
         return Err(Some(link));
     }

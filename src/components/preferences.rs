@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, SPACE, icon};
 use super::sheet::Sheet;
-use super::use_words;
+use super::{use_device, use_words};
 use crate::text::{self, Language, Words};
 use crate::view_model::STATISTICS_KEY;
 
@@ -39,7 +39,7 @@ pub(crate) struct PreferencesProps {
     #[prop_or_default]
     pub(crate) statistics: Option<bool>,
     pub(crate) on_choice: Callback<Preference>,
-    /// The name whose scores can be forgotten; `None` in a duel, which records none.
+    /// The name whose scores can be forgotten; `None` if there are none.
     pub(crate) scores_of: Option<Name>,
     pub(crate) on_forget: Callback<()>,
 }
@@ -49,6 +49,8 @@ pub(crate) struct PreferencesProps {
 pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
     let words = use_words();
     let &PreferencesProps { sounds, extra_keys, one_key, statistics, ref on_choice, .. } = props;
+    let device = use_device();
+    let rules = device.keys.rules(words, device.lacks_server);
     let current = text::current_language();
     let others = text::languages().into_iter().filter(|language| *language != current);
     let language = |language: &'static Language| {
@@ -73,7 +75,7 @@ pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
             </div>
             <div class="row">{ for others.map(language) }</div>
             <h3>{ words.how_to_play() }</h3>
-            <ol class="rules">{ for words.rules().iter().map(|rule| html! { <li>{ *rule }</li> }) }</ol>
+            <ol class="rules">{ for rules.map(|rule| html! { <li>{ rule }</li> }) }</ol>
         </>
     }
 }
@@ -91,10 +93,11 @@ fn ForgetScores(ForgetScoresProps { name, on_forget }: &ForgetScoresProps) -> Ht
     let (name, onclick) = (text::isolated(name), on_forget.reform(|_| ()));
     html! {
         <Sheet name={text::fill(words.forget_scores(), &[&name])}>
-            <form class="entries" method="dialog">
+            // The sheet goes away with the scores.
+            <div class="entries">
                 <p class="hint">{ words.forgetting_hint() }</p>
-                <button class="alarm" {onclick}>{ words.forget() }</button>
-            </form>
+                <button type="button" class="alarm" {onclick}>{ words.forget() }</button>
+            </div>
         </Sheet>
     }
 }

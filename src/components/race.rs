@@ -54,9 +54,10 @@ fn side(words: &Words, snapshot: &Snapshot, team: Option<Team>, lanes: Vec<Html>
     let list = html! { <ul class="scores" role="list" aria-label={name}>{ for lanes }</ul> };
     let Some((team, teams)) = team.zip(snapshot.teams) else { return list };
     let [own, other] = [teams[team as usize], teams[1 - team as usize]];
+    let [score, ..] = text::team_numbers(words, [own.per_head, other.per_head]);
     html! {
         <section data-team={(team as usize).to_string()} data-leads={(own.won && !other.won).then_some("")}>
-            <h2>{ name }{ " " }<strong>{ text::decimal(words, own.per_head / 100_000) }</strong></h2>
+            <h2>{ name }{ " " }<strong>{ score }</strong></h2>
             { list }
         </section>
     }

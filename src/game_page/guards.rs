@@ -1,6 +1,9 @@
 //! Guards against unintended input: a tap on a button that has just appeared, presses that run on after a round, and
 //! Back during a match.
 
+use core::cell::RefCell;
+use std::rc::{Rc, Weak};
+
 use game::StartGate;
 use yew::Callback;
 
@@ -21,12 +24,21 @@ struct Controls {
     asks_to_leave: bool,
 }
 
-/// The guards of a player's page.
-pub(super) struct Guards {
+/// The guards against the player's own hands.
+struct Hands {
     sleep: Sleep,
     onward: OnwardKeys,
+}
+
+thread_local! {
+    /// The window has one pair of hands, also while a practice is shown in front of a lobby.
+    static HANDS: RefCell<Weak<RefCell<Hands>>> = const { RefCell::new(Weak::new()) };
+}
+
+/// The guards of a player's page.
+pub(super) struct Guards {
+    hands: Rc<RefCell<Hands>>,
     back: BackGuard,
-    page: Option<Page>,
     controls: Option<Controls>,
     /// Whether the player has pressed Back during a match, and has not yet confirmed or cancelled leaving.
     asks_to_leave: bool,
@@ -35,14 +47,12 @@ pub(super) struct Guards {
 impl Guards {
     pub(super) fn new(on_back: Callback<()>) -> Self {
         let back = BackGuard::new(move || on_back.emit(()));
-        Self {
-            sleep: Sleep::new(),
-            onward: OnwardKeys::new(),
-            back,
-            page: None,
-            controls: None,
-            asks_to_leave: false,
-        }
+        let hands = HANDS.with_borrow(Weak::upgrade).unwrap_or_else(|| {
+            let onward = OnwardKeys::new(preferences::wants_one_key);
+            Rc::new(RefCell::new(Hands { sleep: Sleep::new(), onward }))
+        });
+        HANDS.set(Rc::downgrade(&hands));
+        Self { hands, back, controls: None, asks_to_leave: false }
     }
 
     pub(super) const fn asks_to_leave(&self) -> bool {
@@ -55,19 +65,16 @@ impl Guards {
 
     pub(super) fn before_drawing(&mut self, page: Page, shown: Option<&Shown>, knock: Option<u32>) {
         self.back.set_armed(shown.is_some_and(Shown::is_needed_by_others));
-        if self.page.replace(page) != Some(page) {
-            let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
-            let extra_keys = if is_duel { || true } else { preferences::wants_extra_keys };
-            self.sleep.page_appears(page);
-            self.onward.page_appears(page, extra_keys, &self.sleep);
-        }
+        let mut hands = self.hands.borrow_mut();
+        let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
+        hands.onward.show(page, if is_duel { || true } else { preferences::wants_extra_keys });
         let page = page.heading_of();
         let snapshot = shown.and_then(Shown::snapshot);
         let has_pause = snapshot.is_some_and(|snapshot| snapshot.next_in.is_some());
         let start = snapshot.map(|snapshot| snapshot.start);
         let now = Controls { page, start, has_pause, knock, asks_to_leave: self.asks_to_leave };
         if let Some(before) = self.controls.replace(now).filter(|&before| before != now) {
-            self.sleep.controls_change(
+            hands.sleep.controls_change(
                 before.page != page && (before.page == Page::Playing || page == Page::Podium),
             );
         }

@@ -10,7 +10,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{clock, online, random};
 use crate::driver::ReceptionDriver;
 use crate::memory::last_game;
-use crate::pages::{FailurePage, Knocking};
+use crate::pages::{Door, FailurePage, KnockingProps};
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
 
@@ -45,14 +45,15 @@ impl Component for KnockPage {
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        let before = self.knocker.side().answer();
+        let (before, waited) =
+            (self.knocker.side().answer(), self.knocker.side().waits_for_round());
         match msg {
             Msg::News => self.knocker.work(),
             Msg::RemedyChosen(Remedy::TryAgain) => self.knocker = knock(ctx),
             Msg::RemedyChosen(_) => ctx.props().on_leave.emit(()),
         }
         match self.knocker.side().answer() {
-            answer if answer == before => return false,
+            answer if answer == before => return waited != self.knocker.side().waits_for_round(),
             Answer::Admitted(invitation) => ctx.props().on_admitted.emit(invitation),
             _ => {}
         }
@@ -65,7 +66,9 @@ impl Component for KnockPage {
             return html! { <FailurePage {failure} on_remedy={ctx.link().callback(Msg::RemedyChosen)} /> };
         }
         let is_heard = self.knocker.side().answer() != Answer::NotYet;
-        html! { <Knocking code={*code} colour={profile.colour} {is_heard} on_cancel={on_leave.reform(|_| ())} /> }
+        let on_cancel = on_leave.reform(|_| ());
+        let knocking = KnockingProps { code: *code, colour: profile.colour, is_heard, on_cancel };
+        html! { <Door {knocking} is_in_round={self.knocker.side().waits_for_round()} /> }
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {

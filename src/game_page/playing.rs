@@ -15,7 +15,7 @@ use crate::browser::address;
 use crate::driver::{self, BackendChoice, Driver};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, TabResponder};
-use crate::memory::{last_game, person, preferences};
+use crate::memory::{last_game, match_settings, person, preferences};
 use crate::view_model::{Company, Effect, FinishedRound, Page, Reach, Score, Shown};
 
 pub(super) struct Callbacks {
@@ -142,14 +142,27 @@ impl Playing {
         })
     }
 
-    /// Passes a player's control to the session. A changed profile is stored for a reload, and for other games.
+    /// Passes a player's control to the session. A changed profile is stored for a reload, and for other games. A
+    /// host's settings are stored for its next game.
     pub(super) fn control(&mut self, control: Control) {
         if let (Control::Profile(profile), Company::Online) = (&control, self.shown.company()) {
             person::remember_change(&self.identity.profile, profile);
             self.identity.profile = profile.clone();
             self.identity.save(self.game);
         }
+        if let Control::Settings(settings) | Control::Rematch(settings) = control
+            && self.is_online_player()
+        {
+            match_settings::remember(settings);
+        }
         self.driver.control(control);
+    }
+
+    /// Gives the lobby the settings that this person last chose as a host.
+    pub(super) fn restore_settings(&self) {
+        if let Some(settings) = match_settings::last() {
+            self.driver.control(Control::Settings(settings));
+        }
     }
 
     /// Takes a colour in this game only, and keeps it for a reload.

@@ -12,10 +12,11 @@ use super::reception::{self, Knock};
 use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
 use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices};
-use crate::browser::address;
+use crate::browser::{self, address};
 use crate::components::{
     AboveSheets, Checkbox, Lasting, NameForm, Preference, Preferences, Room, icon, menu,
 };
+use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, GameMenu, Join, Lobby};
 use crate::text::{self, Failure, Remedy, Words};
@@ -56,6 +57,8 @@ impl GamePage {
                     <p class="elsewhere" role="alert">
                         <Lasting warning={presses_are_lost.then(|| words.keys_go_elsewhere())} />
                     </p>
+                    // `browser::rest` shows this, and fills the bar.
+                    <p class="rest" aria-hidden="true">{ words.rest() }<progress max="100" value="0" /></p>
                     { self.notices.view_announcement() }
                     if props.statistics {
                         <StatisticsPanel language={props.language} snapshot={snapshot.cloned()}
@@ -110,6 +113,8 @@ impl GamePage {
     fn menu(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
         let (props, page) = (ctx.props(), self.entry.page().heading_of());
+        let is_duel =
+            self.entry.playing().is_some_and(|it| it.shown().company() == Company::Partner);
         let entries = match self.entry.snapshot() {
             _ if matches!(page, Page::Connecting | Page::Failure) => Html::default(),
             Some(snapshot) if props.game.is_some() => {
@@ -119,17 +124,21 @@ impl GamePage {
             }
             _ => html! {
                 <div class="entries">
-                    <button onclick={props.on_start.reform(|_| person::suggestion())}>{ friends_label(words, props) }</button>
+                    if browser::has_signalling() || !is_duel {
+                        <button onclick={props.on_start.reform(|_| person::suggestion())}>{ friends_label(words, props) }</button>
+                    }
                     if props.lobby.is_none() {
                         <button class="alarm" onclick={props.on_leave.reform(|_| ())}>{ words.leave() }</button>
                     }
                 </div>
             },
         };
+        // A round has no time to search the storage whenever the page is drawn.
+        let has_scores = |name: &_| page != Page::Playing && Scores::of(name).exist();
         let preferences = html! {
             <Preferences sounds={preferences::wants_sounds()} extra_keys={preferences::wants_extra_keys()}
                 one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference}
-                scores_of={self.entry.owner_of_scores()} on_forget={ctx.link().callback(|()| Msg::Entry(entry::Msg::ForgetScores))} />
+                scores_of={self.entry.owner_of_scores().filter(has_scores)} on_forget={ctx.link().callback(|()| Msg::Entry(entry::Msg::ForgetScores))} />
         };
         menu(words, page.name(), html! { <>{ entries }{ preferences }</> })
     }
@@ -250,7 +259,11 @@ pub(super) fn reactions(ctx: &Context<GamePage>) -> Html {
 
 /// The label of the button that leads from a practice to a game with people.
 pub(super) fn friends_label(words: &Words, props: &GamePageProps) -> &'static str {
-    if props.lobby.is_some() { words.back_to_lobby() } else { words.play_with_friends() }
+    match props.lobby {
+        Some(_) => words.back_to_lobby(),
+        None if browser::has_signalling() => words.play_with_friends(),
+        None => words.two_players(),
+    }
 }
 
 fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {
@@ -263,8 +276,8 @@ fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {
         // After a reload the tab enters the game again, as the same player.
         Remedy::TryAgain | Remedy::Reload => address::reload(),
         Remedy::StartNew | Remedy::OtherCode => on_leave.emit(()),
-        // This remedy is a link.
-        Remedy::Practise => {}
+        // These remedies are links.
+        Remedy::Practise | Remedy::Duel => {}
     };
     html! { <FailurePage {failure} {on_remedy} /> }
 }

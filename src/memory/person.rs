@@ -3,39 +3,31 @@
 use protocol::delta::{Colour, Profile};
 use protocol::name::Name;
 
+use super::{scores, suggested_name};
 use crate::browser::random;
 use crate::browser::storage::Memory;
-use crate::text;
 
 const NAME_KEY: &str = "seesaw.name";
 const COLOUR_KEY: &str = "seesaw.colour";
 
-/// The key of the last name that the app has made up.
-const SUGGESTED_NAME_KEY: &str = "seesaw.suggested-name";
-
 /// The profile that this person had last; a suggested name and a random colour if there is none.
 #[must_use]
 pub(crate) fn suggestion() -> Profile {
-    let name = Memory::Person.load(NAME_KEY).and_then(|text| Name::clean(&text).ok());
     let colour = Memory::Person.load(COLOUR_KEY).and_then(|text| text.parse::<u8>().ok());
     Profile::new(
-        name.unwrap_or_else(suggest_name),
+        last_name().unwrap_or_else(suggested_name),
         Colour::from(colour.unwrap_or_else(|| random::bits().to_be_bytes()[0])),
     )
 }
 
-/// Makes up a name, and stores it so that every form suggests the same name.
-fn suggest_name() -> Name {
-    let name = text::suggested_name(text::current_language().words(), random::bits());
-    for key in [NAME_KEY, SUGGESTED_NAME_KEY] {
-        Memory::Person.save(key, name.as_str());
-    }
-    name
+/// The name for a person who types none.
+#[must_use]
+pub(crate) fn suggested_name() -> Name {
+    suggested_name::besides(last_name().as_ref())
 }
 
-/// Whether the app has made this name up. Otherwise a person has typed it.
-pub(super) fn was_suggested(name: &Name) -> bool {
-    Memory::Person.load(SUGGESTED_NAME_KEY).as_deref() == Some(name.as_str())
+fn last_name() -> Option<Name> {
+    Name::clean(&Memory::Person.load(NAME_KEY)?).ok()
 }
 
 /// Stores the name and the colour of a profile, for this game and the next.
@@ -57,6 +49,7 @@ pub(crate) fn remember_change(before: &Profile, after: &Profile) {
 
 fn remember_name(profile: &Profile) {
     Memory::Person.save(NAME_KEY, profile.name.as_str());
+    scores::pass_to_first_name(&profile.name);
 }
 
 fn remember_colour(profile: &Profile) {

@@ -8,7 +8,7 @@
 use protocol::name::Name;
 use protocol::settings::Settings;
 
-use super::person;
+use super::suggested_name;
 use crate::browser;
 use crate::browser::storage::Memory;
 use crate::view_model::Best;
@@ -24,13 +24,38 @@ const RECENT: &str = "seesaw.recent-scores";
 /// The key of the owner of the entries that have no owner in their keys.
 const HEIR_KEY: &str = "seesaw.owner-of-old-scores";
 
+/// The key is present once a name has been typed on this device.
+const NAMED_KEY: &str = "seesaw.has-typed-name";
+
+const KINDS: [&str; 3] = [BEST, BEST_ROUND, RECENT];
+
 /// Gives the scores of earlier versions to the name that was last used. Call this when the app starts, before the name
 /// can change.
-pub(crate) fn assign_old_scores() {
+pub(crate) fn assign_old_scores(last_name: &Name) {
     let has_old_best = |secs| Memory::Person.load(&format!("{BEST}.{secs}")).is_some();
     if Memory::Person.load(HEIR_KEY).is_none() && Settings::ROUND_SECS.into_iter().any(has_old_best)
     {
-        Memory::Person.save(HEIR_KEY, &Scores::of(&person::suggestion().name).owner);
+        Memory::Person.save(HEIR_KEY, &Scores::of(last_name).owner);
+    }
+}
+
+/// Call this with each name that the person takes. The first one that is typed on this device gets a copy of the scores
+/// that were made under the suggested name, unless it has scores of its own.
+pub(super) fn pass_to_first_name(name: &Name) {
+    if suggested_name::is(name) || Memory::Person.load(NAMED_KEY).is_some() {
+        return;
+    }
+    Memory::Person.save(NAMED_KEY, "");
+    let (from, to) = (Scores { owner: String::new() }, Scores::of(name));
+    if to.exist() {
+        return;
+    }
+    for secs in Settings::ROUND_SECS.map(u64::from) {
+        for kind in KINDS {
+            if let Some(value) = from.load(kind, secs) {
+                to.save(kind, secs, &value);
+            }
+        }
     }
 }
 
@@ -41,8 +66,14 @@ pub(crate) struct Scores {
 
 impl Scores {
     pub(crate) fn of(name: &Name) -> Self {
-        let is_typed = !person::was_suggested(name);
+        let is_typed = !suggested_name::is(name);
         Self { owner: if is_typed { browser::lower_case(name.as_str()) } else { String::new() } }
+    }
+
+    /// Whether this name has any score. A best round is stored only with a best score.
+    pub(crate) fn exist(&self) -> bool {
+        let has = |secs: u8| [BEST, RECENT].iter().any(|it| self.load(it, secs.into()).is_some());
+        Settings::ROUND_SECS.into_iter().any(has)
     }
 
     pub(crate) fn best(&self, secs: u64) -> Option<u64> {
@@ -83,7 +114,7 @@ impl Scores {
     pub(crate) fn forget(&self) {
         let is_heir = self.is_heir();
         for secs in Settings::ROUND_SECS {
-            for kind in [BEST, BEST_ROUND, RECENT] {
+            for kind in KINDS {
                 Memory::Person.forget(&self.key(kind, secs.into()));
                 if is_heir {
                     Memory::Person.forget(&format!("{kind}.{secs}"));
@@ -119,6 +150,7 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
+    use crate::memory::person;
 
     wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
 
@@ -150,12 +182,30 @@ mod tests {
     fn a_visitor_keeps_the_scores_when_another_name_is_suggested() {
         let suggest = || {
             Memory::Person.forget("seesaw.name");
+            Memory::Person.forget("seesaw.suggested-name");
             Scores::of(&person::suggestion().name)
         };
         suggest().remember_recent(15, &[3, 4]);
         assert_eq!(suggest().recent(15), [3, 4]);
         suggest().forget();
         Memory::Person.forget("seesaw.name");
+    }
+
+    #[wasm_bindgen_test]
+    fn only_the_first_typed_name_inherits_and_only_if_it_has_no_scores() {
+        let visitor = Scores::of(&person::suggested_name());
+        for (own, expected) in [(0, [Some(20), None]), (4, [None, None])] {
+            Memory::Person.forget(NAMED_KEY);
+            let _ = (visitor.record(15, 20), of("Mia").record(30, own));
+            pass_to_first_name(&person::suggested_name());
+            for name in ["Mia", "Tom"] {
+                pass_to_first_name(&Name::clean(name).unwrap());
+            }
+            assert_eq!([of("Mia").best(15), of("Tom").best(15)], expected);
+            assert_eq!([of("Mia").exist(), of("Tom").exist()], [true, false]);
+            of("Mia").forget();
+        }
+        visitor.forget();
     }
 
     #[wasm_bindgen_test]
@@ -167,7 +217,7 @@ mod tests {
         }
         for last_name in ["Ana", "Ben"] {
             Memory::Person.save("seesaw.name", last_name);
-            assign_old_scores();
+            assign_old_scores(&person::suggestion().name);
         }
         let all = |it: Scores| (it.best(20), it.best_round(20), it.recent(20));
         assert_eq!(all(of("Ben")), (None, None, vec![]));

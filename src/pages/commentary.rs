@@ -7,10 +7,10 @@ use protocol::delta::Participation;
 use yew::prelude::*;
 
 use crate::components::keycaps;
-use crate::text::{self, Words};
+use crate::text::{self, Keys, Words};
 use crate::view_model::{self, Lesson, Penalty};
 
-pub(super) fn commentary(words: &Words, snapshot: &Snapshot, penalty: Penalty) -> Html {
+pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty: Penalty) -> Html {
     let me = snapshot.player(snapshot.me);
     let plays = me.is_some_and(|me| me.plays);
     let is_swapped = view_model::is_swapped(snapshot);
@@ -29,8 +29,8 @@ pub(super) fn commentary(words: &Words, snapshot: &Snapshot, penalty: Penalty) -
         Phase::Playing { .. } if me.is_some_and(|me| me.positive + me.negative == 0) => {
             html! { <strong>{ words.go() }</strong> }
         }
-        Phase::Playing { .. } => playing(words, snapshot, is_swapped),
-        Phase::Countdown { .. } => keycaps(words.wait_for_go()),
+        Phase::Playing { .. } => playing(words, keys, snapshot, is_swapped),
+        Phase::Countdown { .. } => keycaps(keys.choose(words.wait_for_go())),
         _ => Html::default(),
     };
     let missing = view_model::missing_side(snapshot).map(|side| match side {
@@ -43,10 +43,10 @@ pub(super) fn commentary(words: &Words, snapshot: &Snapshot, penalty: Penalty) -
     }
 }
 
-fn playing(words: &Words, snapshot: &Snapshot, is_swapped: bool) -> Html {
+fn playing(words: &Words, keys: Keys, snapshot: &Snapshot, is_swapped: bool) -> Html {
     if let Some(side) = view_model::missing_side(snapshot) {
         if snapshot.player(snapshot.me).is_some_and(|me| me.balanced == 0) {
-            return keycaps(&text::lesson(words, Lesson::ScoreStaysZero(side)));
+            return keycaps(&keys.lesson(words, Lesson::ScoreStaysZero(side)));
         }
         let word = if side == Direction::Left { words.left() } else { words.right() };
         return html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ word }</strong> };
@@ -56,6 +56,6 @@ fn playing(words: &Words, snapshot: &Snapshot, is_swapped: bool) -> Html {
     match place {
         _ if is_swapped => html! { <strong>{ words.sides_swapped() }</strong> },
         Some(place) if !view_model::is_blind(snapshot) => place.into(),
-        _ => keycaps(words.tagline()),
+        _ => keycaps(keys.choose(words.tagline())),
     }
 }

@@ -34,7 +34,7 @@ pub(crate) fn Connecting(ConnectingProps { status, on_cancel }: &ConnectingProps
 }
 
 /// The properties of [`Knocking`].
-#[derive(PartialEq, Properties)]
+#[derive(Clone, PartialEq, Properties)]
 pub struct KnockingProps {
     /// The code that the person has entered.
     pub code: JoinCode,
@@ -49,20 +49,33 @@ pub struct KnockingProps {
 /// The page of a person who waits to be let into a game. It keeps the screen on.
 #[component]
 pub fn Knocking(props: &KnockingProps) -> Html {
+    html! { <Door knocking={props.clone()} is_in_round=false /> }
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct DoorProps {
+    pub(crate) knocking: KnockingProps,
+    /// Whether the host is in a round.
+    pub(crate) is_in_round: bool,
+}
+
+/// As [`Knocking`], with the reason for a longer wait.
+#[component]
+pub(crate) fn Door(DoorProps { knocking, is_in_round }: &DoorProps) -> Html {
     let words = use_words();
     use_wake_lock(true);
-    let status = if props.is_heard { words.host_decides() } else { words.finding_host() };
+    let status = if knocking.is_heard { words.host_decides() } else { words.finding_host() };
     html! {
         <Frame page={Page::Connecting}>
-            <PlainSeesaw rider={Rider::at_rest(props.colour, Mood::Calm)} />
-            <h1 class="code" tabindex="-1">{ props.code.grouped() }</h1>
+            <PlainSeesaw rider={Rider::at_rest(knocking.colour, Mood::Calm)} />
+            <h1 class="code" tabindex="-1">{ knocking.code.grouped() }</h1>
             <p class="waiting" role="status">
                 { status }
-                if props.is_heard {
-                    <br />{ words.round_may_run() }
+                if *is_in_round {
+                    <br />{ words.round_runs() }
                 }
             </p>
-            <button class="quiet" onclick={&props.on_cancel}>{ words.cancel() }</button>
+            <button class="quiet" onclick={&knocking.on_cancel}>{ words.cancel() }</button>
         </Frame>
     }
 }

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::prelude::*;
 
-use crate::components::{Canvas, Paddles, canvas, keycaps, use_canvas, use_words};
-use crate::text::{self, Words};
+use crate::components::{Canvas, Paddles, canvas, keycaps, use_canvas, use_keys, use_words};
+use crate::text::{self, Keys, Words};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Duellist, Press, Seat};
 
@@ -21,7 +21,7 @@ pub(crate) struct DuelProps {
 /// The two halves, with the clock between them. The match starts when both players have pressed both sides.
 #[component]
 pub(crate) fn Duel(DuelProps { snapshot, canvas, on_press }: &DuelProps) -> Html {
-    let words = use_words();
+    let (words, keys) = (use_words(), use_keys());
     let canvas_element = use_canvas(canvas);
     let title = match snapshot.phase {
         Phase::Lobby => words.duel_start().into(),
@@ -45,14 +45,20 @@ pub(crate) fn Duel(DuelProps { snapshot, canvas, on_press }: &DuelProps) -> Html
                             <strong role="timer" aria-label={label}>{ seconds }</strong>
                         }
                     </div>
-                    { for Seat::ALL.map(|seat| half(words, snapshot, seat, &on_press[seat as usize])) }
+                    { for Seat::ALL.map(|seat| half(words, keys, snapshot, seat, &on_press[seat as usize])) }
                 </div>
             </main>
         </div>
     }
 }
 
-fn half(words: &Words, snapshot: &Snapshot, seat: Seat, on_press: &Callback<Press>) -> Html {
+fn half(
+    words: &Words,
+    keys: Keys,
+    snapshot: &Snapshot,
+    seat: Seat,
+    on_press: &Callback<Press>,
+) -> Html {
     let Some(player) = seat.player(snapshot) else { return Html::default() };
     let Duellist { balance, is_ready, .. } = Duellist::of(player, snapshot);
     html! {
@@ -68,7 +74,7 @@ fn half(words: &Words, snapshot: &Snapshot, seat: Seat, on_press: &Callback<Pres
             </h2>
             { canvas::counts(balance) }
             { canvas::seesaw(words, Drawable::Duellist(player.id)) }
-            <p class="hint">{ keycaps(words.duel_keys()[seat as usize]) }</p>
+            <p class="hint">{ keycaps(keys.of_seat(words, seat)) }</p>
             <Paddles {on_press} />
         </section>
     }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::components::{Frame, PlainSeesaw, Rider, use_words};
 use crate::text::{Failure, Remedy};
-use crate::view_model::{Balance, Mood, PRACTICE_LINK, Page};
+use crate::view_model::{Balance, DUEL_LINK, Mood, PRACTICE_LINK, Page};
 
 /// The seesaw of a failure has tipped over.
 const TIPPED: Balance = Balance { tilt: 1_500, counts: None, press: None };
@@ -22,8 +22,9 @@ pub(crate) fn FailurePage(FailurePageProps { failure, on_remedy }: &FailurePageP
     let words = use_words();
     let Failure { problem, remedies } = failure;
     let remedy = |&remedy: &Remedy| match remedy {
-        Remedy::Practise => {
-            html! { <a class="button" href={PRACTICE_LINK}>{ remedy.label(words) }</a> }
+        Remedy::Practise | Remedy::Duel => {
+            let href = if remedy == Remedy::Duel { DUEL_LINK } else { PRACTICE_LINK };
+            html! { <a class="button" {href}>{ remedy.label(words) }</a> }
         }
         _ => {
             html! { <button onclick={on_remedy.reform(move |_| remedy)}>{ remedy.label(words) }</button> }

@@ -23,7 +23,7 @@ pub(crate) struct GameMenuProps {
     pub(crate) on_control: Callback<Control>,
 }
 
-/// The entries of a game with people. A round has only the invitation and the way out.
+/// The entries of a game with people. A round has only the invitation and the ways out.
 #[component]
 pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
     let words = use_words();
@@ -32,8 +32,8 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
     let is_host = snapshot.is_host();
     // If all others have left, the result page already shows this button beside that message.
     let can_end = is_host
-        && matches!(snapshot.phase, Phase::Result { last: false, .. })
-        && !view_model::all_left(snapshot);
+        && (page == Page::Playing || matches!(snapshot.phase, Phase::Result { last: false, .. }))
+        && view_model::lack(snapshot).is_none();
     let others = snapshot.players.iter().filter(|it| it.id != snapshot.me);
     html! {
         <div class="entries">
@@ -61,7 +61,7 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
             if is_host && page == Page::Lobby {
                 <div class="managed">{ for others.map(|player| manage(words, snapshot, player, on_control)) }</div>
             }
-            if can_end { { end_match(words, on_control) } }
+            if can_end { { end_match(words, snapshot, on_control) } }
             <button class="alarm" onclick={on_control.reform(|_| Control::Leave)}>{ words.leave() }</button>
         </div>
     }

@@ -3,7 +3,7 @@
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{Frame, PlainSeesaw, Rider, keycaps, use_words};
+use crate::components::{Frame, PlainSeesaw, Rider, keycaps, use_keys, use_words};
 use crate::view_model::{Mood, Page};
 
 #[derive(PartialEq, Properties)]
@@ -27,7 +27,7 @@ pub(crate) struct JoinProps {
 /// The rule of the game, and the form.
 #[component]
 pub(crate) fn Join(props: &JoinProps) -> Html {
-    let words = use_words();
+    let (words, keys) = (use_words(), use_keys());
     let JoinProps { title, colour, dare, hint, on_continue, children } = props;
     html! {
         <Frame page={Page::Join}>
@@ -36,9 +36,9 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
                 <PlainSeesaw rider={Rider::at_rest(*colour, Mood::Glad)} />
                 if let Some(dare) = dare {
                     <p class="tagline">{ dare }</p>
-                    <p class="hint">{ keycaps(words.what_follows()) }{ " " }{ words.smaller_counts() }</p>
+                    <p class="hint">{ keycaps(keys.choose(words.what_follows())) }{ " " }{ words.smaller_counts() }</p>
                 } else {
-                    <p class="tagline">{ keycaps(words.what_follows()) }</p>
+                    <p class="tagline">{ keycaps(keys.choose(words.what_follows())) }</p>
                 }
             </div>
             <div class="actions">

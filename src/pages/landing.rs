@@ -3,7 +3,7 @@
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::components::{Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_words};
+use crate::components::{Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_keys, use_words};
 use crate::text;
 use crate::view_model::{DUEL_LINK, LAB_LINK, Lesson, Mood, Page, Press, Trial};
 
@@ -27,7 +27,7 @@ pub(crate) struct LandingProps {
 /// The page at an address without a game. `index.html` has a copy of it, which is shown until the app has arrived.
 #[component]
 pub(crate) fn Landing(props: &LandingProps) -> Html {
-    let words = use_words();
+    let (words, keys) = (use_words(), use_keys());
     let &LandingProps { trial, colour, best, .. } = props;
     let is_in_form = use_state_eq(|| false);
     let on_focus = |is_in| {
@@ -43,9 +43,9 @@ pub(crate) fn Landing(props: &LandingProps) -> Html {
                 <PlainSeesaw balance={trial.balance()} rider={Rider { colour, mood, presses: trial.presses() }} />
                 <p class="tagline" role="status">
                     if *is_in_form {
-                        <span class="for-keys">{ keycaps(words.leave_the_form()) }</span>
+                        <span class="for-keys">{ keycaps(keys.choose(words.leave_the_form())) }</span>
                     }
-                    <span>{ keycaps(&text::lesson(words, lesson)) }</span>
+                    <span>{ keycaps(&keys.lesson(words, lesson)) }</span>
                 </p>
                 <Paddles on_press={&props.on_press} />
             </div>

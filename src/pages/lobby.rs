@@ -9,9 +9,9 @@ use yew::prelude::*;
 use super::parts::{MainAction, Waiting, profile, trouble};
 use crate::components::{
     Checkbox, Crowd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, icon, keycaps,
-    party_card, show_sheet, use_words,
+    party_card, show_sheet, use_keys, use_words,
 };
-use crate::text::{self, Words};
+use crate::text::{self, Keys, Words};
 use crate::view_model::{self, Balance, Page, Press};
 
 /// From this number of players on, the host is offered Party with one tap.
@@ -36,7 +36,7 @@ pub(crate) struct LobbyProps {
 /// The invitation, the players, the rules, the start of the match, and paddles to warm up.
 #[component]
 pub(crate) fn Lobby(props: &LobbyProps) -> Html {
-    let words = use_words();
+    let (words, keys) = (use_words(), use_keys());
     let LobbyProps { snapshot, on_control, .. } = props;
     let is_alone = snapshot.start == StartGate::Alone;
     let is_player = view_model::waited_for(snapshot).any(|player| player.id == snapshot.me);
@@ -74,16 +74,16 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
                     <MainAction {snapshot} {next} {on_control} />
                 }
             </div>
-            { warm_up(words, snapshot, &props.on_press) }
+            { warm_up(words, keys, snapshot, &props.on_press) }
         </Frame>
     }
 }
 
 /// The paddles, which move this player's character in the crowd. Nothing counts here.
-fn warm_up(words: &Words, snapshot: &Snapshot, on_press: &Callback<Press>) -> Html {
+fn warm_up(words: &Words, keys: Keys, snapshot: &Snapshot, on_press: &Callback<Press>) -> Html {
     let Some(me) = snapshot.player(snapshot.me) else { return Html::default() };
     let hint = match Balance::of_warm_up(me.warm_up).counts {
-        None => words.warm_up().into(),
+        None => keys.choose(words.warm_up()).into(),
         Some([left, right]) => {
             text::fill_in(words.score_is_smaller(), &[], &[left, right, left.min(right)])
         }

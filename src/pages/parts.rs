@@ -6,8 +6,8 @@ use game::{Control, Phase, Snapshot};
 use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
-use crate::components::{Lasting, SnapshotProps, keycaps, use_words};
-use crate::text::{self, Words};
+use crate::components::{Lasting, SnapshotProps, keycaps, use_keys, use_words};
+use crate::text::{self, Keys, Words};
 use crate::view_model;
 
 /// A message about the connection, if something is wrong with it.
@@ -43,8 +43,11 @@ pub(super) struct MainActionProps {
 /// applies, a placeholder reserves the space.
 #[component]
 pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainActionProps) -> Html {
-    let words = use_words();
-    let voters = view_model::waited_for(snapshot).count();
+    let (words, keys) = (use_words(), use_keys());
+    let has_vote = match snapshot.phase {
+        Phase::Result { last: false, .. } => !view_model::lacks_opponent(snapshot),
+        _ => view_model::waited_for(snapshot).count() > 1,
+    };
     let me = view_model::waited_for(snapshot).find(|player| player.id == snapshot.me);
     let spectator = profile(snapshot).filter(|it| it.participation == Participation::Spectator);
     // In the lobby the keys warm up.
@@ -56,21 +59,21 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
             <>
                 <button class="primary" aria-pressed={is_pressed} aria-keyshortcuts={shortcut} {onclick}>{ label }</button>
                 if shortcut.is_some() {
-                    { how_to_go_on(words, snapshot) }
+                    { how_to_go_on(words, keys, snapshot) }
                 }
             </>
         }
     };
     let button = match (next, me, spectator) {
         (Some((label, control)), ..) if snapshot.is_host() => button(label, None, control.clone()),
-        (_, Some(me), _) if voters > 1 => {
+        (_, Some(me), _) if has_vote => {
             button(words.ready(), Some(me.ready), Control::Ready(!me.ready))
         }
         (.., Some(profile)) => {
             let player = Profile { participation: Participation::Player, ..profile };
             button(words.join(), None, Control::Profile(player))
         }
-        _ => html! { <p class="vacant">{ (voters < 2).then(|| words.waiting_for_player()) }</p> },
+        _ => html! { <p class="vacant" /> },
     };
     html! {
         <div class="main-action">
@@ -83,19 +86,32 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
 }
 
 /// Names the keys that press the button before it, which has `aria-keyshortcuts="Enter"`.
-pub(super) fn how_to_go_on(words: &Words, snapshot: &Snapshot) -> Html {
+pub(super) fn how_to_go_on(words: &Words, keys: Keys, snapshot: &Snapshot) -> Html {
     let is_duel = snapshot.player(snapshot.me).is_none();
-    html! { <p class="onward hint">{ keycaps(words.how_to_go_on()[usize::from(is_duel)]) }</p> }
+    html! { <p class="onward hint">{ keycaps(keys.onward(words, is_duel)) }</p> }
 }
 
-/// The host's action after a round's result. `None` if another round is due but fewer than two players remain.
+/// The host's action after a round's result. `None` if another round is due but lacks an opponent.
 pub(super) fn after_result(words: &Words, snapshot: &Snapshot) -> Option<(&'static str, Control)> {
     let Phase::Result { last, .. } = snapshot.phase else { return None };
     let label = if last { words.to_the_podium() } else { words.next_round() };
-    (last || view_model::waited_for(snapshot).count() > 1).then_some((label, Control::Next))
+    (last || !view_model::lacks_opponent(snapshot)).then_some((label, Control::Next))
 }
 
-/// A button that ends the match, for its host.
-pub(super) fn end_match(words: &Words, on_control: &Callback<Control>) -> Html {
-    html! { <button onclick={on_control.reform(|_| Control::EndMatch)}>{ words.end_match() }</button> }
+/// A button that ends the match, for its host. In the first round it leads on to the lobby, because the podium would be
+/// empty.
+pub(super) fn end_match(
+    words: &Words,
+    snapshot: &Snapshot,
+    on_control: &Callback<Control>,
+) -> Html {
+    let is_first_round = snapshot.round == 1 && !matches!(snapshot.phase, Phase::Result { .. });
+    let on_control = on_control.clone();
+    let onclick = move |_| {
+        on_control.emit(Control::EndMatch);
+        if is_first_round {
+            on_control.emit(Control::ToLobby);
+        }
+    };
+    html! { <button {onclick}>{ words.end_match() }</button> }
 }

@@ -47,10 +47,10 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
             { pouring(snapshot) }
             <Verdict {snapshot} feat={feat.map(|feat| AttrValue::from(text::feat(words, feat)))}>
                 { trouble(words, snapshot) }
-                if view_model::all_left(snapshot) {
+                if let Some(lack) = view_model::lack(snapshot) {
                     <div class="trouble" role="alert">
-                        <p>{ words.all_left() }</p>
-                        { can_end.then(|| end_match(words, on_control)) }
+                        <p>{ text::lack(words, lack) }</p>
+                        { can_end.then(|| end_match(words, snapshot, on_control)) }
                     </div>
                 }
             </Verdict>

@@ -9,9 +9,9 @@ use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::{
     Canvas, Clock, Paddles, TrafficLight, canvas, dots, is_announcing, keycaps, racetrack,
-    taps_beside_paddles, use_canvas, use_words,
+    taps_beside_paddles, use_canvas, use_keys, use_words,
 };
-use crate::text::{self, Words};
+use crate::text::{self, Keys, Words};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Page, Penalty, Press, Race, Time};
 
@@ -32,7 +32,7 @@ pub(crate) struct RoundProps {
 pub(crate) fn Round(
     &RoundProps { ref snapshot, ref canvas, penalty, ref on_press, is_solo }: &RoundProps,
 ) -> Html {
-    let words = use_words();
+    let (words, keys) = (use_words(), use_keys());
     let canvas_element = use_canvas(canvas);
     let me = snapshot.player(snapshot.me).filter(|me| me.plays);
     let time = Time::of(snapshot);
@@ -42,7 +42,8 @@ pub(crate) fn Round(
     let onpointerdown = is_solo.then(|| taps_beside_paddles(on_press));
     // Screen readers keep the arrow keys for themselves, unless the page says that it is an application.
     let content = html! {
-        <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")} {onpointerdown}>
+        <div class="round" role={me.map(|_| "application")} data-plays={me.map(|_| "")}
+            data-taps-anywhere={is_solo.then_some("")} {onpointerdown}>
             { canvas_element }
             { title(words, snapshot, me.and_then(|me| text::team(words, me.team))) }
             { trouble(words, snapshot) }
@@ -73,7 +74,7 @@ pub(crate) fn Round(
             if is_start {
                 <div class="start"><h2>{ words.get_ready() }</h2><Clock {time} /></div>
             }
-            { commentary(words, snapshot, penalty) }
+            { commentary(words, keys, snapshot, penalty) }
             if me.is_some() {
                 <Paddles {on_press} />
             }
@@ -106,7 +107,7 @@ pub(super) fn round_on_tv(words: &Words, snapshot: &Snapshot, race: Race) -> Htm
                 <div class="start">
                     <h2>{ words.get_ready() }</h2>
                     <Clock {time} />
-                    <p>{ keycaps(words.tagline()) }</p>
+                    <p>{ keycaps(Keys::Arrows.choose(words.tagline())) }</p>
                 </div>
             }
         </>

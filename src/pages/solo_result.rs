@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::parts::how_to_go_on;
 use crate::components::{
     Column, Frame, ScoreTable, Sheet, character, confetti_if, facts, keycaps, pace_beside_best,
-    recent_scores, round_chart, use_words,
+    recent_scores, round_chart, use_keys, use_words,
 };
 use crate::text::{self, Words};
 use crate::view_model::{self, Achievement, Mood, Page, Progress, Recording};
@@ -31,7 +31,7 @@ pub(crate) struct SoloResultProps {
 /// The result; nothing outside of [`Phase::Result`].
 #[component]
 pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
-    let words = use_words();
+    let (words, keys) = (use_words(), use_keys());
     let SoloResultProps { snapshot, recording, progress, .. } = props;
     let (Phase::Result { winners, .. }, Some(me)) = (&snapshot.phase, snapshot.player(snapshot.me))
     else {
@@ -70,7 +70,7 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
                     <button class="primary" aria-keyshortcuts="Enter" onclick={&props.on_again}>
                         { words.play_again() }
                     </button>
-                    { how_to_go_on(words, snapshot) }
+                    { how_to_go_on(words, keys, snapshot) }
                     <button onclick={&props.on_friends}>{ props.friends_label }</button>
                     <div class="links">
                         { all_scores(words, snapshot, recording) }

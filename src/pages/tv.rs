@@ -94,7 +94,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
                 }
             </div>
             <Crowd {snapshot} />
-            <p class="rule">{ keycaps(words.tagline()) }{ " " }{ text::settings(words, snapshot.settings) }</p>
+            <p class="rule">{ keycaps(text::Keys::Arrows.choose(words.tagline())) }{ " " }{ text::settings(words, snapshot.settings) }</p>
             <p class="hint">{ text::matches_won(words, snapshot) }</p>
         </>
     }

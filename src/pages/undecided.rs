@@ -30,7 +30,7 @@ pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) ->
                 <MainAction {snapshot} {next} {on_control} />
                 <Waiting {snapshot} />
                 if gives_up && is_round {
-                    { end_match(words, on_control) }
+                    { end_match(words, snapshot, on_control) }
                 } else if gives_up {
                     <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words.lobby() }</button>
                 }

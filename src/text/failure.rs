@@ -19,6 +19,8 @@ pub(crate) enum Remedy {
     OtherCode,
     /// Practise against bots, which needs neither server nor network. It is a link.
     Practise,
+    /// Play a duel on this device. It is a link too.
+    Duel,
 }
 
 impl Remedy {
@@ -31,6 +33,7 @@ impl Remedy {
             Self::StartNew => words.start_a_new_game(),
             Self::OtherCode => words.other_code(),
             Self::Practise => words.practise(),
+            Self::Duel => words.two_players(),
         }
     }
 }
@@ -57,7 +60,7 @@ pub(crate) fn wrong_link(words: &Words) -> Failure {
 /// The failure of a game with friends on a site without a signalling server.
 #[must_use]
 pub(crate) fn no_server(words: &Words) -> Failure {
-    Failure { problem: words.no_server(), remedies: &[Remedy::Practise, Remedy::StartNew] }
+    Failure { problem: words.no_server(), remedies: &[Remedy::Practise, Remedy::Duel] }
 }
 
 /// The failure to load the second part of the app's code.

@@ -17,15 +17,38 @@ pub(super) fn points(words: &Words, number: u64) -> String {
     fill_in(words.number_of_points()[usize::from(number != 1)], &[], &[number])
 }
 
-/// The scores per head of two teams, and their difference. They are whole numbers, unless that would hide who is ahead.
+/// The scores per head of two teams, and their difference. They are rounded to hundredths, so that halves, quarters and
+/// fifths add up from round to round. They have more decimals only if that would hide who is ahead.
 #[must_use]
 pub(crate) fn team_numbers(words: &Words, per_head: [u64; 2]) -> [String; 3] {
-    let rounded = |unit: u64| {
-        let [one, other] = per_head.map(|score| (score + unit / 2) / unit);
-        [one, other, one.abs_diff(other)]
-    };
-    match rounded(WHOLE) {
-        [.., 0] if per_head[0] != per_head[1] => rounded(WHOLE / 10).map(|it| decimal(words, it)),
-        whole => whole.map(|number| number.to_string()),
+    let rounded = |unit: u64| per_head.map(|score| score.saturating_add(unit / 2) / unit * unit);
+    let mut finer = [WHOLE / 100, WHOLE / 1_000, WHOLE / 10_000].map(rounded).into_iter();
+    let tells_lead = |&[one, other]: &[u64; 2]| (one == other) == (per_head[0] == per_head[1]);
+    let [one, other] = finer.find(tells_lead).unwrap_or(per_head);
+    [one, other, one.abs_diff(other)].map(|millionths| {
+        let (whole, fraction) = (millionths / WHOLE, (WHOLE + millionths % WHOLE).to_string());
+        match fraction[1..].trim_end_matches('0') {
+            "" => whole.to_string(),
+            decimals => fill_in("{2}{0}{1}", &[words.decimal(), decimals], &[whole]),
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_numbers_of_teams_add_up_and_show_who_is_ahead() {
+        for (per_head, expected) in [
+            ([9_000_000, 4_500_000], ["9", "4.5", "4.5"]),
+            ([4_500_000, 0], ["4.5", "0", "4.5"]),
+            ([9_000_000, 9_000_000], ["9", "9", "0"]),
+            ([4_250_000, 10_050_000], ["4.25", "10.05", "5.8"]),
+            ([4_333_333, 4_666_666], ["4.33", "4.67", "0.34"]),
+            ([71_428, 66_666], ["0.071", "0.067", "0.004"]),
+        ] {
+            assert_eq!(team_numbers(&Words::english(), per_head), expected);
+        }
     }
 }

@@ -6,7 +6,7 @@ use game::{Phase, Snapshot, StartGate};
 use protocol::settings::Settings;
 
 use super::{Words, fill, fill_in, listing};
-use crate::view_model;
+use crate::view_model::{self, Lack};
 
 /// The most players that a pause lists by name when it waits for them.
 const FEW: usize = 2;
@@ -26,7 +26,9 @@ pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<Str
         None if all < 2 && matches!(snapshot.phase, Phase::Result { last: true, .. }) => {
             return None;
         }
-        None if all < 2 && snapshot.start != StartGate::Ready => words.waiting_for_player().into(),
+        None if view_model::lacks_opponent(snapshot) && snapshot.start != StartGate::Ready => {
+            words.waiting_for_player().into()
+        }
         None if ready > 0 && missing.len() == 1 && is_missing(snapshot.me) => {
             words.waiting_for_you().into()
         }
@@ -37,6 +39,15 @@ pub(crate) fn waiting_in_pause(words: &Words, snapshot: &Snapshot) -> Option<Str
         }
         None => how_many(),
     })
+}
+
+/// Says that the match waits, and who has left.
+#[must_use]
+pub(crate) fn lack(words: &Words, lack: Lack) -> String {
+    match lack {
+        Lack::Others => words.all_left().into(),
+        Lack::Team(team) => fill(words.team_left(), &[words.teams()[team as usize]]),
+    }
 }
 
 /// The seconds until a pause in this phase ends by itself, as a sentence.

@@ -259,13 +259,13 @@ mod tests {
         let steps = steps(words, &snapshot);
         let steps: Vec<_> =
             steps.iter().map(|it| (it.place, it.name.as_str(), it.number.as_str())).collect();
-        assert_eq!(steps, [(1, "Team Owl", "Score 5.0"), (2, "Team Fox", "Score 4.5")]);
+        assert_eq!(steps, [(1, "Team Owl", "Score 5"), (2, "Team Fox", "Score 4.5")]);
         snapshot.phase = Phase::Podium { winners: Vec::new() };
         snapshot.players[0].team = Some(Team::Right);
         assert_eq!(own(&snapshot), "Your team wins the match");
         snapshot.players[0].team = Some(Team::Left);
         assert_eq!(own_place(words, &snapshot), None);
         let words = words_of("de");
-        assert_eq!(team_scores(words, &snapshot).unwrap(), "Team Fuchs 4,5 · Team Eule 5,0");
+        assert_eq!(team_scores(words, &snapshot).unwrap(), "Team Fuchs 4,5 · Team Eule 5");
     }
 }

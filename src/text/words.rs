@@ -11,12 +11,12 @@ catalogue::catalogue! {
     before_a_game {
         /// The game’s name.
         title: "Seesaw",
-        /// The game in one line.
-        tagline: "Hit ← and → as fast as you can. In balance.",
+        /// The game in one line. This hint and others that name keys have a second version for “One key”.
+        tagline: ["Hit ← and → as fast as you can. In balance.", "Hit Space as fast as you can."],
         /// In its place while a control of the landing page takes the arrow keys.
-        leave_the_form: "To race the bots, hit Esc, then ← and →.",
+        leave_the_form: ["To race the bots, hit Esc, then ← and →.", "To race the bots, hit Esc, then Space twice."],
         /// On the landing page after a first press; 0 is the other arrow.
-        now_hit: "Now hit {0} to race the bots.",
+        now_hit: ["Now hit {0} to race the bots.", "Hit Space again for {0}, and race the bots."],
         /// After several presses on one side alone; 0 is the other arrow.
         score_stays_zero: "Score 0: the smaller side counts. Hit {0}",
         /// 0 is the best score that this person has made.
@@ -44,13 +44,22 @@ catalogue::catalogue! {
         no_code: "Enter the six characters that the host sees, or paste the whole link.",
         other_code: "Enter another code",
         how_to_play: "How to play",
-        rules: [
+        /// The first rule: on a site with a signalling server, and on one without.
+        how_to_start: [
             "Start a game, and tell your friends its code or send them its link. No account, nothing to install.",
-            "You have a few seconds to hit ←\u{a0}and\u{a0}→. Your score is the smaller of your two counts.",
-            "Everybody fills the pot. The best score takes it as points, and the most points win.",
+            "Race the bots, or choose “Two players” for a duel on this device. No account, nothing to install.",
         ],
+        how_to_score: [
+            "You have a few seconds to hit ←\u{a0}and\u{a0}→. Your score is the smaller of your two counts.",
+            "You have a few seconds to hit Space, which presses the two sides in turn. Your score is the smaller of \
+             your two counts.",
+        ],
+        how_to_win: "Everybody fills the pot. The best score takes it as points, and the most points win.",
         /// The game in one line, on a page that takes no presses.
-        what_follows: "Once it starts, hit ← and → as fast as you can. In balance.",
+        what_follows: [
+            "Once it starts, hit ← and → as fast as you can. In balance.",
+            "Once it starts, hit Space as fast as you can.",
+        ],
         join_the_game: "Join the game",
         join: "Join",
         /// Said to somebody who opens a game that another tab of this browser is in, or was in lately.
@@ -125,8 +134,8 @@ catalogue::catalogue! {
         finding_host: "Looking for the host…",
         /// Said to somebody who has knocked.
         host_decides: "Waiting for the host to let you in…",
-        /// Below it.
-        round_may_run: "A round may be running. The host is asked as soon as it is over.",
+        /// Below it, while the host is in a round.
+        round_runs: "A round is running. The host is asked as soon as it is over.",
         /// The button that lets one key, such as an accessibility switch, press the two sides in turn.
         one_key: "One key: Space or Enter hits both sides in turn",
         /// 0 is a name.
@@ -182,8 +191,10 @@ catalogue::catalogue! {
         bot_name: "Bot {0}",
         /// The heading of a duel before it starts.
         duel_start: "Both hit left and right to start",
-        /// The keys of the two players of a duel.
-        duel_keys: ["Keys A and D", "Keys ← and →"],
+        /// The keys of the first player of a duel.
+        letter_keys: "Keys A and D",
+        /// Those of the second player.
+        own_keys: ["Keys ← and →", "Space"],
         waiting_for_player: "Waiting for another player",
         leave: "Leave",
         /// Asked of a player who goes back in a match.
@@ -335,8 +346,12 @@ catalogue::catalogue! {
         /// The name of an opponent that plays the person’s own best round again.
         your_ghost: "Your best round",
         play_again: "Play again",
-        /// Below the button that continues: for one player, and for the two of a duel.
-        how_to_go_on: ["Hit ← and →, or Enter", "Hit A and D, ← and →, or Enter"],
+        /// Below the button that continues.
+        how_to_go_on: ["Hit ← and →, or Enter", "Hit Space or Enter"],
+        /// The same for the two players of a duel.
+        how_both_go_on: ["Hit A and D, ← and →, or Enter", "Hit A and D, Space or Enter"],
+        /// Above a bar that fills up while the player presses nothing after a round.
+        rest: "Rest your hands",
         other_rules: "Other rules",
         /// Stands between the last two names of a list.
         and: " and ",
@@ -487,7 +502,7 @@ catalogue::catalogue! {
             "The game goes on without you."
         },
         /// Above the paddles of the lobby, before the first press.
-        warm_up: "Warm up: hit ← and →",
+        warm_up: ["Warm up: hit ← and →", "Warm up: hit Space"],
         /// The same after it; 0 and 1 are the two counts, and 2 is the smaller one.
         score_is_smaller: "← {0} and → {1} make a score of {2}",
         /// The button that says that the player is ready to go on.
@@ -511,6 +526,8 @@ catalogue::catalogue! {
         end_match: "End the match",
         /// Said in a match when nobody else is left to play against.
         all_left: "Nobody else is playing. The match waits for a second player.",
+        /// The same for a team; 0 is its name.
+        team_left: "Nobody of {0} is here. The match waits for a player.",
         /// The accessible name of the button with what a host can do with a player; 0 is a name.
         manage: "Manage {0}",
         make_host: "Make host",
@@ -543,7 +560,7 @@ catalogue::catalogue! {
         /// Above the countdown.
         get_ready: "Get ready!",
         /// In a countdown, when presses do not count yet.
-        wait_for_go: "Wait for the start. Then ← and →",
+        wait_for_go: ["Wait for the start. Then ← and →", "Wait for the start. Then Space"],
         /// The name of the lane of all who have none; 0 is their number.
         more_players: "{0} more",
         /// The name of the other rules.

@@ -10,9 +10,9 @@ use super::round::Balance;
 /// The place of a player at the device.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Seat {
-    /// Has the keys A and D, the gamepad that pressed first, and the left or upper half of the screen.
+    /// Has the keys A and D and the left or upper half of the screen.
     First,
-    /// Has the arrow keys, the other gamepad, and the other half. This player's session hosts.
+    /// Has the arrow keys and the other half. This player's session hosts.
     Second,
 }
 
@@ -32,6 +32,42 @@ impl Seat {
     #[must_use]
     pub(crate) fn player(self, snapshot: &Snapshot) -> Option<&PlayerSnapshot> {
         snapshot.players.iter().find(|player| player.colour == self.colour())
+    }
+}
+
+/// Gives each gamepad the seat that nobody else plays in.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Seating {
+    /// For each seat: when its keys or paddles were last pressed, counted in such presses of both seats.
+    pressed: [u64; 2],
+    /// The number and the seat of each gamepad that has pressed.
+    gamepads: Vec<(usize, Seat)>,
+}
+
+impl Seating {
+    /// The keys or the paddles of a seat were pressed. A gamepad makes room if the other seat is still unused.
+    pub(crate) fn record_hands(&mut self, seat: Seat) {
+        self.pressed[seat as usize] = self.pressed[0].max(self.pressed[1]) + 1;
+        let is_unused = |&it: &Seat| self.pressed[it as usize] == 0 && self.gamepads_in(it) == 0;
+        if let Some(unused) = Seat::ALL.into_iter().find(is_unused) {
+            self.gamepads.iter_mut().for_each(|(_, seat)| *seat = unused);
+        }
+    }
+
+    /// The seat of a gamepad that has pressed. A new one gets a seat without a gamepad, and of two such seats the one
+    /// whose keys and paddles have rested longer.
+    pub(crate) fn of_gamepad(&mut self, number: usize) -> Seat {
+        if let Some(&(_, seat)) = self.gamepads.iter().find(|(known, _)| *known == number) {
+            return seat;
+        }
+        let [first, second] = Seat::ALL.map(|it| (self.gamepads_in(it), self.pressed[it as usize]));
+        let seat = if second < first { Seat::Second } else { Seat::First };
+        self.gamepads.push((number, seat));
+        seat
+    }
+
+    fn gamepads_in(&self, seat: Seat) -> usize {
+        self.gamepads.iter().filter(|&&(_, it)| it == seat).count()
     }
 }
 
@@ -65,4 +101,37 @@ pub(crate) fn share_screen(snapshot: &mut Snapshot) {
 #[must_use]
 pub(crate) fn has_tried_both_sides(player: &PlayerSnapshot) -> bool {
     player.warm_up.0 > 0 && player.warm_up.1 > 0
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use Seat::{First, Second};
+
+    /// The seats of two gamepads that press after these hands.
+    fn seats_after(hands: &[Seat]) -> [Seat; 2] {
+        let mut seating = Seating::default();
+        for &seat in hands {
+            seating.record_hands(seat);
+        }
+        [0, 1].map(|number| seating.of_gamepad(number))
+    }
+
+    #[test]
+    fn a_gamepad_gets_the_free_half() {
+        assert_eq!(seats_after(&[]), [First, Second]);
+        assert_eq!(seats_after(&[First, First]), [Second, First]);
+        assert_eq!(seats_after(&[Second]), [First, Second]);
+        assert_eq!(seats_after(&[Second, First]), [Second, First], "the arrows were only tried");
+    }
+
+    #[test]
+    fn a_gamepad_makes_room_for_the_keys_of_its_half_unless_both_halves_are_in_use() {
+        let mut seating = Seating::default();
+        assert_eq!(seating.of_gamepad(0), First);
+        seating.record_hands(First);
+        assert_eq!(seating.of_gamepad(0), Second);
+        seating.record_hands(Second);
+        assert_eq!(seating.of_gamepad(0), Second);
+    }
 }

@@ -8,6 +8,7 @@ use protocol::delta::Colour;
 use protocol::gesture::Reaction;
 use protocol::id::{GameId, PlayerId};
 use protocol::invitation::Invitation;
+use protocol::settings::Settings;
 use protocol::stage::RoundId;
 
 use super::connection::ConnectionHistory;
@@ -22,6 +23,8 @@ use super::reach::Reach;
 pub(crate) enum Effect<'event> {
     /// Take this colour, because a player who came earlier has the same one.
     TakeColour(Colour),
+    /// Give a new game the settings that its host chose last.
+    RestoreSettings,
     /// Start the match of a practice or of a duel.
     StartMatch,
     /// Draw the new snapshot. Without this effect it is not shown.
@@ -77,6 +80,8 @@ pub(crate) struct Shown {
     reach: Reach,
     /// Whether the page has waited so long that an absent host is a failure.
     is_out_of_patience: bool,
+    /// Whether this player has been shown as the host of a new game, or beside another player.
+    has_begun: bool,
 }
 
 impl Shown {
@@ -168,6 +173,9 @@ impl Shown {
             return effects;
         }
         effects.push(Effect::Draw);
+        if self.company == Company::Online && !self.has_begun && hosts_new_game(new) {
+            effects.push(Effect::RestoreSettings);
+        }
         if Page::of(new) == Page::Result && self.scored != Some(new.round_id()) {
             effects.push(Effect::RecordScore(score(new)));
         }
@@ -196,6 +204,7 @@ impl Shown {
         if Page::of(&new) == Page::Result {
             self.scored = Some(new.round_id());
         }
+        self.has_begun |= hosts_new_game(&new) || new.players.iter().any(|it| it.id != new.me);
         self.snapshot = Some(new);
     }
 
@@ -211,6 +220,15 @@ impl Shown {
             event => Some(Effect::SayEvent(event)),
         }
     }
+}
+
+/// Whether this player is the host and the only player of a game in which nobody has chosen or played anything. It has
+/// started the game, or is the first to join the game of a TV.
+fn hosts_new_game(snapshot: &Snapshot) -> bool {
+    snapshot.is_host()
+        && Page::of(snapshot) == Page::Lobby
+        && (snapshot.match_no, snapshot.settings) == (1, Settings::default())
+        && matches!(snapshot.players.as_slice(), [only] if only.id == snapshot.me)
 }
 
 /// The announcement of a result or the podium, if the snapshot has one.
@@ -313,6 +331,21 @@ mod tests {
         let mut lobby = guest(Phase::Lobby);
         lobby.players[1].colour = lobby.players[0].colour;
         assert_eq!(effects(&[lobby]), [Effect::TakeColour(Colour::from(1))]);
+    }
+
+    #[test]
+    fn a_new_game_gets_its_hosts_last_settings_once_and_a_friends_game_does_not() {
+        let alone = Snapshot { start: StartGate::Alone, ..snapshot(&[("Ana", 0)]) };
+        let restores = |before: &[Snapshot], new: &Snapshot| {
+            effects(&[before, slice::from_ref(new)].concat()).contains(&Effect::RestoreSettings)
+        };
+        assert!(restores(&[], &alone));
+        assert!(restores(&[Snapshot { host: None, ..alone.clone() }], &alone), "a TV has hosted");
+        assert!(!restores(&[Snapshot { pot: 1, ..alone.clone() }], &alone), "only once");
+        assert!(!restores(&[guest(Phase::Lobby)], &alone), "the friend is away for a moment");
+        let chosen = Snapshot { settings: alone.settings.with_rounds(7), ..alone.clone() };
+        assert!(!restores(&[], &chosen), "the page was reloaded");
+        assert!(!all_effects(&[alone], Company::Bots).contains(&Effect::RestoreSettings));
     }
 
     #[test]

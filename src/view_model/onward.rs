@@ -1,66 +1,87 @@
 //! Tells the input with which a player leaves a result from the input that runs on after a round.
+//!
+//! Whatever counted in the round goes on only after a rest of [`REST_MS`]. All other input works as soon as the page is
+//! [`NEW_PAGE_MS`] old. A page that has seen its rest stays open, at whatever pace the player presses then.
+
+use game::Direction;
 
 use super::page::Page;
-use super::run_on::RunOn;
 use super::trial::Press;
 
-/// A new page takes no input for this many milliseconds, and two presses that are further apart are no gesture.
-pub(crate) const PAUSE_MS: u32 = 700;
+/// A new page takes no input for this many milliseconds, which a person needs to notice it.
+pub(crate) const NEW_PAGE_MS: u32 = 700;
 
-/// Keys have paused after this many milliseconds at the least. A player may hesitate for a second when the page changes.
-const KEYS_PAUSE_MS: f64 = 2_000.0;
+/// The length of the rest in milliseconds. A player may hesitate for a second when the page changes.
+pub(super) const REST_MS: f64 = 2_000.0;
 
-/// Recognises the two ways to go on: both sides in quick succession, and Enter or Space. Keys that the player has used
-/// in the round must [pause](RunOn) first.
-#[derive(Clone, Copy, Debug)]
+/// Decides whether an input goes on. Times are in milliseconds.
+#[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Onward {
-    /// When the page appeared; `None` if it does not offer to go on.
-    offered_ms: Option<f64>,
-    sides: RunOn,
-    confirmations: RunOn,
-    /// The last press, if the presses since the pause were all on its side and in quick succession.
-    begun: Option<Press>,
-}
-
-impl Default for Onward {
-    fn default() -> Self {
-        let keys = RunOn::new(KEYS_PAUSE_MS, f64::INFINITY);
-        Self { offered_ms: None, sides: keys, confirmations: keys, begun: None }
-    }
+    /// The page, and when it appeared.
+    page: Option<(Page, f64)>,
+    /// The time of the last input of a kind that counts in a round.
+    last_ms: Option<f64>,
+    /// Whether such an input has come after a rest on this page.
+    has_rested: bool,
+    /// The side that was pressed since the rest.
+    begun: Option<Direction>,
 }
 
 impl Onward {
+    /// The page that is shown.
+    pub(crate) fn page(&self) -> Option<Page> {
+        self.page.map(|(page, _)| page)
+    }
+
     /// Another page is shown.
     pub(crate) fn page_appears(&mut self, page: Page, now_ms: f64) {
-        self.sides.show(page);
-        self.confirmations.show(page);
-        self.offered_ms = matches!(page, Page::Result | Page::Podium).then_some(now_ms);
-        self.begun = None;
+        *self = Self { page: Some((page, now_ms)), last_ms: self.last_ms, ..Self::default() };
     }
 
-    /// The time from which every way to go on works, unless more keys come; `None` if the page offers none.
-    pub(crate) fn opens_at_ms(&self) -> Option<f64> {
-        let paused_ms = self.sides.pauses_at_ms().max(self.confirmations.pauses_at_ms());
-        Some(paused_ms.max(self.offered_ms? + f64::from(PAUSE_MS)))
+    /// Whether the page is one of a round, from the countdown to the tally.
+    pub(crate) fn is_in_round(&self) -> bool {
+        self.page().map(Page::heading_of) == Some(Page::Playing)
     }
 
-    /// Takes a press. Returns whether the player wants to go on.
+    /// Whether the page has a button that keys can press.
+    pub(crate) fn is_offered(&self) -> bool {
+        matches!(self.page(), Some(Page::Result | Page::Podium))
+    }
+
+    /// How much of the rest has passed, from 0 to 1; `None` if the page waits for no rest.
+    pub(crate) fn rest(&self, now_ms: f64) -> Option<f64> {
+        let part = (now_ms - self.last_ms?).max(0.0) / REST_MS;
+        (part < 1.0 && !self.has_rested && !self.is_in_round()).then_some(part)
+    }
+
+    /// Takes an input of a kind that counts in a round. Returns whether it has come after the rest.
+    pub(crate) fn hit(&mut self, at_ms: f64) -> bool {
+        self.has_rested |= self.is_noticed(at_ms) && self.rest(at_ms).is_none();
+        self.last_ms = Some(self.last_ms.map_or(at_ms, |last_ms| last_ms.max(at_ms)));
+        self.has_rested
+    }
+
+    /// Takes a press. Returns whether the player wants to go on, which takes both sides.
     pub(crate) fn press(&mut self, (side, at_ms): Press) -> bool {
-        let is_quick = |since_ms| at_ms - since_ms < f64::from(PAUSE_MS);
-        let begins = self.sides.hit(at_ms) && self.offered_ms.is_some_and(|it| !is_quick(it));
-        let begun = self.begun.filter(|&(_, then_ms)| is_quick(then_ms));
-        let goes_on = begun.is_some_and(|(first, _)| first != side);
-        self.begun = (!goes_on && (begins || begun.is_some())).then_some((side, at_ms));
-        goes_on
+        if !self.hit(at_ms) {
+            return false;
+        }
+        let goes_on = self.begun.is_some_and(|first| first != side);
+        self.begun = (!goes_on).then_some(side);
+        goes_on && self.is_offered()
     }
 
-    /// Takes Enter or Space. Returns whether the player wants to go on.
-    pub(crate) fn confirm(&mut self, at_ms: f64) -> bool {
-        let goes_on = self.confirmations.hit(at_ms) && self.offered_ms.is_some();
-        if goes_on {
-            self.confirmations.forget();
-        }
-        goes_on
+    /// Takes Enter, Space or a gamepad's button that confirms. `counts` says whether that key counts in a round. Returns
+    /// whether the player wants to go on.
+    pub(crate) fn confirm(&mut self, at_ms: f64, counts: bool) -> bool {
+        let is_meant = if counts { self.hit(at_ms) } else { self.is_noticed(at_ms) };
+        is_meant && self.is_offered()
+    }
+
+    /// Whether the round is over, and the player has had time to see that.
+    fn is_noticed(&self, at_ms: f64) -> bool {
+        let is_old = |(_, shown_ms)| at_ms - shown_ms >= f64::from(NEW_PAGE_MS);
+        !self.is_in_round() && self.page.is_some_and(is_old)
     }
 }
 
@@ -72,16 +93,13 @@ mod tests {
     const END_MS: f64 = 15_000.0;
 
     /// Gaps between keys in milliseconds, each list repeated: steady, in pairs, in bursts, and irregular.
-    const RHYTHMS: [&[u32]; 9] = [
+    const RHYTHMS: [&[u32]; 6] = [
         &[20],
         &[699],
-        &[1_500],
+        &[1_999],
         &[100, 800],
-        &[100, 1_999],
-        &[50, 3_000],
-        &[300, 6_000],
-        &[80, 80, 80, 80, 80, 80, 80, 80, 80, 80, 80, 2_500],
-        &[200, 1_100, 90, 2_400, 400, 700, 60, 1_800],
+        &[80, 80, 80, 80, 80, 80, 80, 80, 80, 80, 80, 1_900],
+        &[200, 1_100, 90, 1_400, 400, 700, 60, 1_800],
     ];
 
     /// Plays a round and half a minute more in a rhythm. Returns whether `key` ever says that the player goes on.
@@ -95,54 +113,77 @@ mod tests {
             if at_ms > 3.0 * END_MS {
                 break;
             }
-            if (at_ms..at_ms + f64::from(gap_ms)).contains(&END_MS) {
-                onward.page_appears(Page::Result, END_MS);
+            for (page, from_ms) in [(Page::Result, END_MS), (Page::Podium, 2.0 * END_MS)] {
+                if (at_ms..at_ms + f64::from(gap_ms)).contains(&from_ms) {
+                    onward.page_appears(page, from_ms);
+                }
             }
             at_ms += f64::from(gap_ms);
         }
         false
     }
 
-    /// A result that appears right after a fast player's last press.
+    /// A result that appears right after the last press of a player who has once stopped for a long time.
     fn result() -> Onward {
         let mut onward = Onward::default();
-        onward.page_appears(Page::Playing, -500.0);
-        onward.press((Left, -100.0));
+        onward.page_appears(Page::Playing, -9_000.0);
+        onward.press((Left, -8_000.0));
         onward.press((Right, 0.0));
         onward.page_appears(Page::Result, 0.0);
         onward
     }
 
     #[test]
-    fn keys_that_run_on_start_nothing_in_any_rhythm() {
+    fn keys_that_run_on_start_nothing_in_any_rhythm_without_a_rest() {
         for gaps_ms in RHYTHMS {
             assert!(!goes_on(gaps_ms, Onward::press), "the sides with gaps of {gaps_ms:?}");
-            let confirm = |onward: &mut Onward, (_, at_ms)| onward.confirm(at_ms);
-            assert!(!goes_on(gaps_ms, confirm), "Enter with gaps of {gaps_ms:?}");
+            let confirm = |onward: &mut Onward, (_, at_ms)| onward.confirm(at_ms, true);
+            assert!(!goes_on(gaps_ms, confirm), "the one key with gaps of {gaps_ms:?}");
         }
     }
 
     #[test]
-    fn a_fast_player_who_hesitates_at_the_end_starts_nothing() {
+    fn the_rest_takes_two_seconds_whatever_the_gaps_of_the_round_and_a_press_begins_it_again() {
         let mut onward = result();
-        assert!(!onward.press((Left, 1_500.0)) && !onward.press((Right, 1_600.0)));
+        let rest = |onward: &Onward| [1_000.0, 2_000.0, 3_500.0].map(|at| onward.rest(at));
+        assert_eq!(rest(&onward), [Some(0.5), None, None]);
+        assert!(!onward.press((Left, 1_400.0)) && !onward.press((Right, 1_500.0)));
+        assert_eq!(rest(&onward), [Some(0.0), Some(0.25), None]);
     }
 
     #[test]
-    fn both_sides_go_on_once_from_the_time_that_the_page_announces() {
-        let mut onward = result();
-        assert_eq!(onward.opens_at_ms(), Some(2_000.0));
-        let presses = [(Right, 2_000.0), (Right, 2_100.0), (Left, 2_190.0), (Right, 2_199.0)];
-        assert_eq!(presses.map(|it| onward.press(it)), [false, false, true, false]);
+    fn after_the_rest_both_sides_go_on_once_at_any_pace() {
+        for gap_ms in [50.0, 1_500.0, 5_000.0] {
+            let mut onward = result();
+            let presses = [(Right, 0.0), (Right, 1.0), (Left, 2.0), (Right, 3.0)];
+            let answers = presses.map(|(side, gaps)| onward.press((side, 2_000.0 + gaps * gap_ms)));
+            assert_eq!(answers, [false, false, true, false], "gaps of {gap_ms} ms");
+            assert_eq!(onward.rest(2_000.0 + 3.0 * gap_ms), None);
+        }
     }
 
     #[test]
-    fn enter_goes_on_at_once_unless_it_was_hammered_in_the_round() {
-        assert!(result().confirm(1.0));
-        let mut onward = Onward::default();
-        onward.page_appears(Page::Playing, 0.0);
-        assert!(!onward.confirm(0.0));
-        onward.page_appears(Page::Result, 100.0);
-        assert_eq!([400.0, 1_200.0, 3_200.0].map(|at| onward.confirm(at)), [false, false, true]);
+    fn enter_works_once_the_page_is_noticed_however_often_it_or_a_side_was_hit() {
+        let mut onward = result();
+        let answers = [300.0, 699.0, 700.0].map(|at_ms| {
+            onward.press((Left, at_ms));
+            onward.confirm(at_ms, false)
+        });
+        assert_eq!(answers, [false, false, true]);
+    }
+
+    #[test]
+    fn the_one_key_needs_the_rest() {
+        let mut onward = result();
+        let answers = [800.0, 2_300.0, 4_300.0].map(|at_ms| onward.confirm(at_ms, true));
+        assert_eq!(answers, [false, false, true]);
+    }
+
+    #[test]
+    fn a_player_who_wakes_up_as_the_round_ends_skips_nothing() {
+        let mut onward = result();
+        onward.page_appears(Page::Podium, 9_000.0);
+        let presses = [(Left, 9_500.0), (Right, 9_800.0), (Left, 10_100.0)];
+        assert_eq!(presses.map(|it| onward.press(it)), [false; 3]);
     }
 }

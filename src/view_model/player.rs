@@ -1,7 +1,7 @@
 //! Players, as the views show them: rows, places, winners and colours.
 
 use game::{Connection, Phase, PlayerSnapshot, Snapshot};
-use protocol::delta::{COLOURS, Colour, Participation};
+use protocol::delta::{COLOURS, Colour, Participation, Team};
 use protocol::id::PlayerId;
 
 /// The winners of the round or the match that has just ended. Other phases have none.
@@ -60,13 +60,39 @@ pub(crate) fn waited_for(snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSna
     snapshot.players.iter().filter(|player| player.connected).filter(wants_to_play)
 }
 
-/// Whether nobody is left to play the rest of a match against this player.
+/// Who is missing from a match that waits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Lack {
+    /// Everybody but this player.
+    Others,
+    /// All players of this team.
+    Team(Team),
+}
+
+/// Whether too few players are there for another round: fewer than two, or none of one team.
 #[must_use]
-pub(crate) fn all_left(snapshot: &Snapshot) -> bool {
+pub(crate) fn lacks_opponent(snapshot: &Snapshot) -> bool {
+    waited_for(snapshot).count() < 2 || empty_team(snapshot).is_some()
+}
+
+/// The team that has nobody for the next round of the match. A newcomer has no team yet, and would fill it.
+fn empty_team(snapshot: &Snapshot) -> Option<Team> {
+    let is_empty =
+        |&team: &Team| waited_for(snapshot).all(|it| it.team.is_some_and(|own| own != team));
+    let in_match = matches!(snapshot.phase, Phase::Result { last: false, .. });
+    Team::ALL.into_iter().find(is_empty).filter(|_| in_match)
+}
+
+/// Who has left, if nobody remains to play the rest of a match against.
+#[must_use]
+pub(crate) fn lack(snapshot: &Snapshot) -> Option<Lack> {
     let in_match = matches!(snapshot.phase, Phase::Result { last: false, .. });
     let connected = matches!(snapshot.connection, Connection::Connected { .. });
-    let connected = connected && !super::is_cut_off(snapshot);
-    in_match && connected && waited_for(snapshot).all(|player| player.id == snapshot.me)
+    if !in_match || !connected || super::is_cut_off(snapshot) {
+        return None;
+    }
+    let is_alone = waited_for(snapshot).all(|player| player.id == snapshot.me);
+    if is_alone { Some(Lack::Others) } else { empty_team(snapshot).map(Lack::Team) }
 }
 
 /// The other players' colours, as a bit set. Empty if all colours are taken, because players then share colours.
@@ -104,7 +130,6 @@ pub(crate) mod tests {
     use super::*;
     use game::rules::Tally;
     use game::{Connection, StartGate};
-    use protocol::delta::Team;
     use protocol::id::GameId;
     use protocol::invitation::Invitation;
     use protocol::name::Name;
@@ -166,13 +191,29 @@ pub(crate) mod tests {
         let mut snapshot = snapshot(&[("Ana", 1), ("Ben", 2), ("Cid", 0)]);
         snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
         snapshot.players[2].participation = Participation::Spectator;
-        assert!(!all_left(&snapshot), "Ben is there");
+        assert_eq!(lack(&snapshot), None, "Ben is there");
         snapshot.players[1].connected = false;
-        assert!(all_left(&snapshot), "Cid only watches");
+        assert_eq!(lack(&snapshot), Some(Lack::Others), "Cid only watches");
         let lost = Snapshot { connection: Connection::Reconnecting, ..snapshot.clone() };
-        assert!(!all_left(&lost), "it is this player who is away");
+        assert_eq!(lack(&lost), None, "it is this player who is away");
         snapshot.phase = Phase::Lobby;
-        assert!(!all_left(&snapshot));
+        assert_eq!(lack(&snapshot), None);
+    }
+
+    #[test]
+    fn a_match_waits_when_a_whole_team_has_left_and_goes_on_with_a_newcomer() {
+        let mut snapshot = snapshot(&[("Ana", 1), ("Ben", 2), ("Cid", 0)]);
+        snapshot.phase = Phase::Result { winners: Vec::new(), last: false };
+        for (player, team) in snapshot.players.iter_mut().zip([Team::Left, Team::Right, Team::Left])
+        {
+            player.team = Some(team);
+        }
+        assert_eq!((lack(&snapshot), lacks_opponent(&snapshot)), (None, false));
+        snapshot.players[1].connected = false;
+        let is_missed = (Some(Lack::Team(Team::Right)), true);
+        assert_eq!((lack(&snapshot), lacks_opponent(&snapshot)), is_missed);
+        snapshot.players[2].team = None;
+        assert_eq!((lack(&snapshot), lacks_opponent(&snapshot)), (None, false));
     }
 
     #[test]

@@ -3,7 +3,7 @@
 
 use std::{env, fs};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use base64::{Engine as _, prelude::BASE64_STANDARD};
 use e2e::{
     Arrow::Left,
@@ -37,6 +37,21 @@ const WHOLE: [f64; 4] = [0.0, 0.0, 1.0, 1.0];
 /// The part of a seesaw's box in which there is only the right arm of its plank, while that is level or a little raised.
 const PLANK: [f64; 4] = [0.72, 0.62, 0.75, 0.8];
 
+/// The middle of a level plank's right arm, without its edges.
+const INSIDE_OF_PLANK: [f64; 4] = [0.72, 0.45, 0.75, 0.55];
+
+/// Measures a part of an element with [`MEASURE`].
+async fn measure(
+    (testbed, player): (&Testbed, &Player),
+    selector: &str,
+    part: [f64; 4],
+) -> Result<(f64, f64)> {
+    let file = testbed.path("dark.png");
+    player.browser().screenshot(&file).await?;
+    let png = BASE64_STANDARD.encode(fs::read(&file)?);
+    player.browser().script(MEASURE, vec![png.into(), selector.into(), part.to_vec().into()]).await
+}
+
 /// Waits until something stands out in this part of an element, from a background that is dark or is not.
 async fn wait_for_contrast(
     (testbed, player): (&Testbed, &Player),
@@ -44,12 +59,8 @@ async fn wait_for_contrast(
     part: [f64; 4],
     is_on_dark: bool,
 ) -> Result<()> {
-    let file = testbed.path("dark.png");
     until(format!("a contrast of 3 : 1 in {selector}"), async || {
-        player.browser().screenshot(&file).await?;
-        let png = BASE64_STANDARD.encode(fs::read(&file)?);
-        let arguments = vec![png.into(), selector.into(), part.to_vec().into()];
-        let (background, share): (f64, f64) = player.browser().script(MEASURE, arguments).await?;
+        let (background, share) = measure((testbed, player), selector, part).await?;
         let holds = (background < 0.18) == is_on_dark && share > 0.03;
         Ok(Poll::ready_if(holds, format!("{share} of the pixels, on a luminance of {background}")))
     })
@@ -72,6 +83,8 @@ fn check(darken: impl AsyncFn(&Player) -> Result<()>, has_new_text_colour: bool)
             ana.open_landing_page().await?;
             darken(ana).await?;
             wait_for_contrast((testbed, ana), ".seesaw", PLANK, true).await?;
+            let (inside, _) = measure((testbed, ana), ".plank", INSIDE_OF_PLANK).await?;
+            ensure!(inside > 0.18, "the plank is hollow: its inside has a luminance of {inside}");
         }
         ana.make_clock_stoppable().await?;
         ana.practise().await?;

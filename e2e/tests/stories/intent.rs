@@ -68,49 +68,6 @@ fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
     })
 }
 
-/// The taps are where the buttons of the result appear, from before the end of the round until long after it.
-#[test]
-fn taps_and_clicks_that_go_on_after_a_round_press_no_button() -> Result<()> {
-    /// Makes “Play again” cover the whole window, and counts the pointers that go down on the result.
-    const COVER: &str = "document.head.insertAdjacentHTML('beforeend',
-            '<style>.primary { position: fixed; inset: 0; z-index: 9 }</style>');
-        [window.late, window.pressed] = [0, 0];
-        addEventListener('pointerdown', () => { late += document.documentElement.dataset.page === 'result'; });
-        addEventListener('click', ({ target }) => { pressed += target.matches('.primary'); }, true);";
-    /// Puts the timer that wakes the buttons on a clock that only `pass(ms)` advances. Each tap takes 400 ms of it,
-    /// however slow the machine is.
-    const OWN_CLOCK: &str = "const [set, clear] = [setTimeout, clearTimeout], timers = new Map();
-        let now = 0, ids = 0;
-        window.setTimeout = (wake, ms, ...more) =>
-            ms === 700 ? (timers.set(--ids, [now + ms, wake]), ids) : set(wake, ms, ...more);
-        window.clearTimeout = id => timers.delete(id) || clear(id);
-        window.pass = ms => {
-            now += ms;
-            for (const [id, [due, wake]] of timers) if (due <= now && timers.delete(id)) wake();
-        };
-        addEventListener('pointerup', () => pass(400));";
-    story(async |testbed| {
-        for (name, device) in [("Ana", Device::Phone), ("Ben", Device::Desktop)] {
-            let player = testbed.player(name, device).await?;
-            let browser = player.browser();
-            let round = player.practise().await?;
-            browser.script::<()>(OWN_CLOCK, vec![]).await?;
-            round.wait_for_time_left(2).await?;
-            browser.script::<()>(COVER, vec![]).await?;
-            while browser.script::<u32>("return late", vec![]).await? < 25 {
-                browser.tap_at((100, 500), 20).await?;
-            }
-            let pressed: u32 = browser.script("return pressed", vec![]).await?;
-            ensure!(pressed == 0, "{name} has pressed a button {pressed} times");
-            browser.script::<()>("pass(700)", vec![]).await?;
-            browser.wait_until_awake().await?;
-            browser.tap_at((100, 500), 1).await?;
-            until_page(&player, "pressed === 1").await?;
-        }
-        Ok(())
-    })
-}
-
 #[test]
 fn back_asks_before_it_leaves_a_round_and_the_menu_leaves_at_once() -> Result<()> {
     story(async |testbed| {

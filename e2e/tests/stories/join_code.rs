@@ -1,7 +1,7 @@
 //! The code of six characters: who knocks, who is let in, and where a wrong code leads.
 
 use anyhow::{Result, ensure};
-use e2e::{Device, Role, story};
+use e2e::{Device, Role, round_length, start_match, story, wait::until_page};
 
 #[test]
 fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
@@ -17,7 +17,7 @@ fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
         ana.browser().click(Role::Button, "Menu").await?;
         ben.open_landing_page().await?.enter_code("Ben", &as_heard).await?;
         ben.wait_for_text("Waiting for the host to let you in").await?;
-        ben.wait_for_text("A round may be running").await?;
+        until_page(&ben, "!document.body.innerText.includes('round')").await?;
         ben.inspect("3-knocking").await?;
         ana.wait_for_text("Ben wants to join").await?;
         ana.inspect("3-knock").await?;
@@ -41,6 +41,24 @@ fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
         ben.browser().click(Role::Checkbox, "Let in everybody who has the code").await?;
         cid.failure().await?.click("Try again").await?;
         cid.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
+    })
+}
+
+#[test]
+fn a_host_who_started_too_early_ends_the_round_for_a_friend_who_knocks() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let cid = testbed.player("Cid", Device::Phone).await?;
+        let code = ana.lobby().await?.code().await?;
+        let landing = cid.open_landing_page().await?;
+        start_match(players, 3, round_length::LONGEST).await?;
+        landing.enter_code("Cid", &code).await?;
+        cid.wait_for_text("A round is running").await?;
+        ana.browser().open_menu().await?;
+        ana.inspect("4-menu-of-the-host").await?;
+        ana.browser().click(Role::Button, "End the match").await?;
+        ana.browser().click(Role::Button, "Let in").await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
     })
 }
 

@@ -34,6 +34,22 @@ fn a_player_alone_warms_up_and_invites_another_by_the_link() -> Result<()> {
 }
 
 #[test]
+fn a_hosts_next_game_has_its_last_settings_and_a_guests_does_not() -> Result<()> {
+    story(async |testbed| {
+        let [ana, ben] = testbed.game(["Ana", "Ben"]).await?;
+        ana.lobby().await?.choose(5, 10).await?;
+        ben.wait_for_text("5 rounds of 10 seconds").await?;
+        for (player, settings) in [(ben, "3 rounds of 15 seconds"), (ana, "5 rounds of 10 seconds")]
+        {
+            player.lobby().await?.leave().await?;
+            player.start_game().await?;
+            player.wait_for_text(settings).await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
 fn a_new_name_and_watching_are_shown_to_all_and_survive_a_reload() -> Result<()> {
     story(async |testbed| {
         let [ana, ben] = testbed.game(["Ana", "Ben"]).await?;

@@ -32,6 +32,7 @@ mod preconnection;
 mod redraws;
 mod relay;
 mod released;
+mod rest;
 mod service_worker;
 mod shared_counter;
 mod shared_device;

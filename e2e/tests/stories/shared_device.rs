@@ -1,6 +1,4 @@
-//! People who share a device: each name's scores, a small child's pace, a switch, and gamepads.
-
-use std::time::Duration;
+//! People who share a device: each name's scores, a switch, and gamepads.
 
 use anyhow::{Result, ensure};
 use e2e::{
@@ -10,10 +8,12 @@ use e2e::{
     story,
     wait::until_page,
 };
-use tokio::time::sleep;
 
-/// WebDriver's character for Enter.
+/// WebDriver's characters for two keys.
+const BACKSPACE: &str = "\u{e003}";
 const ENTER: &str = "\u{e007}";
+
+const ONE_KEY: &str = "One key: Space or Enter hits both sides in turn";
 
 /// Types a name on the landing page, and waits until the page shows that name's best score.
 async fn arrive_as(player: &Player, name: &str, best: &str) -> Result<()> {
@@ -57,6 +57,31 @@ fn each_name_has_its_own_scores_and_the_menu_forgets_them() -> Result<()> {
 }
 
 #[test]
+fn the_first_typed_name_keeps_the_record_and_an_empty_field_gets_the_suggested_name() -> Result<()>
+{
+    story(async |testbed| {
+        let device = testbed.player("Family", Device::Desktop).await?;
+        let browser = device.browser();
+        let name = async || browser.find(Role::Textbox, "Your name").await?.value().await;
+        device.open_landing_page().await?;
+        let suggested = name().await?;
+        browser.open_menu().await?;
+        device.wait_for_text("How to play").await?;
+        until_page(&device, "!document.body.innerText.includes('Forget')").await?;
+        browser.close_sheets().await?;
+        browser.click(Role::Heading, "Seesaw").await?;
+        score(&device, 4, "Your first score. Now beat it!").await?;
+        arrive_as(&device, "Mia", "Your best: 4").await?;
+        score(&device, 2, "3 more beats your best").await?;
+        browser.find(Role::Image, "4, 2").await?;
+        arrive_as(&device, "Tom", "").await?;
+        arrive_as(&device, BACKSPACE, "Your best: 4").await?;
+        ensure!(name().await? == suggested, "the field holds “{}”", name().await?);
+        Ok(())
+    })
+}
+
+#[test]
 fn a_reload_keeps_a_solo_result_and_a_pull_does_not_reload() -> Result<()> {
     const SHOWN: &str = "return document.querySelector('main').innerText
         + document.querySelector('.curves svg').ariaLabel + document.querySelector('.standings').textContent";
@@ -80,36 +105,6 @@ fn a_reload_keeps_a_solo_result_and_a_pull_does_not_reload() -> Result<()> {
     })
 }
 
-/// A child hits both sides, rests for 800 ms, and does not notice the end of the round.
-#[test]
-fn a_child_who_plays_on_skips_no_result() -> Result<()> {
-    /// Makes “Play again” cover the window, so that a tap anywhere would press it.
-    const COVER: &str = "document.head.insertAdjacentHTML('beforeend',
-        '<style>.primary { position: fixed; inset: 0; z-index: 9 }</style>')";
-    story(async |testbed| {
-        for device in [Device::Desktop, Device::Phone] {
-            let child = testbed.player(&format!("{device:?}"), device).await?;
-            child.practise().await?;
-            child.browser().script::<()>(COVER, vec![]).await?;
-            let play = async |rest_ms| {
-                match device {
-                    Device::Phone => child.browser().tap_at((100, 500), 2).await?,
-                    _ => child.press_all([Left, Right]).await?,
-                }
-                sleep(Duration::from_millis(rest_ms)).await;
-                child.page().await
-            };
-            // The longer rests in the round leave room for a machine that stretches the later ones.
-            while play(1_200).await? != "result" {}
-            for _ in 0..4 {
-                let page = play(800).await?;
-                ensure!(page == "result", "the child at the {device:?} sees “{page}”");
-            }
-        }
-        Ok(())
-    })
-}
-
 #[test]
 fn one_switch_starts_a_round_plays_it_and_goes_on() -> Result<()> {
     story(async |testbed| {
@@ -117,9 +112,8 @@ fn one_switch_starts_a_round_plays_it_and_goes_on() -> Result<()> {
         let browser = ana.browser();
         ana.remember_name().await?;
         ana.open_landing_page().await?;
-        browser
-            .click_in_menu(Role::Button, "One key: Space or Enter hits both sides in turn")
-            .await?;
+        browser.click_in_menu(Role::Button, ONE_KEY).await?;
+        ana.wait_for_text("Hit Space as fast as you can").await?;
         browser.type_characters("  ").await?;
         let round = ana.round().await?;
         browser.type_characters(&format!("   {ENTER}")).await?;
@@ -138,7 +132,20 @@ fn one_switch_starts_a_round_plays_it_and_goes_on() -> Result<()> {
 }
 
 #[test]
-fn two_gamepads_duel_although_a_headset_is_listed_between_them() -> Result<()> {
+fn the_one_key_warms_up_after_a_click_on_ready() -> Result<()> {
+    story(async |testbed| {
+        let [_ana, ben] = testbed.game(["Ana", "Ben"]).await?;
+        ben.browser().click_in_menu(Role::Button, ONE_KEY).await?;
+        ben.wait_for_text("Warm up: hit Space").await?;
+        ben.lobby().await?.ready().await?;
+        ben.browser().type_characters("   ").await?;
+        ben.wait_for_text("make a score of 1").await?;
+        until_page(&ben, "document.querySelector('.main-action [aria-pressed=true]')").await
+    })
+}
+
+/// Opens a duel on a device that lists a gamepad, a headset and another gamepad.
+async fn open_duel_with_gamepads(player: &Player) -> Result<()> {
     /// `hit` holds a button of a device down, and releases it. Each state lasts until the page has read it twice.
     const DEVICES: &str =
         "const device = (id, axes) => ({ id, axes, mapping: '', buttons: Array(16).fill({}) });
@@ -152,26 +159,50 @@ fn two_gamepads_duel_although_a_headset_is_listed_between_them() -> Result<()> {
                 await read();
             }
         }";
+    player.browser().add_preload_script(DEVICES).await?;
+    player.open_landing_page().await?;
+    player.browser().click(Role::Link, "Two players").await?;
+    player.lobby().await.map(drop)
+}
+
+/// Hits each button, which is given with the index of its device.
+async fn hit(player: &Player, buttons: &[(u8, u8)]) -> Result<()> {
+    for &(device, button) in buttons {
+        let arguments = vec![device.into(), button.into()];
+        player.browser().script::<()>("return hit(...arguments)", arguments).await?;
+    }
+    Ok(())
+}
+
+#[test]
+fn two_gamepads_duel_although_a_headset_is_listed_between_them() -> Result<()> {
     story(async |testbed| {
         let both = testbed.player("Both", Device::Desktop).await?;
-        let browser = both.browser();
-        let hit = async |device: u8, button: u8| {
-            browser
-                .script::<()>("return hit(...arguments)", vec![device.into(), button.into()])
-                .await
-        };
-        browser.add_preload_script(DEVICES).await?;
-        both.open_landing_page().await?;
-        browser.click(Role::Link, "Two players").await?;
-        both.lobby().await?;
-        for (device, button) in [(0, 14), (0, 15), (2, 14), (2, 15)] {
-            hit(device, button).await?;
-        }
+        open_duel_with_gamepads(&both).await?;
+        hit(&both, &[(0, 14), (0, 15), (2, 14), (2, 15)]).await?;
         let round = both.round().await?;
-        for (device, button) in [(0, 14), (2, 15), (2, 15)] {
-            hit(device, button).await?;
-        }
+        hit(&both, &[(0, 14), (2, 15), (2, 15)]).await?;
         round.wait_for_score("Square", Score::of(0, 1)).await?;
         round.wait_for_score("Star", Score::of(2, 0)).await
+    })
+}
+
+#[test]
+fn a_gamepad_duels_against_a_and_d_and_its_button_goes_on() -> Result<()> {
+    story(async |testbed| {
+        let both = testbed.player("Both", Device::Desktop).await?;
+        open_duel_with_gamepads(&both).await?;
+        both.browser().type_characters("ad").await?;
+        hit(&both, &[(0, 14), (0, 15)]).await?;
+        let round = both.round().await?;
+        hit(&both, &[(0, 15)]).await?;
+        round.wait_for_score("Star", Score::of(1, 0)).await?;
+        both.result().await?;
+        // A result also ends by itself, so the story waits for the click that the gamepad makes.
+        let count = "window.pressed = 0; addEventListener('click', () => pressed++, true)";
+        both.browser().script::<()>(count, vec![]).await?;
+        both.browser().wait_until_awake().await?;
+        hit(&both, &[(0, 0)]).await?;
+        until_page(&both, "pressed === 1").await
     })
 }

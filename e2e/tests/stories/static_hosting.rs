@@ -61,11 +61,22 @@ fn a_site_without_a_server_says_so_and_offers_the_games_on_one_device() -> Resul
 
         browser.click(Role::Button, "Practise").await?;
         ana.round().await?;
-        browser.click_in_menu(Role::Button, "Play with friends").await?;
+        browser.open_menu().await?;
+        ana.wait_for_text("choose “Two players” for a duel").await?;
+        browser.close_sheets().await?;
+        ana.result().await?;
+        ensure!(!browser.is_visible(Role::Button, "Play with friends").await?, "nobody could join");
+        browser.click(Role::Button, "Two players").await?;
+        ana.wait_for_text("Both hit left and right to start").await?;
+
+        browser.open(&format!("{}#practice", site.address())).await?;
+        ana.round().await?;
+        browser.click_in_menu(Role::Button, "Two players").await?;
+        ana.wait_for_text("Both hit left and right to start").await?;
+
+        browser.open(&format!("{}#R4CH3T", site.address())).await?;
         ana.failure().await?.wait_for_heading(NEEDS_SERVER).await?;
         ana.inspect("2-no-server").await?;
-
-        browser.open(site.address()).await?;
         browser.click(Role::Link, "Two players").await?;
         ana.lobby().await?;
         browser.type_characters("ad").await?;

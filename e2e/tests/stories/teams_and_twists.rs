@@ -6,7 +6,9 @@ use e2e::{
     Arrow::{Left, Right},
     Role,
     pages::Score,
-    round_length, start_match, story, story_alone, wait_for_round,
+    round_length, start_match, story, story_alone,
+    wait::until_page,
+    wait_for_round,
 };
 
 /// Ana scores most, but her team mate scores nothing, so that Ben's team has the better average.
@@ -23,9 +25,29 @@ fn the_better_average_wins_between_teams() -> Result<()> {
         ana.press_alternately(3).await?;
         ben.press_alternately(2).await?;
         cid.result().await?.wait_for_heading("Team Owl wins round 1").await?;
-        cid.wait_for_text("Average score 2.0 to 1.5").await?;
+        cid.wait_for_text("Average score 2 to 1.5").await?;
         ana.result().await?.to_the_podium().await?;
         ben.podium().await?.wait_for_heading("Team Owl wins the match").await
+    })
+}
+
+#[test]
+fn a_match_waits_for_a_team_that_has_left_and_its_host_can_end_it() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben, cid] = &testbed.game(["Ana", "Ben", "Cid"]).await?;
+        ana.lobby().await?.choose_more("Two teams").await?;
+        ben.lobby().await?.choose_team("Team Owl").await?;
+        start_match(players, 2, round_length::FEW_PRESSES).await?;
+        ben.press_alternately(2).await?;
+        ben.browser().click_in_menu(Role::Button, "Leave").await?;
+        for player in [cid, ana] {
+            player.wait_for_text("Nobody of Team Owl is here").await?;
+            let once = "document.body.innerText.split('Waiting for another player').length === 2";
+            until_page(player, once).await?;
+        }
+        ana.inspect("5-team-left").await?;
+        ana.browser().click(Role::Button, "End the match").await?;
+        cid.podium().await.map(drop)
     })
 }
 

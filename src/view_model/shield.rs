@@ -1,0 +1,85 @@
+//! The parts of the window in which taps have counted in a round. They take no taps until the player has
+//! [rested](super::onward).
+
+use std::collections::VecDeque;
+
+use super::onward::REST_MS;
+
+/// How far a shield reaches beyond its paddle, in pixels. That closes the gap between the two paddles.
+const MARGIN: f64 = 8.0;
+
+/// How far a shield reaches from a tap beside the paddles, in pixels. A thumb that taps blindly wanders that far.
+const REACH: f64 = 60.0;
+
+/// The most taps beside the paddles that are kept: a few for each thumb.
+const MOST_TAPS: usize = 8;
+
+/// A rectangle in the window, in pixels.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Shield {
+    pub(crate) left: f64,
+    pub(crate) top: f64,
+    pub(crate) width: f64,
+    pub(crate) height: f64,
+}
+
+impl Shield {
+    fn grown(self, by: f64) -> Self {
+        let (width, height) = (self.width + 2.0 * by, self.height + 2.0 * by);
+        Self { left: self.left - by, top: self.top - by, width, height }
+    }
+}
+
+/// The last taps that have counted in a round. Times are in milliseconds.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Taps {
+    last_ms: Option<f64>,
+    /// The place and the time of taps beside the paddles, which count in a round against bots.
+    beside: VecDeque<([f64; 2], f64)>,
+}
+
+impl Taps {
+    /// A tap has counted: on a paddle, or at a place `beside` the paddles.
+    pub(crate) fn record(&mut self, at_ms: f64, beside: Option<[f64; 2]>) {
+        self.last_ms = Some(at_ms);
+        self.beside.extend(beside.map(|place| (place, at_ms)));
+        if self.beside.len() > MOST_TAPS {
+            self.beside.pop_front();
+        }
+    }
+
+    /// The shields for a round with these paddles that ends now. There are none if the taps have already rested.
+    pub(crate) fn shields(&self, paddles: Vec<Shield>, now_ms: f64) -> Vec<Shield> {
+        let is_recent = |at_ms: f64| now_ms - at_ms < REST_MS;
+        if !self.last_ms.is_some_and(is_recent) {
+            return Vec::new();
+        }
+        let around = |&([left, top], at_ms): &([f64; 2], f64)| {
+            is_recent(at_ms).then(|| Shield { left, top, width: 0.0, height: 0.0 }.grown(REACH))
+        };
+        let paddles = paddles.into_iter().map(|paddle| paddle.grown(MARGIN));
+        paddles.chain(self.beside.iter().filter_map(around)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const PADDLE: Shield = Shield { left: 10.0, top: 450.0, width: 160.0, height: 170.0 };
+
+    fn tops(taps: &Taps, now_ms: f64) -> Vec<f64> {
+        taps.shields(vec![PADDLE], now_ms).iter().map(|shield| shield.top).collect()
+    }
+
+    #[test]
+    fn only_the_places_of_recent_taps_are_shielded() {
+        let mut taps = Taps::default();
+        assert_eq!(tops(&taps, 0.0), [0.0; 0], "a player who used keys can click anywhere");
+        taps.record(0.0, Some([100.0, 300.0]));
+        taps.record(1_000.0, None);
+        assert_eq!(tops(&taps, 1_500.0), [442.0, 240.0]);
+        assert_eq!(tops(&taps, 2_500.0), [442.0]);
+        assert_eq!(tops(&taps, 3_000.0), [0.0; 0]);
+    }
+}
