@@ -200,9 +200,9 @@ fn a_device_that_fails_or_is_cleared_is_reported_and_filled_again() {
         let mut ana = Tab::new(1, server);
         ana.add("tea", server);
         if is_cleared {
-            ana.device.pieces.clear()
+            ana.device.pieces.clear();
         } else {
-            ana.device.is_down = true
+            ana.device.is_down = true;
         }
         ana.add("jam", server);
         assert_eq!((ana.errors(), ana.session.kept()), (vec![Error::Storage], Kept::OnServer));
