@@ -225,7 +225,8 @@ impl<T: Modelled> World<T> {
 
     /// Carries out the commands of a session, and checks its events, its messages and its state.
     fn settle(&mut self, tab: TabId, inputs: &mut VecDeque<Input>) {
-        while let Some(output) = self.scene.tabs[tab].session_mut().and_then(|it| it.poll_output())
+        while let Some(output) =
+            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_output)
         {
             match output {
                 Output::Command(command) => {
@@ -241,14 +242,16 @@ impl<T: Modelled> World<T> {
         self.scene.tabs[tab].note_membership(self.scene.env.now());
         let me = self.scene.tabs[tab].player();
         while let Some((sender, written)) =
-            self.scene.tabs[tab].session_mut().and_then(|it| it.poll_message())
+            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_message)
         {
             if sender != written || sender == me {
                 self.blame(tab, format!("got a message of {written} as one of {sender}"));
             }
         }
         self.send_errands(tab);
-        while let Some(error) = self.scene.tabs[tab].session_mut().and_then(|it| it.poll_error()) {
+        while let Some(error) =
+            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_error)
+        {
             if self.stores.is_none() || !matches!(error, Error::Storage | Error::NotKept(_)) {
                 self.blame(tab, format!("reports: {error}"));
             }

@@ -1,5 +1,6 @@
 //! Bytes that released versions have sent and stored, with one value in hexadecimal on each line of a file.
 
+use super::keeping::{Shelf, Tab};
 use super::*;
 
 /// What member 1 of commit c16008af sent to its host: its subscription, a note, a count, and a passing message.
@@ -7,6 +8,10 @@ const FRAMES: &str = include_str!("released/frames-0.1.4.txt");
 
 /// What that member then saved.
 const SESSION: &str = include_str!("released/session-0.1.4.txt");
+
+/// A kept list of words, as a device and a server have it. Each line is a piece's id and its bytes.
+const ON_DEVICE: &str = include_str!("released/device-pieces-1.txt");
+const ON_SERVER: &str = include_str!("released/server-pieces-1.txt");
 
 fn lines(text: &str) -> Vec<Vec<u8>> {
     let byte = |line: &str, at| u8::from_str_radix(&line[at..at + 2], 16).unwrap();
@@ -51,4 +56,20 @@ fn a_released_session_opens_with_its_state_and_its_members() {
         Script::new(Config { saved, incarnation: 1, ..config(1, Opening::Join) }, true);
     assert_eq!((script.session.poll_error(), script.session.state()), (None, &note_and_count()));
     assert!([0, 1].iter().all(|&it| script.session.application().room.is_member(player(it))));
+}
+
+#[test]
+fn released_pieces_open_from_the_device_and_from_the_server() {
+    for (device, server) in [(ON_DEVICE, ""), ("", ON_SERVER)] {
+        let [device, mut server] = [device, server].map(|text| {
+            let mut shelf = Shelf::default();
+            for line in lines(text) {
+                let (id, bytes) = line.split_first_chunk().unwrap();
+                shelf.pieces.insert(*id, bytes.into());
+            }
+            shelf
+        });
+        let mut tab: Tab = Tab::open(2, device, &mut server);
+        assert_eq!((tab.session.poll_error(), tab.words()), (None, vec!["tea", "oil"]));
+    }
 }

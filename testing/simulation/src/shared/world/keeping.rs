@@ -14,7 +14,7 @@ impl<T: Modelled> World<T> {
     pub(super) fn send_errands(&mut self, tab: TabId) {
         let Scene { env, tabs, .. } = &mut self.scene;
         let life = tabs[tab].lives();
-        while let Some(errand) = tabs[tab].session_mut().and_then(|it| it.poll_errand()) {
+        while let Some(errand) = tabs[tab].session_mut().and_then(room::Session::poll_errand) {
             Stores::send(env, (tab, life), errand);
         }
     }
