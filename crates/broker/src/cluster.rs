@@ -431,10 +431,13 @@ impl<P> Cluster<P> {
         let claimed = wanted.claimed;
         let held = self.held.get(&wanted.id);
         // This node does not give way yet, but it must not drive out a client that came before its own.
-        let is_earlier =
+        // A doubt alone does not show that, because the same client may have left and come again since.
+        let is_doubted =
             self.doubts.find(&wanted.id, from).is_some_and(|doubt| doubt.token == wanted.token);
         let is_denied = match (held, self.claims.of_id(&wanted.id)) {
-            (Some(held), _) => held.token != wanted.token && !is_earlier,
+            (Some(held), _) => {
+                held.token != wanted.token && !(is_doubted && wanted.prevails_over(held))
+            }
             (None, Some(mine)) => mine.wanted.prevails_over(wanted),
             (None, None) => false,
         };
