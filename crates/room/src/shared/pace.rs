@@ -5,10 +5,12 @@ use core::time::Duration;
 use protocol::time::Instant;
 
 use super::limits;
+use crate::input::LinkId;
 use crate::outbox::Outbox;
 use crate::room::View;
 
-/// A frame leaves at once, unless many have just left (the generic cell rate algorithm).
+/// A frame leaves at once, unless many have just left (the generic cell rate algorithm). A peer that is
+/// [quiet](limits::QUIET) gets only few frames.
 #[derive(Debug, Default)]
 pub(super) struct Pace {
     /// When the next frame would leave if all so far had kept their intervals.
@@ -17,8 +19,19 @@ pub(super) struct Pace {
 
 impl Pace {
     /// Returns whether a frame may leave now, and counts it if so. Otherwise asks to be woken when it may.
-    pub(super) fn take(&mut self, interval: Duration, view: &View<'_>, out: &mut Outbox) -> bool {
-        if self.due > view.now + limits::BURST {
+    pub(super) fn take(
+        &mut self,
+        link: LinkId,
+        interval: Duration,
+        view: &View<'_>,
+        out: &mut Outbox,
+    ) -> bool {
+        let heard_at = view.peers.get(link).map_or(view.now, |peer| peer.liveness().heard_at());
+        let is_quiet = heard_at + limits::QUIET <= view.now;
+        if is_quiet && self.due + limits::QUIET > view.now {
+            out.wake_at(self.due + limits::QUIET);
+            return false;
+        } else if self.due > view.now + limits::BURST {
             out.wake_at(self.due - limits::BURST);
             return false;
         }

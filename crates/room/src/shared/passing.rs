@@ -41,7 +41,7 @@ impl Queue {
     pub(super) fn flush(&mut self, link: LinkId, view: &View<'_>, out: &mut Outbox) {
         while !self.waiting.is_empty()
             && !self.is_congested
-            && self.pace.take(limits::MESSAGE_INTERVAL, view, out)
+            && self.pace.take(link, limits::MESSAGE_INTERVAL, view, out)
         {
             let mut size = 0;
             let fitting = self.waiting.iter().take_while(|(_, bytes)| {

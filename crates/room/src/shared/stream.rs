@@ -86,7 +86,7 @@ impl<T: State> Stream<T> {
             self.is_served |= !V::HAS_SUMMARIES;
             self.sending = Some((value.opening(hash), 0));
         }
-        while self.can_send() && self.pace.take(STATE_INTERVAL, view, out) {
+        while self.can_send() && self.pace.take(link, STATE_INTERVAL, view, out) {
             self.send_part(link, reading, (view, out));
         }
     }

@@ -1,6 +1,7 @@
 //! One real session among scripted peers. `simulation::shared` runs many real ones under faults.
 
 mod keeping;
+mod quiet;
 mod readings;
 mod released;
 mod roster;

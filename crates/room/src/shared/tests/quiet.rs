@@ -1,0 +1,54 @@
+//! What a page sends to a peer that it does not hear.
+
+use core::ops::RangeInclusive;
+
+use super::*;
+use crate::shared::limits::STATE_INTERVAL;
+
+impl Script {
+    /// Makes a change and sends a passing message for each count, as fast as the pace of a small room allows.
+    fn be_busy(&mut self, counts: RangeInclusive<u64>) {
+        for up in counts {
+            self.session.send(self.now, &"here".into()).unwrap();
+            self.write(&count(0, up)).unwrap();
+            self.pass(STATE_INTERVAL);
+        }
+    }
+}
+
+#[test]
+fn frames_do_not_pile_up_for_a_frozen_page_and_it_gets_all_changes_when_it_is_heard_again() {
+    let mut script = Script::room_of(2);
+    let link = script.link(1);
+    script.silent.push(link);
+    script.be_busy(1..=160);
+    script.clear();
+    script.be_busy(161..=290);
+    assert_eq!(script.frames(link), []);
+
+    script.receive(link, Message::Ping { nonce: 1, round_trip_ms: None });
+    assert_eq!(script.stream(link), frame::encode(&count(0, 290)));
+    assert_eq!(crate::count!(script.frames(link), Frame::Passing(_)), 1);
+}
+
+#[test]
+fn a_guest_that_only_watches_gets_every_change_at_once() {
+    let mut script = Script::room_of(2);
+    let link = script.link(1);
+    for up in 1..=500 {
+        script.clear();
+        script.write(&count(0, up)).unwrap();
+        assert_eq!(script.stream(link), frame::encode(&count(0, up)));
+        script.pass(STATE_INTERVAL);
+    }
+}
+
+#[test]
+fn a_single_change_leaves_at_once_although_the_pings_of_its_receiver_were_lost() {
+    let mut script = Script::room_of(2);
+    let link = script.link(1);
+    script.silent.push(link);
+    script.pass(SECOND * 2);
+    script.write(&count(0, 1)).unwrap();
+    assert_eq!(script.stream(link), frame::encode(&count(0, 1)));
+}
