@@ -38,6 +38,9 @@ use crate::{
 /// The number of simulated matches, and of simulated worlds of counters. The unit tests play the first few hundred.
 const SIMULATED_SEEDS: u64 = 2_000;
 
+/// Only `--all` runs the Rust tests with this text in their path.
+const SLOW: &str = "slow::";
+
 /// The parts to run.
 #[derive(Args)]
 pub(crate) struct Options {
@@ -161,6 +164,9 @@ fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds
     suite.tests("unit and property tests", |list| {
         is_built.get()?;
         let mut tests = workspace.cargo(&line);
+        if !all {
+            tests.args(["--", "--skip", SLOW]);
+        }
         tests.env("PATH", counterparts::path()?).env(left_out::LIST, list);
         run_openly(tests)
     });

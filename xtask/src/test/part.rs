@@ -11,7 +11,7 @@ pub(super) enum TestPart {
     Scripts,
     /// Lints of Rust
     Clippy,
-    /// Unit, property and integration tests, and a short simulation; with --all, those of bots, fuzz targets and tools
+    /// Unit, property and integration tests, and a short simulation; with --all, the slow ones and those of bots and tools too
     Unit,
     /// The plain build of the app, and of its tests for a browser
     App,

@@ -81,50 +81,58 @@ async fn line(far: SocketAddr) -> (SocketAddr, watch::Sender<bool>) {
     (address, cut)
 }
 
-#[tokio::test]
-async fn a_cut_between_regions_is_reported_and_costs_no_count_and_no_id() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    let path = |name: &str| folder.path().join(name);
-    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
-    fs::write(path("hub.crt"), made.cert.pem()).expect("the folder is writable");
-    fs::write(path("hub.key"), made.signing_key.serialize_pem()).expect("as before");
-    let hub = free_address();
-    let (to_hub, cut) = line(hub).await;
-    let adapted = |file| {
-        deploy(file)
-            .replace("0.0.0.0:7422", &hub.to_string())
-            .replace("hub.example:7422", &to_hub.to_string())
-            .replace("/etc/nats", &folder.path().to_string_lossy().replace('\\', "/"))
-    };
-    let Some(mut east) = Region::start(&path("hub"), &adapted("nats/hub.conf")).await else {
-        return;
-    };
-    let west = Region::start(&path("leaf"), &adapted("nats/leaf.conf")).await;
-    let mut west = west.expect("the program exists");
-    let joined = west.logged("joined the realm").await;
-    let number = joined.rsplit('=').next().expect("the line names the node");
-    let (mut alice, mut bob) = (east.client("alice", "a").await, west.client("bob", "b").await);
-    introduce(&mut alice, &mut bob, "bob").await;
-    introduce(&mut bob, &mut alice, "alice").await;
+mod slow {
+    use super::*;
 
-    cut.send_replace(true);
-    let warning = east.logged("nodes are lost").await;
-    assert!(warning.contains("WARN") && warning.contains(number), "{number}: {warning}");
-    for address in [east.address, west.address] {
-        until_ready(address, 503).await;
-        assert_eq!(request(address, "GET", "/readyz?local", &[]).await.status, 200);
-        assert_eq!(request(address, "POST", "/counters/world/increment", &[]).await.status, 200);
-    }
-    east.client("carl", "first").await.leave().await;
-    let mut carl = west.client("carl", "second").await;
+    #[tokio::test]
+    async fn a_cut_between_regions_is_reported_and_costs_no_count_and_no_id() {
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let path = |name: &str| folder.path().join(name);
+        let made =
+            rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
+        fs::write(path("hub.crt"), made.cert.pem()).expect("the folder is writable");
+        fs::write(path("hub.key"), made.signing_key.serialize_pem()).expect("as before");
+        let hub = free_address();
+        let (to_hub, cut) = line(hub).await;
+        let adapted = |file| {
+            deploy(file)
+                .replace("0.0.0.0:7422", &hub.to_string())
+                .replace("hub.example:7422", &to_hub.to_string())
+                .replace("/etc/nats", &folder.path().to_string_lossy().replace('\\', "/"))
+        };
+        let Some(mut east) = Region::start(&path("hub"), &adapted("nats/hub.conf")).await else {
+            return;
+        };
+        let west = Region::start(&path("leaf"), &adapted("nats/leaf.conf")).await;
+        let mut west = west.expect("the program exists");
+        let joined = west.logged("joined the realm").await;
+        let number = joined.rsplit('=').next().expect("the line names the node");
+        let (mut alice, mut bob) = (east.client("alice", "a").await, west.client("bob", "b").await);
+        introduce(&mut alice, &mut bob, "bob").await;
+        introduce(&mut bob, &mut alice, "alice").await;
 
-    cut.send_replace(false);
-    assert!(east.logged("heard again").await.contains(number));
-    for address in [east.address, west.address] {
-        until_ready(address, 200).await;
-        let value = async || json(&request(address, "GET", "/counters/world", &[]).await);
-        within(async { while value().await["value"] != "2" {} }).await;
+        cut.send_replace(true);
+        let warning = east.logged("nodes are lost").await;
+        assert!(warning.contains("WARN") && warning.contains(number), "{number}: {warning}");
+        for address in [east.address, west.address] {
+            until_ready(address, 503).await;
+            assert_eq!(request(address, "GET", "/readyz?local", &[]).await.status, 200);
+            assert_eq!(
+                request(address, "POST", "/counters/world/increment", &[]).await.status,
+                200
+            );
+        }
+        east.client("carl", "first").await.leave().await;
+        let mut carl = west.client("carl", "second").await;
+
+        cut.send_replace(false);
+        assert!(east.logged("heard again").await.contains(number));
+        for address in [east.address, west.address] {
+            until_ready(address, 200).await;
+            let value = async || json(&request(address, "GET", "/counters/world", &[]).await);
+            within(async { while value().await["value"] != "2" {} }).await;
+        }
+        introduce(&mut alice, &mut carl, "carl").await;
+        introduce(&mut carl, &mut alice, "alice").await;
     }
-    introduce(&mut alice, &mut carl, "carl").await;
-    introduce(&mut carl, &mut alice, "alice").await;
 }

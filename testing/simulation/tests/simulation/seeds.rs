@@ -180,3 +180,13 @@ fn an_observer_sees_every_step_and_changes_nothing() {
     assert_eq!(report, run(3));
     assert_eq!((opened, stepped), (report.tally.pages, report.tally.steps));
 }
+
+mod slow {
+    /// In these crowds, the frames for a host that did not run once overfilled its queue.
+    #[test]
+    fn former_violations_of_a_shared_state_do_not_return() {
+        for seed in [5_227, 7_785, 14_325] {
+            assert_eq!(simulation::shared::run(seed).failure, None, "seed {seed}");
+        }
+    }
+}

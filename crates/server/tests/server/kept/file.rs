@@ -152,67 +152,77 @@ async fn a_wrong_file_is_named_with_its_cause_and_left_as_it_is() {
 }
 
 #[tokio::test]
-async fn damage_in_a_large_store_stops_the_rooms_and_not_the_server() {
-    let folder = Folder::new();
-    let node = folder.start(&[]).await;
-    for room in [1, 2] {
-        assert_eq!(node.put(room, piece(room, PIECE_BYTES), &[]).await, None);
-    }
-    node.kill().await;
-    let mut bytes = fs::read(folder.path("rooms")).expect("the store exists");
-    let start = piece(2, 251).bytes;
-    let at = (0..bytes.len()).step_by(4_099).find(|at| bytes[*at..].starts_with(&start));
-    bytes[at.expect("the piece repeats at every offset")] ^= 1;
-    fs::write(folder.path("rooms"), bytes).expect("it is writable");
-    let store = format!("--keep-rooms={}", folder.path("rooms").display());
-    let mut node = Node::run(program(&[]), &[&store]).await;
-    node.until_logged("the file is damaged").await;
-    assert_eq!(node.put(1, piece(3, 1), &[]).await, Some(Refusal::Failed));
-    for (path, status) in [("/readyz", 503), ("/readyz?local", 200)] {
-        assert_eq!(request(node.address, "GET", path, &[]).await.status, status);
-    }
-}
-
-#[tokio::test]
 async fn the_released_store_opens_whole() {
     let folder = Folder::new();
     fs::write(folder.path("rooms"), RELEASED).expect("it is writable");
     check_released_rooms(&folder.start(&["--keep-days=36500"]).await).await;
 }
 
-#[cfg(target_os = "linux")]
-#[tokio::test]
-async fn a_full_disk_refuses_changes_and_loses_nothing_until_there_is_space() {
-    use tokio::process::Command;
+mod slow {
+    use super::*;
 
-    let folder = Folder::new();
-    // A limit for the size of files stands for a full disk. Its signal would end the program.
-    let mut command = Command::new("sh");
-    command.args(["-c", r#"trap '' XFSZ; exec "$0" "$@""#, env!("CARGO_BIN_EXE_seesaw-server")]);
-    let store = format!("--keep-rooms={}", folder.path("rooms").display());
-    let mut node = Node::run(command, &[&store]).await;
-    let id = node.process.id().expect("it runs");
-    let limit = async |bytes: &str| {
-        let limit = [format!("--pid={id}"), format!("--fsize={bytes}:unlimited")];
-        assert!(Command::new("prlimit").args(limit).status().await.is_ok_and(|it| it.success()));
-    };
-    assert_eq!(node.put(1, piece(1, 100), &[]).await, None);
+    #[tokio::test]
+    async fn damage_in_a_large_store_stops_the_rooms_and_not_the_server() {
+        let folder = Folder::new();
+        let node = folder.start(&[]).await;
+        for room in [1, 2] {
+            assert_eq!(node.put(room, piece(room, PIECE_BYTES), &[]).await, None);
+        }
+        node.kill().await;
+        let mut bytes = fs::read(folder.path("rooms")).expect("the store exists");
+        let start = piece(2, 251).bytes;
+        let at = (0..bytes.len()).step_by(4_099).find(|at| bytes[*at..].starts_with(&start));
+        bytes[at.expect("the piece repeats at every offset")] ^= 1;
+        fs::write(folder.path("rooms"), bytes).expect("it is writable");
+        let store = format!("--keep-rooms={}", folder.path("rooms").display());
+        let mut node = Node::run(program(&[]), &[&store]).await;
+        node.until_logged("the file is damaged").await;
+        assert_eq!(node.put(1, piece(3, 1), &[]).await, Some(Refusal::Failed));
+        for (path, status) in [("/readyz", 503), ("/readyz?local", 200)] {
+            assert_eq!(request(node.address, "GET", path, &[]).await.status, status);
+        }
+    }
 
-    limit("2000000").await;
-    assert_eq!(node.put(1, piece(2, 3_000_000), &[1]).await, Some(Refusal::StoreFull));
-    assert_eq!(node.read(1).await, [piece(1, 100)]);
-    node.until_logged("the store of rooms has failed").await;
+    #[cfg(target_os = "linux")]
+    #[tokio::test]
+    async fn a_full_disk_refuses_changes_and_loses_nothing_until_there_is_space() {
+        use tokio::process::Command;
 
-    // Some file systems can't even overwrite a block when they are full.
-    limit("0").await;
-    within(async { while node.put(1, piece(2, 100), &[1]).await != Some(Refusal::Failed) {} })
-        .await;
-    assert_eq!(node.metric("seesaw_kept_ready").await, 0);
+        let folder = Folder::new();
+        // A limit for the size of files stands for a full disk. Its signal would end the program.
+        let mut command = Command::new("sh");
+        command.args([
+            "-c",
+            r#"trap '' XFSZ; exec "$0" "$@""#,
+            env!("CARGO_BIN_EXE_seesaw-server"),
+        ]);
+        let store = format!("--keep-rooms={}", folder.path("rooms").display());
+        let mut node = Node::run(command, &[&store]).await;
+        let id = node.process.id().expect("it runs");
+        let limit = async |bytes: &str| {
+            let limit = [format!("--pid={id}"), format!("--fsize={bytes}:unlimited")];
+            assert!(
+                Command::new("prlimit").args(limit).status().await.is_ok_and(|it| it.success())
+            );
+        };
+        assert_eq!(node.put(1, piece(1, 100), &[]).await, None);
 
-    limit("unlimited").await;
-    node.until_ready().await;
-    assert_eq!(node.read(1).await, [piece(1, 100)]);
-    within(async { while node.put(1, piece(2, 3_000_000), &[]).await.is_some() {} }).await;
-    node.kill().await;
-    assert!(folder.start(&[]).await.read(1).await == [piece(1, 100), piece(2, 3_000_000)]);
+        limit("2000000").await;
+        assert_eq!(node.put(1, piece(2, 3_000_000), &[1]).await, Some(Refusal::StoreFull));
+        assert_eq!(node.read(1).await, [piece(1, 100)]);
+        node.until_logged("the store of rooms has failed").await;
+
+        // Some file systems can't even overwrite a block when they are full.
+        limit("0").await;
+        within(async { while node.put(1, piece(2, 100), &[1]).await != Some(Refusal::Failed) {} })
+            .await;
+        assert_eq!(node.metric("seesaw_kept_ready").await, 0);
+
+        limit("unlimited").await;
+        node.until_ready().await;
+        assert_eq!(node.read(1).await, [piece(1, 100)]);
+        within(async { while node.put(1, piece(2, 3_000_000), &[]).await.is_some() {} }).await;
+        node.kill().await;
+        assert!(folder.start(&[]).await.read(1).await == [piece(1, 100), piece(2, 3_000_000)]);
+    }
 }

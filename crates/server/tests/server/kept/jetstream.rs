@@ -72,12 +72,6 @@ async fn pieces_are_added_read_and_replaced_at_any_node() {
 }
 
 #[tokio::test]
-async fn limits_refuse_growth_and_lose_nothing() {
-    let Some(bus) = Bus::start("", "") else { return };
-    contract::limits_refuse_growth_and_lose_nothing(&mut bus.node(&contract::LIMITS).await).await;
-}
-
-#[tokio::test]
 async fn pages_that_compact_at_once_at_different_nodes_lose_nothing() {
     let Some(bus) = Bus::start("", "") else { return };
     let (a, b) = tokio::join!(bus.node(&[]), bus.node(&[]));
@@ -99,20 +93,6 @@ async fn a_piece_survives_the_node_that_took_it_and_a_crash_of_nats() {
     bus.nats.restart();
     within(async { while c.ask(1, &Request::default()).await == failed {} }).await;
     assert_eq!(c.read(1).await, [piece(2, 5)]);
-}
-
-#[tokio::test]
-async fn a_cluster_of_nats_holds_three_copies() {
-    let routes = [(); 3].map(|()| free_address());
-    let listed = routes.map(|route| format!("'nats://{route}'")).join(",");
-    let start = |route: std::net::SocketAddr| {
-        let cluster = format!("cluster {{ name: c, listen: '{route}', routes: [{listed}] }}");
-        Bus::start("", &format!("server_name: n{}\n{cluster}", route.port()))
-    };
-    let [Some(first), Some(second), Some(_third)] = routes.map(start) else { return };
-    let (a, b) = tokio::join!(first.node(&[]), second.node(&[]));
-    assert_eq!(first.info().await.config.num_replicas, 3);
-    contract::pages_that_compact_at_once_lose_nothing(&a, &b).await;
 }
 
 #[tokio::test]
@@ -157,4 +137,29 @@ async fn the_released_messages_open_whole_and_a_forgotten_room_expires() {
         .await;
     assert_eq!(node.metric("seesaw_kept_expired_total").await, 1);
     check_released_rooms(&node).await;
+}
+
+mod slow {
+    use super::*;
+
+    #[tokio::test]
+    async fn limits_refuse_growth_and_lose_nothing() {
+        let Some(bus) = Bus::start("", "") else { return };
+        contract::limits_refuse_growth_and_lose_nothing(&mut bus.node(&contract::LIMITS).await)
+            .await;
+    }
+
+    #[tokio::test]
+    async fn a_cluster_of_nats_holds_three_copies() {
+        let routes = [(); 3].map(|()| free_address());
+        let listed = routes.map(|route| format!("'nats://{route}'")).join(",");
+        let start = |route: std::net::SocketAddr| {
+            let cluster = format!("cluster {{ name: c, listen: '{route}', routes: [{listed}] }}");
+            Bus::start("", &format!("server_name: n{}\n{cluster}", route.port()))
+        };
+        let [Some(first), Some(second), Some(_third)] = routes.map(start) else { return };
+        let (a, b) = tokio::join!(first.node(&[]), second.node(&[]));
+        assert_eq!(first.info().await.config.num_replicas, 3);
+        contract::pages_that_compact_at_once_lose_nothing(&a, &b).await;
+    }
 }
