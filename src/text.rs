@@ -3,6 +3,24 @@
 //! `words` declares the English texts with the crate [`catalogue`], and each other language is a file in `static/`. The
 //! functions here choose the text for a situation and fill values into it, as in "Ana wins round 2".
 
+// To add a text:
+//
+// 1. Add `name: "English text",` to `text/words.rs`. In the text, `{0}` and `{1}` are placeholders for values.
+// 2. Add `name=translation` at the same position in each language's file, such as `static/es.txt`.
+// 3. Get the text with `words.name()`, and fill its placeholders with `text::fill`.
+// 4. `words.rs` has two sections, `before_a_game` and `in_a_game`. If your text is shown before a game starts, put it
+//    in `before_a_game`. Otherwise all of `in_a_game` would become part of the first download.
+// 5. Run `cargo test --package seesaw text`.
+//
+// To add a language:
+//
+// 1. Copy `static/es.txt` to `static/<code>.txt`, where `<code>` is the language's BCP 47 tag, and translate the copy.
+// 2. In `index.html`, copy another language's `<script type="text/plain">`, and change its `lang`, `title` and `src`.
+// 3. Add translations of the three texts in `static/404.html`.
+// 4. The page "How it works" has its own texts. Translate a copy of `crates/lab/src/text/es.txt`, and add the copy to
+//    `TRANSLATIONS` in `crates/lab/src/text.rs`.
+// 5. Run `cargo test --package seesaw text`, and check with `cargo xtask screenshots` that the words fit on a phone.
+
 mod failure;
 mod keys;
 mod language;

@@ -9,6 +9,20 @@
 // - So do the files of the lab, which have no hash. They are cached when a page asks for them.
 // - The worker does not handle any other request.
 
+// Browsers keep this worker even after the file is deleted from a site. To remove the worker from the visitors'
+// browsers, serve the following script as `sw.js`.
+//
+//     self.addEventListener('install', () => self.skipWaiting());
+//     self.addEventListener('activate', (event) => {
+//       const forget = async () => {
+//         const names = await caches.keys();
+//         const ours = names.filter((name) => name.startsWith(`seesaw ${self.registration.scope} `));
+//         await Promise.all(ours.map((name) => caches.delete(name)));
+//         await self.registration.unregister();
+//       };
+//       event.waitUntil(forget());
+//     });
+
 // People notice a delay of about a second.
 const NETWORK_TIMEOUT_MS = 1_000;
 

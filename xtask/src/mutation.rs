@@ -4,6 +4,11 @@
 //! `cargo-mutants` builds the tests anew for each mutant, which would take days here. This command builds them
 //! once, and runs only the tests that reach a mutant.
 
+// Write a test that fails for a survivor, or explain why no test can. `cargo xtask test` runs no mutants.
+//
+//     cargo xtask mutate room/src/election        # those whose file or name contains this text
+//     cargo xtask mutate --quick --unexplained    # while you write tests for survivors
+
 mod build;
 mod operators;
 mod schema;

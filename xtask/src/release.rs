@@ -1,6 +1,15 @@
 //! The last release, and what is built from its commit. The results are kept in the cache of the tools, because a
 //! commit never changes.
 
+// To make a release:
+//
+// 1. Push a tag with the version in `Cargo.toml`, such as `v0.2.0` for version 0.2.0. A workflow then drafts a GitHub
+//    release with the packages for each system.
+// 2. Write the hash of the released commit in two places: the release's heading in `CHANGELOG.md`, and the constant
+//    `COMMIT` here.
+// 3. Raise the version in `Cargo.toml`, also in its dependencies on the library's crates, and start a section for that
+//    version in `CHANGELOG.md`.
+
 pub(crate) mod build;
 
 use std::{

@@ -1,6 +1,46 @@
 //! The messages with which a client hands a count over to a node exactly once, although the network may lose, repeat
 //! and reorder them. [`HandoffCounter`] explains the algorithm. Each message holds only the part of that counter's
-//! state that the receiver reads. `docs/COUNTER.md` says how to write a client.
+//! state that the receiver reads. The comment below, in the source, says how to write a client.
+
+// A hand-off takes two requests. In the first, the client announces its count, and the node reserves a numbered *slot*
+// for that count. In the second, the client sends a *token*, which is the count together with the node's id and the
+// slot's number. The node adds the count and removes the slot, so a repeated token has no effect. Any request or answer
+// may be lost, repeated or late.
+//
+// The client keeps the following state, and sends it as the body of each request. `client` is a random id, `amount` is
+// the count that is not yet in a token, and `clock` is the number of tokens that the client has made.
+//
+//     { "client": "5f0c…32 hexadecimal digits", "clock": 0, "amount": { "p": "112", "n": "100" }, "tokens": [] }
+//
+// The node answers with its own id and the number that its next slot will have. `slot` is the slot that is reserved for
+// this client, or `null` if there is none.
+//
+//     { "node": "91ab…", "next_slot": 18, "slot": { "clock": 0, "number": 17 } }
+//
+// After each answer, the client takes these steps in order:
+//
+// 1. **Drop a token that has been counted.** If the client holds a token for the node that answered, look at the
+//    token's `slot.number`. The node has counted the token, and the client deletes it, in either of these cases:
+//    - The answer has a slot, and the token's number is lower than that slot's `number`.
+//    - The answer's `slot` is `null`, and the token's number is lower than `next_slot`.
+// 2. **Make a token.** Do this only if the answer has a slot, the slot's `clock` equals the client's `clock`, and the
+//    client holds fewer than eight tokens. Move the client's `amount` into a new token
+//    `{ "node": …, "slot": …, "amount": … }`, and copy `node` and `slot` from the answer. Then add one to the client's
+//    `clock`.
+//
+//    A count above the limit `HAND_OFF` must be handed over in parts. The limit applies both to a token's `amount` and
+//    to the `amount` that a request announces.
+// 3. **Send again** if an amount or a token is left. Send at once if step 1 or 2 changed the state, and otherwise after
+//    a pause.
+//
+// Three rules keep the count right:
+//
+// - **Save the state before you send it.** A client that is restored from an older state may count twice.
+// - **Let only one tab or process at a time change the state of a client id.** If a client can't be sure that its saved
+//   state is the newest, the client must take a new id.
+// - **Keep a token until its own node has confirmed it.** A token's own node is the one in its `node` field. If the
+//   client sends the token to another node, that node forwards it, but the token can be lost on the way. After a month
+//   the client may drop an unconfirmed token, since the token's node may be gone for good.
 
 use crdt::{HandoffClocks, HandoffCounter, HandoffParts, HandoffView};
 use serde::{Deserialize, Serialize};

@@ -40,7 +40,7 @@
 //!
 //! # What it promises
 //!
-//! `docs/COUNTER.md` says it in full, with the limits:
+//! `docs/COUNTER.md` says it in full:
 //!
 //! - An acknowledged increment counts once, and is never lost while the node keeps its disk. A request
 //!   with an idempotency key may be repeated.

@@ -3,6 +3,20 @@
 //!
 //! A signature would not help here: it proves who wrote a value, not that the value is true. See ADR 0017 and ADR 0023.
 
+// These are the known attacks of a host that no check stops:
+//
+// - The host can end a round early, leave players out of a round, and remove anybody. It can hold back messages, and
+//   split its guests into groups by telling them different things.
+// - All pages follow the host's clock. The host can report a wrong time to a newcomer, and a new host can report a
+//   wrong time to everybody. The host can also let its clock drift.
+// - In a game with more than `FEW_PLAYERS` players, the host can show wrong counts of presses until the round ends.
+//   Pages show a count in grey until it is proved, and the result contains only proved counts.
+// - The host can help one guest, say Ben, to cheat. When the other players reveal their last presses, the host shows
+//   them to Ben. Ben adds enough presses to win, and the host reports that Ben's presses came in time.
+// - The host can make an honest player, say Ana, lose her presses of a round. The host announces a different match to
+//   Ana, and after `OWN_ENTRIES` the original round again. Ana's page then starts a second count, which contradicts her
+//   first.
+
 use protocol::delta::{Delta, RoundDelta};
 use protocol::id::PlayerId;
 use protocol::stage::{StageRecord, Term};

@@ -6,6 +6,43 @@
 //! entries that carry their own proof: profiles, commitments, counts and seals. The checks in the other direction are
 //! in [`belief`](crate::belief).
 
+// These are the known attacks of a member that no check stops. In this list, Mallory is a member with a modified page.
+//
+// - Mallory can keep the game waiting in every pause, such as the one after a round. The host can end the pause anyway,
+//   or remove Mallory.
+// - Mallory can invent events, by pretending to return from a network failure. A real failure can split the players
+//   into groups that each play on, so the host lets a returning player report what happened in the other group. The
+//   host believes Mallory if she reports any of these events:
+//   - A round has ended with a result.
+//   - A further round has begun. This report also reopens a game that was closed to newcomers.
+//   - The lobby of the next match has opened.
+//   - New members have joined.
+//   - A player who is absent has been removed.
+// - While pretending to return from a network failure, Mallory can also tell the host that she joined before the other
+//   guests. That makes her the successor.
+// - Mallory can take the host's place, and then remove players. The host is safe from this only while it is the
+//   incumbent, with a guest other than Mallory. The host is no incumbent for a moment after a change of host, a sleep
+//   of its machine or a restart of the server. A host that can't reach the server gives way if Mallory claims its place
+//   twice in a row, because she may hold the first host address by then.
+// - If Mallory is the successor, she can make another guest, say Ben, leave the real host and follow her. This works
+//   only in two cases:
+//   - Ben has just found the host silent.
+//   - Ben's own clock has jumped, so that the times which the host reports look false to him. In this case it is enough
+//     that Mallory was the successor earlier.
+// - Mallory can throw out the current host, say Ana, if Ana was once a guest while Mallory hosted. Ana's page accepts a
+//   removal from any member who has been its host.
+// - If Mallory controls several players, they can together send more signatures than a guest accepts from its host. The
+//   host forwards all these signatures, so the honest guests take the host for a flooder and disconnect from it.
+// - Mallory can lock out a player who is away. By claiming to be the host again and again, Mallory makes the real host
+//   keep raising its term's number, within the rate limit `TERMS`. A player who has meanwhile hosted alone, or been
+//   away for more than ten minutes, may find the new number too high. That player's page then refuses the real host,
+//   and the player has to join again as a new player.
+// - Mallory can ignore the two optional rules that restrict when a player may press: a delayed start, and a red light.
+// - Mallory can withdraw her own presses after a result, by sending two counts that contradict each other. The result
+//   may change, and the screens then say why.
+// - Mallory can pretend that she was cut off, and deliver presses after she has seen the result. These presses are
+//   shown as late.
+
 use core::time::Duration;
 
 use protocol::delta::{Count, Delta, RoundDelta};

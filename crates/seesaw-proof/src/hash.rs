@@ -1,5 +1,18 @@
 //! SHA-256 (FIPS 180-4) with a label, so that a hash made for one purpose never serves another.
 
+// To sign something new:
+//
+// 1. Add a variant to `Purpose`, and give it a label. All labels must have the same length.
+// 2. In `crates/seesaw-protocol`, build the `Statement` that is signed. The statement must include the game's id and
+//    everything that the signature vouches for.
+// 3. Make the sender sign the statement, and the receiver verify the signature. Both functions named here are in
+//    `crates/game/src/session/application.rs`.
+//    - The sender requests the signature with `Command::Sign`. The signature arrives later, as a `Change::Signed` in
+//      `handle_change`.
+//    - The receiver lists the signatures to verify in `add_checks`. Add the new signature there.
+// 4. In `testing/session-tests/tests/session/attacks`, test a forged signature, a replayed signature, and a signature
+//    from another game.
+
 use sha2::{Digest, Sha256};
 
 /// The purpose of a hash. Each purpose hashes its own text before the data.

@@ -1,5 +1,9 @@
 //! How an application other than the game uses the peers' wire: the tag in its hello, and the frames with its data.
 
+// A page sends its tag in the nonce of its `Hello`: the nonce ends in the tag, followed by the bytes `room`. To compute
+// the tag, append the application's name to the text `seesaw:told.application`, and take the first four bytes of the
+// SHA-256 hash.
+
 use proof::hash::{Purpose, hash, truncated};
 
 use crate::limits::MESSAGE_BYTES;

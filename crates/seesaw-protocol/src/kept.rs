@@ -3,6 +3,10 @@
 //! A kept room is a set of encrypted [`Piece`]s that never change. The only operation is `POST` to [`ROUTE`], with a
 //! [`Request`] as its body and a [`Response`] as its answer. The server files the room under the SHA-256 of the
 //! request's access token, so only a holder of the invitation can read, add or delete.
+//!
+//! The server adds and deletes in one atomic step, and judges its limits on the result. An answer has the status 200,
+//! even if it has a refusal. After a lost answer, the change may have happened, and it is safe to send the request
+//! again. A malformed request gets the status 400, and an oversized request gets 413.
 
 use alloc::vec::Vec;
 

@@ -1,5 +1,23 @@
 //! The settings that the host chooses for a match.
 
+// Pages that run an older version of Seesaw can't decode a new setting. So a match must fall back to the setting's
+// default while such a page takes part. To add a setting:
+//
+// 1. Add a field to `Settings`. Add a `Feature` for the setting, as in step 1 of the recipe in `extension.rs`.
+// 2. Encode the field in `compatibility.rs`, so that settings with the default value have the same bytes as before. Add
+//    the expected bytes to the test `crates/seesaw-protocol/tests/wire/peer_wire.rs`.
+// 3. In `Features::readable`, reset the new field to its default if the receiving peer has not announced the setting's
+//    feature.
+// 4. Choose the field's type so that the default sorts before every other value. A peer can receive the setting first
+//    as the default and then with its real value, and its merge keeps the larger value.
+// 5. In `Peers::confirm` (`crates/room/src/peers/handshake.rs`), record that a peer's first `Pull` message has arrived.
+// 6. In `crates/game/src/session/rounds/calls.rs`, make the host switch the match to the setting's default when a guest
+//    lacks the feature. To switch, the host announces the current stage of the match again, with the default value. The
+//    host must not decide this before the guest's first `Pull` message has arrived (step 5).
+// 7. Add the setting to the form in `src/components/settings.rs`, and to the simulated matches in
+//    `testing/simulation/src/plan.rs`. If the setting changes who wins, add it to `crates/game/src/rules.rs` too.
+// 8. Test the setting with a newcomer, with an older guest and with a change of host. Then run `cargo xtask sim`.
+
 use core::cmp::Reverse;
 use core::ops::RangeInclusive;
 use core::time::Duration;

@@ -1,5 +1,13 @@
 //! The server as a whole: its routes, start-up and shutdown.
 
+// To add a route:
+//
+// 1. Write the handler in the matching folder of `crates/server/src`. Limit the work and the memory that a request can
+//    cause.
+// 2. Add the route here, and test it with `TestServer` in `crates/server/tests/server/`.
+// 3. If the app uses the route, add a `[[proxy]]` for it to `Trunk.toml`. The app must also work without the route,
+//    because it can run on static hosting.
+
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,6 +1,19 @@
 //! Measures a kept list of our library beside one of Yjs, for `cargo xtask bench library`. The two pages are in the
 //! folder `library`, and take turns in the same browsers.
 
+// - **Ticks.** In each of five turns, a second page is connected. *The call* is timed in seven bursts of 40 ticks of
+//   random rows. Our page joins the ticks of a burst in its stores, while Yjs stores each tick. For *all that follows*,
+//   a checkbox is clicked 30 times, 107 ms apart. The figure is the processor time of the page's main thread until 0.6
+//   s after the last click, divided by 30. It includes rendering, sending and storing, and for our page also the writes
+//   to the server.
+// - **Opening.** Each page opens its long list 15 times from IndexedDB, with its code in the cache and no other page
+//   online. The time ends when the rows are in the document. The application's code starts in `main`, or after the
+//   imports.
+// - **From the server.** Three new browsers open each list while no other page is online.
+// - **Removals.** Each of 100 edits inserts 1,000 rows at random places, and removes random rows until 20 are left. Our
+//   figure is all that a page stores which joins afterwards. That of Yjs is the length of `encodeStateAsUpdate`.
+// - **A returning peer.** The figure for Yjs is a state vector and an update in each direction, without a network.
+
 use anyhow::{Result, ensure};
 use e2e::{
     Device, Player, Testbed, example, named_story, percentile, print_table, wait::until_page, yjs,

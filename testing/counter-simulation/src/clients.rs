@@ -39,7 +39,7 @@ impl Adder {
     }
 }
 
-/// A page with an end of hand-offs, as `docs/COUNTER.md` describes it.
+/// A page with an end of hand-offs, as `crates/counter/src/exchange.rs` describes it.
 #[derive(Debug)]
 pub(crate) struct Page {
     end: HandOffCounter,

@@ -1,6 +1,16 @@
 //! The faults that a seed can plan: their kinds, their times and their victims. Their effects
 //! are in [`strike`](crate::strike).
 
+// To add a fault:
+//
+// 1. Add a `FaultKind`. If the fault ends after a while, add a `Repair` too. Apply the fault in `strike.rs`.
+// 2. In `plan.rs`, give the new fault a probability, and lower the probability of a similar fault by the same amount.
+//    The other faults then keep their probabilities, so most random seeds still produce the same simulated match as
+//    before. Check that each fixed seed in `testing/simulation/tests/simulation/seeds.rs` still produces the situation
+//    that its test needs.
+// 3. Raise the number of fault kinds that the test `no_fault_leads_to_a_violation` expects.
+// 4. Run `cargo xtask sim` and `cargo xtask sim --mutants`.
+
 use core::time::Duration;
 
 use crate::ids::TabId;

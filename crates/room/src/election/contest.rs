@@ -1,5 +1,10 @@
 //! The rivals that a host has outbid, and that do not follow it yet. If such a rival claims again, it takes itself for
 //! the incumbent too. Only one of the two can hold the first host address, and the other must step down.
+//!
+//! A host that loses the server assumes that it still holds the first host address, but a restart of the server frees
+//! that address for another host. So if an outbid rival claims again, the host checks its socket for that address. If
+//! the socket is closed, the host follows the rival. Otherwise it outbids the rival again, at most once in
+//! `OUTBID_PAUSE`. Heartbeats reveal a dead socket within ten seconds.
 
 use alloc::vec::Vec;
 

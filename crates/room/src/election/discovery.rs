@@ -1,5 +1,8 @@
 //! The search for the host, as values: which addresses are dialled when, and who may take the
 //! host's place meanwhile. A *sweep* dials every address at which the host may be.
+//!
+//! A guest may fail to connect to the new host although that host has answered its offer to connect. The answer shows
+//! that the host is alive, so the guest tries once more before it claims a term itself.
 
 use alloc::vec::Vec;
 use core::time::Duration;

@@ -17,6 +17,14 @@
 //! too, the successor's own socket may be the one that stalls. So it sends itself an *echo* through the server, and
 //! asks the others only when that has come back without a beacon before it. A relayed link has a long time-out, so its
 //! guest watches the host at all times.
+//!
+//! When the successor opens a new socket to the server, it restarts the wait for beacons, because beacons may have been
+//! lost with the old socket. Answers to dials can be lost in the same way, so any page that opens a new socket repeats
+//! its unanswered dials.
+//!
+//! A relayed guest confirms the host's silence to the successor after hearing nothing for `RELAYED_SUSPICION`. That
+//! confirmation is weak evidence, because the relay may only have stalled. So a successor with a direct link to the
+//! host needs more evidence of its own before it takes over: `CONFIRMING_PINGS` of its pings must have had no answer.
 
 use alloc::vec::Vec;
 

@@ -1,5 +1,8 @@
 //! What two pages with a shared state send each other as [data](protocol::application::DATA), in postcard's format.
 
+// A state with `#[derive(Shared)]` has other bytes in these frames, so its tag is that of the application's name
+// followed by a zero byte and the text `edited in place`.
+
 use alloc::vec::Vec;
 
 use protocol::id::PlayerId;

@@ -4,6 +4,17 @@
 //! handshake signs both descriptions. So a server that substitutes its own keys is detected before anything but the
 //! hellos has been sent. Each direction has its own key and counter.
 
+// The key of a direction is the SHA-256 hash of these bytes, in order:
+//
+// 1. the text `seesaw:relaykeys`
+// 2. one byte: 1 if the sender is the peer that made the offer, and otherwise 0
+// 3. the shared X25519 secret
+// 4. the public key of the peer that made the offer
+// 5. the public key of the peer that answered
+//
+// Relayed messages travel in numbered records, which are encrypted with ChaCha20-Poly1305. A record's number is its
+// nonce, and the receiver accepts only rising numbers.
+
 use alloc::vec::Vec;
 
 use crate::input::LinkId;

@@ -1,5 +1,13 @@
 //! The stages that may follow on the present one, as functions of the state and of who is connected. They
 //! return the record of a stage, which [`Rounds::call`](super::Rounds::call) stamps with the host's term.
+//!
+//! When parted groups meet, the match continues at the stage of the group that got further. But suppose that Ben was
+//! cut off alone and moved the match on by himself, and that Ana stays the host when the two meet. The match stays at
+//! Ana's stage if she has other guests, or if somebody has asked her to wait before she starts the next stage.
+//!
+//! If both groups are playing the same round when they meet, the host calls that round again with the players of both
+//! groups, and with the later of the two starts. Each page still plays at the times of its own group, so every player
+//! gets a whole round. The group that began first then waits for the other group, and all get one result.
 
 use alloc::vec::Vec;
 use core::cmp::Reverse;
