@@ -29,6 +29,10 @@ const MEASURED_TARGET: &str = "x86_64-unknown-linux-musl";
 /// those of its configuration files.
 const STATIC_RUNTIME: &str = "target.'cfg(windows)'.rustflags=['-Ctarget-feature=+crt-static']";
 
+/// Stores the addresses that a program adjusts at its start as a bitmap (`DT_RELR`), which makes the server a twentieth
+/// smaller. The program's own copy of musl reads the bitmap, so this asks nothing of the system that runs the program.
+const PACKED_RELOCATIONS: &str = "-Clink-arg=-Wl,-z,pack-relative-relocs";
+
 /// The C compiler for Linux, which the libraries for cryptography need, and Debian's package of it.
 const MUSL_GCC: &str = "musl-gcc";
 const MUSL_PACKAGE: &str = "musl-tools";
@@ -57,10 +61,13 @@ impl Binaries {
         let build = |(package, program): Program, features: &str| {
             progress::step(program, |step| {
                 let mut build = workspace.cargo(&format!(
-                    "build --locked --profile {PROFILE} --target {target} --package {package} \
+                    "rustc --locked --profile {PROFILE} --target {target} --package {package} \
                      --bin {program} {features}"
                 ));
                 build.args(["--config", STATIC_RUNTIME]);
+                if target == MEASURED_TARGET {
+                    build.args(["--", PACKED_RELOCATIONS]);
+                }
                 build.envs(gcc.iter().map(|gcc| (format!("CC_{}", target.replace('-', "_")), gcc)));
                 run_quietly(step, build)?;
                 let folder = workspace.target().join(&target).join(PROFILE);
