@@ -87,30 +87,37 @@ pub(super) struct Callbacks {
 pub(super) struct Entry {
     state: State,
     callbacks: Callbacks,
-    _parking: Option<EventListener>,
+    /// `None` while the stored player may belong to another tab, whose parked copy this tab must leave alone.
+    parking: Option<EventListener>,
     _patience: Timeout,
 }
 
 impl Entry {
     /// Starts to enter `game`. If that is `None`, starts the practice or the duel that the address asks for.
     pub(super) fn new(game: Option<GameId>, is_display: bool, callbacks: Callbacks) -> Self {
-        let (state, _parking) = match game {
+        let (state, parking) = match game {
             None => (play_at_this_device(&callbacks), None),
             // A display must not take the place of the person's parked player.
             Some(game) if is_display => (display(game, &callbacks), None),
-            Some(game) => (enter(game, &callbacks), Some(park_while_hidden(game))),
+            Some(game) => match enter(game, &callbacks) {
+                state @ State::CheckingTab(_) => (state, None),
+                state => (state, Some(park_while_hidden(game))),
+            },
         };
         let send = callbacks.send.clone();
         let _patience = Timeout::new(PATIENCE_MS, move || send.emit(Msg::PatienceEnded));
-        Self { state, callbacks, _parking, _patience }
+        Self { state, callbacks, parking, _patience }
     }
 
     pub(super) fn update(&mut self, msg: Msg) {
-        let Self { state, callbacks, .. } = self;
+        let Self { state, callbacks, parking, .. } = self;
         match msg {
             // This tab is a duplicate, and its user is another player.
             Msg::TabChecked { game, in_use: true, .. } => *state = be_a_stranger(game, callbacks),
-            Msg::TabChecked { game, identity, .. } => *state = come_back(game, identity, callbacks),
+            Msg::TabChecked { game, identity, .. } => {
+                *state = come_back(game, identity, callbacks);
+                *parking = Some(park_while_hidden(game));
+            }
             Msg::KeyOpened { keys: None, .. } => *state = State::Keyless,
             Msg::KeyOpened { game, identity, keys: Some(keys) } => {
                 let (key, backend) = (keys.public(), BackendChoice::Browser(keys));

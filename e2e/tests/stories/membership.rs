@@ -1,7 +1,7 @@
 //! Players who join late, are removed, reload the page, or duplicate their tab.
 
 use anyhow::{Result, ensure};
-use e2e::{Arrow::Right, Device, Role, pages::Score, round_length, story};
+use e2e::{Arrow::Right, Device, Role, pages::Score, round_length, story, wait::until_page};
 
 #[test]
 fn a_late_player_watches_and_plays_the_next_round() -> Result<()> {
@@ -66,6 +66,26 @@ fn a_duplicated_tab_is_another_player() -> Result<()> {
         let names = ["Ana", "Ben", "Benjamin"];
         ben.join_as("Benjamin").await?.wait_for_players(&names).await?;
         ana.lobby().await?.wait_for_players(&names).await
+    })
+}
+
+/// If the first tab is then closed, its parked copy is the only way back to the player.
+#[test]
+fn a_duplicate_that_is_shown_while_it_starts_leaves_the_parked_player_alone() -> Result<()> {
+    const SHOW_WHEN_IT_ASKS: &str = "const tab = open(location.href);
+        const channel = tab.BroadcastChannel.prototype, post = channel.postMessage;
+        channel.postMessage = function (question) {
+            post.call(this, question);
+            queueMicrotask(() => window.wasShown = tab.document.dispatchEvent(new Event('visibilitychange')));
+        };";
+    story(async |testbed| {
+        let [_ana, ben] = testbed.game(["Ana", "Ben"]).await?;
+        ben.browser().script::<()>(SHOW_WHEN_IT_ASKS, vec![]).await?;
+        until_page(&ben, "window.wasShown && document.hidden").await?;
+        let is_parked: bool =
+            ben.browser().script("return 'seesaw.parked' in localStorage", vec![]).await?;
+        ensure!(is_parked, "the duplicate has removed the parked player");
+        Ok(())
     })
 }
 
