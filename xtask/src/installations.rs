@@ -169,11 +169,16 @@ impl Trial<'_> {
         let mut head = command("git", "rev-parse HEAD");
         head.current_dir(self.workspace.root());
         let head = capture(head)?;
+        // Cargo takes the sources in a checkout for unchanged, and would reuse the crates of another commit.
+        let target = self.workspace.scratch().join("installed");
+        let mut clean = self.workspace.cargo("clean --release --workspace --target-dir");
+        clean.arg(&target);
+        run_openly(clean)?;
         let line = format!("install --locked server {options} --rev {head}");
         let mut install = self.workspace.cargo(&line);
         install.arg("--git").arg(format!("file://{}", self.workspace.root().display()));
         install.arg("--root").arg(self.folder).current_dir(self.folder).env_remove(APP_IS_BUILT);
-        install.arg("--target-dir").arg(self.workspace.scratch().join("installed"));
+        install.arg("--target-dir").arg(target);
         run_openly(install)?;
         self.find(SERVER.1)
     }
