@@ -26,6 +26,9 @@ const LOG: TableDefinition<(), Hash> = TableDefinition::new("log");
 /// changes the start when it writes, which invalidates the row.
 const NEEDS: TableDefinition<Hash, Hash> = TableDefinition::new("needs");
 
+/// The table that marks the server's other database, which holds kept rooms.
+const KEPT_ROOMS: TableDefinition<&str, u64> = TableDefinition::new("seesaw kept rooms");
+
 /// The rows of a database with its log.
 pub(crate) struct Content {
     /// All rows.
@@ -44,6 +47,9 @@ impl Content {
     /// Reads the database, and the rows of `log` that continue it.
     pub(crate) fn read(database: &impl ReadableDatabase, log: &[u8]) -> Result<Self, StoreError> {
         let transaction = database.begin_read().map_err(redb::Error::from)?;
+        if holds_only_rooms(&transaction)? {
+            return Err(StoreError::KeptRooms);
+        }
         let versions = [
             ("database", version(&transaction)?, VERSION),
             ("log", log::version(log), log::VERSION),
@@ -95,6 +101,12 @@ impl Content {
             Ok(self)
         }
     }
+}
+
+/// Whether this is the database of kept rooms, which would otherwise look like a new store.
+fn holds_only_rooms(transaction: &ReadTransaction) -> Result<bool, redb::Error> {
+    Ok(existing(transaction.open_table(NODE))?.is_none()
+        && existing(transaction.open_table(KEPT_ROOMS))?.is_some())
 }
 
 fn version(transaction: &ReadTransaction) -> Result<u8, redb::Error> {

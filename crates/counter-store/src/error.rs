@@ -56,6 +56,9 @@ pub enum StoreError {
     /// The operating system refuses to read or write.
     #[error("the store can't be read or written")]
     Io(#[from] io::Error),
+    /// The file holds the server's kept rooms, and no counters.
+    #[error("the file holds kept rooms and belongs to `--keep-rooms`; name the counter's own file")]
+    KeptRooms,
 }
 
 impl From<redb::Error> for StoreError {

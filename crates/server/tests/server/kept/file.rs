@@ -152,6 +152,17 @@ async fn a_wrong_file_is_named_with_its_cause_and_left_as_it_is() {
 }
 
 #[tokio::test]
+async fn the_counter_does_not_take_a_store_of_rooms_for_an_empty_store() {
+    let folder = Folder::new();
+    fs::write(folder.path("rooms"), RELEASED).expect("it is writable");
+    for words in ["counter export --store=rooms", "--port=0 --store=rooms"] {
+        let error = folder.run(words).await.expect_err(words);
+        assert!(error.contains("belongs to `--keep-rooms`"), "{error}");
+    }
+    check_released_rooms(&folder.start(&["--keep-days=36500"]).await).await;
+}
+
+#[tokio::test]
 async fn the_released_store_opens_whole() {
     let folder = Folder::new();
     fs::write(folder.path("rooms"), RELEASED).expect("it is writable");
