@@ -30,6 +30,10 @@ use crate::site::target::{Target, asks_for_page};
 const NOT_BUILT: &str = "The game is not built yet: run `cargo xtask play`, which builds and \
                          serves it, or pass the folder of the built app with `--dist`.\n";
 
+/// The response to `/` if the folder to serve has no page.
+const NO_INDEX: &str = "The folder that `--dist` names has no index.html. Pass the folder of a built application. \
+                        For the game, run `cargo xtask play`, which builds and serves it.\n";
+
 /// What a server without the game says at its start and at `/`, unless it has a folder to serve.
 const WITHOUT_GAME: &str = "This server has no game: it was built with the feature `without-game`. It connects \
                             the pages of your own application. To serve their files too, pass their folder with \
@@ -120,7 +124,8 @@ impl Site {
             return Ok((StatusCode::NOT_FOUND, format!("{WITHOUT_GAME}\n")).into_response());
         }
         if name == INDEX {
-            return Ok((StatusCode::SERVICE_UNAVAILABLE, NOT_BUILT).into_response());
+            let text = if matches!(self.assets, Assets::Folder(_)) { NO_INDEX } else { NOT_BUILT };
+            return Ok((StatusCode::SERVICE_UNAVAILABLE, text).into_response());
         }
         if self.assets.find(&target.index()).await?.is_some() {
             return Ok(to_folder(&request.uri));

@@ -233,6 +233,7 @@ async fn without_an_app_the_response_explains_how_to_build_it() {
     let response = server.get("/", &[]).await;
     assert_eq!(response.status, 503);
     assert!(response.text().contains("cargo xtask play"), "{response:?}");
+    assert!(response.text().contains("has no index.html"), "{response:?}");
 }
 
 /// A browser keeps the policy that it has stored, unless a 304 brings another.
