@@ -34,6 +34,7 @@ use self::{bidi::Bidi, launch::Driver};
 use crate::{
     console::{ConsoleLog, ConsoleMessage, Level},
     process::Process,
+    wait::{Poll, until},
 };
 
 /// The time limit of one command to a browser. Each takes milliseconds, except a series of key
@@ -159,10 +160,14 @@ impl Browser {
 
     /// Duplicates the tab with its session storage, and switches to the duplicate.
     pub async fn duplicate_tab(&self) -> Result<()> {
+        let before = self.driver.windows().await?;
         self.script::<()>("open(location.href)", Vec::new()).await?;
-        let tabs = self.driver.windows().await?;
-        let duplicate = tabs.last().context("the browser has no tab")?;
-        Ok(self.driver.switch_to_window(duplicate.clone()).await?)
+        // WebDriver lists the tabs in no particular order.
+        let duplicate = until("the duplicate of the tab", async || {
+            let new = self.driver.windows().await?.into_iter().find(|tab| !before.contains(tab));
+            Ok(new.map_or_else(|| Poll::Pending("no new tab".to_owned()), Poll::Ready))
+        });
+        Ok(self.driver.switch_to_window(duplicate.await?).await?)
     }
 
     /// Goes on in the first frame of the page.
