@@ -69,6 +69,22 @@ fn a_duplicated_tab_is_another_player() -> Result<()> {
     })
 }
 
+#[test]
+fn a_duplicate_does_not_take_the_player_of_a_busy_tab() -> Result<()> {
+    // The two tabs share a thread here, so the first can't really be busy alone. Its timers are slow once it is hidden.
+    const ANSWER_LATE: &str = "const openTab = open, post = BroadcastChannel.prototype.postMessage;
+        window.open = address => window.duplicate = openTab(address);
+        BroadcastChannel.prototype.postMessage = function (answer) {
+            duplicate.setTimeout(() => post.call(this, answer), 300);
+        };";
+    story(async |testbed| {
+        let [_ana, ben] = testbed.game(["Ana", "Ben"]).await?;
+        ben.browser().script::<()>(ANSWER_LATE, vec![]).await?;
+        ben.browser().duplicate_tab().await?;
+        ben.wait_for_text("Continue here, or join as another player.").await
+    })
+}
+
 /// If the first tab is then closed, its parked copy is the only way back to the player.
 #[test]
 fn a_duplicate_that_is_shown_while_it_starts_leaves_the_parked_player_alone() -> Result<()> {

@@ -14,9 +14,9 @@ use crate::shell::tab_channel::{Reply, TabChannel};
 /// The channel on which the tabs talk.
 const CHANNEL: &str = "seesaw.identity";
 
-/// How long a page waits for an answer before it goes on. A tab answers within a few milliseconds unless
-/// its main thread is busy. Only a player who comes back after a crash, or in a duplicated tab, waits.
-pub const ANSWER_MS: u32 = 150;
+/// How long a page waits for an answer before it takes the player for its own. A tab answers within a few milliseconds
+/// unless it is busy, so the limit is generous. Only a page that finds no other tab, as after a crash, waits it out.
+pub const ANSWER_MS: u32 = 1_000;
 
 /// How long a page that does not block on an answer still accepts one.
 pub const LATE_ANSWER_MS: u32 = 10_000;
