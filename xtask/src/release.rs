@@ -37,8 +37,8 @@ use crate::{
     workspace::Workspace,
 };
 
-/// The commit of version 0.1.4. Each release keeps the API of the releases before it.
-const COMMIT: &str = "c16008af7ea6a28796fea7bca0d7d588562131a2";
+/// The commit of version 0.1.5. Each release keeps the API of the releases before it.
+const COMMIT: &str = "e706e42b9fcd187e78419c26d808909f447b785b";
 
 /// Makes the rustdoc of [`rust::rustdoc_of_hidden_items`] write JSON.
 pub(crate) const AS_JSON: &str = "--output-format=json";
