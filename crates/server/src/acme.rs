@@ -28,6 +28,7 @@ pub use self::domain::{Domain, DomainError};
 pub(crate) use self::keeper::Keeper;
 use self::plain_http::Challenges;
 use self::store::Store;
+pub(crate) use self::store::key_folder;
 use crate::http::public_url::PublicUrl;
 use crate::net::listener::{BindError, listen};
 use crate::tls::{CertificateError, Tls};

@@ -29,6 +29,7 @@ use self::kept::KeptOptions;
 use self::nats::NatsOptions;
 use self::signalling::{LimitOptions, RealmOptions};
 use self::words::{Words, without_variables};
+use crate::acme::key_folder;
 use crate::config::{Config, PORT};
 use crate::counter::{CounterAccess, CounterCommand};
 use crate::http::base_path::BasePath;
@@ -38,6 +39,10 @@ use crate::logs::{LEVEL, filter};
 use crate::site::allowance::PageAllowance;
 use crate::site::frame_ancestor::FrameAncestor;
 use crate::site::signalling_url::SignallingUrl;
+
+/// The options whose files are read while the command line is parsed, so that the [`Config`] has only their secrets.
+const SECRET_FILES: [&str; 4] =
+    ["counter_secret_file", "nats_creds", "nats_nkey", "turn_secret_file"];
 
 /// Serves the Seesaw game, signalling for any page's rooms, and optional counters, all on one port.
 #[derive(Clone, Debug, Parser)]
@@ -140,6 +145,9 @@ pub struct Cli {
 
     #[command(flatten)]
     proxies: ProxyOptions,
+
+    #[arg(skip)]
+    private_files: Vec<PathBuf>,
 }
 
 /// The commands besides serving.
@@ -205,6 +213,13 @@ impl Cli {
         self.page_allow.clone()
     }
 
+    /// The paths for [`Server::with_private_files`](crate::Server::with_private_files): the files with secrets that
+    /// [`Cli::read`] has found among the options.
+    #[must_use]
+    pub fn private_files(&self) -> Vec<PathBuf> {
+        self.private_files.clone()
+    }
+
     /// Parses the command line, which begins with the program's name, and the environment variables. Unlike
     /// [`Parser::parse`], this accepts all equivalent spellings of a value, treats an empty variable as unset, and
     /// prints no secret. `command` is the clap command of `Cli`, to which the caller may have added options. Also
@@ -233,7 +248,10 @@ impl Cli {
             }
             Err(error) => return Err(words.explain(error)),
         };
-        let cli = Self::from_arg_matches(&matches)?;
+        let paths = |option| matches.get_raw(option).into_iter().flatten().map(PathBuf::from);
+        let keys = paths("state").map(|state| key_folder(&state));
+        let private_files = SECRET_FILES.into_iter().flat_map(paths).chain(keys).collect();
+        let cli = Self { private_files, ..Self::from_arg_matches(&matches)? };
         let ancestors = || cli.frame_ancestors.iter().map(FrameAncestor::is_nobody);
         if ancestors().any(|is_nobody| is_nobody) && !ancestors().all(|is_nobody| is_nobody) {
             let cause = "`--frame-ancestors` (SEESAW_FRAME_ANCESTORS) has `none` beside a site";
@@ -347,6 +365,17 @@ mod tests {
         let command = Cli::command();
         for option in command.get_arguments() {
             assert!(option.get_env().is_some(), "{}", option.get_id());
+        }
+    }
+
+    #[test]
+    fn each_file_of_an_option_is_known_to_be_public_or_private() {
+        let public = ["acme_roots", "nats_ca", "tls_cert"];
+        let opened_by_the_server = ["keep_rooms", "store", "tls_key"];
+        let known = [&public[..], &opened_by_the_server, &SECRET_FILES].concat();
+        for option in Cli::command().get_arguments() {
+            let is_file = option.get_value_names().is_some_and(|names| names[0] == "FILE");
+            assert_eq!(is_file, known.contains(&option.get_id().as_str()), "{}", option.get_id());
         }
     }
 

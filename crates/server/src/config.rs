@@ -8,8 +8,8 @@ use ::counter::OnDemand;
 use broker::limits;
 use broker::relay::RelayConfig;
 
-use crate::acme::AcmeConfig;
-use crate::counter::{ADDRESS_COUNTERS, CounterConfig};
+use crate::acme::{AcmeConfig, key_folder};
+use crate::counter::{ADDRESS_COUNTERS, CounterConfig, store_paths};
 use crate::http::base_path::BasePath;
 use crate::http::origins::AllowedOrigins;
 use crate::http::public_url::PublicUrl;
@@ -97,6 +97,19 @@ pub struct Config {
     pub connection_lifetime: Duration,
     /// How long a write may block because the client does not read.
     pub write_timeout: Duration,
+}
+
+impl Config {
+    /// The keys and stores that this configuration names.
+    pub(crate) fn private_files(&self) -> Vec<PathBuf> {
+        let key = self.tls.as_ref().and_then(|source| match source {
+            CertificateSource::Files(files) => Some(files),
+            CertificateSource::SelfSigned(files) => files.as_ref(),
+        });
+        let stores = self.counter.iter().flat_map(|counter| store_paths(&counter.store));
+        let keys = self.acme.iter().map(|acme| key_folder(&acme.state));
+        stores.chain(keys).chain(key.map(|files| files.key.clone())).collect()
+    }
 }
 
 impl Default for Config {

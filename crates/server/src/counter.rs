@@ -43,6 +43,7 @@ pub(crate) use self::counting::Counting;
 pub(crate) use self::handle::{Status, WorldCounter};
 pub(crate) use self::routes::routes;
 pub use self::store::UnusableStore;
+pub(crate) use self::store::store_paths;
 use self::worker::Worker;
 use crate::http::health::Readiness;
 use crate::nats::client::NatsConfig;

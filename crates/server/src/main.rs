@@ -73,7 +73,7 @@ fn runtime() -> io::Result<Runtime> {
 async fn run(cli: &Cli) -> Result<(), Box<dyn Error>> {
     let files = raise_file_limit();
     let server = Server::bind(Config::from(cli))?.with_counter_access(cli.counter_access());
-    let server = server.with_kept_rooms(cli.kept_rooms())?;
+    let server = server.with_kept_rooms(cli.kept_rooms())?.with_private_files(cli.private_files());
     let server = server.with_page_allowances(cli.page_allowances());
     info!(files, "the limit of open files, which bounds the number of connections");
     let mut out = stdout();

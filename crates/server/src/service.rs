@@ -9,6 +9,7 @@
 //    because it can run on static hosting.
 
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -47,6 +48,7 @@ use crate::site::csp::Policy;
 use crate::site::files::Site;
 use crate::site::invite::Invitation;
 use crate::site::page::Settings;
+use crate::site::private::PrivateFiles;
 use crate::site::{files, invite, qr};
 use crate::system::file_limit;
 use crate::tls::{CertificateError, CertificateSource, Tls};
@@ -69,6 +71,7 @@ pub struct Server {
     access: CounterAccess,
     kept: Option<kept::Opened>,
     allowances: Vec<PageAllowance>,
+    private_files: Vec<PathBuf>,
 }
 
 /// Why the server can't start.
@@ -150,6 +153,7 @@ impl Server {
         let stun = Stun::bind(config.stun, address);
         let (access, kept) = (CounterAccess::default(), None);
         Ok(Self {
+            private_files: config.private_files(),
             config,
             listener,
             address,
@@ -176,10 +180,20 @@ impl Server {
     /// # Errors
     ///
     /// If the store's file can't be used.
-    pub fn with_kept_rooms(self, rooms: Option<KeptRooms>) -> Result<Self, StartError> {
+    pub fn with_kept_rooms(mut self, rooms: Option<KeptRooms>) -> Result<Self, StartError> {
         let (nats, login) = (self.config.nats.clone(), self.config.nats_login.clone());
+        // With NATS the name may be any word, and so that of a folder of the site.
+        self.private_files.extend(rooms.iter().map(|it| it.file.clone()).filter(|it| !it.is_dir()));
         let kept = rooms.map(|rooms| kept::Opened::new(rooms, nats, login)).transpose()?;
         Ok(Self { kept, ..self })
+    }
+
+    /// Names files and folders that are never served, even if they are in [`Config::dist`]. The keys and stores that
+    /// the server opens itself are private without this.
+    #[must_use]
+    pub fn with_private_files(mut self, paths: Vec<PathBuf>) -> Self {
+        self.private_files.extend(paths);
+        self
     }
 
     /// Sets what the site's pages may use beyond their own origin.
@@ -388,7 +402,14 @@ impl Server {
             has_counter: config.counter.as_ref().is_some_and(CounterConfig::has_world),
         };
         let (ancestors, allowances) = (config.frame_ancestors.clone(), self.allowances.clone());
-        Site::new(config.dist.as_deref(), settings, Policy { ancestors, allowances }, routes)
+        let private = PrivateFiles(self.private_files.clone());
+        Site::new(
+            config.dist.as_deref(),
+            private,
+            settings,
+            Policy { ancestors, allowances },
+            routes,
+        )
     }
 
     /// A self-signed certificate gets no HSTS: it is for a local network, where other services under the same host name

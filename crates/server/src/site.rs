@@ -18,6 +18,8 @@ pub(crate) mod invite;
 mod memo;
 mod names;
 pub(crate) mod page;
+pub(crate) mod private;
 pub(crate) mod qr;
 pub(crate) mod signalling_url;
+mod tags;
 mod target;

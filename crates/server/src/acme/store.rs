@@ -11,6 +11,11 @@ use tokio_rustls::rustls::pki_types::pem::PemObject;
 
 use super::{AcmeConfig, AcmeError};
 
+/// The folder below `state` with the keys of all authorities.
+pub(crate) fn key_folder(state: &Path) -> PathBuf {
+    state.join("acme")
+}
+
 /// The files of one domain at one authority.
 #[derive(Clone)]
 pub(super) struct Store {
@@ -25,7 +30,7 @@ impl Store {
     pub(super) fn open(config: &AcmeConfig) -> Result<Self, AcmeError> {
         let authority = config.directory.to_string().replace("https://", "");
         let authority = authority.replace(|c: char| !c.is_ascii_alphanumeric() && c != '.', "-");
-        let folder = config.state.join("acme").join(authority);
+        let folder = key_folder(&config.state).join(authority);
         let mut builder = DirBuilder::new();
         #[cfg(unix)]
         std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);

@@ -76,6 +76,13 @@ pub(crate) fn read(path: &Path) -> Result<Vec<Pair>, UnusableStore> {
     counter_store::read(&StoreFiles::at(path)).map_err(UnusableStore::at(path))
 }
 
+/// All files that the store at `path` may have.
+pub(crate) fn store_paths(path: &Path) -> [PathBuf; 4] {
+    let files = StoreFiles::at(path);
+    let [at_link, at_target] = [path, &files.database].map(|it| with_ending(it, ".log"));
+    [files.path(Part::Database), files.path(Part::NewDatabase), at_link, at_target]
+}
+
 /// The files of a store. Each further file is named after the database, with a suffix.
 #[derive(Debug)]
 pub(crate) struct StoreFiles {

@@ -3,12 +3,15 @@
 use std::borrow::Cow;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use axum::body::Bytes;
 use rust_embed::RustEmbed;
 use sha2::{Digest, Sha256};
+use tokio::task::spawn_blocking;
 
 use crate::site::folder::DiskFile;
+use crate::site::private::PrivateFiles;
 
 /// The folder of the app, which development builds read at run time.
 const BUILT_APP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
@@ -26,8 +29,8 @@ struct EmbeddedApp;
 pub(crate) enum Assets {
     /// The game in the binary.
     Embedded,
-    /// The files of a folder, which may change while the server runs.
-    Folder(PathBuf),
+    /// The files of a folder, which may change while the server runs, except the private files.
+    Folder(PathBuf, Arc<PrivateFiles>),
 }
 
 /// A file of the site, or what is sent in its place.
@@ -41,7 +44,7 @@ pub(crate) enum File {
 #[derive(Clone, Debug)]
 pub(crate) struct Asset {
     pub(crate) bytes: Bytes,
-    sha256: [u8; 32],
+    pub(crate) sha256: [u8; 32],
 }
 
 impl From<Bytes> for Asset {
@@ -63,23 +66,17 @@ impl Assets {
             Self::Embedded if cfg!(without_game) => None,
             Self::Embedded if cfg!(debug_assertions) => built(name).await?.map(File::Memory),
             Self::Embedded => embedded(name).map(File::Memory),
-            Self::Folder(folder) => DiskFile::find(folder, name).await?.map(File::Disk),
+            Self::Folder(folder, private) => {
+                let Some(file) = DiskFile::find(folder, name).await? else { return Ok(None) };
+                let (private, path) = (Arc::clone(private), file.path());
+                let is_private = spawn_blocking(move || private.contain(&path)).await??;
+                (!is_private).then_some(File::Disk(file))
+            }
         })
     }
 }
 
 impl File {
-    /// The entity tag. Each encoding has its own.
-    pub(crate) fn etag(&self) -> String {
-        match self {
-            Self::Memory(Asset { sha256, .. }) => {
-                let half = sha256.first_chunk().expect("a SHA-256 has 32 bytes, a u128 has 16");
-                format!("\"{:032x}\"", u128::from_be_bytes(*half))
-            }
-            Self::Disk(file) => file.etag(),
-        }
-    }
-
     /// Whether this file is a copy of an earlier version of `original`.
     pub(crate) fn is_outdated_by(&self, original: &Self) -> bool {
         matches!((self, original), (Self::Disk(own), Self::Disk(its)) if own.is_outdated_by(its))

@@ -7,7 +7,7 @@ use sha2::{Digest, Sha256};
 
 use crate::site::allowance::{self, PageAllowance};
 use crate::site::frame_ancestor::{self, FrameAncestor};
-use crate::site::signalling_url::origin;
+use crate::site::signalling_url::sources;
 
 /// The version prefixes of Chromium 94 to 96 in a user agent. The product name before them varies between TVs.
 const OLD_CHROMIUM: [&str; 3] = ["94.0.4606.", "95.0.4638.", "96.0.4664."];
@@ -42,7 +42,7 @@ impl Eval {
 pub(crate) struct Needs {
     /// The hashes of the inline scripts, each after a space. Trunk starts an application with such a script.
     scripts: String,
-    /// The origin of the signalling server after a space, unless it is the page's own.
+    /// The sources of the signalling server after a space, unless it is the page's own.
     signalling: String,
 }
 
@@ -55,7 +55,7 @@ impl Needs {
     }
 
     pub(crate) fn add_signalling(&mut self, address: &str) {
-        self.signalling.extend(origin(address).map(|origin| format!(" {origin}")));
+        self.signalling.extend(sources(address).map(|sources| format!(" {sources}")));
     }
 
     pub(crate) const fn bytes(&self) -> usize {
@@ -140,9 +140,17 @@ mod tests {
     }
 
     #[test]
-    fn the_signalling_server_that_the_page_names_may_be_reached() {
-        let policy = text(&[], "https://peers.example/peerjs?key=peerjs");
-        assert!(policy.contains("connect-src 'self' wss://peers.example;"), "{policy}");
+    fn the_server_that_the_page_names_may_be_reached_for_signalling_and_kept_rooms() {
+        for (address, sources) in [
+            ("https://a.example/peerjs?key=k", " wss://a.example https://a.example"),
+            (" WSS://A.example:443/x/peerjs?key=k\n", " wss://a.example https://a.example"),
+            ("ws://localhost:9000?key=k", " ws://localhost:9000 http://localhost:9000"),
+            ("//bücher.example/peerjs", " ws://xn--bcher-kva.example http://xn--bcher-kva.example"),
+            ("wss://a;script-src/peerjs", ""),
+        ] {
+            let policy = text(&[], address);
+            assert!(policy.contains(&format!("connect-src 'self'{sources};")), "{policy}");
+        }
     }
 
     #[test]

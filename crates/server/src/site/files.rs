@@ -24,6 +24,8 @@ use crate::site::encoding::{Encoding, by_preference};
 use crate::site::memo::Memo;
 use crate::site::names::{INDEX, NO_SUCH_PAGE, content_type, is_hashed, is_page, may_shrink};
 use crate::site::page::{PREVIEW, Page, Role, Settings};
+use crate::site::private::PrivateFiles;
+use crate::site::tags::Tags;
 use crate::site::target::{Target, asks_for_page};
 
 /// The response to `/` if there is no app to serve.
@@ -68,6 +70,7 @@ pub(crate) struct Site {
     routes: Router,
     pages: Arc<Memo<Arc<Page>>>,
     copies: Copies,
+    tags: Tags,
 }
 
 /// Responds with the file at the requested path, or with what stands in for it.
@@ -96,6 +99,7 @@ impl Site {
     /// The site in the folder `dist`, or without one the game in the binary. `routes` are the server's own.
     pub(crate) fn new(
         dist: Option<&Path>,
+        private: PrivateFiles,
         settings: Settings,
         policy: Policy,
         routes: Router,
@@ -103,12 +107,13 @@ impl Site {
         if let Some(folder) = dist.filter(|folder| !folder.join(INDEX).exists()) {
             warn!("there is no page to serve in {}: it has no {INDEX}", folder.display());
         }
-        let assets = dist.map_or(Assets::Embedded, |folder| Assets::Folder(folder.to_owned()));
+        let assets = dist
+            .map_or(Assets::Embedded, |folder| Assets::Folder(folder.to_owned(), private.into()));
         if assets.are_left_out() {
             warn!("{WITHOUT_GAME}");
         }
         let (pages, copies) = (Memo::new(ALL_PAGES_BYTES), Copies::default());
-        Arc::new(Self { assets, settings, policy, routes, pages, copies })
+        Arc::new(Self { assets, settings, policy, routes, pages, copies, tags: Tags::default() })
     }
 
     async fn respond(&self, request: Parts) -> io::Result<Response> {
@@ -124,13 +129,13 @@ impl Site {
             return Ok((StatusCode::NOT_FOUND, format!("{WITHOUT_GAME}\n")).into_response());
         }
         if name == INDEX {
-            let text = if matches!(self.assets, Assets::Folder(_)) { NO_INDEX } else { NOT_BUILT };
+            let text = if matches!(self.assets, Assets::Folder(..)) { NO_INDEX } else { NOT_BUILT };
             return Ok((StatusCode::SERVICE_UNAVAILABLE, text).into_response());
         }
         if self.assets.find(&target.index()).await?.is_some() {
             return Ok(to_folder(&request.uri));
         }
-        if matches!(self.assets, Assets::Folder(_)) {
+        if matches!(self.assets, Assets::Folder(..)) {
             if BESIDE_PAGE.contains(&last_segment(&request.uri)) && !asks_for_page(&request.headers)
             {
                 return Ok(self.at_root(Request::from_parts(request, Body::empty())).await);
@@ -181,7 +186,8 @@ impl Site {
             None => self.encoded(name, plain, &preferred).await?,
         };
         let Some((encoding, file)) = chosen else { return Ok(None) };
-        let mut response = send(name, encoding, file, request).await?;
+        let etag = self.tags.of(&file).await?;
+        let mut response = send(name, encoding, file, etag.as_deref(), request).await?;
         // These are in a 304 too: its headers replace those that the browser has stored.
         let headers = response.headers_mut();
         if is_page(name) {
@@ -197,7 +203,7 @@ impl Site {
 
     /// The encodings to try, the preferred first. A range counts the bytes of the plain file.
     fn preferred(&self, request: &HeaderMap) -> Vec<Encoding> {
-        if request.contains_key(header::RANGE) && matches!(self.assets, Assets::Folder(_)) {
+        if request.contains_key(header::RANGE) && matches!(self.assets, Assets::Folder(..)) {
             return vec![Encoding::Identity];
         }
         let accept = request.get_all(header::ACCEPT_ENCODING).iter();
@@ -268,12 +274,19 @@ impl Site {
 }
 
 /// The response with `file`, which holds the file `name` in an encoding.
-async fn send(name: &str, encoding: Encoding, file: File, request: &Parts) -> io::Result<Response> {
-    let etag = file.etag();
+async fn send(
+    name: &str,
+    encoding: Encoding,
+    file: File,
+    etag: Option<&str>,
+    request: &Parts,
+) -> io::Result<Response> {
     let mut response = match file {
-        _ if is_known(&request.headers, &etag) => StatusCode::NOT_MODIFIED.into_response(),
+        _ if etag.is_some_and(|etag| is_known(&request.headers, etag)) => {
+            StatusCode::NOT_MODIFIED.into_response()
+        }
         File::Memory(asset) => asset.bytes.into_response(),
-        File::Disk(file) => file.send(request).await?,
+        File::Disk(file) => file.send(request, etag).await?,
     };
     let (status, headers) = (response.status(), response.headers_mut());
     if status.is_success() {
@@ -285,7 +298,9 @@ async fn send(name: &str, encoding: Encoding, file: File, request: &Parts) -> io
     }
     let cache = if is_hashed(name) && !status.is_client_error() { IMMUTABLE } else { REVALIDATE };
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static(cache));
-    headers.insert(header::ETAG, etag.try_into().expect("hexadecimal digits in quotes"));
+    if let Some(etag) = etag {
+        headers.insert(header::ETAG, etag.try_into().expect("hexadecimal digits in quotes"));
+    }
     headers.insert(header::VARY, HeaderValue::from_static("accept-encoding"));
     Ok(response)
 }

@@ -1,7 +1,6 @@
 //! The files of a folder on the disk. tower-http's [`ServeDir`] streams them, whole or in ranges.
 
 use std::fs::Metadata;
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
@@ -21,7 +20,7 @@ const PIECE_BYTES: usize = 32 * 1024;
 const COPYING_TIME: Duration = Duration::from_secs(2);
 
 /// Tells the versions of a file apart, without reading it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Version {
     length: u64,
     modified: Option<SystemTime>,
@@ -78,39 +77,35 @@ impl DiskFile {
         times.is_some_and(|(its, own)| its.duration_since(own).is_ok_and(|by| by > COPYING_TIME))
     }
 
-    /// The entity tag. That of [`ServeDir`] would not notice a new version with the same length and time.
-    pub(crate) fn etag(&self) -> String {
-        let mut hasher = DefaultHasher::new();
-        (&self.name, self.version).hash(&mut hasher);
-        format!("\"{:016x}\"", hasher.finish())
-    }
-
     /// The response to a request whose `If-None-Match` does not name this version.
-    pub(crate) async fn send(&self, request: &Parts) -> io::Result<Response> {
+    pub(crate) async fn send(&self, request: &Parts, etag: Option<&str>) -> io::Result<Response> {
         let uri = format!("/{}", utf8_percent_encode(&self.name, NON_ALPHANUMERIC));
         let mut inner = Request::new(Body::empty());
         *inner.uri_mut() = uri.parse().map_err(io::Error::other)?;
         *inner.method_mut() = request.method.clone();
-        *inner.headers_mut() = self.conditions(request.headers.clone());
+        *inner.headers_mut() = self.conditions(request.headers.clone(), etag);
         let files = ServeDir::new(&self.folder).with_buf_chunk_size(PIECE_BYTES);
-        let response = files.ignore_multi_range_requests(true).try_call(inner).await?;
+        let mut response = files.ignore_multi_range_requests(true).try_call(inner).await?;
+        // That tag would not change with a new version of the same length and date.
+        response.headers_mut().remove(header::ETAG);
         Ok(response.map(Body::new))
     }
 
     /// Evaluates the conditions that concern our entity tag, and leaves the others to [`ServeDir`] (RFC 9110 section
     /// 13.2.2).
-    fn conditions(&self, mut headers: HeaderMap) -> HeaderMap {
-        let etag = self.etag();
+    fn conditions(&self, mut headers: HeaderMap, etag: Option<&str>) -> HeaderMap {
         if headers.remove(header::IF_NONE_MATCH).is_some() {
             headers.remove(header::IF_MODIFIED_SINCE);
         }
         let expected = headers.get(header::IF_MATCH).and_then(|tags| tags.to_str().ok());
-        if expected.is_some_and(|tags| tags.split(',').any(|tag| tag.trim() == etag)) {
+        if expected.is_some_and(|tags| tags.split(',').any(|tag| Some(tag.trim()) == etag)) {
             headers.insert(header::IF_MATCH, HeaderValue::from_static("*"));
         }
         // A download must not go on with a part of another version.
         let date = || self.version.modified.map(|time| HttpDate::from(time).to_string());
-        let is_same = |known: &HeaderValue| *known == etag || date().is_some_and(|it| *known == it);
+        let is_same = |known: &HeaderValue| {
+            etag.is_some_and(|it| known == it) || date().is_some_and(|it| *known == it)
+        };
         let is_same = headers.get(header::IF_RANGE).is_none_or(is_same);
         let range = headers.remove(header::RANGE).filter(|_| is_same);
         headers.extend(range.and_then(|it| self.range(it)).map(|it| (header::RANGE, it)));

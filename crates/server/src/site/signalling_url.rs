@@ -4,6 +4,7 @@
 use std::str::FromStr;
 
 use thiserror::Error;
+use url::Url;
 
 /// The characters that are allowed besides ASCII letters and digits. Other characters of a URL have
 /// no use here or a meaning in HTML.
@@ -57,8 +58,18 @@ impl SignallingUrl {
     }
 }
 
-/// The origin of a WebSocket at an absolute address, as a source of a content security policy.
-pub(crate) fn origin(address: &str) -> Option<String> {
+/// The sources of a content security policy with which a page reaches the server at an address: one for the WebSocket,
+/// and one for kept rooms. `None` if the address is at the page's own origin, or invalid.
+pub(crate) fn sources(address: &str) -> Option<String> {
+    // An address may leave its scheme to the page. A source without TLS allows the same host with TLS too.
+    let scheme = if address.trim().starts_with("//") { "ws:" } else { "" };
+    let url = Url::parse(&format!("{scheme}{}", address.trim())).ok()?;
+    let socket = origin(&url.origin().ascii_serialization())?;
+    Some(format!("{socket} {}", socket.replacen("ws", "http", 1)))
+}
+
+/// The origin of a WebSocket at an absolute address.
+fn origin(address: &str) -> Option<String> {
     let absolute =
         SCHEMES.iter().find_map(|&(prefix, scheme)| Some((scheme, address.strip_prefix(prefix)?)));
     let (scheme, rest) = absolute?;

@@ -72,7 +72,11 @@ async fn the_page_names_the_configured_signalling_server_and_may_reach_it() {
     let signalling = Some("https://peers.example:9000/peerjs?key=x".parse().unwrap());
     let dist = Some(dist.path().to_owned());
     for (signalling, address, connect) in [
-        (signalling, "https://peers.example:9000/peerjs?key=x", "'self' wss://peers.example:9000"),
+        (
+            signalling,
+            "https://peers.example:9000/peerjs?key=x",
+            "'self' wss://peers.example:9000 https://peers.example:9000",
+        ),
         (None, "peerjs?key=peerjs", "'self'"),
     ] {
         let server =

@@ -12,8 +12,8 @@ use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, sink};
 use tokio::net::TcpStream;
 
-use crate::program::start_with;
-use crate::support::{Client, Response, TestServer, request, within};
+use crate::program::{program, start_with, started};
+use crate::support::{Client, Response, TestServer, over_tls, request, within};
 
 /// A page as trunk writes it with `public_url = "./"`.
 const APP: &str = r#"<!doctype html><html><head><meta charset="utf-8">
@@ -110,6 +110,66 @@ async fn hidden_files_are_not_served_except_the_well_known() {
         assert_eq!(server.get(path, &[BROWSER]).await.status, 404, "{path}");
     }
     assert_eq!(server.get("/.well-known/a.txt", &[]).await.text(), "secret");
+}
+
+#[tokio::test]
+async fn keys_secrets_and_stores_are_not_served_under_any_name() {
+    let public = ["rooms.html", "counts.js", "state/map.svg", "other/seesaw.key"];
+    let written = ["turn", "owner", "seesaw.key.gz", "state/acme/an-authority/account.key"];
+    let folder = Folder::with(&[]);
+    public.iter().chain(&written).for_each(|name| folder.write(name, &"north".repeat(8)));
+    let words = "--port=0 --listen=127.0.0.1 --dist=. --tls-cert=seesaw.crt --tls-key=seesaw.key --self-signed \
+                 --store=other/../counts --keep-rooms=./rooms --counter-secret-file=owner --state=state";
+    let mut command = program(&words.split(' ').collect::<Vec<_>>());
+    command.current_dir(folder.path("")).env("SEESAW_TURN_SECRET_FILE", folder.path("turn"));
+    let (_running, address) = started(command).await;
+    let status = async |name: &str| {
+        let stream = TcpStream::connect(address).await.expect("the server listens");
+        let stream = over_tls(stream, address.ip(), &folder.path("seesaw.crt")).await;
+        let (mut stream, mut line) = (stream.expect("it is trusted"), [0; 12]);
+        let head = format!("GET /{name} HTTP/1.1\r\nHost: a\r\n\r\n");
+        stream.write_all(head.as_bytes()).await.expect("it is open");
+        within(stream.read_exact(&mut line)).await.expect("the server responds");
+        String::from_utf8_lossy(&line[9..]).into_owned()
+    };
+    folder.write("404.html", "");
+    folder.write("renewed", "a key that replaces the first");
+    fs::rename(folder.path("renewed"), folder.path("seesaw.key")).expect("it is writable");
+    #[cfg(unix)]
+    {
+        fs::hard_link(folder.path("rooms"), folder.path("hard")).expect("it is writable");
+        std::os::unix::fs::symlink("seesaw.key", folder.path("soft")).expect("it is writable");
+    }
+    let made = ["seesaw.key", "SEESAW.KEY", "%72ooms", "counts", "counts.log", "hard", "soft"];
+    for name in made.into_iter().chain(written) {
+        assert_eq!(status(name).await, "404", "{name}");
+    }
+    for name in public.into_iter().chain(["seesaw.crt"]) {
+        assert_eq!(status(name).await, "200", "{name}");
+    }
+}
+
+#[tokio::test]
+async fn equal_files_at_two_nodes_have_equal_tags() {
+    let script = "count(); ".repeat(100);
+    let folders = [1, 2].map(|secs| {
+        let folder = Folder::with(&[("a.png", "a"), ("b.js", &script), ("c.css.gz", "c")]);
+        folder.write_zeros("film.mp4", 9_000_000);
+        set_modified(&folder.path("film.mp4"), secs);
+        folder
+    });
+    let [a, b] = folders.each_ref().map(|folder| folder.serve(Config::default()));
+    for node in [&a, &b] {
+        let film = async || request(node.address, "HEAD", "/film.mp4", &[]).await;
+        within(async { while film().await.header("etag").is_none() {} }).await;
+    }
+    for path in ["/", "/a.png", "/b.js", "/c.css", "/film.mp4"] {
+        for encoding in ["identity", "gzip"].map(|encoding| ("Accept-Encoding", encoding)) {
+            let first = request(a.address, "HEAD", path, &[encoding]).await;
+            let second = b.get(path, &[encoding, ("If-None-Match", tag(&first))]).await;
+            assert_eq!(second.status, 304, "{path} {encoding:?}");
+        }
+    }
 }
 
 #[tokio::test]
@@ -327,7 +387,10 @@ async fn eight_downloads_of_a_large_file_take_little_memory() {
     let mut downloads = join_all((0..8).map(|_| begin_download(address, "/film.mp4"))).await;
     let head = request(address, "HEAD", "/film.mp4", &[]).await;
     assert_eq!(head.header("content-length"), Some("100000000"));
-    let length = within(copy(&mut downloads[0], &mut sink())).await.expect("it is open");
+    let (mut length, mut part) = (0, vec![0; 1 << 20]);
+    while let read @ 1.. = within(downloads[0].read(&mut part)).await.expect("it is open") {
+        length += read;
+    }
     assert_eq!(length, 100_000_000);
     let peak = crate::program::memory(&program, "VmHWM");
     assert!(peak < 80_000_000, "{peak} bytes");
