@@ -1,4 +1,4 @@
-//! The flags, variables and routes of version 0.1.0, which the files in `tests/released` list.
+//! The flags, variables and routes of versions 0.1.0 to 0.1.5, which the files in `tests/released` list.
 
 use std::fs;
 
@@ -8,6 +8,12 @@ use server::cli::Cli;
 use server::{Config, CounterConfig};
 
 use crate::support::{TestServer, request};
+
+const OPTIONS: &str =
+    concat!(include_str!("../released/options.txt"), include_str!("../released/options-0.1.5.txt"));
+
+const ROUTES: &str =
+    concat!(include_str!("../released/routes.txt"), include_str!("../released/routes-0.1.5.txt"));
 
 /// The options that another one needs beside it.
 const COMPANIONS: [(&str, &[&str]); 4] = [
@@ -25,7 +31,7 @@ fn rows(text: &str) -> impl Iterator<Item = Vec<&str>> {
 #[test]
 fn each_flag_is_accepted_and_sets_the_option_of_its_variable() {
     let command = Cli::command();
-    for row in rows(include_str!("../released/options.txt")) {
+    for row in rows(OPTIONS) {
         let [variable, value, flags @ ..] = &row[..] else { panic!("{row:?} is too short") };
         let option = command.get_arguments().find(|it| it.get_env() == Some(variable.as_ref()));
         let option = option.unwrap_or_else(|| panic!("{variable} is gone")).get_id().as_str();
@@ -59,7 +65,7 @@ async fn each_route_responds_as_it_did() {
         allow_discovery: true,
         ..Config::default()
     });
-    for row in rows(include_str!("../released/routes.txt")) {
+    for row in rows(ROUTES) {
         let [method, path, status, kind, fields @ ..] = &row[..] else {
             panic!("{row:?} is too short")
         };
