@@ -3,6 +3,7 @@
 mod contract;
 mod file;
 mod jetstream;
+mod ledger;
 mod route;
 
 use std::net::{Ipv4Addr, SocketAddr};

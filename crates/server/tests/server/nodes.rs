@@ -22,8 +22,30 @@ use crate::{program, relay};
 /// in virtual time. The machine of these tests may be busy.
 const HEALED: Duration = Duration::from_secs(20);
 
+/// The NATS server of most tests.
+pub(crate) const NATS: &str = "nats-server";
+
+/// The newest NATS server. Beside Debian 12's version 2.9, `cargo xtask` obtains a newer one.
+pub(crate) fn newest_nats() -> &'static str {
+    std::cmp::max_by_key("nats-server-newer", NATS, |program| version_of(program))
+}
+
+/// The numbers of a NATS server's version, or none if the program is missing.
+pub(crate) fn version_of(program: &str) -> Vec<u32> {
+    let ask = |path| Command::new(path).arg("--version").output().ok();
+    let Some(output) = paths(program).into_iter().find_map(ask) else { return Vec::new() };
+    let text = String::from_utf8_lossy(&output.stdout);
+    text.split(|c: char| !c.is_ascii_digit()).filter_map(|it| it.parse().ok()).collect()
+}
+
+/// Debian has NATS where only administrators look for programs.
+fn paths(program: &str) -> [String; 2] {
+    [program.to_owned(), format!("/usr/sbin/{program}")]
+}
+
 /// A NATS server, killed when this is dropped.
 pub(crate) struct Nats {
+    program: &'static str,
     process: Child,
     pub(crate) address: SocketAddr,
     options: Vec<String>,
@@ -37,8 +59,12 @@ impl Nats {
 
     /// As [`Nats::start`], with further options.
     pub(crate) fn start_with(options: Vec<String>) -> Option<Self> {
+        Self::start_program(NATS, options)
+    }
+
+    pub(crate) fn start_program(program: &'static str, options: Vec<String>) -> Option<Self> {
         let address = free_address();
-        Some(Self { process: spawn(address, &options)?, address, options })
+        Some(Self { program, process: spawn(program, address, &options)?, address, options })
     }
 
     pub(crate) fn kill(&mut self) {
@@ -47,7 +73,8 @@ impl Nats {
     }
 
     pub(crate) fn restart(&mut self) {
-        self.process = spawn(self.address, &self.options).expect("the program exists");
+        self.process =
+            spawn(self.program, self.address, &self.options).expect("the program exists");
     }
 }
 
@@ -57,19 +84,18 @@ impl Drop for Nats {
     }
 }
 
-fn spawn(address: SocketAddr, options: &[String]) -> Option<Child> {
+fn spawn(program: &str, address: SocketAddr, options: &[String]) -> Option<Child> {
     let port = address.port().to_string();
     let start = |program| {
         let mut command = Command::new(program);
         command.args(["--addr", "127.0.0.1", "--port", &port]).args(options);
-        command.stdout(Stdio::null()).stderr(Stdio::null()).spawn()
+        command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().ok()
     };
-    // Debian has it where only administrators look for programs.
-    let started = start("nats-server").or_else(|_| start("/usr/sbin/nats-server"));
-    if started.is_err() {
+    let started = paths(program).into_iter().find_map(start);
+    if started.is_none() {
         left_out::because("there is no nats-server on PATH");
     }
-    started.ok()
+    started
 }
 
 fn config(nats: SocketAddr) -> Config {

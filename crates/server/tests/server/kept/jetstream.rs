@@ -5,21 +5,37 @@ use protocol::kept::{Refusal, Request, Response};
 use tempfile::TempDir;
 
 use super::{Node, check_released_rooms, contract, piece};
-use crate::nodes::Nats;
+use crate::nodes::{NATS, Nats};
 use crate::program::program;
 use crate::support::{free_address, within};
 
-const STREAM: &str = "seesaw-kept-rooms";
+pub(super) const STREAM: &str = "seesaw-kept-rooms";
 
 /// A NATS server with JetStream.
-struct Bus {
-    nats: Nats,
+pub(super) struct Bus {
+    pub(super) nats: Nats,
     _folder: TempDir,
 }
 
 impl Bus {
     /// `configuration` is added to the server's configuration file, and `limits` to its section `jetstream`.
-    fn start(limits: &str, configuration: &str) -> Option<Self> {
+    pub(super) fn start(limits: &str, configuration: &str) -> Option<Self> {
+        Self::start_program(NATS, limits, configuration)
+    }
+
+    /// Three servers with the names `n0`, `n1` and `n2`.
+    pub(super) fn cluster(program: &'static str) -> Option<[Self; 3]> {
+        let routes = [(); 3].map(|()| free_address());
+        let listed = routes.map(|route| format!("'nats://{route}'")).join(",");
+        let start = |at: usize| {
+            let cluster =
+                format!("cluster {{ name: c, listen: '{}', routes: [{listed}] }}", routes[at]);
+            Self::start_program(program, "", &format!("server_name: n{at}\n{cluster}"))
+        };
+        Some([start(0)?, start(1)?, start(2)?])
+    }
+
+    fn start_program(program: &'static str, limits: &str, configuration: &str) -> Option<Self> {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let file = folder.path().join("nats.conf");
         let text = format!(
@@ -27,21 +43,21 @@ impl Bus {
             folder.path().display()
         );
         std::fs::write(&file, text).expect("it is writable");
-        let nats = Nats::start_with(vec![format!("--config={}", file.display())])?;
+        let nats = Nats::start_program(program, vec![format!("--config={}", file.display())])?;
         Some(Self { nats, _folder: folder })
     }
 
-    async fn node(&self, options: &[&str]) -> Node {
+    pub(super) async fn node(&self, options: &[&str]) -> Node {
         let nats = format!("--nats=nats://{}", self.nats.address);
         Node::start(&[&[&*nats, "--keep-rooms=nats"], options].concat()).await
     }
 
-    async fn context(&self) -> Context {
+    pub(super) async fn context(&self) -> Context {
         let options = async_nats::ConnectOptions::new().retry_on_initial_connect();
         jetstream::new(options.connect(self.nats.address.to_string()).await.expect("it is valid"))
     }
 
-    async fn info(&self) -> jetstream::stream::Info {
+    pub(super) async fn info(&self) -> jetstream::stream::Info {
         self.context().await.get_stream(STREAM).await.expect("it exists").cached_info().clone()
     }
 
@@ -151,13 +167,7 @@ mod slow {
 
     #[tokio::test]
     async fn a_cluster_of_nats_holds_three_copies() {
-        let routes = [(); 3].map(|()| free_address());
-        let listed = routes.map(|route| format!("'nats://{route}'")).join(",");
-        let start = |route: std::net::SocketAddr| {
-            let cluster = format!("cluster {{ name: c, listen: '{route}', routes: [{listed}] }}");
-            Bus::start("", &format!("server_name: n{}\n{cluster}", route.port()))
-        };
-        let [Some(first), Some(second), Some(_third)] = routes.map(start) else { return };
+        let Some([first, second, _third]) = Bus::cluster(NATS) else { return };
         let (a, b) = tokio::join!(first.node(&[]), second.node(&[]));
         assert_eq!(first.info().await.config.num_replicas, 3);
         contract::pages_that_compact_at_once_lose_nothing(&a, &b).await;
