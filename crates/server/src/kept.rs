@@ -12,6 +12,7 @@ mod memory;
 mod route;
 mod rules;
 mod statistics;
+mod time;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -74,7 +75,8 @@ impl Opened {
                  a page that has it is opened"
             );
         }
-        let settings = jetstream::Settings { nats, login, replicas };
+        let shape = jetstream::Shape { replicas, bytes: limits.store_bytes };
+        let settings = jetstream::Settings { nats, login, shape };
         Ok(Self { place: Place::JetStream(Box::new(settings)), limits })
     }
 

@@ -37,6 +37,8 @@ struct Flags {
     not_counting: AtomicBool,
     /// Whether there is a store of kept rooms that can't be used.
     not_keeping: AtomicBool,
+    /// Whether the disk of the kept rooms is full.
+    full: AtomicBool,
 }
 
 impl Readiness {
@@ -65,6 +67,11 @@ impl Readiness {
         self.0.not_keeping.store(!keeping, Ordering::Relaxed);
     }
 
+    /// Sets whether the disk of the kept rooms is full.
+    pub(crate) fn set_full(&self, full: bool) {
+        self.0.full.store(full, Ordering::Relaxed);
+    }
+
     /// Why the server is not ready, if it is not. With `local`, only stopping counts: the rest affects no local game.
     fn obstacle(&self, local: bool) -> Option<&'static str> {
         if self.0.stopping.load(Ordering::Relaxed) {
@@ -79,6 +86,8 @@ impl Readiness {
             Some("NATS is not connected: only clients of this node reach each other\n")
         } else if self.0.not_keeping.load(Ordering::Relaxed) {
             Some("no room is kept: the store of `--keep-rooms` can't be used; see the log\n")
+        } else if self.0.full.load(Ordering::Relaxed) {
+            Some("kept rooms can't grow: the disk of their store is full\n")
         } else if self.0.cut_off.load(Ordering::Relaxed) {
             Some(
                 "the other nodes are lost: only clients of this node reach each other; see the log\n",

@@ -4,10 +4,12 @@
 //! thread of its own, and [`backup`] copies a store while its server runs.
 
 mod backup;
+mod disk;
 mod tables;
 mod worker;
 
 use std::io::{self, ErrorKind};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
 use redb::{Builder, ConcurrencyMode, Database, ReadableDatabase};
@@ -150,16 +152,11 @@ impl Store {
         }
         Ok(())
     }
+}
 
-    /// The free bytes on the store's disk, if the system tells them.
-    fn free_disk_bytes(&self) -> Option<u64> {
-        #[cfg(unix)]
-        if let Ok(disk) = rustix::fs::statvfs(&self.path) {
-            // Some network and user-space file systems report no size at all.
-            return (disk.f_blocks > 0).then(|| disk.f_bavail.saturating_mul(disk.f_frsize));
-        }
-        None
-    }
+/// Runs `work`, in which redb can panic at a damaged file.
+fn catch_damage<T>(work: impl FnOnce() -> Result<T, Fault>) -> Result<T, Fault> {
+    catch_unwind(AssertUnwindSafe(work)).unwrap_or(Err(Fault::Damaged(None)))
 }
 
 fn builder() -> Builder {

@@ -1,10 +1,10 @@
 //! The list of a room's pieces, as both stores keep it. A store changes a room by replacing its index in one step, so a
 //! reader sees either a compacted piece or the piece that replaced it.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
-
-use protocol::kept::PieceId;
+use protocol::kept::{PIECE_BYTES, PieceId};
 use serde::{Deserialize, Serialize};
+
+use super::time::Time;
 
 /// The version of both stores' format. It covers the index, the file's tables and the subjects in JetStream.
 pub(super) const FORMAT: u8 = 1;
@@ -17,10 +17,10 @@ const OVERHEAD_BYTES: u64 = 160;
 pub(super) type RoomKey = [u8; 32];
 
 /// A room without its pieces' content. A room without pieces does not exist.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Index {
-    /// When the room was last changed or renewed, since the Unix epoch.
-    pub(super) renewed_s: u64,
+    /// When the room was last changed or renewed.
+    pub(super) renewed: Time,
     pub(super) pieces: Vec<Entry>,
 }
 
@@ -39,13 +39,24 @@ pub(super) struct Entry {
 pub(super) struct UnreadableIndex;
 
 impl Index {
+    /// The served time comes last. Version 0.1.5 does not write it and ignores it, so both can share a store.
     pub(super) fn encode(&self) -> Vec<u8> {
-        postcard::to_extend(self, vec![FORMAT]).expect("plain data is always encodable")
+        let fields = (self.renewed.system_s, &self.pieces, self.renewed.served_s);
+        postcard::to_extend(&fields, vec![FORMAT]).expect("plain data is always encodable")
     }
 
     pub(super) fn decode(bytes: &[u8]) -> Result<Self, UnreadableIndex> {
         let rest = bytes.strip_prefix(&[FORMAT]).ok_or(UnreadableIndex)?;
-        postcard::from_bytes(rest).map_err(|_| UnreadableIndex)
+        let ((system_s, pieces), rest): ((_, Vec<Entry>), _) =
+            postcard::take_from_bytes(rest).map_err(|_| UnreadableIndex)?;
+        let served_s = match rest {
+            [] => 0,
+            _ => postcard::from_bytes(rest).map_err(|_| UnreadableIndex)?,
+        };
+        if pieces.iter().any(|entry| entry.bytes > PIECE_BYTES) {
+            return Err(UnreadableIndex);
+        }
+        Ok(Self { renewed: Time { system_s, served_s }, pieces })
     }
 
     pub(super) fn exists(&self) -> bool {
@@ -61,16 +72,6 @@ impl Index {
     pub(super) fn charge(&self) -> u64 {
         self.bytes() + OVERHEAD_BYTES * (self.pieces.len() as u64 + u64::from(self.exists()))
     }
-
-    /// The time since the room was changed or renewed. It is zero if the clock has been set back.
-    pub(super) fn age(&self, now_s: u64) -> Duration {
-        Duration::from_secs(now_s.saturating_sub(self.renewed_s))
-    }
-}
-
-/// The system's time since the Unix epoch.
-pub(super) fn now_s() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |time| time.as_secs())
 }
 
 #[cfg(test)]
@@ -79,11 +80,15 @@ mod tests {
 
     #[test]
     fn an_index_keeps_its_bytes() {
-        let index =
-            Index { renewed_s: 300, pieces: vec![Entry { id: [7; 16], bytes: 5, upload: 9 }] };
-        let bytes = [&[1, 0xac, 2, 1][..], &[7; 16], &[5, 9]].concat();
+        let index = Index {
+            renewed: Time { system_s: 300, served_s: 4 },
+            pieces: vec![Entry { id: [7; 16], bytes: 5, upload: 9 }],
+        };
+        let bytes = [&[1, 0xac, 2, 1][..], &[7; 16], &[5, 9, 4]].concat();
         assert_eq!(index.encode(), bytes);
-        assert_eq!(Index::decode(&bytes), Ok(index));
+        assert_eq!(Index::decode(&bytes), Ok(index.clone()));
+        let released = Index { renewed: Time { served_s: 0, ..index.renewed }, ..index };
+        assert_eq!(Index::decode(&bytes[..bytes.len() - 1]), Ok(released));
         assert_eq!(Index::decode(&bytes[..9]), Err(UnreadableIndex));
         assert_eq!(Index::decode(&[2, 0, 0]), Err(UnreadableIndex));
     }

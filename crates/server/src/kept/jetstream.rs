@@ -6,33 +6,41 @@
 //! pieces is removed afterwards, and [`sweep`] removes what a crash leaves behind.
 
 mod exchange;
+mod fault;
+mod reader;
+mod setup;
 mod stream;
 mod sweep;
+#[cfg(test)]
+mod tests;
+mod watch;
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_nats::ConnectOptions;
 use protocol::kept::Refusal;
 use tokio::sync::{Mutex, Semaphore, mpsc};
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use tracing::{debug, error, info, warn};
+use tracing::{debug, warn};
 
 use self::exchange::Exchange;
-use self::stream::{Fault, Stream};
+use self::fault::Fault;
+pub(super) use self::setup::Shape;
+use self::stream::Stream;
+use self::watch::Watch;
 use super::index::RoomKey;
 use super::rules::Rules;
 use super::statistics::Warning;
+use super::time::{Time, system_s};
 use super::{Job, Statistics, WAITING_VISITS};
 use crate::nats::client::{NatsConfig, connect};
 use crate::nats::login::NatsLogin;
 
-/// How often a node asks for the stream's size, which also shows whether the stream works.
-const WATCH_INTERVAL: Duration = Duration::from_secs(2);
-
-/// The same while the stream does not work.
+/// How often a node looks at a stream that does not work.
 const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
 /// How long a request may take, including its wait for other requests to the same room.
@@ -42,7 +50,16 @@ const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(20);
 pub(super) struct Settings {
     pub(super) nats: NatsConfig,
     pub(super) login: NatsLogin,
-    pub(super) replicas: Option<usize>,
+    pub(super) shape: Shape,
+}
+
+impl Settings {
+    /// Begins to connect; `None` if the settings are unusable.
+    async fn connect(&self) -> Option<Stream> {
+        let options = ConnectOptions::new().name("seesaw kept rooms");
+        let client = connect(&self.nats, &self.login, options, |_| {}).await?;
+        Some(Stream::new(client, &self.nats.realm).await)
+    }
 }
 
 /// Connects to NATS, and serves jobs until `stop` is cancelled.
@@ -56,11 +73,10 @@ pub(super) fn start(
     let (sender, jobs) = mpsc::channel(WAITING_VISITS);
     let tracker = tasks.clone();
     tasks.spawn(stop.run_until_cancelled_owned(async move {
-        let Settings { nats, login, replicas } = settings;
-        let options = ConnectOptions::new().name("seesaw kept rooms");
-        let Some(client) = connect(&nats, &login, options, |_| {}).await else { return };
-        let node = Arc::new(Node::new(Stream::new(client, &nats.realm).await, rules, statistics));
-        tokio::join!(node.watch(replicas), node.accept(jobs, &tracker), sweep::repeat(&node));
+        let Some(stream) = settings.connect().await else { return };
+        let node = Arc::new(Node::new(stream, rules, statistics));
+        let watch = Watch::new(&node, settings.shape);
+        tokio::join!(watch.run(), node.accept(jobs, &tracker), sweep::repeat(&node));
     }));
     sender
 }
@@ -73,51 +89,25 @@ struct Node {
     /// The changes of one room take turns at each node, so only changes at different nodes can conflict. Several rooms
     /// share each lock.
     turns: Vec<Mutex<()>>,
+    /// The stream's clock at the last look.
+    served_s: AtomicU64,
     failures: Warning,
+    absences: Warning,
 }
 
 impl Node {
     fn new(stream: Stream, rules: Rules, statistics: Arc<Statistics>) -> Self {
         let turns = (0..WAITING_VISITS).map(|_| Mutex::default()).collect();
-        Self { stream, rules, statistics, turns, failures: Warning::default() }
+        let (served_s, failures, absences) = Default::default();
+        Self { stream, rules, statistics, turns, served_s, failures, absences }
     }
 
     fn turn(&self, room: &RoomKey) -> &Mutex<()> {
         &self.turns[usize::from(u16::from_be_bytes([room[0], room[1]])) % self.turns.len()]
     }
 
-    /// Creates the stream whenever it is missing, and follows its size. Logs each new reason why it can't be used.
-    async fn watch(&self, replicas: Option<usize>) {
-        let (mut is_first, mut logged) = (true, String::new());
-        loop {
-            let asked_at = self.statistics.bytes.get();
-            match self.stream.prepare(replicas, is_first).await {
-                Ok(info) => {
-                    if !self.statistics.is_ready() {
-                        let (stream, replicas) = (info.config.name, info.config.num_replicas);
-                        info!(stream, replicas, "rooms are kept in JetStream");
-                    }
-                    // The option is applied once, so that nodes with different options do not take turns for ever.
-                    is_first = false;
-                    logged.clear();
-                    // The answer may lack what this node has added since it asked.
-                    let (estimate, told) = (self.statistics.bytes.get(), info.state.bytes);
-                    let added = estimate.saturating_sub(asked_at);
-                    self.statistics.bytes.set(estimate.clamp(told, told.saturating_add(added)));
-                    self.statistics.set_ready(true);
-                    sleep(WATCH_INTERVAL).await;
-                }
-                Err(fault) => {
-                    self.statistics.set_ready(false);
-                    // The client logs why it is not connected.
-                    if !matches!(fault, Fault::Disconnected) && logged != fault.to_string() {
-                        logged = fault.to_string();
-                        error!("rooms can't be kept: {fault}");
-                    }
-                    sleep(RETRY_INTERVAL).await;
-                }
-            }
-        }
+    fn now(&self) -> Time {
+        Time { system_s: system_s(), served_s: self.served_s.load(Ordering::Relaxed) }
     }
 
     /// Serves each job in a task of its own, which goes on if the page leaves.

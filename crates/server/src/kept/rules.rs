@@ -9,6 +9,7 @@ use sha2::{Digest, Sha256};
 
 use super::index::{Entry, Index, RoomKey};
 use super::memory::Reservation;
+use super::time::Time;
 use crate::net::hourly_quota::HourlyQuota;
 
 /// How old a room's time of renewal must be before a read writes a new one. A room lives this much longer than its
@@ -148,8 +149,9 @@ impl Rules {
         self.limits.store_bytes.saturating_sub(charged)
     }
 
-    pub(super) fn is_expired(&self, room: &Index, now_s: u64) -> bool {
-        room.age(now_s) > self.limits.lifetime + RENEWAL
+    pub(super) fn is_expired(&self, room: &Index, now: Time) -> bool {
+        let [surely, _] = now.since(room.renewed);
+        surely > self.limits.lifetime + RENEWAL
     }
 
     /// Plans a visit to the room `before`. Fails if there is no memory for the answer.
@@ -158,16 +160,17 @@ impl Rules {
         visit: &mut Visit,
         before: &Index,
         space: Space,
-        now_s: u64,
+        now: Time,
     ) -> Result<Plan, Refusal> {
-        let mut after = Index { renewed_s: now_s, pieces: visit.apply_to(before) };
+        let mut after = Index { renewed: now, pieces: visit.apply_to(before) };
         let refusal = self.judge(visit, before, &after, space).err();
         if refusal.is_some() {
             after.pieces.clone_from(&before.pieces);
         }
         let (unknown, gone) = visit.compare_with(&after);
         visit.reserve(&unknown)?;
-        let is_due = before.exists() && before.age(now_s) >= RENEWAL && space != Space::ReadOnly;
+        let [_, perhaps] = now.since(before.renewed);
+        let is_due = before.exists() && perhaps >= RENEWAL && space != Space::ReadOnly;
         let change =
             (after.pieces != before.pieces || is_due).then(|| Change::between(before, after));
         Ok(Plan { change, unknown, gone, refusal })
@@ -217,6 +220,11 @@ pub(super) mod tests {
     };
     const PLENTY: Space = Space::Bytes(u64::MAX);
 
+    /// A moment at which both clocks agree.
+    pub(in crate::kept) const fn at(seconds: u64) -> Time {
+        Time { system_s: seconds, served_s: seconds }
+    }
+
     /// A visit to a room, which adds a piece with an id and a length.
     pub(in crate::kept) fn visit(room: u8, add: Option<(u8, usize)>, delete: &[u8]) -> Visit {
         let add = add.map(|(id, length)| Piece { id: [id; 16], bytes: vec![id; length] });
@@ -227,17 +235,19 @@ pub(super) mod tests {
 
     fn room(pieces: impl IntoIterator<Item = (u8, usize)>) -> Index {
         let entry = |(id, bytes)| Entry { id: [id; 16], bytes, upload: 0 };
-        Index { renewed_s: 0, pieces: pieces.into_iter().map(entry).collect() }
+        Index { renewed: at(0), pieces: pieces.into_iter().map(entry).collect() }
     }
 
     fn plan(mut visit: Visit, before: &Index, space: Space, now_s: u64) -> Plan {
-        Rules::new(LIMITS).plan(&mut visit, before, space, now_s).unwrap()
+        Rules::new(LIMITS).plan(&mut visit, before, space, at(now_s)).unwrap()
     }
 
     #[test]
     fn a_read_writes_once_a_day_and_never_creates_a_room() {
         let renewed = |before: &Index, space, now_s| {
-            plan(visit(1, None, &[]), before, space, now_s).change.map(|it| it.index.renewed_s)
+            plan(visit(1, None, &[]), before, space, now_s)
+                .change
+                .map(|it| it.index.renewed.served_s)
         };
         assert_eq!(renewed(&room([(1, 5)]), PLENTY, DAY_S - 1), None);
         assert_eq!(renewed(&room([(1, 5)]), Space::Bytes(0), DAY_S), Some(DAY_S));
@@ -248,9 +258,23 @@ pub(super) mod tests {
     #[test]
     fn a_room_lives_for_its_whole_lifetime_after_a_read_that_wrote_nothing() {
         let rules = Rules::new(LIMITS);
-        assert!(!rules.is_expired(&room([(1, 5)]), DAY_S - 1 + 10 * DAY_S));
-        assert!(rules.is_expired(&room([(1, 5)]), 11 * DAY_S + 1));
-        assert!(!rules.is_expired(&Index { renewed_s: 99 * DAY_S, ..room([(1, 5)]) }, 0));
+        assert!(!rules.is_expired(&room([(1, 5)]), at(DAY_S - 1 + 10 * DAY_S)));
+        assert!(rules.is_expired(&room([(1, 5)]), at(11 * DAY_S + 1)));
+    }
+
+    #[test]
+    fn one_wrong_clock_expires_no_room_and_hinders_no_renewal() {
+        let (rules, today_s) = (Rules::new(LIMITS), 20_000 * DAY_S);
+        let clocks = [0, today_s - 365 * DAY_S, today_s, today_s + 365 * DAY_S, u64::MAX];
+        for (written_s, judged_s) in clocks.into_iter().flat_map(|a| clocks.map(|b| (a, b))) {
+            let room =
+                Index { renewed: Time { system_s: written_s, served_s: 0 }, ..room([(1, 5)]) };
+            let now = Time { system_s: judged_s, served_s: 10 * DAY_S };
+            assert!(!rules.is_expired(&room, now), "{written_s} {judged_s}");
+            let plan = rules.plan(&mut visit(1, None, &[]), &room, PLENTY, now).unwrap();
+            assert_eq!(plan.change.unwrap().index.renewed, now);
+        }
+        assert!(!rules.is_expired(&room([(1, 5)]), Time { system_s: 0, served_s: u64::MAX }));
     }
 
     #[test]
@@ -281,7 +305,7 @@ pub(super) mod tests {
     fn a_visit_that_is_planned_again_takes_one_new_room() {
         let rules = Rules::new(Limits { address_rooms: 1, ..LIMITS });
         let refusal =
-            |it: &mut Visit| rules.plan(it, &Index::default(), PLENTY, 0).unwrap().refusal;
+            |it: &mut Visit| rules.plan(it, &Index::default(), PLENTY, at(0)).unwrap().refusal;
         let (mut first, mut second) = (visit(1, Some((1, 1)), &[]), visit(2, Some((1, 1)), &[]));
         assert_eq!([refusal(&mut first), refusal(&mut first)], [None, None]);
         assert_eq!(refusal(&mut second), Some(Refusal::TooManyRooms));

@@ -9,7 +9,7 @@ use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::registry::Registry;
 use protocol::kept::Refusal;
-use tracing::warn;
+use tracing::{info, warn};
 
 use crate::http::health::Readiness;
 
@@ -43,7 +43,7 @@ pub(crate) struct Statistics {
     pub(super) bytes: Gauge<u64, AtomicU64>,
     /// `None` with JetStream, which does not count rooms.
     pub(super) rooms: Option<Gauge<u64, AtomicU64>>,
-    pub(super) expired: Counter,
+    expired: Counter,
     requests: Counter,
     refused: Family<[(&'static str, &'static str); 1], Counter>,
     warnings: [Warning; REFUSALS.len()],
@@ -79,6 +79,11 @@ impl Statistics {
         self.readiness.set_keeping(is_ready);
     }
 
+    /// Sets whether the store's disk is full. The store can then still be used.
+    pub(super) fn set_full(&self, is_full: bool) {
+        self.readiness.set_full(is_full);
+    }
+
     /// Counts an answered request, and warns of its refusal.
     pub(super) fn count(&self, refusal: Option<Refusal>) {
         self.requests.inc();
@@ -89,6 +94,17 @@ impl Statistics {
         let so_far = self.refused.get_or_create(&[("reason", label)]).inc() + 1;
         if self.warnings[at].is_due() {
             warn!(so_far, "{warning}");
+        }
+    }
+
+    /// Counts and logs the deletion of rooms.
+    pub(super) fn count_expired(&self, rooms: u64) {
+        if rooms > 0 {
+            let so_far = self.expired.inc_by(rooms) + rooms;
+            info!(
+                rooms,
+                so_far, "rooms are deleted, because nobody has opened them for `--keep-days`"
+            );
         }
     }
 

@@ -1,9 +1,11 @@
 //! Tests of kept rooms, against the program. [`contract`] has what both stores must do.
 
 mod contract;
+mod faults;
 mod file;
 mod jetstream;
 mod ledger;
+mod regions;
 mod route;
 
 use std::net::{Ipv4Addr, SocketAddr};
@@ -47,13 +49,21 @@ impl Node {
     }
 
     async fn until_ready(&self) {
-        within(async { while request(self.address, "GET", "/readyz", &[]).await.status != 200 {} })
-            .await;
+        within(async { while self.readiness().await != 200 {} }).await;
     }
 
-    async fn until_logged(&mut self, text: &str) {
+    async fn readiness(&self) -> u16 {
+        request(self.address, "GET", "/readyz", &[]).await.status
+    }
+
+    /// Returns the log up to the line with this text.
+    async fn until_logged(&mut self, text: &str) -> String {
         let mut next = async || within(self.log.next_line()).await.expect("text").expect(text);
-        while !next().await.contains(text) {}
+        let mut log = String::new();
+        while !log.contains(text) {
+            log += &next().await;
+        }
+        log
     }
 
     /// Ends the server as `kill -9` does.

@@ -56,6 +56,21 @@ impl Region {
     }
 }
 
+/// The configurations of the hub and of a leaf, with their files in `folder`.
+pub(crate) fn configurations(folder: &Path, hub: SocketAddr, to_hub: SocketAddr) -> [String; 2] {
+    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
+    fs::write(folder.join("hub.crt"), made.cert.pem()).expect("the folder is writable");
+    fs::write(folder.join("hub.key"), made.signing_key.serialize_pem()).expect("as before");
+    let folder = folder.to_string_lossy().replace('\\', "/");
+    ["nats/hub.conf", "nats/leaf.conf"].map(|file| {
+        deploy(file)
+            .replace("0.0.0.0:7422", &hub.to_string())
+            .replace("hub.example:7422", &to_hub.to_string())
+            .replace("/etc/nats", &folder)
+            .replace("/var/lib/nats", &folder)
+    })
+}
+
 /// A line to `far`. While it is cut, bytes wait, as they do when packets are lost and TCP repeats them.
 async fn line(far: SocketAddr) -> (SocketAddr, watch::Sender<bool>) {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a free port");
@@ -88,22 +103,13 @@ mod slow {
     async fn a_cut_between_regions_is_reported_and_costs_no_count_and_no_id() {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let path = |name: &str| folder.path().join(name);
-        let made =
-            rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
-        fs::write(path("hub.crt"), made.cert.pem()).expect("the folder is writable");
-        fs::write(path("hub.key"), made.signing_key.serialize_pem()).expect("as before");
         let hub = free_address();
         let (to_hub, cut) = line(hub).await;
-        let adapted = |file| {
-            deploy(file)
-                .replace("0.0.0.0:7422", &hub.to_string())
-                .replace("hub.example:7422", &to_hub.to_string())
-                .replace("/etc/nats", &folder.path().to_string_lossy().replace('\\', "/"))
-        };
-        let Some(mut east) = Region::start(&path("hub"), &adapted("nats/hub.conf")).await else {
+        let [at_hub, at_leaf] = configurations(folder.path(), hub, to_hub);
+        let Some(mut east) = Region::start(&path("hub"), &at_hub).await else {
             return;
         };
-        let west = Region::start(&path("leaf"), &adapted("nats/leaf.conf")).await;
+        let west = Region::start(&path("leaf"), &at_leaf).await;
         let mut west = west.expect("the program exists");
         let joined = west.logged("joined the realm").await;
         let number = joined.rsplit('=').next().expect("the line names the node");

@@ -11,8 +11,9 @@ use redb::{
 use super::Fault;
 use crate::kept::index::{Entry, FORMAT, Index, RoomKey};
 use crate::kept::rules::{Change, Rules, Space, Visit};
+use crate::kept::time::{TICK, Time};
 
-/// The numbers under [`FORMAT_KEY`] and [`BYTES_KEY`].
+/// The numbers under [`FORMAT_KEY`], [`BYTES_KEY`] and [`SERVED_KEY`].
 pub(super) const NUMBERS: TableDefinition<&str, u64> = TableDefinition::new("seesaw kept rooms");
 /// Each room's [`Index`].
 pub(super) const ROOMS: TableDefinition<RoomKey, &[u8]> = TableDefinition::new("rooms");
@@ -23,6 +24,8 @@ pub(super) const PIECES: TableDefinition<(RoomKey, PieceId), &[u8]> =
 const FORMAT_KEY: &str = "format";
 /// The sum of all rooms' [`Index::charge`].
 const BYTES_KEY: &str = "bytes";
+/// The present [`Time::served_s`]; missing before the first tick.
+const SERVED_KEY: &str = "served";
 
 /// How many rooms one transaction checks for expiry. Requests are served between two transactions.
 const SWEPT_ROOMS: usize = 64;
@@ -64,9 +67,7 @@ pub(super) fn transact<T>(
     database: &Database,
     work: impl FnOnce(&mut Tables<'_>) -> Result<T, Fault>,
 ) -> Result<(T, Totals), Fault> {
-    let mut transaction = database.begin_write()?;
-    // Without this, opening the file after a failed write would read all of it.
-    transaction.set_quick_repair(true);
+    let transaction = begin(database)?;
     let mut tables = Tables::open(&transaction)?;
     let outcome = work(&mut tables)?;
     let totals = Totals { rooms: tables.rooms.len()?, bytes: tables.bytes };
@@ -83,12 +84,29 @@ pub(super) fn transact<T>(
     Ok((outcome, totals))
 }
 
+/// How many bytes of the file are in use. This reads all of them.
+pub(super) fn used_bytes(database: &Database) -> Result<u64, Fault> {
+    // The pages that a commit has replaced are freed by the next commit.
+    begin(database)?.commit()?;
+    let statistics = begin(database)?.stats()?;
+    Ok(statistics.allocated_pages() * statistics.page_size() as u64)
+}
+
+fn begin(database: &Database) -> Result<WriteTransaction, Fault> {
+    let mut transaction = database.begin_write()?;
+    // Without this, opening the file after a failed write would read all of it, and a commit would reuse pages that a
+    // back-up is still checking.
+    transaction.set_quick_repair(true);
+    Ok(transaction)
+}
+
 /// The tables within one transaction.
 pub(super) struct Tables<'a> {
     numbers: Table<'a, &'static str, u64>,
     rooms: Table<'a, RoomKey, &'static [u8]>,
     pieces: Table<'a, (RoomKey, PieceId), &'static [u8]>,
     bytes: u64,
+    served_s: u64,
     is_changed: bool,
 }
 
@@ -96,13 +114,21 @@ impl<'a> Tables<'a> {
     fn open(transaction: &'a WriteTransaction) -> Result<Self, Fault> {
         let numbers = transaction.open_table(NUMBERS)?;
         let bytes = numbers.get(BYTES_KEY)?.map_or(0, |bytes| bytes.value());
+        let served_s = numbers.get(SERVED_KEY)?.map_or(0, |served| served.value());
         let (rooms, pieces) = (transaction.open_table(ROOMS)?, transaction.open_table(PIECES)?);
-        Ok(Self { numbers, rooms, pieces, bytes, is_changed: false })
+        Ok(Self { numbers, rooms, pieces, bytes, served_s, is_changed: false })
     }
 
     /// What the rooms count towards the store's limit.
     pub(super) const fn bytes(&self) -> u64 {
         self.bytes
+    }
+
+    /// Records that the store has been served for another [`TICK`].
+    pub(super) fn tick(&mut self) -> Result<(), Fault> {
+        (self.served_s, self.is_changed) = (self.served_s + TICK.as_secs(), true);
+        self.numbers.insert(SERVED_KEY, self.served_s)?;
+        Ok(())
     }
 
     /// Serves a visit. The answer holds only if the transaction is committed.
@@ -111,11 +137,11 @@ impl<'a> Tables<'a> {
         visit: &mut Visit,
         rules: &Rules,
         space: Space,
-        now_s: u64,
+        system_s: u64,
     ) -> Result<Result<Response, Refusal>, Fault> {
         let stored = self.rooms.get(visit.room)?.map(|index| Index::decode(index.value()));
         let before = stored.transpose()?.unwrap_or_default();
-        let plan = match rules.plan(visit, &before, space, now_s) {
+        let plan = match rules.plan(visit, &before, space, self.now(system_s)) {
             Ok(plan) => plan,
             Err(refusal) => return Ok(Err(refusal)),
         };
@@ -136,14 +162,14 @@ impl<'a> Tables<'a> {
         &mut self,
         start: Bound<RoomKey>,
         rules: &Rules,
-        now_s: u64,
+        system_s: u64,
     ) -> Result<(u64, Option<Bound<RoomKey>>), Fault> {
         let (mut expired, mut next) = (Vec::new(), None);
         for row in self.rooms.range((start, Bound::Unbounded))?.take(SWEPT_ROOMS) {
             let (room, index) = row?;
             let (room, index) = (room.value(), Index::decode(index.value())?);
             next = Some(Bound::Excluded(room));
-            if rules.is_expired(&index, now_s) {
+            if rules.is_expired(&index, self.now(system_s)) {
                 expired.push((room, index));
             }
         }
@@ -151,6 +177,10 @@ impl<'a> Tables<'a> {
             self.replace(*room, index, &Change::between(index, Index::default()))?;
         }
         Ok((expired.len() as u64, next))
+    }
+
+    const fn now(&self, system_s: u64) -> Time {
+        Time { system_s, served_s: self.served_s }
     }
 
     fn piece(&self, room: RoomKey, entry: &Entry) -> Result<Piece, Fault> {
@@ -207,12 +237,18 @@ mod tests {
             expired
         };
         serve((0..200).map(|room| visit(room, Some((1, 5)), &[])).collect(), 0);
-        serve(vec![visit(7, None, &[])], 5 * DAY_S);
-        assert_eq!([11, 12].map(|days| sweep(days * DAY_S)), [0, 199]);
-        let (answers, totals) = serve(vec![visit(7, None, &[]), visit(8, None, &[])], 5 * DAY_S);
+        assert_eq!(sweep(365 * DAY_S), 0, "the system's clock alone deletes nothing");
+        let run_until = |days| {
+            let ticks = |it: &Tables<'_>| 0..(days * DAY_S - it.served_s) / TICK.as_secs();
+            transact(&database, |it| ticks(it).try_for_each(|_| it.tick())).unwrap();
+            days * DAY_S
+        };
+        serve(vec![visit(7, None, &[])], run_until(5));
+        assert_eq!([11, 12].map(|days| sweep(run_until(days))), [0, 199]);
+        let (answers, totals) = serve(vec![visit(7, None, &[]), visit(8, None, &[])], 12 * DAY_S);
         let pieces: Vec<_> = answers.into_iter().map(|it| it.unwrap().pieces.len()).collect();
         assert_eq!((pieces, totals.rooms), (vec![1, 0], 1));
-        assert_eq!(sweep(17 * DAY_S), 1);
+        assert_eq!(sweep(run_until(24)), 1);
         assert_eq!(serve(Vec::new(), 0).1, Totals { rooms: 0, bytes: 0 });
         assert!(database.begin_read().unwrap().open_table(PIECES).unwrap().is_empty().unwrap());
     }

@@ -3,20 +3,22 @@
 
 use std::iter;
 use std::ops::Bound;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use protocol::kept::{Refusal, Response};
+use redb::Database;
 use tokio_util::task::TaskTracker;
 use tracing::{error, info};
 
-use super::tables::{Tables, transact};
-use super::{Fault, Store};
-use crate::kept::index::{RoomKey, now_s};
+use super::disk::Disk;
+use super::tables::{Tables, transact, used_bytes};
+use super::{Fault, Store, catch_damage};
+use crate::kept::index::RoomKey;
 use crate::kept::rules::{Rules, Space};
+use crate::kept::time::{TICK, system_s};
 use crate::kept::{Job, Statistics, WAITING_VISITS};
 
 /// The most requests in one transaction.
@@ -25,11 +27,11 @@ const BATCH: usize = 256;
 /// The time between two searches for expired rooms.
 const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
 
+/// How long the thread waits for requests before it does its regular work.
+const LONGEST_WAIT: Duration = Duration::from_secs(1);
+
 /// For how long after a fault the store writes nothing. Meanwhile a refusal costs no attempt.
 const PAUSE: Duration = Duration::from_secs(1);
-
-/// How much of the disk rooms leave free, for compactions and for the server's other files.
-const SPARE_DISK_BYTES: u64 = 4 << 20;
 
 /// Starts the thread. It closes the store and ends when the last sender is dropped.
 pub(in crate::kept) fn start(
@@ -41,7 +43,9 @@ pub(in crate::kept) fn start(
     let (sender, jobs) = sync_channel(WAITING_VISITS);
     statistics.set_ready(store.database.is_some() && store.is_checked);
     let sweep = Sweep { due: Instant::now(), start: Bound::Unbounded };
-    let worker = Worker { store, rules, statistics, sweep, trouble: None };
+    let disk = Disk::new(store.path.clone());
+    let worker =
+        Worker { store, disk, rules, statistics, sweep, ticked: Instant::now(), trouble: None };
     let running = tasks.token();
     thread::spawn(move || {
         worker.run(&jobs);
@@ -52,9 +56,11 @@ pub(in crate::kept) fn start(
 
 struct Worker {
     store: Store,
+    disk: Disk,
     rules: Rules,
     statistics: Arc<Statistics>,
     sweep: Sweep,
+    ticked: Instant,
     /// The last fault, until a write has succeeded again.
     trouble: Option<Trouble>,
 }
@@ -81,33 +87,55 @@ impl Worker {
                 return jobs.iter().for_each(|job| job.finish(Err(Refusal::Failed)));
             }
         }
+        self.look_at_disk(0);
         loop {
             if Instant::now() >= self.sweep.due {
                 self.sweep();
             }
-            match jobs.recv_timeout(self.sweep.due.saturating_duration_since(Instant::now())) {
+            if self.ticked.elapsed() >= TICK {
+                self.ticked = Instant::now();
+                self.transact(|tables, _| tables.tick());
+            }
+            let idle = self.sweep.due.saturating_duration_since(Instant::now()).min(LONGEST_WAIT);
+            match jobs.recv_timeout(idle) {
                 Ok(first) => {
                     self.serve(iter::once(first).chain(jobs.try_iter()).take(BATCH).collect());
                 }
-                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Timeout) => self.look_at_disk(0),
                 Err(RecvTimeoutError::Disconnected) => return,
             }
         }
     }
 
     fn serve(&mut self, mut jobs: Vec<Job>) {
+        let added = jobs.iter().filter_map(|job| job.visit.request.add.as_ref());
+        self.look_at_disk(added.map(|piece| piece.bytes.len() as u64).sum());
         let mut answers = None;
         if self.trouble.as_ref().is_none_or(|trouble| trouble.at.elapsed() >= PAUSE) {
             answers = self.attempt(&mut jobs, true);
             // On a full disk, the rooms can still be read.
             if answers.is_none() && self.lacks_space() {
                 answers = self.attempt(&mut jobs, false);
+                self.disk.set_lacking(answers.is_some());
             }
         } else if self.store.database.is_some() {
             answers = self.attempt(&mut jobs, false);
         }
+        self.statistics.set_full(self.disk.is_full());
         let answers = answers.into_iter().flatten().chain(iter::repeat(Err(Refusal::Failed)));
         jobs.into_iter().zip(answers).for_each(|(job, answer)| job.finish(answer));
+    }
+
+    /// Counts the file's free pages if the disk seems to lack space for `bytes`, and reports whether the disk is full.
+    fn look_at_disk(&mut self, bytes: u64) {
+        let began = Instant::now();
+        if self.store.database.is_some()
+            && self.disk.begins_count(bytes)
+            && let Some(used) = self.with_database(|database, _| used_bytes(database))
+        {
+            self.disk.record_count(used, began.elapsed());
+        }
+        self.statistics.set_full(self.disk.is_full());
     }
 
     fn lacks_space(&self) -> bool {
@@ -116,21 +144,25 @@ impl Worker {
 
     /// Serves the jobs in one transaction; `None` after a fault.
     fn attempt(&mut self, jobs: &mut [Job], may_write: bool) -> Option<Answers> {
-        // A piece can take twice its length, because redb rounds a page up to a power of two.
-        let disk = self.store.free_disk_bytes().map(|it| it.saturating_sub(SPARE_DISK_BYTES) / 2);
-        let now_s = now_s();
+        let (disk, system_s, mut is_lacking) = (self.disk.space(), system_s(), false);
         let (answers, has_grown) = self.transact(|tables, rules| {
             let at_first = tables.bytes();
             let mut answers = Vec::with_capacity(jobs.len());
             for Job { visit, .. } in jobs {
                 let grown = tables.bytes().saturating_sub(at_first);
-                let on_disk = disk.map_or(u64::MAX, |bytes| bytes.saturating_sub(grown));
-                let free = rules.space(tables.bytes()).min(on_disk);
-                let space = if may_write { Space::Bytes(free) } else { Space::ReadOnly };
-                answers.push(tables.serve(visit, rules, space, now_s)?);
+                let (on_disk, allowed) = (disk.saturating_sub(grown), rules.space(tables.bytes()));
+                let space =
+                    if may_write { Space::Bytes(on_disk.min(allowed)) } else { Space::ReadOnly };
+                let answer = tables.serve(visit, rules, space, system_s)?;
+                let refusal = answer.as_ref().ok().and_then(|response| response.refusal);
+                is_lacking |= refusal == Some(Refusal::StoreFull) && on_disk < allowed;
+                answers.push(answer);
             }
             Ok((answers, tables.bytes() > at_first))
         })?;
+        if is_lacking {
+            self.disk.set_lacking(true);
+        }
         if has_grown && self.trouble.take().is_some() {
             info!("the store of rooms works again");
         }
@@ -140,11 +172,11 @@ impl Worker {
     /// Takes the next step of the search for expired rooms. After a fault, the search starts again soon, which also
     /// opens the store again while no request does.
     fn sweep(&mut self) {
-        let (start, now_s) = (self.sweep.start, now_s());
-        let step = self.transact(|tables, rules| tables.sweep(start, rules, now_s));
+        let (start, system_s) = (self.sweep.start, system_s());
+        let step = self.transact(|tables, rules| tables.sweep(start, rules, system_s));
         let (pause, start) = match step {
             Some((expired, next)) => {
-                self.statistics.expired.inc_by(expired);
+                self.statistics.count_expired(expired);
                 next.map_or((SWEEP_INTERVAL, Bound::Unbounded), |next| (Duration::ZERO, next))
             }
             None => (10 * PAUSE, start),
@@ -152,26 +184,27 @@ impl Worker {
         self.sweep = Sweep { due: Instant::now() + pause, start };
     }
 
-    /// Runs `work` in a transaction. After a fault it closes the database, and returns `None`.
+    /// Runs `work` in a transaction. Returns `None` after a fault.
     fn transact<T>(
         &mut self,
         work: impl FnOnce(&mut Tables<'_>, &Rules) -> Result<T, Fault>,
     ) -> Option<T> {
-        let Self { store, rules, .. } = self;
-        // redb can panic at a file that was damaged while it was open.
-        let run = AssertUnwindSafe(|| transact(store.database()?, |tables| work(tables, rules)));
-        match catch_unwind(run).unwrap_or(Err(Fault::Damaged(None))) {
-            Ok((outcome, totals)) => {
-                self.statistics.bytes.set(totals.bytes);
-                self.statistics.rooms.as_ref().map(|rooms| rooms.set(totals.rooms));
-                self.statistics.set_ready(true);
-                Some(outcome)
-            }
-            Err(fault) => {
-                self.note(&fault);
-                None
-            }
-        }
+        let (outcome, totals) =
+            self.with_database(|database, rules| transact(database, |tables| work(tables, rules)))?;
+        let before = self.statistics.bytes.set(totals.bytes);
+        self.disk.record_sizes(before, totals.bytes);
+        self.statistics.rooms.as_ref().map(|rooms| rooms.set(totals.rooms));
+        self.statistics.set_ready(true);
+        Some(outcome)
+    }
+
+    /// After a fault this closes the database, and returns `None`.
+    fn with_database<T>(
+        &mut self,
+        work: impl FnOnce(&Database, &Rules) -> Result<T, Fault>,
+    ) -> Option<T> {
+        let outcome = catch_damage(|| work(self.store.database()?, &self.rules));
+        outcome.inspect_err(|fault| self.note(fault)).ok()
     }
 
     fn note(&mut self, fault: &Fault) {

@@ -1,30 +1,22 @@
 //! Serves one visit from the stream. If another node changes the room meanwhile, the visit is planned again.
 
-use std::collections::BTreeMap;
-
-use futures_util::future::try_join_all;
-use protocol::kept::{Piece, Refusal, Response};
-use tracing::debug;
-use uuid::Uuid;
+use protocol::kept::{Refusal, Response};
+use tracing::{debug, warn};
 
 use super::Node;
-use super::stream::{Fault, Version};
-use crate::kept::index::{Entry, now_s};
+use super::fault::Fault;
+use super::reader::{ATTEMPTS, Reader};
+use super::stream::{Version, new_upload};
+use crate::kept::index::Entry;
 use crate::kept::rules::{Change, Space, Visit};
 
-/// How often a visit is planned before it is refused as busy. A visit is planned again only because another visit has
-/// succeeded, and each node changes a room for one visit at a time.
-const ATTEMPTS: usize = 64;
-
-/// How many pieces one visit reads at once. Other visits then get their share of the node's reads.
-const READS: usize = 16;
+type Answer = Result<Response, Refusal>;
 
 /// A visit, and what its attempts have done so far.
 pub(super) struct Exchange<'a> {
     node: &'a Node,
     visit: &'a mut Visit,
-    /// The pieces that have been read, by [`Entry::upload`].
-    contents: BTreeMap<u64, Vec<u8>>,
+    reader: Reader<'a>,
     is_uploaded: bool,
     /// The pieces whose content is in the stream, and which no index lists.
     garbage: Vec<Entry>,
@@ -32,45 +24,27 @@ pub(super) struct Exchange<'a> {
 
 impl<'a> Exchange<'a> {
     pub(super) fn new(node: &'a Node, visit: &'a mut Visit) -> Self {
-        let (high, low) = Uuid::new_v4().as_u64_pair();
-        // Each half of a UUID has some fixed bits.
-        visit.upload = high ^ low;
-        Self { node, visit, contents: BTreeMap::new(), is_uploaded: false, garbage: Vec::new() }
+        visit.upload = new_upload();
+        let reader = Reader::new(&node.stream, visit.room);
+        Self { node, visit, reader, is_uploaded: false, garbage: Vec::new() }
     }
 
     /// Returns the answer, once its change is in the stream.
-    pub(super) async fn run(&mut self) -> Result<Result<Response, Refusal>, Fault> {
+    pub(super) async fn run(&mut self) -> Result<Answer, Fault> {
         let (node, room) = (self.node, self.visit.room);
         let _turn =
             if self.visit.wants_change() { Some(node.turn(&room).lock().await) } else { None };
-        let mut space = Space::Bytes(node.rules.space(node.statistics.bytes.get()));
-        let mut incomplete = None;
+        let bytes = node.statistics.bytes.get();
+        let in_stream = node.stream.capacity().saturating_sub(bytes);
+        let mut space = Space::Bytes(node.rules.space(bytes).min(in_stream));
         for _ in 0..ATTEMPTS {
-            let before = node.stream.index(&room).await?;
-            if incomplete == Some(before.sequence) {
-                return Err(Fault::Missing);
-            }
-            let plan = match node.rules.plan(self.visit, &before.index, space, now_s()) {
-                Ok(plan) => plan,
-                Err(refusal) => return Ok(Err(refusal)),
-            };
-            // Reading comes first, so that nothing can fail after the change.
-            if !self.read(&plan.unknown).await? {
-                incomplete = Some(before.sequence);
-                continue;
-            }
-            let is_done = match &plan.change {
-                Some(change) => self.write(&before, change).await,
-                None => Ok(true),
-            };
-            match is_done {
-                Ok(true) => {
-                    let pieces = plan.unknown.iter().map(|entry| self.take(entry)).collect();
-                    return Ok(Ok(plan.into_response(pieces)));
-                }
-                Ok(false) => {}
+            match self.attempt(space).await {
+                Ok(Some(answer)) => return Ok(answer),
+                Ok(None) => {}
+                Err(Fault::AtLimit) => space = Space::ReadOnly,
                 Err(Fault::Full(error)) => {
                     debug!(%error, "JetStream has no space");
+                    node.statistics.set_full(true);
                     space = Space::ReadOnly;
                 }
                 Err(fault) => return Err(fault),
@@ -84,26 +58,36 @@ impl<'a> Exchange<'a> {
         self.garbage
     }
 
-    /// Reads the pieces that no earlier attempt has read. Returns `false` if one of them has been removed.
-    async fn read(&mut self, wanted: &[Entry]) -> Result<bool, Fault> {
-        self.contents.retain(|upload, _| wanted.iter().any(|entry| entry.upload == *upload));
-        let unread: Vec<_> =
-            wanted.iter().filter(|it| !self.contents.contains_key(&it.upload)).collect();
-        let (stream, room) = (&self.node.stream, &self.visit.room);
-        for entries in unread.chunks(READS) {
-            let reads: Vec<_> = entries.iter().map(|entry| stream.piece(room, entry)).collect();
-            for (entry, content) in entries.iter().zip(try_join_all(reads).await?) {
-                let Some(content) = content else { return Ok(false) };
-                self.contents.insert(entry.upload, content);
-            }
+    /// Returns `None` if the visit must be planned again.
+    async fn attempt(&mut self, space: Space) -> Result<Option<Answer>, Fault> {
+        let (node, before) = (self.node, self.reader.index().await?);
+        if before.is_damaged && space != Space::ReadOnly {
+            return self.reader.mend(&before).await.map(|()| None);
         }
-        Ok(true)
-    }
-
-    fn take(&mut self, entry: &Entry) -> Piece {
-        let bytes =
-            self.contents.remove(&entry.upload).expect("each piece of the plan has been read");
-        Piece { id: entry.id, bytes }
+        if before.sequence == 0 && !self.visit.request.known.is_empty() && node.absences.is_due() {
+            warn!(
+                "a room that a page has read is missing from the stream; it counts as gone, and the page fills it in"
+            );
+        }
+        let plan = match node.rules.plan(self.visit, &before.index, space, node.now()) {
+            Ok(plan) => plan,
+            Err(refusal) => return Ok(Some(Err(refusal))),
+        };
+        // Reading comes first, so that nothing can fail after the change. A piece that is added again is read too,
+        // because the answer confirms it.
+        let added = self.visit.request.add.as_ref().map(|piece| (piece.id, piece.bytes.len()));
+        let repeated = before.index.pieces.iter().filter(|it| Some((it.id, it.bytes)) == added);
+        let wanted: Vec<_> = plan.unknown.iter().chain(repeated).copied().collect();
+        if !self.reader.read(&wanted).await? {
+            return Ok(None);
+        }
+        if let Some(change) = &plan.change
+            && !self.write(&before, change).await?
+        {
+            return Ok(None);
+        }
+        let pieces = self.reader.take(&plan.unknown);
+        Ok(Some(Ok(plan.into_response(pieces))))
     }
 
     /// Makes a change. Returns `false` if the room is no longer as it was `before`.
@@ -124,6 +108,7 @@ impl<'a> Exchange<'a> {
             Ok(true) => {
                 self.garbage.extend(unlisted.into_iter().filter(|_| !change.adds));
                 self.garbage.extend(&change.deleted);
+                statistics.set_full(false);
                 // This estimate holds until the node next asks for the stream's size.
                 statistics
                     .bytes

@@ -4,29 +4,30 @@
 //! | --- | --- |
 //! | `REALM.kept.SHARD.ROOM.index` | the room's [`Index`] |
 //! | `REALM.kept.SHARD.ROOM.UPLOAD.N` | the Nth chunk of a piece |
+//! | `REALM.kept.served` | for how many seconds the stream has been served, in decimal digits |
 //!
 //! `SHARD` is the first byte of the room's key and `ROOM` the rest, both in hexadecimal. The stream's leader answers
-//! all reads, so a node never reads an outdated index.
+//! all reads.
 
 use std::collections::BTreeMap;
-use std::error::Error;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_nats::Client;
 use async_nats::connection::State;
-use async_nats::jetstream::context::{
-    CreateStreamError, CreateStreamErrorKind, PublishError, RequestError, RequestErrorKind,
-};
+use async_nats::jetstream::context::{PublishError, RequestErrorKind};
 use async_nats::jetstream::message::{PublishMessage, StreamMessage};
 use async_nats::jetstream::response::Response;
-use async_nats::jetstream::stream::{Config, Info, RawMessageError, RawMessageErrorKind};
+use async_nats::jetstream::stream::{Info, RawMessageErrorKind};
 use async_nats::jetstream::{self, Context, ErrorCode};
 use futures_util::TryStreamExt;
-use serde::de::IgnoredAny;
-use serde_json::json;
+use serde::de::{DeserializeOwned, IgnoredAny};
+use serde_json::{Value, json};
 use tokio::sync::Semaphore;
+use uuid::Uuid;
 
-use crate::kept::index::{Entry, FORMAT, Index, RoomKey, UnreadableIndex};
+use super::fault::{Fault, code};
+use crate::kept::index::{Entry, Index, RoomKey};
 
 /// The length of a chunk. By default, NATS takes messages of up to a megabyte.
 const CHUNK_BYTES: usize = 256 * 1024;
@@ -37,56 +38,8 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// How many messages a node reads at once. NATS disconnects a client that has 64 MB waiting for it.
 const READS: usize = 32;
 
-/// How many servers of a cluster hold the stream by default. With three, one may fail.
-const REPLICAS: usize = 3;
-
-/// Why the stream can't be used.
-#[derive(Debug, thiserror::Error)]
-pub(super) enum Fault {
-    #[error("NATS is not connected")]
-    Disconnected,
-    #[error(
-        "NATS has no JetStream for this account; start nats-server with `--jetstream --store_dir FOLDER`, or \
-         start this server without `--keep-rooms`"
-    )]
-    NoJetStream,
-    #[error(
-        "the stream {0} is not a store of rooms in format {FORMAT}; a newer version may have made it"
-    )]
-    Foreign(String),
-    #[error("the stream can't be set up for {0} NATS servers (see `--keep-replicas`): {1}")]
-    Setup(usize, CreateStreamError),
-    #[error("JetStream has no space: {0}")]
-    Full(PublishError),
-    #[error("a piece that a room lists is missing from the stream")]
-    Missing,
-    #[error("JetStream is too slow")]
-    Slow,
-    #[error(transparent)]
-    Index(#[from] UnreadableIndex),
-    #[error("JetStream: {0}")]
-    Refused(#[from] jetstream::Error),
-    #[error("JetStream: {0}")]
-    Request(#[from] RequestError),
-    #[error("JetStream: {0}")]
-    Read(#[from] RawMessageError),
-    #[error("JetStream: {0}")]
-    Write(PublishError),
-}
-
-impl From<PublishError> for Fault {
-    fn from(error: PublishError) -> Self {
-        match code(&error) {
-            Some(
-                ErrorCode::ACCOUNT_RESOURCES_EXCEEDED
-                | ErrorCode::INSUFFICIENT_RESOURCES
-                | ErrorCode::STORAGE_RESOURCES_EXCEEDED
-                | ErrorCode::STREAM_STORE_FAILED,
-            ) => Self::Full(error),
-            _ => Self::Write(error),
-        }
-    }
-}
+/// What a piece adds to the stream for each chunk, beside its content: a subject, and a part of the room's index.
+const CHUNK_OVERHEAD_BYTES: usize = 512;
 
 /// A room's index as it was read.
 #[derive(Debug, Default)]
@@ -94,16 +47,29 @@ pub(super) struct Version {
     pub(super) index: Index,
     /// The index's number in the stream; zero if there is no index.
     pub(super) sequence: u64,
+    /// Whether a part of the room is lost, so that `index` has only what is left.
+    pub(super) is_damaged: bool,
+}
+
+/// The stream's own clock as it was read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Served {
+    pub(super) seconds: u64,
+    sequence: u64,
 }
 
 /// The stream, and the connection to it.
 pub(super) struct Stream {
-    client: Client,
+    pub(super) client: Client,
     context: Context,
     messages: jetstream::stream::Stream<()>,
-    name: String,
-    prefix: String,
+    pub(super) name: String,
+    pub(super) prefix: String,
     reads: Semaphore,
+    /// The stream's limit, as NATS has last told it.
+    max_bytes: AtomicU64,
+    /// Each upload under way holds a permit for each of its bytes.
+    uploads: Semaphore,
 }
 
 impl Stream {
@@ -115,77 +81,87 @@ impl Stream {
         let messages =
             messages.expect("a realm's name has only characters that a stream's may have");
         let prefix = format!("{realm}.kept");
-        Self { client, context, messages, name, prefix, reads: Semaphore::new(READS) }
+        Self {
+            client,
+            context,
+            messages,
+            name,
+            prefix,
+            reads: Semaphore::new(READS),
+            max_bytes: u64::MAX.into(),
+            uploads: Semaphore::new(Semaphore::MAX_PERMITS),
+        }
     }
 
     pub(super) fn is_connected(&self) -> bool {
         self.client.connection_state() == State::Connected
     }
 
-    /// Describes the stream, which is created if there is none. With `updates`, an existing stream gets `replicas` too.
-    pub(super) async fn prepare(
+    /// Calls an operation of JetStream's API for this stream.
+    pub(super) async fn call<T: DeserializeOwned>(
         &self,
-        replicas: Option<usize>,
-        updates: bool,
-    ) -> Result<Info, Fault> {
-        let Some(info) = self.info().await? else { return self.create(replicas).await };
-        if info.config.description != Some(description()) {
-            return Err(Fault::Foreign(self.name.clone()));
-        }
-        match replicas.filter(|wanted| updates && *wanted != info.config.num_replicas) {
-            Some(num_replicas) => {
-                let updated = self.context.update_stream(Config { num_replicas, ..info.config });
-                updated.await.map_err(|error| Fault::Setup(num_replicas, error))
-            }
-            None => Ok(info),
-        }
-    }
-
-    /// `None` if there is no stream.
-    async fn info(&self) -> Result<Option<Info>, Fault> {
+        operation: &str,
+        request: &Value,
+    ) -> Result<Result<T, jetstream::Error>, Fault> {
         if !self.is_connected() {
             return Err(Fault::Disconnected);
         }
-        match self.context.request(format!("STREAM.INFO.{}", self.name), &json!({})).await {
-            Ok(Response::Ok(info)) => Ok(Some(info)),
+        match self.context.request(format!("STREAM.{operation}.{}", self.name), request).await {
+            Ok(Response::Ok(answer)) => Ok(Ok(answer)),
             Ok(Response::Err { error }) => match error.error_code() {
-                ErrorCode::STREAM_NOT_FOUND => Ok(None),
                 ErrorCode::JETSTREAM_NOT_ENABLED | ErrorCode::JETSTREAM_NOT_ENABLED_FOR_ACCOUNT => {
                     Err(Fault::NoJetStream)
                 }
-                _ => Err(error.into()),
+                _ => Ok(Err(error)),
             },
             Err(error) if error.kind() == RequestErrorKind::NoResponders => Err(Fault::NoJetStream),
             Err(error) => Err(error.into()),
         }
     }
 
-    async fn create(&self, replicas: Option<usize>) -> Result<Info, Fault> {
-        let create = async |num_replicas| {
-            let config = Config {
-                name: self.name.clone(),
-                description: Some(description()),
-                subjects: vec![format!("{}.>", self.prefix)],
-                max_messages_per_subject: 1,
-                num_replicas,
-                ..Config::default()
-            };
-            let created = self.context.create_stream(config).await;
-            created.map(|it| it.cached_info().clone()).map_err(|it| Fault::Setup(num_replicas, it))
-        };
-        match create(replicas.unwrap_or(REPLICAS)).await {
-            Err(Fault::Setup(_, error)) if replicas.is_none() && is_no_cluster(&error) => {
-                create(1).await
+    pub(super) async fn info(&self) -> Result<Info, Fault> {
+        let info: Info = match self.call("INFO", &json!({})).await? {
+            Err(error) if error.error_code() == ErrorCode::STREAM_NOT_FOUND => {
+                return Err(Fault::NoStream(self.name.clone()));
             }
-            created => created,
-        }
+            info => info?,
+        };
+        let max_bytes = u64::try_from(info.config.max_bytes).ok().filter(|bytes| *bytes > 0);
+        self.max_bytes.store(max_bytes.unwrap_or(u64::MAX), Ordering::Relaxed);
+        Ok(info)
+    }
+
+    /// The size up to which the stream's own limit lets rooms grow. The rest is for compactions.
+    pub(super) fn capacity(&self) -> u64 {
+        self.max_bytes.load(Ordering::Relaxed) / 8 * 7
+    }
+
+    /// A clock that is missing or damaged begins at zero, which only keeps rooms for longer.
+    pub(super) async fn served(&self) -> Result<Served, Fault> {
+        let message = self.message(&self.served_subject()).await?;
+        Ok(message.map_or_else(Served::default, |it| {
+            let seconds = String::from_utf8_lossy(&it.payload).parse().unwrap_or(0);
+            Served { seconds, sequence: it.sequence }
+        }))
+    }
+
+    /// Advances the clock, unless another node has done so since it was read.
+    pub(super) async fn advance(&self, from: Served, by: Duration) -> Result<(), Fault> {
+        let digits = from.seconds.saturating_add(by.as_secs()).to_string();
+        let message = PublishMessage::build().payload(digits.into());
+        self.replace(self.served_subject(), from.sequence, message).await.map(drop)
     }
 
     pub(super) async fn index(&self, room: &RoomKey) -> Result<Version, Fault> {
         let Some(message) = self.message(&self.index_subject(room)).await? else {
             return Ok(Version::default());
         };
-        Ok(Version { index: Index::decode(&message.payload)?, sequence: message.sequence })
+        let index = Index::decode(&message.payload);
+        Ok(Version {
+            is_damaged: index.is_err(),
+            index: index.unwrap_or_default(),
+            sequence: message.sequence,
+        })
     }
 
     /// Replaces the index with the number `sequence`, and returns the new number. Returns `None` if the room has another
@@ -197,20 +173,29 @@ impl Stream {
         index: &Index,
     ) -> Result<Option<u64>, Fault> {
         let mut message = PublishMessage::build().payload(index.encode().into());
-        message = message.expected_last_subject_sequence(sequence);
         // A cluster of NATS 2.9 checks a condition above zero only before it replicates a message, so it would take two
         // concurrent successors of one index. Their common id makes it drop the second as a duplicate.
         if sequence > 0 {
             message = message.message_id(format!("{}-{sequence}", hex::encode(room)));
         }
-        match self.context.send_publish(self.index_subject(room), message).await?.await {
+        self.replace(self.index_subject(room), sequence, message).await
+    }
+
+    async fn replace(
+        &self,
+        subject: String,
+        sequence: u64,
+        message: PublishMessage,
+    ) -> Result<Option<u64>, Fault> {
+        let message = message.expected_last_subject_sequence(sequence);
+        match self.context.send_publish(subject, message).await?.await {
             Ok(stored) => Ok((!stored.duplicate).then_some(stored.sequence)),
             Err(error) if is_conflict(&error) => Ok(None),
             Err(error) => Err(error.into()),
         }
     }
 
-    /// The content of a piece; `None` if it has been removed.
+    /// The content of a piece; `None` if the stream lacks a part of it.
     pub(super) async fn piece(
         &self,
         room: &RoomKey,
@@ -221,15 +206,26 @@ impl Stream {
             let Some(chunk) = self.message(&subject).await? else { return Ok(None) };
             bytes.extend_from_slice(&chunk.payload);
         }
-        Ok(Some(bytes))
+        Ok((bytes.len() == entry.bytes).then_some(bytes))
     }
 
+    /// Stores a piece's content, but stays clear of the stream's own limit. Whatever the stream's policy is, some versions
+    /// of NATS discard the oldest messages for a message that only just fits.
     pub(super) async fn upload(
         &self,
         room: &RoomKey,
         entry: &Entry,
         bytes: &[u8],
     ) -> Result<(), Fault> {
+        let needed = bytes.len() + CHUNK_OVERHEAD_BYTES * (1 + bytes.len() / CHUNK_BYTES);
+        let needed = u32::try_from(needed).expect("a piece has some megabytes at most");
+        let _uploading = self.uploads.acquire_many(needed).await.expect("it is never closed");
+        let under_way = (Semaphore::MAX_PERMITS - self.uploads.available_permits()) as u64;
+        let max_bytes = self.max_bytes.load(Ordering::Relaxed);
+        if max_bytes < u64::MAX && self.info().await?.state.bytes + under_way > max_bytes / 16 * 15
+        {
+            return Err(Fault::AtLimit);
+        }
         for (subject, chunk) in
             self.chunk_subjects(room, entry).into_iter().zip(bytes.chunks(CHUNK_BYTES))
         {
@@ -240,16 +236,14 @@ impl Stream {
 
     pub(super) async fn remove_piece(&self, room: &RoomKey, entry: &Entry) -> Result<(), Fault> {
         for subject in self.chunk_subjects(room, entry) {
-            self.remove_older(&subject, u64::MAX).await?;
+            self.remove_chunk(&subject).await?;
         }
         Ok(())
     }
 
-    /// Removes a subject's message, if NATS has stored it before this Unix time. Purging the subject would
-    /// need no read, but takes time in proportion to the whole stream.
-    pub(super) async fn remove_older(&self, subject: &str, time_s: u64) -> Result<(), Fault> {
-        let is_older = |it: &StreamMessage| it.time.unix_timestamp().unsigned_abs() < time_s;
-        if let Some(message) = self.message(subject).await?.filter(is_older) {
+    /// Purging the subject would need no read, but takes time in proportion to the whole stream.
+    pub(super) async fn remove_chunk(&self, subject: &str) -> Result<(), Fault> {
+        if let Some(message) = self.message(subject).await? {
             self.remove(message.sequence).await?;
         }
         Ok(())
@@ -259,9 +253,9 @@ impl Stream {
     pub(super) async fn remove(&self, sequence: u64) -> Result<(), Fault> {
         // The content is encrypted, so NATS need not overwrite it.
         let request = json!({ "seq": sequence, "no_erase": true });
-        match self.context.request(format!("STREAM.MSG.DELETE.{}", self.name), &request).await? {
-            Response::Ok(IgnoredAny) => Ok(()),
-            Response::Err { error } => match error.error_code() {
+        match self.call("MSG.DELETE", &request).await? {
+            Ok(IgnoredAny) => Ok(()),
+            Err(error) => match error.error_code() {
                 ErrorCode::SEQUENCE_NOT_FOUND
                 | ErrorCode::NO_MESSAGE_FOUND
                 | ErrorCode::STREAM_MESSAGE_DELETE_FAILED => Ok(()),
@@ -274,6 +268,10 @@ impl Stream {
     pub(super) async fn list(&self, shard: u8) -> Result<BTreeMap<RoomKey, Vec<String>>, Fault> {
         let start = format!("{}.{shard:02x}.", self.prefix);
         let mut subjects = self.messages.info_with_subjects(format!("{start}>")).await?;
+        // Without a leader, a server answers that may lack the newest rooms.
+        if subjects.info.cluster.as_ref().is_some_and(|cluster| cluster.leader.is_none()) {
+            return Err(Fault::NoLeader);
+        }
         let mut rooms = BTreeMap::<_, Vec<_>>::new();
         while let Some((subject, _)) = subjects.try_next().await? {
             let mut room = [shard; 32];
@@ -294,6 +292,10 @@ impl Stream {
         (0..entry.bytes.div_ceil(CHUNK_BYTES)).map(subject).collect()
     }
 
+    fn served_subject(&self) -> String {
+        format!("{}.served", self.prefix)
+    }
+
     fn index_subject(&self, room: &RoomKey) -> String {
         self.room_subject(room) + ".index"
     }
@@ -311,14 +313,11 @@ impl Stream {
     }
 }
 
-/// The stream's description, which names its format.
-fn description() -> String {
-    format!("Seesaw's kept rooms, format {FORMAT}")
-}
-
-fn is_no_cluster(error: &CreateStreamError) -> bool {
-    matches!(error.kind(), CreateStreamErrorKind::JetStream(cause)
-        if cause.error_code() == ErrorCode::STREAM_REPLICAS_NOT_SUPPORTED)
+/// A new [`Entry::upload`].
+pub(super) fn new_upload() -> u64 {
+    let (high, low) = Uuid::new_v4().as_u64_pair();
+    // Each half of a UUID has some fixed bits.
+    high ^ low
 }
 
 /// Whether a conditional message was refused. Newer clusters have codes of their own for a concurrent message.
@@ -331,9 +330,4 @@ fn is_conflict(error: &PublishError) -> bool {
                 | ErrorCode::STREAM_DUPLICATE_MESSAGE_CONFLICT
         )
     )
-}
-
-/// JetStream's reason for refusing a message.
-fn code(error: &PublishError) -> Option<ErrorCode> {
-    error.source()?.downcast_ref().map(jetstream::Error::error_code)
 }

@@ -169,6 +169,27 @@ async fn the_released_store_opens_whole() {
     check_released_rooms(&folder.start(&["--keep-days=36500"]).await).await;
 }
 
+#[tokio::test]
+async fn a_start_long_after_the_date_of_the_rooms_deletes_none() {
+    use redb::{ReadableTable, TableDefinition};
+
+    let folder = Folder::new();
+    fs::write(folder.path("rooms"), RELEASED).expect("it is writable");
+    let backdate = || {
+        let database = redb::Database::open(folder.path("rooms"))?;
+        let transaction = database.begin_write()?;
+        let mut rooms = transaction.open_table(TableDefinition::<[u8; 32], &[u8]>::new("rooms"))?;
+        let first = rooms.first()?.map(|(key, index)| (key.value(), index.value().to_vec()));
+        let (key, index) = first.expect("there are rooms");
+        // The date follows the format, in five bytes.
+        rooms.insert(key, &*[&[1, 0], &index[6..]].concat())?;
+        drop(rooms);
+        Ok::<_, redb::Error>(transaction.commit()?)
+    };
+    backdate().expect("it is a store");
+    check_released_rooms(&folder.start(&["--keep-days=1"]).await).await;
+}
+
 mod slow {
     use super::*;
 
@@ -222,6 +243,7 @@ mod slow {
         assert_eq!(node.put(1, piece(2, 3_000_000), &[1]).await, Some(Refusal::StoreFull));
         assert_eq!(node.read(1).await, [piece(1, 100)]);
         node.until_logged("the store of rooms has failed").await;
+        assert_eq!(node.readiness().await, 503);
 
         // Some file systems can't even overwrite a block when they are full.
         limit("0").await;

@@ -5,7 +5,7 @@ use protocol::kept::{Refusal, Request, Response};
 use tempfile::TempDir;
 
 use super::{Node, check_released_rooms, contract, piece};
-use crate::nodes::{NATS, Nats};
+use crate::nodes::{NATS, Nats, version_of};
 use crate::program::program;
 use crate::support::{free_address, within};
 
@@ -53,27 +53,54 @@ impl Bus {
     }
 
     pub(super) async fn context(&self) -> Context {
-        let options = async_nats::ConnectOptions::new().retry_on_initial_connect();
-        jetstream::new(options.connect(self.nats.address.to_string()).await.expect("it is valid"))
+        context(&self.nats).await
     }
 
     pub(super) async fn info(&self) -> jetstream::stream::Info {
         self.context().await.get_stream(STREAM).await.expect("it exists").cached_info().clone()
     }
 
-    /// Creates the stream with a description.
-    async fn create_stream(&self, description: &str) -> Context {
-        let config = Config {
-            name: STREAM.into(),
-            description: Some(description.into()),
-            subjects: vec!["seesaw.kept.>".into()],
-            max_messages_per_subject: 1,
-            ..Config::default()
-        };
-        let context = self.context().await;
-        context.create_stream(config).await.expect("JetStream works");
-        context
+    /// Removes the oldest message whose subject has this ending.
+    pub(super) async fn lose(&self, ending: &str) {
+        let stream = self.context().await.get_stream(STREAM).await.expect("it exists");
+        stream.purge().filter(self.subject(ending).await).await.expect("it is allowed");
     }
+
+    /// The subject of the oldest message whose subject has this ending.
+    pub(super) async fn subject(&self, ending: &str) -> String {
+        let stream = self.context().await.get_stream(STREAM).await.expect("it exists");
+        for sequence in 1..=stream.cached_info().state.last_sequence {
+            if let Ok(message) = stream.get_raw_message(sequence).await
+                && message.subject.ends_with(ending)
+            {
+                return message.subject.to_string();
+            }
+        }
+        panic!("no subject ends with {ending}")
+    }
+
+    pub(super) async fn publish(&self, subject: &str, payload: &[u8]) {
+        let context = self.context().await;
+        let sent = context.publish(subject.to_owned(), payload.to_vec().into()).await;
+        sent.expect("it is sent").await.expect("it is stored");
+    }
+}
+
+async fn context(nats: &Nats) -> Context {
+    let options = async_nats::ConnectOptions::new().retry_on_initial_connect();
+    jetstream::new(options.connect(nats.address.to_string()).await.expect("it is valid"))
+}
+
+/// Creates the stream as version 0.1.5 does, with a format and further settings.
+pub(super) async fn create_stream(nats: &Nats, format: u8, further: Config) {
+    let config = Config {
+        name: STREAM.into(),
+        description: Some(format!("Seesaw's kept rooms, format {format}")),
+        subjects: vec!["seesaw.kept.>".into()],
+        max_messages_per_subject: 1,
+        ..further
+    };
+    context(nats).await.create_stream(config).await.expect("JetStream works");
 }
 
 #[tokio::test]
@@ -118,13 +145,15 @@ async fn a_full_jetstream_refuses_a_piece_and_still_serves_the_room() {
     assert_eq!(node.put(1, piece(1, 100), &[]).await, None);
     assert_eq!(node.put(1, piece(2, 2_000_000), &[1]).await, Some(Refusal::StoreFull));
     assert_eq!(node.read(1).await, [piece(1, 100)]);
+    assert_eq!(node.readiness().await, 503);
     within(async { while node.put(1, piece(3, 100), &[]).await.is_some() {} }).await;
+    node.until_ready().await;
 }
 
 #[tokio::test]
 async fn a_nats_without_jetstream_and_a_newer_stream_are_explained() {
     let (Some(plain), Some(newer)) = (Nats::start(), Bus::start("", "")) else { return };
-    newer.create_stream("Seesaw's kept rooms, format 2").await;
+    create_stream(&newer.nats, 2, Config::default()).await;
     for (nats, cause) in [(&plain, "--jetstream"), (&newer.nats, "a newer version")] {
         let nats = format!("--nats=nats://{}", nats.address);
         let mut node = Node::run(program(&[]), &[&nats, "--keep-rooms=nats"]).await;
@@ -137,20 +166,20 @@ async fn a_nats_without_jetstream_and_a_newer_stream_are_explained() {
 #[tokio::test]
 async fn the_released_messages_open_whole_and_a_forgotten_room_expires() {
     let Some(bus) = Bus::start("", "") else { return };
-    let context = bus.create_stream("Seesaw's kept rooms, format 1").await;
+    create_stream(&bus.nats, 1, Config::default()).await;
     // A room of 1970, with one piece of one byte.
     let room = format!("seesaw.kept.00.{}", "00".repeat(31));
     let old = format!("{room}.index 010001{}0109\n{room}.0000000000000009.0 ff", "07".repeat(16));
     let released = include_str!("../../released/rooms/jetstream.txt");
     for line in released.lines().chain(old.lines()) {
         let (subject, payload) = line.split_once(' ').expect("a subject and a payload");
-        let payload = hex::decode(payload).expect("it is hexadecimal");
-        let sent = context.publish(subject.to_owned(), payload.into()).await.expect("it is sent");
-        sent.await.expect("it is stored");
+        bus.publish(subject, &hex::decode(payload).expect("it is hexadecimal")).await;
     }
-    let node = bus.node(&["--keep-days=18000"]).await;
-    within(async { while bus.info().await.state.messages != released.lines().count() as u64 {} })
-        .await;
+    bus.publish("seesaw.kept.served", (18_002 * 86_400).to_string().as_bytes()).await;
+    let mut node = bus.node(&["--keep-days=18000"]).await;
+    let left = released.lines().count() as u64 + 1;
+    within(async { while bus.info().await.state.messages != left {} }).await;
+    node.until_logged("rooms are deleted").await;
     assert_eq!(node.metric("seesaw_kept_expired_total").await, 1);
     check_released_rooms(&node).await;
 }
@@ -168,7 +197,9 @@ mod slow {
     #[tokio::test]
     async fn a_cluster_of_nats_holds_three_copies() {
         let Some([first, second, _third]) = Bus::cluster(NATS) else { return };
-        let (a, b) = tokio::join!(first.node(&[]), second.node(&[]));
+        let (mut a, b) = tokio::join!(first.node(&[]), second.node(&[]));
+        let is_warned = a.until_logged("rooms are kept").await.contains("upgrade to nats-server");
+        assert_eq!(is_warned, version_of(NATS) < vec![2, 10, 27]);
         assert_eq!(first.info().await.config.num_replicas, 3);
         contract::pages_that_compact_at_once_lose_nothing(&a, &b).await;
     }

@@ -1,0 +1,98 @@
+//! How much the disk lets the rooms grow, and whether it counts as full. The file does not shrink when rooms are
+//! deleted, so its free pages count as space too.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+/// How much space rooms leave free, for compactions and for the server's other files.
+const SPARE_BYTES: u64 = 4 << 20;
+
+/// A disk is full if the rooms can't grow by this many bytes.
+const LEAST_BYTES: u64 = 64 << 10;
+
+/// Counting the file's pages reads all of them. A count that takes longer than this is followed by a pause of ten times
+/// the excess, so a large store spends most of its time on requests.
+const QUICK_COUNT: Duration = Duration::from_millis(250);
+
+/// The disk of a store's file.
+pub(super) struct Disk {
+    file: PathBuf,
+    /// The file's free pages at the last count, less what the rooms may have taken since.
+    reusable_bytes: u64,
+    /// Whether the file has changed since the last count.
+    is_changed: bool,
+    next_count: Instant,
+    /// The space that was too little for a change, until another change has found space.
+    lacking: Option<u64>,
+}
+
+impl Disk {
+    pub(super) fn new(file: PathBuf) -> Self {
+        Self {
+            file,
+            reusable_bytes: 0,
+            is_changed: true,
+            next_count: Instant::now(),
+            lacking: None,
+        }
+    }
+
+    /// By how many bytes the rooms can grow. A piece can take twice its length, because redb rounds a page up to a
+    /// power of two.
+    pub(super) fn space(&self) -> u64 {
+        let free = usage(&self.file).map_or(u64::MAX, |usage| usage.free_bytes);
+        free.saturating_add(self.reusable_bytes).saturating_sub(SPARE_BYTES) / 2
+    }
+
+    pub(super) fn is_full(&self) -> bool {
+        self.space() < self.lacking.unwrap_or(0) + LEAST_BYTES
+    }
+
+    /// Whether to count the file's pages before the rooms grow by `bytes`. If so, the count is taken as begun.
+    pub(super) fn begins_count(&mut self, bytes: u64) -> bool {
+        let is_short = self.space() < bytes.max(self.lacking.unwrap_or(0)) + LEAST_BYTES;
+        is_short && Instant::now() >= self.next_count && std::mem::take(&mut self.is_changed)
+    }
+
+    /// Records how many bytes of the file are in use, and how long counting them took.
+    pub(super) fn record_count(&mut self, used_bytes: u64, took: Duration) {
+        let file_bytes = usage(&self.file).map_or(0, |usage| usage.file_bytes);
+        self.reusable_bytes = file_bytes.saturating_sub(used_bytes);
+        self.next_count = Instant::now() + 10 * took.saturating_sub(QUICK_COUNT);
+    }
+
+    /// Records the size of all rooms before and after a transaction.
+    pub(super) fn record_sizes(&mut self, before: u64, after: u64) {
+        self.is_changed |= before != after;
+        if after > before {
+            self.reusable_bytes = self.reusable_bytes.saturating_sub(2 * (after - before));
+            self.lacking = None;
+        }
+    }
+
+    /// Records whether a change has just been refused for lack of space.
+    pub(super) fn set_lacking(&mut self, is_lacking: bool) {
+        self.lacking = is_lacking.then(|| self.space());
+    }
+}
+
+struct Usage {
+    free_bytes: u64,
+    /// What the file takes of the disk. The file is longer, because it has holes.
+    file_bytes: u64,
+}
+
+/// `None` if the system does not tell it.
+#[cfg(unix)]
+fn usage(file: &Path) -> Option<Usage> {
+    use std::os::unix::fs::MetadataExt;
+    // Some network and user-space file systems report no size at all.
+    let disk = rustix::fs::statvfs(file).ok().filter(|disk| disk.f_blocks > 0)?;
+    let free_bytes = disk.f_bavail.saturating_mul(disk.f_frsize);
+    Some(Usage { free_bytes, file_bytes: file.metadata().ok()?.blocks() * 512 })
+}
+
+#[cfg(not(unix))]
+fn usage(_: &Path) -> Option<Usage> {
+    None
+}

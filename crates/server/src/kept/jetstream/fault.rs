@@ -1,0 +1,76 @@
+//! What can go wrong with the stream, in words for the operator.
+
+use std::error::Error;
+
+use async_nats::jetstream::context::{PublishError, RequestError};
+use async_nats::jetstream::stream::RawMessageError;
+use async_nats::jetstream::{self, ErrorCode};
+
+use crate::kept::index::FORMAT;
+
+/// How a region reaches the one stream of its realm.
+const AT_A_LEAF: &str = "a leaf node must have no JetStream of its own, and must name the hub's JetStream domain in \
+                         `default_js_domain`, as in deploy/nats";
+
+/// Why the stream can't be used.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Fault {
+    #[error("NATS is not connected")]
+    Disconnected,
+    #[error(
+        "no JetStream answers for this account; {AT_A_LEAF}, and its line to the hub must be up; start any other \
+         nats-server with `--jetstream --store_dir FOLDER`"
+    )]
+    NoJetStream,
+    #[error(
+        "another stream takes the messages of these rooms, so each stream would miss changes; {AT_A_LEAF}"
+    )]
+    Rival,
+    #[error("there is no stream {0}; check `--nats-realm` and the account")]
+    NoStream(String),
+    #[error("the stream has no leader")]
+    NoLeader,
+    #[error(
+        "the stream {0} is not a store of rooms in format {FORMAT}; a newer version may have made it"
+    )]
+    Foreign(String),
+    #[error(
+        "the stream can't be set up for {0} NATS servers (see `--keep-replicas` and `--max-kept-size`): {1}"
+    )]
+    Setup(usize, jetstream::Error),
+    #[error("JetStream has no space: {0}")]
+    Full(PublishError),
+    #[error("the stream has reached its `max_bytes`")]
+    AtLimit,
+    #[error("a room changes faster than it can be read")]
+    Restless,
+    #[error("JetStream is too slow")]
+    Slow,
+    #[error("JetStream: {0}")]
+    Refused(#[from] jetstream::Error),
+    #[error("JetStream: {0}")]
+    Request(#[from] RequestError),
+    #[error("JetStream: {0}")]
+    Read(#[from] RawMessageError),
+    #[error("JetStream: {0}")]
+    Write(PublishError),
+}
+
+impl From<PublishError> for Fault {
+    fn from(error: PublishError) -> Self {
+        match code(&error) {
+            Some(
+                ErrorCode::ACCOUNT_RESOURCES_EXCEEDED
+                | ErrorCode::INSUFFICIENT_RESOURCES
+                | ErrorCode::STORAGE_RESOURCES_EXCEEDED
+                | ErrorCode::STREAM_STORE_FAILED,
+            ) => Self::Full(error),
+            _ => Self::Write(error),
+        }
+    }
+}
+
+/// JetStream's reason for refusing a message.
+pub(super) fn code(error: &PublishError) -> Option<ErrorCode> {
+    error.source()?.downcast_ref().map(jetstream::Error::error_code)
+}

@@ -1,0 +1,155 @@
+//! Creates the stream, and checks that it and its servers are set up to lose nothing.
+
+use std::time::Duration;
+
+use async_nats::HeaderMap;
+use async_nats::header::NATS_EXPECTED_STREAM;
+use async_nats::jetstream::ErrorCode;
+use async_nats::jetstream::stream::{Config, DiscardPolicy, Info, RetentionPolicy, StorageType};
+use futures_util::StreamExt;
+use serde::de::IgnoredAny;
+use serde_json::{Value, json};
+use tokio::time::sleep;
+
+use super::fault::Fault;
+use super::stream::Stream;
+use crate::kept::index::FORMAT;
+
+/// How many servers of a cluster hold the stream by default. With three, one may fail.
+const REPLICAS: usize = 3;
+
+/// The least `max_bytes` that is tried for a new stream.
+const LEAST_BYTES: i64 = 64 << 10;
+
+/// How long a stream in another region may take to answer, before this region creates a stream.
+const FAR_ANSWER: Duration = Duration::from_secs(1);
+
+/// What the operator asks of the stream.
+#[derive(Clone, Copy, Debug)]
+pub(in crate::kept) struct Shape {
+    /// `None` for three in a cluster, and otherwise one.
+    pub(in crate::kept) replicas: Option<usize>,
+    /// The size of all rooms.
+    pub(in crate::kept) bytes: u64,
+}
+
+/// Describes the stream, which must be a store of rooms.
+pub(super) async fn open(stream: &Stream) -> Result<Info, Fault> {
+    let info = stream.info().await?;
+    let is_ours = info.config.description == Some(description());
+    if is_ours { Ok(info) } else { Err(Fault::Foreign(stream.name.clone())) }
+}
+
+/// Describes the stream, which is created if there is none.
+pub(super) async fn open_or_create(stream: &Stream, shape: Shape) -> Result<Info, Fault> {
+    match open(stream).await {
+        Err(Fault::NoStream(_)) => {}
+        opened => return opened,
+    }
+    let is_taken = has_listeners(stream, 1, FAR_ANSWER).await?;
+    if !is_taken {
+        create(stream, shape).await?;
+    }
+    // The listener may be the stream that another node has just created.
+    match open(stream).await {
+        Err(Fault::NoStream(_)) if is_taken => Err(Fault::Rival),
+        opened => opened,
+    }
+}
+
+/// Creates the stream, and adapts it to what NATS refuses. The stream gets a limit only if the account requires one,
+/// because NATS reserves that much space.
+async fn create(stream: &Stream, shape: Shape) -> Result<(), Fault> {
+    let mut config = Config {
+        name: stream.name.clone(),
+        description: Some(description()),
+        subjects: vec![format!("{}.>", stream.prefix)],
+        max_messages_per_subject: 1,
+        discard: DiscardPolicy::New,
+        num_replicas: shape.replicas.unwrap_or(REPLICAS),
+        ..Config::default()
+    };
+    while let Err(error) = stream.call::<IgnoredAny>("CREATE", &json!(config)).await? {
+        match error.error_code() {
+            ErrorCode::STREAM_REPLICAS_NOT_SUPPORTED
+                if shape.replicas.is_none() && config.num_replicas > 1 =>
+            {
+                config.num_replicas = 1;
+            }
+            ErrorCode::STREAM_MAX_BYTES_REQUIRED if config.max_bytes == 0 => {
+                // Rooms fill seven eighths of a stream. NATS multiplies the limit, which must not overflow there.
+                config.max_bytes = (shape.bytes.clamp(1, 1 << 50).div_ceil(7) * 8).cast_signed();
+            }
+            ErrorCode::STORAGE_RESOURCES_EXCEEDED | ErrorCode::STREAM_MAX_STREAM_BYTES_EXCEEDED
+                if config.max_bytes > LEAST_BYTES =>
+            {
+                config.max_bytes -= config.max_bytes / 8
+            }
+            _ => return Err(Fault::Setup(config.num_replicas, error)),
+        }
+    }
+    Ok(())
+}
+
+/// Changes one setting of the stream. The others pass through as JSON, because the client does not know all of them.
+pub(super) async fn update(stream: &Stream, setting: &str, value: Value) -> Result<(), Fault> {
+    #[derive(serde::Deserialize)]
+    struct Described {
+        config: serde_json::Map<String, Value>,
+    }
+    let Described { mut config } = stream.call("INFO", &json!({})).await??;
+    config.insert(setting.to_owned(), value);
+    let IgnoredAny = stream.call("UPDATE", &config.into()).await??;
+    Ok(())
+}
+
+/// Whether this many streams take the rooms' messages, and say so in time. Each stream answers the probe with a refusal,
+/// so nothing is stored.
+pub(super) async fn has_listeners(
+    stream: &Stream,
+    count: usize,
+    within: Duration,
+) -> Result<bool, Fault> {
+    let (client, inbox) = (&stream.client, stream.client.new_inbox());
+    let answers = client.subscribe(inbox.clone()).await.map_err(|_| Fault::Disconnected)?;
+    let (subject, mut headers) = (format!("{}.probe", stream.prefix), HeaderMap::new());
+    headers.insert(NATS_EXPECTED_STREAM, "no.stream");
+    let sent = client.publish_with_reply_and_headers(subject, inbox, headers, Vec::new().into());
+    sent.await.map_err(|_| Fault::Disconnected)?;
+    // NATS itself answers with a status if nobody listens.
+    let answers = answers.take_while(|answer| std::future::ready(answer.status.is_none()));
+    Ok(answers.take(count).take_until(sleep(within)).count().await == count)
+}
+
+/// Whether the stream is in a cluster whose copies can drift apart after a refused message or a change of leader.
+pub(super) fn is_in_old_cluster(stream: &Stream, config: &Config) -> bool {
+    config.num_replicas > 1 && !stream.client.is_server_compatible(2, 10, 27)
+}
+
+/// What the operator should change.
+pub(super) fn warnings(stream: &Stream, config: &Config, shape: Shape) -> Vec<&'static str> {
+    let forgets = !config.max_age.is_zero()
+        || config.storage != StorageType::File
+        || config.retention != RetentionPolicy::Limits;
+    let all = [
+        (
+            is_in_old_cluster(stream, config),
+            "a cluster of this version of NATS can lose confirmed changes of rooms when one of its servers fails; \
+             upgrade to nats-server 2.10.27 or newer",
+        ),
+        (
+            forgets,
+            "the stream can lose rooms: it needs storage in files, retention by limits, and no `max_age`",
+        ),
+        (
+            stream.capacity() < shape.bytes && config.max_bytes > 0,
+            "rooms can fill seven eighths of the stream's `max_bytes`, which is less than `--max-kept-size`",
+        ),
+    ];
+    all.into_iter().filter_map(|(applies, warning)| applies.then_some(warning)).collect()
+}
+
+/// The stream's description, which names its format.
+fn description() -> String {
+    format!("Seesaw's kept rooms, format {FORMAT}")
+}

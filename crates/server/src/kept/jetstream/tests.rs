@@ -1,0 +1,75 @@
+//! Tests of what takes hours at a node, with a real NATS server.
+
+use std::process::Stdio;
+
+use tokio::io::{AsyncBufReadExt, BufReader};
+use tokio::process::Command;
+use tokio::time::Instant;
+
+use super::*;
+use crate::http::health::Readiness;
+use crate::kept::index::{Entry, Index};
+use crate::kept::rules::tests::{DAY_S, LIMITS, at};
+use crate::kept::time::TICK;
+
+const SHAPE: Shape = Shape { replicas: None, bytes: LIMITS.store_bytes };
+
+async fn with_node(test: impl AsyncFnOnce(&Node)) {
+    let folder = tempfile::tempdir().unwrap();
+    let mut command = Command::new("nats-server");
+    command
+        .args(["--addr=127.0.0.1", "--port=-1", "--jetstream", "--store_dir"])
+        .arg(folder.path());
+    let Ok(mut nats) = command.stderr(Stdio::piped()).kill_on_drop(true).spawn() else {
+        return left_out::because("there is no nats-server on PATH");
+    };
+    let mut log = BufReader::new(nats.stderr.take().unwrap()).lines();
+    let client = loop {
+        let line = log.next_line().await.unwrap().unwrap();
+        if let Some((_, address)) = line.split_once("client connections on ") {
+            break async_nats::connect(address).await.unwrap();
+        }
+    };
+    let statistics = Arc::new(Statistics::new(0, false, Readiness::default()));
+    let node = Node::new(Stream::new(client, "test").await, Rules::new(LIMITS), statistics);
+    setup::open_or_create(&node.stream, SHAPE).await.unwrap();
+    test(&node).await;
+}
+
+#[tokio::test]
+async fn what_a_crash_left_is_removed_and_an_upload_under_way_is_not_whatever_the_date() {
+    with_node(async |node| {
+        let room = [200; 32];
+        let [listed, unlisted] = [1, 2].map(|upload| Entry { id: [0; 16], bytes: 1, upload });
+        for entry in [listed, unlisted] {
+            node.stream.upload(&room, &entry, &[7]).await.unwrap();
+        }
+        let index = Index { renewed: at(0), pieces: vec![listed] };
+        assert!(node.stream.replace_index(&room, 0, &index).await.unwrap().is_some());
+        let (mut sweeper, ahead) =
+            (sweep::Sweeper::new(node), Time { system_s: u64::MAX, served_s: 0 });
+        for (now, expected) in
+            [(ahead, [true, true]), (ahead, [true, false]), (at(12 * DAY_S), [false, false])]
+        {
+            sweeper.sweep(now).await.unwrap();
+            let has = async |entry| node.stream.piece(&room, &entry).await.unwrap().is_some();
+            assert_eq!([has(listed).await, has(unlisted).await], expected, "{now:?}");
+        }
+        assert_eq!(node.stream.list(200).await.unwrap().len(), 0);
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn the_streams_clock_runs_no_faster_with_more_nodes_or_after_a_jump() {
+    with_node(async |node| {
+        let (mut watches, start) = ([(); 3].map(|()| Watch::new(node, SHAPE)), Instant::now());
+        for (passed, ticks) in [(0, 0), (0, 0), (1, 1), (1, 1), (2, 2), (50_000, 3)] {
+            for watch in &mut watches {
+                watch.keep_time(start + passed * TICK).await.unwrap();
+            }
+            assert_eq!(node.stream.served().await.unwrap().seconds, ticks * TICK.as_secs());
+        }
+    })
+    .await;
+}

@@ -1,0 +1,134 @@
+//! Looks at the stream every few seconds: sets it up, follows its size, and keeps its clock going.
+
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use async_nats::jetstream::stream::{Config, DiscardPolicy};
+use tokio::time::{Instant, sleep, sleep_until};
+use tracing::{error, info, warn};
+
+use super::fault::Fault;
+use super::setup::{self, Shape};
+use super::stream::Served;
+use super::{Node, RETRY_INTERVAL};
+use crate::kept::time::TICK;
+
+/// The time between two looks at a stream that works.
+const INTERVAL: Duration = Duration::from_secs(2);
+
+/// What a node remembers between two looks.
+pub(super) struct Watch<'a> {
+    node: &'a Node,
+    shape: Shape,
+    /// The option is applied once, so that nodes with different options do not take turns for ever.
+    unapplied_replicas: Option<usize>,
+    /// Whether NATS has refused to change what the stream discards.
+    is_policy_fixed: bool,
+    has_rival: bool,
+    warned: Vec<&'static str>,
+    /// The stream's clock, and since when this node has seen it stand there.
+    seen: Option<(Served, Instant)>,
+}
+
+impl<'a> Watch<'a> {
+    pub(super) const fn new(node: &'a Node, shape: Shape) -> Self {
+        Self {
+            node,
+            shape,
+            unapplied_replicas: shape.replicas,
+            is_policy_fixed: false,
+            has_rival: false,
+            warned: Vec::new(),
+            seen: None,
+        }
+    }
+
+    /// Looks for ever, and logs each new reason why the stream can't be used.
+    pub(super) async fn run(mut self) {
+        let mut logged = String::new();
+        loop {
+            let Err(fault) = self.look().await else {
+                logged.clear();
+                continue;
+            };
+            self.node.statistics.set_ready(false);
+            // The client logs why it is not connected.
+            if !matches!(fault, Fault::Disconnected) && logged != fault.to_string() {
+                logged = fault.to_string();
+                error!("rooms can't be kept: {fault}");
+            }
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+
+    /// Takes one look, and listens for a second stream until the next look is due.
+    async fn look(&mut self) -> Result<(), Fault> {
+        let Node { stream, statistics, .. } = self.node;
+        let asked_at = statistics.bytes.get();
+        let info = setup::open_or_create(stream, self.shape).await?;
+        // The answer may lack what this node has added since it asked.
+        let (estimate, told) = (statistics.bytes.get(), info.state.bytes);
+        let added = estimate.saturating_sub(asked_at);
+        statistics.bytes.set(estimate.clamp(told, told.saturating_add(added)));
+        let config = self.adjust(info.config).await?;
+        self.keep_time(Instant::now()).await?;
+        if !statistics.is_ready() && !self.has_rival {
+            let (replicas, max_bytes) = (config.num_replicas, config.max_bytes);
+            info!(stream = stream.name, replicas, max_bytes, "rooms are kept in JetStream");
+            // NATS may have come back with more space.
+            statistics.set_full(false);
+            statistics.set_ready(true);
+        }
+        let next = Instant::now() + INTERVAL;
+        self.has_rival = !setup::is_in_old_cluster(stream, &config)
+            && setup::has_listeners(stream, 2, INTERVAL).await?;
+        if self.has_rival {
+            return Err(Fault::Rival);
+        }
+        sleep_until(next).await;
+        Ok(())
+    }
+
+    /// Changes the settings that are this server's to choose, and warns of the others.
+    async fn adjust(&mut self, mut config: Config) -> Result<Config, Fault> {
+        let stream = &self.node.stream;
+        if let Some(replicas) = self.unapplied_replicas.filter(|it| *it != config.num_replicas) {
+            match setup::update(stream, "num_replicas", replicas.into()).await {
+                Err(Fault::Refused(error)) => return Err(Fault::Setup(replicas, error)),
+                updated => updated?,
+            }
+            config.num_replicas = replicas;
+        }
+        self.unapplied_replicas = None;
+        if config.discard != DiscardPolicy::New
+            && !self.is_policy_fixed
+            && let Err(error) = setup::update(stream, "discard", "new".into()).await
+        {
+            self.is_policy_fixed = true;
+            warn!(%error, "the stream would discard rooms at its limits; set its `discard` to `new`");
+        }
+        let warnings = setup::warnings(stream, &config, self.shape);
+        for warning in warnings.iter().filter(|it| !self.warned.contains(it)) {
+            warn!(nats = stream.client.server_info().version, "{warning}");
+        }
+        self.warned = warnings;
+        Ok(config)
+    }
+
+    /// Advances the stream's clock once it has stood still for a [`TICK`]. So it runs no faster with more nodes.
+    pub(super) async fn keep_time(&mut self, now: Instant) -> Result<(), Fault> {
+        let served = self.node.stream.served().await?;
+        self.node.served_s.store(served.seconds, Ordering::Relaxed);
+        match self.seen.filter(|(seen, _)| *seen == served) {
+            None => self.seen = Some((served, now)),
+            Some((_, since)) if now < since + TICK => {}
+            Some(_) => {
+                self.seen = None;
+                if let Err(error) = self.node.stream.advance(served, TICK).await {
+                    warn!(%error, "the stream's clock stands still, so rooms are kept for longer");
+                }
+            }
+        }
+        Ok(())
+    }
+}
