@@ -6,6 +6,7 @@
 //! of a realm share a store in [`jetstream`].
 
 mod file;
+mod growth;
 mod index;
 mod jetstream;
 mod memory;
@@ -144,7 +145,8 @@ struct Job {
 
 impl Job {
     /// Answers with a response whose lists are valid, or with a refusal alone.
-    fn finish(self, outcome: Result<Response, Refusal>) {
+    fn finish(self, rules: &Rules, outcome: Result<Response, Refusal>) {
+        rules.settle(&self.visit, outcome.as_ref().is_ok_and(|it| it.refusal.is_none()));
         let memory = self.visit.into_memory();
         // A page that has left needs no answer.
         drop(self.reply.send(outcome.map(|response| (response, memory))));

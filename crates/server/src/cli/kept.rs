@@ -41,6 +41,11 @@ pub(super) struct KeptOptions {
           env = "SEESAW_ADDRESS_ROOMS")]
     address_rooms: usize,
 
+    /// By how much one address may make the kept rooms grow in a day; what the address deletes is taken off
+    #[arg(long, value_name = "SIZE", default_value = "256MiB", value_parser = size,
+          env = "SEESAW_ADDRESS_GROWTH")]
+    address_growth: u64,
+
     /// How many NATS servers hold the kept rooms [default: 3 if NATS is a cluster, and otherwise 1]
     #[arg(long, value_name = "SERVERS", value_parser = value_parser!(u8).range(1..=5),
           env = "SEESAW_KEEP_REPLICAS")]
@@ -54,6 +59,7 @@ impl KeptOptions {
             room_bytes: self.max_room_size,
             store_bytes: self.max_kept_size,
             address_rooms: self.address_rooms,
+            address_bytes: self.address_growth,
             lifetime: Duration::from_hours(24) * self.keep_days,
         };
         Some(KeptRooms { file, replicas: self.keep_replicas.map(usize::from), limits })

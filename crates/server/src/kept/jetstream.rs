@@ -115,7 +115,7 @@ impl Node {
         let places = Arc::new(Semaphore::new(WAITING_VISITS));
         while let Some(job) = jobs.recv().await {
             if !self.statistics.is_ready() || !self.stream.is_connected() {
-                job.finish(Err(Refusal::Failed));
+                job.finish(&self.rules, Err(Refusal::Failed));
             } else if let Ok(place) = Arc::clone(&places).try_acquire_owned() {
                 let node = Arc::clone(self);
                 tasks.spawn(async move {
@@ -123,7 +123,7 @@ impl Node {
                     drop(place);
                 });
             } else {
-                job.finish(Err(Refusal::Busy));
+                job.finish(&self.rules, Err(Refusal::Busy));
             }
         }
     }
@@ -133,12 +133,15 @@ impl Node {
         let mut exchange = Exchange::new(self, &mut job.visit);
         let outcome = timeout(EXCHANGE_TIMEOUT, exchange.run()).await.unwrap_or(Err(Fault::Slow));
         let garbage = exchange.into_garbage();
-        job.finish(outcome.unwrap_or_else(|fault| {
-            if self.failures.is_due() {
-                warn!(error = %fault, "a request for a kept room has failed");
-            }
-            Err(Refusal::Failed)
-        }));
+        job.finish(
+            &self.rules,
+            outcome.unwrap_or_else(|fault| {
+                if self.failures.is_due() {
+                    warn!(error = %fault, "a request for a kept room has failed");
+                }
+                Err(Refusal::Failed)
+            }),
+        );
         for entry in garbage {
             if let Err(error) = self.stream.remove_piece(&room, &entry).await {
                 return debug!(%error, "a deleted piece stays until the next sweep");

@@ -1,12 +1,13 @@
 //! Decides what a request does to a room, and what its answer holds. Both stores follow these rules.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
 use sha2::{Digest, Sha256};
 
+use super::growth::DailyGrowth;
 use super::index::{Entry, Index, RoomKey};
 use super::memory::Reservation;
 use super::time::Time;
@@ -25,6 +26,8 @@ pub(crate) struct Limits {
     pub(crate) store_bytes: u64,
     /// How many rooms one address may create in an hour.
     pub(crate) address_rooms: usize,
+    /// By how many bytes one address may make the store grow in a day.
+    pub(crate) address_bytes: u64,
     /// How long a room is kept after a page has last opened it.
     pub(crate) lifetime: Duration,
 }
@@ -38,11 +41,23 @@ pub(super) struct Visit {
     memory: Reservation,
     /// Whether a new room has been taken from the address's quota for this visit.
     has_quota: bool,
+    /// What has been taken from the address's daily growth for this visit.
+    taken_bytes: u64,
+    /// By how much the last plan shrinks the room.
+    freed_bytes: u64,
 }
 
 impl Visit {
     pub(super) fn new(access: &[u8; 32], request: Request, memory: Reservation) -> Self {
-        Self { room: Sha256::digest(access).into(), request, upload: 0, memory, has_quota: false }
+        Self {
+            room: Sha256::digest(access).into(),
+            request,
+            upload: 0,
+            memory,
+            has_quota: false,
+            taken_bytes: 0,
+            freed_bytes: 0,
+        }
     }
 
     pub(super) fn wants_change(&self) -> bool {
@@ -133,15 +148,20 @@ impl Change {
     }
 }
 
-/// The limits, and how many rooms each address has created.
+/// The limits, and how much of them each address has used.
 pub(super) struct Rules {
     limits: Limits,
     new_rooms: Mutex<HourlyQuota>,
+    growth: Mutex<DailyGrowth>,
 }
 
 impl Rules {
     pub(super) fn new(limits: Limits) -> Self {
-        Self { limits, new_rooms: Mutex::new(HourlyQuota::new(limits.address_rooms)) }
+        Self {
+            limits,
+            new_rooms: Mutex::new(HourlyQuota::new(limits.address_rooms)),
+            growth: Mutex::new(DailyGrowth::new(limits.address_bytes)),
+        }
     }
 
     /// By how many bytes a store may grow if it holds `charged` bytes.
@@ -176,6 +196,16 @@ impl Rules {
         Ok(Plan { change, unknown, gone, refusal })
     }
 
+    /// Ends a visit. Its address gets back what the change has freed, or what was taken for a change that was not made.
+    pub(super) fn settle(&self, visit: &Visit, is_done: bool) {
+        let bytes = if is_done { visit.freed_bytes } else { visit.taken_bytes };
+        self.growth().give_back(visit.memory.source(), bytes);
+    }
+
+    fn growth(&self) -> MutexGuard<'_, DailyGrowth> {
+        self.growth.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Checks the limits. A room may stay above a limit that the operator has lowered, as long as it does not grow.
     fn judge(
         &self,
@@ -188,16 +218,25 @@ impl Rules {
         {
             return Err(Refusal::RoomFull);
         }
+        let (source, grown) =
+            (visit.memory.source(), after.charge().saturating_sub(before.charge()));
         let fits = match space {
-            Space::Bytes(free) => after.charge().saturating_sub(before.charge()) <= free,
+            Space::Bytes(free) => grown <= free,
             Space::ReadOnly => !visit.wants_change(),
         };
         if !fits {
             return Err(Refusal::StoreFull);
         }
+        self.growth().give_back(source, std::mem::take(&mut visit.taken_bytes));
+        if !self.growth().take(source, grown) {
+            // Of the reasons that all pages know, this one says that the network must wait.
+            return Err(Refusal::TooManyRooms);
+        }
+        (visit.taken_bytes, visit.freed_bytes) =
+            (grown, before.charge().saturating_sub(after.charge()));
         if after.exists() && !before.exists() && !visit.has_quota {
             let mut new_rooms = self.new_rooms.lock().unwrap_or_else(PoisonError::into_inner);
-            new_rooms.take(visit.memory.source()).map_err(|_| Refusal::TooManyRooms)?;
+            new_rooms.take(source).map_err(|_| Refusal::TooManyRooms)?;
             visit.has_quota = true;
         }
         Ok(())
@@ -216,6 +255,7 @@ pub(super) mod tests {
         room_bytes: 1 << 20,
         store_bytes: 1 << 30,
         address_rooms: 1_000,
+        address_bytes: 1 << 30,
         lifetime: Duration::from_secs(10 * DAY_S),
     };
     const PLENTY: Space = Space::Bytes(u64::MAX);
@@ -299,6 +339,23 @@ pub(super) mod tests {
     fn an_empty_piece_needs_space_too() {
         let planned = plan(visit(1, Some((2, 0)), &[]), &room([(1, 5)]), Space::Bytes(0), 0);
         assert_eq!(planned.refusal, Some(Refusal::StoreFull));
+    }
+
+    #[test]
+    fn growth_counts_once_and_only_if_the_change_is_made() {
+        let rules = Rules::new(Limits { address_bytes: 1_000, ..LIMITS });
+        for (is_done, refusal) in
+            [(false, None), (true, None), (false, Some(Refusal::TooManyRooms))]
+        {
+            let mut visit = visit(1, Some((2, 600)), &[]);
+            for _ in 0..2 {
+                assert_eq!(
+                    rules.plan(&mut visit, &room([(1, 5)]), PLENTY, at(0)).unwrap().refusal,
+                    refusal
+                );
+            }
+            rules.settle(&visit, is_done);
+        }
     }
 
     #[test]

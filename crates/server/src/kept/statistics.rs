@@ -23,7 +23,11 @@ const REFUSALS: [(Refusal, &str, &str); 5] = [
         "room_full",
         "a kept room has reached `--max-room-size`, or has too many pieces",
     ),
-    (Refusal::TooManyRooms, "too_many_rooms", "an address has reached `--address-rooms`"),
+    (
+        Refusal::TooManyRooms,
+        "too_many_rooms",
+        "an address has reached `--address-rooms` or `--address-growth`",
+    ),
     (
         Refusal::StoreFull,
         "store_full",

@@ -84,7 +84,7 @@ impl Worker {
         if let Err(fault) = self.store.check() {
             self.note(&fault);
             if matches!(fault, Fault::Damaged(_)) {
-                return jobs.iter().for_each(|job| job.finish(Err(Refusal::Failed)));
+                return jobs.iter().for_each(|job| job.finish(&self.rules, Err(Refusal::Failed)));
             }
         }
         self.look_at_disk(0);
@@ -123,7 +123,7 @@ impl Worker {
         }
         self.statistics.set_full(self.disk.is_full());
         let answers = answers.into_iter().flatten().chain(iter::repeat(Err(Refusal::Failed)));
-        jobs.into_iter().zip(answers).for_each(|(job, answer)| job.finish(answer));
+        jobs.into_iter().zip(answers).for_each(|(job, answer)| job.finish(&self.rules, answer));
     }
 
     /// Counts the file's free pages if the disk seems to lack space for `bytes`, and reports whether the disk is full.

@@ -82,6 +82,25 @@ pub(super) async fn limits_refuse_growth_and_lose_nothing(node: &mut Node) {
     assert_eq!(node.put(3, piece(3, 9_000), &[1]).await, None, "freed space is used again");
 }
 
+/// The options of [`an_address_that_has_grown_enough_still_edits`].
+pub(super) const GROWTH: [&str; 2] = ["--address-growth=50kB", "--proxied"];
+
+pub(super) async fn an_address_that_has_grown_enough_still_edits(node: &mut Node) {
+    assert_eq!(node.put(1, piece(0, 40_000), &[]).await, None);
+    for room in [1, 2] {
+        assert_eq!(node.put(room, piece(99, 20_000), &[]).await, Some(Refusal::TooManyRooms));
+    }
+    node.until_logged("--address-growth").await;
+    for id in 0..10 {
+        assert_eq!(node.put(1, piece(100, 5_000), &[]).await, None);
+        assert_eq!(node.put(1, piece(id + 1, 40_000), &[id, 100]).await, None);
+    }
+    let add = Request { add: Some(piece(99, 20_000)), ..Request::default() }.encode(&[1; 32]);
+    let neighbour = post(node.address, ROUTE, &[("X-Forwarded-For", "192.0.2.7")], &add).await;
+    assert_eq!(decoded(&neighbour).refusal, None);
+    assert!(node.read(1).await == [piece(10, 40_000), piece(99, 20_000)]);
+}
+
 /// A page whose state is a set of numbers. A piece holds a subset.
 #[derive(Default)]
 struct Page {

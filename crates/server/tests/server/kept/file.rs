@@ -59,6 +59,13 @@ async fn limits_refuse_growth_and_lose_nothing() {
 }
 
 #[tokio::test]
+async fn an_address_that_has_grown_enough_still_edits() {
+    let folder = Folder::new();
+    let mut node = folder.start(&contract::GROWTH).await;
+    contract::an_address_that_has_grown_enough_still_edits(&mut node).await;
+}
+
+#[tokio::test]
 async fn pages_that_compact_at_once_lose_nothing() {
     let folder = Folder::new();
     let node = folder.start(&[]).await;
@@ -192,6 +199,17 @@ async fn a_start_long_after_the_date_of_the_rooms_deletes_none() {
 
 mod slow {
     use super::*;
+
+    #[tokio::test]
+    async fn by_default_a_school_writes_freely_and_one_address_fills_a_quarter_of_the_store() {
+        let folder = Folder::new();
+        let node = folder.start(&[]).await;
+        // A thousand pupils with 250 kB each.
+        for room in 0..64 {
+            assert_eq!(node.put(room, piece(1, 4_150_000), &[]).await, None);
+        }
+        assert_eq!(node.put(1, piece(2, 4_150_000), &[]).await, Some(Refusal::TooManyRooms));
+    }
 
     #[tokio::test]
     async fn damage_in_a_large_store_stops_the_rooms_and_not_the_server() {

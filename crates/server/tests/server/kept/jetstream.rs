@@ -115,6 +115,13 @@ async fn pieces_are_added_read_and_replaced_at_any_node() {
 }
 
 #[tokio::test]
+async fn an_address_that_has_grown_enough_still_edits() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let mut node = bus.node(&contract::GROWTH).await;
+    contract::an_address_that_has_grown_enough_still_edits(&mut node).await;
+}
+
+#[tokio::test]
 async fn pages_that_compact_at_once_at_different_nodes_lose_nothing() {
     let Some(bus) = Bus::start("", "") else { return };
     let (a, b) = tokio::join!(bus.node(&[]), bus.node(&[]));
