@@ -8,6 +8,7 @@ mod counter;
 mod ice;
 mod kept;
 mod nats;
+pub(crate) mod rooms;
 mod signalling;
 mod words;
 

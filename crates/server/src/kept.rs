@@ -3,17 +3,20 @@
 //!
 //! [`route`] turns an HTTP request into a [`Visit`]. A store reads the room's [`index`], asks the [`rules`] for a plan,
 //! and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the nodes
-//! of a realm share a store in [`jetstream`].
+//! of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a back-up.
 
+mod error;
 mod file;
 mod growth;
 mod index;
 mod jetstream;
 mod memory;
+mod progress;
 mod route;
 mod rules;
 mod statistics;
 mod time;
+mod transfer;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -22,14 +25,15 @@ use protocol::kept::{Refusal, Response};
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use tracing::warn;
 
-pub use self::file::{RoomsCommand, RoomsError};
+pub use self::error::RoomsError;
+pub(crate) use self::jetstream::{Settings, Shape};
 use self::memory::{Memory, Reservation};
 pub(crate) use self::route::routes;
 pub(crate) use self::rules::Limits;
 use self::rules::{Rules, Visit};
 pub(crate) use self::statistics::Statistics;
+pub(crate) use self::transfer::{back_up, restore};
 use crate::http::health::Readiness;
 use crate::nats::client::NatsConfig;
 use crate::nats::login::NatsLogin;
@@ -56,7 +60,7 @@ pub(crate) struct Opened {
 
 enum Place {
     File(file::Store),
-    JetStream(Box<jetstream::Settings>),
+    JetStream(Box<Settings>),
 }
 
 impl Opened {
@@ -69,15 +73,9 @@ impl Opened {
         let Some(nats) = nats else {
             return Ok(Self { place: Place::File(file::Store::open(file)?), limits });
         };
-        if file.is_file() {
-            warn!(
-                file = %file.display(),
-                "with `--nats` the rooms are in JetStream, and this file is not used; a room of the file returns when \
-                 a page that has it is opened"
-            );
-        }
-        let shape = jetstream::Shape { replicas, bytes: limits.store_bytes };
-        let settings = jetstream::Settings { nats, login, shape };
+        file::note::leave(&file);
+        let shape = Shape { replicas, bytes: limits.store_bytes };
+        let settings = Settings { nats, login, shape };
         Ok(Self { place: Place::JetStream(Box::new(settings)), limits })
     }
 

@@ -72,6 +72,7 @@ pub mod fuzzing {
 
 pub use acme::{AcmeConfig, AcmeError, Domain, DomainError};
 pub use broker::relay::RelayConfig;
+pub use cli::rooms::RoomsCommand;
 pub use config::Config;
 pub use counter::{
     BackupError, CounterAccess, CounterCommand, CounterConfig, CounterError, UnusableStore,
@@ -84,7 +85,7 @@ pub use ice::servers::IceConfig;
 pub use ice::stun::StunListen;
 pub use ice::turn_secret::{TurnSecret, TurnSecretError};
 pub use ice::url::{IceUrlError, StunUrl, TurnUrl};
-pub use kept::{KeptRooms, RoomsCommand, RoomsError};
+pub use kept::{KeptRooms, RoomsError};
 pub use nats::client::NatsConfig;
 pub use nats::login::{NatsLogin, NatsSecret, NatsSecretError};
 pub use net::listener::BindError;

@@ -37,7 +37,7 @@ fn main() -> ExitCode {
     let outcome = match &cli.command {
         Some(Command::Counter(command)) => command.run(stdin(), &mut stdout()).map_err(Into::into),
         None => match rooms_command::given(&matches) {
-            Some(command) => command.run().map(|line| println!("{line}")).map_err(Into::into),
+            Some(command) => rooms_command::run(&command).map_err(Into::into),
             None => start(&cli, &warnings),
         },
     };

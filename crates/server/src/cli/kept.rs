@@ -9,7 +9,7 @@ use clap::{Args, value_parser};
 use protocol::kept::ROOM_BYTES;
 
 use super::limit;
-use crate::kept::{KeptRooms, Limits};
+use crate::kept::{KeptRooms, Limits, Shape};
 
 /// Kept rooms.
 #[derive(Args, Clone, Debug)]
@@ -26,11 +26,6 @@ pub(super) struct KeptOptions {
     #[arg(long, value_name = "DAYS", default_value_t = 180, value_parser = days, env = "SEESAW_KEEP_DAYS")]
     keep_days: u32,
 
-    /// The size of all kept rooms together, such as `500MB` or `20GiB`
-    #[arg(long, value_name = "SIZE", default_value = "1GiB", value_parser = size,
-          env = "SEESAW_MAX_KEPT_SIZE")]
-    max_kept_size: u64,
-
     /// The size of one kept room; the default is also the most
     #[arg(long, value_name = "SIZE", default_value = "12MiB", value_parser = room_size,
           env = "SEESAW_MAX_ROOM_SIZE")]
@@ -46,10 +41,28 @@ pub(super) struct KeptOptions {
           env = "SEESAW_ADDRESS_GROWTH")]
     address_growth: u64,
 
+    #[command(flatten)]
+    size: SizeOptions,
+}
+
+/// The options that a new stream is made for.
+#[derive(Args, Clone, Debug)]
+pub(super) struct SizeOptions {
+    /// The size of all kept rooms together, such as `500MB` or `20GiB`
+    #[arg(long, value_name = "SIZE", default_value = "1GiB", value_parser = size,
+          env = "SEESAW_MAX_KEPT_SIZE")]
+    max_kept_size: u64,
+
     /// How many NATS servers hold the kept rooms [default: 3 if NATS is a cluster, and otherwise 1]
     #[arg(long, value_name = "SERVERS", value_parser = value_parser!(u8).range(1..=5),
           env = "SEESAW_KEEP_REPLICAS")]
     keep_replicas: Option<u8>,
+}
+
+impl SizeOptions {
+    pub(super) fn shape(&self) -> Shape {
+        Shape { replicas: self.keep_replicas.map(usize::from), bytes: self.max_kept_size }
+    }
 }
 
 impl KeptOptions {
@@ -57,12 +70,12 @@ impl KeptOptions {
         let file = self.keep_rooms.clone().filter(|file| !file.as_os_str().is_empty())?;
         let limits = Limits {
             room_bytes: self.max_room_size,
-            store_bytes: self.max_kept_size,
+            store_bytes: self.size.max_kept_size,
             address_rooms: self.address_rooms,
             address_bytes: self.address_growth,
             lifetime: Duration::from_hours(24) * self.keep_days,
         };
-        Some(KeptRooms { file, replicas: self.keep_replicas.map(usize::from), limits })
+        Some(KeptRooms { file, replicas: self.size.shape().replicas, limits })
     }
 }
 
@@ -99,6 +112,16 @@ fn room_size(text: &str) -> Result<u64, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn by_default_a_school_writes_freely_and_no_address_fills_the_store_in_a_day() {
+        let command = KeptOptions::augment_args(clap::Command::new("")).mut_args(|it| it.env(None));
+        let matches = command.get_matches_from(["", "--keep-rooms=rooms"]);
+        let options: KeptOptions = clap::FromArgMatches::from_arg_matches(&matches).unwrap();
+        let Limits { address_bytes, store_bytes, .. } = options.config().unwrap().limits;
+        let (pupils, bytes_of_each) = (2_000, 100_000);
+        assert!((pupils * bytes_of_each..=store_bytes / 4).contains(&address_bytes));
+    }
 
     #[test]
     fn sizes_and_days_have_their_ordinary_spellings() {

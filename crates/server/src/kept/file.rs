@@ -1,10 +1,13 @@
 //! The store of a single server: a [redb](https://docs.rs/redb) database in one file.
 //!
 //! This module opens the file. [`tables`] reads and changes rooms within a transaction, [`worker`] owns the store on a
-//! thread of its own, and [`backup`] copies a store while its server runs.
+//! thread of its own, [`snapshot`] reads a store while its server runs, and [`backup`] writes a copy.
 
 mod backup;
 mod disk;
+pub(super) mod note;
+mod overlay;
+mod snapshot;
 mod tables;
 mod worker;
 
@@ -14,9 +17,11 @@ use std::path::{Path, PathBuf};
 
 use redb::{Builder, ConcurrencyMode, Database, ReadableDatabase};
 
-pub use self::backup::RoomsCommand;
+pub(super) use self::backup::Backup;
+pub(super) use self::snapshot::Snapshot;
 pub(super) use self::worker::start;
-use super::index::{FORMAT, UnreadableIndex};
+use super::error::RoomsError;
+use super::index::{FORMAT, Room, UnreadableIndex};
 
 /// The size of redb's cache. The system caches the file too.
 const CACHE_BYTES: usize = 16 << 20;
@@ -25,14 +30,6 @@ const CACHE_BYTES: usize = 16 << 20;
 /// only the rooms wait for that.
 const QUICKLY_CHECKED_BYTES: u64 = 16 << 20;
 
-/// The store of kept rooms, or its back-up, can't be used.
-#[derive(Debug, thiserror::Error)]
-#[error("the store of rooms {} can't be used", path.display())]
-pub struct RoomsError {
-    path: PathBuf,
-    source: Fault,
-}
-
 /// What is wrong with a store.
 #[derive(Debug, thiserror::Error)]
 enum Fault {
@@ -40,14 +37,29 @@ enum Fault {
     Foreign,
     #[error("the file has format {0}, and this program reads format {FORMAT}; use a newer version")]
     Newer(u64),
-    #[error("another server has the file open; several nodes share their rooms with `--nats`")]
+    #[error(
+        "another server has the file open; stop that server first, or let several nodes share their rooms with `--nats`"
+    )]
     InUse,
     #[error(
         "the file is damaged; put a back-up in its place, or remove it and let the pages fill a new one"
     )]
     Damaged(#[source] Option<Box<redb::Error>>),
-    #[error("the file exists already, and a back-up overwrites nothing")]
+    #[error(
+        "the file exists already; name a new file, or give `--replace` to replace an earlier back-up"
+    )]
     Exists,
+    #[error(
+        "`--replace` replaces only an earlier back-up, and this is a server's store, damaged, or something else"
+    )]
+    NoBackup,
+    #[error("a server has started with the file while it was read; run the command again")]
+    Started,
+    #[error(
+        "its server now keeps the rooms in JetStream, so give this command `--nats` too; to copy the old rooms of the \
+         file, remove {}", .0.display()
+    )]
+    Unused(PathBuf),
     #[error(transparent)]
     Index(#[from] UnreadableIndex),
     // Not transparent, so that the program finds a missing permission among the causes.
@@ -59,7 +71,7 @@ enum Fault {
 
 impl Fault {
     fn at(self, path: &Path) -> RoomsError {
-        RoomsError { path: path.to_owned(), source: self }
+        RoomsError::unusable(path.display(), self)
     }
 
     fn is_lack_of_space(&self) -> bool {
@@ -123,8 +135,17 @@ impl Store {
         let mut store = Self { path, database: None, is_checked: false };
         match store.database().map(drop) {
             Err(fault) if !fault.is_lack_of_space() => Err(fault.at(&store.path)),
-            _ => Ok(store),
+            _ => {
+                note::remove(&store.path);
+                Ok(store)
+            }
         }
+    }
+
+    /// Adds the rooms of a back-up. Returns how many are left out as too large.
+    pub(super) fn add(&mut self, rooms: &[Room]) -> Result<u64, RoomsError> {
+        let add = || self.check().and_then(|()| tables::add_rooms(self.database()?, rooms));
+        catch_damage(add).map_err(|fault| fault.at(&self.path))
     }
 
     /// The database, which is opened if necessary.

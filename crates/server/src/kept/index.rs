@@ -1,7 +1,7 @@
 //! The list of a room's pieces, as both stores keep it. A store changes a room by replacing its index in one step, so a
 //! reader sees either a compacted piece or the piece that replaced it.
 
-use protocol::kept::{PIECE_BYTES, PieceId};
+use protocol::kept::{PIECE_BYTES, PIECES, Piece, PieceId, ROOM_BYTES};
 use serde::{Deserialize, Serialize};
 
 use super::time::Time;
@@ -15,6 +15,12 @@ const OVERHEAD_BYTES: u64 = 160;
 
 /// The SHA-256 of a room's access token.
 pub(super) type RoomKey = [u8; 32];
+
+/// A room with its pieces' content, on its way into or out of a back-up.
+pub(super) struct Room {
+    pub(super) key: RoomKey,
+    pub(super) pieces: Vec<Piece>,
+}
 
 /// A room without its pieces' content. A room without pieces does not exist.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -61,6 +67,14 @@ impl Index {
 
     pub(super) fn exists(&self) -> bool {
         !self.pieces.is_empty()
+    }
+
+    /// Those of `pieces` that the room lacks; `None` if no page could read the room with them.
+    pub(super) fn lacking<'a>(&self, pieces: &'a [Piece]) -> Option<Vec<&'a Piece>> {
+        let is_new = |piece: &&Piece| self.pieces.iter().all(|entry| entry.id != piece.id);
+        let new: Vec<_> = pieces.iter().filter(is_new).collect();
+        let bytes = self.bytes() + new.iter().map(|piece| piece.bytes.len() as u64).sum::<u64>();
+        (self.pieces.len() + new.len() <= PIECES && bytes <= ROOM_BYTES as u64).then_some(new)
     }
 
     /// The length of all pieces.

@@ -5,6 +5,7 @@
 //! no other node has replaced the index meanwhile. That one message adds and deletes pieces. The content of deleted
 //! pieces is removed afterwards, and [`sweep`] removes what a crash leaves behind.
 
+mod archive;
 mod exchange;
 mod fault;
 mod reader;
@@ -27,9 +28,10 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use tracing::{debug, warn};
 
+pub(super) use self::archive::Archive;
 use self::exchange::Exchange;
 use self::fault::Fault;
-pub(super) use self::setup::Shape;
+pub(crate) use self::setup::Shape;
 use self::stream::Stream;
 use self::watch::Watch;
 use super::index::RoomKey;
@@ -47,10 +49,10 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 const EXCHANGE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// How to reach the stream.
-pub(super) struct Settings {
-    pub(super) nats: NatsConfig,
-    pub(super) login: NatsLogin,
-    pub(super) shape: Shape,
+pub(crate) struct Settings {
+    pub(crate) nats: NatsConfig,
+    pub(crate) login: NatsLogin,
+    pub(crate) shape: Shape,
 }
 
 impl Settings {

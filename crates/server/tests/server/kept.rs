@@ -1,5 +1,6 @@
 //! Tests of kept rooms, against the program. [`contract`] has what both stores must do.
 
+mod backup;
 mod contract;
 mod faults;
 mod file;

@@ -9,17 +9,16 @@ use redb::{
 };
 
 use super::Fault;
-use crate::kept::index::{Entry, FORMAT, Index, RoomKey};
+use crate::kept::index::{Entry, FORMAT, Index, Room, RoomKey};
 use crate::kept::rules::{Change, Rules, Space, Visit};
-use crate::kept::time::{TICK, Time};
+use crate::kept::time::{TICK, Time, system_s};
 
 /// The numbers under [`FORMAT_KEY`], [`BYTES_KEY`] and [`SERVED_KEY`].
-pub(super) const NUMBERS: TableDefinition<&str, u64> = TableDefinition::new("seesaw kept rooms");
+const NUMBERS: TableDefinition<&str, u64> = TableDefinition::new("seesaw kept rooms");
 /// Each room's [`Index`].
-pub(super) const ROOMS: TableDefinition<RoomKey, &[u8]> = TableDefinition::new("rooms");
+const ROOMS: TableDefinition<RoomKey, &[u8]> = TableDefinition::new("rooms");
 /// Each piece's content.
-pub(super) const PIECES: TableDefinition<(RoomKey, PieceId), &[u8]> =
-    TableDefinition::new("pieces");
+const PIECES: TableDefinition<(RoomKey, PieceId), &[u8]> = TableDefinition::new("pieces");
 
 const FORMAT_KEY: &str = "format";
 /// The sum of all rooms' [`Index::charge`].
@@ -84,6 +83,39 @@ pub(super) fn transact<T>(
     Ok((outcome, totals))
 }
 
+/// Adds rooms in one transaction. Returns how many are left out as too large.
+pub(super) fn add_rooms(database: &Database, rooms: &[Room]) -> Result<u64, Fault> {
+    let add =
+        |tables: &mut Tables<'_>| rooms.iter().map(|it| Ok(u64::from(!tables.add(it)?))).sum();
+    Ok(transact(database, add)?.0)
+}
+
+/// What all rooms count towards the store's limit.
+pub(super) fn stored_bytes(transaction: &ReadTransaction) -> Result<u64, Fault> {
+    Ok(transaction.open_table(NUMBERS)?.get(BYTES_KEY)?.map_or(0, |bytes| bytes.value()))
+}
+
+pub(super) fn read_rooms(
+    transaction: &ReadTransaction,
+) -> Result<impl Iterator<Item = Result<Room, Fault>>, Fault> {
+    let (rooms, contents) = (transaction.open_table(ROOMS)?, transaction.open_table(PIECES)?);
+    Ok(rooms.range::<RoomKey>(..)?.map(move |row| {
+        let (key, index) = row?;
+        let (key, index) = (key.value(), Index::decode(index.value())?);
+        let pieces = index.pieces.iter().map(|entry| piece(&contents, key, entry));
+        Ok(Room { key, pieces: pieces.collect::<Result<_, _>>()? })
+    }))
+}
+
+fn piece(
+    contents: &impl ReadableTable<(RoomKey, PieceId), &'static [u8]>,
+    room: RoomKey,
+    entry: &Entry,
+) -> Result<Piece, Fault> {
+    let bytes = contents.get((room, entry.id))?.ok_or(Fault::Damaged(None))?;
+    Ok(Piece { id: entry.id, bytes: bytes.value().to_vec() })
+}
+
 /// How many bytes of the file are in use. This reads all of them.
 pub(super) fn used_bytes(database: &Database) -> Result<u64, Fault> {
     // The pages that a commit has replaced are freed by the next commit.
@@ -139,8 +171,7 @@ impl<'a> Tables<'a> {
         space: Space,
         system_s: u64,
     ) -> Result<Result<Response, Refusal>, Fault> {
-        let stored = self.rooms.get(visit.room)?.map(|index| Index::decode(index.value()));
-        let before = stored.transpose()?.unwrap_or_default();
+        let before = self.index(visit.room)?;
         let plan = match rules.plan(visit, &before, space, self.now(system_s)) {
             Ok(plan) => plan,
             Err(refusal) => return Ok(Err(refusal)),
@@ -151,7 +182,7 @@ impl<'a> Tables<'a> {
             }
             self.replace(visit.room, &before, change)?;
         }
-        let pieces = plan.unknown.iter().map(|entry| self.piece(visit.room, entry));
+        let pieces = plan.unknown.iter().map(|entry| piece(&self.pieces, visit.room, entry));
         let pieces = pieces.collect::<Result<_, _>>()?;
         Ok(Ok(plan.into_response(pieces)))
     }
@@ -183,9 +214,22 @@ impl<'a> Tables<'a> {
         Time { system_s, served_s: self.served_s }
     }
 
-    fn piece(&self, room: RoomKey, entry: &Entry) -> Result<Piece, Fault> {
-        let bytes = self.pieces.get((room, entry.id))?.ok_or(Fault::Damaged(None))?;
-        Ok(Piece { id: entry.id, bytes: bytes.value().to_vec() })
+    fn index(&self, room: RoomKey) -> Result<Index, Fault> {
+        let stored = self.rooms.get(room)?.map(|index| Index::decode(index.value()));
+        Ok(stored.transpose()?.unwrap_or_default())
+    }
+
+    /// Adds the pieces that a room lacks, and renews the room. Returns `false` if the room would be too large.
+    fn add(&mut self, room: &Room) -> Result<bool, Fault> {
+        let before = self.index(room.key)?;
+        let Some(new) = before.lacking(&room.pieces) else { return Ok(false) };
+        let mut after = Index { renewed: self.now(system_s()), ..before.clone() };
+        for Piece { id, bytes } in new {
+            self.pieces.insert((room.key, *id), &**bytes)?;
+            after.pieces.push(Entry { id: *id, bytes: bytes.len(), upload: 0 });
+        }
+        self.replace(room.key, &before, &Change::between(&before, after))?;
+        Ok(true)
     }
 
     /// Writes a room's next index, and removes the pieces that the index no longer has.

@@ -42,6 +42,11 @@ pub(super) enum Fault {
     Full(PublishError),
     #[error("the stream has reached its `max_bytes`")]
     AtLimit,
+    #[error(
+        "the stream is damaged, because a part of a room is missing; restore an earlier back-up, or restart a node, \
+         which then counts that part as gone"
+    )]
+    Damaged,
     #[error("a room changes faster than it can be read")]
     Restless,
     #[error("JetStream is too slow")]

@@ -25,12 +25,12 @@ const LEAST_BYTES: i64 = 64 << 10;
 const FAR_ANSWER: Duration = Duration::from_secs(1);
 
 /// What the operator asks of the stream.
-#[derive(Clone, Copy, Debug)]
-pub(in crate::kept) struct Shape {
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Shape {
     /// `None` for three in a cluster, and otherwise one.
-    pub(in crate::kept) replicas: Option<usize>,
+    pub(crate) replicas: Option<usize>,
     /// The size of all rooms.
-    pub(in crate::kept) bytes: u64,
+    pub(crate) bytes: u64,
 }
 
 /// Describes the stream, which must be a store of rooms.
@@ -74,7 +74,8 @@ async fn create(stream: &Stream, shape: Shape) -> Result<(), Fault> {
             ErrorCode::STREAM_REPLICAS_NOT_SUPPORTED
                 if shape.replicas.is_none() && config.num_replicas > 1 =>
             {
-                config.num_replicas = 1;
+                // One copy may be larger than each of three.
+                (config.num_replicas, config.max_bytes) = (1, 0);
             }
             ErrorCode::STREAM_MAX_BYTES_REQUIRED if config.max_bytes == 0 => {
                 // Rooms fill seven eighths of a stream. NATS multiplies the limit, which must not overflow there.
@@ -83,7 +84,7 @@ async fn create(stream: &Stream, shape: Shape) -> Result<(), Fault> {
             ErrorCode::STORAGE_RESOURCES_EXCEEDED | ErrorCode::STREAM_MAX_STREAM_BYTES_EXCEEDED
                 if config.max_bytes > LEAST_BYTES =>
             {
-                config.max_bytes -= config.max_bytes / 8
+                config.max_bytes -= config.max_bytes / 8;
             }
             _ => return Err(Fault::Setup(config.num_replicas, error)),
         }

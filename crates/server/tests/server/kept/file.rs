@@ -26,12 +26,12 @@ impl Folder {
         Node::start(&[&[&*store], options].concat()).await
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    pub(super) fn path(&self, name: &str) -> PathBuf {
         self.0.path().join(name)
     }
 
     /// Runs the program in the folder to its end. Returns its output, or its error.
-    async fn run(&self, words: &str) -> Result<String, String> {
+    pub(super) async fn run(&self, words: &str) -> Result<String, String> {
         let mut command = program(&words.split(' ').collect::<Vec<_>>());
         let output = within(command.current_dir(self.0.path()).output()).await.expect("it starts");
         let text = |bytes| String::from_utf8(bytes).expect("it is text");
@@ -199,17 +199,6 @@ async fn a_start_long_after_the_date_of_the_rooms_deletes_none() {
 
 mod slow {
     use super::*;
-
-    #[tokio::test]
-    async fn by_default_a_school_writes_freely_and_one_address_fills_a_quarter_of_the_store() {
-        let folder = Folder::new();
-        let node = folder.start(&[]).await;
-        // A thousand pupils with 250 kB each.
-        for room in 0..64 {
-            assert_eq!(node.put(room, piece(1, 4_150_000), &[]).await, None);
-        }
-        assert_eq!(node.put(1, piece(2, 4_150_000), &[]).await, Some(Refusal::TooManyRooms));
-    }
 
     #[tokio::test]
     async fn damage_in_a_large_store_stops_the_rooms_and_not_the_server() {

@@ -1,0 +1,23 @@
+//! The one public error of kept rooms.
+
+use std::error::Error;
+use std::fmt::Display;
+
+/// The store of kept rooms, or its back-up, can't be used.
+#[derive(Debug, thiserror::Error)]
+#[error("{what}")]
+pub struct RoomsError {
+    what: String,
+    /// Boxed, so that each store keeps its faults to itself.
+    source: Box<dyn Error + Send + Sync>,
+}
+
+impl RoomsError {
+    pub(super) fn new(what: String, cause: impl Error + Send + Sync + 'static) -> Self {
+        Self { what, source: Box::new(cause) }
+    }
+
+    pub(super) fn unusable(store: impl Display, cause: impl Error + Send + Sync + 'static) -> Self {
+        Self::new(format!("the store of rooms {store} can't be used"), cause)
+    }
+}

@@ -1,0 +1,41 @@
+//! The note `FILE.unused` beside a store whose server has moved to NATS. A nightly back-up that was not told of the move
+//! finds the note, and fails. It would otherwise go on copying old rooms.
+
+use std::fs;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use tracing::warn;
+
+use super::Fault;
+use crate::kept::error::RoomsError;
+
+const TEXT: &str = "with `--nats` the rooms are in JetStream, and this store is not used; `seesaw-server rooms restore \
+                    --nats URL FILE` adds its rooms there";
+
+/// Leaves the note, if there is a store.
+pub(in crate::kept) fn leave(store: &Path) {
+    if store.is_file() {
+        warn!(file = %store.display(), "{TEXT}");
+        if let Err(error) = fs::write(path(store), format!("{TEXT}\n")) {
+            warn!(%error, "the store can't be marked as unused; make sure that `rooms back-up` gets `--nats` too");
+        }
+    }
+}
+
+pub(super) fn remove(store: &Path) {
+    if let Err(error) = fs::remove_file(path(store))
+        && error.kind() != ErrorKind::NotFound
+    {
+        warn!(%error, note = %path(store).display(), "back-ups fail until this note is removed");
+    }
+}
+
+/// Fails if the store has the note.
+pub(in crate::kept) fn check_absent(store: &Path) -> Result<(), RoomsError> {
+    if path(store).exists() { Err(Fault::Unused(path(store)).at(store)) } else { Ok(()) }
+}
+
+fn path(store: &Path) -> PathBuf {
+    store.with_added_extension("unused")
+}

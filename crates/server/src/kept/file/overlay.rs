@@ -1,0 +1,107 @@
+//! A file as redb's storage, whose changes stay in memory. redb verifies its checksums only in a database that it may
+//! write to.
+
+use std::fs::File;
+use std::io::{self, ErrorKind, Read, Seek, SeekFrom};
+use std::ops::Bound;
+use std::path::Path;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+
+use redb::StorageBackend;
+use redb::backends::FileBackend;
+
+use crate::kept::progress::Progress;
+
+/// The length of a database's first page. It names the newest commit, and is the only page that a server overwrites
+/// while a reader needs it.
+const HEADER_BYTES: usize = 4_096;
+
+#[derive(Debug)]
+pub(super) struct Overlay {
+    content: Mutex<Content>,
+    reads: Weak<Progress>,
+}
+
+#[derive(Debug)]
+struct Content {
+    file: File,
+    length: u64,
+    /// Each write with its offset, the oldest first. Opening and closing a database writes a few pages.
+    writes: Vec<(u64, Vec<u8>)>,
+}
+
+impl Overlay {
+    /// The file as it was when it had `header`. `reads` learns of each read for as long as it exists.
+    pub(super) fn open(path: &Path, header: Header, reads: &Arc<Progress>) -> io::Result<Self> {
+        let (file, Header { page, length }) = (File::open(path)?, header);
+        let content = Mutex::new(Content { file, length, writes: vec![(0, page)] });
+        Ok(Self { content, reads: Arc::downgrade(reads) })
+    }
+
+    fn content(&self) -> MutexGuard<'_, Content> {
+        self.content.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl StorageBackend for Overlay {
+    fn len(&self) -> io::Result<u64> {
+        Ok(self.content().length)
+    }
+
+    fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
+        let Content { file, length, writes } = &mut *self.content();
+        if offset.saturating_add(out.len() as u64) > *length {
+            return Err(ErrorKind::UnexpectedEof.into());
+        }
+        let distance =
+            |to: u64, from| usize::try_from(to.saturating_sub(from)).unwrap_or(usize::MAX);
+        // Windows refuses to read the header during a commit.
+        let skipped = distance(HEADER_BYTES as u64, offset).min(out.len());
+        file.seek(SeekFrom::Start(offset + skipped as u64))?;
+        file.chain(io::repeat(0)).read_exact(&mut out[skipped..])?;
+        for (at, written) in writes {
+            let (to, from) =
+                (out.get_mut(distance(*at, offset)..), written.get(distance(offset, *at)..));
+            if let Some((to, from)) = to.zip(from) {
+                let common = to.len().min(from.len());
+                to[..common].copy_from_slice(&from[..common]);
+            }
+        }
+        if let Some(progress) = self.reads.upgrade() {
+            progress.add(out.len());
+        }
+        Ok(())
+    }
+
+    fn set_len(&self, length: u64) -> io::Result<()> {
+        self.content().length = length;
+        Ok(())
+    }
+
+    fn sync_data(&self) -> io::Result<()> {
+        Ok(())
+    }
+
+    fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
+        self.content().writes.push((offset, bytes.to_vec()));
+        Ok(())
+    }
+}
+
+/// The first page of a database, which changes with each commit, and the length of the file at that moment.
+#[derive(Clone, PartialEq, Eq)]
+pub(super) struct Header {
+    page: Vec<u8>,
+    length: u64,
+}
+
+impl Header {
+    pub(super) fn read(path: &Path) -> Result<Self, redb::DatabaseError> {
+        let (file, mut page) = (FileBackend::new(File::open(path)?)?, vec![0; HEADER_BYTES]);
+        // redb locks the header's bytes while it writes them.
+        file.lock_shared_range(Bound::Included(0), Bound::Excluded(HEADER_BYTES as u64))?;
+        let length = file.read(0, &mut page).and_then(|()| file.len());
+        file.close()?;
+        Ok(Self { page, length: length? })
+    }
+}

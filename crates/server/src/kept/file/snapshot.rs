@@ -1,0 +1,68 @@
+//! Reads a store or a back-up as it is at one moment, after checking all of it. A server may run meanwhile, and the file
+//! is never changed.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use redb::{Builder, Database, DatabaseError, ReadOnlyDatabase, ReadTransaction, ReadableDatabase};
+
+use super::overlay::{Header, Overlay};
+use super::tables::{check_format, read_rooms, stored_bytes};
+use super::{CACHE_BYTES, Fault, builder, catch_damage};
+use crate::kept::error::RoomsError;
+use crate::kept::index::Room;
+use crate::kept::progress::Progress;
+
+pub(in crate::kept) struct Snapshot {
+    path: PathBuf,
+    checked: ReadTransaction,
+    _database: Database,
+    /// Keeps a server from reusing the pages of the snapshot. `None` for the store of a crashed server.
+    pin: Option<(ReadTransaction, ReadOnlyDatabase)>,
+    header: Header,
+    pub(in crate::kept) bytes: u64,
+}
+
+impl Snapshot {
+    pub(in crate::kept) fn open(path: &Path) -> Result<Self, RoomsError> {
+        catch_damage(|| Self::check(path)).map_err(|fault| fault.at(path))
+    }
+
+    fn check(path: &Path) -> Result<Self, Fault> {
+        let pin = match builder().open_read_only(path) {
+            Err(DatabaseError::RepairAborted) => None,
+            opened => {
+                let database = opened?;
+                Some((database.begin_read()?, database))
+            }
+        };
+        let progress = Arc::new(Progress::new("checked", path.metadata()?.len()));
+        let header = Header::read(path)?;
+        let database = Builder::new()
+            .set_cache_size(CACHE_BYTES)
+            .set_check_integrity_on_open(true)
+            .create_with_backend(Overlay::open(path, header.clone(), &progress)?)?;
+        let checked = database.begin_read()?;
+        if !check_format(&checked)? {
+            return Err(Fault::Foreign);
+        }
+        let bytes = stored_bytes(&checked)?;
+        Ok(Self { path: path.to_owned(), checked, _database: database, pin, header, bytes })
+    }
+
+    pub(in crate::kept) fn rooms(
+        &self,
+    ) -> Result<impl Iterator<Item = Result<Room, RoomsError>>, RoomsError> {
+        let rooms = read_rooms(&self.checked).map_err(|fault| fault.at(&self.path))?;
+        Ok(rooms.map(|room| self.check_unchanged().and(room).map_err(|fault| fault.at(&self.path))))
+    }
+
+    /// Without a pin, a server that has started meanwhile may have overwritten what was read.
+    fn check_unchanged(&self) -> Result<(), Fault> {
+        if self.pin.is_some() || Header::read(&self.path)? == self.header {
+            Ok(())
+        } else {
+            Err(Fault::Started)
+        }
+    }
+}

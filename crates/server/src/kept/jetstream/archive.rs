@@ -1,0 +1,128 @@
+//! The stream as the commands `rooms back-up` and `rooms restore` use it, while nodes may change it.
+
+use std::iter;
+use std::time::Duration;
+
+use futures_util::future::try_join_all;
+use futures_util::{StreamExt, TryStreamExt, stream};
+use tokio::runtime::{Builder, Runtime};
+use tokio::time::timeout;
+use tracing::warn;
+
+use super::fault::Fault;
+use super::reader::{ATTEMPTS, Reader};
+use super::stream::{Stream, Version, new_upload};
+use super::{Settings, setup};
+use crate::kept::error::RoomsError;
+use crate::kept::index::{Entry, Room, RoomKey};
+use crate::kept::time::{Time, system_s};
+
+/// How long a command waits for its connection.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How many rooms are read or written at once. They take 100 MB at most.
+const ROOMS: usize = 8;
+
+/// A connection whose methods block.
+pub(in crate::kept) struct Archive {
+    stream: Stream,
+    runtime: Runtime,
+    /// The stream's size when it was opened.
+    pub(in crate::kept) bytes: u64,
+}
+
+impl Archive {
+    /// With `creates`, a missing stream is created.
+    pub(in crate::kept) fn open(settings: &Settings, creates: bool) -> Result<Self, RoomsError> {
+        let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build();
+        let runtime = runtime.map_err(unusable)?;
+        let opened = runtime.block_on(async {
+            let stream = settings.connect().await.ok_or(Fault::Disconnected)?;
+            if !matches!(timeout(CONNECT_TIMEOUT, stream.client.flush()).await, Ok(Ok(()))) {
+                return Err(Fault::Disconnected);
+            }
+            let info = if creates {
+                setup::open_or_create(&stream, settings.shape).await?
+            } else {
+                setup::open(&stream).await?
+            };
+            Ok((stream, info.state.bytes))
+        });
+        let (stream, bytes) = opened.map_err(unusable)?;
+        Ok(Self { stream, runtime, bytes })
+    }
+
+    pub(in crate::kept) fn name(&self) -> &str {
+        &self.stream.name
+    }
+
+    /// All rooms that exist now. Each is whole as it is at some later moment.
+    pub(in crate::kept) fn rooms(&self) -> impl Iterator<Item = Result<Room, RoomsError>> {
+        let listed = stream::iter(0..=u8::MAX).then(|shard| self.stream.list(shard));
+        let keys = listed.map_ok(|rooms| stream::iter(rooms.into_keys().map(Ok))).try_flatten();
+        let mut groups = Box::pin(
+            keys.try_chunks(ROOMS)
+                .map_err(|it| it.1)
+                .and_then(|keys| try_join_all(keys.into_iter().map(|key| self.read(key)))),
+        );
+        // No read is under way between two groups, so a slow disk of the back-up causes no timeout.
+        iter::from_fn(move || self.runtime.block_on(groups.next())).flat_map(|group| match group {
+            Ok(rooms) => rooms.into_iter().filter(|room| !room.pieces.is_empty()).map(Ok).collect(),
+            Err(fault) => vec![Err(unusable(fault))],
+        })
+    }
+
+    /// Adds the rooms of a back-up. Returns how many are left out as too large.
+    pub(in crate::kept) fn add(&self, rooms: &[Room]) -> Result<u64, RoomsError> {
+        let adding = async {
+            let now = Time { system_s: system_s(), served_s: self.stream.served().await?.seconds };
+            let added = stream::iter(rooms).map(|room| self.add_room(room, now));
+            let count = async |sum, fits: bool| Ok(sum + u64::from(!fits));
+            added.buffer_unordered(ROOMS).try_fold(0, count).await
+        };
+        self.runtime.block_on(adding).map_err(unusable)
+    }
+
+    async fn read(&self, key: RoomKey) -> Result<Room, Fault> {
+        let mut reader = Reader::new(&self.stream, key);
+        let version = reader.read_all().await?;
+        if version.is_damaged {
+            return Err(Fault::Damaged);
+        }
+        if version.sequence == 0 {
+            let room = hex::encode(&key[..4]);
+            warn!(
+                room,
+                "a room has no list of pieces: either its first change is not confirmed, or the list is lost"
+            );
+        }
+        Ok(Room { key, pieces: reader.take(&version.index.pieces) })
+    }
+
+    /// Adds the pieces that a room lacks or has lost, and renews the room. Returns `false` if it would be too large.
+    async fn add_room(&self, room: &Room, now: Time) -> Result<bool, Fault> {
+        let (mut reader, mut uploaded) = (Reader::new(&self.stream, room.key), Vec::<Entry>::new());
+        for _ in 0..ATTEMPTS {
+            let Version { mut index, sequence, .. } = reader.read_all().await?;
+            let Some(new) = index.lacking(&room.pieces) else { return Ok(false) };
+            for piece in new {
+                if uploaded.iter().all(|entry| entry.id != piece.id) {
+                    let entry =
+                        Entry { id: piece.id, bytes: piece.bytes.len(), upload: new_upload() };
+                    self.stream.upload(&room.key, &entry, &piece.bytes).await?;
+                    uploaded.push(entry);
+                }
+                index.pieces.extend(uploaded.iter().find(|entry| entry.id == piece.id));
+            }
+            index.renewed = now;
+            if self.stream.replace_index(&room.key, sequence, &index).await?.is_some() {
+                return Ok(true);
+            }
+        }
+        Err(Fault::Restless)
+    }
+}
+
+fn unusable(cause: impl std::error::Error + Send + Sync + 'static) -> RoomsError {
+    RoomsError::unusable("in JetStream", cause)
+}

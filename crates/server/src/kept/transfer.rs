@@ -1,0 +1,85 @@
+//! Copies rooms from either store into a back-up, and from a back-up into either store. The store is the stream if
+//! there are settings for it, and otherwise the file.
+
+use std::path::Path;
+
+use super::error::RoomsError;
+use super::file::{Backup, Snapshot, Store, note};
+use super::index::Room;
+use super::jetstream::{Archive, Settings};
+use super::progress::Progress;
+
+/// Rooms are written when they have this many bytes together, or when they are [`BATCH_ROOMS`].
+const BATCH_BYTES: usize = 8 << 20;
+const BATCH_ROOMS: usize = 256;
+
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "together with the pieces that the store has, they would be larger than a room can be; they stay as they are, and \
+     all other rooms are copied"
+)]
+struct TooLarge;
+
+/// Returns a line for the operator.
+pub(crate) fn back_up(
+    file: &Path,
+    stream: Option<&Settings>,
+    to: &Path,
+    replaces: bool,
+) -> Result<String, RoomsError> {
+    let backup = Backup::begin(to, file, replaces)?;
+    let add = |rooms: &[Room]| backup.add(rooms);
+    let rooms = if let Some(settings) = stream {
+        let store = Archive::open(settings, false)?;
+        copy(store.rooms(), store.bytes, add)?
+    } else {
+        note::check_absent(file)?;
+        let store = Snapshot::open(file)?;
+        copy(store.rooms()?, store.bytes, add)?
+    };
+    backup.finish()?;
+    Ok(format!("rooms in {}: {rooms}", to.display()))
+}
+
+/// Returns a line for the operator.
+pub(crate) fn restore(
+    file: &Path,
+    stream: Option<&Settings>,
+    from: &Path,
+) -> Result<String, RoomsError> {
+    let backup = Snapshot::open(from)?;
+    if let Some(settings) = stream {
+        let store = Archive::open(settings, true)?;
+        let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
+        Ok(format!("rooms restored to the stream {}: {rooms}", store.name()))
+    } else {
+        let mut store = Store::open(file.to_owned())?;
+        let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
+        Ok(format!("rooms restored to {}: {rooms}", file.display()))
+    }
+}
+
+/// Hands the rooms in batches to `add`, which returns how many it has left out. Returns the number of rooms.
+fn copy(
+    rooms: impl Iterator<Item = Result<Room, RoomsError>>,
+    total_bytes: u64,
+    mut add: impl FnMut(&[Room]) -> Result<u64, RoomsError>,
+) -> Result<u64, RoomsError> {
+    let progress = Progress::new("copied", total_bytes);
+    let (mut batch, mut batch_bytes, mut count, mut left_out) = (Vec::new(), 0, 0, 0);
+    for room in rooms {
+        let room = room?;
+        let bytes = room.pieces.iter().map(|piece| piece.bytes.len()).sum::<usize>();
+        (batch_bytes, count) = (batch_bytes + bytes, count + 1);
+        batch.push(room);
+        if batch_bytes >= BATCH_BYTES || batch.len() >= BATCH_ROOMS {
+            left_out += add(&batch)?;
+            (batch, batch_bytes) = (Vec::new(), 0);
+        }
+        progress.add(bytes);
+    }
+    match left_out + add(&batch)? {
+        0 => Ok(count),
+        some => Err(RoomsError::new(format!("{some} of {count} rooms are left out"), TooLarge)),
+    }
+}

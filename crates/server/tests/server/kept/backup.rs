@@ -1,0 +1,227 @@
+//! `rooms back-up` and `rooms restore`, with both stores.
+
+use std::cell::Cell;
+use std::fs;
+use std::io::Read;
+
+use flate2::read::GzDecoder;
+use futures_util::future::join_all;
+use protocol::kept::{PIECES, Piece, ROUTE, Request};
+
+use super::file::Folder;
+use super::jetstream::Bus;
+use super::{Node, decoded, piece, post};
+
+const FILE: &str = "--keep-rooms=rooms";
+
+fn stream(bus: &Bus) -> String {
+    format!("--nats={}", bus.nats.address)
+}
+
+impl Folder {
+    async fn succeeds(&self, words: &str) -> String {
+        self.run(&format!("rooms {words}")).await.expect(words)
+    }
+
+    async fn fails(&self, words: &str, cause: &str) {
+        let error = self.run(&format!("rooms {words}")).await.expect_err(words);
+        assert!(error.contains(cause), "{words}: {error}");
+    }
+
+    fn read(&self, name: &str) -> Vec<u8> {
+        fs::read(self.path(name)).expect(name)
+    }
+}
+
+#[tokio::test]
+async fn rooms_move_to_a_stream_and_back_and_each_store_keeps_what_it_had() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let (folder, nats) = (Folder::new(), stream(&bus));
+    let pieces = [piece(1, 300_000), piece(2, 0), piece(3, 7)];
+    let single = folder.start(&[]).await;
+    assert_eq!(single.put(1, pieces[0].clone(), &[]).await, None);
+    folder.succeeds(&format!("back-up {FILE} copy")).await;
+    folder.fails(&format!("restore {FILE} copy"), "stop that server").await;
+    assert_eq!(single.put(1, pieces[1].clone(), &[]).await, None);
+    single.kill().await;
+
+    folder.fails(&format!("back-up {nats} none"), "there is no stream").await;
+    let said = folder.succeeds(&format!("restore {nats} copy")).await;
+    assert_eq!(said, "rooms restored to the stream seesaw-kept-rooms: 1\n");
+    let node = folder.start(&[&nats]).await;
+    for room in [1, 2] {
+        assert_eq!(node.put(room, pieces[2].clone(), &[]).await, None);
+    }
+    folder.succeeds(&format!("restore {nats} copy")).await;
+    assert!(node.read(1).await == [pieces[0].clone(), pieces[2].clone()]);
+    folder.fails(&format!("back-up {FILE} stale"), "give this command `--nats`").await;
+    let said = folder.succeeds(&format!("back-up {FILE} {nats} --replace copy")).await;
+    assert_eq!(said, "rooms in copy: 2\n");
+    node.kill().await;
+
+    folder.succeeds(&format!("restore {FILE} copy")).await;
+    let single = folder.start(&[]).await;
+    assert!(single.read(1).await == pieces && single.read(2).await == pieces[2..]);
+    folder.succeeds(&format!("back-up {FILE} --replace copy")).await;
+}
+
+#[tokio::test]
+async fn a_back_up_is_private_and_replaces_only_a_back_up() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    for night in 1..=2 {
+        assert_eq!(node.put(night, piece(1, 5), &[]).await, None);
+        let said = folder.succeeds(&format!("back-up {FILE} --replace copy")).await;
+        assert_eq!(said, format!("rooms in copy: {night}\n"));
+    }
+    #[cfg(unix)]
+    {
+        use std::os::unix::fs::MetadataExt;
+        assert_eq!(folder.path("copy").metadata().expect("it exists").mode() & 0o077, 0);
+    }
+    fs::write(folder.path("notes"), "milk").expect("it is writable");
+    for target in ["rooms", "./copy", "notes", "."] {
+        folder
+            .fails(&format!("back-up --keep-rooms=copy --replace {target}"), "only an earlier")
+            .await;
+    }
+    folder.fails("restore --keep-rooms=new notes", "something else").await;
+    assert_eq!(fs::read_dir(folder.path("")).expect("it exists").count(), 3);
+}
+
+#[tokio::test]
+async fn a_damaged_file_gives_an_error_and_the_last_back_up_stays() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    let content = piece(1, 200);
+    assert_eq!(node.put(1, content.clone(), &[]).await, None);
+    let nightly = format!("back-up {FILE} --replace copy");
+    folder.succeeds(&nightly).await;
+    let good = folder.read("copy");
+    let damage = |name| {
+        let mut bytes = folder.read(name);
+        while let Some(at) = bytes.windows(200).position(|it| it == content.bytes) {
+            bytes[at] ^= 1;
+        }
+        let file = fs::File::options().write(true).open(folder.path(name));
+        file.and_then(|mut it| std::io::Write::write_all(&mut it, &bytes)).expect("it is writable");
+    };
+    damage("rooms");
+    folder.fails(&nightly, "damaged").await;
+    node.kill().await;
+    folder.fails(&nightly, "damaged").await;
+    assert!(folder.read("copy") == good);
+    damage("copy");
+    folder.fails("restore --keep-rooms=new copy", "damaged").await;
+    assert_eq!(fs::read_dir(folder.path("")).expect("it exists").count(), 2);
+}
+
+#[tokio::test]
+async fn the_stores_and_the_back_up_of_version_0_1_5_open_and_restore() {
+    let fixture =
+        |name: &str| fs::read(format!("tests/released/shopping-list/{name}")).expect(name);
+    let check = async |node: Node| {
+        let answer = post(node.address, ROUTE, &[], &fixture("request")).await;
+        assert!(answer.body == fixture("response") && !decoded(&answer).pieces.is_empty());
+    };
+    let open_and_restore = async |name| {
+        let (folder, mut bytes) = (Folder::new(), Vec::new());
+        GzDecoder::new(&*fixture(name)).read_to_end(&mut bytes).expect("it is gzip");
+        fs::write(folder.path("old"), &bytes).expect("it is writable");
+        folder.succeeds(&format!("restore {FILE} old")).await;
+        check(folder.start(&[]).await).await;
+        if let Some(bus) = Bus::start("", "") {
+            folder.succeeds(&format!("restore {} old", stream(&bus))).await;
+            check(bus.node(&[]).await).await;
+        }
+        assert!(folder.read("old") == bytes);
+        check(Node::start(&[&format!("--keep-rooms={}", folder.path("old").display())]).await)
+            .await;
+    };
+    join_all(["killed.gz", "clean.gz", "back-up.gz"].map(open_and_restore)).await;
+}
+
+mod slow {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_damaged_stream_gives_an_error_until_it_is_restored_or_swept() {
+        let Some(bus) = Bus::start("", "") else { return };
+        let (folder, nats, node) = (Folder::new(), stream(&bus), bus.node(&[]).await);
+        assert_eq!(node.put(1, piece(1, 5), &[]).await, None);
+        node.kill().await;
+        let nightly = format!("back-up {nats} --replace copy");
+        folder.succeeds(&nightly).await;
+        bus.lose(".0").await;
+        folder.fails(&nightly, "damaged").await;
+        folder.succeeds(&format!("restore {nats} copy")).await;
+        assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 1\n");
+        bus.lose(".0").await;
+        bus.node(&[]).await.until_logged("counts as gone").await;
+        assert_eq!(folder.succeeds(&nightly).await, "rooms in copy: 0\n");
+        drop(bus);
+        folder.fails(&nightly, "not connected").await;
+    }
+
+    /// Each of four rooms is one piece, which is replaced all the time by a piece that is a byte longer.
+    async fn back_up_while_edited(folder: &Folder, node: &Node, store: &str) {
+        let lengths = [(); 4].map(|()| Cell::new(20_000));
+        let edit = async |room: u8| {
+            let length = &lengths[usize::from(room)];
+            let id = u8::try_from(length.get() % 2).expect("it is small");
+            assert_eq!(node.put(room, piece(id, length.get() + 1), &[1 - id]).await, None);
+            length.set(length.get() + 1);
+        };
+        let edit_all = async || join_all((0..4).map(edit)).await;
+        edit_all().await;
+        let back_up = async {
+            for night in 0..5 {
+                let confirmed = lengths.clone();
+                folder.succeeds(&format!("back-up {store} {night}")).await;
+                let copy = folder.path(&night.to_string());
+                let copy = Node::start(&[&format!("--keep-rooms={}", copy.display())]).await;
+                for (room, least) in (0..).zip(confirmed) {
+                    let pieces = copy.read(room).await;
+                    let length = pieces[0].bytes.len();
+                    assert!(length >= least.get() && pieces == [piece(pieces[0].id[0], length)]);
+                }
+            }
+        };
+        tokio::select! {
+            () = back_up => {}
+            () = async { loop { edit_all().await; } } => {}
+        }
+    }
+
+    #[tokio::test]
+    async fn a_back_up_of_edited_rooms_has_all_that_was_confirmed_before() {
+        let folder = Folder::new();
+        back_up_while_edited(&folder, &folder.start(&[]).await, FILE).await;
+        let Some(bus) = Bus::start("", "") else { return };
+        back_up_while_edited(&Folder::new(), &bus.node(&[]).await, &stream(&bus)).await;
+    }
+
+    #[tokio::test]
+    async fn a_room_that_would_be_too_large_is_reported_and_the_others_are_restored() {
+        let folder = Folder::new();
+        let node = folder.start(&[]).await;
+        for room in [1, 2] {
+            assert_eq!(node.put(room, piece(1, 5), &[]).await, None);
+        }
+        folder.succeeds(&format!("back-up {FILE} copy")).await;
+        let ids: Vec<_> = (0..PIECES as u128).map(u128::to_be_bytes).collect();
+        let put = async |&id| {
+            let add = Some(Piece { id, bytes: Vec::new() });
+            node.ask(1, &Request { add, known: ids.clone(), delete: vec![[1; 16]] }).await.refusal
+        };
+        for some in ids.chunks(8) {
+            assert_eq!(join_all(some.iter().map(put)).await, [None; 8]);
+        }
+        assert_eq!(node.put(2, piece(2, 5), &[1]).await, None);
+        node.kill().await;
+        folder.fails(&format!("restore {FILE} copy"), "1 of 2 rooms are left out").await;
+        let node = folder.start(&[]).await;
+        assert_eq!(node.read(1).await.len(), PIECES);
+        assert_eq!(node.read(2).await, [piece(2, 5), piece(1, 5)]);
+    }
+}
