@@ -67,6 +67,11 @@ jobs:
           sudo apt-get update &&
           sudo apt-get install --yes valgrind musl-tools gcc-mingw-w64-x86-64-win32 webkit2gtk-driver xvfb
 
+      - name: Build a NATS that is new enough for the test of a cluster's faults
+        run: |
+          go install github.com/nats-io/nats-server/v2@v2.10.27
+          sudo install "$(go env GOPATH)/bin/nats-server" /usr/local/bin/nats-server-newer
+
       - name: Allow the namespaces in which tests build their networks
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
 

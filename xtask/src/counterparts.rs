@@ -71,6 +71,23 @@ pub(crate) fn obtain_for_server(step: &Step) -> Result<()> {
     Ok(())
 }
 
+/// Obtains Debian 13's nats-server as `nats-server-newer`, for the slow test of a cluster's faults. A cluster of Debian
+/// 12's version loses data. Without a version that is new enough, the test reports that itself.
+///
+/// # Errors
+/// Those of [`path`].
+pub(crate) fn obtain_newer_nats(step: &Step) -> Result<()> {
+    const NAME: &str = "nats-server-newer";
+    let target = unpacked::launchers(&home()?).join(NAME);
+    if which_in(NAME, Some(path()?), ".").is_err()
+        && which("apt-get").is_ok()
+        && let Err(error) = unpacked::unpack_from(step, "trixie", NATS.1, &target)
+    {
+        step.warn(format!("{error:#}"));
+    }
+    Ok(())
+}
+
 /// Obtains Redis and nats-server for the measurements of the world counter.
 ///
 /// # Errors

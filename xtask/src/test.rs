@@ -158,6 +158,9 @@ const fn packages(all: bool) -> &'static str {
 /// Many tests wait or use one core, so with `builds_app` the app for the stories is built while they run.
 fn test_natively(suite: &mut Suite<'_>, workspace: &Workspace, all: bool, builds_app: bool) {
     suite.quiet("programs beside the server", counterparts::obtain_for_server);
+    if all {
+        suite.quiet("a newer NATS", counterparts::obtain_newer_nats);
+    }
     let line = format!("test {} --tests --no-fail-fast", packages(all));
     let is_built = suite.cargo("build of the tests", &[], &format!("{line} --no-run"));
     let background = builds_app.then(|| Background::start(workspace, &[TestPart::App], all));

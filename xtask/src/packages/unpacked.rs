@@ -34,17 +34,61 @@ pub(crate) fn unpack(step: &Step, packages: &str, programs: &[&str], home: &Path
     let mut download = apt_get(step, "download")?;
     download.arg(&index).args(planned(&plan)).current_dir(archives.path());
     run_quietly(step, download)?;
-    for archive in files_below(archives.path())? {
-        let mut extract = command("dpkg-deb", "--extract");
-        extract.arg(archive).arg(&root);
-        run_quietly(step, extract)?;
-    }
+    extract(step, archives.path(), &root)?;
     programs.iter().try_for_each(|program| write_launcher(home, program))
+}
+
+/// Unpacks the program of the same name as its `package` from another `suite` of the system's mirror of Debian, and puts
+/// it at `target`. The program must need no library of that suite.
+///
+/// # Errors
+/// This system is not Debian, or a download fails.
+pub(crate) fn unpack_from(step: &Step, suite: &str, package: &str, target: &Path) -> Result<()> {
+    let mut mirrors = apt_get(step, "indextargets --format $(REPO_URI)")?;
+    mirrors.arg("Label: Debian");
+    let mirrors = capture(mirrors)?;
+    let mirror = mirrors.lines().next().context("apt has no mirror of Debian")?;
+    step.begin(&format!("unpacking {package} of {suite} to {}", target.display()));
+    let scratch = tempfile::tempdir()?;
+    let folder = scratch.path();
+    fs::create_dir_all(folder.join("lists/partial"))?;
+    let keys = "/usr/share/keyrings/debian-archive-keyring.gpg";
+    fs::write(
+        folder.join("sources.list"),
+        format!("deb [signed-by={keys}] {mirror} {suite} main\n"),
+    )?;
+    let own = [
+        ("Etc::sourcelist", "sources.list"),
+        ("Etc::sourceparts", "none"),
+        ("State::lists", "lists"),
+        ("Cache", ""),
+    ];
+    let own = own.map(|(key, name)| format!("-oDir::{key}={}", folder.join(name).display()));
+    let archives = tempfile::tempdir()?;
+    for line in ["update -oAcquire::Languages=none", &format!("download {package}")] {
+        let mut apt_get = apt_get(step, line)?;
+        apt_get.args(&own).current_dir(archives.path());
+        run_quietly(step, apt_get)?;
+    }
+    extract(step, archives.path(), folder)?;
+    let unfinished = target.with_added_extension("new");
+    fs::create_dir_all(target.parent().context("the target has no folder")?)?;
+    fs::copy(folder.join("usr/sbin").join(package), &unfinished)?;
+    Ok(fs::rename(unfinished, target)?)
 }
 
 /// The folder with the scripts that run the unpacked programs.
 pub(crate) fn launchers(home: &Path) -> PathBuf {
     home.join("bin")
+}
+
+fn extract(step: &Step, archives: &Path, root: &Path) -> Result<()> {
+    for archive in files_below(archives)? {
+        let mut extract = command("dpkg-deb", "--extract");
+        extract.arg(archive).arg(root);
+        run_quietly(step, extract)?;
+    }
+    Ok(())
 }
 
 /// The packages that a simulated run of apt would install.
