@@ -27,6 +27,7 @@ pub(crate) mod chunks;
 pub(crate) mod dots;
 pub(crate) mod marks;
 pub(crate) mod nodes;
+pub(crate) mod position;
 pub(crate) mod reader;
 mod root;
 mod tree;
@@ -73,6 +74,8 @@ struct Store {
     /// The first dot that the last edit did not hand out. With it, the id of a row that a failed
     /// edit pushed never names another row.
     unspent: Dot,
+    /// Whose runs of rows an edit continues, if not those of its writer.
+    author: Option<u64>,
 }
 
 /// Visits the state. Behind this type, the code of a document exists once for all types.
@@ -133,6 +136,12 @@ impl<T: Shared> Document<T> {
     /// Such a value stays in the tree. The state shows the default in its place, or leaves it out.
     pub fn has_unreadable(&self) -> bool {
         self.store.unreadable.borrow().len() > 0
+    }
+
+    /// Names who edits, so that a run of rows goes on after a restart with a new writer id.
+    #[doc(hidden)]
+    pub fn set_author(&mut self, author: u64) {
+        self.store.author = Some(author);
     }
 
     /// A hash of the names and kinds of `T`'s fields, whatever their order and their types' names.
@@ -198,7 +207,8 @@ impl Store {
 
     fn begin(&self, writer: u64) -> Arc<Edit> {
         let unspent = if self.unspent.writer == writer { self.unspent.number } else { 0 };
-        Edit::new(writer, self.tree.seen().next_number(writer).max(unspent))
+        let next = self.tree.seen().next_number(writer).max(unspent);
+        Edit::new(writer, self.author.unwrap_or(writer), next)
     }
 
     fn commit(&mut self, edit: &Arc<Edit>, limit: usize, view: View<'_>) -> Result<Tree, Error> {

@@ -5,6 +5,7 @@ mod concurrency;
 mod editing;
 mod mistakes;
 mod model;
+mod order;
 mod plain_rust;
 mod sizes;
 pub(crate) mod trees;

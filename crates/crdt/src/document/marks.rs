@@ -16,14 +16,16 @@ use super::{
 /// One edit. Its address is its identity, and it hands out the dots.
 pub(crate) struct Edit {
     writer: u64,
+    /// Whose runs of rows the edit continues.
+    pub(crate) author: u64,
     /// `u32::MAX` when the edit has ended, or the writer has no number left.
     next: AtomicU32,
     has_missed_row: AtomicBool,
 }
 
 impl Edit {
-    pub(crate) fn new(writer: u64, next: u32) -> Arc<Self> {
-        Arc::new(Self { writer, next: next.into(), has_missed_row: false.into() })
+    pub(crate) fn new(writer: u64, author: u64, next: u32) -> Arc<Self> {
+        Arc::new(Self { writer, author, next: next.into(), has_missed_row: false.into() })
     }
 
     pub(crate) fn allocate(&self) -> Option<Dot> {
@@ -78,6 +80,11 @@ impl Marks {
                 self.0 = Some(Box::new(Stamp { edit, place, touched, allocated }));
             }
         }
+    }
+
+    /// The author of the edit. Outside an edit, any number will do.
+    pub(crate) fn author(&self) -> u64 {
+        self.0.as_ref().map_or(0, |stamp| stamp.edit.author)
     }
 
     /// Whether the collection marks single rows.

@@ -1,6 +1,6 @@
 //! A list of shared values. Each row is a node, with the value's nodes below it.
 
-mod position;
+mod sort;
 mod sync;
 
 use alloc::{boxed::Box, vec::Vec};
@@ -13,12 +13,12 @@ use core::{
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use self::position::Position;
 use super::Shared;
 use crate::document::{
     chunks::{Chunks, Cursor},
     dots::Dot,
     marks::Marks,
+    position::Position,
 };
 
 /// The id of a row of a [`List`]. It is the same at all replicas, and stays when the row moves.
@@ -31,7 +31,7 @@ pub struct RowId(Dot);
 ///
 /// - The removal of a row wins over concurrent edits and moves of it.
 /// - Of concurrent moves of one row, all replicas pick the same one.
-/// - Rows that are inserted at one place concurrently all stay, and may interleave.
+/// - Rows that are inserted at one place concurrently all stay, and those of each writer stay together.
 ///
 /// `list[id]` never panics. If the row is gone, it is a blank row, and the edit fails with
 /// [`Error::Gone`](crate::Error::Gone). Use [`get`](Self::get) or [`get_mut`](Self::get_mut) where
@@ -51,6 +51,8 @@ pub struct List<T> {
     blank: OnceCell<Box<T>>,
     /// Whether the blank row was edited while the list had no edit to tell.
     has_missed_row: bool,
+    /// Whether the edit has sorted the list, and so writes the position of every row.
+    is_sorted_anew: bool,
 }
 
 #[derive(Clone)]
@@ -70,6 +72,7 @@ impl<T> List<T> {
             provisional: 0,
             blank: OnceCell::new(),
             has_missed_row: false,
+            is_sorted_anew: false,
         }
     }
 
@@ -140,7 +143,8 @@ impl<T> List<T> {
 
     fn put_at(&mut self, index: usize, id: Dot, value: T) {
         let at = self.order.nth(index);
-        self.put(Position::between(self.order.before(at), self.order.get(at), id), value);
+        let (low, high) = (self.order.before(at), self.order.get(at));
+        self.put(Position::between(low, high, id, self.marks.author()), value);
     }
 }
 
@@ -197,6 +201,12 @@ impl<T: Shared> List<T> {
             }
         }
         true
+    }
+
+    /// Moves two rows to each other's places. Returns false, and moves nothing, if one is gone.
+    pub fn swap(&mut self, one: RowId, other: RowId) -> bool {
+        let Some((from, to)) = self.index_of(one).zip(self.index_of(other)) else { return false };
+        self.move_to(one, to) && self.move_to(other, from)
     }
 
     /// Removes a row and returns it, unless it is gone already.

@@ -7,7 +7,7 @@ use delta_crdt::{Counter, Map, Register, Set, Shared};
 use super::{Page, Shopping, item, shopping, texts};
 
 /// The state after two concurrent edits, for each order of the writers' ids.
-fn race<T: Shared + Clone + PartialEq + Debug, R, S>(
+pub(super) fn race<T: Shared + Clone + PartialEq + Debug, R, S>(
     start: &Page<T>,
     one: impl Fn(&mut T) -> R,
     other: impl Fn(&mut T) -> S,

@@ -89,8 +89,39 @@ fn bytes_of_a_row(count: usize, index: impl Fn(usize) -> usize) -> usize {
 fn positions_stay_short_at_both_ends_and_on_both_sides_of_a_row() {
     assert!(bytes_of_a_row(2_000, |len| len) <= 12);
     assert!(bytes_of_a_row(2_000, |_| 0) <= 12);
-    assert!(bytes_of_a_row(2_000, |_| 1) <= 12);
-    assert!(bytes_of_a_row(2_000, |len| len.saturating_sub(1)) <= 12);
+    assert!(bytes_of_a_row(2_000, |_| 1) <= 13);
+    assert!(bytes_of_a_row(2_000, |len| len.saturating_sub(1)) <= 13);
+}
+
+#[test]
+fn positions_do_not_grow_when_writers_insert_in_turns() {
+    let places: [fn(usize) -> usize; 4] = [|len| len, |_| 0, |_| 1, |len| len - 1];
+    for (place, turn) in places.into_iter().flat_map(|place| [(place, 1), (place, 3)]) {
+        let mut page = Page::<Marks>::new(9);
+        page.edit(|list| list.extend([Register::default(), Register::default()]));
+        let sizes = Vec::from_iter((0..600).map(|step| {
+            page.writer = 1 + step / turn % 2;
+            page.edit(|list| list.insert(place(list.len()), Register::default()));
+            page.delta.size()
+        }));
+        assert!(sizes.iter().all(|&size| size <= sizes[0] + 2), "{sizes:?}");
+    }
+}
+
+#[test]
+fn positions_stay_short_while_three_writers_churn_a_list() {
+    let (mut page, mut dice) = (Page::<Marks>::new(1), Dice(5));
+    page.edit(|list| list.extend((0..20).map(|_| Register::default())));
+    let sizes = Vec::from_iter((0..2_000).map(|_| {
+        page.writer = 1_000_000 + dice.below(3) as u64;
+        page.edit(|list| {
+            list.remove(dice.row(list));
+            list.insert(dice.below(20), Register::default())
+        });
+        page.tree().size()
+    }));
+    let late_row = sizes[1_000..].iter().sum::<usize>() / 1_000 / 20;
+    assert!(late_row < 40, "{late_row}");
 }
 
 #[test]

@@ -104,10 +104,16 @@ proptest! {
 #[test]
 fn the_encoding_is_that_of_the_golden_vector() {
     let page = golden_page();
-    assert_eq!(bytes(page.tree()), bytes(&GOLDEN));
     let mut stored = Page::<Everything>::new(1);
     stored.merge(&decode(GOLDEN).unwrap());
     assert_eq!(stored.state(), page.state());
+    assert_eq!(bytes(stored.tree()), bytes(&GOLDEN));
+    // An edit may choose any digits for a position. The golden ones have no runs.
+    let mut with_runs = GOLDEN.to_vec();
+    with_runs.splice(74..76, [4, 32, 217, 4, 1]);
+    with_runs.splice(38..40, [3, 1, 3, 33]);
+    with_runs.splice(33..35, [3, 1, 3, 1]);
+    assert_eq!(bytes(page.tree()), bytes(&with_runs));
     assert!(LABELS.iter().all(|label| GOLDEN.windows(4).any(|it| it == label.to_le_bytes())));
     assert_eq!(
         bytes(&page.tree().summary()),

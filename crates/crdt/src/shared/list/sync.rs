@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use super::{List, position::Position};
+use super::List;
 use crate::{
     Error, Shared,
     document::{
@@ -15,6 +15,7 @@ use crate::{
         dots::Dot,
         marks::Marks,
         nodes::Node,
+        position::Position,
         reader::Reader,
         visit::{Kind, Step},
         writer::Writer,
@@ -60,7 +61,7 @@ impl<T: Shared> List<T> {
             }
         }
         for (id, position) in rows {
-            write_position(visit, writer, &position);
+            write_position(visit, writer, &position, self.is_sorted_anew);
             if let Some(row) = self.row_mut(id) {
                 row.value.visit(visit.enter(&[position.id()], false));
             }
@@ -74,7 +75,7 @@ impl<T: Shared> List<T> {
             *self = Self::new();
         }
         self.blank.take();
-        self.has_missed_row = false;
+        (self.has_missed_row, self.is_sorted_anew) = (false, false);
         for node in nodes {
             let id = node.dot;
             let node = if is_whole { Some(node) } else { visit.node(reader.tree, id) };
@@ -122,17 +123,18 @@ fn lasting_positions(
             next = lasting.next();
             position.clone()
         } else {
-            Position::between(rows.last().map(|(_, last)| last), next, writer.allocate())
+            let last = rows.last().map(|(_, last)| last);
+            Position::between(last, next, writer.allocate(), writer.edit.author)
         };
         rows.push((position.id(), in_tree));
     }
     rows
 }
 
-fn write_position(visit: Visit<'_>, writer: &Writer<'_>, position: &Position) {
+fn write_position(visit: Visit<'_>, writer: &Writer<'_>, position: &Position, is_move: bool) {
     let id = position.id();
     match visit.node(writer.tree, id) {
-        Some(row) if read_position(writer.tree, row) == *position => {}
+        Some(row) if !is_move && read_position(writer.tree, row) == *position => {}
         Some(_) => writer.assign(&[id], Kind::Move as u32, Some(&position.encode())),
         None => writer.add(id, visit.parents[0], visit.label, &position.encode()),
     }
