@@ -24,13 +24,16 @@
 //! ```
 
 pub(crate) mod chunks;
+mod copy;
 pub(crate) mod dots;
+mod history;
 pub(crate) mod marks;
 pub(crate) mod nodes;
 pub(crate) mod position;
 pub(crate) mod reader;
 mod root;
 mod tree;
+pub(crate) mod unknown;
 pub(crate) mod varint;
 pub(crate) mod visit;
 pub(crate) mod writer;
@@ -46,6 +49,7 @@ pub use visit::Visit;
 
 use self::{
     dots::Dot,
+    history::{Direction, History, Record},
     marks::Edit,
     nodes::{ByDot, ByParent},
     reader::{Reader, Scope},
@@ -76,6 +80,7 @@ struct Store {
     unspent: Dot,
     /// Whose runs of rows an edit continues, if not those of its writer.
     author: Option<u64>,
+    history: History,
 }
 
 /// Visits the state. Behind this type, the code of a document exists once for all types.
@@ -131,6 +136,45 @@ impl<T: Shared> Document<T> {
         Ok((result, store.commit(&open.edit, limit, &mut |visit| state.visit(visit))?))
     }
 
+    /// Takes back the last edit of this document, and returns the delta of that, if there was an edit.
+    ///
+    /// - What others have written since stays. An edit that they have replaced entirely is skipped.
+    /// - A new row or key into which others have written stays, with the values of its registers.
+    /// - A removed row returns to its place with all its fields, but with a new id.
+    ///
+    /// A document remembers its last edit, and up to 1,000 edits within 4 MiB of memory. They are
+    /// not part of its tree.
+    ///
+    /// # Errors
+    /// [`Error::TooLarge`] or [`Error::Overflow`], as for an [edit](Self::edit). The state is then
+    /// unchanged, and you can try again.
+    pub fn undo(&mut self, writer: u64, limit: usize) -> Result<Option<Tree>, Error> {
+        self.store.revert(Direction::Undo, writer, limit, &mut |visit| self.state.visit(visit))
+    }
+
+    /// Takes back the last [undo](Self::undo) by the same rules, unless an edit has followed it.
+    ///
+    /// # Errors
+    /// As for [`undo`](Self::undo).
+    pub fn redo(&mut self, writer: u64, limit: usize) -> Result<Option<Tree>, Error> {
+        self.store.revert(Direction::Redo, writer, limit, &mut |visit| self.state.visit(visit))
+    }
+
+    /// Returns whether the document remembers an edit. Others may have replaced that edit since.
+    pub fn can_undo(&self) -> bool {
+        self.store.history.last(Direction::Undo).is_some()
+    }
+
+    /// Returns whether the document remembers an undo that no edit has followed.
+    pub fn can_redo(&self) -> bool {
+        self.store.history.last(Direction::Redo).is_some()
+    }
+
+    /// Forgets all that could be undone or redone.
+    pub fn clear_history(&mut self) {
+        self.store.history = History::default();
+    }
+
     /// Returns whether a field of `T` holds a value or key that is not of the field's type.
     ///
     /// Such a value stays in the tree. The state shows the default in its place, or leaves it out.
@@ -155,20 +199,23 @@ impl<T: Shared> Document<T> {
     /// A register outside `T`. Of concurrent notes, the greatest wins.
     #[doc(hidden)]
     pub fn note(&self) -> Option<&[u8]> {
-        let notes = self.store.tree.children().field(Dot::ROOT, Kind::Note as u32);
-        notes.map(|node| &*node.value).max()
+        self.notes().max()
+    }
+
+    /// All concurrent notes.
+    #[doc(hidden)]
+    pub fn notes(&self) -> impl Iterator<Item = &[u8]> {
+        self.store.tree.children().field(Dot::ROOT, Kind::Note as u32).map(|node| &*node.value)
     }
 
     /// Replaces the note, and returns the delta, which is empty if the writer has no number left.
     #[doc(hidden)]
     pub fn set_note(&mut self, writer: u64, bytes: &[u8]) -> Tree {
         let edit = self.store.begin(writer);
-        let write = &mut |visit: Visit<'_>| {
-            if let Step::Write(writer) = visit.step {
-                writer.assign(&[Dot::ROOT], Kind::Note as u32, Some(bytes));
-            }
-        };
-        self.store.commit(&edit, usize::MAX, write).unwrap_or_default()
+        let writer = Writer::new(&self.store.tree, &edit);
+        writer.assign(&[Dot::ROOT], Kind::Note as u32, Some(bytes));
+        let Ok((delta, _)) = writer.finish() else { return Tree::default() };
+        self.store.tree.absorb(&delta).unwrap_or_default()
     }
 }
 
@@ -214,10 +261,43 @@ impl Store {
     fn commit(&mut self, edit: &Arc<Edit>, limit: usize, view: View<'_>) -> Result<Tree, Error> {
         let writer = Writer::new(&self.tree, edit);
         view(Visit::root(Step::Write(&writer), false));
-        let delta = writer.finish()?;
+        let (delta, roles) = writer.finish()?;
+        let (change, news) = self.apply_own(&delta, limit)?;
+        if change.is_news() {
+            self.history.record_edit(Record::new(change, roles));
+        }
+        Ok(news)
+    }
+
+    /// Takes back the last record that still has an effect.
+    fn revert(
+        &mut self,
+        direction: Direction,
+        writer: u64,
+        limit: usize,
+        view: View<'_>,
+    ) -> Result<Option<Tree>, Error> {
+        while let Some(record) = self.history.last(direction) {
+            let edit = self.begin(writer);
+            let writer = Writer::new(&self.tree, &edit);
+            let copies = record.revert(&writer);
+            let (delta, _) = writer.finish()?;
+            let (change, news) = self.apply_own(&delta, limit)?;
+            if change.is_news() {
+                self.read(Scope::Changed(&self.paths_to(&change)), view);
+                self.history.record_reversal(direction, change, &copies);
+                return Ok(Some(news));
+            }
+            self.history.pop(direction);
+        }
+        Ok(None)
+    }
+
+    fn apply_own(&mut self, delta: &Tree, limit: usize) -> Result<(Change, Tree), Error> {
         let before = self.tree.node_bytes();
-        let change = self.tree.apply(&delta);
-        self.accept(&change, self.tree.size() <= limit || self.tree.node_bytes() <= before)
+        let change = self.tree.apply(delta);
+        let fits = self.tree.size() <= limit || self.tree.node_bytes() <= before;
+        self.accept(&change, fits).map(|news| (change, news))
     }
 
     /// Returns the delta of a change that fits, and takes back one that does not.

@@ -9,6 +9,9 @@ mod order;
 mod plain_rust;
 mod sizes;
 pub(crate) mod trees;
+mod undo;
+mod undo_model;
+mod unknown_fields;
 
 use delta_crdt::document::{Document, Tree};
 use delta_crdt::{Error, List, Register, RowId, Shared};
@@ -75,6 +78,16 @@ impl<T: Shared> Page<T> {
 
     fn edit<R>(&mut self, edit: impl FnOnce(&mut T) -> R) -> R {
         self.try_edit(NO_LIMIT, edit).expect("the edit is valid")
+    }
+
+    fn undo(&mut self) -> bool {
+        let delta = self.document.undo(self.writer, NO_LIMIT).expect("there is no limit");
+        delta.map(|delta| self.delta = delta).is_some()
+    }
+
+    fn redo(&mut self) -> bool {
+        let delta = self.document.redo(self.writer, NO_LIMIT).expect("there is no limit");
+        delta.map(|delta| self.delta = delta).is_some()
     }
 
     fn merge(&mut self, delta: &Tree) -> Option<Tree> {

@@ -80,6 +80,16 @@ impl ByParent {
         self.0.len()
     }
 
+    pub(crate) fn iter(&self) -> Tail<'_, Node> {
+        self.0.tail(self.0.nth(0))
+    }
+
+    /// The nodes of a parent, beginning with this label.
+    pub(crate) fn fields_from(&self, parent: Dot, label: u32) -> impl Iterator<Item = &Node> {
+        let tail = self.0.tail(self.seek(parent, label, Dot::ROOT));
+        tail.take_while(move |node| node.parent == parent)
+    }
+
     /// The nodes in one field of a parent.
     pub(crate) fn field(&self, parent: Dot, label: u32) -> impl Iterator<Item = &Node> {
         let tail = self.0.tail(self.seek(parent, label, Dot::ROOT));

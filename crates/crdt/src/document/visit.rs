@@ -11,7 +11,7 @@ use super::{
     Tree,
     dots::{Dot, mix},
     marks::Edit,
-    nodes::{ByParent, Node},
+    nodes::{ByDot, ByParent, Node},
     reader::Reader,
     writer::Writer,
 };
@@ -34,6 +34,15 @@ pub(crate) enum Kind {
     Note = 7,
 }
 
+/// What the tree has in a row or key beyond the fields of its type. Each known field holds it, with
+/// the name of that type, so it goes wherever an edit takes the value.
+#[derive(Clone, Default)]
+pub(crate) struct Unknown(pub(super) Option<Arc<(&'static str, ByDot)>>);
+
+impl Unknown {
+    pub(crate) const NONE: Self = Self(None);
+}
+
 /// What a walk does.
 #[derive(Clone, Copy)]
 pub(crate) enum Step<'a> {
@@ -45,6 +54,8 @@ pub(crate) enum Step<'a> {
     Read(&'a Reader<'a>),
     /// Hashes the fields of a type.
     Describe(&'a Shape),
+    /// Shows the label and the kind of each field, without entering collections.
+    Fields(&'a dyn Fn(u32, Kind, &mut Unknown)),
 }
 
 /// A walk that has arrived at one value.

@@ -1,28 +1,49 @@
 //! What the types need to turn their changes into a delta.
 
-use alloc::sync::Arc;
+use alloc::{sync::Arc, vec::Vec};
 use core::cell::{Cell, RefCell};
 
 use super::{
     Tree,
-    dots::{Dot, Span},
+    dots::{Dot, Span, mix},
     marks::Edit,
     nodes::Node,
 };
 use crate::Error;
+
+/// What the nodes of a field are. The tree does not say so, but an undo must know it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Role {
+    /// The values of a register, or the moves of a row.
+    Value,
+    Share,
+    Key,
+    Row,
+}
+
+/// The roles of the labels that an edit has met.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Roles(Vec<(u32, Role)>);
+
+impl Roles {
+    pub(crate) fn of(&self, label: u32) -> Role {
+        self.0.iter().find(|(other, _)| *other == label).map_or(Role::Value, |(_, role)| *role)
+    }
+}
 
 /// Collects the delta of an edit. The tree stays as it was before the edit.
 pub(crate) struct Writer<'a> {
     pub(crate) tree: &'a Tree,
     pub(crate) edit: &'a Arc<Edit>,
     delta: RefCell<Tree>,
+    roles: RefCell<Roles>,
     error: Cell<Option<Error>>,
 }
 
 impl<'a> Writer<'a> {
     pub(crate) fn new(tree: &'a Tree, edit: &'a Arc<Edit>) -> Self {
         let error = Cell::new(edit.has_missed_row().then_some(Error::Gone));
-        Self { tree, edit, delta: RefCell::default(), error }
+        Self { tree, edit, delta: RefCell::default(), roles: RefCell::default(), error }
     }
 
     /// Makes the edit fail. The first error counts.
@@ -37,12 +58,42 @@ impl<'a> Writer<'a> {
         })
     }
 
+    /// The first of a range of further writer ids that only this writer uses. Like random ids, they
+    /// meet those of others only by chance.
+    pub(crate) fn alias(&self) -> u64 {
+        mix(1, self.edit.unspent().writer) >> 1
+    }
+
+    pub(crate) fn allocate_as(&self, alias: u64) -> Dot {
+        let mut delta = self.delta.borrow_mut();
+        let number = self.tree.seen().next_number(alias).max(delta.seen().next_number(alias));
+        let dot = Dot { writer: alias, number };
+        if number == u32::MAX {
+            self.fail(Error::Overflow);
+        } else {
+            delta.see(Span::of(dot));
+        }
+        dot
+    }
+
+    pub(crate) fn declare(&self, label: u32, role: Role) {
+        let mut roles = self.roles.borrow_mut();
+        if roles.of(label) == Role::Value {
+            roles.0.push((label, role));
+        }
+    }
+
     pub(crate) fn add(&self, dot: Dot, parent: Dot, label: u32, value: &[u8]) {
         self.delta.borrow_mut().push(Node { dot, parent, label, value: value.into() });
     }
 
     pub(crate) fn remove(&self, dot: Dot) {
         self.delta.borrow_mut().see(Span::of(dot));
+    }
+
+    /// Whether the delta removes this node of the tree.
+    pub(crate) fn removes(&self, dot: Dot) -> bool {
+        self.delta.borrow().seen().contains(dot)
     }
 
     /// Replaces all values of a register with one value, or with none.
@@ -64,7 +115,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    pub(crate) fn finish(self) -> Result<Tree, Error> {
+    pub(crate) fn finish(self) -> Result<(Tree, Roles), Error> {
         if let Some(error) = self.error.get() {
             return Err(error);
         }
@@ -74,6 +125,6 @@ impl<'a> Writer<'a> {
             let Dot { writer, number: end } = self.edit.unspent();
             delta.see(Span { writer, start: self.tree.seen().next_number(writer), end });
         }
-        Ok(delta)
+        Ok((delta, self.roles.into_inner()))
     }
 }

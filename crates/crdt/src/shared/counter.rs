@@ -8,8 +8,8 @@ use crate::{
     document::{
         Tree, Visit,
         nodes::Node,
-        visit::{Kind, Step},
-        writer::Writer,
+        visit::{Kind, Step, Unknown},
+        writer::{Role, Writer},
     },
 };
 
@@ -22,12 +22,13 @@ pub struct Counter {
     sum: i128,
     /// The sum when it was read. If the tree has another, this counter was assigned.
     base: i128,
+    unknown: Unknown,
 }
 
 impl Counter {
     /// Creates a counter at zero.
     pub const fn new() -> Self {
-        Self { sum: 0, base: 0 }
+        Self { sum: 0, base: 0, unknown: Unknown::NONE }
     }
 
     /// Adds an amount, which may be negative.
@@ -45,6 +46,7 @@ impl Counter {
         if sum == self.sum {
             return;
         }
+        writer.declare(visit.label, Role::Share);
         let (is_reset, me) = (sum != self.base, writer.edit.unspent().writer);
         let mut before = 0;
         for node in visit.nodes(writer.tree.children()) {
@@ -93,8 +95,9 @@ impl Shared for Counter {
             Step::Write(writer) => self.write(visit, writer),
             Step::Read(reader) => {
                 let sum = sum(visit, reader.tree, &|node| reader.report_unreadable(node));
-                *self = Self { sum, base: sum };
+                (self.sum, self.base) = (sum, sum);
             }
+            Step::Fields(show) => show(visit.label, Kind::Counter, &mut self.unknown),
             Step::Describe(shape) => shape.add(visit),
         }
     }
@@ -102,7 +105,7 @@ impl Shared for Counter {
 
 impl From<i64> for Counter {
     fn from(value: i64) -> Self {
-        Self { sum: value.into(), base: 0 }
+        Self { sum: value.into(), ..Self::new() }
     }
 }
 

@@ -19,6 +19,7 @@ use crate::document::{
     dots::Dot,
     marks::Marks,
     position::Position,
+    visit::Unknown,
 };
 
 /// The id of a row of a [`List`]. It is the same at all replicas, and stays when the row moves.
@@ -45,6 +46,7 @@ pub struct List<T> {
     rows: Chunks<Row<T>>,
     order: Chunks<Position>,
     marks: Marks,
+    unknown: Unknown,
     /// How many provisional ids the list has handed out. Their number is 0, which no write has.
     provisional: u64,
     /// Stands in for a row that is gone.
@@ -69,6 +71,7 @@ impl<T> List<T> {
             rows: Chunks::new(),
             order: Chunks::new(),
             marks: Marks::new(),
+            unknown: Unknown::NONE,
             provisional: 0,
             blank: OnceCell::new(),
             has_missed_row: false,

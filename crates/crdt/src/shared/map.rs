@@ -15,6 +15,7 @@ use crate::document::{
     chunks::{Chunks, Cursor},
     dots::Dot,
     marks::Marks,
+    visit::Unknown,
 };
 
 /// A sorted map whose values are [`Shared`] types. `K` needs `Ord` and serde's traits.
@@ -26,6 +27,7 @@ use crate::document::{
 pub struct Map<K, V> {
     entries: Chunks<Entry<K, V>>,
     marks: Marks,
+    unknown: Unknown,
 }
 
 #[derive(Clone)]
@@ -39,7 +41,7 @@ struct Entry<K, V> {
 impl<K, V> Map<K, V> {
     /// Creates an empty map.
     pub const fn new() -> Self {
-        Self { entries: Chunks::new(), marks: Marks::new() }
+        Self { entries: Chunks::new(), marks: Marks::new(), unknown: Unknown::NONE }
     }
 
     /// Returns the number of keys.

@@ -11,7 +11,7 @@ use crate::{
     document::{
         Visit,
         reader::Reader,
-        visit::{Kind, Step},
+        visit::{Kind, Step, Unknown},
         writer::Writer,
     },
 };
@@ -24,6 +24,7 @@ use crate::{
 pub struct Register<T> {
     value: T,
     source: Source,
+    unknown: Unknown,
 }
 
 /// Where the value of a register comes from.
@@ -39,7 +40,7 @@ enum Source {
 impl<T> Register<T> {
     /// Creates a register with a value.
     pub fn new(value: T) -> Self {
-        Self { value, source: Source::Application }
+        Self { value, source: Source::Application, unknown: Unknown::NONE }
     }
 
     /// Returns the value.
@@ -49,7 +50,7 @@ impl<T> Register<T> {
 
     /// Replaces the value.
     pub fn set(&mut self, value: T) {
-        *self = Self::new(value);
+        (self.value, self.source) = (value, Source::Application);
     }
 }
 
@@ -109,6 +110,7 @@ impl<T: Default + Serialize + DeserializeOwned> Shared for Register<T> {
                 },
             },
             Step::Read(reader) => self.read(visit, reader),
+            Step::Fields(show) => show(visit.label, Kind::Register, &mut self.unknown),
             Step::Describe(shape) => shape.add(visit),
         }
     }

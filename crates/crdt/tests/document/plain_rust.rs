@@ -8,7 +8,7 @@ use proptest::prelude::{any, proptest};
 use super::{Dice, NO_LIMIT, Page};
 
 #[derive(Shared, Clone, Debug, Default, PartialEq)]
-struct Folder {
+pub(super) struct Folder {
     name: Register<usize>,
     count: Counter,
     tags: Set<usize>,
@@ -17,16 +17,16 @@ struct Folder {
 }
 
 /// The content without the ids of the rows.
-fn content(Folder { name, count, tags, list, map }: &Folder) -> String {
+pub(super) fn content(Folder { name, count, tags, list, map }: &Folder) -> String {
     let list: Vec<_> = list.iter().map(|(_, row)| content(row)).collect();
     let map: Vec<_> = map.iter().map(|(key, value)| format!("{key}: {}", content(value))).collect();
     format!("({name:?} {count:?} {tags:?} [{}] [{}])", list.join(" "), map.join(" "))
 }
 
 /// Does something to a folder or one below it. `spare` outlives the edit, and goes between pages.
-fn meddle(folder: &mut Folder, spare: &mut Folder, dice: &mut Dice) {
+pub(super) fn meddle(folder: &mut Folder, spare: &mut Folder, dice: &mut Dice) {
     let (id, key) = (dice.row(&folder.list), dice.below(3));
-    match dice.below(34) {
+    match dice.below(36) {
         0 => folder.name.set(key),
         1 => folder.count.add(1),
         2 => _ = folder.tags.insert(key),
@@ -48,6 +48,8 @@ fn meddle(folder: &mut Folder, spare: &mut Folder, dice: &mut Dice) {
         19 => folder.map.retain(|other, _| *other != key),
         20..23 => meddle(spare, &mut Folder::default(), dice),
         23..27 => meddle(folder.map.entry(key), spare, dice),
+        27 => folder.list.sort_by_key(|it| *it.name.get() ^ key),
+        28 => _ = folder.list.swap(id, dice.row(&folder.list)),
         _ => {
             if let Some(row) = folder.list.get_mut(id) {
                 meddle(row, spare, dice);

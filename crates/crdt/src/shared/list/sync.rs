@@ -17,8 +17,9 @@ use crate::{
         nodes::Node,
         position::Position,
         reader::Reader,
+        unknown,
         visit::{Kind, Step},
-        writer::Writer,
+        writer::{Role, Writer},
     },
 };
 
@@ -39,6 +40,7 @@ impl<T: Shared> Shared for List<T> {
             }
             Step::Write(writer) => self.write(visit, writer),
             Step::Read(reader) => self.read(visit, reader),
+            Step::Fields(show) => show(visit.label, Kind::List, &mut self.unknown),
             Step::Describe(shape) => shape.add_collection::<T>(visit),
         }
     }
@@ -46,6 +48,7 @@ impl<T: Shared> Shared for List<T> {
 
 impl<T: Shared> List<T> {
     fn write(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
+        writer.declare(visit.label, Role::Row);
         let mut rows = Vec::new();
         let outdated = if let Some(touched) = self.marks.touched(visit, writer.edit) {
             let present = touched.iter().filter_map(|node| self.row(node.dot));
@@ -64,6 +67,9 @@ impl<T: Shared> List<T> {
             write_position(visit, writer, &position, self.is_sorted_anew);
             if let Some(row) = self.row_mut(id) {
                 row.value.visit(visit.enter(&[position.id()], false));
+                if visit.node(writer.tree, position.id()).is_none() {
+                    unknown::write(&mut row.value, position.id(), writer);
+                }
             }
         }
     }
@@ -83,6 +89,7 @@ impl<T: Shared> List<T> {
             match (self.row_mut(id), position) {
                 (Some(row), Some(position)) => {
                     row.value.visit(visit.enter(&[id], false));
+                    unknown::attach(&mut row.value, &[id], reader);
                     if row.position != position {
                         self.reposition(position);
                     }
@@ -90,6 +97,7 @@ impl<T: Shared> List<T> {
                 (None, Some(position)) => {
                     let mut value = T::empty();
                     value.visit(visit.enter(&[id], true));
+                    unknown::attach(&mut value, &[id], reader);
                     self.put(position, value);
                 }
                 (_, None) => _ = self.take(id),
@@ -141,6 +149,5 @@ fn write_position(visit: Visit<'_>, writer: &Writer<'_>, position: &Position, is
 }
 
 fn read_position(tree: &Tree, row: &Node) -> Position {
-    let moved = tree.children().field(row.dot, Kind::Move as u32).last();
-    Position::decode(&moved.unwrap_or(row).value, row.dot)
+    Position::decode(&Position::node(row, tree.children()).value, row.dot)
 }

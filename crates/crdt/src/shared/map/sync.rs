@@ -13,8 +13,9 @@ use crate::{
         chunks::Chunks,
         nodes::{ByDot, Node},
         reader::Reader,
+        unknown,
         visit::{Kind, Step},
-        writer::Writer,
+        writer::{Role, Writer},
     },
     shared::value::{decode, encode_key},
 };
@@ -34,6 +35,7 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Shared for Map<K, V> {
                 }
             }
             Step::Write(writer) => {
+                writer.declare(visit.label, Role::Key);
                 let marks = mem::take(&mut self.marks);
                 match marks.touched(visit, writer.edit) {
                     Some(touched) => self.write_touched(visit, writer, touched),
@@ -42,6 +44,7 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Shared for Map<K, V> {
                 self.marks = marks;
             }
             Step::Read(reader) => self.read(visit, reader),
+            Step::Fields(show) => show(visit.label, Kind::Map, &mut self.unknown),
             Step::Describe(shape) => shape.add_collection::<V>(visit),
         }
     }
@@ -55,6 +58,7 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
                 Some(entry) if entry.dots[0] == node.dot => {
                     if !is_in_tree {
                         writer.add(node.dot, visit.parents[0], visit.label, &node.value);
+                        unknown::write(&mut entry.value, node.dot, writer);
                     }
                     entry.value.visit(visit.enter(&entry.dots, false));
                 }
@@ -82,6 +86,7 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
                 let Some(bytes) = encode_key(key) else { return writer.fail(Error::Encoding) };
                 dots.push(writer.allocate());
                 writer.add(dots[0], visit.parents[0], visit.label, &bytes);
+                unknown::write(value, dots[0], writer);
             }
             value.visit(visit.enter(dots, false));
         }
@@ -121,6 +126,7 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
             if let Some(key) = first.and_then(|node| decode(&node.value)) {
                 entry.key = key;
                 entry.value.visit(visit.enter(&entry.dots, *has_changed));
+                unknown::attach(&mut entry.value, &entry.dots, reader);
             } else {
                 self.entries.remove(at);
             }

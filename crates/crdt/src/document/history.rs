@@ -1,0 +1,66 @@
+//! The edits that a document can undo and redo.
+
+mod record;
+
+use alloc::collections::VecDeque;
+
+pub(super) use record::Record;
+
+use super::{copy::Copies, tree::Change};
+
+/// The memory of all records: several times a full room's state. The oldest records make way, but
+/// never the latest.
+const MAX_BYTES: usize = 4 << 20;
+
+/// The most records. An undo looks through all of them.
+const MAX_RECORDS: usize = 1_000;
+
+#[derive(Clone, Copy)]
+pub(super) enum Direction {
+    Undo,
+    Redo,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct History {
+    /// A stack for each direction, whose back is reverted next.
+    stacks: [VecDeque<Record>; 2],
+    bytes: usize,
+}
+
+impl History {
+    pub(super) fn last(&self, direction: Direction) -> Option<&Record> {
+        self.stacks[direction as usize].back()
+    }
+
+    pub(super) fn pop(&mut self, direction: Direction) -> Option<Record> {
+        self.stacks[direction as usize].pop_back().inspect(|record| self.bytes -= record.bytes())
+    }
+
+    pub(super) fn record_edit(&mut self, record: Record) {
+        while self.pop(Direction::Redo).is_some() {}
+        self.push(Direction::Undo as usize, record);
+    }
+
+    /// A change has reverted the last record, and has brought nodes back as these copies.
+    pub(super) fn record_reversal(
+        &mut self,
+        direction: Direction,
+        change: Change,
+        copies: &Copies,
+    ) {
+        let Some(reverted) = self.pop(direction) else { return };
+        self.stacks.iter_mut().flatten().for_each(|record| record.follow(copies));
+        self.push(1 - direction as usize, reverted.into_inverse(change));
+    }
+
+    fn push(&mut self, stack: usize, record: Record) {
+        self.bytes += record.bytes();
+        let [done, undone] = &mut self.stacks;
+        while self.bytes > MAX_BYTES || done.len() + undone.len() >= MAX_RECORDS {
+            let Some(oldest) = done.pop_front().or_else(|| undone.pop_front()) else { break };
+            self.bytes -= oldest.bytes();
+        }
+        self.stacks[stack].push_back(record);
+    }
+}

@@ -1,0 +1,106 @@
+//! Undo and redo, by example.
+
+use delta_crdt::{Counter, Error, List, Map, Register};
+
+use super::{Page, Shopping, item, shopping, texts};
+
+#[test]
+fn a_removed_row_returns_to_its_place_and_earlier_steps_find_it() {
+    let (mut ana, [tea, ..]) = shopping(["tea", "milk", "rice"]);
+    ana.edit(|list| list.items.move_to(tea, 1));
+    ana.edit(|list| list.items[tea].text.set("mate".into()));
+    ana.edit(|list| list.items.remove(tea));
+    let mut ben: Page<Shopping> = ana.fork(2);
+    ben.edit(|list| list.items.insert(0, item("jam")));
+    ana.pull(&ben);
+    for expected in ["jam milk mate rice", "jam milk tea rice"] {
+        assert!(ana.undo());
+        ben.merge(&ana.delta);
+        assert_eq!(texts(ben.state()).join(" "), expected);
+    }
+    while ana.undo() {}
+    assert_eq!(texts(ana.state()), ["jam"]);
+    while ana.redo() {}
+    assert_eq!(texts(ana.state()), ["jam", "milk", "rice"]);
+}
+
+#[test]
+fn a_row_returns_between_rows_that_differ_from_it_only_in_their_ids() {
+    let mut ana = Page::<Shopping>::new(9);
+    for (writer, text) in [(1, "a"), (2, "b"), (3, "c")] {
+        let mut other = Page::<Shopping>::new(writer);
+        other.document.set_author(0);
+        other.edit(|list| list.items.push(item(text)));
+        ana.pull(&other);
+    }
+    ana.edit(|list| list.items.retain(|it| it.text.get() != "b"));
+    ana.undo();
+    assert_eq!(texts(ana.state()), ["a", "b", "c"]);
+}
+
+#[test]
+fn a_new_row_stays_if_another_has_written_into_it_but_not_if_it_was_only_moved() {
+    let (mut ana, [tea, milk]) = shopping(["tea", "milk"]);
+    let mut ben: Page<Shopping> = ana.fork(2);
+    ben.edit(|list| (list.items[tea].is_done.set(true), list.items.move_to(milk, 0)));
+    ana.pull(&ben);
+    ana.undo();
+    assert_eq!((texts(ana.state()), *ana.state().items[tea].is_done.get()), (vec!["tea"], true));
+}
+
+#[test]
+fn the_first_voter_takes_back_only_the_own_vote() {
+    let mut ana = Page::<Map<u8, Counter>>::new(1);
+    ana.edit(|votes| votes.entry(0).add(1));
+    let mut ben = ana.fork::<Map<u8, Counter>>(2);
+    ben.edit(|votes| votes.entry(0).add(10));
+    ana.pull(&ben);
+    ana.undo();
+    assert_eq!(ana.state().get(&0), Some(&10.into()));
+    ana.redo();
+    assert_eq!(ana.state().get(&0), Some(&11.into()));
+}
+
+#[test]
+fn a_concurrent_write_is_shown_after_an_undo_whichever_had_won() {
+    for bens_writer in [1, 9] {
+        let mut ana = Page::<Register<u8>>::new(5);
+        ana.edit(|it| it.set(1));
+        let mut ben = ana.fork::<Register<u8>>(bens_writer);
+        ana.edit(|it| it.set(2));
+        ben.edit(|it| it.set(3));
+        ana.pull(&ben);
+        while ana.undo() {}
+        assert_eq!(*ana.state().get(), 3);
+    }
+}
+
+#[test]
+fn only_an_edit_that_changes_something_is_a_step_and_ends_the_redo() {
+    let (mut ana, [tea]) = shopping(["tea"]);
+    ana.undo();
+    ana.edit(|list| list.items.len());
+    assert_eq!(ana.try_edit(1_000, |list| list.items[tea].is_done.set(true)), Err(Error::Gone));
+    assert_eq!((ana.document.can_undo(), ana.document.can_redo()), (false, true));
+    ana.edit(|list| list.title.set("Monday".into()));
+    assert_eq!((ana.document.can_undo(), ana.document.can_redo()), (true, false));
+}
+
+#[test]
+fn a_removal_frees_its_room_and_an_undo_that_does_not_fit_can_be_tried_again() {
+    let (mut ana, _) = shopping([&"x".repeat(1_000)]);
+    ana.edit(|list| list.items.clear());
+    assert_eq!(ana.document.undo(1, 500), Err(Error::TooLarge));
+    assert!(ana.tree().size() < 10 && ana.state().items.is_empty());
+    assert!(ana.undo() && ana.state().items.len() == 1);
+}
+
+#[test]
+fn the_oldest_steps_make_way_but_never_the_last_one() {
+    for (edits, bytes, steps) in [(1_010, 1, 1_000), (6, 1_000_000, 4), (2, 4_200_000, 1)] {
+        let mut page = Page::<List<Register<String>>>::new(1);
+        (0..edits).for_each(|_| _ = page.edit(|list| list.push("x".repeat(bytes).into())));
+        while page.undo() {}
+        assert_eq!(page.state().len(), edits - steps);
+    }
+}
