@@ -3,6 +3,7 @@
 mod counter;
 mod list;
 mod map;
+mod plain;
 mod register;
 mod set;
 mod value;
@@ -41,6 +42,12 @@ use crate::document::Visit;
 /// rename types. A field that is new, renamed or of another kind starts empty. The values inside a
 /// register and the keys of a set or map are stored by `postcard`, without names: their types must
 /// stay as they are, except that an enum may get more variants at its end.
+///
+/// A row or a map's value takes along the fields that only another version of its type knows, when
+/// it or its clone is inserted into a collection of the same type.
+///
+/// For serde, the five types are their plain values, without ids or history. So a struct that also
+/// derives `Serialize` and `Deserialize` can be exported, and an edit can assign an import.
 ///
 /// Implement this trait only with the derive.
 #[diagnostic::on_unimplemented(

@@ -1,8 +1,10 @@
 //! The types that are edited in place, their document and its tree.
 
+mod board;
 mod changed_types;
 mod concurrency;
 mod editing;
+mod export;
 mod mistakes;
 mod model;
 mod order;

@@ -17,6 +17,18 @@ use crate::{
 ///
 /// To reset a counter, assign `Counter::default()`. A writer that adds at the same time keeps its
 /// whole share, including what it added before.
+///
+/// ```
+/// use delta_crdt::{Counter, Error, document::Document};
+///
+/// let (mut ana, mut ben) = (Document::<Counter>::default(), Document::<Counter>::default());
+/// ana.edit(1, 1_000, |likes| Ok::<_, Error>(likes.add(10)))?;
+/// // An assignment adds too. For a number that people set, use a register.
+/// ben.edit(2, 1_000, |likes| Ok::<_, Error>(*likes = 10.into()))?;
+/// ana.merge(ben.tree(), 1_000)?;
+/// assert_eq!(ana.state().value(), 20);
+/// # Ok::<(), Error>(())
+/// ```
 #[derive(Clone, Default)]
 pub struct Counter {
     sum: i128,

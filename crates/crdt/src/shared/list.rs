@@ -6,6 +6,7 @@ mod sync;
 use alloc::{boxed::Box, vec::Vec};
 use core::{
     cell::OnceCell,
+    cmp::Ordering,
     fmt::{self, Debug, Display, Formatter},
     ops::{Index, IndexMut},
     slice,
@@ -40,6 +41,16 @@ pub struct RowId(Dot);
 ///
 /// A row gets a new id when it goes to another list, or returns after its removal. The rows of a
 /// list that you create or clone get their lasting ids when the edit that stores the list ends.
+///
+/// ```
+/// use delta_crdt::{List, Register};
+///
+/// let mut list = List::<Register<String>>::new();
+/// let (tea, jam) = (list.push("tea".into()), list.push("jam".into()));
+/// list[tea].set("mate".into());
+/// list.sort_by_key(|text| text.get().clone());
+/// assert!(list.ids().eq([jam, tea]));
+/// ```
 #[derive(Clone)]
 pub struct List<T> {
     /// In the order of their ids.
@@ -210,6 +221,22 @@ impl<T: Shared> List<T> {
     pub fn swap(&mut self, one: RowId, other: RowId) -> bool {
         let Some((from, to)) = self.index_of(one).zip(self.index_of(other)) else { return false };
         self.move_to(one, to) && self.move_to(other, from)
+    }
+
+    /// Sorts the rows by moving them, so they keep their ids. Equal rows keep their order.
+    ///
+    /// Unless the list is in order already, this counts as a move of every row. So of two
+    /// concurrent sorts, one wins as a whole.
+    pub fn sort_by(&mut self, mut compare: impl FnMut(&T, &T) -> Ordering) {
+        let mut rows: Vec<_> = self.iter().enumerate().collect();
+        rows.sort_by(|(_, (_, one)), (_, (_, other))| compare(one, other));
+        let (former, ids): (Vec<_>, Vec<_>) = rows.iter().map(|&(at, (id, _))| (at, id)).unzip();
+        self.reorder(ids, &former);
+    }
+
+    /// As [`sort_by`](Self::sort_by), in the order of a key.
+    pub fn sort_by_key<K: Ord>(&mut self, mut key: impl FnMut(&T) -> K) {
+        self.sort_by(|one, other| key(one).cmp(&key(other)));
     }
 
     /// Removes a row and returns it, unless it is gone already.

@@ -23,6 +23,16 @@ use crate::document::{
 /// - The removal of a key wins over concurrent edits of its value.
 /// - An insertion wins over a concurrent removal, and starts afresh.
 /// - The values of concurrent insertions of one key are merged.
+///
+/// ```
+/// use delta_crdt::{Counter, Map};
+///
+/// let mut orders = Map::<String, Counter>::new();
+/// // Unlike `insert`, `entry` keeps what others add to the value at the same time.
+/// orders.entry("tea".into()).add(2);
+/// orders.entry("tea".into()).add(1);
+/// assert_eq!(orders.get("tea").map(Counter::value), Some(3));
+/// ```
 #[derive(Clone)]
 pub struct Map<K, V> {
     entries: Chunks<Entry<K, V>>,

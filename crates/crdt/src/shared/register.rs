@@ -20,6 +20,15 @@ use crate::{
 ///
 /// A write replaces every value that its replica has seen. Of concurrent writes, all replicas pick
 /// the same one, which need not be the later one. `T` needs `Default` and serde's traits.
+///
+/// ```
+/// use delta_crdt::Register;
+///
+/// // What changes together belongs into one register.
+/// let mut corner = Register::new((0, 0));
+/// corner.set((3, 4));
+/// assert_eq!(*corner.get(), (3, 4));
+/// ```
 #[derive(Clone, Default)]
 pub struct Register<T> {
     value: T,

@@ -15,6 +15,15 @@ use crate::document::{Visit, visit::Kind};
 ///
 /// A removal undoes the insertions that its replica has seen. So of an insertion and a concurrent
 /// removal, the insertion wins. `T` needs `Ord` and serde's traits.
+///
+/// ```
+/// use delta_crdt::Set;
+///
+/// let mut days = Set::from_iter([24, 6]);
+/// days.insert(13);
+/// days.remove(&24);
+/// assert!(days.iter().eq(&[6, 13]));
+/// ```
 #[derive(Clone, PartialEq, Eq)]
 pub struct Set<T>(Map<T, Nothing>);
 
