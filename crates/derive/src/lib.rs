@@ -1,8 +1,8 @@
 //! The macro `#[derive(Shared)]`. Use it through `delta-crdt`, which documents the trait.
 
 mod advice;
+mod library;
 
-use proc_macro_crate::{FoundCrate, crate_name};
 use proc_macro2::{Ident, Span, TokenStream, TokenTree};
 use quote::{ToTokens, format_ident, quote, quote_spanned};
 use syn::{Data, DeriveInput, Error, Member, Type, ext::IdentExt, parse_quote, spanned::Spanned};
@@ -24,7 +24,7 @@ fn expand(input: &DeriveInput) -> syn::Result<TokenStream> {
         );
         return Err(Error::new(name.span(), advice));
     };
-    let crdt = library();
+    let crdt = library::path();
     let mut generics = input.generics.clone();
     let parameters: Vec<_> = input.generics.type_params().map(|it| it.ident.clone()).collect();
     let itself = [name.clone(), Ident::new("Self", Span::call_site())];
@@ -99,22 +99,6 @@ fn field_trait(crdt: &TokenStream, name: &Ident, field: &str, ty: &Type) -> Toke
             }
         }
     }
-}
-
-/// The path of `delta-crdt` in the crate that is being compiled.
-///
-/// Each of the three crates reaches it through the next one, which works alike in its code, its
-/// tests and its examples.
-fn library() -> TokenStream {
-    let find = |package| match crate_name(package) {
-        Ok(FoundCrate::Name(name)) => Some(format_ident!("{name}")),
-        Ok(FoundCrate::Itself) | Err(_) => None,
-    };
-    if let Some(facade) = find("seesaw-yew").or_else(|| find("seesaw-room")) {
-        return quote!(::#facade::crdt);
-    }
-    let name = find("delta-crdt").unwrap_or_else(|| format_ident!("delta_crdt"));
-    quote!(::#name)
 }
 
 fn mentions(tokens: TokenStream, names: &[Ident]) -> bool {

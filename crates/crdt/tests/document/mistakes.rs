@@ -1,4 +1,4 @@
-//! What the compiler says about a field that can't be shared.
+//! What the compiler says about a field that can't be shared, and how the derive finds this crate.
 
 use std::collections::BTreeSet;
 use std::io::{self, Write};
@@ -27,10 +27,16 @@ const PRELUDE: &str = "use delta_crdt::*; struct Plain; #[derive(Shared)] struct
 
 /// The errors in a library with this source.
 fn errors(crdt: &Path, source: &str) -> io::Result<Vec<String>> {
+    errors_in(Path::new(env!("CARGO_MANIFEST_DIR")), crdt, source)
+}
+
+/// As [`errors`], for a library whose manifest is in the folder `package`.
+fn errors_in(package: &Path, crdt: &Path, source: &str) -> io::Result<Vec<String>> {
     let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
     rustc.args("- --edition 2024 --crate-type lib --emit metadata --error-format short".split(' '));
     rustc.args(["--out-dir", env!("CARGO_TARGET_TMPDIR"), "--extern"]);
     rustc.arg(format!("delta_crdt={}", crdt.display())).arg("-L").args(crdt.parent());
+    rustc.env("CARGO_MANIFEST_DIR", package).env("CARGO", env!("CARGO"));
     let mut rustc = rustc.stdin(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
     rustc.stdin.take().expect("it is piped").write_all(source.as_bytes())?;
     let output = rustc.wait_with_output()?.stderr;
@@ -74,5 +80,23 @@ fn each_wrong_field_gets_one_error_with_its_name_and_the_type_to_use() {
     for (index, (_, advice)) in MISTAKES.iter().enumerate() {
         let expected = format!("the field `f{index}` can't be shared: {advice}:");
         assert!(errors[index + 1].contains(&expected), "{expected}\n{errors:#?}");
+    }
+}
+
+#[test]
+fn the_derive_ignores_dependencies_that_are_off() {
+    let (crdt, package) =
+        (library().unwrap(), Path::new(env!("CARGO_TARGET_TMPDIR")).join("model"));
+    fs::create_dir_all(&package).unwrap();
+    let head = "[package]\nname = 'model'\n[lib]\npath = 'lib.rs'\n[workspace]\n[dependencies]";
+    for other in [
+        "seesaw-room = { version = '0.1', optional = true }",
+        "room = { package = 'seesaw-room', version = '0.1', optional = true }",
+        "[dev-dependencies]\nseesaw-room = '0.1'",
+        "[target.wasm32-unknown-unknown.dependencies]\nseesaw-room = '0.1'",
+    ] {
+        fs::write(package.join("Cargo.toml"), format!("{head}\ndelta-crdt = '0.1'\n{other}"))
+            .unwrap();
+        assert_eq!(errors_in(&package, &crdt, PRELUDE).unwrap(), [""; 0], "{other}");
     }
 }
