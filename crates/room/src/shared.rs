@@ -15,6 +15,7 @@
 // | `directory.rs` | the `RoomState`, and which members it forgets |
 // | `roster.rs` | the way of the `RoomState` over one link |
 // | `passing.rs` | the passing messages that wait for one link |
+// | `people.rs` | which members are tabs of one person |
 // | `pace.rs` | how often one link may carry a frame |
 // | `frame.rs` | the wire format |
 // | `start.rs` | what a new session takes over |
@@ -27,6 +28,7 @@ mod keeping;
 pub mod limits;
 mod pace;
 mod passing;
+mod people;
 mod readings;
 mod roster;
 mod session;
@@ -64,6 +66,7 @@ pub use keeping::Kept;
 #[doc(hidden)]
 pub use keeping::{Errand, Keep, Store};
 use passing::Queue;
+use people::People;
 use readings::Readings;
 use roster::Roster;
 #[doc(hidden)]
@@ -71,11 +74,11 @@ pub use session::Draft;
 pub use session::IntoDelta;
 pub use start::Origin;
 #[doc(hidden)]
-pub use start::{Setup, is_readable};
+pub use start::{Extras, Setup, is_readable};
 use stream::Stream;
 use value::Author;
 #[doc(hidden)]
-pub use value::{Edit, Edited, Plain, Value};
+pub use value::{Direction, Edit, Edited, Plain, Value};
 pub use value::{Shareable, State};
 
 /// A type of passing messages. Every type with these traits is one. The format is that of a [`State`].
@@ -96,8 +99,9 @@ pub struct Shared<T, M = (), V = Plain<T>> {
     /// Whether the room is still to be told that there is something to save.
     is_unsaved: bool,
     author: Author,
-    /// When the session began.
-    started: Instant,
+    /// An instant, and the wall clock then, in milliseconds since 1970.
+    wall_clock: (Instant, u64),
+    people: People,
     /// It is never `Missing`, which depends on the connection.
     origin: Origin,
     readings: Readings,
@@ -114,6 +118,8 @@ struct Link<T> {
     roster: Roster,
     stream: Stream<T>,
     passing: Queue,
+    /// The last report that the peer was sent.
+    people: People,
 }
 
 /// Where a delta comes from.
@@ -158,8 +164,8 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
         let Some(news) = news else { return Ok(()) };
         self.spread(now, &news, from);
-        let age = now.saturating_since(self.started);
-        let now_ms = self.author.loaded_ms + age.as_secs() * 1_000;
+        let (then, then_ms) = self.wall_clock;
+        let now_ms = then_ms + now.saturating_since(then).as_secs() * 1_000;
         if let Some(note) =
             self.value.review(self.author, now_ms, &mut |it| self.reports.report(it))
         {
@@ -202,6 +208,8 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
                 self.observe(room.view().now, reading, Source::Link(id));
                 self.receive_part(room, id, (bytes, true))
             }
+            Frame::People(_) if !link.stream.has_subscribed() => Err(RefusalReason::OutOfPlace),
+            Frame::People(pairs) => self.people.receive(pairs, &room.view()),
             Frame::Passing(messages) => self.receive_passing(room, id, messages),
         }
     }
@@ -282,9 +290,13 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
         }
         self.readings.observe(view.now, view.clock.shared(view.now));
         let reading = self.readings.bound(view.now);
+        let people = self.people.report(&view);
         for (&id, link) in self.links.iter_mut() {
             link.stream.flush(id, &mut self.value, reading, (&view, out));
             link.passing.flush(id, &view, out);
+            if link.stream.has_subscribed() {
+                people.tell(&mut link.people, id, &view, out);
+            }
         }
         self.keeping.advance(view.now, reading, self.value.size(), out);
     }
@@ -340,7 +352,8 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Application for Shared<T,
         match change {
             Change::Linked(id) => {
                 let (roster, stream) = (Roster::new(&self.room), Stream::default());
-                self.links.insert(id, Link { roster, stream, passing: Queue::default() });
+                let (passing, people) = Default::default();
+                self.links.insert(id, Link { roster, stream, passing, people });
             }
             Change::Unlinked(id) => drop(self.links.remove(&id)),
             Change::Congestion { link, is_congested } => {

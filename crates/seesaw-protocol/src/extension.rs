@@ -32,6 +32,8 @@ pub enum Feature {
     CompleteCounts = 3,
     /// In a room with a shared state: deltas that carry a reading of the application's clock.
     Readings = 4,
+    /// In a room with a shared state: the frame that says which members are tabs of one person.
+    People = 5,
 }
 
 impl Feature {
@@ -39,7 +41,7 @@ impl Feature {
     pub const ANNOUNCED: &[Self] = &[Self::CompleteCounts];
 
     /// The features whose announcements this version can read. An application announces its own by itself.
-    pub(crate) const READ: &[Self] = &[Self::CompleteCounts, Self::Readings];
+    pub(crate) const READ: &[Self] = &[Self::CompleteCounts, Self::Readings, Self::People];
 }
 
 /// The features that a peer understands, as far as this version knows them.

@@ -30,7 +30,8 @@ pub enum Error {
     /// The edit concerns a row that was removed.
     #[error("that row has been removed")]
     Gone,
-    /// A page that was loaded later has another type of state. This page goes on, and damages nothing.
+    /// Another page has a higher version, or has the same version, another type of state, and was loaded later. This
+    /// page goes on.
     #[error("there is a newer version of this page, so please reload it")]
     Outdated,
     /// Stored data does not fit this page's type. It is left as it is, for a page that can read it.

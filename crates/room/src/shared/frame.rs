@@ -37,6 +37,9 @@ pub(super) enum Frame<'a> {
         #[serde(with = "serde_bytes")]
         bytes: &'a [u8],
     },
+    /// Members with their persons, for a peer that has [announced](protocol::extension::Feature::People) that it can
+    /// decode this.
+    People(Vec<(PlayerId, PlayerId)>),
 }
 
 /// An encoded passing message.
@@ -89,6 +92,10 @@ mod tests {
             (Frame::Part { is_last: true, bytes: &[7, 8] }, &[1, 1, 2, 7, 8]),
             (Frame::Acknowledge, &[2]),
             (Frame::TimedPart { reading: RoomTime::from_micros(5), bytes: &[7] }, &[4, 5, 1, 7]),
+            (
+                Frame::People([(passing.sender, passing.sender)].into()),
+                &[&[5, 1], &sender[..], &sender].concat(),
+            ),
             (Frame::Passing([passing].into()), &[&[3, 1], &sender[..], &[1, 9]].concat()),
         ] {
             assert_eq!(encode(&frame), bytes);

@@ -10,7 +10,7 @@ use protocol::time::Instant;
 use super::error::Error;
 use super::frame::{self, Passing};
 use super::keeping::{Arrival, Errand, Kept, Store};
-use super::value::{Author, Edit, State, Value};
+use super::value::{Author, Direction, Edit, State, Value};
 use super::{PassingMessage, Shared, Source, limits};
 use crate::session::Session;
 
@@ -133,7 +133,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
     }
 }
 
-/// Edits, for `seesaw-yew`.
+/// Edits and their authors, for `seesaw-yew`.
 #[doc(hidden)]
 impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
     /// The state as the application sees it.
@@ -151,6 +151,43 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
         let mut draft = self.lend()?;
         let delta = draft.edit(edit);
         self.take_back(now, draft, delta)
+    }
+
+    /// Undoes or redoes an edit of this page. Returns whether there was one.
+    ///
+    /// # Errors
+    ///
+    /// The state would be too large, or the session is over.
+    pub fn revert(&mut self, now: Instant, direction: Direction) -> Result<bool, Error> {
+        let reverted = self.act(now, |shared, _| {
+            // Edits that others have replaced leave the history, even if the state stays as it is.
+            shared.version += 1;
+            let delta = shared.value.revert(shared.author, direction)?;
+            Ok(delta.inspect(|delta| shared.spread(now, delta, Source::Tab)).is_some())
+        });
+        reverted.unwrap_or(Err(Error::Ended))
+    }
+
+    /// Whether there is an edit to undo or redo.
+    #[must_use]
+    pub fn can_revert(&self, direction: Direction) -> bool {
+        self.application().value.can_revert(direction)
+    }
+
+    /// Makes the edits so far final.
+    pub fn clear_history(&mut self) {
+        self.parts_mut().0.value.clear_history();
+    }
+
+    /// The person whose tab a connected member is.
+    #[must_use]
+    pub fn person_of(&self, member: PlayerId) -> PlayerId {
+        self.application().people.person_of(member)
+    }
+
+    /// Tells the milliseconds since 1970. Unlike `now`, they go on while the device sleeps.
+    pub fn set_wall_clock(&mut self, now: Instant, wall_ms: u64) {
+        self.parts_mut().0.wall_clock = (now, wall_ms);
     }
 
     /// Lends the state out, so that the application's code can read the session during an edit. Nothing may change

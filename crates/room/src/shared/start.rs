@@ -8,12 +8,13 @@ use core::time::Duration;
 use litemap::LiteMap;
 use proof::hash::{Purpose, hash, truncated};
 use protocol::application::ApplicationId;
-use protocol::id::RoomId;
+use protocol::id::{PlayerId, RoomId};
 use protocol::time::{Instant, RoomTime};
 
 use super::directory::Directory;
 use super::error::{Error, Reports};
 use super::keeping::{Keep, Keeping, Store};
+use super::people::People;
 use super::readings::Readings;
 use super::value::{Author, State, Value};
 use super::{PassingMessage, Shared, Source, frame};
@@ -25,7 +26,7 @@ use crate::session::Session;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Origin {
-    /// This page has created the room, so it may add the first content. After a reload, the origin is `Found`.
+    /// This page has created the room. That stays so until a reload, after which the origin is `Found`.
     Created,
     /// The page has an invitation, and still looks for the room's state.
     Searching,
@@ -47,6 +48,16 @@ pub struct Setup {
     pub keep: Keep,
     /// Further saved sessions of this room, whose states are merged too.
     pub also_saved: Vec<Vec<u8>>,
+}
+
+/// What a shell may add to its [`Setup`].
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Extras {
+    /// The version of the application, or 0 if it states none.
+    pub version: u32,
+    /// The person whose tab this member is.
+    pub person: Option<PlayerId>,
 }
 
 /// Whether a page of this room can take over all that is in a saved session. If not, a shell must not save over it.
@@ -78,6 +89,18 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
     #[doc(hidden)]
     #[must_use]
     pub fn open(config: Config, application: &str, setup: &Setup, now: Instant) -> Self {
+        Self::open_with(config, application, (setup, &Extras::default()), now)
+    }
+
+    /// As [`open`](Self::open), with extras.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn open_with(
+        config: Config,
+        application: &str,
+        setup: (&Setup, &Extras),
+        now: Instant,
+    ) -> Self {
         // The two kinds can't decode each other's frames.
         let kind = if V::HAS_SUMMARIES { "\0edited in place" } else { "" };
         Self::open_as(config, ApplicationId::named(&format!("{application}{kind}")), setup, now)
@@ -86,11 +109,11 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
     pub(super) fn open_as(
         mut config: Config,
         id: ApplicationId,
-        setup: &Setup,
+        (setup, extras): (&Setup, &Extras),
         now: Instant,
     ) -> Self {
         let room = config.invitation.game;
-        let mut shared = Shared::new(&config, setup, now);
+        let mut shared = Shared::new(&config, setup, extras, now);
         let owner = config.saved.as_deref().and_then(Saved::owner);
         if owner.is_some_and(|(of, player)| of == room && player != config.player()) {
             // The room has gone on without this player, whose key is new.
@@ -121,14 +144,19 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
 }
 
 impl<T: State, M: PassingMessage, V: Value<Delta = T>> Shared<T, M, V> {
-    fn new(config: &Config, setup: &Setup, now: Instant) -> Self {
+    fn new(config: &Config, setup: &Setup, extras: &Extras, now: Instant) -> Self {
         Self {
             room: Directory::default(),
             value: V::default(),
             version: 0,
             is_unsaved: false,
-            author: Author { writer: writer(config), loaded_ms: setup.loaded_ms },
-            started: now,
+            author: Author {
+                writer: writer(config),
+                loaded_ms: setup.loaded_ms,
+                version: extras.version,
+            },
+            wall_clock: (now, setup.loaded_ms),
+            people: People::new(config.player(), extras.person),
             origin: match (config.opening, config.incarnation) {
                 (Opening::Create, 0) => Origin::Created,
                 (Opening::Create, _) => Origin::Found,

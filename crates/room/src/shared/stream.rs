@@ -77,8 +77,9 @@ impl<T: State> Stream<T> {
     ) {
         if !self.has_subscribed && view.role.relation_to(link) != Relation::Other {
             self.has_subscribed = true;
-            // So the peer knows the feature before it sends its first part.
+            // So the peer knows the features before it sends its first part.
             view.peers.notify(link, &Notice::Understands(Feature::Readings), out);
+            view.peers.notify(link, &Notice::Understands(Feature::People), out);
             Frame::Subscribe { hash: value.hash() }.send(link, out);
         }
         if let (true, Subscriber::Waiting(hash)) = (self.has_subscribed, self.peer) {
@@ -130,6 +131,10 @@ impl<T: State> Stream<T> {
 
 /// Receiving.
 impl<T> Stream<T> {
+    pub(super) const fn has_subscribed(&self) -> bool {
+        self.has_subscribed
+    }
+
     pub(super) const fn has_peers_state(&self) -> bool {
         self.has_peers_state
     }

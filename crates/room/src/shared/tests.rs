@@ -1,11 +1,13 @@
 //! One real session among scripted peers. `simulation::shared` runs many real ones under faults.
 
 mod keeping;
+mod people;
 mod quiet;
 mod readings;
 mod released;
 mod roster;
 mod saves;
+mod versions;
 mod years;
 
 use alloc::collections::BTreeMap;
@@ -40,7 +42,7 @@ impl Subject for Page {
     type Event = Event;
 
     fn start(config: Config, now: Instant) -> Self {
-        Self::open_as(config, ApplicationId::SEESAW, &Setup::default(), now)
+        Self::open_as(config, ApplicationId::SEESAW, (&Setup::default(), &Extras::default()), now)
     }
 
     fn step(&mut self, now: Instant, input: Input, events: &mut Vec<Event>) -> Vec<Command> {

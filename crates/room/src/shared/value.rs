@@ -58,10 +58,21 @@ impl<T: crdt::Shared> Form<T> for document::Derived {
 /// This page as the author of changes.
 #[derive(Clone, Copy, Debug)]
 pub struct Author {
-    /// A number under which no other page has ever written.
+    /// A number under which no other page has ever written. Its upper half is the same for all pages of a member.
     pub(super) writer: u64,
     /// When the page was loaded, in milliseconds since 1970.
     pub(super) loaded_ms: u64,
+    /// The version of the application, or 0 if it states none.
+    pub(super) version: u32,
+}
+
+/// Which way a page goes through its own edits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    /// Back.
+    Undo,
+    /// Forwards again.
+    Redo,
 }
 
 /// The function of an application that makes a change.
@@ -125,6 +136,23 @@ pub trait Value: Default {
         by: Author,
         edit: Edit<'_, Self::State>,
     ) -> Result<Option<Self::Delta>, Error>;
+
+    /// Undoes or redoes an edit of this page, and returns the delta if there was one.
+    ///
+    /// # Errors
+    ///
+    /// The state would be too large, and stays as it is.
+    fn revert(&mut self, _: Author, _: Direction) -> Result<Option<Self::Delta>, Error> {
+        Ok(None)
+    }
+
+    /// Whether there is an edit to undo or redo.
+    fn can_revert(&self, _: Direction) -> bool {
+        false
+    }
+
+    /// Makes the edits so far final.
+    fn clear_history(&mut self) {}
 
     /// After a merge: compares this page's type with the state, and reports where they differ. Returns the delta of any
     /// change that this made.

@@ -10,7 +10,9 @@ use protocol::kept::{Piece, PieceId, Refusal, Request, Response};
 use super::*;
 use crate::shared::limits::{IDLE_INTERVAL, LOOSE_PIECES, SLACK_BYTES};
 
-type Words = List<Register<String>>;
+pub(super) type Words = List<Register<String>>;
+
+pub(super) const HOUR_MS: u64 = 3_600_000;
 
 /// A store as the server and the browser are to behave.
 #[derive(Clone, Default)]
@@ -48,25 +50,36 @@ impl Shelf {
 
 pub(super) struct Tab<T: crdt::Shared = Words> {
     pub(super) session: Session<Shared<crdt::document::Tree, (), Edited<T>>>,
-    now: Instant,
+    pub(super) now: Instant,
     pub(super) device: Shelf,
 }
 
 impl<T: crdt::Shared> Tab<T> {
-    /// Pages with a higher `number` were loaded later.
+    /// Pages with a higher `number` were loaded so many hours later.
     pub(super) fn open(number: u8, device: Shelf, server: &mut Shelf) -> Self {
+        Self::open_version(0, number, device, server)
+    }
+
+    pub(super) fn open_version(
+        version: u32,
+        number: u8,
+        device: Shelf,
+        server: &mut Shelf,
+    ) -> Self {
         let config =
             Config { secret: Secret([number; 32]), ..config(number.into(), Opening::Join) };
         let keep = Keep::Everywhere(Secret([7; 32]));
-        let setup = Setup { loaded_ms: number.into(), keep, ..Setup::default() };
+        let setup = Setup { loaded_ms: u64::from(number) * HOUR_MS, keep, ..Setup::default() };
         let now = Instant::default();
-        let mut tab = Self { session: Session::open(config, "test", &setup, now), now, device };
+        let extras = Extras { version, ..Extras::default() };
+        let session = Session::open_with(config, "test", (&setup, &extras), now);
+        let mut tab = Self { session, now, device };
         assert!(tab.session.is_loading());
         tab.pass(Duration::ZERO, server);
         tab
     }
 
-    fn edit(&mut self, mut edit: impl FnMut(&mut T)) {
+    pub(super) fn edit(&mut self, mut edit: impl FnMut(&mut T)) {
         let edited = self.session.edit(self.now, &mut |state| {
             edit(state);
             Ok(())
@@ -74,7 +87,7 @@ impl<T: crdt::Shared> Tab<T> {
         edited.unwrap();
     }
 
-    fn pass(&mut self, span: Duration, server: &mut Shelf) {
+    pub(super) fn pass(&mut self, span: Duration, server: &mut Shelf) {
         let end = self.now + span;
         loop {
             while let Some(Errand { store, request, is_awaited }) = self.session.poll_errand() {
@@ -92,7 +105,7 @@ impl<T: crdt::Shared> Tab<T> {
         self.now = end;
     }
 
-    fn errors(&mut self) -> Vec<Error> {
+    pub(super) fn errors(&mut self) -> Vec<Error> {
         core::iter::from_fn(|| self.session.poll_error()).collect()
     }
 }
@@ -279,35 +292,4 @@ fn a_page_that_closes_keeps_what_it_has_just_received() {
     ana.session.handle_input(ana.now, Input::Unloading);
     ana.pass(Duration::ZERO, server);
     assert_eq!(Tab::<Words>::open(3, ana.device, &mut Shelf::default()).words().len(), 2);
-}
-
-#[test]
-fn of_two_pages_with_different_types_the_one_that_was_loaded_first_is_told_to_reload() {
-    #[derive(crdt::Shared)]
-    struct Narrow {
-        title: Register<String>,
-    }
-    #[derive(crdt::Shared)]
-    struct Wide {
-        words: Words,
-        title: Register<String>,
-    }
-    // A field is added, or else it is removed.
-    for (narrow_number, wide_number) in [(1, 2), (2, 1)] {
-        let server = &mut Shelf::default();
-        let mut narrow = Tab::<Narrow>::open(narrow_number, Shelf::default(), server);
-        let mut wide = Tab::<Wide>::open(wide_number, Shelf::default(), server);
-        wide.edit(|state| _ = state.words.push("tea".into()));
-        for title in ["a", "b", "c"] {
-            wide.pass(IDLE_INTERVAL + SECOND, server);
-            narrow.edit(|state| state.title.set(title.into()));
-            narrow.pass(IDLE_INTERVAL + SECOND, server);
-        }
-        let told = |number| Vec::from_iter((number == 1).then_some(Error::Outdated));
-        assert_eq!((narrow.errors(), wide.errors()), (told(narrow_number), told(wide_number)));
-        let mut reloaded = Tab::<Wide>::open(3, narrow.device, &mut Shelf::default());
-        assert_eq!(reloaded.errors(), []);
-        let state = reloaded.session.value();
-        assert_eq!((state.title.get().as_str(), state.words.len()), ("c", 1));
-    }
 }

@@ -1,0 +1,32 @@
+//! Members that are tabs of one person.
+
+use protocol::extension::{Feature, Notice};
+use protocol::limits::PLAYERS;
+use protocol::wire;
+
+use super::*;
+
+#[test]
+fn a_host_passes_a_person_on_once_to_each_guest_that_understands_it() {
+    let mut script = Script::room_of(4);
+    let bytes = wire::encode(&Notice::Understands(Feature::People));
+    script.input(Input::Received { link: script.link(2), channel: Channel::Control, bytes });
+    for person in [8, 9] {
+        script.frame(script.link(1), &Frame::People(vec![(player(1), player(person))]));
+    }
+    assert_eq!([1, 2].map(|it| script.session.person_of(player(it))), [player(8), player(2)]);
+    assert_eq!(script.frames(script.link(2)), [Frame::People(vec![(player(1), player(8))])]);
+    assert_eq!(script.frames(script.link(3)), []);
+}
+
+#[test]
+fn a_guest_takes_the_persons_of_a_full_room_but_no_more_and_forgets_absent_members() {
+    let mut script = Script::guest(1, 3);
+    let people = |count| Frame::People((0..count).map(|it| (player(it), player(999))).collect());
+    script.frame(script.link(0), &people(PLAYERS as u64));
+    script.frame(script.link(0), &people(0));
+    assert_eq!([1, 2, 3].map(|it| script.session.person_of(player(it))), [1, 999, 3].map(player));
+    assert_eq!(script.refusals(), []);
+    script.frame(script.link(0), &people(PLAYERS as u64 + 1));
+    assert_eq!(script.refusals(), [RefusalReason::Flood]);
+}

@@ -1,0 +1,66 @@
+//! Which of two pages with different code is told to reload.
+
+use crdt::Register;
+
+use super::keeping::{HOUR_MS, Shelf, Tab, Words};
+use super::*;
+use crate::shared::limits::IDLE_INTERVAL;
+
+#[derive(crdt::Shared)]
+struct Narrow {
+    title: Register<String>,
+}
+
+#[derive(crdt::Shared)]
+struct Wide {
+    words: Words,
+    title: Register<String>,
+}
+
+#[test]
+fn of_two_pages_with_different_types_the_one_that_was_loaded_first_is_told_to_reload() {
+    // A field is added, or else it is removed.
+    for (narrow_number, wide_number) in [(1, 2), (2, 1)] {
+        let server = &mut Shelf::default();
+        let mut narrow = Tab::<Narrow>::open(narrow_number, Shelf::default(), server);
+        let mut wide = Tab::<Wide>::open(wide_number, Shelf::default(), server);
+        // The earlier page has slept for an hour, in which its instants stood still.
+        narrow.session.set_wall_clock(narrow.now, 2 * HOUR_MS);
+        wide.session.set_wall_clock(wide.now, 2 * HOUR_MS);
+        wide.edit(|state| _ = state.words.push("tea".into()));
+        for title in ["a", "b", "c"] {
+            wide.pass(IDLE_INTERVAL + SECOND, server);
+            narrow.edit(|state| state.title.set(title.into()));
+            narrow.pass(IDLE_INTERVAL + SECOND, server);
+        }
+        let told = |number| Vec::from_iter((number == 1).then_some(Error::Outdated));
+        assert_eq!((narrow.errors(), wide.errors()), (told(narrow_number), told(wide_number)));
+        let mut reloaded = Tab::<Wide>::open(3, narrow.device, &mut Shelf::default());
+        assert_eq!(reloaded.errors(), []);
+        let state = reloaded.session.value();
+        assert_eq!((state.title.get().as_str(), state.words.len()), ("c", 1));
+    }
+}
+
+#[test]
+fn the_page_with_the_lower_version_is_told_to_reload_whenever_it_was_loaded() {
+    for (old_version, old_number, new_number) in [(0, 1, 2), (0, 2, 1), (1, 1, 2), (1, 2, 1)] {
+        let server = &mut Shelf::default();
+        let mut old =
+            Tab::<Narrow>::open_version(old_version, old_number, Shelf::default(), server);
+        let mut new = Tab::<Wide>::open_version(2, new_number, Shelf::default(), server);
+        for title in ["a", "b"] {
+            old.edit(|state| state.title.set(title.into()));
+            new.edit(|state| _ = state.words.push(title.into()));
+            old.pass(IDLE_INTERVAL + SECOND, server);
+            new.pass(IDLE_INTERVAL + SECOND, server);
+        }
+        assert_eq!((old.errors(), new.errors()), (vec![Error::Outdated], vec![]));
+        // The number counts even if the fields are the same, and a page that only reads leaves its number too.
+        for (number, version, is_told) in [(3, 1, true), (4, 2, false), (5, 3, false), (6, 2, true)]
+        {
+            let mut tab = Tab::<Wide>::open_version(version, number, Shelf::default(), server);
+            assert_eq!(tab.errors() == [Error::Outdated], is_told, "{number}");
+        }
+    }
+}
