@@ -5,13 +5,16 @@
 //! Yew's contexts.
 
 mod address;
+mod first_content;
 mod handle;
 mod kept;
 mod key;
 mod listeners;
 mod members;
 mod messages;
+mod new_keys;
 mod page;
+mod person;
 mod provider;
 mod saves;
 mod tab;
@@ -21,10 +24,11 @@ mod tests;
 
 use core::any::type_name;
 
+pub use first_content::FirstContent;
 pub use handle::{RoomHandle, use_room, use_selector};
 pub use kept::{forget_room, kept_rooms};
 pub use key::{RoomKey, new_invitation};
-pub use members::{Member, use_connection, use_kept, use_members, use_origin};
+pub use members::{Member, use_connection, use_kept, use_members, use_origin, use_people};
 pub use messages::use_messages;
 pub use provider::{Room, RoomProps, RoomProvider, RoomProviderProps};
 use yew::prelude::*;

@@ -32,11 +32,11 @@
 //!
 //! | in a component below [`Room`] | gives |
 //! | --- | --- |
-//! | [`use_room`] | a handle that edits the state |
+//! | [`use_room`] | a handle that edits the state, and undoes edits |
 //! | [`use_selector`] | a value that is computed from the state |
 //! | [`use_kept`] | whether the changes are on this device, or on the server too |
 //! | [`use_origin`] | whether this page has created the room, or has found nobody in it |
-//! | [`use_members`] | who is connected |
+//! | [`use_people`], [`use_members`] | who is connected: each person, or each tab |
 //! | [`use_connection`] | whether this page is connected, or why not |
 //! | [`use_messages`] | passing messages, which are not stored and may be lost |
 //!
@@ -52,9 +52,9 @@ pub mod shell;
 
 #[cfg(feature = "hooks")]
 pub use hooks::{
-    Member, Room, RoomHandle, RoomKey, RoomProps, RoomProvider, RoomProviderProps, forget_room,
-    kept_rooms, new_invitation, use_connection, use_kept, use_members, use_messages, use_origin,
-    use_room, use_selector,
+    FirstContent, Member, Room, RoomHandle, RoomKey, RoomProps, RoomProvider, RoomProviderProps,
+    forget_room, kept_rooms, new_invitation, use_connection, use_kept, use_members, use_messages,
+    use_origin, use_people, use_room, use_selector,
 };
 pub use protocol::id::{PlayerId, Replica};
 pub use protocol::invitation::Invitation;

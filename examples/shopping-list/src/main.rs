@@ -3,7 +3,7 @@
 
 use seesaw_yew::crdt::{List, Register, RowId, Shared};
 use seesaw_yew::{Connection, Error, Origin, Room};
-use seesaw_yew::{use_connection, use_kept, use_members, use_origin, use_room, use_selector};
+use seesaw_yew::{use_connection, use_kept, use_origin, use_people, use_room, use_selector};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -92,8 +92,20 @@ fn Items() -> Html {
 }
 
 #[component]
+fn Undo() -> Html {
+    let (room, watched) = (use_room::<Shopping>(), use_room::<Shopping>());
+    let can_undo = use_selector(move |_: &Shopping| watched.can_undo());
+    let undo = move |_| {
+        if let Err(error) = room.undo() {
+            room.report(error);
+        }
+    };
+    html! { if can_undo { <button onclick={undo}>{ "Undo" }</button> } }
+}
+
+#[component]
 fn Status() -> Html {
-    let (connection, kept, here) = (use_connection(), use_kept(), use_members().len());
+    let (connection, kept, here) = (use_connection(), use_kept(), use_people().len());
     html! {
         if let Connection::Ended(reason) = connection {
             <p role="alert">{ reason.to_string() }</p>
@@ -118,6 +130,7 @@ fn App() -> Html {
                 </p>
             }
             <main><NewItem /><Items /></main>
+            <footer><Undo /></footer>
         </Room<Shopping>>
     }
 }

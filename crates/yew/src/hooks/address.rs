@@ -29,8 +29,17 @@ pub(super) struct Destination {
 }
 
 impl Destination {
-    pub(super) const fn of(key: RoomKey) -> Self {
-        Self { key, is_damaged: false }
+    pub(super) fn of(key: RoomKey) -> Self {
+        if key == RoomKey::default() {
+            Self::damaged(RoomKey::random())
+        } else {
+            Self { key, is_damaged: false }
+        }
+    }
+
+    fn damaged(stand_in: RoomKey) -> Self {
+        stand_in.disown();
+        Self { key: stand_in, is_damaged: true }
     }
 
     /// The room of the page's address. If there is none, writes a `new` key into the address.
@@ -39,13 +48,12 @@ impl Destination {
         if let Some(key) = parse(&fragment) {
             return Self::of(key);
         }
-        let destination = Self { key: new(), is_damaged: is_damaged(&fragment) };
-        if destination.is_damaged {
-            destination.key.disown();
-        } else {
-            show(destination.key);
+        if is_damaged(&fragment) {
+            return Self::damaged(new());
         }
-        destination
+        let key = new();
+        show(key);
+        Self::of(key)
     }
 
     /// Calls `go` when the address gets another key, until the result is dropped. If a router or a link to a heading

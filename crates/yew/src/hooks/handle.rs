@@ -8,7 +8,7 @@ use protocol::id::{PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::name::{Name, NameError};
 use room::crdt::Shared;
-use room::shared::{Edit, Error, IntoDelta, Shareable, State};
+use room::shared::{Direction, Edit, Error, IntoDelta, Shareable, State};
 use yew::prelude::*;
 
 use super::key::RoomKey;
@@ -21,7 +21,10 @@ pub(super) trait Access<T> {
     /// They are told at most once a frame that the state has changed.
     fn watchers(&self) -> &Listeners<()>;
     fn edit(&self, edit: Edit<'_, T>) -> Result<(), Error>;
+    fn revert(&self, direction: Direction) -> Result<bool, Error>;
+    fn can_revert(&self, direction: Direction) -> bool;
     fn report(&self, error: Error);
+    fn person(&self) -> PlayerId;
     fn me(&self) -> Replica;
     fn now(&self) -> Duration;
     fn key(&self) -> RoomKey;
@@ -76,11 +79,53 @@ impl<T: Shared + 'static> RoomHandle<T> {
             }
         })
     }
+
+    /// Takes back the last edit of this page, for everybody. Returns whether there was one. What others have written
+    /// since stays, and [`Document::undo`](room::crdt::document::Document::undo) has the rules. A reload forgets the edits.
+    ///
+    /// # Errors
+    ///
+    /// The state would be too large, or this page is no longer in the room. Nothing has changed then.
+    ///
+    /// # Panics
+    ///
+    /// Inside an edit of the same room.
+    pub fn undo(&self) -> Result<bool, Error> {
+        self.0.revert(Direction::Undo)
+    }
+
+    /// Takes back the last [undo](Self::undo), unless this page has edited since. Returns whether there was one.
+    ///
+    /// # Errors
+    ///
+    /// As for [`undo`](Self::undo), which also says when this panics.
+    pub fn redo(&self) -> Result<bool, Error> {
+        self.0.revert(Direction::Redo)
+    }
+
+    /// Whether this page remembers an edit to [undo](Self::undo). Call it in [`use_selector`] to follow its changes.
+    #[must_use]
+    pub fn can_undo(&self) -> bool {
+        self.0.can_revert(Direction::Undo)
+    }
+
+    /// As [`can_undo`](Self::can_undo), for a [redo](Self::redo).
+    #[must_use]
+    pub fn can_redo(&self) -> bool {
+        self.0.can_revert(Direction::Redo)
+    }
 }
 
 impl<T> RoomHandle<T> {
-    /// The id under which this page writes, and no other. Its `player` is the [member](super::Member::id), which stays
-    /// the same over a reload.
+    /// The id of this person in the room, as the key of a vote or a seat. It is the same in all tabs of this browser,
+    /// and at later visits. In a kept room, it is the id of the member that the browser keeps.
+    #[must_use]
+    pub fn person(&self) -> PlayerId {
+        self.0.person()
+    }
+
+    /// The id under which this page writes, and no other. Its `player` is the [member](super::Member::id), which is one
+    /// tab. For data that belongs to somebody, use [`person`](Self::person).
     #[must_use]
     pub fn me(&self) -> Replica {
         self.0.me()
@@ -106,7 +151,7 @@ impl<T> RoomHandle<T> {
         self.0.invitation()
     }
 
-    /// The name of a member, even of one who has left. To follow changes of a name, also call
+    /// The name of a member, even of one who has left, or of a connected person. To follow changes of a name, also call
     /// [`use_members`](super::use_members) in the component.
     #[must_use]
     pub fn name_of(&self, member: PlayerId) -> Option<AttrValue> {

@@ -10,7 +10,7 @@ use room::Opening;
 use room::shared::Error;
 
 use super::key::RoomKey;
-use super::saves;
+use super::{person, saves};
 use crate::shell::{clock, random};
 pub(super) use courier::{Courier, News, token_in_use};
 pub(super) use record::Record;
@@ -38,6 +38,7 @@ pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
     courier::dismiss_all(room);
     key.disown();
     saves::forget(room);
+    person::forget(room);
     Ok(database::forget(room).await?)
 }
 
@@ -47,13 +48,14 @@ pub(super) async fn enter(
     application: &str,
     key: RoomKey,
     name: &Name,
+    opening: Opening,
     is_member: bool,
 ) -> Result<Record, Error> {
     let new = Record {
         application: application.into(),
         key: key.to_string(),
         opened_ms: clock::wall_millis(),
-        is_creator: key.opening() == Opening::Create,
+        is_creator: opening == Opening::Create,
         name: name.clone(),
         incarnation: 0,
         token: random::token(),

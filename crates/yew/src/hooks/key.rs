@@ -1,7 +1,8 @@
 //! The secret that leads into a room, and all that is derived from it.
 
-use core::cell::RefCell;
+use core::cmp::Ordering;
 use core::fmt;
+use core::hash::{Hash, Hasher};
 use core::str::FromStr;
 
 use proof::hash::{Purpose, hash, truncated};
@@ -9,26 +10,28 @@ use proof::key::Secret;
 use protocol::id::{ParseIdError, PlayerId, RoomId};
 use protocol::invitation::{Invitation, InviteCode};
 use room::Opening;
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
+use super::new_keys;
 use crate::shell::random;
 
 /// The digits of each half of a long key, which is written like a member's id.
 const HALF_DIGITS: usize = 13;
 
-thread_local! {
-    /// The keys that this page has made. Nobody hosts their rooms yet, so the page need not look for a host.
-    static MADE_HERE: RefCell<Vec<RoomKey>> = const { RefCell::new(Vec::new()) };
-}
-
 /// The secret that leads into a room. Whoever has it can read and change the room's state.
 ///
 /// A key has 128 random bits, and is written as 26 letters and digits. Each application has a room of its own under one
 /// key. An [`Invitation`] is a shorter key, whose room the server does not keep.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+///
+/// For serde, a key is its text, so a shared state can hold the keys of other rooms. The default is the key of no room:
+/// its text is empty, and a [`Room`](super::Room) treats it as damaged.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RoomKey(Form);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Form {
+    #[default]
+    Empty,
     Short(Invitation),
     Long([u64; 2]),
 }
@@ -42,30 +45,35 @@ pub(super) struct ServerKeys {
 }
 
 impl RoomKey {
-    /// The key of a new room.
+    /// The key of a new room. The first tab of this browser that enters the room creates it.
     #[must_use]
     pub fn random() -> Self {
         Self(Form::Long([random::bits(), random::bits()])).made_here()
     }
 
     fn made_here(self) -> Self {
-        MADE_HERE.with_borrow_mut(|keys| keys.push(self));
+        new_keys::remember(&self.to_string());
         self
     }
 
     /// The room may exist elsewhere by now, so this page must look for it like any other.
     pub(super) fn disown(self) {
-        MADE_HERE.with_borrow_mut(|keys| keys.retain(|it| *it != self));
+        new_keys::forget(&self.to_string());
     }
 
-    /// How a new member of this page comes to the room.
-    pub(super) fn opening(self) -> Opening {
-        if MADE_HERE.with_borrow(|it| it.contains(&self)) { Opening::Create } else { Opening::Join }
+    /// How a new member of this page comes to the room. Only the first call in a browser can give `Create`.
+    pub(super) fn claim(self, application: &str) -> Opening {
+        if new_keys::claim(&self.to_string(), application) {
+            Opening::Create
+        } else {
+            Opening::Join
+        }
     }
 
     /// The id and the code with which pages find and admit each other.
     pub(super) fn invitation(self, application: &str) -> Invitation {
         match self.0 {
+            Form::Empty => Invitation::public(RoomId::from_random(0)),
             Form::Short(invitation) => invitation,
             Form::Long(key) => {
                 let bits = |what| u64::from_be_bytes(truncated(derive(what, key, application)));
@@ -105,6 +113,7 @@ impl From<Invitation> for RoomKey {
 impl fmt::Display for RoomKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.0 {
+            Form::Empty => Ok(()),
             Form::Short(invitation) => invitation.fmt(f),
             Form::Long(key) => key.into_iter().try_for_each(|it| PlayerId::from_random(it).fmt(f)),
         }
@@ -125,6 +134,39 @@ impl FromStr for RoomKey {
     }
 }
 
+impl Ord for RoomKey {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.to_string().cmp(&other.to_string())
+    }
+}
+
+impl PartialOrd for RoomKey {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Hash for RoomKey {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.to_string().hash(hasher);
+    }
+}
+
+impl Serialize for RoomKey {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.to_string().serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for RoomKey {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        match String::deserialize(deserializer)?.as_str() {
+            "" => Ok(Self::default()),
+            text => text.parse().map_err(|_| de::Error::custom("not the key of a room")),
+        }
+    }
+}
+
 /// The invitation to a new room, for the [property of a `RoomProvider`](super::RoomProviderProps::invitation).
 #[must_use]
 pub fn new_invitation() -> Invitation {
@@ -136,14 +178,19 @@ pub fn new_invitation() -> Invitation {
 
 #[cfg(test)]
 mod tests {
+    use room::crdt::document::Document;
+    use room::crdt::{Error, Map, Register, Set, Shared};
+
     use super::*;
 
     #[test]
     fn only_the_page_that_made_a_key_creates_its_room() {
         for key in [RoomKey::random(), new_invitation().into()] {
-            assert_eq!(key.to_string().parse::<RoomKey>().unwrap().opening(), Opening::Create);
+            let key = key.to_string().parse::<RoomKey>().unwrap();
+            let openings = ["list", "chat", "list"].map(|it| key.claim(it));
+            assert_eq!(openings, [Opening::Create, Opening::Create, Opening::Join]);
         }
-        assert_eq!(RoomKey(Form::Long([1, 2])).opening(), Opening::Join);
+        assert_eq!(RoomKey(Form::Long([1, 2])).claim("list"), Opening::Join);
     }
 
     #[test]
@@ -153,6 +200,27 @@ mod tests {
         let [list, chat] = ["list", "chat"].map(|it| key.server_keys(it).unwrap());
         assert!(list.access != chat.access && list.cipher != chat.cipher);
         assert_ne!(list.access, list.cipher.0);
+    }
+
+    #[test]
+    fn a_state_holds_keys_and_the_ids_of_people_and_exports_them() {
+        #[derive(Shared, Debug, PartialEq, Serialize, Deserialize)]
+        struct Shelf {
+            rooms: Set<RoomKey>,
+            last: Register<RoomKey>,
+            own: Map<PlayerId, Register<RoomKey>>,
+        }
+        let (key, mut shelf) = (RoomKey::random(), Document::<Shelf>::default());
+        let fill = |it: &mut Shelf| {
+            it.rooms = Set::from_iter([key, new_invitation().into()]);
+            it.own.entry(PlayerId::from_random(1)).set(key);
+            Ok::<_, Error>(())
+        };
+        shelf.edit(1, 1_000, fill).unwrap();
+        let json = serde_json::to_string(shelf.state()).unwrap();
+        assert_eq!(json.matches(&format!("\"{key}\"")).count(), 2);
+        assert_eq!(&serde_json::from_str::<Shelf>(&json).unwrap(), shelf.state());
+        assert!(serde_json::from_str::<RoomKey>("\"tea\"").is_err());
     }
 
     /// People keep their links, and browsers and servers keep the rooms.

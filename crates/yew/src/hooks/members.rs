@@ -13,8 +13,10 @@ use super::use_provided;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Member {
-    /// The id, which stays the same over a reload.
+    /// The id of the tab. A reload can change it.
     pub id: PlayerId,
+    /// The [person](super::RoomHandle::person), whom all tabs of a browser have in common.
+    pub person: PlayerId,
     /// The name that the member has chosen. Two members can have the same.
     pub name: AttrValue,
     /// Whether the member is this page.
@@ -29,7 +31,11 @@ pub(super) fn name_of(state: &RoomState, member: PlayerId) -> Option<AttrValue> 
 }
 
 /// The members as a room knows them. This page is among them even before it has joined.
-pub(super) fn members_of(room: &Room, state: &RoomState) -> Rc<[Member]> {
+pub(super) fn members_of(
+    room: &Room,
+    state: &RoomState,
+    person_of: &dyn Fn(PlayerId) -> PlayerId,
+) -> Rc<[Member]> {
     let view = room.view();
     let me = view.identity.me.player;
     let host = match view.role {
@@ -41,7 +47,7 @@ pub(super) fn members_of(room: &Room, state: &RoomState) -> Rc<[Member]> {
     let ids = connected.iter().copied().chain((!connected.contains(&me)).then_some(me));
     let member = |id| {
         let name = name_of(state, id).unwrap_or_default();
-        Member { id, name, is_me: id == me, is_host: Some(id) == host }
+        Member { id, person: person_of(id), name, is_me: id == me, is_host: Some(id) == host }
     };
     ids.map(member).collect()
 }
@@ -55,6 +61,24 @@ pub(super) fn members_of(room: &Room, state: &RoomState) -> Rc<[Member]> {
 #[hook]
 pub fn use_members() -> Rc<[Member]> {
     use_provided::<Rc<[Member]>, Member>()
+}
+
+/// As [`use_members`], with one member for each person. This page stands for its own person.
+///
+/// # Panics
+///
+/// If there is no [`Room`](super::Room) above the component.
+#[hook]
+pub fn use_people() -> Rc<[Member]> {
+    let (members, mut people) = (use_members(), Vec::<Member>::new());
+    for member in members.iter() {
+        match people.iter_mut().find(|it| it.person == member.person) {
+            Some(first) if member.is_me => first.clone_from(member),
+            Some(_) => {}
+            None => people.push(member.clone()),
+        }
+    }
+    people.into()
 }
 
 /// How this page is connected to the room. Its `Display` is a short English phrase, with the reason of a failure. The

@@ -13,11 +13,15 @@ use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use protocol::id::{PlayerId, RoomId};
 use room::engine::{Engine, Task};
-use room::shared::{Error, Keep, Kept, Origin, PassingMessage, Setup, Shared, Store, Value};
+use room::shared::{
+    Error, Extras, Keep, Kept, Origin, PassingMessage, Setup, Shared, Store, Value,
+};
 use room::transport::Incoming;
 use room::{Application, Command, Connection, Ending, Event, Input};
 use yew::Callback;
 
+use super::first_content::FirstContent;
+use super::handle::Access;
 use super::kept::{Courier, News};
 use super::key::RoomKey;
 use super::listeners::Listeners;
@@ -114,7 +118,7 @@ struct Storage {
 
 impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
     fn new(this: &Weak<Self>, plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
-        let Entry { mut config, keys, stored_as, record, is_kept_member } = entry;
+        let Entry { mut config, keys, stored_as, record, is_kept_member, person } = entry;
         let is_readable =
             |saved: &[u8]| room::shared::is_readable::<V::Delta>(saved, config.invitation.game);
         let (slot, earlier) = Slot::choose(stored_as, &is_readable);
@@ -122,7 +126,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         let server = plan.key.server_keys(&plan.application);
         let (access, cipher) = server.map(|keys| (keys.access, keys.cipher)).unzip();
         let setup = Setup {
-            loaded_ms: clock::wall_millis().saturating_sub(clock::now().as_micros() / 1_000),
+            loaded_ms: clock::loaded_millis(),
             was_creator: record.as_ref().is_some_and(|record| record.is_creator),
             keep: if plan.is_kept {
                 cipher.map_or(Keep::Device, Keep::Everywhere)
@@ -136,7 +140,10 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             Courier::new(stored_as, (record, is_kept_member), access, handler(this, Self::hear))
         });
         let transport = Some(platform::transport(&config));
-        let session = Session::open(config, &plan.application, &setup, clock::now());
+        let mut extras = Extras::default();
+        (extras.version, extras.person) = (plan.version, Some(person));
+        let session =
+            Session::open_with(config, &plan.application, (&setup, &extras), clock::now());
         Self {
             this: this.clone(),
             key: plan.key,
@@ -170,12 +177,27 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             (origin, _) => origin,
         };
         Status {
-            members: members_of(session.room(), session.application().state()),
+            members: members_of(session.room(), session.application().state(), &|it| {
+                session.person_of(it)
+            }),
             connection,
             kept: session.kept(),
             origin,
             is_loading: session.is_loading(),
         }
+    }
+
+    /// Adds the first content if this page has just created the room.
+    pub(super) fn furnish(&self, content: &FirstContent) {
+        if self.status().origin != Origin::Created {
+            return;
+        }
+        let edited = self.edit(&mut |state| {
+            content.fill(state);
+            Ok(())
+        });
+        self.errors.borrow_mut().extend(edited.err());
+        self.act(Session::clear_history);
     }
 
     pub(super) fn end(&self, ending: Ending) {
@@ -197,7 +219,10 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
     fn hear(&self, news: News) {
         match news {
             News::Answer(store, response) => {
-                self.act(|session| session.handle_response(clock::now(), store, response));
+                self.act(|session| {
+                    session.set_wall_clock(clock::now(), clock::wall_millis());
+                    session.handle_response(clock::now(), store, response);
+                });
                 // The first rendering does not wait for a frame.
                 self.show_status();
             }
@@ -227,7 +252,9 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
                 self.alarm.borrow_mut().rang();
             }
             self.platform.borrow_mut().before_input(&incoming);
-            engine.handle_input(clock::now(), incoming);
+            let now = clock::now();
+            engine.session_mut().set_wall_clock(now, clock::wall_millis());
+            engine.handle_input(now, incoming);
         }
         self.alarm.borrow_mut().set(engine.next_wake(), clock::now());
         let session = engine.session_mut();

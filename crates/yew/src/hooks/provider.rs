@@ -9,6 +9,7 @@ use room::{Connection, Ending};
 use yew::prelude::*;
 
 use super::address::Destination;
+use super::first_content::FirstContent;
 use super::handle::RoomHandle;
 use super::key::{RoomKey, new_invitation};
 use super::members::Member;
@@ -31,6 +32,14 @@ pub struct RoomProps {
     /// address alone. [`RoomKey::random`] makes the key of a new room.
     #[prop_or_default]
     pub room_key: Option<RoomKey>,
+    /// The version of your code. A page gets [`Error::Outdated`] once a page with a higher number has opened the room's
+    /// state, so never lower the number. Only a state with `#[derive(Shared)]` has versions.
+    #[prop_or_default]
+    pub version: u32,
+    /// What a new room begins with. The page that creates the room adds it, once, before the children appear. It can't
+    /// be undone.
+    #[prop_or_default]
+    pub first_content: Option<FirstContent>,
     /// The name with which a new member enters. The default is one such as "Visitor 472".
     #[prop_or_default]
     pub member_name: AttrValue,
@@ -88,6 +97,8 @@ where
     let props = RoomProps {
         application: props.application.clone(),
         keep: false,
+        version: 0,
+        first_content: None,
         room_key: props.invitation.map(RoomKey::from),
         member_name: props.member_name.clone(),
         on_error: props.on_error.clone(),
@@ -151,10 +162,12 @@ where
         application: props.application.to_string(),
         key: to.key,
         is_kept: props.keep && !to.is_damaged,
+        version: props.version,
         replacements: *replacements.borrow(),
     };
     let visit = use_memo(plan.clone(), |_| RefCell::new(None));
     let (slot, name) = (Rc::downgrade(&visit), props.member_name.clone());
+    let first_content = props.first_content.clone();
     use_effect_with(plan, move |plan| {
         let (plan, is_kept) = (plan.clone(), plan.is_kept);
         let on_status = Callback::from(move |connection| {
@@ -175,6 +188,8 @@ where
             let visit = Visit::start(&plan, entry, callbacks);
             if to.is_damaged {
                 visit.page.end(Ending::Uninvited);
+            } else if let Some(content) = &first_content {
+                visit.page.furnish(content);
             }
             let connection = visit.page.status().connection;
             slot.replace(Some(visit));

@@ -5,7 +5,7 @@
 
 use js_sys::{Function, Promise};
 use protocol::delta::{Colour, Profile};
-use protocol::id::RoomId;
+use protocol::id::{PlayerId, RoomId};
 use protocol::name::Name;
 use room::{Config, Opening};
 use wasm_bindgen::JsValue;
@@ -13,6 +13,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::kept::{self, Record};
 use super::key::RoomKey;
+use super::person;
 use crate::shell::identity::{self, Identity};
 use crate::shell::keys::KeyPair;
 use crate::shell::other_tabs::{ANSWER_MS, Probe};
@@ -25,6 +26,7 @@ pub(super) struct Plan {
     pub(super) application: String,
     pub(super) key: RoomKey,
     pub(super) is_kept: bool,
+    pub(super) version: u32,
     /// How often another tab has taken this tab's member in a kept room.
     pub(super) replacements: u32,
 }
@@ -39,11 +41,13 @@ pub(super) struct Entry {
     pub(super) record: Option<Record>,
     /// Whether the tab is the member of that record.
     pub(super) is_kept_member: bool,
+    pub(super) person: PlayerId,
 }
 
 /// Enters as the stored member, or else as a new one with this `name`.
 pub(super) async fn enter(plan: &Plan, name: &str) -> Entry {
-    let Plan { application, key, is_kept, replacements } = plan;
+    let Plan { application, key, is_kept, replacements, .. } = plan;
+    let opening = key.claim(application);
     let (stored_as, name) = (key.stored_as(application), clean(name));
     let (mut record, mut is_kept_member) = (None, false);
     if *is_kept {
@@ -53,16 +57,19 @@ pub(super) async fn enter(plan: &Plan, name: &str) -> Entry {
         };
         let is_free = !is_taken && *replacements == 0;
         // The page reports the failure when it first reads the device.
-        record = kept::enter(application, *key, &name, is_free).await.ok();
+        record = kept::enter(application, *key, &name, opening, is_free).await.ok();
         is_kept_member = is_free && record.is_some();
     }
     let (member, keys) = match &record {
         Some(record) if is_kept_member => kept_member(record),
         Some(record) => tabs_member(stored_as, Opening::Join, record.name.clone()).await,
-        None => tabs_member(stored_as, key.opening(), name).await,
+        None => tabs_member(stored_as, opening, name).await,
     };
     let config = member.config(key.invitation(application), stored_as, keys.public());
-    Entry { config, keys, stored_as, record, is_kept_member }
+    let kept_keys = record.as_ref().map(|it| KeyPair::with_private_key(&it.private_key));
+    let kept_id = kept_keys.map(|keys| PlayerId::of(config.invitation.game, keys.public()));
+    let person = person::choose(stored_as, kept_id);
+    Entry { config, keys, stored_as, record, is_kept_member, person }
 }
 
 /// The tab is a new member at its next load. What it has saved stays, and is merged then.

@@ -2,6 +2,7 @@
 //! again stands for a reload.
 
 mod edits;
+mod first_content;
 mod kept;
 mod rendering;
 mod rooms;

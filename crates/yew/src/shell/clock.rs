@@ -46,6 +46,19 @@ pub fn wall_millis() -> u64 {
     js_sys::Date::now() as u64
 }
 
+/// When the page was loaded, by the [wall clock](wall_millis). [`now`] may stand still while the device sleeps, and
+/// some browsers then move their `timeOrigin`, so the first answer is kept.
+#[cfg(feature = "hooks")]
+pub(crate) fn loaded_millis() -> u64 {
+    thread_local! {
+        static LOADED: u64 = {
+            let origin = crate::shell::web::window().performance().map_or(f64::MAX, |it| it.time_origin());
+            from_millis(origin.min(js_sys::Date::now() - time_stamp())).as_micros() / 1_000
+        };
+    }
+    LOADED.with(|millis| *millis)
+}
+
 /// When an event happened, by its time stamp in milliseconds; `now` if that stamp lies in the future
 /// or too far in the past.
 #[must_use]

@@ -115,6 +115,7 @@ fn two_tabs_without_a_server_lose_none_of_each_others_changes() -> Result<()> {
         ana.wait_for_status(ON_SERVER).await?;
         ana.browser().new_tab().await?;
         ana.open(&link).await?;
+        visit(testbed, "Ben", &link).await?.wait_for_items(&all).await?;
         ana.wait_for_status("2 here").await
     })
 }

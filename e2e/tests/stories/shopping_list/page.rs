@@ -41,6 +41,12 @@ fn a_phone_and_a_desktop_edit_one_list_that_passes_inspection() -> Result<()> {
             check_no_error(list).await?;
         }
 
+        ana.press("tea", "Remove").await?;
+        ben.wait_for_items(&[SENTENCE, WORD, "milk"]).await?;
+        ben.press(WORD, "Remove").await?;
+        ana.browser().click(Role::Button, "Undo").await?;
+        ben.wait_for_items(&["✓ tea", SENTENCE, "milk"]).await?;
+
         ana.browser().open("about:blank").await?;
         ana.browser().open(&link[..link.len() - 1]).await?;
         ana.wait_for_error("this invitation is wrong").await?;
@@ -70,6 +76,8 @@ fn a_tab_whose_member_another_tab_has_taken_enters_again() -> Result<()> {
         let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
         let link = ana.open(server.address()).await?;
         ana.add("tea").await?;
+        let ben = start(testbed, "Ben").await?;
+        ben.open(&link).await?;
         // The next tab does not learn of this one, as if this one were suspended.
         ana.browser().script::<()>("localStorage.clear()", Vec::new()).await?;
         ana.browser().new_tab().await?;
@@ -82,6 +90,11 @@ fn a_tab_whose_member_another_tab_has_taken_enters_again() -> Result<()> {
         ana.add("milk").await?;
         ana.browser().switch_tab().await?;
         ana.wait_for_items(&["tea", "jam", "milk"]).await?;
+        ben.wait_for_items(&["tea", "jam", "milk"]).await?;
+        // Three tabs are two people.
+        for list in [&ana, &ben] {
+            list.wait_for_status("2 here").await?;
+        }
         check_no_error(&ana).await
     })
 }

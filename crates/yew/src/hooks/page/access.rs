@@ -7,7 +7,7 @@ use protocol::delta::{Colour, Profile};
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::name::Name;
-use room::shared::{Edit, Error, PassingMessage, Value};
+use room::shared::{Direction, Edit, Error, PassingMessage, Value};
 use room::{Application, Ending};
 use yew::AttrValue;
 
@@ -62,12 +62,25 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Access<V::State> for Page<
         self.act(|session| session.take_back(clock::now(), draft, delta))
     }
 
+    fn revert(&self, direction: Direction) -> Result<bool, Error> {
+        assert!(!self.is_editing.get(), "an edit of a room can't undo or redo in that room");
+        self.act(|session| session.revert(clock::now(), direction))
+    }
+
+    fn can_revert(&self, direction: Direction) -> bool {
+        self.engine.borrow().session().can_revert(direction)
+    }
+
     fn report(&self, error: Error) {
         self.callbacks.on_error.emit(error);
     }
 
     fn me(&self) -> Replica {
         self.engine.borrow().session().room().view().identity.me
+    }
+
+    fn person(&self) -> PlayerId {
+        self.engine.borrow().session().person_of(self.me().player)
     }
 
     fn now(&self) -> Duration {
@@ -85,7 +98,13 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Access<V::State> for Page<
     }
 
     fn name_of(&self, member: PlayerId) -> Option<AttrValue> {
-        name_of(self.engine.borrow().session().application().state(), member)
+        let engine = self.engine.borrow();
+        let (session, me) = (engine.session(), self.me().player);
+        let view = session.room().view();
+        let tabs = view.presence().players().iter().copied().chain([me]);
+        let mut ids = tabs.filter(|&tab| session.person_of(tab) == member);
+        let name = |id| name_of(session.application().state(), id);
+        name(member).or_else(|| ids.find_map(name))
     }
 
     fn set_name(&self, name: Name) {

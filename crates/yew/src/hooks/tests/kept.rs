@@ -52,6 +52,7 @@ async fn a_second_tab_has_the_same_name_and_sees_each_edit() {
     first.room().set_name("Bo").unwrap();
     let second = enter::<Shopping>("list", key).await;
     assert_ne!(first.room().me(), second.room().me());
+    assert_eq!([first.room().person(), second.room().person()], [first.room().me().player; 2]);
     assert_eq!(second.view(|it| it.members[0].name.clone()), "Bo");
     first.add("jam");
     second.add("milk");
@@ -150,4 +151,19 @@ async fn a_record_that_cannot_be_read_is_reported_and_left_as_it_is() {
     assert_eq!(Uint8Array::new(&stored).to_vec(), [99]);
     forget_room("list", key).await.unwrap();
     database.close();
+}
+
+#[wasm_bindgen_test]
+async fn an_undo_and_a_redo_are_stored_but_their_steps_are_not() {
+    let key = RoomKey::random();
+    let page = with_tea("list", key).await;
+    let room = page.room();
+    room.edit(|list| list.items.clear()).unwrap();
+    assert_eq!([room.undo(), room.undo(), room.undo()], [Ok(true), Ok(true), Ok(false)]);
+    assert_eq!((room.can_undo(), room.can_redo(), room.redo()), (false, true, Ok(true)));
+    close(page).await;
+    assert_eq!(room.undo(), Err(Error::Ended));
+    let page = enter::<Shopping>("list", key).await;
+    assert_eq!((page.texts(), page.room().can_undo()), (vec!["tea".into()], false));
+    close(page).await;
 }
