@@ -15,7 +15,8 @@ pub struct Conditions {
     /// reach the server at all.
     pub needs_newcomers: bool,
     /// Whether a newcomer that finds nobody in the room hosts it. Otherwise it waits for a member. A newcomer that may
-    /// host has a state of its own, so its session is saved, and does not end while the server can't be reached.
+    /// host has a state of its own, so its session is saved, and does not end while the server or the host can't be
+    /// reached.
     pub newcomer_may_host: bool,
     /// The addition to the protocol without which the host refuses a guest.
     pub required_feature: Option<Feature>,

@@ -465,6 +465,9 @@ impl Election {
                     Some(DiscoveryStep::Conclude) => {
                         match discovery.conclude(facts.now, facts.searcher(), has_server) {
                             Conclusion::TryAgain => {}
+                            // The page has a state of its own, and goes on as it does offline.
+                            Conclusion::End(Ending::NoRoute)
+                                if facts.conditions.newcomer_may_host => {}
                             Conclusion::End(ending) => self.events.push(Event::End(ending)),
                             Conclusion::Claim => {
                                 return self.become_host(Cause::FoundNobody, known, facts);

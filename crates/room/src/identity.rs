@@ -18,4 +18,6 @@ pub struct Identity {
     pub key: PublicKey,
     /// Random bytes of this page that nobody else knows.
     pub secret: Secret,
+    /// What both ends of every link must know, besides the invite code.
+    pub(crate) link_secret: Option<Secret>,
 }

@@ -22,6 +22,7 @@ mod view;
 use alloc::collections::VecDeque;
 use core::time::Duration;
 
+use proof::key::Secret;
 use protocol::application::ApplicationId;
 use protocol::id::Replica;
 use protocol::peer::Channel;
@@ -84,6 +85,7 @@ impl Room {
                 me,
                 key: config.key,
                 secret: config.secret,
+                link_secret: None,
             },
             now,
             clock: Clock::set(now, time),
@@ -113,6 +115,11 @@ impl Room {
         }
         room.settle(app);
         room
+    }
+
+    /// Call this before the first input.
+    pub(crate) fn set_link_secret(&mut self, secret: Option<Secret>) {
+        self.identity.link_secret = secret;
     }
 
     pub(crate) fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {

@@ -3,7 +3,8 @@
 use alloc::string::String;
 use core::time::Duration;
 
-use proof::key::Statement;
+use proof::hash::{Purpose, hash};
+use proof::key::{Secret, Statement};
 use protocol::handshake::{PartHash, Side, hash_description, number_of_restart, prove_restart};
 use protocol::id::{Address, PlayerId};
 use protocol::signalling::{Candidate, Envelope, Kind, Payload};
@@ -24,6 +25,15 @@ pub(crate) struct Binding {
     pub(crate) peers: PartHash,
     /// The player that the peer's address names; `None` for a host address.
     pub(crate) player: Option<PlayerId>,
+}
+
+impl Binding {
+    /// Makes the handshake's statements depend on a secret. A peer that lacks the secret can't sign its own statement,
+    /// and can't test guesses of the invite code against this side's proof.
+    pub(crate) fn with_secret(self, secret: &Secret) -> Self {
+        let keyed = |part: PartHash| hash(Purpose::Transcript, &[b"secret", &secret.0, &part]);
+        Self { own: keyed(self.own), peers: keyed(self.peers), ..self }
+    }
 }
 
 /// How far a link had come when it ended.

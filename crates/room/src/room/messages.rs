@@ -10,6 +10,7 @@ use protocol::time::RoomTime;
 use super::Room;
 use super::application::{Application, Change, Received};
 use crate::clock::ClockJump;
+use crate::connections::Binding;
 use crate::election::{Input, Via};
 use crate::input::LinkId;
 use crate::membership::{OwnRemoval, Reception, Turnover};
@@ -25,6 +26,7 @@ type Routed = Result<(), RefusalReason>;
 impl Room {
     pub(super) fn handle_link_up(&mut self, app: &mut dyn Application, link: LinkId) {
         let Some(binding) = self.connections.open(link) else { return };
+        let binding = self.identity.link_secret.iter().fold(binding, Binding::with_secret);
         let has_guests =
             self.role().is_host() && self.peers.has_any_besides(self.identity.me.player);
         let hello = self.membership.hello(link, &self.identity, app.state().claim(), has_guests);

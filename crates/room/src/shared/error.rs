@@ -37,8 +37,10 @@ pub enum Error {
     /// Stored data does not fit this page's type. It is left as it is, for a page that can read it.
     #[error("some stored data is from another version of this page, and is not shown")]
     Unreadable,
-    /// The browser's storage is full or forbidden, or was cleared. The page tries again.
-    #[error("this browser's storage is full or forbidden, or was cleared")]
+    /// The browser's storage is full or forbidden, was cleared, or does not answer. The page tries again.
+    #[error(
+        "this browser's storage is full or forbidden, or was cleared, or another tab blocks it"
+    )]
     Storage,
     /// The server does not keep the room's changes. They stay on the device, and the page tries again.
     #[error(transparent)]
@@ -67,12 +69,15 @@ impl From<crdt::Error> for Error {
 pub(super) struct Reports {
     waiting: VecDeque<Error>,
     standing: Vec<Error>,
+    /// The errors whose cause has gone, until the shell takes them.
+    withdrawn: Vec<Error>,
 }
 
 impl Reports {
     pub(super) fn report(&mut self, error: Error) {
         if !self.standing.contains(&error) {
             self.standing.push(error);
+            self.withdrawn.retain(|it| *it != error);
             self.waiting.retain(|it| *it != error);
             self.waiting.push_back(error);
         }
@@ -80,7 +85,11 @@ impl Reports {
 
     /// The cause of these errors has gone, so they are news if they come again.
     pub(super) fn withdraw(&mut self, is_over: impl Fn(&Error) -> bool) {
-        self.standing.retain(|error| !is_over(error));
+        self.withdrawn.extend(self.standing.extract_if(.., |error| is_over(error)));
+    }
+
+    pub(super) fn poll_withdrawn(&mut self) -> Option<Error> {
+        self.withdrawn.pop()
     }
 
     pub(super) fn poll(&mut self) -> Option<Error> {

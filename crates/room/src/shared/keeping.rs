@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use proof::key::Secret;
-use protocol::kept::{Request, Response};
+use protocol::kept::{Refusal, Request, Response};
 use protocol::time::{Instant, RoomTime};
 
 use super::error::{Error, Reports};
@@ -23,7 +23,7 @@ pub(super) use keeper::Arrival;
 use keeper::Keeper;
 use piece::Sealer;
 
-/// How safe this page's changes are. Its `Display` is a short English phrase.
+/// Which store has all that this page shows, whoever has written it. Its `Display` is a short English phrase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Kept {
@@ -83,6 +83,8 @@ pub(super) struct Keeping<D> {
     errands: VecDeque<Errand>,
     /// The stores whose first request has neither been answered nor failed.
     awaited: Vec<Store>,
+    /// The stores that have not yet said what they have.
+    unheard: Vec<Store>,
     /// Whether the device has failed, or the page has stopped before the device confirmed its last change.
     is_device_behind: bool,
 }
@@ -97,8 +99,14 @@ impl<D: State> Keeping<D> {
         if let Keep::Everywhere(key) = keep {
             keepers.push((Store::Server, keeper(Some(key), SERVER_PACING)));
         }
-        let awaited = keepers.iter().map(|(store, _)| *store).collect();
-        Self { keepers, errands: VecDeque::new(), awaited, is_device_behind: false }
+        let awaited: Vec<_> = keepers.iter().map(|(store, _)| *store).collect();
+        Self {
+            keepers,
+            errands: VecDeque::new(),
+            unheard: awaited.clone(),
+            awaited,
+            is_device_behind: false,
+        }
     }
 
     pub(super) fn kept(&self) -> Kept {
@@ -112,6 +120,10 @@ impl<D: State> Keeping<D> {
     /// Whether the first answer of a store is still to come.
     pub(super) fn awaits(&self, store: Store) -> bool {
         self.awaited.contains(&store)
+    }
+
+    pub(super) fn have_all_answered(&self) -> bool {
+        self.unheard.is_empty()
     }
 
     /// Whether the device keeps the state, so that the saved session need not.
@@ -145,7 +157,7 @@ impl<D: State> Keeping<D> {
         }
     }
 
-    /// The page stops, and may never see another answer.
+    /// The page stops or is hidden, and may never see another answer.
     pub(super) fn stop(&mut self, reading: RoomTime) {
         for (store, keeper) in &mut self.keepers {
             let Some(request) = keeper.last_request(reading) else { continue };
@@ -168,9 +180,12 @@ impl<D: State> Keeping<D> {
     ) -> Arrival<D> {
         let has_failed = response.is_none();
         self.awaited.retain(|it| *it != store);
+        let refusal = response.as_ref().and_then(|it| it.refusal);
+        let has_answered = !has_failed && !matches!(refusal, Some(Refusal::Busy | Refusal::Failed));
+        self.unheard.retain(|it| !has_answered || *it != store);
         let Some(keeper) = self.keeper(store) else { return Arrival::default() };
         let arrival = keeper.receive::<V>(now, response);
-        let is_mended = arrival.has_written || keeper.has_all() && !has_failed;
+        let is_mended = arrival.has_written || keeper.has_all() && !has_failed && refusal.is_none();
         arrival.errors.iter().for_each(|&error| reports.report(error));
         match store {
             Store::Device if has_failed || arrival.has_lost => {
@@ -181,7 +196,7 @@ impl<D: State> Keeping<D> {
                 self.is_device_behind = false;
                 reports.withdraw(|error| *error == Error::Storage);
             }
-            Store::Server if arrival.has_written => {
+            Store::Server if is_mended => {
                 reports.withdraw(|error| matches!(error, Error::NotKept(_)));
             }
             _ => {}

@@ -225,7 +225,7 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
 /// The stores of a kept room, for `seesaw-yew`.
 #[doc(hidden)]
 impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> {
-    /// How safe this page's changes are.
+    /// Which store has all that this page shows.
     #[must_use]
     pub fn kept(&self) -> Kept {
         self.application().keeping.kept()
@@ -256,6 +256,16 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
                 shared.reports.report(error);
             }
         });
+    }
+
+    /// Takes an error of [`poll_error`](Self::poll_error) whose cause has gone.
+    pub fn poll_recovery(&mut self) -> Option<Error> {
+        self.parts_mut().0.reports.poll_withdrawn()
+    }
+
+    /// The page is hidden, and may be ended without a warning. Hands the stores all that they have not confirmed.
+    pub fn store_at_once(&mut self, now: Instant) {
+        self.act(now, |shared, _| shared.keeping.stop(shared.readings.bound(now)));
     }
 
     /// A store may have changed, or may be within reach again.

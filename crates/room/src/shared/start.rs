@@ -7,13 +7,14 @@ use core::time::Duration;
 
 use litemap::LiteMap;
 use proof::hash::{Purpose, hash, truncated};
+use proof::key::Secret;
 use protocol::application::ApplicationId;
 use protocol::id::{PlayerId, RoomId};
 use protocol::time::{Instant, RoomTime};
 
 use super::directory::Directory;
 use super::error::{Error, Reports};
-use super::keeping::{Keep, Keeping, Store};
+use super::keeping::{Keep, Keeping};
 use super::people::People;
 use super::readings::Readings;
 use super::value::{Author, State, Value};
@@ -32,8 +33,8 @@ pub enum Origin {
     Searching,
     /// The state has come from a member, the browser's storage or the server.
     Found,
-    /// Nobody is in the room, and nothing of it is stored. Its members may be asleep, or the invitation may be dead.
-    /// The origin becomes `Found` when another member comes.
+    /// Nobody is in the room, and the stores have answered that they have nothing of it. Its members may be asleep, or
+    /// the invitation may be dead. The origin becomes `Found` when another member comes.
     Missing,
 }
 
@@ -58,6 +59,8 @@ pub struct Extras {
     pub version: u32,
     /// The person whose tab this member is.
     pub person: Option<PlayerId>,
+    /// A secret that every peer must prove in its handshake, besides the invite code.
+    pub link_secret: Option<Secret>,
 }
 
 /// Whether a page of this room can take over all that is in a saved session. If not, a shell must not save over it.
@@ -125,19 +128,22 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
                 shared.reports.report(error);
             }
         }
-        Self::new(config, id, now, |saved| {
+        let mut session = Self::new(config, id, now, |saved| {
             shared.room = Directory::new(saved);
             shared
-        })
+        });
+        session.parts_mut().1.set_link_secret(extras.link_secret.clone());
+        session
     }
 
     /// Where the state has come from.
     #[must_use]
     pub fn origin(&self) -> Origin {
         let Shared { origin, keeping, .. } = self.application();
-        let is_awaiting = keeping.awaits(Store::Device) || keeping.awaits(Store::Server);
         match origin {
-            Origin::Searching if self.room().role().is_host() && !is_awaiting => Origin::Missing,
+            Origin::Searching if self.room().role().is_host() && keeping.have_all_answered() => {
+                Origin::Missing
+            }
             origin => *origin,
         }
     }

@@ -1,12 +1,14 @@
 //! One real session among scripted peers. `simulation::shared` runs many real ones under faults.
 
 mod keeping;
+mod links;
 mod people;
 mod quiet;
 mod readings;
 mod released;
 mod roster;
 mod saves;
+mod status;
 mod versions;
 mod years;
 

@@ -43,7 +43,14 @@ impl Owners {
         let (application, key, secret) = (ApplicationId::SEESAW, config.key, config.secret);
         let mut owners = Self {
             now,
-            identity: Identity { room: ROOM, application, me: replica(me), key, secret },
+            identity: Identity {
+                room: ROOM,
+                application,
+                me: replica(me),
+                key,
+                secret,
+                link_secret: None,
+            },
             role: if me == 0 { Role::Host } else { Role::Guest(LinkId(1)) },
             clock: Clock::set(now, limits::FIRST_TIME),
             connections: Connections::new(ROOM, replica(me), config.token, 1, now),

@@ -28,9 +28,6 @@ use crate::shell::Shell;
 use crate::time::Moment;
 use crate::violation::{Failure, Violation};
 
-/// How long a user takes to load a page again that could not join.
-const RELOAD_AFTER: Duration = Duration::from_secs(1);
-
 impl<D, V> Program for room::Session<Shared<D, PlayerId, V>>
 where
     D: State + Debug,
@@ -147,7 +144,7 @@ impl<T: Modelled> World<T> {
         self.scene
     }
 
-    /// The user of a tab reloads a page that could not join. Otherwise, while it `is_busy`, it does something.
+    /// The user of a tab looks at its page, and does something while it `is_busy`.
     pub(super) fn look(&mut self, tab: TabId, is_busy: bool) {
         let Scene { env, tabs, plan, ledger, .. } = &mut self.scene;
         if tabs[tab].has_left() {
@@ -159,11 +156,6 @@ impl<T: Modelled> World<T> {
         let takes_clicks = page.running().is_some() || page.is_deaf();
         let Some(session) = page.session_mut().filter(|_| takes_clicks) else { return };
         match session.room().ending() {
-            Some(Ending::NoRoute) => {
-                self.left_behind[tab.index()] = Some(session.value().changes(&ledger.record, None));
-                env.queue.after(RELOAD_AFTER, Event::OpenPage { tab });
-                return self.close_page(tab);
-            }
             Some(ending) => return self.blame(tab, format!("has ended: {ending}")),
             None if !is_busy || session.is_loading() => return,
             None => {}

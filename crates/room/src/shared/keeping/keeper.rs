@@ -87,10 +87,9 @@ impl<D: State> Keeper<D> {
         }
     }
 
-    /// Whether the store has confirmed all changes that are this page's to store.
+    /// Whether the store has confirmed all of the page's state.
     pub(super) fn has_all(&self) -> bool {
-        let is_writing = matches!(&self.request, Some(Some(write)) if write.changes.is_own);
-        self.has_read && !self.unsent.is_own && !is_writing
+        self.has_read && self.unsent.delta.is_none() && !matches!(self.request, Some(Some(_)))
     }
 
     pub(super) fn queue(&mut self, now: Instant, delta: &D, is_own: bool) {

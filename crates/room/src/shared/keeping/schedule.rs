@@ -39,6 +39,8 @@ impl Schedule {
     /// The store may have changed, or may be within reach again.
     pub(super) fn look(&mut self, now: Instant) {
         (self.due, self.not_before) = (now, self.not_before.min(now + self.pacing.gap));
+        // A request that is under way may still fail for the old reason.
+        self.retry = self.pacing.gap;
     }
 
     pub(super) const fn may_write(&self, is_own: bool) -> bool {

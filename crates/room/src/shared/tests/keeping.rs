@@ -18,14 +18,14 @@ pub(super) const HOUR_MS: u64 = 3_600_000;
 #[derive(Clone, Default)]
 pub(super) struct Shelf {
     pub(super) pieces: BTreeMap<PieceId, Vec<u8>>,
-    refusal: Option<Refusal>,
-    is_down: bool,
+    pub(super) refusal: Option<Refusal>,
+    pub(super) is_down: bool,
     written: usize,
     requests: usize,
 }
 
 impl Shelf {
-    fn answer(&mut self, Request { known, add, delete }: Request) -> Option<Response> {
+    pub(super) fn answer(&mut self, Request { known, add, delete }: Request) -> Option<Response> {
         self.requests += 1;
         if self.is_down {
             return None;
@@ -111,11 +111,11 @@ impl<T: crdt::Shared> Tab<T> {
 }
 
 impl Tab {
-    fn new(number: u8, server: &mut Shelf) -> Self {
+    pub(super) fn new(number: u8, server: &mut Shelf) -> Self {
         Self::open(number, Shelf::default(), server)
     }
 
-    fn add(&mut self, word: &str, server: &mut Shelf) {
+    pub(super) fn add(&mut self, word: &str, server: &mut Shelf) {
         self.edit(|words| _ = words.push(word.into()));
         self.pass(SECOND, server);
     }

@@ -52,13 +52,13 @@ impl<T: Modelled> World<T> {
                 Stores::travel(env, Trip { tab, life, store, leg });
             }
             Leg::Back { response, losses } => {
-                let (now, me) = (tabs[tab].local(env.now()), tabs[tab].replica());
+                let now = tabs[tab].local(env.now());
                 let Some(session) = tabs[tab].session_mut() else { return };
                 let is_current = store == Store::Server && losses == stores.losses;
                 let is_done = response.as_ref().is_some_and(|it| it.refusal.is_none());
                 session.handle_response(now, store, response);
                 if is_current && is_done && session.kept() == Kept::OnServer {
-                    self.confirmed.merge(&session.value().changes(&ledger.record, Some(me)));
+                    self.confirmed.merge(&session.value().changes(&ledger.record, None));
                 }
                 self.resume(tab);
             }
