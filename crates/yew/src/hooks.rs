@@ -21,6 +21,7 @@ mod tab;
 #[cfg(test)]
 #[cfg(target_arch = "wasm32")]
 mod tests;
+mod warnings;
 
 use core::any::type_name;
 

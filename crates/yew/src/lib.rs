@@ -20,7 +20,7 @@
 //!
 //! #[component]
 //! fn App() -> Html {
-//!     html! { <Room<Post> application="likes" keep=true><Likes /></Room<Post>> }
+//!     html! { <Room<Post> application="likes" keep=true strong_key=true><Likes /></Room<Post>> }
 //! }
 //!
 //! # #[cfg(target_arch = "wasm32")]

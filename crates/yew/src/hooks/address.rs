@@ -42,16 +42,19 @@ impl Destination {
         Self { key: stand_in, is_damaged: true }
     }
 
-    /// The room of the page's address. If there is none, writes a `new` key into the address.
-    pub(super) fn of_address(new: fn() -> RoomKey) -> Self {
+    /// The room of the page's address, unless the address is bare. A `new` key stands in for a damaged one.
+    pub(super) fn of_address(new: fn() -> RoomKey) -> Option<Self> {
+        if let Some(url) = unescaped(&web::window().location().href().unwrap_or_default()) {
+            replace(&url);
+        }
         let fragment = fragment();
-        if let Some(key) = parse(&fragment) {
-            return Self::of(key);
-        }
-        if is_damaged(&fragment) {
-            return Self::damaged(new());
-        }
-        let key = new();
+        parse(&fragment)
+            .map(Self::of)
+            .or_else(|| is_damaged(&fragment).then(|| Self::damaged(new())))
+    }
+
+    /// Writes a key into a bare address.
+    pub(super) fn shown(key: RoomKey) -> Self {
         show(key);
         Self::of(key)
     }
@@ -94,6 +97,21 @@ fn parse(fragment: &str) -> Option<RoomKey> {
     [Some(fragment), parameter(fragment)].into_iter().find_map(|it| first_word(it?).parse().ok())
 }
 
+/// The address as it was before a messenger escaped the `#` in front of its key, once or twice.
+fn unescaped(url: &str) -> Option<String> {
+    let (address, own) = url.split_once('#').unwrap_or((url, ""));
+    let (page, rest) = address.rsplit_once("%23").or_else(|| address.rsplit_once("%2523"))?;
+    let mut fragment = format!("#{rest}");
+    for (code, letter) in [("%25", "%"), ("%2F", "/"), ("%3F", "?"), ("%3D", "="), ("%26", "&")] {
+        fragment = fragment.replace(code, letter).replace(&code.to_ascii_lowercase(), letter);
+    }
+    let word = first_word(parameter(&fragment).unwrap_or(&fragment));
+    // A key that is also damaged must not lead to another room either. Unlike a long tag, it has digits.
+    let is_like_key = word.len() >= LONG_WORD && word.contains(|it: char| it.is_ascii_digit());
+    let has_key = parse(&fragment).is_some() || is_like_key && page.ends_with('/');
+    (has_key && parse(own).is_none()).then(|| format!("{page}{fragment}"))
+}
+
 /// Whether a fragment without a key was meant to have one.
 fn is_damaged(fragment: &str) -> bool {
     let is_route = fragment.starts_with("#/") && first_word(fragment).len() < LONG_WORD;
@@ -108,16 +126,20 @@ fn with_key(fragment: &str, key: RoomKey) -> String {
 }
 
 fn show(key: RoomKey) {
-    let (window, location) = (web::window(), web::window().location());
+    let location = web::window().location();
     let (path, query) = (location.pathname(), location.search());
     // A bare fragment would be relative to the page's `base` element.
     let url = path.unwrap_or_default() + &query.unwrap_or_default() + &with_key(&fragment(), key);
-    if let Ok(history) = window.history() {
+    replace(&url);
+}
+
+fn replace(url: &str) {
+    if let Ok(history) = web::window().history() {
         // Some browsers refuse hundreds of changes in a minute. The room works all the same.
         let _ = history.replace_state_with_url(
             &history.state().unwrap_or(JsValue::NULL),
             "",
-            Some(&url),
+            Some(url),
         );
     }
 }
@@ -128,7 +150,7 @@ mod tests {
 
     #[test]
     fn a_key_is_read_in_capitals_and_before_other_text() {
-        for key in [RoomKey::random(), crate::new_invitation().into()] {
+        for key in [RoomKey::strong(), RoomKey::random(), crate::new_invitation().into()] {
             let text = key.to_string();
             let capitals = format!("#{}?a=b", text.to_uppercase());
             for fragment in [format!("#{text}"), format!("#/{text})."), capitals] {
@@ -139,6 +161,25 @@ mod tests {
                 assert!(parse(fragment).is_none() && is_damaged(fragment), "{fragment}");
                 assert_eq!(with_key(fragment, key), format!("#{key}"));
             }
+        }
+    }
+
+    #[test]
+    fn an_escaped_hash_is_mended_only_before_a_key() {
+        let key = "0123456789abc0defghjkmnpqr";
+        for (escaped, mended) in [
+            ("/%23KEY", Some("/#KEY")),
+            ("/%23KEY0", Some("/#KEY0")),
+            ("/c%23/7?a=b%23KEY&from=chat", Some("/c%23/7?a=b#KEY&from=chat")),
+            ("/%2523KEY", Some("/#KEY")),
+            ("/%23/about?room=KEY#/", Some("/#/about?room=KEY")),
+            ("/%23%2fabout%3Froom%3DKEY", Some("/#/about?room=KEY")),
+            ("/?colour=%23ff0000", None),
+            ("/tags/%23throwbackthursdaypictures", None),
+            ("/?back=%23KEY#KEY", None),
+        ] {
+            let url = |path: &str| format!("https://example.org{}", path.replace("KEY", key));
+            assert_eq!(unescaped(&url(escaped)), mended.map(url), "{escaped}");
         }
     }
 

@@ -145,7 +145,7 @@ impl<T> RoomHandle<T> {
     }
 
     /// The invitation with which a [`RoomProvider`](super::RoomProvider) joins the room. It does not lead to what the
-    /// server keeps, so make links with [`key`](Self::key).
+    /// server keeps, nor into the room of a strong key, so make links with [`key`](Self::key).
     #[must_use]
     pub fn invitation(&self) -> Invitation {
         self.0.invitation()

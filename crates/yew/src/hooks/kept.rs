@@ -1,5 +1,6 @@
 //! The browser's side of kept rooms. The session decides what is stored, and a [`Courier`] carries it out.
 
+mod cache;
 mod courier;
 mod database;
 mod record;
@@ -11,6 +12,7 @@ use room::shared::Error;
 
 use super::key::RoomKey;
 use super::{person, saves};
+use crate::shell::storage::Memory;
 use crate::shell::{clock, random};
 pub(super) use courier::{Courier, News, token_in_use};
 pub(super) use record::Record;
@@ -39,7 +41,25 @@ pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
     key.disown();
     saves::forget(room);
     person::forget(room);
+    if Memory::Person.load(&last_room_key(application)) == Some(key.to_string()) {
+        Memory::Person.forget(&last_room_key(application));
+    }
     Ok(database::forget(room).await?)
+}
+
+/// The room that was opened last. A copy of its key serves while the database fails, which the room's page reports.
+pub(super) async fn last_room(application: &str) -> Option<RoomKey> {
+    match database::records().await {
+        Ok(records) => {
+            let own = records.into_iter().filter(|it| it.application == application);
+            own.max_by_key(|it| it.opened_ms)?.key.parse().ok()
+        }
+        Err(_) => Memory::Person.load(&last_room_key(application))?.parse().ok(),
+    }
+}
+
+fn last_room_key(application: &str) -> String {
+    format!("seesaw.last-room.{application}")
 }
 
 /// Returns the record of a room that a page enters, which is made if it is missing. If the page `is_member`, the
@@ -61,6 +81,7 @@ pub(super) async fn enter(
         token: random::token(),
         private_key: random::secret().0,
     };
+    Memory::Person.save(&last_room_key(application), &new.key);
     let mut entered = new.clone();
     let mut update = |stored: Option<Record>| {
         if let Some(stored) = stored {

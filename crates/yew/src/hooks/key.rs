@@ -18,10 +18,14 @@ use crate::shell::random;
 /// The digits of each half of a long key, which is written like a member's id.
 const HALF_DIGITS: usize = 13;
 
+/// The first letter of a strong key. No other key has it, so a strong key that was cut off is no key at all.
+const STRONG: char = 'u';
+
 /// The secret that leads into a room. Whoever has it can read and change the room's state.
 ///
-/// A key has 128 random bits, and is written as 26 letters and digits. Each application has a room of its own under one
-/// key. An [`Invitation`] is a shorter key, whose room the server does not keep.
+/// A key has 128 random bits, and is written as 26 letters and digits, or as 28 if it is [strong](Self::strong). Each
+/// application has a room of its own under one key. An [`Invitation`] is a shorter key, whose room the server does
+/// not keep.
 ///
 /// For serde, a key is its text, so a shared state can hold the keys of other rooms. The default is the key of no room:
 /// its text is empty, and a [`Room`](super::Room) treats it as damaged.
@@ -34,6 +38,7 @@ enum Form {
     Empty,
     Short(Invitation),
     Long([u64; 2]),
+    Strong([u64; 2]),
 }
 
 /// What a page needs to keep a room on the server.
@@ -46,6 +51,15 @@ pub(super) struct ServerKeys {
 
 impl RoomKey {
     /// The key of a new room. The first tab of this browser that enters the room creates it.
+    ///
+    /// The key ends in a check character, so a wrong letter is noticed. And pages prove the whole key to each other.
+    #[must_use]
+    pub fn strong() -> Self {
+        Self(Form::Strong([random::bits(), random::bits()])).made_here()
+    }
+
+    /// As [`strong`](Self::strong), for a key that pages of version 0.1.5 can read too. It has no check character, and
+    /// pages prove only 60 bits to each other.
     #[must_use]
     pub fn random() -> Self {
         Self(Form::Long([random::bits(), random::bits()])).made_here()
@@ -75,8 +89,9 @@ impl RoomKey {
         match self.0 {
             Form::Empty => Invitation::public(RoomId::from_random(0)),
             Form::Short(invitation) => invitation,
-            Form::Long(key) => {
-                let bits = |what| u64::from_be_bytes(truncated(derive(what, key, application)));
+            Form::Long(key) | Form::Strong(key) => {
+                let bits =
+                    |what| u64::from_be_bytes(truncated(self.derive(what, key, application)));
                 let game = RoomId::from_random(bits(b"room id."));
                 Invitation { game, code: InviteCode::from_random(bits(b"invite..")) }
             }
@@ -93,15 +108,36 @@ impl RoomKey {
 
     /// `None` for a short key, whose 60 secret bits the server could find by trying.
     pub(super) fn server_keys(self, application: &str) -> Option<ServerKeys> {
-        let Form::Long(key) = self.0 else { return None };
-        let cipher = Secret(derive(b"cipher..", key, application));
-        Some(ServerKeys { access: derive(b"access..", key, application), cipher })
+        let (Form::Long(key) | Form::Strong(key)) = self.0 else { return None };
+        let cipher = Secret(self.derive(b"cipher..", key, application));
+        Some(ServerKeys { access: self.derive(b"access..", key, application), cipher })
+    }
+
+    /// What pages prove to each other besides the invite code, if the key is strong.
+    pub(super) fn link_secret(self, application: &str) -> Option<Secret> {
+        let Form::Strong(key) = self.0 else { return None };
+        Some(Secret(self.derive(b"link....", key, application)))
+    }
+
+    fn derive(self, what: &[u8; 8], key: [u64; 2], application: &str) -> [u8; 32] {
+        let form: &[u8] = if matches!(self.0, Form::Strong(_)) { b"strong.." } else { b"" };
+        let key = key.map(u64::to_be_bytes);
+        hash(Purpose::InviteCode, &[form, what, key.as_flattened(), application.as_bytes()])
     }
 }
 
-fn derive(what: &[u8; 8], key: [u64; 2], application: &str) -> [u8; 32] {
-    let key = key.map(u64::to_be_bytes);
-    hash(Purpose::InviteCode, &[what, key.as_flattened(), application.as_bytes()])
+/// An id whose last digit is the check character. The key's digits are a polynomial over GF(32), which is evaluated at
+/// a generator. That notices every wrong digit, and every swap of two digits.
+fn check(key: [u64; 2]) -> PlayerId {
+    /// x⁵ + x² + 1.
+    const MODULUS: u64 = 0b10_0101;
+    let digits = key
+        .into_iter()
+        .flat_map(|half| (0..HALF_DIGITS).rev().map(move |at| half >> (5 * at) & 31));
+    PlayerId::from_random(digits.fold(0, |sum, digit| {
+        let doubled = (sum ^ digit) << 1;
+        if doubled < 32 { doubled } else { doubled ^ MODULUS }
+    }))
 }
 
 impl From<Invitation> for RoomKey {
@@ -115,6 +151,12 @@ impl fmt::Display for RoomKey {
         match self.0 {
             Form::Empty => Ok(()),
             Form::Short(invitation) => invitation.fmt(f),
+            Form::Strong(key) => write!(
+                f,
+                "{STRONG}{}{}",
+                Self(Form::Long(key)),
+                &check(key).to_string()[HALF_DIGITS - 1..]
+            ),
             Form::Long(key) => key.into_iter().try_for_each(|it| PlayerId::from_random(it).fmt(f)),
         }
     }
@@ -125,6 +167,13 @@ impl FromStr for RoomKey {
 
     fn from_str(text: &str) -> Result<Self, ParseIdError> {
         let bits = |half: &str| half.parse().map(PlayerId::to_bits);
+        if let Some(rest) = text.trim().strip_prefix([STRONG, STRONG.to_ascii_uppercase()]) {
+            let (first, rest) = rest.split_at_checked(HALF_DIGITS).ok_or(ParseIdError)?;
+            let (second, last) = rest.split_at_checked(HALF_DIGITS).ok_or(ParseIdError)?;
+            let key = [bits(first)?, bits(second)?];
+            let is_whole = ("0".repeat(HALF_DIGITS - 1) + last).parse() == Ok(check(key));
+            return is_whole.then_some(Self(Form::Strong(key))).ok_or(ParseIdError);
+        }
         match text.trim().split_at_checked(HALF_DIGITS) {
             Some((first, second)) if second.len() == HALF_DIGITS => {
                 Ok(Self(Form::Long([bits(first)?, bits(second)?])))
@@ -212,7 +261,7 @@ mod tests {
         }
         let (key, mut shelf) = (RoomKey::random(), Document::<Shelf>::default());
         let fill = |it: &mut Shelf| {
-            it.rooms = Set::from_iter([key, new_invitation().into()]);
+            it.rooms = Set::from_iter([key, RoomKey::strong(), new_invitation().into()]);
             it.own.entry(PlayerId::from_random(1)).set(key);
             Ok::<_, Error>(())
         };
@@ -221,6 +270,45 @@ mod tests {
         assert_eq!(json.matches(&format!("\"{key}\"")).count(), 2);
         assert_eq!(&serde_json::from_str::<Shelf>(&json).unwrap(), shelf.state());
         assert!(serde_json::from_str::<RoomKey>("\"tea\"").is_err());
+    }
+
+    #[test]
+    fn a_strong_key_with_one_slip_is_no_key() {
+        let key = RoomKey::strong();
+        let text = key.to_string();
+        assert_eq!(text.to_uppercase().replace('0', "O").replace('1', "l").parse(), Ok(key));
+        for at in 0..text.len() {
+            let (before, letter, after) = (&text[..at], &text[at..=at], &text[at + 1..]);
+            let mut slips = vec![before.to_owned(), format!("{before}{after}")];
+            for other in "0123456789abcdefghjkmnpqrstuvwxyzé".chars() {
+                slips.extend([
+                    format!("{before}{other}{after}"),
+                    format!("{before}{letter}{other}{after}"),
+                ]);
+            }
+            slips.extend(
+                after.split_at_checked(1).map(|(next, rest)| [before, next, letter, rest].concat()),
+            );
+            for slip in slips.iter().filter(|it| **it != text) {
+                assert!(slip.parse::<RoomKey>().is_err(), "{slip} for {text}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_strong_key_keeps_its_text_and_its_secrets_which_its_bits_alone_do_not_give() {
+        let [strong, long] = [Form::Strong([1, 2]), Form::Long([1, 2])].map(RoomKey);
+        let (secret, keys) =
+            (strong.link_secret("list").unwrap(), strong.server_keys("list").unwrap());
+        let starts = [secret.0, keys.access, keys.cipher.0].map(|it| [it[0], it[1]]);
+        assert_eq!(
+            format!("{strong} {} {starts:?}", strong.invitation("list")),
+            "u00000000000010000000000002s 0gfhz387s53hny0c70zzbjx0 [[238, 97], [32, 243], [98, 193]]"
+        );
+        assert!(
+            strong.invitation("list") != long.invitation("list")
+                && long.link_secret("list").is_none()
+        );
     }
 
     /// People keep their links, and browsers and servers keep the rooms.

@@ -92,8 +92,8 @@ pub fn use_connection() -> Connection {
     use_provided::<Connection, Connection>()
 }
 
-/// How safe this page's changes are, in a room that is [kept](super::RoomProps::keep). The component renders again
-/// when that changes.
+/// Which store has all that this page shows, in a room that is [kept](super::RoomProps::keep). The component renders
+/// again when that changes.
 ///
 /// # Panics
 ///

@@ -28,6 +28,7 @@ use super::listeners::Listeners;
 use super::members::{Member, members_of};
 use super::saves::{self, Slot};
 use super::tab::{self, Entry, Plan};
+use super::warnings::Warnings;
 use crate::shell::alarm::Alarm;
 use crate::shell::other_tabs::TabResponder;
 use crate::shell::platform::{self, Platform};
@@ -54,12 +55,14 @@ pub(super) struct Status {
 pub(super) struct Callbacks {
     pub(super) on_status: Callback<Connection>,
     pub(super) on_error: Callback<Error>,
+    pub(super) on_recovery: Callback<Error>,
 }
 
 /// Keeps a page in its room. Dropping it says goodbye, and ends the session for all handles that are left.
 pub(super) struct Visit<V: Value + 'static, M: PassingMessage + 'static> {
     pub(super) page: Rc<Page<V, M>>,
     _lifecycle: [EventListener; 4],
+    _visibility: EventListener,
     _responder: TabResponder,
 }
 
@@ -73,7 +76,13 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Visit<V, M> {
             task(&page.this, Page::come_back),
             task(&page.this, Page::wake),
         );
-        Self { page, _lifecycle: lifecycle, _responder: responder }
+        let store_at_once = task(&page.this, |page| page.act(|it| it.store_at_once(clock::now())));
+        let visibility = page_lifecycle::when_seen_or_hidden(move |is_visible| {
+            if !is_visible {
+                store_at_once();
+            }
+        });
+        Self { page, _lifecycle: lifecycle, _visibility: visibility, _responder: responder }
     }
 }
 
@@ -82,6 +91,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Drop for Visit<V, M> {
         self.page.end(Ending::Left);
         self.page.release();
         self.page.storage.take();
+        self.page.warnings.withdraw_all();
     }
 }
 
@@ -103,11 +113,12 @@ pub(super) struct Page<V: Value, M> {
     frame: RefCell<Option<(Timeout, AnimationFrame)>>,
     shown_version: Cell<u64>,
     shown_status: RefCell<Option<Status>>,
-    /// The errors that the next frame reports.
-    errors: RefCell<Vec<Error>>,
+    /// Whether the server's socket was working after the last input.
+    has_server: Cell<bool>,
+    warnings: Warnings,
     watchers: Listeners<()>,
     receivers: Listeners<(PlayerId, M)>,
-    callbacks: Callbacks,
+    on_status: Callback<Connection>,
 }
 
 struct Storage {
@@ -135,13 +146,15 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             },
             also_saved: earlier.others,
         };
-        let errors = matches!(setup.keep, Keep::Device).then_some(Error::ShortKey);
+        let warnings = Warnings::new(callbacks.on_error, callbacks.on_recovery);
+        warnings.queue(matches!(setup.keep, Keep::Device).then_some(Error::ShortKey));
         let courier = plan.is_kept.then(|| {
             Courier::new(stored_as, (record, is_kept_member), access, handler(this, Self::hear))
         });
         let transport = Some(platform::transport(&config));
         let mut extras = Extras::default();
         (extras.version, extras.person) = (plan.version, Some(person));
+        extras.link_secret = plan.key.link_secret(&plan.application);
         let session =
             Session::open_with(config, &plan.application, (&setup, &extras), clock::now());
         Self {
@@ -157,10 +170,11 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             frame: RefCell::default(),
             shown_version: Cell::default(),
             shown_status: RefCell::default(),
-            errors: RefCell::new(Vec::from_iter(errors)),
+            has_server: Cell::new(false),
+            warnings,
             watchers: Listeners::default(),
             receivers: Listeners::default(),
-            callbacks,
+            on_status: callbacks.on_status,
         }
     }
 
@@ -196,7 +210,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             content.fill(state);
             Ok(())
         });
-        self.errors.borrow_mut().extend(edited.err());
+        self.warnings.queue(edited.err());
         self.act(Session::clear_history);
     }
 
@@ -233,7 +247,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
                 self.end(Ending::Left);
                 saves::forget(self.stored_as);
             }
-            News::Failure(error) => self.callbacks.on_error.emit(error),
+            News::Failure(error) => self.warnings.report(error),
         }
     }
 
@@ -255,13 +269,20 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             let now = clock::now();
             engine.session_mut().set_wall_clock(now, clock::wall_millis());
             engine.handle_input(now, incoming);
+            let has_server = engine.session().room().has_server() && !engine.is_server_silent();
+            if !self.has_server.replace(has_server) && has_server {
+                // A dead spot ends without an `online` event.
+                self.with_courier(|courier| courier.doubt_request());
+                engine.act(now, |session| session.look_at(now, Store::Server));
+            }
         }
         self.alarm.borrow_mut().set(engine.next_wake(), clock::now());
         let session = engine.session_mut();
         while let Some(errand) = session.poll_errand() {
             self.with_courier(|courier| courier.run(errand));
         }
-        self.errors.borrow_mut().extend(core::iter::from_fn(|| session.poll_error()));
+        self.warnings.queue(core::iter::from_fn(|| session.poll_error()));
+        self.warnings.queue_recoveries(core::iter::from_fn(|| session.poll_recovery()));
         let messages: Vec<_> = core::iter::from_fn(|| session.poll_message()).collect();
         drop(engine);
         messages.iter().for_each(|message| self.receivers.tell(message));
@@ -275,7 +296,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         match task {
             Task::Command(Command::Save(bytes)) => {
                 let saved = self.storage.borrow_mut().as_mut().map(|it| it.slot.save(&bytes));
-                self.errors.borrow_mut().extend(saved.and_then(Result::err));
+                self.warnings.queue(saved.and_then(Result::err));
             }
             Task::Event(Event::Refused { reason, .. }) => {
                 web::log(&format!("A message of another page was refused: {reason}"));
@@ -296,7 +317,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         if self.shown_version.replace(version) != version {
             self.watchers.tell(&());
         }
-        self.errors.take().into_iter().for_each(|error| self.callbacks.on_error.emit(error));
+        self.warnings.flush();
         self.show_status();
     }
 
@@ -310,7 +331,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             tab::forget_member(self.stored_as);
             self.storage.take();
         }
-        self.callbacks.on_status.emit(status.connection);
+        self.on_status.emit(status.connection);
     }
 
     /// The page is unloaded, or enters the back/forward cache.
@@ -336,6 +357,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
     /// The tab is visible again, or the network is back.
     fn wake(&self) {
         self.feed(Input::Resumed.into());
+        self.with_courier(|courier| courier.doubt_request());
         for store in [Store::Device, Store::Server] {
             self.act(|session| session.look_at(clock::now(), store));
         }

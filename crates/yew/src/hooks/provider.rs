@@ -1,6 +1,6 @@
 //! The components that enter a room, and provide it to the hooks below.
 
-use core::cell::RefCell;
+use core::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use protocol::invitation::Invitation;
@@ -11,6 +11,7 @@ use yew::prelude::*;
 use super::address::Destination;
 use super::first_content::FirstContent;
 use super::handle::RoomHandle;
+use super::kept::last_room;
 use super::key::{RoomKey, new_invitation};
 use super::members::Member;
 use super::messages::Mailbox;
@@ -28,8 +29,15 @@ pub struct RoomProps {
     /// `--keep-rooms` keeps the state in encrypted form.
     #[prop_or_default]
     pub keep: bool,
+    /// Whether a room that the provider creates gets a [strong key](RoomKey::strong). Turn this on unless pages of
+    /// version 0.1.5 must join new rooms. Rooms with other keys still open.
+    #[prop_or_default]
+    pub strong_key: bool,
+    /// Whether an address without a key leads to the kept room that this browser has opened last, if there is one.
+    #[prop_or_default]
+    pub reopen: bool,
     /// The room to enter, for a page that has the key somewhere else than in its address. The provider then leaves the
-    /// address alone. [`RoomKey::random`] makes the key of a new room.
+    /// address alone. [`RoomKey::strong`] makes the key of a new room.
     #[prop_or_default]
     pub room_key: Option<RoomKey>,
     /// The version of your code. A page gets [`Error::Outdated`] once a page with a higher number has opened the room's
@@ -46,6 +54,10 @@ pub struct RoomProps {
     /// Takes every error that no call can return. By default they go to the console.
     #[prop_or_default]
     pub on_error: Option<Callback<Error>>,
+    /// Takes an [`Error::Storage`] or [`Error::NotKept`] of a kept room again when its cause has gone, so that you can
+    /// take the warning down. When the provider goes to another room, this takes all errors of the former room.
+    #[prop_or_default]
+    pub on_recovery: Callback<Error>,
     /// They appear as soon as the browser's storage is read, and do not wait for a connection.
     #[prop_or_default]
     pub children: Html,
@@ -64,7 +76,10 @@ where
     T::Value: 'static,
     M: PassingMessage + 'static,
 {
-    use_provider::<T::Value, M>(props, RoomKey::random)
+    use_provider::<T::Value, M>(
+        props,
+        if props.strong_key { RoomKey::strong } else { RoomKey::random },
+    )
 }
 
 /// The properties of a [`RoomProvider`]. They mean the same as in [`RoomProps`].
@@ -97,6 +112,9 @@ where
     let props = RoomProps {
         application: props.application.clone(),
         keep: false,
+        strong_key: false,
+        reopen: false,
+        on_recovery: Callback::noop(),
         version: 0,
         first_content: None,
         room_key: props.invitation.map(RoomKey::from),
@@ -113,7 +131,7 @@ where
     V: Value + 'static,
     M: PassingMessage + 'static,
 {
-    let destination = use_destination(props.room_key, new_key);
+    let destination = use_destination(props, new_key);
     let visit = use_visit::<V, M>(props, destination);
     let Some(page) = visit.borrow().as_ref().map(|visit| Rc::clone(&visit.page)) else {
         return Html::default();
@@ -130,46 +148,62 @@ fn provide<C: Clone + PartialEq + 'static>(context: C, children: Html) -> Html {
     html! { <ContextProvider<C> {context}>{ children }</ContextProvider<C>> }
 }
 
-/// The room of the `given` key, or else that of the page's address.
+/// The room of the given key, or else that of the page's address; `None` while the last room is looked up.
 #[hook]
-fn use_destination(given: Option<RoomKey>, new_key: fn() -> RoomKey) -> Destination {
-    let first = use_memo(given, |given| {
-        RefCell::new(given.map_or_else(|| Destination::of_address(new_key), Destination::of))
+fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destination> {
+    let (given, application) = (props.room_key, props.application.clone());
+    let current = use_memo(given, |given| {
+        let named = given.map(Destination::of).or_else(|| Destination::of_address(new_key));
+        Cell::new(named.or_else(|| (!props.reopen).then(|| Destination::shown(new_key()))))
     });
-    let (destination, component) = (*first.borrow(), use_force_update());
+    let (destination, component) = (current.get(), use_force_update());
     use_effect_with((given, destination), move |_| {
-        let go = move |next| {
-            first.replace(next);
+        let go = Rc::new(move |next| {
+            current.set(Some(next));
             component.force_update();
-        };
-        let watch = given.is_none().then(|| destination.watch_address(go));
-        move || drop(watch)
+        });
+        if destination.is_none() {
+            let go = Rc::downgrade(&go);
+            web::spawn(async move {
+                let last = last_room(&application).await;
+                let Some(go) = go.upgrade() else { return };
+                // Another provider may have filled the address meanwhile.
+                let named = Destination::of_address(new_key);
+                go(named.unwrap_or_else(|| Destination::shown(last.unwrap_or_else(new_key))));
+            });
+        }
+        let (watched, follow) = (destination.filter(|_| given.is_none()), Rc::clone(&go));
+        let watch = watched.map(|it| it.watch_address(move |next| follow(next)));
+        move || drop((watch, go))
     });
     destination
 }
 
 /// The visit to a room, once it has begun. It ends with the component, or when the plan changes.
 #[hook]
-fn use_visit<V, M>(props: &RoomProps, to: Destination) -> Rc<RefCell<Option<Visit<V, M>>>>
+fn use_visit<V, M>(props: &RoomProps, to: Option<Destination>) -> Rc<RefCell<Option<Visit<V, M>>>>
 where
     V: Value + 'static,
     M: PassingMessage + 'static,
 {
     let (component, on_error) = (use_force_update(), use_mut_ref(|| None::<Callback<Error>>));
     on_error.replace(props.on_error.clone());
+    let on_recovery = use_mut_ref(Callback::noop);
+    on_recovery.replace(props.on_recovery.clone());
     let replacements = use_memo(to, |_| RefCell::new(0));
-    let plan = Plan {
+    let plan = to.map(|to| Plan {
         application: props.application.to_string(),
         key: to.key,
         is_kept: props.keep && !to.is_damaged,
         version: props.version,
         replacements: *replacements.borrow(),
-    };
+    });
     let visit = use_memo(plan.clone(), |_| RefCell::new(None));
     let (slot, name) = (Rc::downgrade(&visit), props.member_name.clone());
     let first_content = props.first_content.clone();
     use_effect_with(plan, move |plan| {
-        let (plan, is_kept) = (plan.clone(), plan.is_kept);
+        let Some((plan, to)) = plan.clone().zip(to) else { return };
+        let is_kept = plan.is_kept;
         let on_status = Callback::from(move |connection| {
             // The state is on the device, so the tab enters again as a member of its own.
             if is_kept && connection == Connection::Ended(Ending::Replaced) {
@@ -181,10 +215,14 @@ where
             let on_error = on_error.borrow().clone();
             on_error.map_or_else(|| web::log(&format!("Room: {error}")), |it| it.emit(error));
         });
+        let on_recovery = Callback::from(move |error| {
+            let on_recovery = on_recovery.borrow().clone();
+            on_recovery.emit(error);
+        });
         web::spawn(async move {
             let entry = tab::enter(&plan, &name).await;
             let Some(slot) = slot.upgrade() else { return };
-            let callbacks = Callbacks { on_status: on_status.clone(), on_error };
+            let callbacks = Callbacks { on_status: on_status.clone(), on_error, on_recovery };
             let visit = Visit::start(&plan, entry, callbacks);
             if to.is_damaged {
                 visit.page.end(Ending::Uninvited);

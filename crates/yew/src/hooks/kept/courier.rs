@@ -8,8 +8,10 @@ use protocol::kept::{Request, Response};
 use protocol::name::Name;
 use room::shared::{Errand, Error, Store};
 
+use super::cache::Cache;
+use super::database;
 use super::record::Record;
-use super::{database, server};
+use super::server::Exchange;
 use crate::shell::storage::Memory;
 use crate::shell::tab_channel::TabChannel;
 use crate::shell::{clock, web};
@@ -41,6 +43,10 @@ pub(in crate::hooks) struct Courier {
     /// When the last write to the device began; `None` once the application has forgotten the room.
     written_ms: Cell<Option<u64>>,
     access: Option<[u8; 32]>,
+    /// `None` before the first errand to the server, and during each.
+    cache: Cell<Option<Cache>>,
+    /// The errand to the server that is under way.
+    exchange: RefCell<Weak<Exchange>>,
     tabs: Option<TabChannel>,
     tell: Rc<dyn Fn(News)>,
 }
@@ -58,7 +64,19 @@ impl Courier {
                 this.upgrade().inspect(|this| this.hear(&message));
             });
             let (record, has_failed, written_ms) = (record.into(), None.into(), Some(0).into());
-            Self { room, record, is_member, has_failed, written_ms, access, tabs, tell }
+            let (cache, exchange) = Default::default();
+            Self {
+                room,
+                record,
+                is_member,
+                has_failed,
+                written_ms,
+                access,
+                cache,
+                exchange,
+                tabs,
+                tell,
+            }
         });
         courier.hold();
         courier
@@ -102,14 +120,14 @@ impl Courier {
     pub(in crate::hooks) fn run(self: &Rc<Self>, Errand { store, request, is_awaited }: Errand) {
         let this = Rc::clone(self);
         match (store, &self.access) {
+            (Store::Server, &Some(access)) if is_awaited => web::spawn(async move {
+                let response = this.exchange_with_server(request, &access).await;
+                (this.tell)(News::Answer(store, response));
+            }),
             (Store::Server, Some(access)) => {
-                let exchange = server::exchange(&request, access);
-                web::spawn(async move {
-                    let response = exchange.await;
-                    if is_awaited {
-                        (this.tell)(News::Answer(store, response));
-                    }
-                });
+                if let Ok(exchange) = Exchange::start(&request, access) {
+                    web::spawn(async move { drop(exchange.answer().await) });
+                }
             }
             (Store::Server, None) => {}
             (Store::Device, _) if is_awaited => web::spawn(async move {
@@ -117,15 +135,45 @@ impl Courier {
                 (this.tell)(News::Answer(store, response));
             }),
             // If this fails, the tab's saved session still has the change.
-            (Store::Device, _) => _ = database::write_at_once(self.room, &request),
+            (Store::Device, _) => _ = database::write_at_once((self.room, store), &request),
         }
+    }
+
+    /// The network is back, and may have lost the request that is under way.
+    pub(in crate::hooks) fn doubt_request(&self) {
+        self.exchange.borrow().upgrade().inspect(|exchange| exchange.doubt());
+    }
+
+    async fn exchange_with_server(
+        &self,
+        mut request: Request,
+        access: &[u8; 32],
+    ) -> Option<Response> {
+        let mut cache = match self.cache.take() {
+            Some(cache) => cache,
+            None => Cache::load(self.room).await,
+        };
+        cache.add_known(&mut request);
+        let mut response = None;
+        if let Ok(exchange) = Exchange::start(&request, access).map(Rc::new) {
+            self.exchange.replace(Rc::downgrade(&exchange));
+            response = exchange.answer().await;
+        }
+        if let Some(response) = &mut response {
+            if self.begin_write() {
+                cache.store(&request, response);
+            }
+            cache.complete(response);
+        }
+        self.cache.set(Some(cache));
+        response
     }
 
     async fn exchange_with_device(self: &Rc<Self>, request: &Request) -> Option<Response> {
         if request.add.is_some() && !self.begin_write() {
             return None;
         }
-        let response = database::exchange(self.room, request).await.ok();
+        let response = database::exchange((self.room, Store::Device), request).await.ok();
         let had_failed = self.has_failed.replace(Some(response.is_none()));
         let response = response?;
         // The session reports only a failure of the pieces, and these could be read.

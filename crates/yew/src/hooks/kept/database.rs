@@ -2,10 +2,11 @@
 //!
 //! Version 1 has two stores. `rooms` has the encoded [`Record`] of each room, under the id as which the room is stored.
 //! `pieces` has the bytes of each piece, under that id, a slash and the piece's id as 32 hexadecimal digits.
+//! The copies of the server's pieces are there too, with `.server` after the room's id.
 
-use core::cell::RefCell;
+use core::cell::{Cell, RefCell};
 use core::future::{Future, IntoFuture, poll_fn};
-use core::pin::pin;
+use core::pin::{Pin, pin};
 use core::task::Poll;
 use std::rc::Rc;
 
@@ -17,22 +18,30 @@ use idb::{
 use js_sys::{Promise, Uint8Array};
 use protocol::id::RoomId;
 use protocol::kept::{Piece, PieceId, Request, Response};
+use room::shared::Store;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
 use super::record::Record;
+use crate::shell::web;
 
 const NAME: &str = "seesaw rooms";
 const ROOMS: &str = "rooms";
 const PIECES: &str = "pieces";
 
-/// Some browsers never answer a request to open a database, such as Safari 14.
-const OPENING_MS: u32 = 5_000;
+/// Some browsers never answer a request to open a database, such as Safari 14. And a transaction does not begin while a
+/// suspended tab is in the middle of another one.
+const PATIENCE_MS: u32 = 4_000;
 
 thread_local! {
     /// It stays open, because a page that is being unloaded can't wait for a new connection.
     static CONNECTION: RefCell<Option<Rc<Database>>> = const { RefCell::new(None) };
+    /// Whether a request is overdue. No transaction is begun until it is answered, so nothing piles up behind it.
+    static IS_BLOCKED: Cell<bool> = const { Cell::new(false) };
 }
+
+/// The pieces of a room: those of the device, or the copies of those of the server.
+type Shelf = (RoomId, Store);
 
 /// The browser has refused, or has something else than what this file stores.
 pub(super) struct Failure;
@@ -56,7 +65,7 @@ pub(super) async fn update_record(
 ) -> Result<(), Failure> {
     let (transaction, rooms) = begin(ROOMS).await?;
     let key = JsValue::from(room.to_string());
-    let stored = rooms.get(key.clone())?.await?;
+    let stored = in_time(rooms.get(key.clone())?).await?;
     if let Some(record) = update(stored.map(|it| record(&it)).transpose()?) {
         rooms.put(&Uint8Array::from(&record.encode()[..]), Some(&key))?;
     }
@@ -65,26 +74,27 @@ pub(super) async fn update_record(
 
 pub(super) async fn records() -> Result<Vec<Record>, Failure> {
     let (_, rooms) = begin(ROOMS).await?;
-    rooms.get_all(None, None)?.await?.iter().map(record).collect()
+    in_time(rooms.get_all(None, None)?).await?.iter().map(record).collect()
 }
 
 /// Deletes a room's pieces, and then its record.
 pub(super) async fn forget(room: RoomId) -> Result<(), Failure> {
     let (transaction, pieces) = begin(PIECES).await?;
-    pieces.delete(pieces_of(room)?)?;
+    pieces.delete(pieces_of((room, Store::Server))?)?;
+    in_time(pieces.delete(pieces_of((room, Store::Device))?)?).await?;
     finish(transaction).await?;
     let (transaction, rooms) = begin(ROOMS).await?;
-    rooms.delete(JsValue::from(room.to_string()))?;
+    in_time(rooms.delete(JsValue::from(room.to_string()))?).await?;
     finish(transaction).await
 }
 
 /// Carries out a request as a server would, in one transaction.
-pub(super) async fn exchange(room: RoomId, request: &Request) -> Result<Response, Failure> {
+pub(super) async fn exchange(shelf: Shelf, request: &Request) -> Result<Response, Failure> {
     let (transaction, pieces) = begin(PIECES).await?;
-    write(&pieces, room, request)?;
+    write(&pieces, shelf, request)?;
     let mut response = Response { gone: request.known.clone(), ..Response::default() };
     let mut reads = Vec::new();
-    for key in pieces.get_all_keys(Some(pieces_of(room)?.into()), None)?.await? {
+    for key in in_time(pieces.get_all_keys(Some(pieces_of(shelf)?.into()), None)?).await? {
         let id = piece_id(&key).ok_or(Failure)?;
         response.gone.retain(|it| *it != id);
         if !request.known.contains(&id) && request.add.as_ref().is_none_or(|it| it.id != id) {
@@ -100,15 +110,15 @@ pub(super) async fn exchange(room: RoomId, request: &Request) -> Result<Response
 }
 
 /// Hands the write of a request to the browser at once, which finishes it even if the page is gone by then.
-pub(super) fn write_at_once(room: RoomId, request: &Request) -> Result<(), Failure> {
+pub(super) fn write_at_once(shelf: Shelf, request: &Request) -> Result<(), Failure> {
     let (transaction, pieces) = begin_connected(PIECES)?;
-    write(&pieces, room, request)?;
+    write(&pieces, shelf, request)?;
     transaction.commit()?;
     Ok(())
 }
 
-fn write(pieces: &ObjectStore, room: RoomId, request: &Request) -> Result<(), Failure> {
-    let key = |id| JsValue::from(format!("{room}/{:032x}", u128::from_be_bytes(id)));
+fn write(pieces: &ObjectStore, shelf: Shelf, request: &Request) -> Result<(), Failure> {
+    let key = |id| JsValue::from(format!("{}{:032x}", prefix(shelf), u128::from_be_bytes(id)));
     if let Some(Piece { id, bytes }) = &request.add {
         pieces.put(&Uint8Array::from(&bytes[..]), Some(&key(*id)))?;
     }
@@ -118,8 +128,12 @@ fn write(pieces: &ObjectStore, room: RoomId, request: &Request) -> Result<(), Fa
     Ok(())
 }
 
-fn pieces_of(room: RoomId) -> Result<KeyRange, idb::Error> {
-    KeyRange::bound(&format!("{room}/").into(), &format!("{room}/~").into(), None, None)
+fn prefix((room, store): Shelf) -> String {
+    format!("{room}{}/", if store == Store::Server { ".server" } else { "" })
+}
+
+fn pieces_of(shelf: Shelf) -> Result<KeyRange, idb::Error> {
+    KeyRange::bound(&prefix(shelf).into(), &(prefix(shelf) + "~").into(), None, None)
 }
 
 fn piece_id(key: &JsValue) -> Option<PieceId> {
@@ -136,6 +150,9 @@ fn record(value: &JsValue) -> Result<Record, Failure> {
 
 /// The browser closes the connection when it clears the site's data.
 async fn begin(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
+    if IS_BLOCKED.get() {
+        return Err(Failure);
+    }
     if let Ok(begun) = begin_connected(store) {
         return Ok(begun);
     }
@@ -154,6 +171,34 @@ fn begin_connected(store: &str) -> Result<(Transaction, ObjectStore), Failure> {
     let transaction = database.transaction(&[store], TransactionMode::ReadWrite)?;
     let store = transaction.object_store(store)?;
     Ok((transaction, store))
+}
+
+/// Waits for the first request of a transaction, but not for ever.
+async fn in_time<T, R>(request: R) -> Result<T, Failure>
+where
+    R: IntoFuture<Output = Result<T, idb::Error>, IntoFuture: 'static>,
+{
+    let mut answer = Box::pin(request.into_future());
+    if let Some(answer) = patiently(answer.as_mut()).await {
+        return Ok(answer?);
+    }
+    IS_BLOCKED.set(true);
+    web::spawn(async move {
+        // The caller has taken the request as failed.
+        drop(answer.await);
+        IS_BLOCKED.set(false);
+    });
+    Err(Failure)
+}
+
+/// Returns `None` after [`PATIENCE_MS`].
+async fn patiently<T>(mut future: Pin<&mut impl Future<Output = T>>) -> Option<T> {
+    let mut timeout = pin!(TimeoutFuture::new(PATIENCE_MS));
+    poll_fn(|context| match future.as_mut().poll(context) {
+        Poll::Ready(output) => Poll::Ready(Some(output)),
+        Poll::Pending => timeout.as_mut().poll(context).map(|()| None),
+    })
+    .await
 }
 
 /// Waits for the very end. The future of a `Transaction` returns at a failed request, and the browser would then call
@@ -176,13 +221,7 @@ async fn connect() -> Result<Database, Failure> {
             }
         }
     });
-    let (mut opening, mut timeout) =
-        (pin!(opening.into_future()), pin!(TimeoutFuture::new(OPENING_MS)));
-    let mut database = poll_fn(|context| match opening.as_mut().poll(context) {
-        Poll::Ready(opened) => Poll::Ready(opened.map_err(Failure::from)),
-        Poll::Pending => timeout.as_mut().poll(context).map(|()| Err(Failure)),
-    })
-    .await?;
+    let mut database = patiently(pin!(opening.into_future())).await.ok_or(Failure)??;
     // An open connection would block whoever deletes or upgrades the database.
     database.on_version_change(|_| {
         CONNECTION.with_borrow(|database| database.iter().for_each(|it| it.close()));

@@ -72,7 +72,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Access<V::State> for Page<
     }
 
     fn report(&self, error: Error) {
-        self.callbacks.on_error.emit(error);
+        self.warnings.report(error);
     }
 
     fn me(&self) -> Replica {

@@ -167,3 +167,20 @@ async fn an_undo_and_a_redo_are_stored_but_their_steps_are_not() {
     assert_eq!((page.texts(), page.room().can_undo()), (vec!["tea".into()], false));
     close(page).await;
 }
+
+#[wasm_bindgen_test]
+async fn a_bare_address_reopens_the_last_room_and_makes_a_strong_key_only_on_request() {
+    let mut keys = Vec::new();
+    for (reopen, strong_key) in [(true, true), (true, true), (false, false), (true, true)] {
+        set_address("#");
+        let page = Mounted::<Shopping>::new(|probe, on_error| {
+            html! { <Room<Shopping> application="bare" keep=true {reopen} {strong_key} {on_error}>{ probe }</Room<Shopping>> }
+        })
+        .await;
+        keys.push(page.room().key().to_string());
+        assert_eq!(web::window().location().hash().unwrap(), format!("#{}", page.room().key()));
+        close(page).await;
+    }
+    assert_eq!((&keys[0], &keys[2]), (&keys[1], &keys[3]));
+    assert_eq!((keys[0].len(), keys[2].len()), (28, 26));
+}
