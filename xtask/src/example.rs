@@ -27,13 +27,20 @@ pub(crate) struct Example {
     name: &'static str,
     /// The most lines of each of its files.
     lines: usize,
+    /// Its files besides [`FILES`].
+    assets: &'static [&'static str],
 }
 
 /// The smallest application.
-pub(crate) const SHARED_COUNTER: Example = Example { name: "shared-counter", lines: 100 };
+pub(crate) const SHARED_COUNTER: Example =
+    Example { name: "shared-counter", lines: 100, assets: &[] };
 
 /// The application that the tutorial builds.
-pub(crate) const SHOPPING_LIST: Example = Example { name: "shopping-list", lines: 150 };
+pub(crate) const SHOPPING_LIST: Example = Example {
+    name: "shopping-list",
+    lines: 200,
+    assets: &["icon.svg", "manifest.webmanifest", "offline.js"],
+};
 
 /// Builds an example unless it is up to date, and returns its `dist` folder. The step's outcome is the download. All
 /// examples share one target folder, so that their dependencies are compiled once.
@@ -103,8 +110,8 @@ impl Example {
     fn copy_out(self, root: &Path, project: &Path, repository: &Path) -> Result<()> {
         let path = repository.display().to_string().replace('\\', "/");
         let dependency = format!(r#"git = "file:///{}""#, path.trim_start_matches('/'));
-        let Self { name, lines } = self;
-        for file in FILES {
+        let Self { name, lines, assets } = self;
+        for file in FILES.iter().chain(assets) {
             let text = fs::read_to_string(root.join("examples").join(name).join(file))?;
             ensure!(text.lines().count() <= lines, "{file} of {name} has more than {lines} lines");
             update(&project.join(file), text.replace(PATH_DEPENDENCY, &dependency).as_bytes())?;

@@ -1,8 +1,10 @@
 //! Kept rooms, by the example `examples/shopping-list`. Each browser has its profile on the disk.
 
 mod away;
+mod line;
 mod offline;
 mod page;
+mod shop;
 mod storage;
 
 use std::rc::Rc;
@@ -32,7 +34,7 @@ async fn start_in(testbed: &Testbed, engine: Engine, name: &str) -> Result<Shopp
     testbed.player_with_profile(engine, name, Device::Desktop).await.map(ShoppingList)
 }
 
-/// The example shows an error until its reader closes it.
+/// The example shows an error until its cause has gone, or its reader closes it.
 async fn check_no_error(list: &ShoppingList) -> Result<()> {
     let script = "return document.querySelector('[role=alert]')?.textContent";
     let error: Option<String> = list.browser().script(script, Vec::new()).await?;

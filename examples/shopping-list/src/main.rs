@@ -2,9 +2,11 @@
 //! is still there tomorrow.
 
 use seesaw_yew::crdt::{List, Register, RowId, Shared};
-use seesaw_yew::{Connection, Error, Origin, Room};
+use seesaw_yew::{Connection, Error, Origin, Room, RoomKey, kept_rooms};
 use seesaw_yew::{use_connection, use_kept, use_origin, use_people, use_room, use_selector};
-use web_sys::HtmlInputElement;
+use web_sys::js_sys::Reflect;
+use web_sys::{HtmlInputElement, ShareData, window};
+use yew::platform::spawn_local;
 use yew::prelude::*;
 
 #[derive(Shared)]
@@ -103,34 +105,87 @@ fn Undo() -> Html {
     html! { if can_undo { <button onclick={undo}>{ "Undo" }</button> } }
 }
 
-#[component]
-fn Status() -> Html {
-    let (connection, kept, here) = (use_connection(), use_kept(), use_people().len());
-    html! {
-        if let Connection::Ended(reason) = connection {
-            <p role="alert">{ reason.to_string() }</p>
-        } else {
-            <p role="status">{ kept.to_string() } if here > 1 { { format!(" · {here} here") } }</p>
-        }
+/// Offers the page's address to other apps, or else copies it. Returns a note for the user.
+async fn share() -> Option<String> {
+    let (navigator, link) = (window()?.navigator(), window()?.location().href().ok()?);
+    let has = |name: &str| Reflect::get(&navigator, &name.into()).is_ok_and(|it| it.is_truthy());
+    let data = ShareData::new();
+    data.set_url(&link);
+    if has("share") && navigator.share_with_data(&data).await.is_ok() {
+        None
+    } else if has("clipboard") && navigator.clipboard().write_text(&link).await.is_ok() {
+        Some("The link is copied.".into())
+    } else {
+        Some(format!("Send this link: {link}"))
     }
 }
 
 #[component]
-fn App() -> Html {
-    let problem = use_state(|| None);
-    let (show, hide) = (problem.setter(), problem.setter());
-    let on_error = Callback::from(move |error: Error| show.set(Some(error)));
+fn Actions() -> Html {
+    let (room, note, previous) = (use_room::<Shopping>(), use_state(|| None), use_state(|| None));
+    let set_note = note.setter();
+    let share = move |_| {
+        let set_note = set_note.clone();
+        spawn_local(async move { set_note.set(share().await) });
+    };
+    use_effect_with((room, previous.setter()), |(room, previous)| {
+        let (room, previous) = (room.clone(), previous.clone());
+        spawn_local(async move {
+            match kept_rooms("shopping-list").await {
+                Ok(keys) => previous.set(keys.into_iter().find(|key| *key != room.key())),
+                Err(error) => room.report(error),
+            }
+        });
+    });
+    let open = |key: RoomKey| _ = window().map(|it| it.location().set_hash(&key.to_string()));
     html! {
-        <Room<Shopping> application="shopping-list" keep=true {on_error}>
+        <footer>
+            <button onclick={share}>{ "Share" }</button>
+            <button onclick={move |_| open(RoomKey::strong())}>{ "New list" }</button>
+            if let Some(key) = *previous {
+                <button onclick={move |_| open(key)}>{ "Previous list" }</button>
+            }
+            <Undo />
+            if let Some(note) = &*note { <output>{ note }</output> }
+        </footer>
+    }
+}
+
+#[component]
+fn Status() -> Html {
+    let (connection, kept, here) = (use_connection(), use_kept(), use_people().len());
+    let status = match connection {
+        Connection::Ended(reason) => return html! { <p role="alert">{ reason.to_string() }</p> },
+        Connection::Connected { server: true } if here > 1 => format!("{kept} · {here} here"),
+        Connection::Connected { server: true } => kept.to_string(),
+        Connection::FindingHost | Connection::CatchingUp => format!("{kept} · connecting"),
+        _ => format!("offline · {kept}"),
+    };
+    html! { <p role="status">{ status }</p> }
+}
+
+#[component]
+fn App() -> Html {
+    let (problems, app) = (use_mut_ref(Vec::<Error>::new), use_force_update());
+    let latest = problems.borrow().last().copied();
+    let show = Callback::from(move |(error, is_shown): (Error, bool)| {
+        problems.borrow_mut().retain(|it| *it != error);
+        problems.borrow_mut().extend(is_shown.then_some(error));
+        app.force_update();
+    });
+    let (on_error, hide) = (show.reform(|it| (it, true)), show.reform(|it| (it, false)));
+    html! {
+        <Room<Shopping> application="shopping-list" keep=true strong_key=true reopen=true
+            {on_error} on_recovery={&hide}>
             <header><h1>{ "Shopping list" }</h1><Status /></header>
-            if let Some(error) = *problem {
+            if let Some(error) = latest {
                 <p role="alert">
                     { error.to_string() }
-                    <button aria-label="Close" onclick={move |_| hide.set(None)}>{ "×" }</button>
+                    <button aria-label="Close" onclick={hide.reform(move |_| error)}>{ "×" }</button>
                 </p>
             }
             <main><NewItem /><Items /></main>
-            <footer><Undo /></footer>
+            <Actions />
         </Room<Shopping>>
     }
 }

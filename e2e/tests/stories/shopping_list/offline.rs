@@ -20,20 +20,28 @@ struct Site {
 impl Site {
     async fn start(testbed: &Testbed) -> Result<Self> {
         let server = testbed.keep(FlakyProxy::start(serve(testbed).await?.port()?).await?);
-        let folder = testbed.path("site");
-        let mut copy = std::process::Command::new("cp");
-        ensure!(copy.arg("-R").arg(shopping_list::dist()?).arg(&folder).status()?.success());
-        let url = format!("ws://{}/peerjs?key=peerjs", server.address());
-        let head = format!(r#"<meta name="seesaw-signalling" content="{url}"></head>"#);
-        let page = folder.join("index.html");
-        fs::write(&page, fs::read_to_string(&page)?.replace("</head>", &head))?;
-        fs::write(folder.join("ice"), "{}")?;
-        Ok(Self { files: testbed.keep(StaticSite::serve(&folder).await?), server })
+        Ok(Self {
+            files: host_files(testbed, &format!("http://{}/", server.address())).await?,
+            server,
+        })
     }
 }
 
+/// Serves the example from the folder `site`. Its page names the server with this address.
+pub(super) async fn host_files(testbed: &Testbed, server: &str) -> Result<Rc<StaticSite>> {
+    let folder = testbed.path("site");
+    let mut copy = std::process::Command::new("cp");
+    ensure!(copy.arg("-R").arg(shopping_list::dist()?).arg(&folder).status()?.success());
+    let url = format!("{}peerjs?key=peerjs", server.replacen("http", "ws", 1));
+    let head = format!(r#"<meta name="seesaw-signalling" content="{url}"></head>"#);
+    let page = folder.join("index.html");
+    fs::write(&page, fs::read_to_string(&page)?.replace("</head>", &head))?;
+    fs::write(folder.join("ice"), "{}")?;
+    Ok(testbed.keep(StaticSite::serve(&folder).await?))
+}
+
 /// Starts a browser that may find the server down, and opens the address.
-async fn visit(testbed: &Testbed, name: &str, address: &str) -> Result<ShoppingList> {
+pub(super) async fn visit(testbed: &Testbed, name: &str, address: &str) -> Result<ShoppingList> {
     let list = start(testbed, name).await?;
     for failure in ["net::ERR_", "WebSocket connection to"] {
         list.browser().ignore_console(failure);

@@ -1,10 +1,11 @@
 //! A store fails: the page says so, and the room goes on.
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use e2e::{
     Testbed,
     shopping_list::{self, ON_DEVICE, ON_SERVER, ShoppingList},
     story,
+    wait::until_page,
 };
 
 use super::{serve, start};
@@ -67,8 +68,9 @@ fn storage_that_is_cleared_under_an_open_page_is_filled_again() -> Result<()> {
         ana.wait_for_error("--keep-rooms").await?;
         ana.browser().clear_storage().await?;
         ana.add("jam").await?;
-        ana.wait_for_error(STORAGE_FAILS).await?;
         ana.wait_for_status(ON_DEVICE).await?;
+        // The warning about the storage goes as soon as the storage is filled.
+        ana.wait_for_error("--keep-rooms").await?;
         ana.browser().kill()?;
 
         let ana = start(testbed, "Ana").await?;
@@ -95,5 +97,38 @@ fn a_server_that_keeps_no_rooms_says_so_and_the_device_keeps_the_list() -> Resul
         ana.open(&link).await?;
         ana.wait_for_items(&["tea"]).await?;
         ben.wait_for_items(&["tea"]).await
+    })
+}
+
+/// Keeps a transaction open until the tab is closed.
+const HOLD_DATABASE: &str = "indexedDB.open('seesaw rooms').onsuccess = ({ target }) => {
+    const rooms = target.result.transaction(['rooms', 'pieces'], 'readwrite').objectStore('rooms');
+    const hold = () => { window.isHolding = true; rooms.count().onsuccess = hold; };
+    hold();
+}";
+
+#[test]
+fn the_room_goes_on_while_another_tab_blocks_the_storage() -> Result<()> {
+    story(async |testbed| {
+        let (server, ana) = (serve(testbed).await?, start(testbed, "Ana").await?);
+        let link = ana.open(server.address()).await?;
+        ana.add("tea").await?;
+        ana.wait_for_status(ON_SERVER).await?;
+        ana.browser().ignore_console("favicon.ico");
+        ana.browser().open(&format!("{}healthz", server.address())).await?;
+        ana.browser().script::<()>(HOLD_DATABASE, Vec::new()).await?;
+        until_page(&ana, "window.isHolding").await?;
+
+        ana.browser().new_tab().await?;
+        ensure!(
+            ana.open(server.address()).await? == link,
+            "the bare address has led to another list"
+        );
+        ana.wait_for_error("another tab blocks it").await?;
+        ana.wait_for_items(&["tea"]).await?;
+        ana.add("jam").await?;
+        ana.wait_for_status(ON_SERVER).await?;
+        ana.browser().close_other_tabs().await?;
+        until_page(&ana, "!document.querySelector('[role=alert]')").await
     })
 }

@@ -1,0 +1,115 @@
+//! Getting back to the list: without a network, at the bare address, and by a mangled link.
+
+use std::fs;
+
+use anyhow::{Result, ensure};
+use e2e::{
+    FlakyProxy, Role,
+    shopping_list::{ON_DEVICE, ON_SERVER, ShoppingList},
+    story,
+    wait::{Poll, until, until_page},
+};
+
+use super::{
+    check_no_error,
+    offline::{host_files, visit},
+    serve, start,
+};
+
+/// Adds an item, and waits until the server has the item and the browser has the page.
+async fn prepare(list: &ShoppingList) -> Result<String> {
+    list.add("tea").await?;
+    list.wait_for_status(ON_SERVER).await?;
+    let watch = "navigator.serviceWorker.ready.then(it => { window.worker = it.active })";
+    list.browser().script::<()>(watch, Vec::new()).await?;
+    until_page(list, "window.worker?.state === 'activated'").await?;
+    list.browser().address().await
+}
+
+#[test]
+fn a_tick_in_a_shop_without_signal_reaches_a_friend() -> Result<()> {
+    story(async |testbed| {
+        let server = serve(testbed).await?;
+        let line = testbed.keep(FlakyProxy::start(server.port()?).await?);
+        let home = format!("http://{}/", line.address());
+        let ana = visit(testbed, "Ana", &home).await?;
+        let link = prepare(&ana).await?;
+        ana.browser().kill()?;
+
+        line.set_blocked(true)?;
+        let ana = visit(testbed, "Ana", &home).await?;
+        ana.browser().click(Role::Checkbox, "tea").await?;
+        ana.wait_for_status(&format!("offline · {ON_DEVICE}")).await?;
+        ana.inspect("shopping-list-offline").await?;
+        line.set_blocked(false)?;
+        ana.wait_for_status(ON_SERVER).await?;
+        check_no_error(&ana).await?;
+        ana.browser().kill()?;
+        visit(testbed, "Ben", &link).await?.wait_for_items(&["✓ tea"]).await
+    })
+}
+
+#[test]
+fn on_a_line_that_hangs_the_list_says_so_and_opens_at_any_route() -> Result<()> {
+    story(async |testbed| {
+        let server = serve(testbed).await?;
+        let ana = visit(testbed, "Ana", &format!("{}poll/7", server.address())).await?;
+        prepare(&ana).await?;
+        server.suspend()?;
+        ana.wait_for_status("offline").await?;
+        for route in ["", "another/route/"] {
+            ana.open(&format!("{}{route}", server.address())).await?;
+            ana.wait_for_items(&["tea"]).await?;
+        }
+        server.resume()
+    })
+}
+
+#[test]
+fn in_a_subfolder_a_deployment_reaches_the_next_visit_and_then_opens_offline() -> Result<()> {
+    story(async |testbed| {
+        let files = host_files(testbed, serve(testbed).await?.address()).await?;
+        let url: http::Uri = files.address().parse()?;
+        let line = testbed.keep(FlakyProxy::start(url.port_u16().unwrap_or(80)).await?);
+        let ana =
+            visit(testbed, "Ana", &format!("http://{}{}", line.address(), url.path())).await?;
+        prepare(&ana).await?;
+        let page = testbed.path("site").join("index.html");
+        fs::write(&page, fs::read_to_string(&page)?.replace("<title>", "<title>Newer "))?;
+        for is_offline in [false, true] {
+            line.set_blocked(is_offline)?;
+            ana.browser().reload().await?;
+            ana.wait_for_items(&["tea"]).await?;
+            until_page(&ana, "document.title.startsWith('Newer')").await?;
+            until("the new page in the cache", async || {
+                let read = "return caches.match('./').then(it => it.text())";
+                let html: String = ana.browser().script(read, Vec::new()).await?;
+                Ok(Poll::ready_if(html.contains("Newer"), "the old page"))
+            })
+            .await?;
+        }
+        Ok(())
+    })
+}
+
+#[test]
+fn a_shared_link_survives_a_messenger_and_a_new_list_leaves_the_old_one() -> Result<()> {
+    story(async |testbed| {
+        let server = serve(testbed).await?;
+        let (ana, ben) = (start(testbed, "Ana").await?, start(testbed, "Ben").await?);
+        let link = ana.open(server.address()).await?;
+        ana.add("tea").await?;
+        ana.browser().click(Role::Button, "Share").await?;
+        ana.wait_for_text("The link is copied").await?;
+        let escaped = ana.browser().clipboard().await?.replace('#', "%23");
+        ensure!(ben.open(&escaped).await? == link, "the address was not mended");
+        ben.wait_for_items(&["tea"]).await?;
+
+        ana.browser().click(Role::Button, "New list").await?;
+        ana.wait_for_text("Nothing to buy").await?;
+        ana.add("nails").await?;
+        ana.browser().click(Role::Button, "Previous list").await?;
+        ana.wait_for_items(&["tea"]).await?;
+        check_no_error(&ana).await
+    })
+}
