@@ -6,11 +6,12 @@
 
 mod bidi;
 mod chromium;
+mod client;
 mod firefox;
 mod launch;
 mod webkit;
 
-use std::{cell::Cell, fs, path::Path, time::Duration};
+use std::{cell::Cell, fs, path::Path};
 
 use anyhow::{Context, Result, bail};
 use serde::de::DeserializeOwned;
@@ -28,18 +29,14 @@ use thirtyfour::{
 };
 use tokio::sync::Mutex;
 
+use self::bidi::Bidi;
 pub(crate) use self::launch::Motion;
 pub use self::launch::{Device, Engine};
-use self::{bidi::Bidi, launch::Driver};
 use crate::{
     console::{ConsoleLog, ConsoleMessage, Level},
     process::Process,
     wait::{Poll, until},
 };
-
-/// The time limit of one command to a browser. Each takes milliseconds, except a series of key
-/// presses, which takes up to 15 s.
-const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The value of the media feature `prefers-color-scheme`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,7 +66,7 @@ impl Browser {
     /// Chromium on another machine. With a `profile`, the browser keeps its data in that folder instead.
     ///
     /// # Errors
-    /// If the browser or its driver is missing, or their versions don't match.
+    /// If the browser or its driver is missing, their versions don't match, or the browser does not answer.
     pub(crate) async fn start(
         engine: Engine,
         device: Device,
@@ -79,7 +76,7 @@ impl Browser {
         folder: &Path,
     ) -> Result<Self> {
         fs::create_dir(folder).with_context(|| format!("can't create {}", folder.display()))?;
-        let Driver { process, address, capabilities, hint } = match engine {
+        let server = match engine {
             Engine::Chromium => {
                 chromium::launch_config(device, motion, launcher, profile)?
                     .start_driver(folder)
@@ -90,10 +87,7 @@ impl Browser {
             }
             Engine::WebKit => webkit::start_driver(device, folder).await?,
         };
-        let driver = WebDriver::builder(format!("http://{address}"), capabilities)
-            .request_timeout(COMMAND_TIMEOUT)
-            .await
-            .context(hint)?;
+        let (driver, process) = server.start_browser(engine).await?;
         let bidi = match engine {
             Engine::Chromium | Engine::WebKit => None,
             Engine::Firefox => Some(Mutex::new(Bidi::connect(&driver).await?)),

@@ -17,7 +17,7 @@ use thirtyfour::WebDriver;
 use tokio::{net::TcpStream, time::timeout};
 use tokio_tungstenite::{WebSocketStream, client_async, tungstenite::Message};
 
-use super::COMMAND_TIMEOUT;
+use super::client::COMMAND_TIMEOUT;
 use crate::console::{ConsoleMessage, Level};
 
 /// The BiDi connection of a WebDriver session.

@@ -6,7 +6,10 @@ use anyhow::{Context, Result};
 use serde_json::json;
 use thirtyfour::{ChromeCapabilities, ChromiumLikeCapabilities, LoggingPrefsLogLevel};
 
-use super::launch::{Device, LaunchConfig, Motion};
+use super::{
+    client::START_TIMEOUT,
+    launch::{Device, LaunchConfig, Motion},
+};
 
 /// Headless, without network traffic of its own, and independent of the graphics card.
 const FLAGS: [&str; 13] = [
@@ -83,6 +86,7 @@ fn capabilities(
     if let Some(chrome) = launcher.map(Into::into).or_else(|| env::var_os("CHROME")) {
         capabilities.set_binary(chrome.to_str().context("CHROME is not UTF-8")?)?;
     }
+    capabilities.add_experimental_option("browserStartupTimeout", START_TIMEOUT.as_millis())?;
     capabilities.set_browser_log_level(LoggingPrefsLogLevel::All)?;
     Ok(capabilities)
 }

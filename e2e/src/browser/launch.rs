@@ -6,9 +6,10 @@ use std::{
     path::Path,
 };
 
-use anyhow::{Context, Result};
-use thirtyfour::Capabilities;
+use anyhow::{Error, Result};
+use thirtyfour::{Capabilities, WebDriver};
 
+use super::client::Client;
 use crate::{
     process::Process,
     wait::{Poll, until},
@@ -17,6 +18,9 @@ use crate::{
 /// What ChromeDriver prints before it ends because another program has its port. It lets the system
 /// choose a free port of IPv6, and needs the same port of IPv4.
 const PORT_TAKEN: &str = "IPv4 port not available";
+
+/// What the shell and the drivers say if a program is missing or has the wrong version.
+const NOT_INSTALLED: [&str; 4] = ["not found", "No such file", " binary", "only supports"];
 
 /// The browser engine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,9 +84,36 @@ impl LaunchConfig {
             }
         })
         .await
-        .context(self.hint)?;
+        .map_err(|error| with_hint(error, self.hint))?;
         let Self { capabilities, hint, .. } = self;
         Ok(Driver { process, address: (Ipv4Addr::LOCALHOST, port).into(), capabilities, hint })
+    }
+}
+
+impl Driver {
+    /// Requests a browser. Returns its session, and the process with which the browser ends.
+    pub(super) async fn start_browser(self, engine: Engine) -> Result<(WebDriver, Process)> {
+        let Self { process, address, capabilities, hint } = self;
+        let session = WebDriver::builder(format!("http://{address}"), capabilities);
+        match session.client(Client::default()).await {
+            Ok(session) => Ok((session, process)),
+            Err(error) => {
+                let (cause, log) = (with_hint(error.into(), hint), process.log()?);
+                Err(Error::msg(format!(
+                    "{engine:?} did not start: {cause:#}\nIts driver's log:\n{log}"
+                )))
+            }
+        }
+    }
+}
+
+/// Adds the `hint` on how to obtain the programs, if the error says that they are not installed.
+pub(super) fn with_hint(error: Error, hint: &'static str) -> Error {
+    let message = format!("{error:#}");
+    if NOT_INSTALLED.iter().any(|words| message.contains(words)) {
+        error.context(hint)
+    } else {
+        error
     }
 }
 
@@ -105,5 +136,37 @@ mod tests {
         };
         let driver = config.start_driver(folder.path()).await.unwrap();
         assert_eq!(driver.address.port(), 4444);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_browser_that_does_not_answer_gets_minutes_and_is_not_called_missing() {
+        let folder = tempfile::tempdir().unwrap();
+        let silent = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+        let driver = Driver {
+            process: Process::start("true", [""], folder.path()).unwrap(),
+            address: silent.local_addr().unwrap(),
+            capabilities: Capabilities::default(),
+            hint: "install it",
+        };
+        let message = format!("{:#}", driver.start_browser(Engine::Firefox).await.unwrap_err());
+        assert!(message.starts_with("Firefox did not start"), "{message}");
+        assert!(message.contains("did not answer /session within 300s"), "{message}");
+        assert!(!message.contains("install it"), "{message}");
+    }
+
+    #[tokio::test]
+    async fn only_a_missing_driver_gets_the_hint_to_install_it() {
+        for (program, is_missing) in [("no-such-driver", true), ("false", false)] {
+            let folder = tempfile::tempdir().unwrap();
+            let config = LaunchConfig {
+                program: program.into(),
+                arguments: &[],
+                parse_port: |_| None,
+                capabilities: Capabilities::default(),
+                hint: "install it",
+            };
+            let message = format!("{:#}", config.start_driver(folder.path()).await.err().unwrap());
+            assert_eq!(message.contains("install it"), is_missing, "{message}");
+        }
     }
 }

@@ -7,11 +7,11 @@ use std::{
     path::Path,
 };
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use serde_json::json;
 use thirtyfour::Capabilities;
 
-use super::launch::{Device, Driver};
+use super::launch::{Device, Driver, with_hint};
 use crate::{
     console::{ConsoleMessage, Level},
     process::Process,
@@ -50,7 +50,7 @@ pub(super) async fn start_driver(device: Device, folder: &Path) -> Result<Driver
         Ok(Poll::ready_if(TcpStream::connect(address).is_ok(), process.log()?))
     })
     .await
-    .context(HINT)?;
+    .map_err(|error| with_hint(error, HINT))?;
     let mut capabilities = Capabilities::default();
     capabilities.set("webkitgtk:browserOptions", json!({ "args": FLAGS }))?;
     Ok(Driver { process, address, capabilities, hint: HINT })
