@@ -64,7 +64,9 @@ impl Assets {
     pub(crate) async fn find(&self, name: &str) -> io::Result<Option<File>> {
         Ok(match self {
             Self::Embedded if cfg!(without_game) => None,
-            Self::Embedded if cfg!(debug_assertions) => built(name).await?.map(File::Memory),
+            Self::Embedded if cfg!(debug_assertions) => {
+                DiskFile::find(Path::new(BUILT_APP), name).await?.map(File::Disk)
+            }
             Self::Embedded => embedded(name).map(File::Memory),
             Self::Folder(folder, private) => {
                 let Some(file) = DiskFile::find(folder, name).await? else { return Ok(None) };
@@ -81,12 +83,6 @@ impl File {
     pub(crate) fn is_outdated_by(&self, original: &Self) -> bool {
         matches!((self, original), (Self::Disk(own), Self::Disk(its)) if own.is_outdated_by(its))
     }
-}
-
-/// A file that a release build would embed.
-async fn built(name: &str) -> io::Result<Option<Asset>> {
-    let Some(file) = DiskFile::find(Path::new(BUILT_APP), name).await? else { return Ok(None) };
-    Ok(Some(Bytes::from(tokio::fs::read(file.path()).await?).into()))
 }
 
 /// A file in the binary.
