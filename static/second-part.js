@@ -1,4 +1,4 @@
-// Loads the second part of the released app; `xtask/src/app/split.rs` bundles this with the app's script. Unlike the
+// Loads the second part of the released app; `xtask/play/src/app/split.rs` bundles this with the app's script. Unlike the
 // loader that wasm-split-cli writes, it knows the file's hashed name, uses a download that the page has begun, and works
 // on any file server.
 

@@ -64,7 +64,9 @@ fn provide_app(root: &Path) -> Result<(), String> {
 
 fn build_app(root: &Path) -> Result<(), String> {
     let mut xtask = Command::new(variable("CARGO"));
-    xtask.args(["run", "--quiet", "--locked", "--package", "xtask", "--", "app"]).current_dir(root);
+    xtask
+        .args(["run", "--quiet", "--locked", "--package", "xtask-play", "--", "app"])
+        .current_dir(root);
     for (name, _) in env::vars_os() {
         if OF_THIS_BUILD.iter().any(|start| name.to_string_lossy().starts_with(start)) {
             xtask.env_remove(name);

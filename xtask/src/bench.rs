@@ -10,16 +10,13 @@ use std::{num::NonZeroUsize, path::PathBuf};
 
 use anyhow::Result;
 use clap::{Args, ValueEnum};
-
-use crate::{
-    counterparts, e2e, example, load,
+use xtask_play::{
     program::{self, BOT, Build},
-    progress, report,
-    suite::Suite,
-    table::Table,
-    tools,
+    progress, tools,
     workspace::Workspace,
 };
+
+use crate::{counterparts, e2e, example, load, report, suite::Suite, table::Table};
 
 /// The document with the tables of [`Measurement::Crdt`].
 const CRDT_PAGE: &str = "crates/crdt/BENCHMARKS.md";

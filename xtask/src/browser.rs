@@ -10,14 +10,14 @@ use std::{
 
 use anyhow::{Result, ensure};
 use which::which;
-
-use crate::{
-    packages::{find, find_all, find_or_install},
+use xtask_play::{
     process::{capture, command, is_root},
     progress::{Skip, Step},
     tools::{GECKODRIVER, Toolbox},
     workspace::Workspace,
 };
+
+use crate::packages::{find, find_all, find_or_install};
 
 /// The names of Chromium and Chrome on `PATH`, and the place of Chrome on macOS, which is not on it. The
 /// headless shell is the same browser without windows, menus and extensions, and starts in half the time.

@@ -5,12 +5,12 @@ use std::{env, ffi::OsString, path::PathBuf};
 
 use anyhow::Result;
 use which::{which, which_in};
-
-use crate::{
-    packages::{find, unpacked},
+use xtask_play::{
     progress::{Skip, Step},
     tools,
 };
+
+use crate::packages::{find, unpacked};
 
 /// Programs that belong together, the main one first, and Debian's packages of them.
 type Counterpart = (&'static [&'static str], &'static str);

@@ -13,18 +13,18 @@ use std::{
 use anyhow::{Context, Result};
 use fs_err as fs;
 use sha2::{Digest, Sha256};
-
-use self::{
-    binaries::{Binaries, IS_STATIC},
-    tree::{DOCUMENTS, EXECUTABLE, READABLE, Tree},
-};
-use crate::{
+use xtask_play::{
     app,
     files::files_below,
     process::{command, run_quietly},
     program::SERVER,
     progress::{self, Skip, Step},
     workspace::Workspace,
+};
+
+use self::{
+    binaries::{Binaries, IS_STATIC},
+    tree::{DOCUMENTS, EXECUTABLE, READABLE, Tree},
 };
 
 /// Whether this machine is Linux on x86-64, and so can run the static builds for that target.

@@ -6,15 +6,15 @@ use std::{path::PathBuf, process::Command};
 use anyhow::Result;
 use clap::Args;
 use fs_err as fs;
-
-use crate::{
+use xtask_play::{
     app,
-    browser::Chromium,
     process::run_openly,
     program::{self, Build, SERVER},
     progress, tools,
     workspace::Workspace,
 };
+
+use crate::browser::Chromium;
 
 /// The selection of pictures.
 #[derive(Args)]

@@ -7,10 +7,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
 use fs_err as fs;
-
-use self::project::PATH_DEPENDENCY;
-pub(crate) use self::project::Project;
-use crate::{
+use xtask_play::{
     app::compress,
     files::{copy_below, files_below, has_extension, update},
     process::{capture, command, run_quietly},
@@ -18,6 +15,9 @@ use crate::{
     tools::{self, Toolbox},
     workspace::Workspace,
 };
+
+use self::project::PATH_DEPENDENCY;
+pub(crate) use self::project::Project;
 
 const FILES: [&str; 4] = ["Cargo.toml", "Trunk.toml", "index.html", "src/main.rs"];
 

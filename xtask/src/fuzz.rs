@@ -15,13 +15,13 @@ use anyhow::{Context, Result, ensure};
 use cargo_metadata::Message;
 use clap::Args;
 use fs_err as fs;
-
-use crate::{
+use xtask_play::{
     process::{capture, command, run_quietly},
     progress,
-    sim::PROFILE,
     workspace::Workspace,
 };
+
+use crate::sim::PROFILE;
 
 /// Compiler flags that make `bolero` run its targets in libFuzzer, and that add the edge coverage counters which
 /// libFuzzer reads.

@@ -11,20 +11,23 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use clap::{Args, ValueEnum};
-
-use self::pebble::Pebble;
-use crate::{
-    app, counterparts, dist,
-    e2e::Setup,
+use xtask_play::{
+    app,
     files::files_below,
     process::{capture, command, run_openly},
     program::{self, Build, ROUND, SERVER},
     progress,
-    running::{Running, is_open, wait_until_closed},
-    suite::Suite,
     tools::{self, Toolbox},
     trunk_hook,
     workspace::{APP_IS_BUILT, Workspace},
+};
+
+use self::pebble::Pebble;
+use crate::{
+    counterparts, dist,
+    e2e::Setup,
+    running::{Running, is_open, wait_until_closed},
+    suite::Suite,
 };
 
 /// The host name that the tests' browsers resolve to this machine.
@@ -32,6 +35,9 @@ const NAME: &str = "seesaw.test";
 
 /// The port of `trunk serve`, in `Trunk.toml`.
 const TRUNK_PORT: u16 = 8081;
+
+/// The most that a friend downloads of the app's WebAssembly under `trunk serve`, in bytes.
+const SERVED_WASM_BYTES: u64 = 2_000_000;
 
 /// How soon the signalling server must be gone after trunk.
 const END_TIMEOUT: Duration = Duration::from_secs(10);
@@ -193,11 +199,27 @@ impl Trial<'_> {
         let mut trunk = Running::start(trunk, self.folder)?;
         trunk.wait_for_line("listening on")?;
         trunk.wait_for_port(TRUNK_PORT)?;
+        self.check_first_download()?;
         run_openly(self.round(&format!("http://127.0.0.1:{TRUNK_PORT}/")))?;
         // Friends on other machines open the port of the server.
         run_openly(self.round(&format!("http://{NAME}:{}/", trunk_hook::PORT)))?;
         drop(trunk);
         wait_until_closed(trunk_hook::PORT, END_TIMEOUT)
+    }
+
+    /// Downloads the app as the first friend does. Over plain HTTP, browsers accept no brotli.
+    fn check_first_download(&self) -> Result<()> {
+        let files = files_below(&self.workspace.dist())?;
+        let mut names = files.iter().filter_map(|file| file.file_name()?.to_str());
+        let name = names.find(|name| name.starts_with("seesaw-app") && name.ends_with(".wasm"));
+        let name = name.context("trunk has built no app")?;
+        let mut curl =
+            command("curl", "--fail --noproxy * --header Accept-Encoding:gzip --remote-name");
+        curl.arg(format!("http://127.0.0.1:{}/{name}", trunk_hook::PORT)).current_dir(self.folder);
+        capture(curl)?;
+        let bytes = fs_err::metadata(self.folder.join(name))?.len();
+        ensure!(bytes <= SERVED_WASM_BYTES, "the first friend downloads {bytes} bytes of {name}");
+        Ok(())
     }
 
     fn trunk_build(&self) -> Result<()> {

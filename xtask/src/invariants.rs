@@ -6,6 +6,7 @@
 //! tests can give it a broken repository.
 
 mod dependencies;
+mod features;
 mod imports;
 mod links;
 mod manifests;
@@ -13,8 +14,7 @@ mod sources;
 pub(crate) mod version;
 
 use anyhow::{Result, bail};
-
-use crate::workspace::Workspace;
+use xtask_play::workspace::Workspace;
 
 /// The crates without a clock, a source of randomness, a socket or a thread of their own.
 const SANS_IO: [&str; 12] = [
@@ -39,6 +39,7 @@ const SANS_IO: [&str; 12] = [
 pub(crate) fn check(workspace: &Workspace) -> Result<()> {
     let mut violations = dependencies::check_arrows(&workspace.packages());
     violations.extend(dependencies::check_sans_io(workspace)?);
+    violations.extend(features::check(workspace)?);
     violations.extend(manifests::check(workspace)?);
     violations.extend(imports::check(workspace)?);
     violations.extend(sources::check(workspace)?);

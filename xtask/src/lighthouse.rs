@@ -12,15 +12,15 @@ use std::{
 use anyhow::{Context, Result, bail};
 use fs_err as fs;
 use serde_json::Value;
-
-use crate::{
+use xtask_play::{
     app,
-    browser::{Chromium, chromium_flags},
     process::run_quietly,
     progress::{self, Step},
     tools::{LIGHTHOUSE, Toolbox},
     workspace::Workspace,
 };
+
+use crate::browser::{Chromium, chromium_flags};
 
 /// The category that depends on the machine.
 const SPEED: &str = "performance";

@@ -8,14 +8,14 @@ use std::{
 };
 
 use anyhow::Result;
-
-use crate::{
+use xtask_play::{
     app,
     program::{Build, Program, build},
     progress::Skip,
-    report,
     workspace::Workspace,
 };
+
+use crate::report;
 
 /// The program that makes the load.
 const LOAD: Program = ("load", "load");

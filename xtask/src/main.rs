@@ -3,21 +3,19 @@
 //!
 //! | Modules | Purpose |
 //! | --- | --- |
-//! | `play`, `test`, `stories`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup`, `trunk_hook` | the commands |
-//! | `app`, `program` | the builds of the app and of the native programs |
-//! | `tools`, `packages`, `browser`, `counterparts`, `rust` | obtain the programs that the commands run |
+//! | `test`, `stories`, `e2e`, `bench`, `sim`, `fuzz`, `mutation`, `size`, `zip`, `dist`, `installations`, `lighthouse`, `setup` | the commands |
+//! | `packages`, `browser`, `counterparts` | obtain the programs that the commands run |
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
-//! | `workspace`, `process`, `running`, `serve`, `progress`, `files`, `suite`, `table`, `report` | shared helpers |
+//! | `running`, `suite`, `table`, `report` | shared helpers |
+//!
+//! The commands `play` and `app`, and further helpers, are in the package [`xtask_play`].
 
-mod app;
 mod bench;
 mod browser;
 mod counterparts;
 mod dist;
 mod e2e;
 mod example;
-mod files;
-mod floor;
 mod fuzz;
 mod installations;
 mod invariants;
@@ -25,16 +23,9 @@ mod lighthouse;
 mod load;
 mod mutation;
 mod packages;
-mod play;
-mod poll;
-mod process;
-mod program;
-mod progress;
 mod release;
 mod report;
 mod running;
-mod rust;
-mod serve;
 mod setup;
 mod sim;
 mod size;
@@ -42,15 +33,11 @@ mod stories;
 mod suite;
 mod table;
 mod test;
-mod tools;
-mod trunk_hook;
-mod workspace;
 mod zip;
 
 use anyhow::Result;
 use clap::{Parser, Subcommand};
-
-use crate::{process::run_openly, workspace::Workspace};
+use xtask_play::{commands::GameCommand, process::run_openly, workspace::Workspace};
 
 /// The commands of the Seesaw project.
 #[derive(Parser)]
@@ -62,8 +49,8 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Build the game, serve it and open it in the browser
-    Play(play::Options),
+    #[command(flatten)]
+    Game(GameCommand),
     /// Run the usual checks and tests; with --all, the slow ones too
     Test(test::Options),
     /// Check the rules about dependencies, sources and links, in a second
@@ -84,19 +71,10 @@ enum Command {
     Size,
     /// Pack the app into a zip for static hosting, with any PeerServer
     Zip(zip::Options),
-    /// Build the app into dist/, as it is released
-    App {
-        /// Build it quickly and larger, as `play` does
-        #[arg(long)]
-        plain: bool,
-    },
     /// Make the archive and the Debian package, with their checksums, in target/packages
     Dist,
     /// Install the game in each way, and let two browsers play a round on it
     Installations(installations::Options),
-    /// Start the signalling server for `trunk serve`; Trunk.toml runs it
-    #[command(hide = true)]
-    TrunkHook(trunk_hook::Options),
     /// Audit the landing page with Lighthouse, and enforce the least scores
     Lighthouse,
     /// Render the icons and the preview picture from their drawings
@@ -107,7 +85,7 @@ enum Command {
 
 fn main() -> Result<()> {
     match &Cli::parse().command {
-        Command::Play(options) => play::run(options),
+        Command::Game(command) => command.run(),
         Command::Test(options) => test::run(options),
         Command::Invariants => invariants::check(&Workspace::load()?),
         Command::E2e(options) => stories::run(options),
@@ -118,11 +96,8 @@ fn main() -> Result<()> {
         Command::Mutate(options) => mutation::run(options),
         Command::Size => size::run(),
         Command::Zip(options) => zip::run(options),
-        Command::App { plain: false } => app::build(&Workspace::load()?),
-        Command::App { plain: true } => app::build_plain(&Workspace::load()?),
         Command::Dist => dist::run(),
         Command::Installations(options) => installations::run(options),
-        Command::TrunkHook(options) => trunk_hook::run(options),
         Command::Lighthouse => lighthouse::run(),
         // A package of its own, because it compiles slowly and only artists need it.
         Command::Icons => run_openly(Workspace::load()?.cargo("run --package artwork")),

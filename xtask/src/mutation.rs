@@ -25,9 +25,9 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use fs_err as fs;
+use xtask_play::{progress::step, workspace::Workspace};
 
 use self::{sources::Source, trials::Test};
-use crate::{progress::step, workspace::Workspace};
 
 /// The file that explains the survivors.
 const SURVIVORS: &str = "xtask/survivors.toml";

@@ -26,9 +26,7 @@ use fs_err as fs;
 use rustdoc_types::{Crate, FORMAT_VERSION};
 use serde_json::Value;
 use tempfile::{NamedTempFile, TempDir};
-
-use crate::{
-    example::Project,
+use xtask_play::{
     files,
     process::{capture, command, run_quietly},
     program::BOT,
@@ -36,6 +34,8 @@ use crate::{
     rust, tools,
     workspace::Workspace,
 };
+
+use crate::example::Project;
 
 /// The commit of version 0.1.5. Each release keeps the API of the releases before it.
 const COMMIT: &str = "e706e42b9fcd187e78419c26d808909f447b785b";

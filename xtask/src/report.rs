@@ -9,14 +9,13 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use serde_json::{Map, Value, json};
-
-use crate::{
-    browser,
+use xtask_play::{
     process::{capture, command},
     rust,
-    table::Table,
     workspace::Workspace,
 };
+
+use crate::{browser, table::Table};
 
 /// Runs a program that measures. Prints and returns its tables.
 ///

@@ -10,8 +10,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
-
-use crate::poll;
+use xtask_play::poll;
 
 /// The longest wait is for the first build of `trunk serve` on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(1_800);

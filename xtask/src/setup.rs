@@ -2,12 +2,15 @@
 //! its tools by itself.
 
 use anyhow::Result;
+use xtask_play::{
+    progress, rust,
+    tools::{self, BIOME, ESLINT, STYLELINT, TYPESCRIPT, Toolbox, WITH_TRUNK},
+    workspace::Workspace,
+};
 
 use crate::{
     browser::{Chromium, Firefox},
-    counterparts, progress, rust,
-    tools::{self, BIOME, ESLINT, STYLELINT, TYPESCRIPT, Toolbox, WITH_TRUNK},
-    workspace::Workspace,
+    counterparts,
 };
 
 /// Installs the programs and prints where they are.

@@ -6,8 +6,7 @@ use std::{ffi::OsString, path::Path, process::Command};
 
 use anyhow::Result;
 use clap::Args;
-
-use crate::{process::run_openly, workspace::Workspace};
+use xtask_play::{process::run_openly, workspace::Workspace};
 
 /// The profile of the root's `Cargo.toml` for simulations. Fuzzing uses it too.
 pub(crate) const PROFILE: &str = "simulation";

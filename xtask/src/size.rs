@@ -5,8 +5,7 @@ use std::path::Path;
 
 use anyhow::{Result, bail};
 use fs_err as fs;
-
-use crate::{
+use xtask_play::{
     app::{self, compress::with_extension_added},
     files::{files_below, has_extension},
     workspace::Workspace,

@@ -9,23 +9,25 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use fs_err as fs;
-
-use crate::{
+use xtask_play::{
     app::{
         self,
         compile::{Profile, bindgen},
     },
+    process::{capture, command, run_openly, run_quietly},
+    program::{self, Build, SERVER},
+    progress::{self, Step},
+    tools,
+    workspace::{USUAL_PACKAGES, Workspace},
+};
+
+use crate::{
     browser::{Firefox, WebKit},
     counterparts,
     e2e::Setup,
     example,
-    process::{capture, command, run_openly, run_quietly},
-    program::{self, Build, SERVER},
-    progress::{self, Step},
     release::Release,
     suite::Suite,
-    tools,
-    workspace::{USUAL_PACKAGES, Workspace},
     zip,
 };
 

@@ -11,8 +11,7 @@ use std::{
 };
 
 use anyhow::{Result, bail, ensure};
-
-use crate::{
+use xtask_play::{
     process::run_quietly,
     progress::{self, Skip, Step, seconds},
     workspace::Workspace,

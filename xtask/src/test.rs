@@ -16,23 +16,26 @@ use std::{env, path::PathBuf, process::Command};
 
 use anyhow::Result;
 use clap::Args;
+use xtask_play::{
+    app,
+    process::{run_openly, run_quietly},
+    program::{self, Build, SERVER},
+    progress::{self, Skip},
+    rust,
+    tools::{CARGO_DENY, Toolbox},
+    workspace::{USUAL_PACKAGES, Workspace},
+};
 
 use self::{background::Background, part::TestPart};
 use crate::{
-    app, bench,
+    bench,
     browser::Chromium,
     counterparts,
     e2e::Setup,
     installations, invariants,
     lighthouse::{self, Speed},
-    load, mutation,
-    process::{run_openly, run_quietly},
-    program::{self, Build, SERVER},
-    progress::{self, Skip},
-    rust, sim, size, stories,
+    load, mutation, sim, size, stories,
     suite::Suite,
-    tools::{CARGO_DENY, Toolbox},
-    workspace::{USUAL_PACKAGES, Workspace},
 };
 
 /// The number of simulated matches, and of simulated worlds of counters. The unit tests play the first few hundred.
@@ -50,6 +53,9 @@ pub(crate) struct Options {
     /// Add the slow checks: every package, story and browser, the released builds, installations, sizes and licences
     #[arg(long)]
     all: bool,
+    /// Add clippy, as CI does
+    #[arg(long)]
+    lint: bool,
     /// Leave out the browsers
     #[arg(long, conflicts_with = "all")]
     quick: bool,
@@ -67,11 +73,13 @@ pub(crate) struct Options {
 /// A step failed; the error names all that did.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let (workspace, all) = (&Workspace::load()?, options.all);
-    let parts = match &*options.parts {
+    let mut parts = match &*options.parts {
         [] if options.quick => TestPart::QUICK.to_vec(),
         [] => TestPart::defaults(all),
-        named => TestPart::in_order(named),
+        named => named.to_vec(),
     };
+    parts.extend(options.lint.then_some(TestPart::Clippy));
+    let parts = TestPart::in_order(&parts);
     let overlaps =
         parts.contains(&TestPart::Stories) && !options.serial && Background::is_possible();
     let (beside, parts): (Vec<_>, Vec<_>) =
@@ -82,7 +90,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
         match part {
             TestPart::Text => check_text(suite, workspace),
             TestPart::Scripts => check_scripts(suite, workspace),
-            TestPart::Clippy => lints::clippy(suite, workspace, packages(all)),
+            TestPart::Clippy => lints::clippy(suite, workspace),
             TestPart::Unit => test_natively(suite, workspace, all, overlaps && !all),
             TestPart::App => build_app(suite, workspace),
             TestPart::Docs => check_documentation(suite, workspace, all),
@@ -113,7 +121,7 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     }
     if options.strict { suite.finish_strictly() } else { suite.finish() }?;
     if options.parts.is_empty() && !all {
-        println!("`cargo xtask test --all` adds the slow checks; `--help` lists them.");
+        println!("`--lint` adds clippy, and `--all` the slow checks too; `--help` lists them.");
     }
     Ok(())
 }

@@ -7,14 +7,13 @@ use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use fs_err as fs;
 use serde_json::json;
-use zip::{CompressionMethod, DateTime, ZipWriter, write::SimpleFileOptions};
-
-use crate::{
+use xtask_play::{
     app,
     files::{files_below, has_extension},
     progress,
     workspace::Workspace,
 };
+use zip::{CompressionMethod, DateTime, ZipWriter, write::SimpleFileOptions};
 
 /// The page, in which the address of the signalling server is.
 const PAGE: &str = "index.html";

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use which::which;
-
-use crate::{
-    packages::find_or_install,
+use xtask_play::{
     process::{capture, command},
     progress::Step,
 };
+
+use crate::packages::find_or_install;
 
 /// Debian's package, and its program.
 const VALGRIND: &str = "valgrind";

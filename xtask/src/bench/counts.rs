@@ -5,18 +5,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use serde::{Deserialize, Serialize};
-
-use super::{
-    callgrind,
-    crdt::{self, OURS},
-};
-use crate::{
-    dist,
+use xtask_play::{
     program::{Build, STATIC_TARGET, build},
     progress::{self, Skip},
     rust,
     workspace::Workspace,
 };
+
+use super::{
+    callgrind,
+    crdt::{self, OURS},
+};
+use crate::dist;
 
 /// The committed counts, in the repository.
 const FILE: &str = "xtask/counts.json";

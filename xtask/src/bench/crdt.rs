@@ -7,16 +7,16 @@ use anyhow::{Context, Result};
 use fs_err as fs;
 use serde::Deserialize;
 use serde_json::{Value, json};
-
-use super::callgrind;
-use crate::{
+use xtask_play::{
     files::files_below,
     process::run_openly,
     program::{Build, build},
-    progress, report,
-    table::Table,
+    progress,
     workspace::Workspace,
 };
+
+use super::callgrind;
+use crate::{report, table::Table};
 
 /// Our counter, which is the baseline of all ratios.
 pub(super) const OURS: &str = "delta-crdt";

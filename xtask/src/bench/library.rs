@@ -3,14 +3,14 @@
 use std::{path::PathBuf, process::Command};
 
 use anyhow::Result;
-
-use crate::{
-    example::Project,
+use xtask_play::{
     process::run_quietly,
     progress::Step,
     tools::{ESBUILD, Toolbox, WITH_TRUNK, YJS},
     workspace::Workspace,
 };
+
+use crate::example::Project;
 
 /// Builds the pages, and passes their paths to the `program` that measures them.
 ///

@@ -8,15 +8,15 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use which::which;
-
-use crate::{
-    packages::find_or_install,
+use xtask_play::{
     process::{command, run_quietly},
     program::{BOT, Program, SERVER},
     progress::{self, Step},
     rust,
     workspace::Workspace,
 };
+
+use crate::packages::find_or_install;
 
 /// The cargo profile, in `Cargo.toml`.
 const PROFILE: &str = "dist";

@@ -8,16 +8,16 @@ use std::{
 use anyhow::{Result, ensure};
 use fs_err as fs;
 use which::which;
+use xtask_play::{
+    files::files_below,
+    process::{command, run_quietly},
+    progress::{Skip, Step},
+};
 
 use super::{
     UNIT, VERSION,
     binaries::{Binaries, IS_STATIC},
     tree::{DOCUMENTS, EXECUTABLE, READABLE, Tree},
-};
-use crate::{
-    files::files_below,
-    process::{command, run_quietly},
-    progress::{Skip, Step},
 };
 
 /// Makes the package in `out`, from the `repository`, and returns its path.

@@ -6,8 +6,7 @@ use anyhow::{Context, Result};
 use fs_err as fs;
 
 use tempfile::TempDir;
-
-use crate::{
+use xtask_play::{
     files::permit,
     process::{capture, command},
 };

@@ -7,8 +7,7 @@ use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use tempfile::TempDir;
 use toml::Value;
-
-use crate::{
+use xtask_play::{
     app::compile::bindgen,
     files::copy_below,
     process::run_quietly,

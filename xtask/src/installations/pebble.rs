@@ -5,8 +5,8 @@ use std::{path::Path, process::Command};
 use anyhow::Result;
 use fs_err as fs;
 use serde_json::json;
+use xtask_play::process::command;
 
-use crate::process::command;
 use crate::running::{Running, free_port};
 
 /// The authority, which ends when this is dropped.

@@ -3,9 +3,9 @@
 
 use anyhow::Result;
 use cargo_metadata::Package;
+use xtask_play::{process::capture, workspace::Workspace};
 
 use super::SANS_IO;
-use crate::{process::capture, workspace::Workspace};
 
 /// The packages of this repository that each package may depend on, also for its tests. A package
 /// that is not in the table is a violation, and so is a row without a package.
@@ -76,6 +76,8 @@ const ARROWS: &[(&str, &[&str])] = &[
             "transport",
             "practice",
             "seesaw-catalogue",
+            "seesaw-ed25519",
+            "seesaw-lab",
         ],
     ),
     ("e2e", &["left-out"]),
@@ -92,7 +94,8 @@ const ARROWS: &[(&str, &[&str])] = &[
             "server",
         ],
     ),
-    ("xtask", &["left-out"]),
+    ("xtask-play", &[]),
+    ("xtask", &["left-out", "xtask-play"]),
 ];
 
 /// Crates that bring a clock, the system's randomness, a socket, a thread or the browser with them.

@@ -8,12 +8,12 @@ mod reader;
 
 use anyhow::{Context, Result};
 use fs_err as fs;
-
-use self::reader::{Import, imports};
-use crate::{
+use xtask_play::{
     files::{files_below, has_extension},
     workspace::Workspace,
 };
+
+use self::reader::{Import, imports};
 
 /// The package whose folders these are.
 const APP: &str = "seesaw";
@@ -29,6 +29,7 @@ const EVERYWHERE: &[&str] = &["core", "std::collections", "std::rc"];
 /// uses.
 const ROWS: &[Row] = &[
     ("main", &["seesaw::mount", "talc::wasm"]),
+    ("bin", &["seesaw_ed25519", "seesaw_lab"]),
     ("lib", &[]),
     (
         "app",

@@ -9,8 +9,7 @@ use std::{
 use anyhow::Result;
 use fs_err as fs;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
-
-use crate::workspace::Workspace;
+use xtask_play::workspace::Workspace;
 
 /// The files and folders that tools make. A fresh clone lacks them, so no link may lead there.
 const GENERATED: [&str; 8] = [

@@ -6,9 +6,9 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use fs_err as fs;
 use toml::Table;
+use xtask_play::workspace::Workspace;
 
 use super::SANS_IO;
-use crate::workspace::Workspace;
 
 /// Checks the manifests of all packages.
 pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {

@@ -5,12 +5,12 @@ use std::path::Path;
 
 use anyhow::Result;
 use fs_err as fs;
-
-use super::SANS_IO;
-use crate::{
+use xtask_play::{
     files::{files_below, has_extension},
     workspace::Workspace,
 };
+
+use super::SANS_IO;
 
 /// Words that the sources below a folder may not contain.
 struct Rule {

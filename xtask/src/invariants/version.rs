@@ -2,8 +2,7 @@
 
 use anyhow::{Context, Result};
 use fs_err as fs;
-
-use crate::workspace::Workspace;
+use xtask_play::workspace::Workspace;
 
 /// Checks the versions of all packages.
 pub(super) fn check(workspace: &Workspace) -> Result<Vec<String>> {

@@ -8,11 +8,11 @@ use std::{
 use anyhow::{Result, bail};
 use cargo_metadata::{Message, diagnostic::Diagnostic, diagnostic::DiagnosticLevel};
 use fs_err as fs;
-
-use super::{schema::Schema, sources::Source};
-use crate::{
+use xtask_play::{
     files, files::update, process::capture, process::command, progress::Step, workspace::Workspace,
 };
+
+use super::{schema::Schema, sources::Source};
 
 /// Cargo's arguments to build the tests that may kill mutants: all tests of these packages.
 const CARGO: &str = "test --no-run --message-format json --tests --package delta-crdt --package game \

@@ -4,9 +4,9 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 use fs_err as fs;
+use xtask_play::files::{files_below, has_extension};
 
 use super::operators::{self, Found, Mutant};
-use crate::files::{files_below, has_extension};
 
 /// The folders of the sources, and the path by which their code calls the switch.
 const FOLDERS: [(&str, &str); 4] = [

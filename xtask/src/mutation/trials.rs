@@ -11,9 +11,9 @@ use std::{
 
 use anyhow::{Result, ensure};
 use fs_err as fs;
+use xtask_play::process::{capture, command};
 
-use crate::process::{capture, command};
-use crate::progress::Step;
+use xtask_play::progress::Step;
 
 /// A test that takes longer is slow.
 pub(super) const QUICK: Duration = Duration::from_secs(1);

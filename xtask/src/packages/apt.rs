@@ -6,8 +6,7 @@ use std::{
 };
 
 use anyhow::Result;
-
-use crate::{
+use xtask_play::{
     process::{command, is_root, run_quietly},
     progress::Step,
 };

@@ -8,13 +8,13 @@ use std::{
 
 use anyhow::{Context, Result};
 use fs_err as fs;
-
-use super::apt::apt_get;
-use crate::{
+use xtask_play::{
     files::{files_below, permit},
     process::{capture, command, run_quietly},
     progress::Step,
 };
+
+use super::apt::apt_get;
 
 /// Unpacks `packages`, with the dependencies that the system lacks, below `home`. Each of the `programs` gets a script
 /// in [`launchers`] that runs it with those libraries.

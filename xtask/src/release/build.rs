@@ -6,8 +6,7 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-
-use crate::{
+use xtask_play::{
     program::{Program, executables},
     progress::Step,
     workspace::Workspace,
@@ -24,7 +23,7 @@ pub(crate) fn program(
     manifest: Option<&Path>,
     (_, name): Program,
 ) -> Result<PathBuf> {
-    let cargo = cargo(workspace, manifest, &format!("build --bin {name}"));
+    let cargo = cargo(workspace, manifest, &format!("build --profile test --bin {name}"));
     let mut built = executables(step, cargo, |built| built.target.name == name)?;
     built.pop().with_context(|| format!("cargo has not said where {name} is"))
 }

@@ -5,8 +5,7 @@ use std::path::Path;
 
 use anyhow::{Result, ensure};
 use fs_err as fs;
-
-use crate::files::{files_below, has_extension, update};
+use xtask_play::files::{files_below, has_extension, update};
 
 /// A change of one place in the code.
 struct Edit {
@@ -145,7 +144,7 @@ fn edited(path: &Path, mut text: String) -> Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::workspace::Workspace;
+    use xtask_play::workspace::Workspace;
 
     #[test]
     fn every_edit_has_its_place() {

@@ -11,9 +11,9 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use tempfile::NamedTempFile;
+use xtask_play::{process::command, workspace::Workspace};
 
 use super::TestPart;
-use crate::{process::command, workspace::Workspace};
 
 /// Programs that run another one with the lowest priority, the most effective first. Under Linux's idle
 /// policy a process gives up its processor as soon as another one can run.

@@ -2,8 +2,7 @@
 //! and ESLint. Their settings in `xtask/browsers` name the exceptions.
 
 use anyhow::Result;
-
-use crate::{
+use xtask_play::{
     process::run_quietly,
     progress::Step,
     tools::{ESLINT, STYLELINT, Toolbox},

@@ -5,16 +5,16 @@
 use anyhow::{Result, bail, ensure};
 use fs_err as fs;
 use serde::Deserialize;
-
-use super::packaged::Packages;
-use crate::{
+use xtask_play::{
     process::{capture, run_quietly},
     progress::{Skip, Step},
     rust,
-    suite::Suite,
     tools::{CARGO_PUBLIC_API, Toolbox},
     workspace::Workspace,
 };
+
+use super::packaged::Packages;
+use crate::suite::Suite;
 
 const PACKAGE: &str = "delta-crdt";
 

@@ -7,11 +7,9 @@ use std::process::Command;
 
 use anyhow::Result;
 use which::which;
+use xtask_play::{process::run_quietly, progress::Step, rust, workspace::Workspace};
 
-use crate::{
-    packages::find_or_install, process::run_quietly, progress::Step, rust, suite::Suite,
-    workspace::Workspace,
-};
+use crate::{packages::find_or_install, suite::Suite};
 
 const OWN_VERSION: &str = env!("CARGO_PKG_RUST_VERSION");
 
@@ -21,15 +19,15 @@ const WINDOWS_TARGET: &str = "x86_64-pc-windows-gnu";
 const MINGW_GCC: &str = "x86_64-w64-mingw32-gcc";
 const MINGW_PACKAGE: &str = "gcc-mingw-w64-x86-64-win32";
 
-/// Runs clippy on `packages` for this machine, and on the app for the browser.
-pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace, packages: &str) {
+/// Runs clippy on all packages for this machine, and on the app for the browser.
+pub(super) fn clippy(suite: &mut Suite<'_>, workspace: &Workspace) {
     let clippy = suite.quiet("clippy is installed", |step| {
         rust::ensure_lint_tools(step).and_then(|()| rust::ensure_wasm_target(step))
     });
     for (name, packages, targets) in [
-        ("clippy", packages, "--all-targets"),
+        ("clippy", "--workspace", "--all-targets"),
         // `--all-targets` leaves the stories out, because only `--test stories` runs them.
-        ("clippy for the end-to-end tests", packages, "--test stories"),
+        ("clippy for the end-to-end tests", "--workspace", "--test stories"),
         (
             "clippy for the browser",
             "--package seesaw --package seesaw-yew --package tutorial",

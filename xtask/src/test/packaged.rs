@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, ensure};
 use cargo_metadata::Package;
 use fs_err as fs;
-
-use crate::{
-    example::Project,
+use xtask_play::{
     process::{capture, command, run_quietly},
     progress::Step,
     workspace::Workspace,
 };
+
+use crate::example::Project;
 
 /// What each package contains besides its code.
 const DOCUMENTS: [&str; 3] = ["README.md", "LICENSE-APACHE", "LICENSE-MIT"];

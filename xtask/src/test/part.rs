@@ -9,7 +9,7 @@ pub(super) enum TestPart {
     Text,
     /// Lints and types of JavaScript, and what styles and scripts ask of browsers
     Scripts,
-    /// Lints of Rust
+    /// Lints of all Rust code (--lint, --all)
     Clippy,
     /// Unit, property and integration tests, and a short simulation; with --all, the slow ones and those of bots and tools too
     Unit,
@@ -49,8 +49,7 @@ pub(super) enum TestPart {
 
 impl TestPart {
     /// The parts of `--quick`, which need no browser.
-    pub(super) const QUICK: [Self; 5] =
-        [Self::Text, Self::Scripts, Self::Clippy, Self::Unit, Self::Docs];
+    pub(super) const QUICK: [Self; 4] = [Self::Text, Self::Scripts, Self::Unit, Self::Docs];
 
     /// The parts that run if none is named. The stories include [`Self::App`] and [`Self::Browser`], and
     /// [`Self::Released`] includes [`Self::Api`].

@@ -7,17 +7,19 @@ mod round;
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
+use xtask_play::{
+    process::{capture, command},
+    program::{BOT, SERVER},
+    workspace::Workspace,
+};
 
 use self::round::Route;
 use crate::{
     e2e::Setup,
     invariants::version,
-    process::{capture, command},
-    program::{BOT, SERVER},
     release::{Release, build},
     stories,
     suite::Suite,
-    workspace::Workspace,
 };
 
 /// Checks the API, the programs' versions, a round with each side as the host on each route, and the pages.

@@ -4,8 +4,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 use fs_err as fs;
-
-use crate::{
+use xtask_play::{
     files::has_extension,
     process::run_quietly,
     progress::Step,

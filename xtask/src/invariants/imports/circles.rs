@@ -9,12 +9,12 @@ use std::{
 
 use anyhow::{Context, Result};
 use fs_err as fs;
+use xtask_play::files::{files_below, has_extension};
 
 use super::reader::{imports, is_test_file, module_of};
-use crate::files::{files_below, has_extension};
 
 /// The sources that are checked.
-const FOLDERS: [&str; 9] = [
+const FOLDERS: [&str; 10] = [
     "crates/broker/src",
     "crates/counter/src",
     "crates/counter-store/src",
@@ -23,6 +23,7 @@ const FOLDERS: [&str; 9] = [
     "crates/room/src",
     "crates/server/src",
     "crates/yew/src",
+    "xtask/play/src",
     "xtask/src",
 ];
 

@@ -5,9 +5,9 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 use fs_err as fs;
+use xtask_play::files::{files_below, has_extension};
 
 use super::reader::{imports, is_test_file, module_of};
-use crate::files::{files_below, has_extension};
 
 /// The owners and the routers of one crate.
 struct Layers {

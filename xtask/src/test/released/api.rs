@@ -19,14 +19,14 @@ use std::{
 use anyhow::{Context, Result, anyhow, ensure};
 use cargo_metadata::{Artifact, Message, semver::Version};
 use rustdoc_types::Crate;
-
-use crate::{
+use xtask_play::{
     files,
     process::{capture_with_progress, command, run_quietly},
     progress::Step,
-    release::build,
     workspace::Workspace,
 };
+
+use crate::release::build;
 
 /// Checks the `released` libraries, which are given by the names of their packages.
 ///

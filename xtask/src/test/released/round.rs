@@ -8,8 +8,9 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use fs_err as fs;
 use serde::Deserialize;
+use xtask_play::process::command;
 
-use crate::{process::command, running::Running};
+use crate::running::Running;
 
 /// Far longer than the countdown, the round and the wait for the final counts take.
 const TIMEOUT: Duration = Duration::from_secs(120);

@@ -1,14 +1,14 @@
 //! Tests of the API check, with a small library that is changed in one way at a time.
 
 use fs_err as fs;
-
-use super::{compiler, program};
-use crate::{
+use xtask_play::{
     process::{capture, command},
     progress::Skip,
-    release::{AS_JSON, read_description},
     rust::rustdoc_of_hidden_items,
 };
+
+use super::{compiler, program};
+use crate::release::{AS_JSON, read_description};
 
 const RELEASED: &str = "
     pub const LIMIT: u8 = 3;

@@ -1,6 +1,6 @@
 //! The oldest browsers that the game supports, which `.browserslistrc` lists.
 
-const LIST: &str = include_str!("../../.browserslistrc");
+const LIST: &str = include_str!("../../../../.browserslistrc");
 
 /// Each browser's name in the list, and its oldest version.
 fn browsers() -> impl Iterator<Item = (&'static str, &'static str)> {
@@ -24,7 +24,10 @@ mod tests {
             format!("{name} {}", version.strip_suffix(".0").unwrap_or(version))
         });
         let named = named.collect::<Vec<_>>().join(", ");
-        for text in [include_str!("../../README.md"), include_str!("../../static/not-loaded.js")] {
+        for text in [
+            include_str!("../../../../README.md"),
+            include_str!("../../../../static/not-loaded.js"),
+        ] {
             assert!(text.to_lowercase().contains(&named), "a text lacks “{named}”");
         }
     }

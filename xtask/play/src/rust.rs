@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// The target that the app is compiled for.
-pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
+pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
 /// A rustdoc that takes unstable options, and ignores `#[doc(hidden)]`. Only rustdoc may see the variable that allows
 /// this: build scripts watch the variable, so cargo would compile most dependencies again.
@@ -22,7 +22,7 @@ const RUSTDOC: &str = "#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec rustdoc \"$@\" -Z unsta
 ///
 /// # Errors
 /// There is no compiler.
-pub(crate) fn version() -> Result<String> {
+pub fn version() -> Result<String> {
     let said = capture(command("rustc", "--version"))?;
     Ok(said.split(' ').nth(1).unwrap_or_default().to_owned())
 }
@@ -31,7 +31,7 @@ pub(crate) fn version() -> Result<String> {
 ///
 /// # Errors
 /// There is no compiler.
-pub(crate) fn host() -> Result<String> {
+pub fn host() -> Result<String> {
     Ok(capture(command("rustc", "--print host-tuple"))?.trim().to_owned())
 }
 
@@ -39,7 +39,7 @@ pub(crate) fn host() -> Result<String> {
 ///
 /// # Errors
 /// It can't be written, or a [`Skip`] on a system without `sh`.
-pub(crate) fn rustdoc_of_hidden_items(folder: &Path) -> Result<PathBuf> {
+pub fn rustdoc_of_hidden_items(folder: &Path) -> Result<PathBuf> {
     if !cfg!(unix) {
         bail!(Skip("it needs a Unix shell".to_owned()));
     }
@@ -53,7 +53,7 @@ pub(crate) fn rustdoc_of_hidden_items(folder: &Path) -> Result<PathBuf> {
 ///
 /// # Errors
 /// Those of [`ensure_target`].
-pub(crate) fn ensure_wasm_target(step: &Step) -> Result<()> {
+pub fn ensure_wasm_target(step: &Step) -> Result<()> {
     ensure_target(step, WASM_TARGET)
 }
 
@@ -61,7 +61,7 @@ pub(crate) fn ensure_wasm_target(step: &Step) -> Result<()> {
 ///
 /// # Errors
 /// It is missing, and rustup is missing too or can't download it.
-pub(crate) fn ensure_target(step: &Step, target: &str) -> Result<()> {
+pub fn ensure_target(step: &Step, target: &str) -> Result<()> {
     let folder = capture(command("rustc", &format!("--print target-libdir --target {target}")))?;
     if !Path::new(folder.trim()).is_dir() {
         run_quietly(step, command("rustup", &format!("target add {target}"))).with_context(
@@ -80,7 +80,7 @@ pub(crate) fn ensure_target(step: &Step, target: &str) -> Result<()> {
 ///
 /// # Errors
 /// One is missing, and rustup is missing too or can't download it.
-pub(crate) fn ensure_lint_tools(step: &Step) -> Result<()> {
+pub fn ensure_lint_tools(step: &Step) -> Result<()> {
     for (component, program) in [("clippy", "cargo-clippy"), ("rustfmt", "rustfmt")] {
         if capture(command(program, "--version")).is_err() {
             run_quietly(step, command("rustup", &format!("component add {component}")))

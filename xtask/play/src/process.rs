@@ -26,7 +26,7 @@ const CARGO_PROGRESS: [(&str, &str); 3] = [
 ///
 /// # Errors
 /// The program can't be started, or it fails; then the error contains all that it wrote.
-pub(crate) fn run_quietly(step: &Step, command: Command) -> Result<String> {
+pub fn run_quietly(step: &Step, command: Command) -> Result<String> {
     follow(step, command, None)
 }
 
@@ -34,7 +34,7 @@ pub(crate) fn run_quietly(step: &Step, command: Command) -> Result<String> {
 ///
 /// # Errors
 /// The program can't be started, or it fails; then the error contains its standard error.
-pub(crate) fn capture_with_progress(step: &Step, command: Command) -> Result<String> {
+pub fn capture_with_progress(step: &Step, command: Command) -> Result<String> {
     let mut output = tempfile::tempfile()?;
     follow(step, command, Some(output.try_clone()?.into()))?;
     output.rewind()?;
@@ -95,7 +95,7 @@ fn cargo_progress(line: &str) -> Option<String> {
 ///
 /// # Errors
 /// The program can't be started, or it fails.
-pub(crate) fn run_openly(mut command: Command) -> Result<()> {
+pub fn run_openly(mut command: Command) -> Result<()> {
     let name = describe(&command);
     let status = command.stdin(Stdio::null()).status();
     let status = status.with_context(|| format!("can't start `{name}`"))?;
@@ -109,7 +109,7 @@ pub(crate) fn run_openly(mut command: Command) -> Result<()> {
 ///
 /// # Errors
 /// The program can't be started, or it fails; then the error contains its standard error.
-pub(crate) fn capture(mut command: Command) -> Result<String> {
+pub fn capture(mut command: Command) -> Result<String> {
     let name = describe(&command);
     let output = command.stdin(Stdio::null()).output();
     let output = output.with_context(|| format!("can't start `{name}`"))?;
@@ -121,20 +121,18 @@ pub(crate) fn capture(mut command: Command) -> Result<String> {
 }
 
 /// `program` with the arguments in `line`, which are separated by spaces.
-pub(crate) fn command(program: impl AsRef<OsStr>, line: &str) -> Command {
+pub fn command(program: impl AsRef<OsStr>, line: &str) -> Command {
     let mut command = Command::new(program);
     command.args(line.split_whitespace());
     command
 }
 
-#[cfg(unix)]
-pub(crate) fn is_root() -> bool {
-    rustix::process::geteuid().is_root()
-}
-
-#[cfg(not(unix))]
-pub(crate) fn is_root() -> bool {
-    false
+/// Whether this process runs as the superuser of a Unix system.
+pub fn is_root() -> bool {
+    cfg_select! {
+        unix => rustix::process::geteuid().is_root(),
+        _ => false,
+    }
 }
 
 /// The command as a person would type it.

@@ -5,8 +5,8 @@ use std::{ffi::OsStr, path::Path};
 use anyhow::Result;
 use fs_err as fs;
 
+use super::floor;
 use crate::{
-    floor,
     process::run_quietly,
     progress::Step,
     tools::{BINARYEN, ESBUILD, Toolbox},

@@ -22,15 +22,15 @@ use toml::Table;
 use which::{which, which_in};
 
 use crate::{
-    packages::is_snap,
     process::{capture, command, run_quietly},
     progress::{Skip, Step},
+    snap::is_snap,
     workspace::Workspace,
 };
 
 /// A package with programs or files that the commands use.
 #[derive(Debug)]
-pub(crate) struct Tool {
+pub struct Tool {
     name: &'static str,
     source: Source,
     /// The programs that the commands run.
@@ -62,62 +62,62 @@ const WASM_BINDGEN: Tool = Tool {
 };
 
 /// Contains wasm-opt, which makes the app a quarter smaller.
-pub(crate) const BINARYEN: Tool =
+pub const BINARYEN: Tool =
     Tool { name: "binaryen", source: Source::Npm(&[]), programs: &["wasm-opt"] };
 
 /// Minifies JavaScript and CSS.
-pub(crate) const ESBUILD: Tool =
+pub const ESBUILD: Tool =
     Tool { name: "esbuild", source: Source::Npm(&[]), programs: &["esbuild"] };
 
 /// Cuts the app's WebAssembly in two.
-pub(crate) const WASM_SPLIT: Tool = Tool {
+pub const WASM_SPLIT: Tool = Tool {
     name: "wasm-split-cli",
     source: Source::Crates("wasm_split_cli_support", "--features build-binary"),
     programs: &["wasm-split-cli"],
 };
 
 /// Drives Firefox in tests.
-pub(crate) const GECKODRIVER: Tool = Tool {
+pub const GECKODRIVER: Tool = Tool {
     name: "geckodriver",
     source: Source::Crates("geckodriver", "--locked"),
     programs: &["geckodriver"],
 };
 
 /// Checks the licences, sources and security advisories of all dependencies.
-pub(crate) const CARGO_DENY: Tool = Tool {
+pub const CARGO_DENY: Tool = Tool {
     name: "cargo-deny",
     source: Source::Crates("cargo-deny", "--locked"),
     programs: &["cargo-deny"],
 };
 
 /// Lists the public API of a crate.
-pub(crate) const CARGO_PUBLIC_API: Tool = Tool {
+pub const CARGO_PUBLIC_API: Tool = Tool {
     name: "cargo-public-api",
     source: Source::Crates("cargo-public-api", "--locked"),
     programs: &["cargo-public-api"],
 };
 
 /// Audits a page.
-pub(crate) const LIGHTHOUSE: Tool =
+pub const LIGHTHOUSE: Tool =
     Tool { name: "lighthouse", source: Source::Npm(&[]), programs: &["lighthouse"] };
 
 /// Lints JavaScript.
-pub(crate) const BIOME: Tool =
+pub const BIOME: Tool =
     Tool { name: "@biomejs/biome", source: Source::Npm(&[]), programs: &["biome"] };
 
 /// Checks the types that JavaScript states in its comments.
-pub(crate) const TYPESCRIPT: Tool =
+pub const TYPESCRIPT: Tool =
     Tool { name: "typescript", source: Source::Npm(&[]), programs: &["tsc"] };
 
 /// Checks styles against the supported browsers. The plugin has an undeclared dependency on `tslib`.
-pub(crate) const STYLELINT: Tool = Tool {
+pub const STYLELINT: Tool = Tool {
     name: "stylelint",
     source: Source::Npm(&["stylelint-browser-compat", "tslib"]),
     programs: &["stylelint"],
 };
 
 /// Checks scripts against the supported browsers.
-pub(crate) const ESLINT: Tool = Tool {
+pub const ESLINT: Tool = Tool {
     name: "eslint",
     source: Source::Npm(&["eslint-plugin-compat", "eslint-plugin-es-x", "eslint-plugin-html"]),
     programs: &["eslint"],
@@ -136,7 +136,7 @@ const PEER_SERVER: Tool = Tool { name: "peer", source: Source::Npm(&[]), program
 const PEERJS: Tool = Tool { name: "peerjs", source: Source::Npm(&[]), programs: &[] };
 
 /// The frameworks in which `<seesaw-counter>` must work.
-pub(crate) const FRAMEWORKS: Tool = Tool {
+pub const FRAMEWORKS: Tool = Tool {
     name: "react",
     source: Source::Npm(&[
         "react-dom",
@@ -150,14 +150,14 @@ pub(crate) const FRAMEWORKS: Tool = Tool {
 };
 
 /// The library beside which ours is measured, with its network and its store.
-pub(crate) const YJS: Tool =
+pub const YJS: Tool =
     Tool { name: "yjs", source: Source::Npm(&["y-indexeddb", "y-webrtc"]), programs: &[] };
 
 /// The tools that make the released app small. It can be built without them.
-pub(crate) const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
+pub const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
 
 /// Trunk, and the tools that it runs.
-pub(crate) const WITH_TRUNK: [&Tool; 3] = [&TRUNK, &WASM_BINDGEN, &BINARYEN];
+pub const WITH_TRUNK: [&Tool; 3] = [&TRUNK, &WASM_BINDGEN, &BINARYEN];
 
 /// The crates whose programs conda-forge has under the same name.
 const ON_CONDA_FORGE: [&Tool; 3] = [&TRUNK, &GECKODRIVER, &CARGO_DENY];
@@ -173,15 +173,19 @@ const CURL: &str = "--fail --silent --show-error --location --connect-timeout 5 
 
 /// Tools that were found or installed.
 #[derive(Default)]
-pub(crate) struct Toolbox {
-    pub(crate) installed: Vec<Installed>,
+pub struct Toolbox {
+    /// The tools, without the optional ones that are missing.
+    pub installed: Vec<Installed>,
 }
 
 /// A tool in its pinned version, with the folder of its programs.
-pub(crate) struct Installed {
-    pub(crate) name: &'static str,
-    pub(crate) version: String,
-    pub(crate) folder: PathBuf,
+pub struct Installed {
+    /// The name of its package.
+    pub name: &'static str,
+    /// Its version, as three numbers.
+    pub version: String,
+    /// The folder to add to `PATH`.
+    pub folder: PathBuf,
 }
 
 impl Toolbox {
@@ -189,7 +193,7 @@ impl Toolbox {
     ///
     /// # Errors
     /// A tool can't be installed.
-    pub(crate) fn obtain(step: &Step, workspace: &Workspace, tools: &[&Tool]) -> Result<Self> {
+    pub fn obtain(step: &Step, workspace: &Workspace, tools: &[&Tool]) -> Result<Self> {
         let mut installed = Vec::new();
         for tool in tools {
             match tool.obtain(step, workspace) {
@@ -205,7 +209,7 @@ impl Toolbox {
     }
 
     /// Whether the optional `tool` is in the box.
-    pub(crate) fn has(&self, tool: &Tool) -> bool {
+    pub fn has(&self, tool: &Tool) -> bool {
         self.installed.iter().any(|installed| installed.name == tool.name)
     }
 
@@ -213,7 +217,7 @@ impl Toolbox {
     ///
     /// # Errors
     /// The tool is not in the box.
-    pub(crate) fn packages(&self, tool: &Tool) -> Result<&Path> {
+    pub fn packages(&self, tool: &Tool) -> Result<&Path> {
         let installed = self.installed.iter().find(|installed| installed.name == tool.name);
         let packages = installed.and_then(|installed| installed.folder.parent());
         packages.with_context(|| format!("{} is missing", tool.name))
@@ -223,7 +227,7 @@ impl Toolbox {
     ///
     /// # Errors
     /// Neither the box nor `PATH` has it.
-    pub(crate) fn program(&self, program: &str) -> Result<PathBuf> {
+    pub fn program(&self, program: &str) -> Result<PathBuf> {
         which_in(program, Some(self.path()?), ".")
             .with_context(|| format!("{program} is missing; `cargo xtask setup` installs it"))
     }
@@ -233,7 +237,7 @@ impl Toolbox {
     ///
     /// # Errors
     /// Neither the box nor `PATH` has it.
-    pub(crate) fn command(&self, program: &str, line: &str) -> Result<Command> {
+    pub fn command(&self, program: &str, line: &str) -> Result<Command> {
         let mut command = command(self.program(program)?, line);
         command.env("PATH", self.path()?);
         Ok(command)
@@ -381,7 +385,7 @@ impl Tool {
 ///
 /// # Errors
 /// It can't be installed.
-pub(crate) fn obtain_peer_server(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+pub fn obtain_peer_server(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     Toolbox::obtain(step, workspace, &[&PEER_SERVER])?.program("peerjs")
 }
 
@@ -389,7 +393,7 @@ pub(crate) fn obtain_peer_server(step: &Step, workspace: &Workspace) -> Result<P
 ///
 /// # Errors
 /// It can't be installed.
-pub(crate) fn obtain_axe_core(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+pub fn obtain_axe_core(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     let programs = AXE_CORE.obtain(step, workspace)?.folder;
     Ok(programs.with_file_name("axe-core").join("axe.min.js"))
 }
@@ -398,7 +402,7 @@ pub(crate) fn obtain_axe_core(step: &Step, workspace: &Workspace) -> Result<Path
 ///
 /// # Errors
 /// It can't be installed.
-pub(crate) fn obtain_dark_reader(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+pub fn obtain_dark_reader(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     let programs = DARK_READER.obtain(step, workspace)?.folder;
     Ok(programs.with_file_name("darkreader").join("darkreader.js"))
 }
@@ -407,7 +411,7 @@ pub(crate) fn obtain_dark_reader(step: &Step, workspace: &Workspace) -> Result<P
 ///
 /// # Errors
 /// It can't be installed.
-pub(crate) fn obtain_peerjs(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
+pub fn obtain_peerjs(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     let programs = PEERJS.obtain(step, workspace)?.folder;
     Ok(programs.with_file_name("peerjs").join("dist/peerjs.min.js"))
 }
@@ -416,7 +420,7 @@ pub(crate) fn obtain_peerjs(step: &Step, workspace: &Workspace) -> Result<PathBu
 ///
 /// # Errors
 /// The user has no cache folder.
-pub(crate) fn cache() -> Result<PathBuf> {
+pub fn cache() -> Result<PathBuf> {
     let cache = match env::var_os("SEESAW_CACHE") {
         Some(named) => named.into(),
         None => choose_native_strategy()

@@ -12,28 +12,31 @@ use crate::{
 };
 
 /// A package, and the name of its program.
-pub(crate) type Program = (&'static str, &'static str);
+pub type Program = (&'static str, &'static str);
 
 /// The server, which contains what is in `dist`.
-pub(crate) const SERVER: Program = ("server", "seesaw-server");
+pub const SERVER: Program = ("server", "seesaw-server");
 
 /// The bots with connections of their own.
-pub(crate) const BOT: Program = ("bot", "seesaw-bot");
+pub const BOT: Program = ("bot", "seesaw-bot");
 
 /// Lets two browsers play a round.
-pub(crate) const ROUND: Program = ("e2e", "round");
+pub const ROUND: Program = ("e2e", "round");
 
 /// The target of a [static](Build::Static) build.
-pub(crate) const STATIC_TARGET: &str = "x86_64-unknown-linux-musl";
+pub const STATIC_TARGET: &str = "x86_64-unknown-linux-musl";
 
 /// How a program is built.
 #[derive(Clone, Copy)]
-pub(crate) enum Build {
+pub enum Build {
     /// Not optimised, and with no more dependencies than it needs: the quickest from nothing.
     Debug,
-    /// Not optimised, with the features that the tests of the workspace give its dependencies. After the tests
+    /// Not optimised, with the features that the workspace gives its dependencies, so that the tests reuse them.
+    Played,
+    /// With the profile of the tests, and the features that they give its dependencies. After the tests
     /// were built, nothing is compiled again.
     Tested,
+    /// Optimised.
     Release,
     /// Optimised, and linked with musl, so that a program runs the same instructions on every machine. `glibc` would
     /// pick variants of its functions by processor.
@@ -44,7 +47,7 @@ pub(crate) enum Build {
 ///
 /// # Errors
 /// It does not compile.
-pub(crate) fn build(
+pub fn build(
     workspace: &Workspace,
     (package, program): (&str, &str),
     build: Build,
@@ -52,8 +55,9 @@ pub(crate) fn build(
     let alone = |options: &str| format!("{options} --package {package}");
     let options = match build {
         Build::Debug => alone(""),
+        Build::Played => USUAL_PACKAGES.to_owned(),
         // A test among the targets brings in the features of all development dependencies.
-        Build::Tested => format!("{USUAL_PACKAGES} --test stories"),
+        Build::Tested => format!("{USUAL_PACKAGES} --profile test --test stories"),
         Build::Release => alone("--release"),
         Build::Static => alone(&format!("--release --target {STATIC_TARGET}")),
     };
@@ -69,7 +73,7 @@ pub(crate) fn build(
 ///
 /// # Errors
 /// The build fails.
-pub(crate) fn executables(
+pub fn executables(
     step: &Step,
     mut cargo: Command,
     is_wanted: impl Fn(&Artifact) -> bool,

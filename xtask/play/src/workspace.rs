@@ -12,15 +12,15 @@ use cargo_metadata::{Metadata, MetadataCommand, Package};
 use crate::process::command;
 
 /// The variable that tells the server's `build.rs` and the hook in `Trunk.toml` that xtask builds the app.
-pub(crate) const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
+pub const APP_IS_BUILT: &str = "SEESAW_APP_IS_BUILT";
 
 /// Selects the packages that the usual run of the tests builds. The others are slow to compile or to run, and neither
 /// the app nor the server contains them. All commands of a run must select the same packages: otherwise the features
 /// of the dependencies differ, and they are compiled again.
-pub(crate) const USUAL_PACKAGES: &str = "--workspace --exclude artwork --exclude bot --exclude crdt-bench --exclude fuzz --exclude load";
+pub const USUAL_PACKAGES: &str = "--workspace --exclude artwork --exclude bot --exclude crdt-bench --exclude fuzz --exclude load";
 
 /// The repository as cargo describes it.
-pub(crate) struct Workspace {
+pub struct Workspace {
     metadata: Metadata,
 }
 
@@ -29,42 +29,42 @@ impl Workspace {
     ///
     /// # Errors
     /// A manifest is broken.
-    pub(crate) fn load() -> Result<Self> {
+    pub fn load() -> Result<Self> {
         let manifest = Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.toml");
         let metadata = MetadataCommand::new().manifest_path(manifest).no_deps().exec();
         Ok(Self { metadata: metadata.context("cargo can't describe this workspace")? })
     }
 
     /// The repository's folder.
-    pub(crate) fn root(&self) -> &Path {
+    pub fn root(&self) -> &Path {
         self.metadata.workspace_root.as_std_path()
     }
 
     /// The folder of files that a player's browser downloads.
-    pub(crate) fn dist(&self) -> PathBuf {
+    pub fn dist(&self) -> PathBuf {
         self.root().join("dist")
     }
 
     /// Cargo's target folder.
-    pub(crate) fn target(&self) -> &Path {
+    pub fn target(&self) -> &Path {
         self.metadata.target_directory.as_std_path()
     }
 
     /// The part of the target folder that only xtask writes to.
-    pub(crate) fn scratch(&self) -> PathBuf {
+    pub fn scratch(&self) -> PathBuf {
         self.target().join("xtask")
     }
 
     /// Cargo at the root of the repository, with the arguments in `line`, which are separated by
     /// spaces.
-    pub(crate) fn cargo(&self, line: &str) -> Command {
+    pub fn cargo(&self, line: &str) -> Command {
         let mut cargo = command(env::var_os("CARGO").unwrap_or("cargo".into()), line);
         self.prepare(&mut cargo);
         cargo
     }
 
     /// Lets cargo, or a program that runs it, work at the root of the repository.
-    pub(crate) fn prepare(&self, cargo: &mut Command) {
+    pub fn prepare(&self, cargo: &mut Command) {
         cargo.current_dir(self.root()).env(APP_IS_BUILT, "1");
         // `cargo run` sets these variables for xtask's own package, and ring's build script watches them. If they were
         // passed on, cargo would rebuild ring and its dependents after every build that a person starts by hand.
@@ -79,7 +79,7 @@ impl Workspace {
     }
 
     /// The packages of this repository.
-    pub(crate) fn packages(&self) -> Vec<&Package> {
+    pub fn packages(&self) -> Vec<&Package> {
         self.metadata.workspace_packages()
     }
 
@@ -87,7 +87,7 @@ impl Workspace {
     ///
     /// # Errors
     /// It is not in that table.
-    pub(crate) fn tool_version(&self, tool: &str) -> Result<String> {
+    pub fn tool_version(&self, tool: &str) -> Result<String> {
         let version = self.metadata.workspace_metadata["tools"][tool].as_str();
         let version = version
             .with_context(|| format!("Cargo.toml: [workspace.metadata.tools] lacks {tool}"))?;

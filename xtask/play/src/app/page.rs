@@ -127,7 +127,7 @@ impl Asset {
             }
             (_, Some("rust"), Some("worker")) => Kind::Module,
             (_, Some("rust"), _) => Kind::App,
-            _ => bail!("xtask/src/app/page.rs does not know this kind of asset: <{tag}>"),
+            _ => bail!("xtask/play/src/app/page.rs does not know this kind of asset: <{tag}>"),
         };
         Ok(Self { kind, ..asset })
     }

@@ -11,8 +11,9 @@
 //! | `split`, `shrink`, `compress` | make the released app smaller, without changing what it does |
 
 mod bundle;
-pub(crate) mod compile;
-pub(crate) mod compress;
+pub mod compile;
+pub mod compress;
+mod floor;
 mod page;
 mod shrink;
 mod split;
@@ -36,7 +37,7 @@ use crate::{
 ///
 /// # Errors
 /// The app does not compile, or a tool fails.
-pub(crate) fn build(workspace: &Workspace) -> Result<()> {
+pub fn build(workspace: &Workspace) -> Result<()> {
     progress::step("Rust's browser target", rust::ensure_wasm_target)?;
     let obtain = |step: &Step| Toolbox::obtain(step, workspace, &tools::SHRINKING);
     let tools = progress::step("build tools", obtain)?;
@@ -48,7 +49,7 @@ pub(crate) fn build(workspace: &Workspace) -> Result<()> {
 ///
 /// # Errors
 /// The app does not compile.
-pub(crate) fn build_plain(workspace: &Workspace) -> Result<()> {
+pub fn build_plain(workspace: &Workspace) -> Result<()> {
     progress::step("Rust's browser target", rust::ensure_wasm_target)?;
     progress::step("app", |step| build_with(step, workspace, &Toolbox::default(), Profile::Plain))
 }
@@ -57,7 +58,7 @@ pub(crate) fn build_plain(workspace: &Workspace) -> Result<()> {
 ///
 /// # Errors
 /// Those of [`build`]; the server does not compile.
-pub(crate) fn build_server(workspace: &Workspace) -> Result<PathBuf> {
+pub fn build_server(workspace: &Workspace) -> Result<PathBuf> {
     build(workspace)?;
     program::build(workspace, SERVER, Build::Release)
 }

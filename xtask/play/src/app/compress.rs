@@ -22,7 +22,7 @@ const SHRINKING: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm",
 ///
 /// # Errors
 /// A file can't be read or written.
-pub(crate) fn compress_below(folder: &Path, with_brotli: bool) -> Result<()> {
+pub fn compress_below(folder: &Path, with_brotli: bool) -> Result<()> {
     for file in files_below(folder)? {
         if !has_extension(&file, &SHRINKING) {
             continue;
@@ -39,7 +39,7 @@ pub(crate) fn compress_below(folder: &Path, with_brotli: bool) -> Result<()> {
 }
 
 /// `file` with one more extension.
-pub(crate) fn with_extension_added(file: &Path, extension: &str) -> PathBuf {
+pub fn with_extension_added(file: &Path, extension: &str) -> PathBuf {
     let mut name = OsString::from(file);
     name.push(".");
     name.push(extension);

@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// Our script that loads the second part, and the name under which the first part imports it.
-const LOADER: &str = include_str!("../../../static/second-part.js");
+const LOADER: &str = include_str!("../../../../static/second-part.js");
 const LOADER_NAME: &str = "__wasm_split.js";
 
 /// Whether the tools for splitting are installed. They include wasm-opt: without it, the parts together would be much

@@ -17,7 +17,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail, ensure};
-use clap::Args;
+use clap::Parser;
 use sysinfo::{Pid, ProcessRefreshKind, ProcessStatus, ProcessesToUpdate, System, UpdateKind};
 
 use crate::{
@@ -28,14 +28,14 @@ use crate::{
 };
 
 /// The port to which `Trunk.toml` passes requests on.
-pub(crate) const PORT: u16 = 8080;
+pub const PORT: u16 = 8080;
 
 /// How long another program on the port may take to say whether it is our server.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What the hook tells its guard.
-#[derive(Args)]
-pub(crate) struct Options {
+#[derive(Parser)]
+pub struct Options {
     /// Run this server, as the guard
     #[arg(long, requires = "trunk")]
     server: Option<PathBuf>,
@@ -48,7 +48,7 @@ pub(crate) struct Options {
 ///
 /// # Errors
 /// The server can't be built or started.
-pub(crate) fn run(options: &Options) -> Result<()> {
+pub fn run(options: &Options) -> Result<()> {
     if let (Some(server), Some(trunk)) = (&options.server, options.trunk) {
         return guard(serve::command(server), Pid::from_u32(trunk));
     }
@@ -57,9 +57,9 @@ pub(crate) fn run(options: &Options) -> Result<()> {
     if is_served()? {
         return Ok(());
     }
-    let server = program::build(&Workspace::load()?, SERVER, Build::Debug)?;
+    let server = program::build(&Workspace::load()?, SERVER, Build::Played)?;
     let mut guard = Command::new(env::current_exe()?);
-    guard.args(["trunk-hook", "--trunk", &trunk.to_string(), "--server"]).arg(server);
+    guard.args(["--trunk", &trunk.to_string(), "--server"]).arg(server);
     let mut guard = guard.stdin(Stdio::null()).spawn().context("can't start the server")?;
     poll::until(|| match guard.try_wait()? {
         Some(status) => bail!("the server failed ({status}); its last messages are above"),
@@ -95,7 +95,8 @@ fn serving_trunk() -> Option<Pid> {
     let commands = ProcessRefreshKind::nothing().with_cmd(UpdateKind::Always);
     system.refresh_processes_specifics(ProcessesToUpdate::All, true, commands);
     let own = system.process(sysinfo::get_current_pid().ok()?);
-    let mut ancestors = iter::successors(own, |process| system.process(process.parent()?));
+    // This program's own name begins with "trunk" too.
+    let mut ancestors = iter::successors(own, |process| system.process(process.parent()?)).skip(1);
     let trunk = ancestors.find(|process| process.name().to_string_lossy().starts_with("trunk"))?;
     is_serve(trunk.cmd()).then(|| trunk.pid())
 }
@@ -138,14 +139,13 @@ mod tests {
     #[test]
     fn trunk_watches_the_sources_of_each_crate_of_the_app_and_no_document() {
         let workspace = Workspace::load().unwrap();
-        let config: toml::Table = include_str!("../../Trunk.toml").parse().unwrap();
+        let config: toml::Table = include_str!("../../../Trunk.toml").parse().unwrap();
         let watched = config["watch"]["watch"].as_array().unwrap().iter();
         let watched: Vec<_> =
             watched.map(|path| workspace.root().join(path.as_str().unwrap())).collect();
         assert!(watched.iter().all(|path| path.exists() && !path.join("README.md").exists()));
         let packages = workspace.packages();
-        let mut folders =
-            ["", "crates/ed25519", "crates/lab"].map(|it| workspace.root().join(it)).to_vec();
+        let mut folders = vec![workspace.root().to_owned()];
         while let Some(folder) = folders.pop() {
             let sources = folder.join("src");
             assert!(
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn trunk_passes_requests_on_to_the_servers_port() {
-        let config: toml::Table = include_str!("../../Trunk.toml").parse().unwrap();
+        let config: toml::Table = include_str!("../../../Trunk.toml").parse().unwrap();
         for proxy in config["proxy"].as_array().unwrap() {
             assert!(proxy["backend"].as_str().unwrap().contains(&format!(":{PORT}/")), "{proxy}");
         }

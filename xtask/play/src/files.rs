@@ -14,7 +14,7 @@ use fs_err as fs;
 ///
 /// # Errors
 /// A file can't be read.
-pub(crate) fn fingerprint(seed: impl Hash, paths: &[PathBuf]) -> Result<String> {
+pub fn fingerprint(seed: impl Hash, paths: &[PathBuf]) -> Result<String> {
     let mut hasher = DefaultHasher::new();
     seed.hash(&mut hasher);
     for path in paths {
@@ -30,7 +30,7 @@ pub(crate) fn fingerprint(seed: impl Hash, paths: &[PathBuf]) -> Result<String> 
 ///
 /// # Errors
 /// A folder can't be listed.
-pub(crate) fn files_below(path: &Path) -> Result<BTreeSet<PathBuf>> {
+pub fn files_below(path: &Path) -> Result<BTreeSet<PathBuf>> {
     let mut files = BTreeSet::new();
     let mut waiting = vec![path.to_owned()];
     while let Some(path) = waiting.pop() {
@@ -49,7 +49,7 @@ pub(crate) fn files_below(path: &Path) -> Result<BTreeSet<PathBuf>> {
 ///
 /// # Errors
 /// `from` does not exist, or a file can't be copied.
-pub(crate) fn copy_below(from: &Path, to: &Path) -> Result<()> {
+pub fn copy_below(from: &Path, to: &Path) -> Result<()> {
     if !from.is_dir() {
         return Ok(fs::copy(from, to).map(drop)?);
     }
@@ -65,7 +65,7 @@ pub(crate) fn copy_below(from: &Path, to: &Path) -> Result<()> {
 ///
 /// # Errors
 /// It can't be written.
-pub(crate) fn update(path: &Path, content: &[u8]) -> Result<()> {
+pub fn update(path: &Path, content: &[u8]) -> Result<()> {
     if fs::read(path).ok().as_deref() != Some(content) {
         fs::create_dir_all(path.parent().context("a file is in a folder")?)?;
         fs::write(path, content)?;
@@ -74,18 +74,25 @@ pub(crate) fn update(path: &Path, content: &[u8]) -> Result<()> {
 }
 
 /// Sets the permissions of a file, on systems that have them.
+///
+/// # Errors
+/// The file is missing, or belongs to another user.
 #[cfg(unix)]
-pub(crate) fn permit(path: &Path, mode: u32) -> Result<()> {
+pub fn permit(path: &Path, mode: u32) -> Result<()> {
     Ok(fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))?)
 }
 
+/// Does nothing on a system without permissions.
+///
+/// # Errors
+/// None.
 #[cfg(not(unix))]
-pub(crate) fn permit(_path: &Path, _mode: u32) -> Result<()> {
+pub fn permit(_path: &Path, _mode: u32) -> Result<()> {
     Ok(())
 }
 
 /// Whether the name of `file` ends in one of `extensions`, which are given without a dot.
-pub(crate) fn has_extension(file: &Path, extensions: &[&str]) -> bool {
+pub fn has_extension(file: &Path, extensions: &[&str]) -> bool {
     file.extension().is_some_and(|found| extensions.iter().any(|extension| found == *extension))
 }
 

@@ -1,6 +1,6 @@
 //! Builds the app and the server, runs the server and opens the page in the user's browser.
 //!
-//! It builds the least that playing needs: an app that is not shrunk, and a server that is not optimised and
+//! It builds quickly: the app is not shrunk, and the server is not optimised and
 //! reads the app from `dist/`.
 
 use std::{
@@ -28,7 +28,7 @@ const STORE_VARIABLE: &str = "SEESAW_STORE";
 
 /// How the game is served.
 #[derive(Args)]
-pub(crate) struct Options {
+pub struct Options {
     /// The port to serve on; 0 for any free one
     #[arg(long)]
     port: Option<u16>,
@@ -50,14 +50,10 @@ pub(crate) struct Options {
 ///
 /// # Errors
 /// A tool is missing, a build fails, or the server fails.
-pub(crate) fn run(options: &Options) -> Result<()> {
+pub fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
-    // Build in parallel, because each of the two builds ends with single-threaded work.
-    let (app, server) = thread::scope(|scope| {
-        let server = scope.spawn(|| program::build(&workspace, SERVER, Build::Debug));
-        (app::build_plain(&workspace), server.join().expect("a build reports its faults"))
-    });
-    let mut command = serve::command(&app.and(server)?);
+    app::build_plain(&workspace)?;
+    let mut command = serve::command(&program::build(&workspace, SERVER, Build::Played)?);
     let _store = count_for_the_world(&workspace, &mut command)?;
     options.pass_to(&mut command);
     let mut may_open = !options.no_open;

@@ -6,7 +6,7 @@ use std::{
     process::Command,
 };
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use fs_err as fs;
 use wasm_bindgen_cli_support::Bindgen;
 
@@ -21,12 +21,16 @@ const WITHOUT_REFERENCE_TYPES: [&str; 3] = [
     "-Clink-arg=--features=bulk-memory,multivalue,mutable-globals,nontrapping-fptoint,sign-ext",
 ];
 
+/// The compiler's flags for the plain app, which phones must run smoothly. They are no profile of cargo, because a profile
+/// has a folder of its own, for which all macros are compiled again.
+const PLAIN: [&str; 3] = ["-Copt-level=z", "-Cdebug-assertions=off", "-Cstrip=debuginfo"];
+
 /// Cargo's variable for flags that are meant for the browser's target.
 const USERS_FLAGS: &str = "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS";
 
 /// How much work goes into the size of the app.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Profile {
+pub enum Profile {
     /// None: the build is as quick as possible.
     Plain,
     /// Every optimisation that makes the app smaller.
@@ -35,14 +39,21 @@ pub(crate) enum Profile {
 
 impl Profile {
     /// Cargo for the browser in this profile, with a `command` such as `build`.
-    pub(crate) fn cargo(self, workspace: &Workspace, command: &str) -> Command {
+    pub fn cargo(self, workspace: &Workspace, command: &str) -> Command {
         let users = env::var(USERS_FLAGS).unwrap_or_default();
         let flags = users.split_whitespace().chain(WITHOUT_REFERENCE_TYPES);
         let mut flags: Vec<_> = flags.map(str::to_owned).collect();
-        if self == Self::Released {
-            flags.extend(without_local_paths());
-        }
-        let line = format!("{command} --profile {} --target {WASM_TARGET}", self.name());
+        let profile = match self {
+            Self::Plain => {
+                flags.extend(PLAIN.map(str::to_owned));
+                "dev"
+            }
+            Self::Released => {
+                flags.extend(without_local_paths());
+                "wasm"
+            }
+        };
+        let line = format!("{command} --profile {profile} --target {WASM_TARGET}");
         let mut cargo = workspace.cargo(&line);
         // This replaces `RUSTFLAGS` and the flags in cargo's configuration. Those are meant for this machine's
         // processor and linker, and the browser's linker refuses them.
@@ -52,20 +63,15 @@ impl Profile {
 
     /// The module that cargo writes for a program.
     pub(super) fn module(self, workspace: &Workspace, program: &str) -> PathBuf {
-        workspace.target().join(WASM_TARGET).join(self.name()).join(format!("{program}.wasm"))
-    }
-
-    /// The profile's name in `Cargo.toml`.
-    const fn name(self) -> &'static str {
-        match self {
-            Self::Plain => "wasm-plain",
+        let folder = match self {
+            Self::Plain => "debug",
             Self::Released => "wasm",
-        }
+        };
+        workspace.target().join(WASM_TARGET).join(folder).join(format!("{program}.wasm"))
     }
 }
 
-/// Compiles the modules that `page` names, and returns their paths. One run of cargo builds all of them, so that they
-/// share their dependencies.
+/// Compiles the modules that `page` names, and returns their paths. They are programs of the root package.
 ///
 /// # Errors
 /// A module does not compile.
@@ -78,10 +84,7 @@ pub(super) fn modules(
 ) -> Result<Vec<PathBuf>> {
     let (mut cargo, mut modules) = (profile.cargo(workspace, "build"), Vec::new());
     for asset in page.assets().filter(|asset| matches!(asset.kind, Kind::App | Kind::Module)) {
-        let manifest = workspace.root().join(asset.source()).join("Cargo.toml");
-        let package = workspace.packages().into_iter().find(|it| it.manifest_path == manifest);
-        let package = package.with_context(|| format!("{} is missing", manifest.display()))?;
-        cargo.args(["--package", &package.name, "--bin", asset.program()?]);
+        cargo.args(["--bin", asset.program()?]);
         modules.push(profile.module(workspace, asset.program()?));
     }
     if will_be_split {
@@ -92,7 +95,8 @@ pub(super) fn modules(
 }
 
 /// wasm-bindgen, set up to turn `wasm` into `NAME_bg.wasm` and the JavaScript module `NAME.js`.
-pub(crate) fn bindgen(wasm: &Path, name: &str) -> Bindgen {
+#[expect(clippy::missing_panics_doc, reason = "a new `Bindgen` has no target yet")]
+pub fn bindgen(wasm: &Path, name: &str) -> Bindgen {
     let mut bindgen = Bindgen::new();
     bindgen.web(true).expect("no other target was chosen");
     bindgen.input_path(wasm).out_name(name).typescript(false).omit_default_module_path(false);

@@ -33,7 +33,7 @@ const LOGGED_CHARACTERS: usize = 80;
 static LINES: LazyLock<MultiProgress> = LazyLock::new(MultiProgress::new);
 
 /// A running step.
-pub(crate) struct Step {
+pub struct Step {
     bar: ProgressBar,
     outcome: RefCell<String>,
     warnings: RefCell<Vec<String>>,
@@ -41,13 +41,13 @@ pub(crate) struct Step {
 
 /// The error of a step that was not run, with the reason. It is no failure.
 #[derive(Clone, Debug)]
-pub(crate) struct Skip(pub(crate) String);
+pub struct Skip(pub String);
 
 /// Runs `work` under `name`.
 ///
 /// # Errors
 /// Those of `work`; the step is then shown as failed, unless the error is a [`Skip`].
-pub(crate) fn step<T>(name: &str, work: impl FnOnce(&Step) -> Result<T>) -> Result<T> {
+pub fn step<T>(name: &str, work: impl FnOnce(&Step) -> Result<T>) -> Result<T> {
     let bar = start(name);
     let step = Step { bar, outcome: RefCell::default(), warnings: RefCell::default() };
     let started = Instant::now();
@@ -97,22 +97,22 @@ fn start(name: &str) -> ProgressBar {
 
 impl Step {
     /// Says on a line of its own that a long piece of work begins.
-    pub(crate) fn begin(&self, text: &str) {
+    pub fn begin(&self, text: &str) {
         LINES.suspend(|| println!("… {text}"));
     }
 
     /// Shows `text` until the next message.
-    pub(crate) fn note(&self, text: &str) {
+    pub fn note(&self, text: &str) {
         self.bar.set_message(text.trim().to_owned());
     }
 
     /// Adds `text` to the line that is printed when the step ends.
-    pub(crate) fn outcome(&self, text: &str) {
+    pub fn outcome(&self, text: &str) {
         *self.outcome.borrow_mut() += &format!(" · {text}");
     }
 
     /// Prints a warning when the step ends.
-    pub(crate) fn warn(&self, text: String) {
+    pub fn warn(&self, text: String) {
         self.warnings.borrow_mut().push(text);
     }
 }
@@ -126,7 +126,7 @@ impl fmt::Display for Skip {
 impl Error for Skip {}
 
 /// A duration as people write it: `3.4 s`, `2 min 05 s`.
-pub(crate) fn seconds(duration: Duration) -> String {
+pub fn seconds(duration: Duration) -> String {
     let whole = duration.as_secs();
     if whole < 60 {
         format!("{:.1} s", duration.as_secs_f64())

@@ -1,0 +1,30 @@
+//! The part of `cargo xtask` that builds and serves the game, with the helpers that all commands share.
+//!
+//! A newcomer waits for this package to compile before the first game. So what only checks, measures or releases
+//! belongs in the package `xtask`, to which `main.rs` passes on all other commands.
+//!
+//! | Modules | Purpose |
+//! | --- | --- |
+//! | `commands`, `play`, `trunk_hook` | the commands |
+//! | `app`, `program` | the builds of the app and of the native programs |
+//! | `tools`, `rust`, `snap` | obtain the programs that the commands run |
+//! | `workspace`, `process`, `serve`, `poll`, `progress`, `files` | shared helpers |
+
+#[cfg(feature = "app")]
+pub mod app;
+#[cfg(feature = "app")]
+pub mod commands;
+pub mod files;
+#[cfg(feature = "app")]
+pub mod play;
+pub mod poll;
+pub mod process;
+pub mod program;
+pub mod progress;
+pub mod rust;
+mod serve;
+pub mod snap;
+#[cfg(feature = "app")]
+pub mod tools;
+pub mod trunk_hook;
+pub mod workspace;
