@@ -9,6 +9,8 @@
 //! | struct, enum | matches it with all fields and variants, so that an added one fails too, unless it was `non_exhaustive` |
 //! | `impl Trait for Type` | requires it, with its associated types; also `Send`, `Sync` and the other automatic traits |
 //! | trait | calls its methods, and implements it with only the methods that were required |
+//!
+//! No program can write a signature or a bound with a name that is not exported, so such uses are left out.
 
 use std::collections::BTreeMap;
 
@@ -170,6 +172,9 @@ fn use_impl(syntax: Syntax<'_>, block: &Impl) -> Vec<String> {
     if syntax.name(trait_).is_none() || UNSTABLE_TRAITS.iter().any(|name| bound.ends_with(name)) {
         return Vec::new();
     }
+    if parameters.predicates.iter().any(|predicate| predicate.contains(": _")) {
+        return Vec::new();
+    }
     if block.is_synthetic {
         parameters.predicates.extend(bounds_of_type(syntax, &block.for_));
     }
@@ -193,6 +198,10 @@ fn use_impl(syntax: Syntax<'_>, block: &Impl) -> Vec<String> {
 
 fn is_public(syntax: Syntax<'_>, type_: &Type) -> bool {
     !matches!(type_, Type::ResolvedPath(path) if syntax.name(path).is_none())
+}
+
+fn has_public_inputs(syntax: Syntax<'_>, function: &Function) -> bool {
+    function.sig.inputs.iter().all(|(_, type_)| is_public(syntax, type_))
 }
 
 /// The bounds in a type's declaration. Rustdoc leaves them out of the implementations of automatic traits.
@@ -225,7 +234,9 @@ fn use_member(syntax: Syntax<'_>, outer: &Parameters, owner: &str, item: &Item) 
     let syntax = Syntax { elided: "'_", ..syntax };
     let path = format!("<{owner}>::{}", item.name.as_ref()?);
     match &item.inner {
-        ItemEnum::Function(function) => Some(call(syntax, outer, &path, function)),
+        ItemEnum::Function(function) if has_public_inputs(syntax, function) => {
+            Some(call(syntax, outer, &path, function))
+        }
         ItemEnum::AssocConst { type_, .. } => Some(read(syntax, outer, &path, type_)),
         _ => None,
     }
@@ -275,7 +286,10 @@ fn use_trait(syntax: Syntax<'_>, path: &str, trait_: &Trait) -> Vec<String> {
     let supertraits = syntax.bounds(&supertraits);
     let items: Vec<_> = trait_.items.iter().map(|id| &syntax.library.index[id]).collect();
     let mut uses = Vec::new();
-    if seals.is_empty() && !is_alias(syntax, trait_) {
+    let is_sealed = !seals.is_empty() || items.iter().any(|item| {
+        matches!(&item.inner, ItemEnum::Function(it) if !it.has_body && !has_public_inputs(syntax, it))
+    });
+    if !is_sealed && !is_alias(syntax, trait_) {
         uses.push(implement(syntax, &parameters, &bound, &supertraits, &items));
     }
     let has_types = items.iter().any(|item| matches!(item.inner, ItemEnum::AssocType { .. }));

@@ -33,12 +33,16 @@ const RELEASED: &str = "
     impl<T> Becomes<T> for T { fn change(self) -> T { self } }
     pub trait Plain: Clone {}
     impl<P: Clone> Plain for P {}
+    mod inner { pub struct Token; pub trait Dry {} }
+    pub trait Ink { fn fill(&self, token: inner::Token); fn level(&self) -> i8 { 0 } }
+    impl<I: Iterator<Item: inner::Dry>> Ink for I { fn fill(&self, _: inner::Token) {} }
     #[doc(hidden)]
     pub mod tools { pub fn sharpen(times: u8) {} }
 ";
 
 /// Each pair is a text of [`RELEASED`] and a replacement that breaks some program.
-const BREAKS: [(&str, &str); 22] = [
+const BREAKS: [(&str, &str); 23] = [
+    ("-> i8", "-> i16"),
     ("pub const LIMIT", "const LIMIT"),
     ("LIMIT: u8", "LIMIT: u16"),
     ("pub mod shapes", "pub mod figures"),
@@ -129,7 +133,7 @@ fn items_may_move_to_another_crate_and_become_generic() {
         .replace("impl Iterator for Pen", "impl<I> Iterator for Tool<I>")
         .replace("Red", "Red, Green");
     trial.compile("lower", Some(&lower), None).unwrap();
-    let upper = "pub use lower::{Becomes, LIMIT, Paper, Plain, shapes, tools}; pub type Pen = lower::Tool<u8>;";
+    let upper = "pub use lower::{Becomes, Ink, LIMIT, Paper, Plain, shapes, tools}; pub type Pen = lower::Tool<u8>;";
     trial.compile("drawing", Some(upper), Some("lower")).unwrap();
     trial.compile_program().unwrap();
 }
