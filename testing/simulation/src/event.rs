@@ -1,11 +1,12 @@
 //! The events of the simulated world, and the inputs of sessions that result from them.
 
 use game::Input;
+use protocol::kept::{Request, Response};
+use room::shared::Store;
 use transport::Incoming;
 
 use crate::fault::Repair;
 use crate::ids::{EndId, SocketNo, TabId};
-use crate::shared::Trip;
 
 /// Something that is going to happen at a planned time.
 #[derive(Debug)]
@@ -64,6 +65,28 @@ pub(crate) enum Event {
     Repair { repair: Box<Repair> },
     /// The periodic checks are due.
     Check,
+}
+
+/// An errand of the page that was loaded as the `life`th in a tab.
+#[derive(Debug)]
+pub(crate) struct Trip {
+    pub(crate) tab: TabId,
+    pub(crate) life: u16,
+    pub(crate) store: Store,
+    pub(crate) leg: Leg,
+}
+
+#[derive(Debug)]
+pub(crate) enum Leg {
+    There {
+        request: Request,
+        is_awaited: bool,
+    },
+    /// The answer, and how often the server had lost its data before.
+    Back {
+        response: Option<Response>,
+        losses: u32,
+    },
 }
 
 /// Something for the page in a tab.

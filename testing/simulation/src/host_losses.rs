@@ -11,6 +11,7 @@ use crate::observation::{Change, Observation};
 use crate::plan::Plan;
 use crate::report::Report;
 use crate::scene::Scene;
+use crate::simulation::play;
 use crate::tab::Tab;
 use crate::time::Moment;
 
@@ -59,7 +60,7 @@ impl HostLosses {
 pub fn run_with_silent_host(seed: u64) -> (Report, HostLosses) {
     let mut watch = Watch::default();
     let mut observer = |observation: &Observation<'_>| watch.look(observation.scene());
-    let (report, _) = crate::play(seed, false, Some(&mut observer), Plan::with_silent_host);
+    let (report, _) = play(seed, false, Some(&mut observer), Plan::with_silent_host);
     (report, watch.losses)
 }
 
@@ -99,7 +100,7 @@ pub fn run_with_lossy_crowd(
         }
     };
     let plan = |rng: &mut _| Plan::with_lossy_crowd(rng, players, seed.is_multiple_of(2));
-    let (report, lines) = crate::play(seed, verbose, Some(&mut observer), plan);
+    let (report, lines) = play(seed, verbose, Some(&mut observer), plan);
     (report, succession, lines)
 }
 

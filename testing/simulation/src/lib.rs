@@ -78,10 +78,8 @@ pub use report::{Report, Tally};
 pub use time::Moment;
 pub use violation::{Disagreement, Failure, Forgery, Violation};
 
-use observation::Observer;
 use plan::Plan;
-use practice::random::Rng;
-use simulation::Simulation;
+use simulation::play;
 
 /// Runs a seed.
 #[must_use]
@@ -139,17 +137,4 @@ pub fn run_with_deaf_page(seed: u64, observer: &mut dyn FnMut(&Observation<'_>))
 #[must_use]
 pub fn run_observed(seed: u64, observer: &mut dyn FnMut(&Observation<'_>)) -> Report {
     play(seed, false, Some(observer), |rng| Plan::with_everything(rng, seed)).0
-}
-
-fn play(
-    seed: u64,
-    verbose: bool,
-    observer: Option<Observer<'_>>,
-    plan: impl FnOnce(&mut Rng) -> Plan,
-) -> (Report, Vec<String>) {
-    let mut rng = Rng::new(seed);
-    let plan = plan(&mut rng);
-    let mut simulation = Simulation::new(seed, plan, rng, verbose, observer);
-    simulation.run();
-    simulation.into_report()
 }

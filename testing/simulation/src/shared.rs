@@ -41,7 +41,6 @@ use desk::Desk;
 use ledger::Modelled;
 use months::{Day, Kept};
 use stores::Stores;
-pub(crate) use stores::Trip;
 pub use traffic::{Traffic, traffic};
 use world::World;
 

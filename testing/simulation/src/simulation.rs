@@ -22,22 +22,31 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// Far more steps than any seed needs. A run that takes more would never end.
 const STEPS: u64 = 4_000_000;
 
-/// A run of one seed.
-pub(crate) struct Simulation<'o> {
+/// Runs a seed with the plan that is drawn from its random numbers. Returns the report and, with `verbose`, the log.
+pub(crate) fn play(
     seed: u64,
+    verbose: bool,
+    observer: Option<Observer<'_>>,
+    plan: impl FnOnce(&mut Rng) -> Plan,
+) -> (Report, Vec<String>) {
+    let mut rng = Rng::new(seed);
+    let mut simulation = Simulation::new(plan(&mut rng), rng, verbose, observer);
+    simulation.run();
+    let scene = simulation.world.scene();
+    let (players, ended_at) = (scene.tabs.len(), scene.env.now());
+    let (tally, trace, failure, lines) = simulation.world.into_results();
+    (Report { seed, players, ended_at, trace, tally, failure }, lines)
+}
+
+/// A run of one seed.
+struct Simulation<'o> {
     world: World<'o>,
     faults: Faults,
     is_over: bool,
 }
 
 impl<'o> Simulation<'o> {
-    pub(crate) fn new(
-        seed: u64,
-        plan: Plan,
-        rng: Rng,
-        verbose: bool,
-        observer: Option<Observer<'o>>,
-    ) -> Self {
+    fn new(plan: Plan, rng: Rng, verbose: bool, observer: Option<Observer<'o>>) -> Self {
         let last_opening = plan.players.iter().map(|player| player.opens_at).max();
         let faults = Faults::new(plan.faults.clone(), last_opening.unwrap_or_default());
         let mut world = World::new(plan, rng, verbose, observer);
@@ -45,11 +54,11 @@ impl<'o> Simulation<'o> {
         let queue = &mut world.scene_mut().env.queue;
         faults.schedule(queue);
         queue.after(CHECK_INTERVAL, Event::Check);
-        Self { seed, world, faults, is_over: false }
+        Self { world, faults, is_over: false }
     }
 
     /// Runs until all honest players agree at the podium, or a violation is found.
-    pub(crate) fn run(&mut self) {
+    fn run(&mut self) {
         while !self.is_over && !self.world.has_failed() {
             let Some(event) = self.world.scene_mut().env.queue.pop() else { break };
             self.handle(event);
@@ -57,14 +66,6 @@ impl<'o> Simulation<'o> {
                 self.world.fail(Violation::RunsAway);
             }
         }
-    }
-
-    /// The report and, if one was kept, the log.
-    pub(crate) fn into_report(self) -> (Report, Vec<String>) {
-        let (seed, scene) = (self.seed, self.world.scene());
-        let (players, ended_at) = (scene.tabs.len(), scene.env.now());
-        let (tally, trace, failure, lines) = self.world.into_results();
-        (Report { seed, players, ended_at, trace, tally, failure }, lines)
     }
 
     fn handle(&mut self, event: Event) {

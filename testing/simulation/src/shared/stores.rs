@@ -14,7 +14,7 @@ use room::shared::{Errand, Keep, Setup, Store};
 
 use super::ledger::{Modelled, Session};
 use crate::environment::Environment;
-use crate::event::Event;
+use crate::event::{Event, Leg, Trip};
 use crate::ids::TabId;
 use crate::time::Moment;
 
@@ -40,28 +40,6 @@ impl Pieces {
         let gone = known.into_iter().filter(|id| !self.0.contains_key(id)).collect();
         Response { pieces, gone, refusal: None }
     }
-}
-
-/// An errand of the page that was loaded as the `life`th in a tab.
-#[derive(Debug)]
-pub(crate) struct Trip {
-    pub(super) tab: TabId,
-    pub(super) life: u16,
-    pub(super) store: Store,
-    pub(super) leg: Leg,
-}
-
-#[derive(Debug)]
-pub(super) enum Leg {
-    There {
-        request: Request,
-        is_awaited: bool,
-    },
-    /// The answer, and how often the server had lost its data before.
-    Back {
-        response: Option<Response>,
-        losses: u32,
-    },
 }
 
 #[derive(Debug)]

@@ -5,10 +5,11 @@ use protocol::invitation::Invitation;
 use room::shared::{Kept, Store};
 
 use super::World;
+use crate::event::{Leg, Trip};
 use crate::ids::TabId;
 use crate::scene::Scene;
 use crate::shared::ledger::{Modelled, Session, includes};
-use crate::shared::stores::{Leg, Stores, Trip};
+use crate::shared::stores::Stores;
 
 impl<T: Modelled> World<T> {
     pub(super) fn send_errands(&mut self, tab: TabId) {
