@@ -18,6 +18,8 @@
 //   - The lobby of the next match has opened.
 //   - New members have joined.
 //   - A player who is absent has been removed.
+// - By pretending that she has hosted such a group, Mallory can enter a round that has begun, or reopen a round that
+//   she has not finished. The others then wait for her, and her presses are not shown as late.
 // - While pretending to return from a network failure, Mallory can also tell the host that she joined before the other
 //   guests. That makes her the successor.
 // - Mallory can take the host's place, and then remove players. The host is safe from this only while it is the

@@ -38,6 +38,11 @@ pub const COUNTDOWN: Duration = Duration::from_secs(3);
 /// A player that comes this long before the start of a round still plays it.
 pub const LAST_ENTRY: Duration = Duration::from_secs(1);
 
+/// For how long after the host of a parted group has arrived, the members who follow it still get a countdown for the
+/// round that runs. They only have to connect, which takes at most [`LINK_TIMEOUT`]. Later arrivals wait for the next
+/// round.
+pub(crate) const MEETING: Duration = Duration::from_secs(10);
+
 /// A player closes its count this long after the round's end. A key event with a time stamp before
 /// the end may still wait in the browser's queue until then.
 pub const SEAL_GRACE: Duration = Duration::from_millis(100);

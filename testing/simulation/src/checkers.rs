@@ -114,6 +114,7 @@ impl Checkers {
         bytes: &[u8],
     ) -> Result<(), Violation> {
         if channel == Channel::Control {
+            self.stages.note_received(&scene.tabs[tab], bytes);
             return self.order.check(&scene.tabs[tab], link, bytes);
         }
         self.clocks.note_received(scene, tab, link, bytes);

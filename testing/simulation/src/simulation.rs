@@ -102,3 +102,69 @@ impl<'o> Simulation<'o> {
         self.faults.schedule_phase(phase, round, &mut env.queue);
     }
 }
+
+#[cfg(test)]
+mod slow {
+    use std::collections::BTreeSet;
+
+    use protocol::settings::Settings;
+    use protocol::stage::RoundId;
+
+    use super::*;
+    use crate::fault::{Fault, FaultKind, Victim, When};
+    use crate::ids::TabId;
+    use crate::observation::Observation;
+    use crate::time::Moment;
+
+    /// Six players on bad links, whom the network splits into two and four during the first of four rounds.
+    fn parted_groups(rng: &mut Rng) -> Plan {
+        let mut plan = Plan::with_only_bad_links(rng);
+        plan.players.resize(6, plan.players[1]);
+        for (index, player) in (0..).zip(&mut plan.players) {
+            // The host and its successor part, so that each group soon has a host.
+            let opens_at = Moment::default() + Duration::from_millis(500 * index);
+            (player.opens_at, player.spectates) = (opens_at, false);
+        }
+        let when = When::During { phase: Phase::Playing, round: 1, after: rng.millis(0, 4_000) };
+        let span = rng.millis(12_000, 25_000);
+        let kind = FaultKind::Partition { groups: 0b101, server: rng.below(2), span };
+        let settings = Settings::default().with_rounds(4).with_round_secs(8);
+        let faults = vec![Fault { when, victim: Victim::Host, kind }];
+        Plan { settings, is_played_out: true, faults, ..plan }
+    }
+
+    /// The rounds that a page has seen run and end without a press of its own. A lone player may miss some.
+    fn missed_rounds(seed: u64) -> Vec<(TabId, RoundId)> {
+        let mut alone = BTreeSet::new();
+        let [mut running, mut ended, mut played] = [const { BTreeSet::new() }; 3];
+        let mut observer = |observation: &Observation<'_>| {
+            let page = &observation.scene().tabs[TabId::new(observation.changed().0)];
+            let Some(session) = page.session() else { return };
+            let Some(record) = session.state().stage() else { return };
+            let (key, now) = ((page.id(), record.round), page.local(observation.now()));
+            match Phase::of(session, now) {
+                Some(Phase::Countdown | Phase::Playing) => _ = running.insert(key),
+                Some(Phase::Result) => _ = ended.insert(key),
+                _ => {}
+            }
+            played.extend(
+                session.writer(record.round).filter(|it| it.presses() != (0, 0)).map(|_| key),
+            );
+            let has_peer = || session.statistics(now).links.iter().any(|it| it.peer.is_some());
+            if record.round.round_no > 0 && session.is_host() && !has_peer() {
+                alone.insert(page.id());
+            }
+        };
+        let (report, _) = play(seed, false, Some(&mut observer), parted_groups);
+        assert_eq!(report.failure, None, "{report}");
+        let seen = running.intersection(&ended).copied();
+        seen.filter(|key| !played.contains(key) && !alone.contains(&key.0)).collect()
+    }
+
+    #[test]
+    fn both_parted_groups_play_the_round_in_which_they_meet() {
+        for seed in 0..30 {
+            assert_eq!(missed_rounds(seed), [], "seed {seed}");
+        }
+    }
+}

@@ -176,6 +176,7 @@ impl Game {
     /// As the host: compares states with a guest that has arrived. If a newcomer makes the game crowded, closes the
     /// door. That keeps places free for the players whom the host invites anew.
     fn admit(&mut self, room: &mut Room, link: LinkId, was_member: bool) {
+        self.with_rounds(room, |it, facts, _| it.record_arrival(link, facts));
         let (view, out) = room.split();
         let holds_pause = self.rounds.holds_pause(self.replication.state());
         self.replication.expect_news(link, was_member, holds_pause, &view);

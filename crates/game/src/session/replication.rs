@@ -99,10 +99,7 @@ impl Replication {
     /// The times at which this player plays the round that runs; `None` if it does not play. They are those of the
     /// stage, unless its group has met one that [plays the round at other times](first_call).
     pub(super) fn own_span(&self) -> Option<Span> {
-        let held = self.state().round_span()?;
-        let is_called = self.state().roster().contains(&self.me);
-        let first = self.first_call.and_then(|first| first.own_span(held, is_called));
-        first.or(is_called.then_some(held))
+        self.first_call?.own_span(self.state().round_span()?)
     }
 
     /// A number that changes whenever a merge changes the state.

@@ -6,6 +6,7 @@ mod corrections;
 mod finality;
 mod gaps;
 mod gestures;
+mod meeting;
 mod pauses;
 mod rhythm;
 pub(super) mod scores;
@@ -32,6 +33,7 @@ use crate::writer::Writer;
 use crate::{limits, rules};
 use finality::Finality;
 use gestures::Gestures;
+use meeting::Meeting;
 use pauses::Votes;
 use rhythm::Rhythm;
 use room::Clock;
@@ -131,6 +133,8 @@ pub(super) struct Rounds {
     finality: Finality,
     votes: Votes,
     gestures: Gestures,
+    /// As the host: its last meeting with a parted group.
+    meeting: Option<Meeting>,
     /// How many stages this player has called since it became the host.
     step: u32,
     /// The round whose entries were offered for merging since [`poll`](Self::poll) last returned `None`. A full state
@@ -148,6 +152,7 @@ impl Rounds {
             finality: Finality::default(),
             votes: Votes::new(now),
             gestures: Gestures::new(now),
+            meeting: None,
             step: 0,
             offered: None,
         }

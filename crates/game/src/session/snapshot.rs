@@ -303,7 +303,8 @@ impl View<'_> {
             Phase::Lobby | Phase::Unknown => stages::present_players(self.state(), self.presence()),
             Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
                 let me = self.replication.own_span().map(|_| self.me());
-                self.state().roster().iter().copied().chain(me).collect()
+                let finished = round.into_iter().flat_map(sealed);
+                self.state().roster().iter().copied().chain(me).chain(finished).collect()
             }
             Phase::Result { .. } => {
                 tallies.keys().copied().chain(round.into_iter().flat_map(sealed)).collect()

@@ -4,6 +4,7 @@
 mod absences;
 mod attacks;
 mod connections;
+mod drifted_groups;
 mod extensions;
 mod gestures;
 mod host_change;

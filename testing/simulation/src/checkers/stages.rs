@@ -4,19 +4,22 @@
 //! - The stage can be true (SECURITY.md): its round is one of the match, and starts within seconds.
 //! - No host starts a round again, or goes back in it (RELIABILITY.md). The next host may do so: it may come
 //!   from a parted group, or may not have heard of the result (ELECTION.md). A host that lets the players of a parted
-//!   group into its round may move the start to that group's, if that is later.
+//!   group into its round may move the start to that group's, if that is later. Once the host of another group has
+//!   greeted it, it may also give those players a countdown, and return from its result to the round of that group.
 //!
 //! The check for forgeries bounds the number of the match.
 
 use std::collections::BTreeSet;
 
-use game::limits;
-use protocol::peer::{self, Message};
+use game::{Session, limits};
+use protocol::id::Replica;
+use protocol::peer::{self, Hello, Message};
 use protocol::stage::{Stage, StageRecord, Term};
 use protocol::time::GameTime;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
+use crate::tab::Tab;
 use crate::violation::{Forgery, Violation};
 
 #[derive(Debug)]
@@ -27,11 +30,14 @@ pub(super) struct StageChecker {
     terms: Vec<Option<Term>>,
     /// The stages that hosts have called.
     called: BTreeSet<StageRecord>,
+    /// The pages that were greeted by a host with guests while they hosted themselves.
+    rivals: BTreeSet<Replica>,
 }
 
 impl StageChecker {
     pub(super) fn new(tabs: usize) -> Self {
-        Self { seen: vec![None; tabs], terms: vec![None; tabs], called: BTreeSet::new() }
+        let (called, rivals) = Default::default();
+        Self { seen: vec![None; tabs], terms: vec![None; tabs], called, rivals }
     }
 
     /// The session in `tab` holds nothing of what it held before.
@@ -45,6 +51,15 @@ impl StageChecker {
         if let Ok(Message::Delta(delta) | Message::Push { delta, .. }) = peer::decode(bytes) {
             let is_own = |it: &StageRecord| it.term.host == page.replica() && !page.is_byzantine();
             self.called.extend(delta.stage.filter(is_own));
+        }
+    }
+
+    /// Notes the hello with which a host meets the host of another group.
+    pub(super) fn note_received(&mut self, page: &Tab, bytes: &[u8]) {
+        if page.session().is_some_and(Session::is_host)
+            && let Ok(Message::Hello(Hello { has_guests: true, .. })) = peer::decode(bytes)
+        {
+            self.rivals.insert(page.replica());
         }
     }
 
@@ -76,10 +91,34 @@ impl StageChecker {
         if !is_called || !is_possible(record, game_time) {
             return Err(Violation::Forged { tab, what: Forgery::Stage(record.round) });
         }
-        if before.is_some_and(|before| goes_back(&before, record, &self.called)) {
+        if before.is_some_and(|before| self.goes_back(&before, record)) {
             return Err(Violation::Backwards { tab });
         }
         Ok(())
+    }
+
+    /// Whether a host went back in a round, or has started it again.
+    fn goes_back(&self, before: &StageRecord, record: &StageRecord) -> bool {
+        let has_met = self.rivals.contains(&record.term.host);
+        let is_of_others = |start: &GameTime| {
+            self.called.iter().any(|it| {
+                (it.round == record.round && it.term != record.term)
+                    && matches!(it.stage, Stage::Round { starts_at, .. } if starts_at == *start)
+            })
+        };
+        before.round == record.round
+            && before.term == record.term
+            && match (&before.stage, &record.stage) {
+                (
+                    Stage::Round { starts_at: first, roster: few },
+                    Stage::Round { starts_at, roster },
+                ) => {
+                    let is_joined = first < starts_at && few.len() < roster.len();
+                    first != starts_at && !(is_joined && (has_met || is_of_others(starts_at)))
+                }
+                (_, Stage::Round { starts_at, .. }) if has_met && is_of_others(starts_at) => false,
+                (before, stage) => before > stage,
+            }
     }
 }
 
@@ -97,24 +136,4 @@ fn is_possible(record: &StageRecord, now: Option<GameTime>) -> bool {
     };
     let ends_soon = |at| record.stage.is_pause() && is_near(at, limits::DEADLINE_AHEAD);
     is_right && round <= record.settings.rounds() && record.next_at.is_none_or(ends_soon)
-}
-
-/// Whether a host went back in a round, or has started it again.
-fn goes_back(before: &StageRecord, record: &StageRecord, called: &BTreeSet<StageRecord>) -> bool {
-    before.round == record.round
-        && before.term == record.term
-        && match (&before.stage, &record.stage) {
-            (
-                Stage::Round { starts_at: first, roster: few },
-                Stage::Round { starts_at, roster },
-            ) => {
-                let is_of_others = |it: &StageRecord| {
-                    (it.round == record.round && it.term != record.term)
-                        && matches!(it.stage, Stage::Round { starts_at: at, .. } if at == *starts_at)
-                };
-                let is_joined = first < starts_at && few.len() < roster.len();
-                first != starts_at && !(is_joined && called.iter().any(is_of_others))
-            }
-            (before, stage) => before > stage,
-        }
 }

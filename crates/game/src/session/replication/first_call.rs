@@ -6,64 +6,92 @@
 use core::time::Duration;
 
 use protocol::id::PlayerId;
+use protocol::stage::RoundId;
+use protocol::time::GameTime;
 
 use crate::state::{GameState, Span};
 
-/// The round that runs, as this page first knew it.
+/// The earliest starts that this page has known for a round.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FirstCall {
-    span: Span,
-    /// Whether this player has been in the roster of a stage with these times.
-    plays: bool,
+    round: RoundId,
+    of_anybody: GameTime,
+    /// The earliest start of a stage that had this player in its roster. A player who is called to an earlier start
+    /// than its own joins in at once, because nobody will wait for a later end.
+    own: Option<GameTime>,
 }
 
 impl FirstCall {
-    /// The first call of the round in `state`, given that of the state before. `None` in a pause.
+    /// The first call of the round in `state`, given that of the state before. It outlasts the round's result, because
+    /// the host calls the round again if another group still plays it.
     pub(super) fn after(before: Option<Self>, state: &GameState, me: PlayerId) -> Option<Self> {
-        let (span, plays) = (state.round_span()?, state.roster().contains(&me));
-        Some(match before.filter(|first| first.span.round == span.round) {
-            Some(first) if first.span.starts_at == span.starts_at => {
-                Self { plays: first.plays || plays, ..first }
-            }
-            Some(first) => first,
-            None => Self { span, plays },
+        let round = state.stage()?.round;
+        let before = before.filter(|first| first.round == round);
+        let Some(Span { starts_at, .. }) = state.round_span() else { return before };
+        let called = state.roster().contains(&me).then_some(starts_at);
+        Some(Self {
+            round,
+            of_anybody: before.map_or(starts_at, |first| first.of_anybody.min(starts_at)),
+            own: before.and_then(|first| first.own).into_iter().chain(called).min(),
         })
     }
 
-    /// The times at which this player plays, if they are not those of the present stage, `held`. `is_called` says
-    /// whether that stage's roster has this player. If so, and if that stage starts earlier, nobody will wait for a
-    /// later end, and the player joins in at once.
-    pub(super) fn own_span(self, held: Span, is_called: bool) -> Option<Span> {
-        let starts_at = self.span.starts_at;
+    /// The times at which this player plays the round of the present stage, `held`; `None` if it does not play.
+    pub(super) fn own_span(self, held: Span) -> Option<Span> {
+        let starts_at = self.own?;
         let ends_at = starts_at + held.ends_at.saturating_since(held.starts_at);
-        let applies = self.plays && (starts_at < held.starts_at || !is_called);
-        applies.then_some(Span { starts_at, ends_at, ..held })
+        Some(Span { starts_at, ends_at, ..held })
     }
 
-    /// For how long this page's group has played before the start of the present stage.
+    /// For how long a group has played before the start of the present stage.
     pub(super) fn head_start(self, held: Span) -> Duration {
-        held.starts_at.saturating_since(self.span.starts_at)
+        held.starts_at.saturating_since(self.of_anybody)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use protocol::stage::RoundId;
-    use protocol::time::GameTime;
+    use alloc::vec::Vec;
+
+    use protocol::delta::Delta;
+    use protocol::id::Replica;
+    use protocol::settings::Settings;
+    use protocol::stage::{Stage, StageRecord, Term};
 
     use super::*;
 
-    fn span(second: u64) -> Span {
-        let [starts_at, ends_at] =
-            [second, second + 15].map(|it| GameTime::from_micros(it * 1_000_000));
-        Span { round: RoundId { match_no: 1, round_no: 1 }, starts_at, ends_at }
+    const ME: PlayerId = PlayerId::from_random(1);
+
+    /// A round that starts at this time, with or without this player.
+    fn round(micros: u64, is_called: bool) -> Stage {
+        let roster = Vec::from_iter(is_called.then_some(ME));
+        Stage::Round { starts_at: GameTime::from_micros(micros), roster }
+    }
+
+    /// This player's start after these stages of one round.
+    fn own_start<const N: usize>(stages: [Stage; N]) -> Option<u64> {
+        let (mut state, mut first) = (GameState::default(), None);
+        let term = Term { number: 1, host: Replica { player: ME, incarnation: 0 } };
+        for (step, stage) in (0..).zip(stages) {
+            let round = RoundId { match_no: 1, round_no: 1 };
+            let stage = Some(StageRecord::new(round, term, step, Settings::default(), stage));
+            let _ = state.merge(&Delta { stage, ..Delta::default() });
+            first = FirstCall::after(first, &state, ME);
+        }
+        Some(first?.own_span(state.round_span()?)?.starts_at.as_micros())
     }
 
     #[test]
     fn a_player_who_is_called_to_an_earlier_start_does_not_wait_for_its_own() {
-        let first = FirstCall { span: span(20), plays: true };
-        let own = |held, is_called| first.own_span(span(held), is_called).map(|it| it.starts_at);
-        let kept = Some(span(20).starts_at);
-        assert_eq!([own(18, true), own(18, false), own(22, true)], [None, kept, kept]);
+        assert_eq!(own_start([round(20, true), round(18, true)]), Some(18));
+        assert_eq!(own_start([round(20, true), round(18, false)]), Some(20));
+        assert_eq!(own_start([round(20, true), round(22, true)]), Some(20));
+    }
+
+    #[test]
+    fn a_player_keeps_the_start_to_which_it_was_first_called() {
+        assert_eq!(own_start([round(18, false)]), None);
+        assert_eq!(own_start([round(18, false), round(20, true), round(22, true)]), Some(20));
+        assert_eq!(own_start([round(18, true), Stage::Result, round(40, false)]), Some(18));
     }
 }

@@ -77,7 +77,7 @@ impl Rounds {
         None
     }
 
-    /// Lets latecomers into the round that is counted down.
+    /// Lets latecomers into the round that is counted down, and a parted group into the round that runs.
     pub(super) fn amend_round(&mut self, span: Span, facts: &Facts) -> Option<Event> {
         let record = match facts.game_time() {
             _ if !facts.role.is_host() => None,
@@ -85,19 +85,10 @@ impl Rounds {
             now if span.starts_at > now + limits::START_AHEAD => {
                 stages::end_of_match(facts.state())
             }
-            now => stages::with_latecomers(facts.state(), facts.presence(), now),
+            now => stages::with_latecomers(facts.state(), facts.presence(), now)
+                .or_else(|| self.with_group_behind(facts)),
         };
         self.call(record?, facts)
-    }
-
-    /// Lets the players of a parted group into the round that runs, if they play it too. `other` is that group's stage,
-    /// or this host's own if that group's has replaced it.
-    pub(crate) fn join_groups(
-        &mut self,
-        other: Option<&StageRecord>,
-        facts: &Facts,
-    ) -> Option<Event> {
-        self.call(stages::with_other_group(facts.state(), other)?, facts)
     }
 
     /// Calls the result when every connected player has sealed, or the time for it is up.

@@ -4,15 +4,12 @@
 //! When parted groups meet, the match continues at the stage of the group that got further. But suppose that Ben was
 //! cut off alone and moved the match on by himself, and that Ana stays the host when the two meet. The match stays at
 //! Ana's stage if she has other guests, or if somebody has asked her to wait before she starts the next stage.
-//!
-//! If both groups are playing the same round when they meet, the host calls that round again with the players of both
-//! groups, and with the later of the two starts. Each page still plays at the times of its own group, so every player
-//! gets a whole round. The group that began first then waits for the other group, and all get one result.
+//! [`meeting`](super::meeting) says who plays a round that runs when the groups meet.
 
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use protocol::delta::{Profile, Section, Team};
+use protocol::delta::{Profile, Team};
 use protocol::id::PlayerId;
 use protocol::limits::PLAYERS;
 use protocol::settings::Settings;
@@ -89,11 +86,15 @@ fn next_round(
         return None;
     }
     let roster = present_players(state, presence);
-    let starts_at = now + limits::COUNTDOWN_LEAD + limits::COUNTDOWN;
     let teams = teams(state, record, &roster);
-    let stage = Stage::Round { starts_at, roster };
+    let stage = Stage::Round { starts_at: next_start(now), roster };
     let round = following_round(record);
     Some(StageRecord { round, teams, next_at: None, stage, ..record.clone() })
+}
+
+/// The start of a round whose countdown is called now.
+pub(super) fn next_start(now: GameTime) -> GameTime {
+    now + limits::COUNTDOWN_LEAD + limits::COUNTDOWN
 }
 
 /// The round in its countdown, with the players added who have come since it was called. `None` if there are none, or
@@ -104,56 +105,41 @@ pub(super) fn with_latecomers(
     now: GameTime,
 ) -> Option<StageRecord> {
     let record = state.stage()?;
-    let Stage::Round { starts_at, roster } = &record.stage else { return None };
+    let Stage::Round { starts_at, .. } = &record.stage else { return None };
     if now + limits::LAST_ENTRY > *starts_at {
         return None;
     }
-    let mut latecomers = present_players(state, presence);
-    latecomers.retain(|player| !roster.contains(player));
-    latecomers.truncate(PLAYERS.saturating_sub(roster.len()));
-    if latecomers.is_empty() {
-        return None;
-    }
-    let roster = [roster.as_slice(), &latecomers].concat();
-    let teams = teams(state, record, &roster);
-    let stage = Stage::Round { starts_at: *starts_at, roster };
-    Some(StageRecord { teams, stage, ..record.clone() })
+    with_players(state, record, &present_players(state, presence), *starts_at)
 }
 
-/// The round that runs, with the players added who play it in a parted group: those in the roster of the `other` stage,
-/// and those who have committed to a count. It has the later of the two starts, so that both groups can finish. `None`
-/// if nobody is added, so a guest can't delay a round again and again.
-pub(super) fn with_other_group(
+/// The round of `record` with these players added, which starts at `not_before` or later. `None` in a pause, and if
+/// nobody is added, so a guest can't delay a round again and again.
+pub(super) fn with_players(
     state: &GameState,
-    other: Option<&StageRecord>,
+    record: &StageRecord,
+    players: &[PlayerId],
+    not_before: GameTime,
 ) -> Option<StageRecord> {
-    let mut record = state.stage()?.clone();
-    let Stage::Round { mut starts_at, mut roster } = record.stage.clone() else { return None };
-    let mut others = Vec::new();
-    if let Some(other) = other.filter(|other| other.round == record.round)
-        && let Stage::Round { starts_at: other_start, roster: other_roster } = &other.stage
-    {
-        starts_at = starts_at.max(*other_start);
-        others.clone_from(other_roster);
-        let is_new = |(player, _): &&(PlayerId, Team)| {
-            other_roster.contains(player) && record.teams.iter().all(|(it, _)| it != player)
-        };
-        let their_teams: Vec<_> = other.teams.iter().filter(is_new).copied().collect();
-        record.teams.extend(their_teams);
-    }
-    let committed = state.section(Section::Commitments(record.round)).commitments;
-    others.extend(committed.iter().map(|(_, replica)| replica.player));
-    let before = roster.len();
-    for player in others {
-        let plays = state.is_member(player) && !state.is_sealed(record.round, player);
-        if plays && !roster.contains(&player) && roster.len() < PLAYERS {
+    let Stage::Round { starts_at, roster: before } = &record.stage else { return None };
+    let mut roster = before.clone();
+    for &player in players {
+        if !roster.contains(&player)
+            && may_play(state, record.round, player)
+            && roster.len() < PLAYERS
+        {
             roster.push(player);
         }
     }
-    (roster.len() > before).then(|| {
-        let teams = teams(state, &record, &roster);
-        StageRecord { teams, stage: Stage::Round { starts_at, roster }, ..record }
+    (roster.len() > before.len()).then(|| {
+        let teams = teams(state, record, &roster);
+        let stage = Stage::Round { starts_at: not_before.max(*starts_at), roster };
+        StageRecord { teams, stage, ..record.clone() }
     })
+}
+
+/// Whether a player is a member who has not finished a round yet.
+pub(super) fn may_play(state: &GameState, round: RoundId, player: PlayerId) -> bool {
+    state.is_member(player) && !state.is_sealed(round, player)
 }
 
 /// The teams for the next round with this roster. Players who have played in the match keep their team. The others get
