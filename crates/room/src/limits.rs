@@ -358,10 +358,12 @@ pub const FALSE_PROOFS: Rate = Rate { burst: 8, per_second: 1 };
 
 // The shell.
 
-/// How many inputs may wait between the browser's callbacks and the session. 100 peers that each
-/// send 60 messages a second produce 600 in a tenth of a second. When the queue is full, a new live
-/// message is dropped, as any live message may be; any other message closes the link that it came
-/// from.
+/// How many inputs may wait for the session: what 100 peers with 60 messages a second send in two thirds of a second.
+/// In a full queue, a live message or a frame is dropped, and a control message closes its link.
+///
+/// A page empties its queue in each callback, so messages fill the queue only after a panic has stopped the session.
+/// The messages for a frozen or overloaded page wait in its browser instead, and the page then reads any number of
+/// them, one by one. A bot with a full queue stops reading its sockets.
 pub const INPUT_QUEUE: usize = 4_096;
 
 /// The most events that wait for the shell. Further ones are not reported.

@@ -43,8 +43,8 @@ pub(super) const TERM_INTERVAL: Duration = Duration::from_secs(2);
 pub(super) const BURST: Duration = Duration::from_millis(250);
 
 /// A peer that has not been heard for this long gets only one frame of each kind in such a span, until it is heard again.
-/// Its page may be frozen, and a relayed link outlasts a freeze of ten seconds. At the full pace, the frames of a crowd
-/// would meanwhile overfill that page's [queue](crate::limits::INPUT_QUEUE). A healthy peer is heard every second.
+/// Its page may be frozen, and a relayed link outlasts a freeze of ten seconds. At the full pace, thousands of frames
+/// would meanwhile pile up in its browser. A healthy peer is heard every second.
 pub(super) const QUIET: Duration = Duration::from_millis(1_500);
 
 /// A page tells its peers at once when the application's clock has jumped by more than this. Smaller steps travel with

@@ -7,10 +7,12 @@ use protocol::time::Instant;
 use super::limits;
 use crate::input::LinkId;
 use crate::outbox::Outbox;
+use crate::role::Relation;
 use crate::room::View;
 
 /// A frame leaves at once, unless many have just left (the generic cell rate algorithm). A peer that is
-/// [quiet](limits::QUIET) gets only few frames.
+/// [quiet](limits::QUIET) gets only few frames. So does a former host that is now a guest too, because it would
+/// otherwise get each change once from every guest.
 #[derive(Debug, Default)]
 pub(super) struct Pace {
     /// When the next frame would leave if all so far had kept their intervals.
@@ -27,7 +29,8 @@ impl Pace {
         out: &mut Outbox,
     ) -> bool {
         let heard_at = view.peers.get(link).map_or(view.now, |peer| peer.liveness().heard_at());
-        let is_quiet = heard_at + limits::QUIET <= view.now;
+        let is_standby = view.role.relation_to(link) == Relation::Other;
+        let is_quiet = is_standby || heard_at + limits::QUIET <= view.now;
         if is_quiet && self.due + limits::QUIET > view.now {
             out.wake_at(self.due + limits::QUIET);
             return false;

@@ -1,4 +1,4 @@
-//! What a page sends to a peer that it does not hear.
+//! What a page sends to a peer that it does not hear, or that is neither its host nor its guest.
 
 use core::ops::RangeInclusive;
 
@@ -51,4 +51,21 @@ fn a_single_change_leaves_at_once_although_the_pings_of_its_receiver_were_lost()
     script.pass(SECOND * 2);
     script.write(&count(0, 1)).unwrap();
     assert_eq!(script.stream(link), frame::encode(&count(0, 1)));
+}
+
+#[test]
+fn a_former_host_gets_few_frames_from_each_guest_and_all_changes_when_it_hosts_again() {
+    let mut script = Script::guest(2, 3);
+    let former = script.link(0);
+    script.subscribe(former, &Board::default());
+    let present = script.connect_guest(1);
+    script.receive(former, Message::Claim(testing::claim(term(2, 1))));
+    assert_eq!(script.room().role().host_link(), Some(present));
+    script.clear();
+    script.be_busy(1..=50);
+    assert!(script.frames(former).len() <= 1, "{}", script.frames(former).len());
+
+    script.clear();
+    script.receive(present, Message::Claim(testing::claim(term(3, 0))));
+    assert_eq!(script.stream(former), frame::encode(&count(0, 50)));
 }
