@@ -129,7 +129,8 @@ pub(crate) trait Shell {
         if self.scene().tabs[tab].running().is_some() {
             return self.step(tab, incoming);
         }
-        match self.scene_mut().tabs[tab].keep(incoming) {
+        let tabs = self.scene().tabs.len();
+        match self.scene_mut().tabs[tab].keep(incoming, tabs) {
             Kept::Waiting(count) => {
                 let tally = &mut self.scene_mut().env.tally;
                 tally.inbox = tally.inbox.max(count);

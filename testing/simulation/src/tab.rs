@@ -19,6 +19,14 @@ use crate::plan::Player;
 use crate::program::Program;
 use crate::time::{Clock, Moment};
 
+/// How many inputs may wait for a page that does not run. A browser keeps any number, so this bound only exposes peers
+/// that send far more than they need to.
+const WAITING: usize = 4_096;
+
+/// The same for each tab of a large run. A host that is deaf for 8 s keeps its links, and each guest meanwhile sends it
+/// about 25 packets a second: pings, changes on both paths, and repeats of what it has not acknowledged.
+const WAITING_PER_TAB: usize = 256;
+
 /// A tab.
 #[derive(Debug)]
 pub(crate) struct Tab<P = Session> {
@@ -104,7 +112,7 @@ enum Removal {
 pub(crate) enum Kept {
     /// The input waits. With it, this many inputs wait.
     Waiting(usize),
-    /// It is lost: the page's queue is full.
+    /// Too many inputs wait already.
     Overflow,
     /// No page is open.
     NoPage,
@@ -312,10 +320,10 @@ impl<P: Program> Tab<P> {
 
 /// Pages that do not run for a while.
 impl<P: Program> Tab<P> {
-    /// Keeps an input until the page runs again.
-    pub(crate) fn keep(&mut self, input: Incoming) -> Kept {
+    /// Keeps an input until the page runs again, as its browser does. The run has so many `tabs`.
+    pub(crate) fn keep(&mut self, input: Incoming, tabs: usize) -> Kept {
         let Some(page) = &mut self.page else { return Kept::NoPage };
-        if page.inbox.len() >= game::limits::INPUT_QUEUE {
+        if page.inbox.len() >= WAITING.max(WAITING_PER_TAB * tabs) {
             return Kept::Overflow;
         }
         page.inbox.push(input);
