@@ -14,7 +14,7 @@ use xtask_play::files::{files_below, has_extension};
 use super::reader::{imports, is_test_file, module_of};
 
 /// The sources that are checked.
-const FOLDERS: [&str; 10] = [
+const FOLDERS: &[&str] = &[
     "crates/broker/src",
     "crates/counter/src",
     "crates/counter-store/src",
@@ -23,6 +23,7 @@ const FOLDERS: [&str; 10] = [
     "crates/room/src",
     "crates/server/src",
     "crates/yew/src",
+    "testing/simulation/src",
     "xtask/play/src",
     "xtask/src",
 ];
