@@ -27,6 +27,9 @@ const HEIR_KEY: &str = "seesaw.owner-of-old-scores";
 /// The key is present once a name has been typed on this device.
 const NAMED_KEY: &str = "seesaw.has-typed-name";
 
+/// The key of the owner who has inherited the scores of the suggested name, and has not yet played a round.
+const UNPLAYED_KEY: &str = "seesaw.owner-without-a-round";
+
 const KINDS: [&str; 3] = [BEST, BEST_ROUND, RECENT];
 
 /// Gives the scores of earlier versions to the name that was last used. Call this when the app starts, before the name
@@ -40,22 +43,28 @@ pub(crate) fn assign_old_scores(last_name: &Name) {
 }
 
 /// Call this with each name that the person takes. The first one that is typed on this device gets a copy of the scores
-/// that were made under the suggested name, unless it has scores of its own.
+/// that were made under the suggested name, unless it has scores of its own. Until a round was played under it, that
+/// name may be a slip of the finger, so the copy moves on to the next name.
 pub(super) fn pass_to_first_name(name: &Name) {
+    let (visitor, to) = (Scores { owner: String::new() }, Scores::of(name));
+    if let Some(owner) = Memory::Person.load(UNPLAYED_KEY).filter(|it| *it != to.owner) {
+        let former = Scores { owner };
+        // A page of an earlier version records rounds without removing the key.
+        if former.entries() == visitor.entries() {
+            former.forget();
+            Memory::Person.forget(NAMED_KEY);
+        }
+        Memory::Person.forget(UNPLAYED_KEY);
+    }
     if suggested_name::is(name) || Memory::Person.load(NAMED_KEY).is_some() {
         return;
     }
     Memory::Person.save(NAMED_KEY, "");
-    let (from, to) = (Scores { owner: String::new() }, Scores::of(name));
-    if to.exist() {
-        return;
-    }
-    for secs in Settings::ROUND_SECS.map(u64::from) {
-        for kind in KINDS {
-            if let Some(value) = from.load(kind, secs) {
-                to.save(kind, secs, &value);
-            }
+    if !to.exist() {
+        for (kind, secs, value) in visitor.entries() {
+            to.save(kind, secs, &value);
         }
+        Memory::Person.save(UNPLAYED_KEY, &to.owner);
     }
 }
 
@@ -83,6 +92,7 @@ impl Scores {
     /// Records the score of a round. Returns the best score of such rounds.
     #[must_use]
     pub(crate) fn record(&self, secs: u64, balanced: u64) -> Option<Best> {
+        self.settle();
         let before = self.best(secs);
         if balanced > before.unwrap_or(0) {
             self.save(BEST, secs, &balanced.to_string());
@@ -112,6 +122,7 @@ impl Scores {
 
     /// Removes all scores of this name.
     pub(crate) fn forget(&self) {
+        self.settle();
         let is_heir = self.is_heir();
         for secs in Settings::ROUND_SECS {
             for kind in KINDS {
@@ -124,6 +135,24 @@ impl Scores {
         if is_heir {
             Memory::Person.forget(HEIR_KEY);
         }
+    }
+
+    /// Keeps inherited scores from moving on to another name.
+    fn settle(&self) {
+        if Memory::Person.load(UNPLAYED_KEY).as_ref() == Some(&self.owner) {
+            Memory::Person.forget(UNPLAYED_KEY);
+        }
+    }
+
+    /// Every stored value, with its kind and its length of rounds.
+    fn entries(&self) -> Vec<(&'static str, u64, String)> {
+        let mut entries = Vec::new();
+        for secs in Settings::ROUND_SECS.map(u64::from) {
+            for kind in KINDS {
+                entries.extend(self.load(kind, secs).map(|value| (kind, secs, value)));
+            }
+        }
+        entries
     }
 
     fn load(&self, kind: &str, secs: u64) -> Option<String> {
@@ -156,6 +185,10 @@ mod tests {
 
     fn of(name: &str) -> Scores {
         Scores::of(&Name::clean(name).unwrap())
+    }
+
+    fn take(name: &str) {
+        pass_to_first_name(&Name::clean(name).unwrap());
     }
 
     #[wasm_bindgen_test]
@@ -198,13 +231,36 @@ mod tests {
             Memory::Person.forget(NAMED_KEY);
             let _ = (visitor.record(15, 20), of("Mia").record(30, own));
             pass_to_first_name(&person::suggested_name());
-            for name in ["Mia", "Tom"] {
-                pass_to_first_name(&Name::clean(name).unwrap());
-            }
+            take("Mia");
+            let _ = of("Mia").record(30, 0);
+            take("Tom");
             assert_eq!([of("Mia").best(15), of("Tom").best(15)], expected);
             assert_eq!([of("Mia").exist(), of("Tom").exist()], [true, false]);
             of("Mia").forget();
         }
+        visitor.forget();
+    }
+
+    #[wasm_bindgen_test]
+    fn an_inherited_record_follows_a_corrected_name_until_a_round_was_played() {
+        let suggested = person::suggested_name();
+        let visitor = Scores::of(&suggested);
+        let bests = || ["Mai", "Mia", "Tom"].map(|name| of(name).best(15));
+        Memory::Person.forget(NAMED_KEY);
+        let _ = visitor.record(15, 20);
+        ["Mai", "MAI", suggested.as_str(), "Tom", "Mia"].into_iter().for_each(take);
+        assert_eq!(bests(), [None, Some(20), None]);
+        let _ = of("Mia").record(15, 3);
+        take("Tom");
+        assert_eq!(bests(), [None, Some(20), None]);
+        of("Mia").forget();
+
+        Memory::Person.forget(NAMED_KEY);
+        take("Mai");
+        of("Mai").save(BEST, 15, "25");
+        take("Mia");
+        assert_eq!(bests(), [Some(25), None, None], "an earlier version has recorded a round");
+        of("Mai").forget();
         visitor.forget();
     }
 
