@@ -7,6 +7,7 @@
 
 mod bots;
 mod challenge;
+mod controls;
 mod display;
 mod entry;
 mod feedback;
@@ -15,6 +16,7 @@ mod knock;
 mod match_pages;
 mod notices;
 mod playing;
+mod question;
 mod reception;
 mod records;
 mod sharing;
@@ -95,8 +97,8 @@ pub(crate) enum Msg {
     Meanwhile(bool),
     /// That host's last round has ended with this score, and a friend is waiting.
     ScoredMeanwhile(u64),
-    /// Shows or hides the question whether the player wants to leave the match.
-    AskToLeave(bool),
+    /// The player confirms (`true`) or cancels a control that can't be taken back.
+    Confirm(bool),
     Entry(entry::Msg),
     Reception(reception::Msg),
     Notices(notices::Msg),
@@ -137,7 +139,7 @@ impl Component for GamePage {
         };
         let entry = Entry::new(game, is_display, callbacks);
         let mut guards =
-            (!is_display).then(|| Guards::new(link.callback(|()| Msg::AskToLeave(true))));
+            (!is_display).then(|| Guards::new(link.callback(|()| Msg::Control(Control::Leave))));
         if let Some(guards) = &mut guards {
             guards.before_drawing(entry.page(), None, None);
         }
@@ -236,16 +238,25 @@ impl GamePage {
             }
             Msg::Control(control) => {
                 let Some(playing) = self.entry.playing_mut() else { return false };
-                playing.control(control);
+                match &mut self.guards {
+                    Some(guards) if playing.shown().must_confirm(&control) => {
+                        guards.ask_about(control)
+                    }
+                    _ => playing.control(control),
+                }
             }
             Msg::Meanwhile(plays) => self.play_meanwhile(plays),
             Msg::ScoredMeanwhile(score) => {
                 self.play_meanwhile(false);
                 self.notices.toast(text::fill_in(words.your_score(), &[], &[score]).into());
             }
-            Msg::AskToLeave(asks) => {
-                let Some(guards) = &mut self.guards else { return false };
-                guards.set_asks_to_leave(asks);
+            Msg::Confirm(is_meant) => {
+                let control = self.guards.as_mut().and_then(Guards::end_question);
+                if let Some((control, playing)) =
+                    control.filter(|_| is_meant).zip(self.entry.playing_mut())
+                {
+                    playing.control(control);
+                }
             }
             Msg::Entry(msg) => {
                 if matches!(msg, entry::Msg::PlayerRequested) {

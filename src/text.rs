@@ -52,13 +52,15 @@ pub(crate) use language::{
 pub(crate) use name::{isolated, name};
 pub(crate) use number::{decimal, team_numbers};
 pub(crate) use pause::{lack, settings, twist_rule, waiting_in_pause};
-pub(crate) use place::{Step, matches_won, own_place, place_in_a_line, steps, team, team_scores};
+pub(crate) use place::{
+    Step, came_close, matches_won, ordinal, own_place, place_in_a_line, steps, team, team_scores,
+};
 pub(crate) use result::{
-    against_best, award, best_before, caveats, challenged, in_words, left_out, new_best, why,
-    won_alone,
+    against_best, award, best_before, caveats, challenged, ended_by, in_words, left_out, new_best,
+    why, won_alone,
 };
 pub(crate) use show::{feat, late_start, special, title};
-pub(crate) use standing::{coming_up, outlook, round_summary};
+pub(crate) use standing::{coming_up, outlook, round_note};
 pub(crate) use statistics::statistics;
 pub(crate) use words::Words;
 
@@ -169,7 +171,7 @@ pub(crate) fn event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option
     Some(fill(template, &[&isolated(name)]))
 }
 
-/// The sentence that a screen reader says about news of the game.
+/// The sentence that a screen reader says about news of the game. [`ended_by`] has the sentence about an early end.
 #[must_use]
 pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
     match news {
@@ -182,6 +184,7 @@ pub(crate) fn news(words: &Words, news: News, snapshot: &Snapshot) -> String {
         News::TimeUp => words.time_up().into(),
         News::RoundOver { .. } | News::MatchOver { .. } => outcome(words, snapshot),
         News::StartsLate => words.you_start_late().into(),
+        News::MatchEnded => String::new(),
         News::PauseEnds => waiting_in_pause(words, snapshot).unwrap_or_default(),
     }
 }

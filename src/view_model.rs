@@ -11,12 +11,14 @@ pub(crate) mod chart;
 mod connection;
 mod cues;
 mod duel;
+mod early_end;
 mod effect;
 mod emphasis;
 mod facts;
 mod fingers;
 mod finished_round;
 mod frame_schedule;
+mod goal;
 mod news;
 mod onward;
 mod page;
@@ -32,6 +34,7 @@ mod recording;
 mod rhythm;
 mod round;
 mod route;
+mod scorecard;
 mod shield;
 mod shortcut;
 mod sounds;
@@ -43,6 +46,7 @@ pub(crate) use character::{Character, Mood, Stroke};
 pub(crate) use connection::ConnectionQuality;
 pub(crate) use cues::{Cue, Cues};
 pub(crate) use duel::{Duellist, Seat, Seating, share_screen};
+pub(crate) use early_end::follow_up;
 pub(crate) use effect::{Company, Effect, Score, Shown};
 pub use emphasis::Emphasis;
 pub use facts::Best;
@@ -50,6 +54,7 @@ pub(crate) use facts::{even_permille, fastest, is_faster_than_hands, most_even, 
 pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
 pub(crate) use finished_round::FinishedRound;
 pub(crate) use frame_schedule::FrameSchedule;
+pub(crate) use goal::{Goal, goal};
 pub(crate) use news::News;
 pub(crate) use onward::{NEW_PAGE_MS, Onward};
 pub(crate) use page::Page;
@@ -61,7 +66,7 @@ pub(crate) use player::{
 pub(crate) use press_log::{PlayedRound, PressLog};
 pub(crate) use progress::{Achievement, Progress, heavier_side, paces, recent_after};
 pub(crate) use race::Race;
-pub(crate) use ranking::{Feat, Row, feat, ranking, standing};
+pub(crate) use ranking::{Feat, Row, better_first, feat, ranking, standing};
 pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};
 pub use recording::Recording;
 pub(crate) use round::{
@@ -71,6 +76,7 @@ pub(crate) use round::{
 pub(crate) use route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,
 };
+pub(crate) use scorecard::{Entry, Scorecard};
 pub(crate) use shield::{Shield, Taps};
 pub(crate) use shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use sounds::Note;
@@ -81,5 +87,6 @@ pub(crate) use trial::{Lesson, Press, Trial};
 #[cfg(test)]
 pub(crate) mod tests {
     pub(crate) use super::player::tests::snapshot;
+    pub(crate) use super::scorecard::tests::scorecard;
     pub(crate) use super::statistics::tests::statistics_at;
 }

@@ -74,6 +74,12 @@ fn focused() -> Option<Element> {
     document.active_element().filter(|element| Some(element) != body.as_ref())
 }
 
+/// Gives the focus to a control.
+pub(crate) fn move_to(control: &HtmlElement) {
+    // It fails only for a hidden control, which needs no focus.
+    let _ = control.focus();
+}
+
 /// `scrolls` says whether the browser scrolls to the heading.
 pub(crate) fn focus_heading(scrolls: bool) {
     let heading = browser::document().query_selector("main h1").ok().flatten();

@@ -1,13 +1,15 @@
 //! Finds the sheet that is open: a modal dialog, which makes the rest of the page inert.
 
 use gloo::events::{EventListener, EventListenerOptions};
+use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 use crate::browser;
 
-/// The sheet that is open, if one is.
+/// The sheet that is open, if one is. A sheet that was opened from another lies in front of it.
 pub(crate) fn open_sheet() -> Option<Element> {
-    browser::document().query_selector("dialog[open]").ok().flatten()
+    let sheets = browser::document().query_selector_all("dialog[open]").ok()?;
+    Some(sheets.item(sheets.length().checked_sub(1)?)?.unchecked_into())
 }
 
 /// Calls `on_change` when a sheet may have opened or closed, until the listeners are dropped.

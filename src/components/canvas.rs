@@ -39,8 +39,9 @@ pub(crate) fn score(player: &PlayerSnapshot) -> Html {
 /// The place of the pot.
 pub(crate) fn pot(words: &Words, count: u64) -> Html {
     html! {
-        <div class="pot" data-draws={Drawable::Pot.to_string()}>
-            <span class="said">{ words.pot() }{ " " }<strong>{ count }</strong></span>
+        <div class="stake">
+            <span class="label">{ words.pot() }{ " " }</span>
+            <div class="pot" data-draws={Drawable::Pot.to_string()}><strong class="said">{ count }</strong></div>
         </div>
     }
 }

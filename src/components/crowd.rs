@@ -1,6 +1,7 @@
 //! The players of a pause as characters, which move with their warm-up and carry their reactions.
 
 use game::{PlayerSnapshot, Snapshot};
+use protocol::delta::Team;
 use yew::prelude::*;
 
 use super::icon::{HOURGLASS, TICK, icon};
@@ -20,34 +21,48 @@ fn warming_up(player: &PlayerSnapshot) -> Rider {
     Rider { colour: player.colour, mood, presses: u64::from(positive) + u64::from(negative) }
 }
 
-/// Everybody who is in the game.
+/// Everybody who is in the game. Each team stands together, and so do those who have none.
 #[component]
 pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
     let words = use_words();
-    let size = SIZES.iter().filter(|&&from| snapshot.players.len() >= from).count();
-    html! {
-        <ul class="crowd" role="list" aria-label={words.players()} data-size={size.to_string()} tabindex="0">
-            { for snapshot.players.iter().map(|player| member(words, player, snapshot)) }
-        </ul>
-    }
+    let members = |team| snapshot.players.iter().filter(move |it| it.team == team);
+    let mut groups = if snapshot.teams.is_some() { Team::ALL.map(Some).into() } else { Vec::new() };
+    groups.extend(members(None).next().map(|_| None));
+    // All groups have the same width and characters of one size, so the largest group decides.
+    let largest = groups.iter().map(|&team| members(team).count()).max().unwrap_or(0).max(1);
+    let size = SIZES.iter().filter(|&&from| largest * groups.len() >= from).count();
+    let per_row = (1..).find(|it| it * it * groups.len().max(1) >= largest).unwrap_or(1);
+    let style =
+        format!("--columns: {}; --rows: {}", per_row * groups.len(), largest.div_ceil(per_row));
+    let group = |&team: &Option<Team>| {
+        let heading = text::team(words, team).or(snapshot.teams.map(|_| words.also_watching()));
+        html! {
+            <div key={team.map_or(2, |it| it as u8)} data-team={team.map(|it| (it as u8).to_string())}>
+                { heading.map(|it| html! { <h2>{ it }</h2> }) }
+                <ul class="crowd" role="list" aria-label={heading.unwrap_or(words.players())}
+                    data-size={size.to_string()} tabindex="0">
+                    { for members(team).map(|player| member(words, player, snapshot)) }
+                </ul>
+            </div>
+        }
+    };
+    html! { <div class="gathering" {style}>{ for groups.iter().map(group) }</div> }
 }
 
 fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
-    let &PlayerSnapshot { id, host, connected, plays, ready, team, .. } = player;
+    let &PlayerSnapshot { id, host, connected, plays, ready, .. } = player;
     let tags = [
         (id == snapshot.me).then(|| words.you()),
         host.then(|| words.host()),
         (!plays).then(|| words.watching()),
         (!connected).then(|| words.away()),
-        text::team(words, team),
     ];
     let sign = |strokes, name| html! { <span class="sign">{ icon(strokes) }<span class="said">{ name }</span></span> };
     let balance = Balance { tilt: Balance::of_warm_up(player.warm_up).tilt, ..Balance::default() };
     let is_slow = ConnectionQuality::of(player) == Some(ConnectionQuality::Slow);
     html! {
         <li key={id.to_bits()} data-away={(!connected).then_some("")} data-ready={ready.then_some("")}
-            data-me={(id == snapshot.me).then_some("")}
-            data-team={team.map(|team| (team as u8).to_string())} data-player-name={player.name.to_string()}>
+            data-me={(id == snapshot.me).then_some("")} data-player-name={player.name.to_string()}>
             <div class="figure">
                 <PlainSeesaw {balance} rider={warming_up(player)} is_small=true />
                 { floating(id) }

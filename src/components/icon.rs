@@ -11,6 +11,7 @@ pub(crate) const RIGHT: &str = "M4 12h16m-7-7l7 7l-7 7";
 pub(crate) const TICK: &str = "M4 13l5 5L20 7";
 pub(crate) const SLIDERS: &str = "M4 7h16M4 17h16M9 4v6M15 14v6";
 pub(crate) const SMILE: &str = "M12 3a9 9 0 1 0 .01 0M9 9.5v.5M15 9.5v.5M8 14q4 4 8 0";
+pub(crate) const EYE: &str = "M2 12q10-12 20 0q-10 12-20 0zM12 10a2 2 0 1 0 .01 0";
 pub(crate) const HOURGLASS: &str = "M6 3h12L6 21h12z";
 pub(crate) const LOUD: &str =
     "M4 9h4l5-4v14l-5-4H4zM16.5 8.5a5 5 0 0 1 0 7M19 6a8.5 8.5 0 0 1 0 12";

@@ -3,9 +3,9 @@
 use protocol::name::Name;
 use yew::prelude::*;
 
-use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, SPACE, icon};
+use super::icon::{BARS, KEYS, LOUD, MENU, SILENT, SPACE};
 use super::sheet::Sheet;
-use super::{use_device, use_words};
+use super::{Switch, use_device, use_words};
 use crate::text::{self, Language, Words};
 use crate::view_model::STATISTICS_KEY;
 
@@ -44,7 +44,7 @@ pub(crate) struct PreferencesProps {
     pub(crate) on_forget: Callback<()>,
 }
 
-/// The last part of every menu: the switches, the other languages, and the rules.
+/// The part that every menu has: the switches, the other languages, and the rules.
 #[component]
 pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
     let words = use_words();
@@ -57,27 +57,35 @@ pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
         let onclick = on_choice.reform(move |_| Preference::Language(language));
         html! { <button type="button" lang={language.code} {onclick}>{ language.name }</button> }
     };
-    let keys = Switch { name: words.extra_keys(), strokes: KEYS, shortcut: None };
-    let space = Switch { name: words.one_key(), strokes: SPACE, shortcut: None };
-    let bars = Switch { name: words.statistics(), strokes: BARS, shortcut: Some(STATISTICS_KEY) };
+    let switches = html! {
+        <div class="preferences">
+            { sound_switch(words, sounds, on_choice) }
+            <Switch label={words.extra_keys()} icon={KEYS} is_on={extra_keys}
+                on_change={on_choice.reform(Preference::ExtraKeys)} />
+            <Switch label={words.one_key()} icon={SPACE} is_on={one_key} on_change={on_choice.reform(Preference::OneKey)} />
+            if let Some(is_on) = statistics {
+                <Switch label={words.statistics()} icon={BARS} shortcut={STATISTICS_KEY} {is_on}
+                    on_change={on_choice.reform(Preference::Statistics)} />
+            }
+            if let Some(name) = &props.scores_of {
+                <ForgetScores name={name.clone()} on_forget={&props.on_forget} />
+            }
+        </div>
+    };
+    let rules =
+        html! { <ol class="rules">{ for rules.map(|rule| html! { <li>{ rule }</li> }) }</ol> };
     html! {
         <>
-            <div class="preferences">
-                { sound_switch(words, sounds, on_choice) }
-                { keys.view(extra_keys, &on_choice.reform(Preference::ExtraKeys)) }
-                { space.view(one_key, &on_choice.reform(Preference::OneKey)) }
-                if let Some(is_open) = statistics {
-                    { bars.view(is_open, &on_choice.reform(Preference::Statistics)) }
-                }
-                if let Some(name) = &props.scores_of {
-                    <ForgetScores name={name.clone()} on_forget={&props.on_forget} />
-                }
-            </div>
-            <div class="row">{ for others.map(language) }</div>
-            <h3>{ words.how_to_play() }</h3>
-            <ol class="rules">{ for rules.map(|rule| html! { <li>{ rule }</li> }) }</ol>
+            { group(words.this_device(), switches) }
+            { group(words.language(), html! { <div class="row">{ for others.map(language) }</div> }) }
+            { group(words.how_to_play(), rules) }
         </>
     }
+}
+
+/// Entries of the menu that belong together, below their heading.
+pub(crate) fn group(heading: &'static str, entries: Html) -> Html {
+    html! { <div class="group"><h3>{ heading }</h3>{ entries }</div> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -104,26 +112,6 @@ fn ForgetScores(ForgetScoresProps { name, on_forget }: &ForgetScoresProps) -> Ht
 
 /// The button that turns the sounds on and off.
 pub(crate) fn sound_switch(words: &Words, is_on: bool, on_choice: &Callback<Preference>) -> Html {
-    let strokes = if is_on { LOUD } else { SILENT };
-    let switch = Switch { name: words.sounds(), strokes, shortcut: None };
-    switch.view(is_on, &on_choice.reform(Preference::Sounds))
-}
-
-/// A button that turns a preference on and off.
-struct Switch {
-    name: &'static str,
-    strokes: &'static str,
-    /// A key that does the same.
-    shortcut: Option<&'static str>,
-}
-
-impl Switch {
-    fn view(self, is_on: bool, on_change: &Callback<bool>) -> Html {
-        let onclick = on_change.reform(move |_| !is_on);
-        html! {
-            <button type="button" class="switch" aria-pressed={is_on.to_string()} title={self.shortcut} {onclick}>
-                { icon(self.strokes) }<span>{ self.name }</span>
-            </button>
-        }
-    }
+    let icon = if is_on { LOUD } else { SILENT };
+    html! { <Switch label={words.sounds()} {icon} {is_on} on_change={on_choice.reform(Preference::Sounds)} /> }
 }

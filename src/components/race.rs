@@ -9,6 +9,9 @@ use crate::text::{self, Words};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Balance, Race};
 
+/// Up to this number of lanes, a laptop has room for large racers.
+const FEW: usize = 4;
+
 /// Whether the rule of a special round covers the lanes.
 pub(crate) fn is_announcing(words: &Words, snapshot: &Snapshot) -> bool {
     matches!(snapshot.phase, Phase::Countdown { .. }) && text::special(words, snapshot).is_some()
@@ -42,8 +45,10 @@ fn sides(words: &Words, snapshot: &Snapshot, race: Race) -> Html {
         teams.iter().map(|&team| (team, lanes(words, snapshot, race, team))).collect();
     // Both sides have lanes of one height.
     let rows = sides.iter().map(|(_, lanes)| lanes.len()).max();
+    let has_few = rows.is_some_and(|rows| rows * sides.len() <= FEW);
     html! {
-        <div class={if sides.len() > 1 { "race sides" } else { "race" }} style={rows.map(|it| format!("--lanes: {it}"))}>
+        <div class={if sides.len() > 1 { "race sides" } else { "race" }} data-few={has_few.then_some("")}
+            style={rows.map(|it| format!("--lanes: {it}"))}>
             { for sides.into_iter().map(|(team, lanes)| side(words, snapshot, team, lanes)) }
         </div>
     }
@@ -87,9 +92,11 @@ fn lane(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot, race: Race)
     } else {
         (race.new_leader(snapshot) == Some(player.id)).then(|| words.takes_the_lead())
     };
+    let row = race.row_on_phone(player.id);
     html! {
         <li key={player.id.to_bits()} class="lane" data-colour={u8::from(player.colour).to_string()}
-            data-me={is_me.then_some("")} data-player-name={player.name.to_string()}>
+            data-me={is_me.then_some("")} data-player-name={player.name.to_string()}
+            data-near={row.map(|_| "")} style={row.map(|it| format!("--row: {it}"))}>
             <span class="name">{ text::name(words, snapshot, player) }</span>
             if is_me {
                 <span class="said">{ words.you() }</span>
@@ -103,6 +110,7 @@ fn lane(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot, race: Race)
                     }
                 </div>
             </div>
+            <div class="lane-score" data-draws={Drawable::LaneScore(player.id).to_string()} />
         </li>
     }
 }

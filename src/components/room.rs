@@ -16,6 +16,8 @@ pub(crate) struct Room {
     pub(crate) notice: Option<AttrValue>,
     /// What the result lacks, and what was corrected.
     pub(crate) caveats: Option<String>,
+    /// Who has ended the last match early.
+    pub(crate) early_end: Option<String>,
 }
 
 /// The room that the game page provides. Outside of a game it is empty.
@@ -36,4 +38,11 @@ pub(crate) fn GameCode() -> Html {
 pub(crate) fn Caveats() -> Html {
     let room = use_room();
     html! { <p class="caveats">{ room.caveats.clone() }</p> }
+}
+
+/// The line that says who has ended the last match early. It is empty after a whole match.
+#[component]
+pub(crate) fn EarlyEnd() -> Html {
+    let room = use_room();
+    html! { <p class="early-end">{ room.early_end.clone() }</p> }
 }

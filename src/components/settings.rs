@@ -8,7 +8,7 @@ use protocol::settings::{Settings, Twist};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::{Checkbox, ControlProps, Sheet, use_room, use_words};
+use super::{ControlProps, Sheet, Switch, use_room, use_words};
 use crate::text::{self, Words};
 use crate::view_model;
 
@@ -100,10 +100,16 @@ pub(crate) fn SettingsForm(props: &SettingsProps) -> Html {
             { number(words.seconds(), settings.round_secs(), Settings::ROUND_SECS, on_secs) }
             <fieldset class="choices"><legend>{ words.twist() }</legend>{ for TWISTS.map(twist) }</fieldset>
             <p class="hint" role="status">{ text::twist_rule(words, settings) }</p>
-            <Checkbox label={words.party()} checked={settings.party()}
-                on_change={on_change.reform(move |party| settings.with_party(party))} />
-            <Checkbox label={words.two_teams()} checked={settings.teams()}
-                on_change={on_change.reform(move |teams| settings.with_teams(teams))} />
+            <div class="explained">
+                <Switch label={words.party()} is_on={settings.party()}
+                    on_change={on_change.reform(move |party| settings.with_party(party))} />
+                <p class="hint">{ words.party_rule() }</p>
+            </div>
+            <div class="explained">
+                <Switch label={words.two_teams()} is_on={settings.teams()}
+                    on_change={on_change.reform(move |teams| settings.with_teams(teams))} />
+                <p class="hint">{ words.team_rule() }</p>
+            </div>
             <fieldset class="choices">
                 <legend>{ words.pause_after_round() }</legend>
                 { for PAUSES.map(pause) }

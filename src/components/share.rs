@@ -3,7 +3,7 @@
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::{Checkbox, QrCode, use_room, use_words};
+use super::{QrCode, use_words};
 use crate::text;
 use crate::view_model::display_link;
 
@@ -45,12 +45,10 @@ pub(crate) struct InvitationProps {
     pub(crate) notice: Option<&'static str>,
 }
 
-/// The ways to invite: the link as a QR code, buttons that copy and share it or show the game on a big screen, and the
-/// host's choice about the code.
+/// The ways to invite: the link as a QR code, and buttons that copy and share it or show the game on a big screen.
 #[component]
 pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &InvitationProps) -> Html {
     let words = use_words();
-    let room = use_room();
     let sentence = match is_closed {
         true => words.door_is_closed().into(),
         false if link.local => words.local_hint().into(),
@@ -68,9 +66,6 @@ pub(crate) fn Invitation(InvitationProps { link, is_closed, notice }: &Invitatio
             <LinkButtons id={LINK_FIELD} label={words.link_to_this_game()} link={link.clone()} notice={*notice}>
                 <a class="button tv-link" href={big_screen} target="_blank" rel="noopener">{ words.show_on_tv() }</a>
             </LinkButtons>
-            if let Some((checked, on_change)) = room.reception.clone() {
-                <Checkbox label={words.let_all_in()} {checked} {on_change} />
-            }
         </section>
     }
 }

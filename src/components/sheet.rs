@@ -5,7 +5,7 @@
 //! sheet must therefore be `Html::default()` while absent, or Yew recreates the sheet, which closes it.
 
 use wasm_bindgen::JsCast;
-use web_sys::{HtmlDialogElement, HtmlFormElement};
+use web_sys::{Element, HtmlDialogElement, HtmlFormElement};
 use yew::html::ChildrenProps;
 use yew::prelude::*;
 
@@ -61,6 +61,20 @@ pub(crate) fn Sheet(props: &SheetProps) -> Html {
 /// screen readers, so the children move into the sheet while it is open.
 #[component]
 pub(crate) fn AboveSheets(ChildrenProps { children }: &ChildrenProps) -> Html {
+    match use_open_sheet() {
+        Some(sheet) => create_portal(children.clone(), sheet),
+        None => children.clone(),
+    }
+}
+
+/// Shows its children in the open sheet, and only while one is open. It repeats what the sheet hides of the page.
+#[component]
+pub(crate) fn InOpenSheet(ChildrenProps { children }: &ChildrenProps) -> Html {
+    use_open_sheet().map(|sheet| create_portal(children.clone(), sheet)).unwrap_or_default()
+}
+
+#[hook]
+fn use_open_sheet() -> Option<Element> {
     let sheet = use_state_eq(open_sheet);
     let setter = sheet.setter();
     use_effect_with(setter.clone(), |setter| {
@@ -70,10 +84,7 @@ pub(crate) fn AboveSheets(ChildrenProps { children }: &ChildrenProps) -> Html {
     });
     // A sheet that goes away with its page sends no event.
     use_effect(move || setter.set(open_sheet()));
-    match &*sheet {
-        Some(sheet) => create_portal(children.clone(), sheet.clone()),
-        None => children.clone(),
-    }
+    (*sheet).clone()
 }
 
 pub(crate) fn show_sheet(dialog: &NodeRef) {

@@ -7,15 +7,13 @@ use game::{Snapshot, TeamSnapshot};
 use protocol::delta::Team;
 use yew::prelude::*;
 
-use super::mark::character;
+use super::mark::{character, characters_of_team};
 use super::reactions::floating;
 use super::room::Caveats;
-use super::{SnapshotProps, use_words};
+use super::scorecard::scorecard;
+use super::use_words;
 use crate::text::{self, Words};
-use crate::view_model::{self, Mood, Row};
-
-/// The most characters that stand for a team.
-const FACES: usize = 4;
+use crate::view_model::{self, Mood, Row, Scorecard};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct VerdictProps {
@@ -28,30 +26,28 @@ pub(crate) struct VerdictProps {
     pub(crate) children: Html,
 }
 
-/// A one-line summary of the round, and the outlook for the match or, after the last round, the reader's place.
+/// One remark about the round, and the outlook for the match.
 #[component]
 pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) -> Html {
     let words = use_words();
-    let outlook =
-        text::outlook(words, snapshot).or_else(|| Some(text::own_place(words, snapshot)?.0));
+    let note = text::round_note(words, snapshot).map(AttrValue::from).or_else(|| feat.clone());
     html! {
         <div class="verdict">
             { children.clone() }
             <Caveats />
-            <p class="summary">{ text::round_summary(words, snapshot) }</p>
-            <p class="feat">{ feat.clone() }</p>
-            <p class="outlook">{ outlook }</p>
-            <p class="hint">{ text::coming_up(words, snapshot) }</p>
+            <p class="note">{ note }</p>
+            <p class="outlook">{ text::outlook(words, snapshot) }</p>
             <p class="hint">{ text::left_out(words, snapshot) }</p>
         </div>
     }
 }
 
-/// The ranking on a result page: the players or teams in the match so far. After the last round it shows only that
-/// round's scores, because the podium follows.
-#[component]
-pub(crate) fn Standing(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
-    let words = use_words();
+/// The ranking on a result page: the players or teams in the match so far. After the last round it shows scores and no
+/// points, because the podium follows.
+pub(crate) fn standing(words: &Words, snapshot: &Snapshot, card: &Scorecard) -> Html {
+    if !card.is_empty() {
+        return scorecard(words, snapshot, card);
+    }
     let after_round = |template| text::fill_in(template, &[], &[snapshot.round.into()]);
     let goes_on = snapshot.next_round_kind().is_some();
     let players = |rows: &[Row<'_>]| rows.iter().map(|row| player(words, snapshot, row)).collect();
@@ -66,7 +62,12 @@ pub(crate) fn Standing(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
         (None, Some(rows)) => (after_round(words.points_after()), players(&rows)),
         (None, None) => (words.score().into(), players(&view_model::ranking(snapshot))),
     };
-    html! { <section class="ranking"><h2>{ title }</h2><ol role="list">{ rows }</ol></section> }
+    html! {
+        <section class="ranking">
+            <div class="heading"><h2>{ title }</h2><p>{ text::coming_up(words, snapshot) }</p></div>
+            <ol role="list">{ rows }</ol>
+        </section>
+    }
 }
 
 fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>) -> Html {
@@ -93,16 +94,14 @@ fn teams(words: &Words, snapshot: &Snapshot, per_head: [u64; 2]) -> Html {
     let own = snapshot.player(snapshot.me).and_then(|me| me.team);
     let row = |team: Team| {
         let at = team as usize;
-        let mood = if per_head[at] > per_head[1 - at] { Mood::Glad } else { Mood::Calm };
-        let members = snapshot.players.iter().filter(|it| it.team == Some(team) && it.rank > 0);
+        let characters = characters_of_team(snapshot, team, per_head[at] > per_head[1 - at]);
         html! {
             <li key={at} data-team={at.to_string()} data-me={(own == Some(team)).then_some("")} data-near="">
                 <span class="name">{ words.teams()[at] }</span>
-                <div class="figure">{ for members.take(FACES).map(|it| character(it.colour, mood)) }</div>
+                <div class="figure">{ characters }</div>
                 <strong>{ &numbers[at] }</strong>
             </li>
         }
     };
-    let order = if per_head[1] > per_head[0] { [Team::Right, Team::Left] } else { Team::ALL };
-    order.map(row).into_iter().collect()
+    view_model::better_first(per_head).into_iter().map(row).collect()
 }

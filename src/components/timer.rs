@@ -28,6 +28,9 @@ pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
     };
     html! {
         <div class="timer" data-last={(seconds <= LAST).then_some("")} data-running={is_running.then_some("")}>
+            if is_running {
+                <span class="label" aria-hidden="true">{ words.seconds() }</span>
+            }
             <div class="digits" role="timer" aria-label={label}>{ seconds }</div>
         </div>
     }

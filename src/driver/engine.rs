@@ -13,7 +13,7 @@ use seesaw_yew::shell::queue::Queued;
 use crate::browser::alarm::Alarm;
 use crate::browser::{address, clock};
 use crate::driver::backend::Backend;
-use crate::view_model::{Obstacle, Penalty, Reach, Statistics, Traffic};
+use crate::view_model::{Obstacle, Penalty, Reach, Scorecard, Statistics, Traffic};
 
 /// A session with its backend and its alarm.
 pub(super) struct Engine {
@@ -90,10 +90,11 @@ impl Engine {
             fouls: fouls.presses(),
             is_held: snapshot.since_start().and_then(|time| fouls.held_for(time)).is_some(),
         });
-        let Some(transport) = self.inner.transport() else {
-            return (snapshot, Reach { penalty, ..Reach::default() });
-        };
         let state = session.state();
+        let scorecard = Scorecard::of(state, &snapshot);
+        let Some(transport) = self.inner.transport() else {
+            return (snapshot, Reach { penalty, scorecard, ..Reach::default() });
+        };
         if let Connection::Connected { server } = &mut snapshot.connection {
             *server &= !transport.is_server_silent();
         }
@@ -109,7 +110,10 @@ impl Engine {
         } else {
             obstacle(transport)
         };
-        (snapshot, Reach { obstacle, is_undecided, missing, corrected, has_display, penalty })
+        (
+            snapshot,
+            Reach { obstacle, is_undecided, missing, corrected, has_display, penalty, scorecard },
+        )
     }
 
     pub(super) fn statistics(&self, at: Instant, frames: u64) -> Statistics {

@@ -1,10 +1,10 @@
 //! Guards against unintended input: a tap on a button that has just appeared, presses that run on after a round, and
-//! Back during a match.
+//! controls that can't be taken back during a match, such as Back.
 
 use core::cell::RefCell;
 use std::rc::{Rc, Weak};
 
-use game::StartGate;
+use game::{Control, StartGate};
 use yew::Callback;
 
 use crate::browser::back::BackGuard;
@@ -21,7 +21,7 @@ struct Controls {
     has_pause: bool,
     /// The knock that is asked about.
     knock: Option<u32>,
-    asks_to_leave: bool,
+    has_question: bool,
 }
 
 /// The guards against the player's own hands.
@@ -40,8 +40,8 @@ pub(super) struct Guards {
     hands: Rc<RefCell<Hands>>,
     back: BackGuard,
     controls: Option<Controls>,
-    /// Whether the player has pressed Back during a match, and has not yet confirmed or cancelled leaving.
-    asks_to_leave: bool,
+    /// A control that the player has used, and has not yet confirmed or cancelled.
+    unconfirmed: Option<Control>,
 }
 
 impl Guards {
@@ -52,19 +52,27 @@ impl Guards {
             Rc::new(RefCell::new(Hands { sleep: Sleep::new(), onward }))
         });
         HANDS.set(Rc::downgrade(&hands));
-        Self { hands, back, controls: None, asks_to_leave: false }
+        Self { hands, back, controls: None, unconfirmed: None }
     }
 
-    pub(super) const fn asks_to_leave(&self) -> bool {
-        self.asks_to_leave
+    pub(super) const fn unconfirmed(&self) -> Option<&Control> {
+        self.unconfirmed.as_ref()
     }
 
-    pub(super) const fn set_asks_to_leave(&mut self, asks: bool) {
-        self.asks_to_leave = asks;
+    /// Holds a control back until the player has answered the question about it.
+    pub(super) fn ask_about(&mut self, control: Control) {
+        self.unconfirmed = Some(control);
+    }
+
+    /// Ends the question, and returns the control that it was about.
+    pub(super) const fn end_question(&mut self) -> Option<Control> {
+        self.unconfirmed.take()
     }
 
     pub(super) fn before_drawing(&mut self, page: Page, shown: Option<&Shown>, knock: Option<u32>) {
         self.back.set_armed(shown.is_some_and(Shown::is_needed_by_others));
+        // A question must not outlive its match, or its answer would hit the next match.
+        self.unconfirmed.take_if(|control| !shown.is_some_and(|it| it.must_confirm(control)));
         let mut hands = self.hands.borrow_mut();
         let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
         hands.onward.show(page, if is_duel { || true } else { preferences::wants_extra_keys });
@@ -72,7 +80,8 @@ impl Guards {
         let snapshot = shown.and_then(Shown::snapshot);
         let has_pause = snapshot.is_some_and(|snapshot| snapshot.next_in.is_some());
         let start = snapshot.map(|snapshot| snapshot.start);
-        let now = Controls { page, start, has_pause, knock, asks_to_leave: self.asks_to_leave };
+        let now =
+            Controls { page, start, has_pause, knock, has_question: self.unconfirmed.is_some() };
         if let Some(before) = self.controls.replace(now).filter(|&before| before != now) {
             hands.sleep.controls_change(
                 before.page != page && (before.page == Page::Playing || page == Page::Podium),

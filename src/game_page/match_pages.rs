@@ -5,8 +5,8 @@ use std::rc::Rc;
 use game::Snapshot;
 use yew::prelude::*;
 
+use super::controls::{friends_label, reactions};
 use super::playing::Playing;
-use super::view::{friends_label, reactions};
 use super::{GamePage, Msg, entry, sharing};
 use crate::browser::address;
 use crate::memory::person;
@@ -23,11 +23,12 @@ pub(super) fn draw(
     let (shown, records, driver) = (playing.shown(), playing.records(), playing.driver());
     let (props, reach, origin) = (ctx.props(), shown.reach(), game.surroundings.origin.as_deref());
     let on_control = ctx.link().callback(Msg::Control);
+    let scorecard = || reach.scorecard.clone();
     let reaction_switch = || props.game.map(|_| reactions(ctx));
     match shown.page() {
         _ if props.is_display && reach.is_undecided => undecided_on_tv(words, snapshot),
         _ if props.is_display => html! {
-            <Tv {snapshot} canvas={driver.canvas()} link={sharing::game_link(snapshot.invitation, origin)} />
+            <Tv {snapshot} scorecard={scorecard()} canvas={driver.canvas()} link={sharing::game_link(snapshot.invitation, origin)} />
         },
         Page::Result | Page::Podium if reach.is_undecided => {
             html! { <Undecided {snapshot} {on_control} /> }
@@ -37,10 +38,11 @@ pub(super) fn draw(
         }
         Page::Result => html! {
             <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}
-                fouls={reach.penalty.fouls} reaction_switch={reaction_switch()} {on_control} />
+                fouls={reach.penalty.fouls} scorecard={scorecard()} reaction_switch={reaction_switch()} {on_control} />
         },
         Page::Podium => html! {
-            <Podium {snapshot} reaction_switch={reaction_switch()} challenge={challenge(game, playing.challenge().as_deref())} {on_control} />
+            <Podium {snapshot} scorecard={scorecard()} reaction_switch={reaction_switch()}
+                challenge={challenge(game, playing.challenge().as_deref())} {on_control} />
         },
         _ if shown.company() == Company::Partner => {
             html! { <Duel {snapshot} canvas={driver.canvas()} on_press={driver.on_press_in_seats()} /> }

@@ -70,6 +70,11 @@ impl Notices {
         {
             text = format!("{caveats} {text}");
         }
+        if let Some(host) = playing.shown().ended_by()
+            && (news.names_winners() || news == News::MatchEnded)
+        {
+            text = format!("{}. {text}", text::ended_by(words, snapshot, host));
+        }
         self.announcement = text.into();
     }
 

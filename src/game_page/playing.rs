@@ -16,7 +16,7 @@ use crate::driver::{self, BackendChoice, Driver};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, TabResponder};
 use crate::memory::{last_game, match_settings, person, preferences};
-use crate::view_model::{Company, Effect, FinishedRound, Page, Reach, Score, Shown};
+use crate::view_model::{self, Company, Effect, FinishedRound, Page, Reach, Score, Shown};
 
 pub(super) struct Callbacks {
     pub(super) driver: driver::Callbacks,
@@ -155,7 +155,8 @@ impl Playing {
         {
             match_settings::remember(settings);
         }
-        self.driver.control(control);
+        let follow_up = self.shown.snapshot().and_then(|it| view_model::follow_up(&control, it));
+        [control].into_iter().chain(follow_up).for_each(|it| self.driver.control(it));
     }
 
     /// Gives the lobby the settings that this person last chose as a host.

@@ -130,8 +130,7 @@ impl Reception {
 
     /// Whether everybody who has the code is let in, and the way to change that; `None` if this page has no say in it.
     pub(super) fn switch(&self) -> Option<(bool, Callback<bool>)> {
-        let has_say = self.keeper().is_some() && self.policy != Policy::Closed;
-        has_say.then(|| (self.policy == Policy::Open, self.on_open.clone()))
+        self.keeper().map(|_| (self.policy == Policy::Open, self.on_open.clone()))
     }
 
     fn knock(&self) -> Option<Knock> {

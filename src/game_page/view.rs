@@ -5,22 +5,21 @@ use std::rc::Rc;
 use game::{Connection, Control, Ending, Snapshot, StartGate};
 use yew::prelude::*;
 
+use super::controls::{friends_label, reactions, sound_offer};
 use super::display::Unattended;
 use super::entry::{self, State};
 use super::playing::Playing;
 use super::reception::{self, Knock};
 use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
-use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices};
+use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices, question};
 use crate::browser::{self, address};
-use crate::components::{
-    AboveSheets, Checkbox, Lasting, NameForm, Preference, Preferences, Room, icon, menu,
-};
+use crate::components::{Lasting, NameForm, Preference, Preferences, Room, menu};
 use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, GameMenu, Join, Lobby};
-use crate::text::{self, Failure, Remedy, Words};
-use crate::view_model::{self, Company, Page, Recording};
+use crate::text::{self, Failure, Remedy};
+use crate::view_model::{self, Company, Page, Recording, Shown};
 
 impl GamePage {
     /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
@@ -36,7 +35,10 @@ impl GamePage {
         let (code, reception) = (self.reception.code(), self.reception.switch());
         let caveats =
             self.entry.playing().and_then(|it| text::caveats(words, snapshot?, it.shown().reach()));
-        let room = Rc::new(Room { code, reception, caveats, notice: self.notices.latest_toast() });
+        let ended_by = self.entry.playing().and_then(|it| it.shown().ended_by());
+        let early_end = ended_by.zip(snapshot).map(|(host, it)| text::ended_by(words, it, host));
+        let notice = self.notices.latest_toast();
+        let room = Rc::new(Room { code, reception, notice, caveats, early_end });
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
@@ -57,8 +59,6 @@ impl GamePage {
                     <p class="elsewhere" role="alert">
                         <Lasting warning={presses_are_lost.then(|| words.keys_go_elsewhere())} />
                     </p>
-                    // `browser::rest` shows this, and fills the bar.
-                    <p class="rest" aria-hidden="true">{ words.rest() }<progress max="100" value="0" /></p>
                     { self.notices.view_announcement() }
                     if props.statistics {
                         <StatisticsPanel language={props.language} snapshot={snapshot.cloned()}
@@ -90,49 +90,21 @@ impl GamePage {
         html! { <>{ self.question(ctx).unwrap_or_default() }<GamePage ..props />{ self.notices.view_toasts() }</> }
     }
 
-    /// The question whether the player leaves the match, or else whether somebody who knocks is let in.
+    /// The question whether the player means a control, or else whether somebody who knocks is let in.
     fn question(&self, ctx: &Context<Self>) -> Option<Html> {
-        let words = ctx.props().language.words();
-        let link = ctx.link();
-        if self.guards.as_ref()?.asks_to_leave() {
-            let stay = (words.stay(), link.callback(|_| Msg::AskToLeave(false)));
-            let leave = (words.leave(), link.callback(|_| Msg::Control(Control::Leave)));
-            return Some(question(words.leave_the_match().into(), [stay, leave]));
+        let (words, link) = (ctx.props().language.words(), ctx.link());
+        if let Some(control) = self.guards.as_ref()?.unconfirmed() {
+            let on_answer = link.callback(Msg::Confirm);
+            return Some(question::confirm(words, self.entry.snapshot()?, control, &on_answer));
         }
-        let Knock { number, name, more } = self.reception.question(self.entry.page())?;
-        let mut asked = text::fill(words.knocks(), &[&name]);
-        if more > 0 {
-            asked += &format!(" (+{more})");
-        }
-        let answer = |admits| {
-            link.callback(move |_| Msg::Reception(reception::Msg::Answer { number, admits }))
-        };
-        Some(question(asked, [(words.let_in(), answer(true)), (words.not_now(), answer(false))]))
+        let knock @ Knock { number, .. } = self.reception.question(self.entry.page())?;
+        let answer = move |admits| Msg::Reception(reception::Msg::Answer { number, admits });
+        Some(question::admit(words, &knock, &link.callback(answer)))
     }
 
     fn menu(&self, ctx: &Context<Self>) -> Html {
         let words = ctx.props().language.words();
         let (props, page) = (ctx.props(), self.entry.page().heading_of());
-        let is_duel =
-            self.entry.playing().is_some_and(|it| it.shown().company() == Company::Partner);
-        let entries = match self.entry.snapshot() {
-            _ if matches!(page, Page::Connecting | Page::Failure) => Html::default(),
-            Some(snapshot) if props.game.is_some() => {
-                let on_control = ctx.link().callback(Msg::Control);
-                let (invitation, reaction_switch) = (self.invite(snapshot), reactions(ctx));
-                html! { <GameMenu {snapshot} {invitation} {reaction_switch} {on_control} /> }
-            }
-            _ => html! {
-                <div class="entries">
-                    if browser::has_signalling() || !is_duel {
-                        <button onclick={props.on_start.reform(|_| person::suggestion())}>{ friends_label(words, props) }</button>
-                    }
-                    if props.lobby.is_none() {
-                        <button class="alarm" onclick={props.on_leave.reform(|_| ())}>{ words.leave() }</button>
-                    }
-                </div>
-            },
-        };
         // A round has no time to search the storage whenever the page is drawn.
         let has_scores = |name: &_| page != Page::Playing && Scores::of(name).exist();
         let preferences = html! {
@@ -140,7 +112,40 @@ impl GamePage {
                 one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference}
                 scores_of={self.entry.owner_of_scores().filter(has_scores)} on_forget={ctx.link().callback(|()| Msg::Entry(entry::Msg::ForgetScores))} />
         };
-        menu(words, page.name(), html! { <>{ entries }{ preferences }</> })
+        let entries = match self.entry.snapshot() {
+            _ if matches!(page, Page::Connecting | Page::Failure) => preferences,
+            Some(snapshot) if props.game.is_some() => {
+                let on_control = ctx.link().callback(Msg::Control);
+                let (invitation, reaction_switch) = (self.invite(snapshot), reactions(ctx));
+                html! { <GameMenu {snapshot} {invitation} {reaction_switch} {on_control}>{ preferences }</GameMenu> }
+            }
+            _ => html! { <>{ preferences }{ self.exits_on_this_device(ctx) }</> },
+        };
+        menu(words, page.name(), entries)
+    }
+
+    /// The ways out of a practice or a duel. During a duel's match, the only way out is the one that asks first.
+    fn exits_on_this_device(&self, ctx: &Context<Self>) -> Html {
+        let (props, words) = (ctx.props(), ctx.props().language.words());
+        let shown = self.entry.playing().map(Playing::shown);
+        let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
+        let is_needed = shown.is_some_and(Shown::is_needed_by_others);
+        let on_leave = match is_needed {
+            true => ctx.link().callback(|_| Msg::Control(Control::Leave)),
+            false => props.on_leave.reform(|_| ()),
+        };
+        html! {
+            <form class="exits" method="dialog">
+                if !is_needed && (browser::has_signalling() || !is_duel) {
+                    <button type="button" onclick={props.on_start.reform(|_| person::suggestion())}>
+                        { friends_label(words, props) }
+                    </button>
+                }
+                if props.lobby.is_none() {
+                    <button class="alarm" onclick={on_leave}>{ words.leave() }</button>
+                }
+            </form>
+        }
     }
 
     fn content(&self, ctx: &Context<Self>) -> Html {
@@ -221,49 +226,6 @@ impl GamePage {
 
 fn connecting(status: &'static str) -> Html {
     html! { <Connecting {status} /> }
-}
-
-/// A question at the top of the page, with the likelier answer first. It covers no paddle, and the game goes on.
-fn question(asked: String, answers: [(&'static str, Callback<MouseEvent>); 2]) -> Html {
-    let [(first, on_first), (second, on_second)] = answers;
-    html! {
-        <AboveSheets>
-            <aside class="question" aria-label={asked.clone()}>
-                <p role="alert">{ asked }</p>
-                <button class="yes" onclick={on_first}>{ first }</button>
-                <button onclick={on_second}>{ second }</button>
-            </aside>
-        </AboveSheets>
-    }
-}
-
-/// The offer to turn the sounds on, while it is due.
-fn sound_offer(ctx: &Context<GamePage>) -> Option<Html> {
-    let words = ctx.props().language.words();
-    let onclick = ctx.props().on_preference.reform(|_| Preference::Sounds(true));
-    preferences::is_sound_offer_due().then(|| {
-        html! {
-            <button type="button" class="offer" {onclick}>
-                { icon::icon(icon::LOUD) }<span>{ words.sound_on() }</span>
-            </button>
-        }
-    })
-}
-
-/// The switch for the reactions of others.
-pub(super) fn reactions(ctx: &Context<GamePage>) -> Html {
-    let words = ctx.props().language.words();
-    let on_change = ctx.props().on_preference.reform(Preference::Reactions);
-    html! { <Checkbox label={words.show_reactions()} checked={preferences::wants_reactions()} {on_change} /> }
-}
-
-/// The label of the button that leads from a practice to a game with people.
-pub(super) fn friends_label(words: &Words, props: &GamePageProps) -> &'static str {
-    match props.lobby {
-        Some(_) => words.back_to_lobby(),
-        None if browser::has_signalling() => words.play_with_friends(),
-        None => words.two_players(),
-    }
 }
 
 fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::{GameMenu, Lobby, Podium, Round, RoundResult};
 use crate::components::{Canvas, Invitation, SharedLink};
-use crate::view_model::{Best, Emphasis, Recording};
+use crate::view_model::{self, Best, Emphasis, Recording};
 
 /// The lobby. `sounds` and `reactions` are the switches for those preferences. `on_press` receives the direction of the
 /// touched paddle, and the event's time stamp in milliseconds.
@@ -70,5 +70,11 @@ pub fn podium(
 
 /// The entries of the menu in a game with people. `reactions` is the switch that shows or hides reactions.
 pub fn game_menu(snapshot: &Snapshot, reactions: Html, on_control: &Callback<Control>) -> Html {
-    html! { <GameMenu snapshot={Rc::new(snapshot.clone())} reaction_switch={reactions} {on_control} /> }
+    let (snapshot, on_control) = (Rc::new(snapshot.clone()), on_control.clone());
+    let shown = Rc::clone(&snapshot);
+    let on_control = move |control| {
+        let follow_up = view_model::follow_up(&control, &shown);
+        [control].into_iter().chain(follow_up).for_each(|it| on_control.emit(it));
+    };
+    html! { <GameMenu {snapshot} reaction_switch={reactions} {on_control} /> }
 }

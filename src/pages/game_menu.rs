@@ -1,5 +1,5 @@
-//! The menu's entries during a game: the invitation, the player's own choices, the host's controls over other players,
-//! and the buttons to end or leave.
+//! The menu's entries during a game: the invitation, the host's controls over other players, the player's own choices,
+//! and last the buttons to end or leave.
 
 use std::rc::Rc;
 
@@ -8,7 +8,7 @@ use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use super::parts::{end_match, profile};
-use crate::components::{Checkbox, GameCode, NameForm, Sheet, use_words};
+use crate::components::{GameCode, NameForm, Sheet, Switch, WhoMayJoin, group, icon, use_words};
 use crate::text::{self, Words};
 use crate::view_model::{self, Page, taken_colours};
 
@@ -20,14 +20,17 @@ pub(crate) struct GameMenuProps {
     pub(crate) invitation: Html,
     /// The switch for the reactions of others.
     pub(crate) reaction_switch: Html,
+    /// The entries that every menu has.
+    #[prop_or_default]
+    pub(crate) children: Html,
     pub(crate) on_control: Callback<Control>,
 }
 
-/// The entries of a game with people. A round has only the invitation and the ways out.
+/// The entries of a game with people. A round has none that concern single players.
 #[component]
 pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
     let words = use_words();
-    let GameMenuProps { snapshot, invitation, reaction_switch, on_control } = props;
+    let GameMenuProps { snapshot, invitation, reaction_switch, children, on_control } = props;
     let page = Page::of(snapshot).heading_of();
     let is_host = snapshot.is_host();
     // If all others have left, the result page already shows this button beside that message.
@@ -35,17 +38,13 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
         && (page == Page::Playing || matches!(snapshot.phase, Phase::Result { last: false, .. }))
         && view_model::lack(snapshot).is_none();
     let others = snapshot.players.iter().filter(|it| it.id != snapshot.me);
-    html! {
-        <div class="entries">
-            if page != Page::Lobby {
-                <GameCode />
-                { invitation.clone() }
-                if is_host {
-                    <Checkbox label={words.close_door()} checked={snapshot.door_closed}
-                        on_change={on_control.reform(Control::CloseDoor)} />
-                }
-            }
-            if let Some(profile) = profile(snapshot) {
+    let managed = (is_host && page != Page::Playing && snapshot.players.len() > 1).then(|| {
+        let sheets = others.map(|player| manage(words, snapshot, player, on_control));
+        group(words.players(), html! { <div class="managed">{ for sheets }</div> })
+    });
+    let own = profile(snapshot).filter(|_| page != Page::Playing).map(|profile| {
+        let entries = html! {
+            <div class="preferences">
                 if page == Page::Lobby {
                     <Sheet name={words.change_profile()}>
                         // If the player had to take another colour, the form starts again.
@@ -53,30 +52,42 @@ pub(crate) fn GameMenu(props: &GameMenuProps) -> Html {
                             taken={taken_colours(snapshot)} on_submit={on_control.reform(Control::Profile)} />
                     </Sheet>
                 }
-                if page != Page::Playing {
-                    { watch_instead(words, profile, on_control) }
-                    { reaction_switch.clone() }
+                { watch_instead(words, profile, on_control) }
+                { reaction_switch.clone() }
+            </div>
+        };
+        group(words.about_you(), entries)
+    });
+    html! {
+        <>
+            // The lobby has the invitation on its page, and the choice of who may join among its settings.
+            if page != Page::Lobby {
+                { group(words.invite_friends(), html! { <><GameCode />{ invitation.clone() }</> }) }
+                if is_host {
+                    <WhoMayJoin {snapshot} {on_control} />
                 }
             }
-            if is_host && page == Page::Lobby {
-                <div class="managed">{ for others.map(|player| manage(words, snapshot, player, on_control)) }</div>
-            }
-            if can_end { { end_match(words, snapshot, on_control) } }
-            <button class="alarm" onclick={on_control.reform(|_| Control::Leave)}>{ words.leave() }</button>
-        </div>
+            { managed.unwrap_or_default() }
+            { own.unwrap_or_default() }
+            { children.clone() }
+            <form class="exits" method="dialog">
+                if can_end { { end_match(words, on_control) } }
+                <button class="alarm" onclick={on_control.reform(|_| Control::Leave)}>{ words.leave() }</button>
+            </form>
+        </>
     }
 }
 
 fn watch_instead(words: &Words, profile: Profile, on_control: &Callback<Control>) -> Html {
-    let checked = profile.participation == Participation::Spectator;
+    let is_on = profile.participation == Participation::Spectator;
     let on_change = on_control.reform(move |watches| {
         let participation = if watches { Participation::Spectator } else { Participation::Player };
         Control::Profile(Profile { participation, ..profile.clone() })
     });
-    html! { <Checkbox label={words.watch_instead()} {checked} {on_change} /> }
+    html! { <Switch label={words.watch_instead()} icon={icon::EYE} {is_on} {on_change} /> }
 }
 
-/// The sheet in which the host hands over to a player, or removes it.
+/// The sheet in which the host removes a player or, between two matches, hands over to that player.
 fn manage(
     words: &Words,
     snapshot: &Snapshot,
@@ -90,7 +101,9 @@ fn manage(
         <div key={id.to_bits()}>
             <Sheet name={text::fill(words.manage(), &[&text::name(words, snapshot, player)])}>
                 <form class="entries" method="dialog">
-                    <button onclick={on_control.reform(move |_| Control::HandOver(id))}>{ words.make_host() }</button>
+                    if player.connected && !matches!(snapshot.phase, Phase::Result { .. }) {
+                        <button onclick={on_control.reform(move |_| Control::HandOver(id))}>{ words.make_host() }</button>
+                    }
                     <button class="alarm" onclick={on_remove}>{ words.remove_now() }</button>
                     <p class="hint">{ words.removal_hint() }</p>
                 </form>

@@ -6,10 +6,10 @@ use game::{Control, Snapshot, StartGate};
 use protocol::delta::{Profile, Team};
 use yew::prelude::*;
 
-use super::parts::{MainAction, Waiting, profile, trouble};
+use super::parts::{MainAction, Waiting, profile, rest, trouble};
 use crate::components::{
-    Checkbox, Crowd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, icon, keycaps,
-    party_card, show_sheet, use_keys, use_words,
+    Crowd, EarlyEnd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, WhoMayJoin,
+    icon, keycaps, party_card, show_sheet, use_keys, use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model::{self, Balance, Page, Press};
@@ -54,6 +54,7 @@ pub(crate) fn Lobby(props: &LobbyProps) -> Html {
                 { props.sound_offer.clone().unwrap_or_default() }
             </div>
             { trouble(words, snapshot) }
+            <EarlyEnd />
             <Crowd {snapshot} />
             <div class="actions">
                 <p class="hint">{ text::matches_won(words, snapshot) }</p>
@@ -88,11 +89,17 @@ fn warm_up(words: &Words, keys: Keys, snapshot: &Snapshot, on_press: &Callback<P
             text::fill_in(words.score_is_smaller(), &[], &[left, right, left.min(right)])
         }
     };
-    html! { <section class="warm-up"><p class="hint">{ keycaps(&hint) }</p><Paddles {on_press} /></section> }
+    html! {
+        <section class="warm-up">
+            // After a match that was ended in a round, the rest stands in place of the hint.
+            <div class="instruction"><p class="hint">{ keycaps(&hint) }</p>{ rest(words) }</div>
+            <Paddles {on_press} />
+        </section>
+    }
 }
 
 /// A sentence about the rules, and for the host the ways to change them.
-fn rules(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> Html {
+fn rules(words: &Words, snapshot: &Rc<Snapshot>, on_control: &Callback<Control>) -> Html {
     let settings = snapshot.settings;
     let sentence = html! { <p class="hint" role="status">{ text::settings(words, settings) }</p> };
     if !snapshot.is_host() {
@@ -108,9 +115,7 @@ fn rules(words: &Words, snapshot: &Snapshot, on_control: &Callback<Control>) -> 
             }
             <Sheet name={words.settings()} icon={icon::SLIDERS}>
                 <SettingsForm {settings} {on_change}>
-                    <Checkbox label={words.close_door()} checked={snapshot.door_closed}
-                        on_change={on_control.reform(Control::CloseDoor)} />
-                    <button onclick={on_control.reform(|_| Control::ReplaceLink)}>{ words.replace_link() }</button>
+                    <WhoMayJoin {snapshot} {on_control} />
                 </SettingsForm>
             </Sheet>
         </>

@@ -6,7 +6,9 @@ use game::{Control, Phase, Snapshot};
 use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
-use crate::components::{Lasting, SnapshotProps, keycaps, use_keys, use_words};
+use crate::components::{
+    ControlProps, InOpenSheet, Lasting, SnapshotProps, keycaps, use_keys, use_words,
+};
 use crate::text::{self, Keys, Words};
 use crate::view_model;
 
@@ -80,7 +82,24 @@ pub(super) fn MainAction(MainActionProps { snapshot, next, on_control }: &MainAc
             { button }
             if snapshot.next_in.is_some() {
                 <button onclick={on_control.reform(|_| Control::Hold)}>{ words.pause() }</button>
+                <InOpenSheet><Deadline {snapshot} {on_control} /></InOpenSheet>
             }
+        </div>
+    }
+}
+
+/// The countdown of a pause and the button that stops it, for a player who reads a sheet.
+#[component]
+fn Deadline(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
+    let words = use_words();
+    let text = text::waiting_in_pause(words, snapshot);
+    // Screen readers are told once, and not of each second.
+    let first = use_state(|| text.clone());
+    html! {
+        <div class="deadline">
+            <p class="said" role="alert">{ (*first).clone() }</p>
+            <p role="timer">{ text }</p>
+            <button type="button" class="yes" onclick={on_control.reform(|_| Control::Hold)}>{ words.pause() }</button>
         </div>
     }
 }
@@ -98,20 +117,12 @@ pub(super) fn after_result(words: &Words, snapshot: &Snapshot) -> Option<(&'stat
     (last || !view_model::lacks_opponent(snapshot)).then_some((label, Control::Next))
 }
 
-/// A button that ends the match, for its host. In the first round it leads on to the lobby, because the podium would be
-/// empty.
-pub(super) fn end_match(
-    words: &Words,
-    snapshot: &Snapshot,
-    on_control: &Callback<Control>,
-) -> Html {
-    let is_first_round = snapshot.round == 1 && !matches!(snapshot.phase, Phase::Result { .. });
-    let on_control = on_control.clone();
-    let onclick = move |_| {
-        on_control.emit(Control::EndMatch);
-        if is_first_round {
-            on_control.emit(Control::ToLobby);
-        }
-    };
-    html! { <button {onclick}>{ words.end_match() }</button> }
+/// A button that ends the match, for its host.
+pub(super) fn end_match(words: &Words, on_control: &Callback<Control>) -> Html {
+    html! { <button onclick={on_control.reform(|_| Control::EndMatch)}>{ words.end_match() }</button> }
+}
+
+/// The place of the rest after a round. It stays empty until `browser::rest` shows it and fills the bar.
+pub(super) fn rest(words: &Words) -> Html {
+    html! { <p class="rest" aria-hidden="true">{ words.rest() }<progress max="100" value="0" /></p> }
 }

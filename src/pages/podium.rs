@@ -5,13 +5,13 @@ use std::rc::Rc;
 use game::{Control, Phase, Snapshot};
 use yew::prelude::*;
 
-use super::parts::{MainAction, Waiting, trouble};
+use super::parts::{MainAction, Waiting, rest, trouble};
 use crate::components::{
-    Caveats, Column, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards, confetti,
-    match_chart, steps, use_words,
+    Caveats, Column, EarlyEnd, Frame, OtherRules, ReactionSheet, ScoreTable, Sheet, awards,
+    confetti, match_chart, scorecard, steps, use_words,
 };
 use crate::text::{self, Words};
-use crate::view_model::Page;
+use crate::view_model::{Page, Scorecard};
 
 /// The awards that the page has room for. The sheet of the scores has all.
 const AWARDS: usize = 3;
@@ -19,6 +19,8 @@ const AWARDS: usize = 3;
 #[derive(PartialEq, Properties)]
 pub(crate) struct PodiumProps {
     pub(crate) snapshot: Rc<Snapshot>,
+    #[prop_or_default]
+    pub(crate) scorecard: Scorecard,
     /// The switch for reactions; `None` in a duel, which has neither reactions nor a choice of rules.
     pub(crate) reaction_switch: Option<Html>,
     /// The way to challenge a friend with this player's best round.
@@ -30,23 +32,25 @@ pub(crate) struct PodiumProps {
 #[component]
 pub(crate) fn Podium(props: &PodiumProps) -> Html {
     let words = use_words();
-    let PodiumProps { snapshot, reaction_switch, challenge, on_control } = props;
+    let PodiumProps { snapshot, scorecard: card, reaction_switch, challenge, on_control } = props;
     let Phase::Podium { .. } = &snapshot.phase else { return Html::default() };
     let is_online = reaction_switch.is_some();
+    let (place, distance) = text::own_place(words, snapshot).unzip();
+    let note = text::came_close(words, snapshot, card).or(distance.flatten());
     let again = (words.play_again(), Control::Rematch(snapshot.settings));
     html! {
         <Frame page={Page::Podium}>
             <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
+            <EarlyEnd />
             { steps(words, snapshot) }
             <div class="verdict">
                 { trouble(words, snapshot) }
                 <Caveats />
-                if let Some((place, distance)) = text::own_place(words, snapshot) {
-                    <p class="outlook">{ place }</p>
-                    <p class="summary">{ distance }</p>
-                }
+                <p class="outlook">{ place }</p>
+                <p class="note">{ note }</p>
                 <p class="hint">{ text::left_out(words, snapshot) }</p>
             </div>
+            { scorecard(words, snapshot, card) }
             <div class="actions">
                 <MainAction {snapshot} next={Some(again)} {on_control} />
                 if is_online {
@@ -71,6 +75,7 @@ pub(crate) fn Podium(props: &PodiumProps) -> Html {
                     { count_for_world(snapshot) }
                 }
             </div>
+            { rest(words) }
             { confetti(snapshot) }
         </Frame>
     }

@@ -1,17 +1,18 @@
-//! The page with the result of a round: who won it, and what that means for the match. The numbers are one tap away.
+//! The page with the result of a round: who won it with which score, and what that means for the match. The other
+//! numbers are one tap away.
 
 use std::rc::Rc;
 
 use game::{Connection, Control, Phase, Snapshot};
 use yew::prelude::*;
 
-use super::parts::{MainAction, Waiting, after_result, end_match, trouble};
+use super::parts::{MainAction, Waiting, after_result, end_match, rest, trouble};
 use crate::components::{
-    Frame, ReactionSheet, ScoreTable, Sheet, Standing, Verdict, columns_of_result, confetti, dots,
-    facts, pouring, round_chart, use_words,
+    Frame, ReactionSheet, ScoreTable, Sheet, Verdict, columns_of_result, confetti, dots, facts,
+    line_up, round_chart, standing, use_words,
 };
 use crate::text::{self, Words};
-use crate::view_model::{self, Best, Page, Recording};
+use crate::view_model::{self, Best, Page, Recording, Scorecard};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct RoundResultProps {
@@ -22,6 +23,8 @@ pub(crate) struct RoundResultProps {
     /// This player's presses on red.
     #[prop_or_default]
     pub(crate) fouls: u32,
+    #[prop_or_default]
+    pub(crate) scorecard: Scorecard,
     /// The switch for reactions; `None` in a duel, where nobody would see them or get ready.
     pub(crate) reaction_switch: Option<Html>,
     /// Further links.
@@ -44,13 +47,13 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
     html! {
         <Frame page={Page::Result}>
             <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
-            { pouring(snapshot) }
+            { line_up(words, snapshot) }
             <Verdict {snapshot} feat={feat.map(|feat| AttrValue::from(text::feat(words, feat)))}>
                 { trouble(words, snapshot) }
                 if let Some(lack) = view_model::lack(snapshot) {
                     <div class="trouble" role="alert">
                         <p>{ text::lack(words, lack) }</p>
-                        { can_end.then(|| end_match(words, snapshot, on_control)) }
+                        { can_end.then(|| end_match(words, on_control)) }
                     </div>
                 }
             </Verdict>
@@ -67,7 +70,8 @@ pub(crate) fn RoundResult(props: &RoundResultProps) -> Html {
                     }
                 </div>
             </div>
-            <Standing {snapshot} />
+            { standing(words, snapshot, &props.scorecard) }
+            { rest(words) }
             { confetti(snapshot) }
         </Frame>
     }

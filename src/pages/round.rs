@@ -50,7 +50,7 @@ pub(crate) fn Round(
             <div class="board">
                 <p class="own">
                     if let Some(me) = me && !view_model::is_blind(snapshot) {
-                        { words.score() }
+                        <span class="label">{ words.score() }</span>
                         { canvas::score(me) }
                     }
                 </p>

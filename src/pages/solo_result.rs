@@ -5,7 +5,7 @@ use std::rc::Rc;
 use game::{Phase, PlayerSnapshot, Snapshot};
 use yew::prelude::*;
 
-use super::parts::how_to_go_on;
+use super::parts::{how_to_go_on, rest};
 use crate::components::{
     Column, Frame, ScoreTable, Sheet, character, confetti_if, facts, keycaps, pace_beside_best,
     recent_scores, round_chart, use_keys, use_words,
@@ -78,6 +78,7 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
                     </div>
                 </div>
                 { pace_beside_best(words, progress) }
+                { rest(words) }
             </div>
             { confetti_if(celebrates) }
         </Frame>

@@ -8,11 +8,11 @@ use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    Canvas, Caveats, Crowd, GameCode, Lasting, QrCode, SharedLink, Standing, Verdict, awards,
-    confetti, dots, keycaps, pouring, steps, use_canvas, use_room, use_words,
+    Canvas, Caveats, Crowd, EarlyEnd, GameCode, Lasting, QrCode, SharedLink, Verdict, awards,
+    confetti, dots, keycaps, line_up, scorecard, standing, steps, use_canvas, use_room, use_words,
 };
 use crate::text::{self, Words};
-use crate::view_model::{self, Page};
+use crate::view_model::{self, Page, Scorecard};
 
 /// The awards beside the podium.
 const AWARDS: usize = 4;
@@ -22,11 +22,12 @@ pub(crate) struct TvProps {
     pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) canvas: Canvas,
     pub(crate) link: SharedLink,
+    pub(crate) scorecard: Scorecard,
 }
 
 /// The page of a display, for each page that players see.
 #[component]
-pub(crate) fn Tv(TvProps { snapshot, canvas, link }: &TvProps) -> Html {
+pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Html {
     let words = use_words();
     let canvas_element = use_canvas(canvas);
     let has_code = use_room().code.is_some();
@@ -35,8 +36,8 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link }: &TvProps) -> Html {
         Phase::Countdown { .. } | Phase::Playing { .. } | Phase::Tally { .. } => {
             html! { <>{ canvas_element }{ round_on_tv(words, snapshot, canvas.race()) }</> }
         }
-        Phase::Result { .. } => result(words, snapshot),
-        Phase::Podium { .. } => podium(words, snapshot),
+        Phase::Result { .. } => result(words, snapshot, scorecard),
+        Phase::Podium { .. } => podium(words, snapshot, scorecard),
     };
     let page = Page::of(snapshot).heading_of();
     let line = match page {
@@ -93,6 +94,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
                     }
                 }
             </div>
+            <EarlyEnd />
             <Crowd {snapshot} />
             <p class="rule">{ keycaps(text::Keys::Arrows.choose(words.tagline())) }{ " " }{ text::settings(words, snapshot.settings) }</p>
             <p class="hint">{ text::matches_won(words, snapshot) }</p>
@@ -100,26 +102,27 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
     }
 }
 
-fn result(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
+fn result(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
     html! {
         <>
             <div class="title"><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1>{ dots(snapshot) }</div>
-            { pouring(snapshot) }
+            { line_up(words, snapshot) }
             <Verdict {snapshot} />
-            <Standing {snapshot} />
+            { standing(words, snapshot, card) }
             { confetti(snapshot) }
         </>
     }
 }
 
-fn podium(words: &Words, snapshot: &Rc<Snapshot>) -> Html {
-    let layout = view_model::awards(snapshot).is_empty().then_some("without-awards");
+fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
+    let layout =
+        (view_model::awards(snapshot).is_empty() && card.is_empty()).then_some("without-honours");
     html! {
         <>
             <div class={classes!("title", layout)}><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
             { steps(words, snapshot) }
-            <div class="verdict"><Caveats /><p class="why">{ text::matches_won(words, snapshot) }</p></div>
-            <div class="honours">{ awards(words, snapshot, AWARDS) }</div>
+            <div class="verdict"><EarlyEnd /><Caveats /><p class="why">{ text::matches_won(words, snapshot) }</p></div>
+            <div class="honours">{ scorecard(words, snapshot, card) }{ awards(words, snapshot, AWARDS) }</div>
             { confetti(snapshot) }
         </>
     }

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use game::{Control, Phase, Snapshot};
 use yew::prelude::*;
 
-use super::parts::{MainAction, Waiting, after_result, end_match, trouble};
-use crate::components::{Column, ControlProps, Frame, ScoreTable, use_words};
+use super::parts::{MainAction, Waiting, after_result, end_match, rest, trouble};
+use crate::components::{Column, ControlProps, EarlyEnd, Frame, ScoreTable, use_words};
 use crate::text::Words;
 use crate::view_model::{self, Page};
 
@@ -25,15 +25,17 @@ pub(crate) fn Undecided(ControlProps { snapshot, on_control }: &ControlProps) ->
             <div class="undecided">
                 <div class="title"><h1 tabindex="-1">{ problem.heading }</h1></div>
                 <p class="why">{ problem.sentence }</p>
+                <EarlyEnd />
                 { trouble(words, snapshot) }
                 <ScoreTable {snapshot} label={words.results()} {columns} />
                 <MainAction {snapshot} {next} {on_control} />
                 <Waiting {snapshot} />
                 if gives_up && is_round {
-                    { end_match(words, snapshot, on_control) }
+                    { end_match(words, on_control) }
                 } else if gives_up {
                     <button onclick={on_control.reform(|_| Control::ToLobby)}>{ words.lobby() }</button>
                 }
+                { rest(words) }
             </div>
         </Frame>
     }

@@ -6,7 +6,7 @@ use protocol::id::PlayerId;
 
 use super::number::{points, team_numbers};
 use super::{Words, fill, fill_in, listing, name};
-use crate::view_model::{self, Gap, Place, TieBreak};
+use crate::view_model::{self, Gap, Place, Scorecard, TieBreak};
 
 /// How many players of a team are shown on its step.
 const BEST: usize = 3;
@@ -50,15 +50,28 @@ pub(crate) fn own_place(words: &Words, snapshot: &Snapshot) -> Option<(String, O
     Some((said, distance(words, snapshot, me, &place)))
 }
 
-/// Both parts of [`own_place`] in one line.
+/// Both parts of [`own_place`] in one line. A comma between two numbers would read as a decimal.
 #[must_use]
 pub(crate) fn place_in_a_line(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let (place, distance) = own_place(words, snapshot)?;
-    Some(distance.map_or_else(|| place.clone(), |distance| format!("{place}, {distance}")))
+    Some(distance.map_or_else(|| place.clone(), |distance| format!("{place} · {distance}")))
+}
+
+/// Tells a player who has not won the match which rounds were close. `None` if none was.
+#[must_use]
+pub(crate) fn came_close(
+    words: &Words,
+    snapshot: &Snapshot,
+    scorecard: &Scorecard,
+) -> Option<String> {
+    let rounds: Vec<_> = scorecard.close_rounds(snapshot).iter().map(u8::to_string).collect();
+    let has_won = view_model::has_won(snapshot, view_model::winners(snapshot), snapshot.me);
+    let template = words.came_close()[usize::from(rounds.len() > 1)];
+    (!has_won && !rounds.is_empty()).then(|| fill(template, &[&listing(words, &rounds)]))
 }
 
 /// A player's distance to its nearest rival, "4 behind Ana", or what has decided a tie between them.
-pub(super) fn distance(
+fn distance(
     words: &Words,
     snapshot: &Snapshot,
     me: &PlayerSnapshot,
@@ -81,7 +94,7 @@ pub(super) fn distance(
 }
 
 /// A place as an ordinal number.
-fn ordinal(words: &Words, place: u32) -> String {
+pub(crate) fn ordinal(words: &Words, place: u32) -> String {
     // 11th, 12th and 13th; but 21st, 22nd and 23rd.
     let template = match (place % 10, place % 100) {
         (_, 11..=13) => 3,
@@ -182,7 +195,7 @@ mod tests {
 
     use super::*;
     use crate::text::language::tests::words_of;
-    use crate::view_model::tests::snapshot;
+    use crate::view_model::tests::{scorecard, snapshot};
 
     fn own(snapshot: &Snapshot) -> String {
         let words = &Words::english();
@@ -199,16 +212,16 @@ mod tests {
     fn a_place_is_an_ordinal_with_the_gap_to_the_next() {
         let words = &Words::english();
         let mut snapshot = ranked(&[("Me", 5), ("Ana", 9), ("Ben", 1)], &[2, 1, 3]);
-        assert_eq!(own(&snapshot), "2nd of 3, 4 behind Ana");
+        assert_eq!(own(&snapshot), "2nd of 3 · 4 behind Ana");
         snapshot.players[1].balanced = 5;
-        assert_eq!(own(&snapshot), "2nd of 3, level with Ana, who was more even");
+        assert_eq!(own(&snapshot), "2nd of 3 · level with Ana, who was more even");
         snapshot.players[0].rank = 0;
         assert_eq!(own_place(words, &snapshot), None);
         let winners = vec![snapshot.me];
         (snapshot.players[0].rank, snapshot.players[1].rank) = (1, 2);
         (snapshot.players[0].balanced, snapshot.phase) =
             (11, Phase::Result { winners, last: false });
-        assert_eq!(own(&snapshot), "You win the round, 6 ahead of Ana");
+        assert_eq!(own(&snapshot), "You win the round · 6 ahead of Ana");
         let places: Vec<String> =
             [1, 3, 11, 12, 13, 21, 22, 104].map(|it| ordinal(words, it)).into();
         assert_eq!(places, ["1st", "3rd", "11th", "12th", "13th", "21st", "22nd", "104th"]);
@@ -219,14 +232,27 @@ mod tests {
         let words = &Words::english();
         let mut snapshot = ranked(&[("Me", 86), ("Ana", 107), ("Ben", 120)], &[3, 2, 1]);
         (snapshot.players[2].points, snapshot.phase) = (313, Phase::Podium { winners: Vec::new() });
-        assert_eq!(own(&snapshot), "3rd of 3, level on points, but Ana scored 107 to your 86");
+        assert_eq!(own(&snapshot), "3rd of 3 · level on points, but Ana scored 107 to your 86");
         let steps = steps(words, &snapshot);
         let numbers = steps.iter().map(|step| (step.number.as_str(), step.tie_break.as_deref()));
         let expected =
             [("0 points", Some("Score 86")), ("0 points", Some("Score 107")), ("313 points", None)];
         assert_eq!(numbers.collect::<Vec<_>>(), expected);
         snapshot.players[1].total_balanced = 86;
-        assert_eq!(own(&snapshot), "3rd of 3, level with Ana, who pressed more often");
+        assert_eq!(own(&snapshot), "3rd of 3 · level with Ana, who pressed more often");
+    }
+
+    #[test]
+    fn only_a_loser_is_told_of_close_rounds() {
+        let (words, card) = (&Words::english(), scorecard(&[&[35, 36], &[18, 35], &[30, 32]]));
+        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 0)]);
+        snapshot.phase = Phase::Podium { winners: vec![snapshot.players[1].id] };
+        assert_eq!(
+            came_close(words, &snapshot, &card).unwrap(),
+            "You came close in rounds 1 and 3"
+        );
+        snapshot.phase = Phase::Podium { winners: vec![snapshot.me] };
+        assert_eq!(came_close(words, &snapshot, &card), None);
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use game::{PlayerSnapshot, Snapshot};
 use protocol::id::PlayerId;
+use protocol::name::Name;
 
 use super::place::names;
 use super::{Words, fill, fill_in, isolated, listing, name, round_won};
@@ -40,13 +41,22 @@ pub(crate) fn caveats(words: &Words, snapshot: &Snapshot, reach: &Reach) -> Opti
         }
         _ => Some(words.corrected_scores().into()),
     };
-    let missing = reach.missing.iter().map(|(id, plain)| {
-        snapshot.player(*id).map_or_else(|| isolated(plain), |player| name(words, snapshot, player))
-    });
-    let missing: Vec<_> = missing.collect();
+    let missing: Vec<_> = reach.missing.iter().map(|it| known_name(words, snapshot, it)).collect();
     let missing =
         (!missing.is_empty()).then(|| fill(words.presses_missing(), &[&listing(words, &missing)]));
     corrected.into_iter().chain(missing).reduce(|first, second| first + " " + &second)
+}
+
+/// The sentence that names the host who has ended the match early.
+#[must_use]
+pub(crate) fn ended_by(words: &Words, snapshot: &Snapshot, host: &(PlayerId, Name)) -> String {
+    let template = words.ended_match()[usize::from(host.0 == snapshot.me)];
+    fill(template, &[&known_name(words, snapshot, host)])
+}
+
+/// The name of a player who may no longer be in the snapshot.
+fn known_name(words: &Words, snapshot: &Snapshot, (id, plain): &(PlayerId, Name)) -> String {
+    snapshot.player(*id).map_or_else(|| isolated(plain), |player| name(words, snapshot, player))
 }
 
 /// The heading after a challenge. It says "you" for the player, who may not know their generated name.
@@ -222,8 +232,7 @@ mod tests {
         let snapshot = snapshot(&[("Ana", 3), ("Ben", 4)]);
         let mut reach = Reach::default();
         assert_eq!(caveats(words, &snapshot, &reach), None);
-        reach.missing =
-            vec![(PlayerId::from_random(9), protocol::name::Name::clean("Cleo").unwrap())];
+        reach.missing = vec![(PlayerId::from_random(9), Name::clean("Cleo").unwrap())];
         let outcome = game::rules::Outcome { winners: vec![PlayerId::from_random(1)], pot: 51 };
         reach.corrected = vec![(snapshot.round_id(), outcome)];
         let expected =

@@ -5,29 +5,29 @@ use game::party::RoundKind;
 use game::{PlayerSnapshot, Snapshot, TeamSnapshot};
 
 use super::number::{points, team_numbers};
-use super::place::distance;
 use super::{Words, fill, fill_in, late_start, listing, name};
-use crate::view_model;
+use crate::view_model::{self, Gap, Goal};
 
-/// The reader's score in the round and the distance to the nearest rival. A shared screen shows the winner's instead,
-/// and a team match shows both teams' scores. `None` if nobody has scored.
+/// What the scores of a round do not say by themselves: that those of teams are averages, or what has broken a tie with
+/// the reader's nearest rival. A shared screen speaks of the winner's tie.
 #[must_use]
-pub(crate) fn round_summary(words: &Words, snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn round_note(words: &Words, snapshot: &Snapshot) -> Option<String> {
     if let Some(teams) = snapshot.teams {
         let [left, right] = teams.map(|team| team.per_head);
         let [better, worse, _] = team_numbers(words, [left.max(right), left.min(right)]);
         return (left + right > 0).then(|| fill(words.average_scores(), &[&better, &worse]));
     }
-    let (template, player) = match reader(snapshot) {
-        Some(me) => (words.your_score(), me),
-        None => (words.score_of(), snapshot.players.first()?),
+    let player = reader(snapshot).or(snapshot.players.first())?;
+    let rival = view_model::place_of(snapshot, player)?.rival?;
+    let loser = match rival.gap {
+        Gap::WinsTie(_) => rival.player,
+        Gap::LosesTie(_) => player,
+        Gap::Ahead(_) | Gap::Behind(_) | Gap::Level => return None,
     };
-    let score = fill_in(template, &[], &[player.balanced]);
-    let distance = distance(words, snapshot, player, &view_model::place_of(snapshot, player)?);
-    Some(distance.map_or_else(|| score.clone(), |distance| format!("{score}, {distance}")))
+    Some(fill(words.as_many(), &[&name(words, snapshot, loser)]))
 }
 
-/// Who leads the match, or what the reader needs to take the lead. `None` after the last round.
+/// Who leads the match, or what the reader can still achieve. `None` after the last round.
 #[must_use]
 pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
     snapshot.next_round_kind()?;
@@ -40,7 +40,8 @@ pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let lead = leader.number - second.number;
     Some(match reader(snapshot) {
         Some(me) if me.points < leader.number => {
-            fill_in(words.you_need(), &[&leaders_name], &[leader.number - me.points + 1])
+            let needed = leader.number - me.points + 1;
+            goal(words, snapshot, me, fill_in(words.you_need(), &[&leaders_name], &[needed]))
         }
         _ if lead == 0 => {
             let is_level = |it: &&PlayerSnapshot| it.plays && it.points == leader.number;
@@ -56,11 +57,22 @@ pub(crate) fn outlook(words: &Words, snapshot: &Snapshot) -> Option<String> {
 fn outlook_of_teams(words: &Words, snapshot: &Snapshot, teams: &[TeamSnapshot; 2]) -> String {
     let sums = teams.map(|team| team.match_per_head);
     let (leader, [.., lead]) = (usize::from(sums[1] > sums[0]), team_numbers(words, sums));
-    match reader(snapshot).and_then(|me| me.team) {
+    match reader(snapshot).and_then(|me| Some((me, me.team?))) {
         _ if sums[0] == sums[1] => fill(words.are_level(), &[&listing(words, words.teams())]),
-        Some(own) if own as usize == leader => fill(words.you_lead_by()[1], &[&lead]),
-        Some(_) => fill(words.your_team_trails(), &[&lead]),
+        Some((_, own)) if own as usize == leader => fill(words.you_lead_by()[1], &[&lead]),
+        Some((me, _)) => goal(words, snapshot, me, fill(words.your_team_trails(), &[&lead])),
         None => fill(words.leads_by(), &[words.teams()[leader], &lead]),
+    }
+}
+
+/// The goal of a reader who trails. `to_lead` says what the lead takes.
+fn goal(words: &Words, snapshot: &Snapshot, me: &PlayerSnapshot, to_lead: String) -> String {
+    let is_last_next = snapshot.round + 1 == snapshot.settings.rounds();
+    match view_model::goal(snapshot, me) {
+        Goal::Lead => to_lead,
+        Goal::Round => words.win_round()[usize::from(is_last_next)].into(),
+        Goal::Score if me.balanced == 0 => words.takes_both_sides().into(),
+        Goal::Score => fill_in(words.beat_score(), &[], &[me.balanced]),
     }
 }
 
@@ -96,27 +108,44 @@ mod tests {
         snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
         (snapshot.me, snapshot.round) = (PlayerId::from_random(reader), 2);
         (snapshot.players[0].points, snapshot.players[1].points) = (149, 170);
-        snapshot.players[1].rank = 2;
+        (snapshot.players[1].rank, snapshot.pot) = (2, 149);
         snapshot
     }
 
     fn story(snapshot: &Snapshot) -> String {
-        [round_summary, outlook, coming_up]
-            .map(|tell| tell(&Words::english(), snapshot).unwrap_or_default())
-            .join(". ")
+        let parts = [round_note, outlook, coming_up].map(|tell| tell(&Words::english(), snapshot));
+        parts.into_iter().flatten().collect::<Vec<_>>().join(". ")
     }
 
     #[test]
     fn each_screen_tells_the_round_the_match_and_what_is_next() {
         let expected = [
-            "You scored 76, 3 ahead of Ana. You need 22 points to pass Ana. One round to go",
-            "You scored 73, 3 behind Ben. You lead by 21 points. One round to go",
-            "Score 76, 3 ahead of Ana. Ana leads by 21 points. One round to go",
+            "You need 22 points to pass Ana. One round to go",
+            "You lead by 21 points. One round to go",
+            "Ana leads by 21 points. One round to go",
         ];
         assert_eq!([0, 1, 2].map(|reader| story(&result(reader))), expected);
         let mut level = result(0);
         (level.players[0].points, level.settings) = (170, level.settings.with_party(true));
         assert!(story(&level).ends_with("are level. Next is the final. Double pot. Stop on red!"));
+    }
+
+    #[test]
+    fn a_goal_that_is_out_of_reach_gives_way_to_a_nearer_one() {
+        let mut snapshot = result(1);
+        (snapshot.players[0].points, snapshot.players[1].points) = (300, 0);
+        assert_eq!(story(&snapshot), "Win the last round. One round to go");
+        (snapshot.players[1].balanced, snapshot.players[1].total_balanced) = (12, 20);
+        assert_eq!(story(&snapshot), "Beat your score of 12. One round to go");
+    }
+
+    #[test]
+    fn every_screen_says_what_has_broken_a_tie() {
+        for reader in 0..3 {
+            let mut snapshot = result(reader);
+            snapshot.players[1].balanced = 76;
+            assert!(story(&snapshot).starts_with("Ana has the same score, but leans more"));
+        }
     }
 
     #[test]

@@ -143,6 +143,10 @@ catalogue::catalogue! {
         forgetting_hint: "This device forgets the best score, the best round and the last scores of this name.",
         /// The button that confirms it.
         forget: "Forget",
+        /// The heading of a group in the menu, as are the next two.
+        this_device: "This device",
+        about_you: "You",
+        language: "Language",
         checking_tab: "Looking for your place in the game…",
         /// On the landing page, while a game that this browser has played in goes on.
         back_to_game: "Back to your game",
@@ -155,7 +159,13 @@ catalogue::catalogue! {
         knocks: "{0} wants to join",
         let_in: "Let in",
         not_now: "Not now",
-        let_all_in: "Let in everybody who has the code",
+        who_may_join: "Who may join",
+        /// The host’s choices below that heading.
+        admissions: [
+            "Everybody with the link or the code",
+            "Everybody with the link. Ask me about the code",
+            "Nobody new",
+        ],
         link_to_this_game: "Link to this game",
         copy_link: "Copy link",
         link_copied: "Link copied",
@@ -197,9 +207,17 @@ catalogue::catalogue! {
         own_keys: ["Keys ← and →", "Space"],
         waiting_for_player: "Waiting for another player",
         leave: "Leave",
-        /// Asked of a player who goes back in a match.
+        /// Asked of a player who leaves a match.
         leave_the_match: "Leave the match?",
         stay: "Stay",
+        /// Asked of the host. The next two texts are the answers.
+        end_the_match: "End the match for everybody?",
+        play_on: "Play on",
+        end_it: "End it",
+        /// Asked of the host about a player who has not pressed in this match, and about one who has; 0 is a name.
+        remove_the_player: ["Remove {0} for good?", "Remove {0} for good? Their presses leave all pots."],
+        replace_the_link: "Replace the link for good?",
+        replace_it: "Replace it",
         removal_hint: "To keep this player out, replace the link too.",
         /// The button that confirms the removal.
         remove_now: "Remove",
@@ -243,6 +261,10 @@ catalogue::catalogue! {
         you_need: "You need {1} points to pass {0}",
         /// 0 is the lead of the other team.
         your_team_trails: "Your team must make up {0}",
+        /// The goal of a player who can’t take the lead any more.
+        win_round: ["Win the next round", "Win the last round"],
+        /// The goal of a player who is too slow to win a round; 0 is the player’s score.
+        beat_score: "Beat your score of {0}",
         /// 0 are the names of those who share the lead.
         are_level: "{0} are level",
         /// One round, and any other number of them.
@@ -330,6 +352,11 @@ catalogue::catalogue! {
         /// 0 are names, each with a number.
         matches_won: "Matches won: {0}",
         final_standings: "Final standings",
+        scores_by_round: "Score, round by round",
+        /// Before the numbers of the rounds in a table.
+        round: "Round",
+        /// Said to a loser of the match; 0 is the number of one round, or a list of several.
+        came_close: ["You came close in round {0}", "You came close in rounds {0}"],
         podium: "Podium",
         /// The button that shows the link of a challenge.
         challenge: "Challenge a friend",
@@ -350,7 +377,7 @@ catalogue::catalogue! {
         how_to_go_on: ["Hit ← and →, or Enter", "Hit Space or Enter"],
         /// The same for the two players of a duel.
         how_both_go_on: ["Hit A and D, ← and →, or Enter", "Hit A and D, Space or Enter"],
-        /// Above a bar that fills up while the player presses nothing after a round.
+        /// Beside a bar that fills up while the player presses nothing after a round.
         rest: "Rest your hands",
         other_rules: "Other rules",
         /// Stands between the last two names of a list.
@@ -524,6 +551,8 @@ catalogue::catalogue! {
         /// The button that stops the countdown to the next round.
         pause: "Pause",
         end_match: "End the match",
+        /// Said to a guest, and to the host; 0 is the host’s name.
+        ended_match: ["{0} ended the match", "You ended the match"],
         /// Said in a match when nobody else is left to play against.
         all_left: "Nobody else is playing. The match waits for a second player.",
         /// The same for a team; 0 is its name.
@@ -593,7 +622,6 @@ catalogue::catalogue! {
             "Team Fox",
             "Team Owl",
         ],
-        close_door: "Let nobody new in",
         door_is_closed: "The host lets nobody new in at the moment.",
         crowded: "So many have joined that nobody new is let in now.",
         replace_link: "Replace the link",

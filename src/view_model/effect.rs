@@ -3,16 +3,18 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Ending, Event, RefusalReason, Snapshot, StartGate};
+use game::{Connection, Control, Ending, Event, RefusalReason, Snapshot, StartGate};
 use protocol::delta::Colour;
 use protocol::gesture::Reaction;
 use protocol::id::{GameId, PlayerId};
 use protocol::invitation::Invitation;
+use protocol::name::Name;
 use protocol::settings::Settings;
 use protocol::stage::RoundId;
 
 use super::connection::ConnectionHistory;
 use super::duel::has_tried_both_sides;
+use super::early_end::was_ended_early;
 use super::news::{News, news};
 use super::page::Page;
 use super::player::colour_to_take;
@@ -82,6 +84,8 @@ pub(crate) struct Shown {
     is_out_of_patience: bool,
     /// Whether this player has been shown as the host of a new game, or beside another player.
     has_begun: bool,
+    /// The host who has ended the last match early, until the next match begins.
+    ended_by: Option<(PlayerId, Name)>,
 }
 
 impl Shown {
@@ -125,9 +129,31 @@ impl Shown {
         let is_informed = snapshot.connection == Connection::Connected { server: true };
         let mut others = snapshot.players.iter().filter(|player| player.id != snapshot.me);
         self.company != Company::Bots
-            && matches!(self.page().heading_of(), Page::Playing | Page::Result)
+            && self.is_in_match()
             && (snapshot.is_host() || snapshot.player(snapshot.me).is_some_and(|me| me.plays))
             && others.any(|player| player.connected || !is_informed)
+    }
+
+    /// Whether the player must confirm a control, because a match runs and the control can't be taken back.
+    #[must_use]
+    pub(crate) fn must_confirm(&self, control: &Control) -> bool {
+        let hosted = self.snapshot().filter(|it| it.is_host() && self.is_in_match());
+        match *control {
+            Control::Leave => self.is_needed_by_others(),
+            Control::EndMatch | Control::ReplaceLink => hosted.is_some(),
+            Control::Remove(player) => hosted.is_some_and(|it| it.player(player).is_some()),
+            _ => false,
+        }
+    }
+
+    fn is_in_match(&self) -> bool {
+        matches!(self.page().heading_of(), Page::Playing | Page::Result)
+    }
+
+    /// The host who has ended the last match early, until the next match begins.
+    #[must_use]
+    pub(crate) const fn ended_by(&self) -> Option<&(PlayerId, Name)> {
+        self.ended_by.as_ref()
     }
 
     /// From now on an absent host is a failure. The page still joins if the host comes.
@@ -183,6 +209,8 @@ impl Shown {
             news(old, new).filter(|it| !(it.names_winners() && self.reach.is_undecided))
         {
             effects.push(Effect::Announce(news));
+        } else if old.is_some_and(|old| was_ended_early(old, new)) {
+            effects.push(Effect::Announce(News::MatchEnded));
         } else if !self.reach.is_undecided && old.is_some_and(|old| old.outcomes != new.outcomes) {
             effects.extend(announce_winners(new));
         }
@@ -205,7 +233,14 @@ impl Shown {
             self.scored = Some(new.round_id());
         }
         self.has_begun |= hosts_new_game(&new) || new.players.iter().any(|it| it.id != new.me);
+        if self.snapshot().is_some_and(|old| was_ended_early(old, &new)) {
+            let host = new.players.iter().find(|it| it.host);
+            self.ended_by = host.map(|it| (it.id, it.name.clone()));
+        }
         self.snapshot = Some(new);
+        if self.is_in_match() {
+            self.ended_by = None;
+        }
     }
 
     /// The effect of an event of the session, if it has one.
@@ -294,6 +329,43 @@ mod tests {
             [Effect::Draw, Effect::Announce(News::RoundOver { won: false })]
         );
         assert_eq!(shown.set_reach(Reach::default()), None);
+    }
+
+    #[test]
+    fn a_guest_is_told_who_ended_the_match_until_the_next_one_begins() {
+        let playing = guest(Phase::Playing { left: Duration::from_secs(3) });
+        let lobby = Snapshot { match_no: 2, round: 0, ..guest(Phase::Lobby) };
+        assert_eq!(
+            effects(&[playing.clone(), lobby.clone()]),
+            [Effect::Announce(News::MatchEnded)]
+        );
+        let mut shown = Shown::default();
+        let names = [&playing, &lobby, &lobby, &playing].map(|snapshot| {
+            shown.show(Rc::new(snapshot.clone()));
+            shown.ended_by().map(|(_, name)| name.to_string()).unwrap_or_default()
+        });
+        assert_eq!(names, ["", "Ana", "Ana", ""]);
+    }
+
+    #[test]
+    fn what_can_not_be_taken_back_is_confirmed_during_a_match_and_only_then() {
+        let ben = PlayerId::from_random(1);
+        let lasting =
+            [Control::EndMatch, Control::Leave, Control::Remove(ben), Control::ReplaceLink];
+        for (phase, asks) in [
+            (Phase::Lobby, false),
+            (Phase::Countdown { left: Duration::from_secs(3) }, true),
+            (result().phase, true),
+            (Phase::Podium { winners: Vec::new() }, false),
+        ] {
+            let mut shown = Shown::default();
+            shown.show(Rc::new(Snapshot { me: PlayerId::from_random(0), ..guest(phase) }));
+            assert_eq!(lasting.each_ref().map(|it| shown.must_confirm(it)), [asks; 4]);
+            assert!(
+                !shown.must_confirm(&Control::Next)
+                    && !shown.must_confirm(&Control::CloseDoor(true))
+            );
+        }
     }
 
     /// The effects of the last of these snapshots, after the others were shown.

@@ -40,6 +40,8 @@ pub(crate) enum News {
         /// Whether this player is among the winners.
         won: bool,
     },
+    /// The host has ended the match early, and no winner is named.
+    MatchEnded,
     /// A countdown to the end of the pause has started.
     PauseEnds,
 }

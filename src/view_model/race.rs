@@ -18,6 +18,9 @@ const LANES: usize = 16;
 /// The number of lanes if there are more players than `LANES`. The rest share one more lane, the field.
 const LANES_BESIDE_FIELD: usize = 14;
 
+/// The number of lanes that a phone shows. Two teams have half of them each.
+const NEAR: usize = 4;
+
 /// The most characters that stand for the players in the field.
 const FIELD: usize = 20;
 
@@ -43,6 +46,8 @@ struct Runner {
 pub(crate) struct Race {
     round: Option<RoundId>,
     lanes: [Option<Runner>; LANES],
+    /// The runners that a phone shows, from the top.
+    near: [Option<PlayerId>; NEAR],
     leader: Option<Runner>,
     /// The score at the finish line, and the time at which it was estimated.
     finish: Option<(u64, Time)>,
@@ -58,6 +63,7 @@ impl Race {
         let round = Some(after.round_id());
         let mut race = if self.round == round { self } else { Self { round, ..Self::default() } };
         race.deal_lanes(after);
+        race.choose_near(after);
         race.place_finish(after);
         if let (Some(before), Phase::Playing { left }) = (before, &after.phase) {
             for runner in race.lanes.iter_mut().flatten() {
@@ -73,6 +79,11 @@ impl Race {
     /// The players in the lanes, from the top.
     pub(crate) fn runners(self, snapshot: &Snapshot) -> impl Iterator<Item = &PlayerSnapshot> {
         self.lanes.into_iter().flatten().filter_map(|runner| snapshot.player(runner.id))
+    }
+
+    /// The row in which a phone shows a player, if it does. It shows this player, the leader and the next best.
+    pub(crate) fn row_on_phone(self, player: PlayerId) -> Option<usize> {
+        self.near.iter().position(|&it| it == Some(player))
     }
 
     /// The players who play without a lane of their own.
@@ -140,10 +151,8 @@ impl Race {
     fn deal_lanes(&mut self, snapshot: &Snapshot) {
         let players = snapshot.players.iter().filter(|player| player.plays).count();
         let lanes = if players <= LANES { LANES } else { LANES_BESIDE_FIELD };
-        let chosen = match snapshot.teams {
-            None => self.best(snapshot, None, lanes),
-            Some(_) => Team::ALL.map(|team| self.best(snapshot, Some(team), lanes / 2)).concat(),
-        };
+        let claim = |it: &PlayerSnapshot| claim(it, self.runner(it.id).is_some());
+        let chosen = best(snapshot, snapshot.players.iter().filter(|it| it.plays), lanes, claim);
         for lane in &mut self.lanes {
             lane.take_if(|runner| !chosen.contains(&runner.id));
         }
@@ -156,17 +165,25 @@ impl Race {
         }
     }
 
-    /// Chooses up to `lanes` players of `team` (`None` without teams): this player, and the best of the others.
-    fn best(&self, snapshot: &Snapshot, team: Option<Team>, lanes: usize) -> Vec<PlayerId> {
-        let claim = |player: &PlayerSnapshot| match self.runner(player.id) {
-            _ if player.id == snapshot.me => u64::MAX,
-            Some(_) => player.balanced.saturating_add(MARGIN),
-            None => player.balanced,
+    /// A runner keeps its row on a phone for as long as it has one, and a newcomer takes the row that became free.
+    fn choose_near(&mut self, snapshot: &Snapshot) {
+        let runners = snapshot.players.iter().filter(|it| self.runner(it.id).is_some());
+        let leader = runners.clone().next().filter(|it| it.balanced >= CLEAR_LEAD.1);
+        let claim = |it: &PlayerSnapshot| match leader {
+            Some(leader) if leader.id == it.id => u64::MAX,
+            _ => claim(it, self.near.contains(&Some(it.id))),
         };
-        let mut players: Vec<_> =
-            snapshot.players.iter().filter(|it| it.plays && it.team == team).collect();
-        players.sort_by_key(|player| Reverse(claim(player)));
-        players.iter().take(lanes).map(|player| player.id).collect()
+        let chosen = best(snapshot, runners, NEAR, claim);
+        for row in &mut self.near {
+            row.take_if(|id| !chosen.contains(id));
+        }
+        for id in chosen {
+            if !self.near.contains(&Some(id))
+                && let Some(free) = self.near.iter_mut().find(|row| row.is_none())
+            {
+                *free = Some(id);
+            }
+        }
     }
 
     fn follow_lead(&mut self, snapshot: &Snapshot, left: Duration) {
@@ -183,6 +200,28 @@ impl Runner {
     fn cheers(&self, snapshot: &Snapshot) -> bool {
         let Phase::Playing { left } = snapshot.phase else { return false };
         self.cheered.is_some_and(|then| then.saturating_sub(left) < CHEER)
+    }
+}
+
+/// A player's claim to a lane: the score, and the [`MARGIN`] for a player who has the lane already.
+const fn claim(player: &PlayerSnapshot, has_lane: bool) -> u64 {
+    player.balanced.saturating_add(if has_lane { MARGIN } else { 0 })
+}
+
+/// Fills a number of `lanes`, which two teams share equally, with this player and those who have the best claims.
+fn best<'a>(
+    snapshot: &Snapshot,
+    players: impl Iterator<Item = &'a PlayerSnapshot>,
+    lanes: usize,
+    claim: impl Fn(&PlayerSnapshot) -> u64,
+) -> Vec<PlayerId> {
+    let mut players: Vec<_> = players.collect();
+    players.sort_by_key(|player| Reverse((player.id == snapshot.me, claim(player))));
+    let of =
+        |team, lanes| players.iter().filter(move |it| it.team == team).take(lanes).map(|it| it.id);
+    match snapshot.teams {
+        None => of(None, lanes).collect(),
+        Some(_) => Team::ALL.into_iter().flat_map(|team| of(Some(team), lanes / 2)).collect(),
     }
 }
 
@@ -286,5 +325,21 @@ mod tests {
         let rounds = [[0, 0], [6, 5], [6, 7], [6, 8]].map(|scores| round(&scores, 9));
         let called = |end: usize| race_of(&rounds[..=end]).new_leader(&rounds[end]);
         assert_eq!([1, 2, 3].map(called), [None, None, Some(PlayerId::from_random(1))]);
+    }
+
+    #[test]
+    fn a_phone_always_shows_its_own_player_and_the_leader_in_rows_that_stay() {
+        let mut round =
+            snapshot(&[("Me", 0), ("B", 20), ("C", 20), ("D", 20), ("E", 19), ("F", 9)]);
+        round.phase = Phase::Playing { left: Duration::from_secs(9) };
+        let mut race = Race::default();
+        let mut rows_when_e_has = |score| {
+            let e = round.players.iter_mut().find(|it| it.name.as_str() == "E").unwrap();
+            e.balanced = score;
+            round.players.sort_by_key(|it| Reverse(it.balanced));
+            race = race.after(None, &round);
+            race.near.map(|id| round.player(id.unwrap()).unwrap().name.to_string()).concat()
+        };
+        assert_eq!([19, 20, 21].map(&mut rows_when_e_has), ["MeBCD", "MeBCD", "MeBCE"]);
     }
 }

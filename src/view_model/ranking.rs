@@ -3,6 +3,7 @@
 use core::cmp::Reverse;
 
 use game::{Direction, Phase, PlayerSnapshot, Snapshot};
+use protocol::delta::Team;
 
 use super::facts::{self, Best};
 
@@ -57,6 +58,11 @@ pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
         is_near: false,
     });
     Some(shortened(rows.collect(), snapshot))
+}
+
+/// The two teams in the order of their scores.
+pub(crate) const fn better_first([left, right]: [u64; 2]) -> [Team; 2] {
+    if right > left { [Team::Right, Team::Left] } else { Team::ALL }
 }
 
 /// At most [`ROWS`] rows, among them this player's and the one above it.

@@ -7,6 +7,7 @@ use protocol::name::Name;
 use protocol::stage::RoundId;
 
 use super::page::Page;
+use super::scorecard::Scorecard;
 
 /// The state that the driver reports besides the snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,6 +22,7 @@ pub(crate) struct Reach {
     /// Whether a display is linked with this page.
     pub(crate) has_display: bool,
     pub(crate) penalty: Penalty,
+    pub(crate) scorecard: Scorecard,
 }
 
 /// What this player's presses on red have cost it in a final.

@@ -262,6 +262,20 @@ async fn a_removal_takes_a_confirmation() {
 }
 
 #[wasm_bindgen_test]
+async fn the_host_has_one_choice_of_who_may_join_and_leaving_comes_last() {
+    let mut lobby = Shown::of(Phase::Lobby).await;
+    lobby.click(".door label:last-of-type input");
+    let closed = Snapshot { door_closed: true, ..snapshot(Phase::Lobby) };
+    lobby
+        .changes(closed, "a closed door", |it| it.text(".door :checked + span") == "Nobody new")
+        .await;
+    lobby.click(".door label:nth-of-type(2) input");
+    assert_eq!(*lobby.wanted.borrow(), [true, false].map(Control::CloseDoor));
+    assert!(lobby.find("[type=checkbox]").is_none());
+    assert_eq!(lobby.text(".exits:last-child > :last-child"), "Leave");
+}
+
+#[wasm_bindgen_test]
 async fn a_player_changes_its_name_and_takes_a_free_colour() {
     let lobby = Shown::of(Phase::Lobby).await;
     lobby.press("Change name and character");
@@ -302,9 +316,8 @@ async fn a_spectator_can_choose_to_play() {
     let mut watching = snapshot(Phase::Lobby);
     watching.players[0].participation = Participation::Spectator;
     let lobby = Shown::at(watching).await;
-    let watch = ".entries .watch input";
-    assert!(lobby.input(watch).checked());
-    lobby.click(watch);
+    assert_eq!(lobby.text(".preferences [aria-pressed=true]"), "Watch instead of playing");
+    lobby.press("Watch instead of playing");
     let profile = Profile::new(Name::clean("Ana").unwrap(), Colour::from(0));
     assert_eq!(*lobby.wanted.borrow(), [Control::Profile(profile)]);
 }
@@ -357,7 +370,7 @@ async fn a_player_without_a_choice_sees_the_team_that_it_is_dealt_and_can_change
     teams.settings = teams.settings.with_teams(true);
     teams.players[0].team = Some(Team::Right);
     let lobby = Shown::at(teams).await;
-    assert!(lobby.text("[data-player-name=Ana] .tags").contains("Team Owl"));
+    assert_eq!(lobby.text("[aria-label='Team Owl'] .name"), "Ana");
     lobby.press("Change team");
     let [Control::Profile(profile)] = &lobby.wanted.borrow()[..] else { panic!("no choice") };
     assert_eq!(profile.team, Some(Team::Left));
@@ -491,8 +504,9 @@ async fn a_result_names_the_winner_and_what_was_won() {
         "A score of 4 (←\u{202f}4,\u{a0}→\u{202f}5) takes the pot of 7 as points."
     );
     assert_eq!(result.attribute("[data-pot]", "data-pot").as_deref(), Some("7"));
-    assert_eq!(result.text(".outlook"), "You need 8 points to pass Ben");
-    assert_eq!(result.text(".feat"), "New personal best");
+    assert_eq!(result.text(".outlook"), "Beat your score of 2");
+    assert_eq!(result.text(".note"), "New personal best");
+    assert_eq!(result.text(".line-up [data-won] strong"), "4");
     assert_eq!(result.root.query_selector_all("tbody tr").unwrap().length(), 2);
     assert_eq!(
         result.attribute("[role='img']", "aria-label").as_deref(),

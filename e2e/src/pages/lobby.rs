@@ -81,7 +81,12 @@ impl Lobby<'_> {
 
     /// As the host: chooses one of the further settings by its label, wherever it is.
     pub async fn choose_more(self, label: &str) -> Result<()> {
-        self.click_control(".settings label", label).await
+        // The control of a label may be invisible itself.
+        let script =
+            "const choices = [...document.querySelectorAll('.settings :is(label, .switch)')];
+            const choice = choices.find(it => it.textContent.trim() === arguments[0]);
+            (choice.control ?? choice).click()";
+        self.0.script(script, vec![label.into()]).await
     }
 
     /// As the host: opens the settings.
@@ -91,23 +96,15 @@ impl Lobby<'_> {
 
     /// Waits until this player is in the team of this name, which it changes to if it is in the other one.
     pub async fn choose_team(self, team: &str) -> Result<()> {
-        let own = "return [...document.querySelectorAll('.crowd [data-team] .tags')]
-            .find(tags => tags.firstChild.textContent === 'you')?.textContent";
+        let own = "return document.querySelector('[data-team] [data-me]')?.parentElement.ariaLabel";
         if !self.read("a team", own).await?.contains(team) {
             self.0.click(Role::Button, "Change team").await?;
         }
         until(team, async || {
-            let tags = self.read("a team", own).await?;
-            Ok(Poll::ready_if(tags.contains(team), tags))
+            let shown = self.read("a team", own).await?;
+            Ok(Poll::ready_if(shown.contains(team), shown))
         })
         .await
-    }
-
-    /// Clicks the control of a label, which may be invisible itself.
-    async fn click_control(self, labels: &str, text: &str) -> Result<()> {
-        let script = "const labels = [...document.querySelectorAll(arguments[0])];
-            labels.find(label => label.textContent.trim() === arguments[1]).control.click()";
-        self.0.script(script, vec![labels.into(), text.into()]).await
     }
 
     /// Says that the player is ready, or takes it back.
@@ -169,6 +166,6 @@ impl Lobby<'_> {
 
     /// Switches between playing and watching.
     pub async fn toggle_watching(self) -> Result<()> {
-        self.0.click_in_menu(Role::Checkbox, "Watch instead of playing").await
+        self.0.click_in_menu(Role::Button, "Watch instead of playing").await
     }
 }

@@ -69,7 +69,7 @@ fn nothing_moves_under_the_thumbs_when_a_guest_joins() -> Result<()> {
 }
 
 #[test]
-fn back_asks_before_it_leaves_a_round_and_the_menu_leaves_at_once() -> Result<()> {
+fn back_asks_before_it_leaves_a_round_and_the_last_player_leaves_at_once() -> Result<()> {
     story(async |testbed| {
         let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
         start_match(players, 1, round_length::LONGEST).await?;
@@ -82,6 +82,7 @@ fn back_asks_before_it_leaves_a_round_and_the_menu_leaves_at_once() -> Result<()
         ben.browser().click(Role::Button, "Leave").await?;
         ben.landing().await?;
 
+        ana.wait_for_announcement("Ben left").await?;
         ana.browser().click_in_menu(Role::Button, "Leave").await?;
         ana.landing().await.map(drop)
     })

@@ -37,8 +37,9 @@ fn the_host_admits_one_who_has_the_code_and_turns_another_away() -> Result<()> {
         ben.browser().click(Role::Button, "Not now").await?;
         cid.failure().await?.wait_for_heading("The host has not let you in").await?;
 
-        ben.browser().click(Role::Button, "Invite").await?;
-        ben.browser().click(Role::Checkbox, "Let in everybody who has the code").await?;
+        for admission in ["Nobody new", "Everybody with the link or the code"] {
+            ben.lobby().await?.choose_more(admission).await?;
+        }
         cid.failure().await?.click("Try again").await?;
         cid.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
     })
@@ -57,6 +58,7 @@ fn a_host_who_started_too_early_ends_the_round_for_a_friend_who_knocks() -> Resu
         ana.browser().open_menu().await?;
         ana.inspect("4-menu-of-the-host").await?;
         ana.browser().click(Role::Button, "End the match").await?;
+        ana.browser().click(Role::Button, "End it").await?;
         ana.browser().click(Role::Button, "Let in").await?;
         ben.lobby().await?.wait_for_players(&["Ana", "Ben", "Cid"]).await
     })

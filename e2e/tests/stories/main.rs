@@ -12,6 +12,7 @@ mod failure_page;
 mod faults;
 mod first_minute;
 mod frames;
+mod host_actions;
 mod host_migration;
 mod input;
 mod intent;

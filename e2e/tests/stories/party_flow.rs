@@ -47,9 +47,11 @@ fn a_guest_pauses_and_leaves_and_the_host_ends_the_match() -> Result<()> {
         ben.browser().click(Role::Button, "Pause").await?;
         ana.wait_for_text("0 of 2 ready").await?;
         ben.browser().click_in_menu(Role::Button, "Leave").await?;
+        ben.browser().click(Role::Button, "Leave").await?;
         ben.landing().await?;
         ana.wait_for_text("Nobody else is playing").await?;
         ana.browser().click(Role::Button, "End the match").await?;
+        ana.browser().click(Role::Button, "End it").await?;
         ana.podium().await?.wait_for_heading("Ben wins the match").await?;
         ben.browser().open(&link).await?;
         ben.browser().click(Role::Button, "Continue here").await?;

@@ -214,7 +214,7 @@ fn the_code_works_after_an_outage_and_for_a_known_player_at_a_closed_door() -> R
         }
 
         ana.lobby().await?.open_settings().await?;
-        ana.browser().click(Role::Checkbox, "Let nobody new in").await?;
+        ana.lobby().await?.choose_more("Nobody new").await?;
         ben.wait_for_text("The host lets nobody new in").await?;
         ben.browser().duplicate_tab().await?;
         ben.browser().close_other_tabs().await?;

@@ -3,7 +3,8 @@
 use anyhow::{Result, ensure};
 use e2e::{Arrow::Left, Device, Player, story, wait::until_page};
 
-const IS_RESTING: &str = "document.querySelector('.rest').checkVisibility()";
+const IS_RESTING: &str =
+    "document.querySelector('.rest').checkVisibility({ visibilityProperty: true })";
 
 /// Holds the page's clock a second and a half after each tap, until `release()`. So the page sees no longer gap between
 /// two taps, however slow the machine is.

@@ -5,6 +5,13 @@ use e2e::{Device, Player, Role, Viewport, round_length, start_match, story};
 
 const SMALL: Viewport = Viewport { width: 360, height: 640, touch: true };
 
+/// The texts of the buttons and rows that overlap the place of the rest.
+const COVERED_BY_REST: &str = "const rest = document.querySelector('.rest')?.getBoundingClientRect();
+    return [...document.querySelectorAll('main :is(button, li, tr)')].filter(part => {
+        const { left, top, right, bottom } = part.getBoundingClientRect();
+        return rest && left < rest.right && right > rest.left && top < rest.bottom && bottom > rest.top;
+    }).map(part => part.textContent)";
+
 /// Checks that the page needs no scrolling, and has at most this many controls and one primary action.
 async fn check(player: &Player, most: usize) -> Result<()> {
     let script = "const shown = selector => [...document.querySelectorAll(selector)]
@@ -18,6 +25,8 @@ async fn check(player: &Player, most: usize) -> Result<()> {
         scroll == 0 && controls <= most && primary <= 1,
         "{name}'s {page} scrolls by {scroll} px, and has {controls} controls, {primary} of them primary"
     );
+    let covered: Vec<String> = player.browser().script(COVERED_BY_REST, vec![]).await?;
+    ensure!(covered.is_empty(), "on {name}'s {page} the rest covers {covered:?}");
     player.check_fits_viewport(&page).await
 }
 
@@ -43,7 +52,7 @@ fn each_page_of_a_match_fits_a_small_phone() -> Result<()> {
         ana.press_alternately(3).await?;
         ben.press_alternately(1).await?;
         check(ben, 3).await?;
-        ben.wait_for_text("You scored 1, 2 behind Ana").await?;
+        ben.result().await?.wait_for_heading("Ana wins round 1").await?;
         check(ben, 4).await?;
         ana.result().await?.to_the_podium().await?;
         for player in players {
@@ -103,6 +112,29 @@ fn the_last_to_join_a_lobby_of_thirty_sees_the_own_character() -> Result<()> {
         ben.join_game(&ana.start_game().await?).await?.wait_for_players(&["Ana", "Ben"]).await?;
         let seen: [bool; 2] = ben.browser().script(FILL, vec![]).await?;
         ensure!(seen == [true; 2], "the list scrolls, and shows Ben: {seen:?}");
+        Ok(())
+    })
+}
+
+#[test]
+fn a_phone_shows_named_rivals_that_do_not_hide_each_other() -> Result<()> {
+    /// The number of lanes with a name and a score, and whether each lane begins below the one before it.
+    const LANES: &str = "const lanes = [...document.querySelectorAll('.lane')]
+            .filter(lane => ['.name', '.lane-score'].every(it => lane.querySelector(it)?.offsetWidth > 20))
+            .map(lane => lane.getBoundingClientRect()).sort((one, other) => one.top - other.top);
+        return [lanes.length, lanes.every((lane, at) => at === 0 || lane.top + 1 > lanes[at - 1].bottom)]";
+    story(async |testbed| {
+        let ana = testbed.player("Ana", Device::Phone).await?;
+        ana.make_clock_stoppable().await?;
+        ana.start_practice(11).await?;
+        ana.round().await?;
+        ana.stop_clock().await?;
+        for (width, height) in [(740, 340), (360, 640)] {
+            ana.browser().set_viewport(Viewport { width, height, touch: true }).await?;
+            let seen: (u8, bool) = ana.browser().script(LANES, vec![]).await?;
+            ensure!(seen == (4, true), "at {width} × {height}: {seen:?}");
+            ana.wait_for_text("Seconds").await?;
+        }
         Ok(())
     })
 }

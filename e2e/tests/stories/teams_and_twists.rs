@@ -40,6 +40,7 @@ fn a_match_waits_for_a_team_that_has_left_and_its_host_can_end_it() -> Result<()
         start_match(players, 2, round_length::FEW_PRESSES).await?;
         ben.press_alternately(2).await?;
         ben.browser().click_in_menu(Role::Button, "Leave").await?;
+        ben.browser().click(Role::Button, "Leave").await?;
         for player in [cid, ana] {
             player.wait_for_text("Nobody of Team Owl is here").await?;
             let once = "document.body.innerText.split('Waiting for another player').length === 2";
@@ -47,6 +48,7 @@ fn a_match_waits_for_a_team_that_has_left_and_its_host_can_end_it() -> Result<()
         }
         ana.inspect("5-team-left").await?;
         ana.browser().click(Role::Button, "End the match").await?;
+        ana.browser().click(Role::Button, "End it").await?;
         cid.podium().await.map(drop)
     })
 }

@@ -31,16 +31,17 @@ impl Layout {
             Area { left, top, right, bottom }
         };
         let slot = |element: Element| {
+            let area =
+                Some(area_of(&element)).filter(|it| it.width() > 0.0 && it.height() > 0.0)?;
             let part = Drawable::parse(&element.get_attribute("data-draws")?)?;
             let style = window.get_computed_style(&element).ok()??;
             let manner = match style.get_property_value("--drawn").ok()?.trim() {
                 "compact" => Manner::Compact,
+                "large" => Manner::Large,
                 "upside-down" => Manner::UpsideDown,
                 _ => Manner::Usual,
             };
             let call = matches!(part, Drawable::Lane(_)).then(|| element.text_content()).flatten();
-            let area =
-                Some(area_of(&element)).filter(|it| it.width() > 0.0 && it.height() > 0.0)?;
             Some(Slot { part, area, manner, call: call.unwrap_or_default() })
         };
         let elements = canvas.parent_element()?.query_selector_all("[data-draws]").ok()?;

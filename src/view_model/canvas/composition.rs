@@ -42,6 +42,7 @@ impl Composition<'_> {
             Drawable::Duellist(id) => self.duellist(slot, snapshot.player(id)?),
             _ if is_blind(snapshot) => return None,
             Drawable::Lane(id) => self.lane(slot, snapshot.player(id)?),
+            Drawable::LaneScore(id) => self.lane_score(slot, snapshot.player(id)?),
             Drawable::Field(team) => self.field(slot, team),
             Drawable::Score(id) => self.score(slot, snapshot.player(id)?),
             Drawable::Pot => {
@@ -92,34 +93,49 @@ impl Composition<'_> {
 
     fn lane(&mut self, slot: &Slot, player: &PlayerSnapshot) {
         let (at, covered) = self.place_in_lane(slot, player);
-        let is_compact = slot.manner == Manner::Compact;
-        if !is_compact || player.id == self.snapshot.me {
-            let whole = slot.area.width() / slot.area.height() * LANE_HEIGHT;
-            let trail =
-                Shape::Trail { paint: Paint::Body(player.colour), length: covered, opacity: 0.55 };
-            self.scene.add(at.stretched(whole, 0.55), trail);
-        }
+        let whole = slot.area.width() / slot.area.height() * LANE_HEIGHT;
+        let trail =
+            Shape::Trail { paint: Paint::Body(player.colour), length: covered, opacity: 0.55 };
+        self.scene.add(at.stretched(whole, 0.55), trail);
         self.scene.counted.push(player.id);
         let pose = self.pose(
             slot.part,
             Balance::of_player(player, self.snapshot),
             Some(self.racer(player)),
         );
-        let toy = at.scaled(0.39);
-        if is_compact {
-            return self.scene.rider(toy.moved(0.0, 0.09), pose);
+        if slot.manner == Manner::Compact {
+            return self.scene.rider(at.scaled(0.5), pose);
         }
-        self.scene.seesaw(toy, pose, Balance::default());
-        // A count is faint while only the host has reported it, and its player's proof has yet to come.
-        let paint = if player.is_proved { Paint::INK } else { Paint::FAINT };
-        let score = Shape::Text { paint, text: player.balanced.to_string(), is_centred: false };
-        self.scene.add(at.moved(2.24, -1.12).scaled(1.4), score);
+        self.scene.seesaw(at.scaled(0.39), pose, Balance::default());
+        if slot.manner == Manner::Usual {
+            let text = player.balanced.to_string();
+            let score = Shape::Text { paint: paint_of_score(player), text, is_centred: false };
+            self.scene.add(at.moved(2.24, -1.12).scaled(1.4), score);
+        }
         let pop = self.movements.follow(slot.part, Motion::Pop, slot.call.len() as f64);
         if !slot.call.is_empty() {
             let fits_ahead = self.emphasis.race.progress(player) < NEAR_FINISH;
-            let foot = if fits_ahead { at.moved(6.5, -0.42) } else { at.moved(-4.1, -0.72) };
-            self.scene.call(foot.scaled(0.6), &slot.call, 1.0 - 0.7 * pop);
+            let foot = match (slot.manner, fits_ahead) {
+                (Manner::Large, true) => at.moved(2.6, -1.5).scaled(0.3),
+                (Manner::Large, false) => at.moved(-2.6, -1.5).scaled(0.3),
+                (_, true) => at.moved(6.5, -0.42).scaled(0.6),
+                (_, false) => at.moved(-4.1, -0.72).scaled(0.6),
+            };
+            self.scene.call(foot, &slot.call, 1.0 - 0.7 * pop);
         }
+    }
+
+    /// The best score stands on gold. Between teams, the headings show who leads.
+    fn lane_score(&mut self, slot: &Slot, player: &PlayerSnapshot) {
+        let Snapshot { players, teams, .. } = self.snapshot;
+        let is_best =
+            player.balanced > 0 && players.iter().all(|it| it.balanced <= player.balanced);
+        let (at, leads) = (middle(slot, 1.2), is_best && teams.is_none());
+        if leads {
+            self.scene.bar(at, Paint::GOLD, 1.2 * slot.area.width() / slot.area.height(), 1.2);
+        }
+        let paint = if leads { Paint::FACE } else { paint_of_score(player) };
+        self.scene.label(at, paint, player.balanced.to_string());
     }
 
     fn field(&mut self, slot: &Slot, team: Option<Team>) {
@@ -155,6 +171,11 @@ impl Composition<'_> {
             rider,
         }
     }
+}
+
+/// A count is faint while only the host has reported it, and its player's proof has yet to come.
+const fn paint_of_score(player: &PlayerSnapshot) -> Paint {
+    if player.is_proved { Paint::INK } else { Paint::FAINT }
 }
 
 /// Coordinates around the middle of a slot, in which it has this `height`.

@@ -8,8 +8,10 @@ use protocol::id::PlayerId;
 /// Something that the canvas draws. Its text form is the value of its element's attribute `data-draws`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Drawable {
-    /// A player's racer, with its trail and its score.
+    /// A player's racer, with its trail.
     Lane(PlayerId),
+    /// The score of a racer, where it has a place of its own and does not run along.
+    LaneScore(PlayerId),
     /// The racers without a lane of their own.
     Field(Option<Team>),
     /// The large seesaw: this player's, or everybody's for a spectator.
@@ -29,6 +31,7 @@ impl Drawable {
         let player = number.parse().ok().map(PlayerId::from_random);
         match kind {
             "lane" => player.map(Self::Lane),
+            "lane-score" => player.map(Self::LaneScore),
             "field" => Some(Self::Field(
                 number.parse().ok().and_then(|at: usize| Team::ALL.get(at).copied()),
             )),
@@ -45,6 +48,7 @@ impl fmt::Display for Drawable {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Lane(player) => write!(out, "lane {}", player.to_bits()),
+            Self::LaneScore(player) => write!(out, "lane-score {}", player.to_bits()),
             Self::Field(None) => out.write_str("field"),
             Self::Field(Some(team)) => write!(out, "field {}", team as usize),
             Self::Seesaw => out.write_str("seesaw"),
@@ -62,6 +66,8 @@ pub(crate) enum Manner {
     Usual,
     /// A racer on a phone is only its character.
     Compact,
+    /// One of a few racers on a laptop is large, and its score has a place of its own.
+    Large,
     /// For the player at the far side of a tablet.
     UpsideDown,
 }
@@ -117,7 +123,9 @@ impl Slot {
         let Area { left, top, right, bottom } = self.area;
         let [wider, higher] = match self.part {
             Drawable::Lane(_) | Drawable::Field(_) => [2.4, 0.3],
-            Drawable::Seesaw | Drawable::Duellist(_) | Drawable::Pot => [0.1, 0.1],
+            Drawable::Seesaw | Drawable::Duellist(_) | Drawable::Pot | Drawable::LaneScore(_) => {
+                [0.1, 0.1]
+            }
             Drawable::Score(_) => [0.7, 0.7],
             Drawable::Sand => [0.0, 0.0],
         }
@@ -138,10 +146,11 @@ mod tests {
     #[test]
     fn each_part_is_read_as_it_is_written() {
         let player = PlayerId::from_random(u64::MAX);
-        let of_player =
-            [Drawable::Lane(player), Drawable::Duellist(player), Drawable::Score(player)];
+        let of_player = [Drawable::Lane, Drawable::LaneScore, Drawable::Duellist, Drawable::Score]
+            .map(|it| it(player));
         let fields = [None, Some(Team::Left), Some(Team::Right)].map(Drawable::Field);
-        for part in [of_player, fields, [Drawable::Seesaw, Drawable::Pot, Drawable::Sand]].concat()
+        for part in
+            [&of_player[..], &fields, &[Drawable::Seesaw, Drawable::Pot, Drawable::Sand]].concat()
         {
             assert_eq!(Drawable::parse(&part.to_string()), Some(part));
         }

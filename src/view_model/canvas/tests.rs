@@ -109,6 +109,16 @@ fn a_call_out_is_broken_between_words_and_a_phone_has_no_room_for_it() {
 }
 
 #[test]
+fn only_the_best_score_stands_on_gold() {
+    let on_gold = [ANA, PlayerId::from_random(1)].map(|player| {
+        let scene = at_rest(round(2, 2, None), &[slot(Drawable::LaneScore(player))]);
+        let is_gold = |it: &Figure| matches!(it.shape, Shape::Bar { paint: Paint::GOLD, .. });
+        (texts(&scene).concat(), scene.figures.iter().any(is_gold))
+    });
+    assert_eq!(on_gold, [("2".into(), false), ("9".into(), true)]);
+}
+
+#[test]
 fn the_style_sheet_has_every_colour_of_a_scene() {
     let theme = include_str!("../../../static/style/01-theme.css");
     let colours = (0..protocol::delta::COLOURS).map(protocol::delta::Colour::from);

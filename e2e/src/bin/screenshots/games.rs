@@ -43,6 +43,8 @@ pub(crate) async fn a_match(testbed: &Testbed, gallery: &Gallery) -> Result<()> 
     gallery.add(host, "15-result-host").await?;
     gallery.add(guest, "16-result-guest").await?;
     host.browser().click_in_menu(Role::Button, "End the match").await?;
+    gallery.add(host, "49-end-the-match").await?;
+    host.browser().click(Role::Button, "End it").await?;
     for_each_player(&all[..3], async |player| player.podium().await.map(drop)).await?;
     gallery.add(host, "17-podium-host").await?;
     gallery.add(guest, "18-podium-guest").await
