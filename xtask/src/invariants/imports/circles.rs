@@ -13,7 +13,7 @@ use xtask_play::files::{files_below, has_extension};
 
 use super::reader::{imports, is_test_file, module_of};
 
-/// The sources that are checked.
+/// The sources that are checked. Each package in `crates` of more than 3,000 lines belongs here.
 const FOLDERS: &[&str] = &[
     "crates/broker/src",
     "crates/counter/src",
@@ -23,6 +23,7 @@ const FOLDERS: &[&str] = &[
     "crates/room/src",
     "crates/server/src",
     "crates/yew/src",
+    "src",
     "testing/simulation/src",
     "xtask/play/src",
     "xtask/src",
