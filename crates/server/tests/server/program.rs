@@ -40,7 +40,9 @@ pub(crate) async fn started(mut command: Command) -> (Child, SocketAddr) {
     let mut child = command.spawn().expect("the program starts");
     let stdout = child.stdout.take().expect("stdout is piped");
     let line = within(BufReader::new(stdout).lines().next_line()).await;
-    let line = line.expect("the line is text").expect("there is a line");
+    let Some(line) = line.expect("the line is text") else {
+        panic!("the program has not started: {:?}", within(child.wait_with_output()).await)
+    };
     let port = line
         .strip_prefix("listening on http://127.0.0.1:")
         .or_else(|| line.strip_prefix("listening on https://127.0.0.1:"))

@@ -200,10 +200,15 @@ pub(crate) async fn connect_from(from: Ipv4Addr, to: SocketAddr) -> TcpStream {
     within(socket.connect(to)).await.expect("the server listens")
 }
 
-/// An address of this machine at which nobody listens.
+/// An address of this machine at which nobody listens. A closed connection lingers at its port for a minute, in the
+/// state `TIME-WAIT`. A server can bind the port meanwhile, but the system gives it to nobody who asks for any port.
 pub(crate) fn free_address() -> SocketAddr {
     let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
-    listener.local_addr().expect("it is bound")
+    let address = listener.local_addr().expect("it is bound");
+    let _client = std::net::TcpStream::connect(address).expect("it listens");
+    // The end that closes first is the one that lingers.
+    drop(listener.accept().expect("the client waits"));
+    address
 }
 
 /// Speaks TLS with the server at `address`, and trusts only this certificate.
