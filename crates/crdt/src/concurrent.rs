@@ -2,7 +2,7 @@
 
 mod shard;
 
-use crate::Error;
+use crate::error::Error;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 

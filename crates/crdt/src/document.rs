@@ -26,6 +26,7 @@
 pub(crate) mod chunks;
 mod copy;
 pub(crate) mod dots;
+mod edit;
 mod history;
 pub(crate) mod marks;
 pub(crate) mod nodes;
@@ -49,15 +50,15 @@ pub use visit::Visit;
 
 use self::{
     dots::Dot,
+    edit::Edit,
     history::{Direction, History, Record},
-    marks::Edit,
     nodes::{ByDot, ByParent},
     reader::{Reader, Scope},
-    tree::Change,
-    visit::{Kind, Shape, Step},
+    tree::Diff,
+    visit::{Kind, Shape, Shared, Step},
     writer::Writer,
 };
-use crate::{Error, Shared};
+use crate::error::Error;
 
 /// A replica of a `T`: a [`Tree`], and the `T` that the tree stands for.
 ///
@@ -67,12 +68,12 @@ use crate::{Error, Shared};
 #[derive(Clone, Debug)]
 pub struct Document<T> {
     state: T,
-    store: Store,
+    untyped: Untyped,
 }
 
 /// The part of a document that does not depend on its type.
 #[derive(Clone, Debug, Default)]
-struct Store {
+struct Untyped {
     tree: Tree,
     unreadable: RefCell<ByDot>,
     /// The first dot that the last edit did not hand out. With it, the id of a row that a failed
@@ -94,7 +95,7 @@ impl<T: Shared> Document<T> {
 
     /// Returns the state in the form that is sent and stored.
     pub fn tree(&self) -> &Tree {
-        &self.store.tree
+        &self.untyped.tree
     }
 
     /// Merges a delta or a whole state, and returns the part of it that was new, if any.
@@ -105,7 +106,7 @@ impl<T: Shared> Document<T> {
     /// # Errors
     /// [`Error::TooLarge`] if the tree's [size](Tree::size) would grow beyond `limit`.
     pub fn merge(&mut self, delta: &Tree, limit: usize) -> Result<Option<Tree>, Error> {
-        self.store.merge(delta, limit, &mut |visit| self.state.visit(visit))
+        self.untyped.merge(delta, limit, &mut |visit| self.state.visit(visit))
     }
 
     /// Lets a closure change the state, and returns the closure's result with the delta.
@@ -129,11 +130,11 @@ impl<T: Shared> Document<T> {
         limit: usize,
         edit: impl FnOnce(&mut T) -> Result<R, E>,
     ) -> Result<(R, Tree), E> {
-        let open = OpenEdit { edit: self.store.begin(writer), document: self };
-        let Self { state, store } = &mut *open.document;
+        let open = OpenEdit { edit: self.untyped.begin(writer), document: self };
+        let Self { state, untyped } = &mut *open.document;
         state.visit(Visit::root(Step::Stamp(&open.edit), false));
         let result = edit(state)?;
-        Ok((result, store.commit(&open.edit, limit, &mut |visit| state.visit(visit))?))
+        Ok((result, untyped.commit(&open.edit, limit, &mut |visit| state.visit(visit))?))
     }
 
     /// Takes back the last edit of this document, and returns the delta of that, if there was an edit.
@@ -149,7 +150,7 @@ impl<T: Shared> Document<T> {
     /// [`Error::TooLarge`] or [`Error::Overflow`], as for an [edit](Self::edit). The state is then
     /// unchanged, and you can try again.
     pub fn undo(&mut self, writer: u64, limit: usize) -> Result<Option<Tree>, Error> {
-        self.store.revert(Direction::Undo, writer, limit, &mut |visit| self.state.visit(visit))
+        self.untyped.revert(Direction::Undo, writer, limit, &mut |visit| self.state.visit(visit))
     }
 
     /// Takes back the last [undo](Self::undo) by the same rules, unless an edit has followed it.
@@ -157,35 +158,35 @@ impl<T: Shared> Document<T> {
     /// # Errors
     /// As for [`undo`](Self::undo).
     pub fn redo(&mut self, writer: u64, limit: usize) -> Result<Option<Tree>, Error> {
-        self.store.revert(Direction::Redo, writer, limit, &mut |visit| self.state.visit(visit))
+        self.untyped.revert(Direction::Redo, writer, limit, &mut |visit| self.state.visit(visit))
     }
 
     /// Returns whether the document remembers an edit. Others may have replaced that edit since.
     pub fn can_undo(&self) -> bool {
-        self.store.history.last(Direction::Undo).is_some()
+        self.untyped.history.last(Direction::Undo).is_some()
     }
 
     /// Returns whether the document remembers an undo that no edit has followed.
     pub fn can_redo(&self) -> bool {
-        self.store.history.last(Direction::Redo).is_some()
+        self.untyped.history.last(Direction::Redo).is_some()
     }
 
     /// Forgets all that could be undone or redone.
     pub fn clear_history(&mut self) {
-        self.store.history = History::default();
+        self.untyped.history = History::default();
     }
 
     /// Returns whether a field of `T` holds a value or key that is not of the field's type.
     ///
     /// Such a value stays in the tree. The state shows the default in its place, or leaves it out.
     pub fn has_unreadable(&self) -> bool {
-        self.store.unreadable.borrow().len() > 0
+        self.untyped.unreadable.borrow().len() > 0
     }
 
     /// Names who edits, so that a run of rows goes on after a restart with a new writer id.
     #[doc(hidden)]
     pub fn set_author(&mut self, author: u64) {
-        self.store.author = Some(author);
+        self.untyped.author = Some(author);
     }
 
     /// A hash of the names and kinds of `T`'s fields, whatever their order and their types' names.
@@ -205,23 +206,23 @@ impl<T: Shared> Document<T> {
     /// All concurrent notes.
     #[doc(hidden)]
     pub fn notes(&self) -> impl Iterator<Item = &[u8]> {
-        self.store.tree.children().field(Dot::ROOT, Kind::Note as u32).map(|node| &*node.value)
+        self.untyped.tree.children().field(Dot::ROOT, Kind::Note as u32).map(|node| &*node.value)
     }
 
     /// Replaces the note, and returns the delta, which is empty if the writer has no number left.
     #[doc(hidden)]
     pub fn set_note(&mut self, writer: u64, bytes: &[u8]) -> Tree {
-        let edit = self.store.begin(writer);
-        let writer = Writer::new(&self.store.tree, &edit);
+        let edit = self.untyped.begin(writer);
+        let writer = Writer::new(&self.untyped.tree, &edit);
         writer.assign(&[Dot::ROOT], Kind::Note as u32, Some(bytes));
         let Ok((delta, _)) = writer.finish() else { return Tree::default() };
-        self.store.tree.absorb(&delta).unwrap_or_default()
+        self.untyped.tree.absorb(&delta).unwrap_or_default()
     }
 }
 
 impl<T: Shared> Default for Document<T> {
     fn default() -> Self {
-        Self { state: T::empty(), store: Store::default() }
+        Self { state: T::empty(), untyped: Untyped::default() }
     }
 }
 
@@ -233,23 +234,23 @@ struct OpenEdit<'a, T: Shared> {
 
 impl<T: Shared> Drop for OpenEdit<'_, T> {
     fn drop(&mut self) {
-        let Document { state, store } = &mut *self.document;
-        store.unspent = self.edit.close();
-        store.read(Scope::Edited(&self.edit), &mut |visit| state.visit(visit));
+        let Document { state, untyped } = &mut *self.document;
+        untyped.unspent = self.edit.close();
+        untyped.read(Scope::Edited(&self.edit), &mut |visit| state.visit(visit));
     }
 }
 
-impl Store {
+impl Untyped {
     fn merge(&mut self, delta: &Tree, limit: usize, view: View<'_>) -> Result<Option<Tree>, Error> {
         let before = self.tree.size();
-        let change = self.tree.apply(delta);
-        let news = self.accept(&change, self.tree.size() <= limit.max(before))?;
-        if change.added.len() > self.tree.nodes().len() / 2 {
+        let diff = self.tree.apply(delta);
+        let news = self.accept(&diff, self.tree.size() <= limit.max(before))?;
+        if diff.added.len() > self.tree.nodes().len() / 2 {
             self.read(Scope::All, view);
-        } else if change.is_news() {
-            self.read(Scope::Changed(&self.paths_to(&change)), view);
+        } else if diff.is_news() {
+            self.read(Scope::Changed(&self.paths_to(&diff)), view);
         }
-        Ok(change.is_news().then_some(news))
+        Ok(diff.is_news().then_some(news))
     }
 
     fn begin(&self, writer: u64) -> Arc<Edit> {
@@ -262,9 +263,9 @@ impl Store {
         let writer = Writer::new(&self.tree, edit);
         view(Visit::root(Step::Write(&writer), false));
         let (delta, roles) = writer.finish()?;
-        let (change, news) = self.apply_own(&delta, limit)?;
-        if change.is_news() {
-            self.history.record_edit(Record::new(change, roles));
+        let (diff, news) = self.apply_own(&delta, limit)?;
+        if diff.is_news() {
+            self.history.record_edit(Record::new(diff, roles));
         }
         Ok(news)
     }
@@ -282,10 +283,10 @@ impl Store {
             let writer = Writer::new(&self.tree, &edit);
             let copies = record.revert(&writer);
             let (delta, _) = writer.finish()?;
-            let (change, news) = self.apply_own(&delta, limit)?;
-            if change.is_news() {
-                self.read(Scope::Changed(&self.paths_to(&change)), view);
-                self.history.record_reversal(direction, change, &copies);
+            let (diff, news) = self.apply_own(&delta, limit)?;
+            if diff.is_news() {
+                self.read(Scope::Changed(&self.paths_to(&diff)), view);
+                self.history.record_reversal(direction, diff, &copies);
                 return Ok(Some(news));
             }
             self.history.pop(direction);
@@ -293,29 +294,29 @@ impl Store {
         Ok(None)
     }
 
-    fn apply_own(&mut self, delta: &Tree, limit: usize) -> Result<(Change, Tree), Error> {
+    fn apply_own(&mut self, delta: &Tree, limit: usize) -> Result<(Diff, Tree), Error> {
         let before = self.tree.node_bytes();
-        let change = self.tree.apply(delta);
+        let diff = self.tree.apply(delta);
         let fits = self.tree.size() <= limit || self.tree.node_bytes() <= before;
-        self.accept(&change, fits).map(|news| (change, news))
+        self.accept(&diff, fits).map(|news| (diff, news))
     }
 
     /// Returns the delta of a change that fits, and takes back one that does not.
-    fn accept(&mut self, change: &Change, fits: bool) -> Result<Tree, Error> {
+    fn accept(&mut self, diff: &Diff, fits: bool) -> Result<Tree, Error> {
         if !fits {
-            self.tree.undo(change);
+            self.tree.undo(diff);
             return Err(Error::TooLarge);
         }
-        for node in &change.removed {
+        for node in &diff.removed {
             self.unreadable.get_mut().remove(node.dot);
         }
-        Ok(self.tree.news(change))
+        Ok(self.tree.news(diff))
     }
 
     /// The nodes that came or went, and all nodes above them.
-    fn paths_to(&self, change: &Change) -> ByParent {
+    fn paths_to(&self, diff: &Diff) -> ByParent {
         let mut paths = ByParent::default();
-        for nodes in [&change.added, &change.removed] {
+        for nodes in [&diff.added, &diff.removed] {
             for node in nodes {
                 let mut next = Some(node);
                 while let Some(node) = next.filter(|node| paths.insert(node)) {

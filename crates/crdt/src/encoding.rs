@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 
-use crate::Count;
+use crate::count::Count;
 use crate::pncounter::counts_nothing;
 use crate::sorted::{self, NoCount, OneCount, TwoCounts};
 

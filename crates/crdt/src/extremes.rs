@@ -1,6 +1,6 @@
 //! The registers that keep the greatest or the least value ever written.
 
-use crate::Lattice;
+use crate::lattice::Lattice;
 
 /// The greatest value that any replica wrote. A register is its own smallest delta.
 ///

@@ -2,7 +2,7 @@
 
 use crate::iter::{GCounterIntoIter, GCounterIter};
 use crate::sorted::{self, Hint, OneCount};
-use crate::{Count, Error, Lattice};
+use crate::{count::Count, error::Error, lattice::Lattice};
 use alloc::vec::Vec;
 use core::borrow::Borrow;
 

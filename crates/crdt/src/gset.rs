@@ -1,6 +1,6 @@
 //! The grow-only set: a value that was added stays.
 
-use crate::Lattice;
+use crate::lattice::Lattice;
 use crate::sorted::{self, NoCount};
 use alloc::vec::{self, Vec};
 use core::borrow::Borrow;

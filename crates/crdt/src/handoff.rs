@@ -5,7 +5,7 @@ mod parts;
 pub use parts::{HandoffClocks, HandoffParts};
 
 use crate::sorted_map::SortedMap;
-use crate::{Error, Monoid};
+use crate::{error::Error, monoid::Monoid};
 use core::cmp::Ordering;
 
 /// The most slots of a counter, unless [`HandoffCounter::with_limits`] says otherwise.

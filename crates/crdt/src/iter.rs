@@ -5,7 +5,7 @@ use core::slice;
 
 use alloc::vec;
 
-use crate::{Count, GSet};
+use crate::{count::Count, gset::GSet};
 
 /// The entries of a [`GCounter`](crate::GCounter) by reference, in the order of the replicas.
 #[derive(Debug)]

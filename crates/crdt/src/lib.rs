@@ -314,6 +314,8 @@ mod two_phase_set;
 #[cfg(feature = "concurrent")]
 pub use concurrent::{ConcurrentCounter, ConcurrentWriter};
 pub use count::Count;
+#[cfg(feature = "shared")]
+pub use document::visit::Shared;
 pub use error::Error;
 pub use extremes::{Max, Min};
 pub use gcounter::GCounter;
@@ -326,7 +328,7 @@ pub use pncounter::PnCounter;
 #[cfg(feature = "shared")]
 pub use seesaw_derive::Shared;
 #[cfg(feature = "shared")]
-pub use shared::{Counter, List, Map, Register, RowId, Set, Shared};
+pub use shared::{Counter, List, Map, Register, RowId, Set};
 pub use two_phase_set::TwoPhaseSet;
 
 /// The example of the README, as a test.

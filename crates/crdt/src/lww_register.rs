@@ -1,6 +1,6 @@
 //! The last-writer-wins register: one value, with a stamp that orders the writes.
 
-use crate::Lattice;
+use crate::lattice::Lattice;
 
 /// A value with a stamp; of two values, the one with the greater stamp wins (the LWW-Register of
 /// Shapiro et al.). A register is its own smallest delta.

@@ -2,7 +2,7 @@
 
 use crate::iter::{PnCounterIntoIter, PnCounterIter};
 use crate::sorted::{self, Hint, Rule, TwoCounts};
-use crate::{Count, Error, Lattice};
+use crate::{count::Count, error::Error, lattice::Lattice};
 use alloc::vec::Vec;
 use core::borrow::Borrow;
 

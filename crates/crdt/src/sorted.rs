@@ -10,7 +10,7 @@ use core::borrow::Borrow;
 use core::cmp::Ordering;
 use core::hash::{Hash, Hasher};
 
-use crate::Count;
+use crate::count::Count;
 
 /// How entries of the type `E` are ordered and joined.
 pub(crate) trait Rule<E> {

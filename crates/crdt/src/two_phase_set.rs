@@ -1,7 +1,7 @@
 //! The set whose removals are final: a removed value can't return.
 
 use crate::iter::{TwoPhaseSetIntoIter, TwoPhaseSetIter};
-use crate::{GSet, Lattice};
+use crate::{gset::GSet, lattice::Lattice};
 use core::borrow::Borrow;
 
 /// A set with additions and final removals (the 2P-Set of Shapiro et al.): one G-Set of the values

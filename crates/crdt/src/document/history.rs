@@ -6,7 +6,7 @@ use alloc::collections::VecDeque;
 
 pub(super) use record::Record;
 
-use super::{copy::Copies, tree::Change};
+use super::{copy::Copies, tree::Diff};
 
 /// The memory of all records: several times a full room's state. The oldest records make way, but
 /// never the latest.
@@ -42,16 +42,11 @@ impl History {
         self.push(Direction::Undo as usize, record);
     }
 
-    /// A change has reverted the last record, and has brought nodes back as these copies.
-    pub(super) fn record_reversal(
-        &mut self,
-        direction: Direction,
-        change: Change,
-        copies: &Copies,
-    ) {
+    /// An edit with this diff has reverted the last record, and has brought nodes back as these copies.
+    pub(super) fn record_reversal(&mut self, direction: Direction, diff: Diff, copies: &Copies) {
         let Some(reverted) = self.pop(direction) else { return };
         self.stacks.iter_mut().flatten().for_each(|record| record.follow(copies));
-        self.push(1 - direction as usize, reverted.into_inverse(change));
+        self.push(1 - direction as usize, reverted.into_inverse(diff));
     }
 
     fn push(&mut self, stack: usize, record: Record) {

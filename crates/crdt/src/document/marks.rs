@@ -4,49 +4,15 @@
 //! with their place. A collection that has this stamp afterwards differs from the tree only in the
 //! rows that it marked. Any other collection was assigned, swapped or cloned, and is compared whole.
 
-use alloc::{boxed::Box, sync::Arc};
-use core::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
+use alloc::{boxed::Box, sync::Arc, vec::Vec};
 
 use super::{
     dots::{Dot, Dots, Span},
+    edit::Edit,
     nodes::{ByDot, Node},
+    reader::{Reader, Scope},
     visit::{Step, Visit},
 };
-
-/// One edit. Its address is its identity, and it hands out the dots.
-pub(crate) struct Edit {
-    writer: u64,
-    /// Whose runs of rows the edit continues.
-    pub(crate) author: u64,
-    /// `u32::MAX` when the edit has ended, or the writer has no number left.
-    next: AtomicU32,
-    has_missed_row: AtomicBool,
-}
-
-impl Edit {
-    pub(crate) fn new(writer: u64, author: u64, next: u32) -> Arc<Self> {
-        Arc::new(Self { writer, author, next: next.into(), has_missed_row: false.into() })
-    }
-
-    pub(crate) fn allocate(&self) -> Option<Dot> {
-        let number = self.next.fetch_update(Relaxed, Relaxed, |next| next.checked_add(1)).ok()?;
-        Some(Dot { writer: self.writer, number })
-    }
-
-    /// The first dot that was not handed out.
-    pub(crate) fn unspent(&self) -> Dot {
-        Dot { writer: self.writer, number: self.next.load(Relaxed) }
-    }
-
-    /// Ends the edit, and returns the first dot that it did not hand out.
-    pub(crate) fn close(&self) -> Dot {
-        Dot { writer: self.writer, number: self.next.swap(u32::MAX, Relaxed) }
-    }
-
-    pub(crate) fn has_missed_row(&self) -> bool {
-        self.has_missed_row.load(Relaxed)
-    }
-}
 
 /// The stamp of a collection, if it has one. A clone has none.
 #[derive(Default)]
@@ -129,15 +95,34 @@ impl Marks {
 
     /// Makes the edit fail with `Error::Gone`. Returns false if there is no edit to tell.
     pub(crate) fn report_missed_row(&self) -> bool {
-        self.0.as_ref().is_some_and(|stamp| {
-            stamp.edit.has_missed_row.store(true, Relaxed);
-            stamp.edit.unspent().number < u32::MAX
-        })
+        self.0.as_ref().is_some_and(|stamp| stamp.edit.report_missed_row())
     }
 
     /// The only rows or keys in which the collection may differ from the tree, if they are known.
     pub(crate) fn touched(&self, visit: Visit<'_>, edit: &Arc<Edit>) -> Option<&ByDot> {
         self.of(edit).filter(|stamp| stamp.place == visit.place())?.touched.as_ref()
+    }
+
+    /// Returns whether the collection must start from nothing, and the rows or keys that it must
+    /// read again. Those may have left the tree.
+    pub(crate) fn stale<'a>(
+        &'a self,
+        visit: Visit<'_>,
+        reader: &Reader<'a>,
+    ) -> (bool, Vec<&'a Node>) {
+        let some = match reader.scope {
+            Scope::Changed(changed) if !visit.is_whole => Some(visit.nodes(changed)),
+            Scope::Edited(edit) if !visit.is_whole => {
+                self.touched(visit, edit).map(|touched| touched.iter().collect())
+            }
+            _ => None,
+        };
+        let is_whole = some.is_none();
+        let mut nodes = some.unwrap_or_else(|| visit.nodes(reader.tree.children()));
+        if visit.is_too_deep() {
+            nodes.drain(..).for_each(|node| reader.report_unreadable(node));
+        }
+        (is_whole || visit.is_too_deep(), nodes)
     }
 
     fn of(&self, edit: &Arc<Edit>) -> Option<&Stamp> {

@@ -1,13 +1,12 @@
 //! What the types need to bring their values up to date with a tree.
 
-use alloc::{sync::Arc, vec::Vec};
+use alloc::sync::Arc;
 use core::cell::RefCell;
 
 use super::{
     Tree,
-    marks::{Edit, Marks},
+    edit::Edit,
     nodes::{ByDot, ByParent, Node},
-    visit::Visit,
 };
 
 /// Where a state may differ from its tree.
@@ -26,30 +25,7 @@ pub(crate) struct Reader<'a> {
     pub(crate) unreadable: &'a RefCell<ByDot>,
 }
 
-impl<'a> Reader<'a> {
-    /// Returns whether a collection must start from nothing, and the rows or keys that it must read
-    /// again. Those may have left the tree.
-    pub(crate) fn outdated<'b>(&self, visit: Visit<'_>, marks: &'b Marks) -> (bool, Vec<&'b Node>)
-    where
-        'a: 'b,
-    {
-        let some = match self.scope {
-            Scope::Changed(changed) if !visit.is_whole => Some(visit.nodes(changed)),
-            Scope::Edited(edit) if !visit.is_whole => {
-                marks.touched(visit, edit).map(|touched| touched.iter().collect())
-            }
-            _ => None,
-        };
-        let is_whole = some.is_none();
-        let mut nodes = some.unwrap_or_else(|| visit.nodes(self.tree.children()));
-        if visit.is_too_deep() {
-            while let Some(node) = nodes.pop() {
-                self.report_unreadable(node);
-            }
-        }
-        (is_whole || visit.is_too_deep(), nodes)
-    }
-
+impl Reader<'_> {
     /// Notes that the state does not show a node, if the tree has it.
     pub(crate) fn report_unreadable(&self, node: &Node) {
         if self.tree.nodes().get(node.dot).is_some() {

@@ -1,6 +1,6 @@
 //! Tells the two forms of a room's state apart, so that one hook takes both.
 
-use crate::{Counter, Lattice, List, Map, Register, Set};
+use crate::lattice::Lattice;
 
 /// A type that can be the whole state of a room.
 #[diagnostic::on_unimplemented(
@@ -24,24 +24,4 @@ pub struct Derived;
 #[diagnostic::do_not_recommend]
 impl<T: Lattice> Root for T {
     type Form = Plain;
-}
-
-impl<T> Root for Register<T> {
-    type Form = Derived;
-}
-
-impl Root for Counter {
-    type Form = Derived;
-}
-
-impl<T> Root for Set<T> {
-    type Form = Derived;
-}
-
-impl<K, V> Root for Map<K, V> {
-    type Form = Derived;
-}
-
-impl<T> Root for List<T> {
-    type Form = Derived;
 }

@@ -12,7 +12,7 @@ use super::{
     dots::{Dot, Dots, Span},
     nodes::{ByDot, ByParent, Node},
 };
-use crate::Lattice;
+use crate::lattice::Lattice;
 
 /// What the encoding of a node usually takes besides its value, at most, in bytes.
 const NODE_BYTES: usize = 8;
@@ -39,7 +39,7 @@ pub struct Tree {
 
 /// What a merge did to a tree.
 #[derive(Default)]
-pub(crate) struct Change {
+pub(crate) struct Diff {
     seen: Vec<Span>,
     pub(crate) added: Vec<Node>,
     /// This includes the nodes that were added below a removed parent.
@@ -61,8 +61,8 @@ impl Tree {
 
     /// Merges a delta or a whole state, and returns the part of it that was new, if any.
     pub fn absorb(&mut self, delta: &Self) -> Option<Self> {
-        let change = self.apply(delta);
-        change.is_news().then(|| self.news(&change))
+        let diff = self.apply(delta);
+        diff.is_news().then(|| self.news(&diff))
     }
 
     pub(crate) fn seen(&self) -> &Dots {
@@ -94,75 +94,75 @@ impl Tree {
         self.nodes.insert(node);
     }
 
-    pub(crate) fn apply(&mut self, delta: &Self) -> Change {
+    pub(crate) fn apply(&mut self, delta: &Self) -> Diff {
         // A tree with an index is the result of merges, such as the join of a store's pieces.
         if self.is_empty() && delta.children.len() == delta.nodes.len() {
             *self = delta.clone();
             let (seen, added) = (self.seen.spans().collect(), self.nodes.iter().cloned().collect());
-            return Change { seen, added, ..Change::default() };
+            return Diff { seen, added, ..Diff::default() };
         }
         if self.children.len() != self.nodes.len() {
             for node in self.nodes.iter() {
                 self.children.insert(node);
             }
         }
-        let mut change = Change { seen: delta.seen.without(&self.seen), ..Change::default() };
+        let mut diff = Diff { seen: delta.seen.without(&self.seen), ..Diff::default() };
         for span in delta.seen.spans() {
             // Two different nodes with one dot remove each other. A choice of one of them would
             // not be associative, because they may have different parents.
             let gone = self.nodes.within(span).filter(|it| delta.nodes.get(it.dot) != Some(it));
-            change.revoked.extend(gone.map(|node| node.dot));
+            diff.revoked.extend(gone.map(|node| node.dot));
         }
-        let mut doomed = change.revoked.clone();
-        for &span in &change.seen {
+        let mut doomed = diff.revoked.clone();
+        for &span in &diff.seen {
             let waiting = self.children.below(span);
             let orphans = waiting.filter(|node| delta.nodes.get(node.parent).is_none());
             doomed.extend(orphans.map(|node| node.dot));
         }
-        for &span in &change.seen {
+        for &span in &diff.seen {
             for node in delta.nodes.within(span) {
                 if self.is_removed(node.parent) {
                     doomed.push(node.dot);
                 }
                 self.insert(node);
-                change.added.push(node.clone());
+                diff.added.push(node.clone());
             }
         }
-        for &span in &change.seen {
+        for &span in &diff.seen {
             self.seen.insert(span);
         }
         while let Some(dot) = doomed.pop() {
             if let Some(node) = self.remove(dot) {
                 doomed.extend(self.children.below(Span::of(dot)).map(|child| child.dot));
-                change.removed.push(node);
+                diff.removed.push(node);
             }
         }
-        change
+        diff
     }
 
-    /// Takes back the last change.
-    pub(crate) fn undo(&mut self, change: &Change) {
-        for node in &change.removed {
+    /// Takes back the last merge.
+    pub(crate) fn undo(&mut self, diff: &Diff) {
+        for node in &diff.removed {
             self.insert(node);
         }
-        for node in &change.added {
+        for node in &diff.added {
             self.remove(node.dot);
         }
-        for &span in &change.seen {
+        for &span in &diff.seen {
             self.seen.remove(span);
         }
     }
 
-    /// The delta of the last change.
-    pub(crate) fn news(&self, change: &Change) -> Self {
+    /// The delta of the last merge.
+    pub(crate) fn news(&self, diff: &Diff) -> Self {
         let mut news = Self::default();
-        for &span in &change.seen {
+        for &span in &diff.seen {
             news.see(span);
             for node in self.nodes.within(span) {
                 news.push(node.clone());
             }
         }
-        for &dot in &change.revoked {
+        for &dot in &diff.revoked {
             // With the removed dots around each removal, that of many rows is a single span.
             if let Some(span) = self.seen.span_of(dot) {
                 news.see(self.nodes.gap(span, dot));
@@ -188,7 +188,7 @@ impl Tree {
     }
 }
 
-impl Change {
+impl Diff {
     pub(crate) fn is_news(&self) -> bool {
         !self.seen.is_empty() || !self.revoked.is_empty()
     }

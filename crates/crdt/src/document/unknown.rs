@@ -11,10 +11,9 @@ use super::{
     dots::Dot,
     nodes::ByDot,
     reader::Reader,
-    visit::{Kind, Step, Unknown, Visit},
+    visit::{Kind, Shared, Step, Unknown, Visit},
     writer::Writer,
 };
-use crate::Shared;
 
 /// Hands a value that was just read the nodes of its row or key that it does not show.
 pub(crate) fn attach<T: Shared>(value: &mut T, parents: &[Dot], reader: &Reader<'_>) {

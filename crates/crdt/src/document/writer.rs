@@ -6,10 +6,10 @@ use core::cell::{Cell, RefCell};
 use super::{
     Tree,
     dots::{Dot, Span, mix},
-    marks::Edit,
+    edit::Edit,
     nodes::Node,
 };
-use crate::Error;
+use crate::error::Error;
 
 /// What the nodes of a field are. The tree does not say so, but an undo must know it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

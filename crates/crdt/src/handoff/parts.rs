@@ -2,7 +2,7 @@
 //! format of its own.
 
 use super::{HandoffCounter, HandoffView, Limits, SLOTS, TOKENS};
-use crate::Monoid;
+use crate::monoid::Monoid;
 use alloc::vec::Vec;
 
 /// The pair of clocks that ties a slot and a token together.

@@ -4,13 +4,13 @@ use core::fmt::{self, Debug, Formatter};
 
 use super::{Shared, value};
 use crate::{
-    Error,
     document::{
         Tree, Visit,
         nodes::Node,
         visit::{Kind, Step, Unknown},
         writer::{Role, Writer},
     },
+    error::Error,
 };
 
 /// A number to which all replicas add. Concurrent additions all count.

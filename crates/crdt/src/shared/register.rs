@@ -7,13 +7,13 @@ use serde::{Serialize, de::DeserializeOwned};
 
 use super::{Shared, value};
 use crate::{
-    Error,
     document::{
         Visit,
         reader::Reader,
         visit::{Kind, Step, Unknown},
         writer::Writer,
     },
+    error::Error,
 };
 
 /// A value that is replaced as a whole. It is `T::default()` until somebody sets it.

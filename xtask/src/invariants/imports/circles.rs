@@ -18,6 +18,7 @@ const FOLDERS: &[&str] = &[
     "crates/broker/src",
     "crates/counter/src",
     "crates/counter-store/src",
+    "crates/crdt/src",
     "crates/game/src",
     "crates/seesaw-protocol/src",
     "crates/room/src",

@@ -127,6 +127,13 @@ impl Visitor {
                     self.add_path(&path, line);
                 }
                 TokenTree::Group(group) => self.add_tokens(group.stream()),
+                // A path from `$crate` is an import of the macro's caller.
+                TokenTree::Punct(punct)
+                    if punct.as_char() == '$'
+                        && tokens.get(at + 1).is_some_and(|it| it.to_string() == "crate") =>
+                {
+                    at += 1
+                }
                 _ => {}
             }
             at += 1;

@@ -9,7 +9,7 @@ use crate::document::{
     dots::{Dot, Dots, Span},
     nodes::{ByDot, ByParent, Node},
     position::Position,
-    tree::Change,
+    tree::Diff,
     visit::Kind,
     writer::{Role, Roles, Writer},
 };
@@ -32,13 +32,13 @@ type Place<'a> = (Dot, u32, &'a [u8]);
 struct Places<'a>(Chunks<Place<'a>>);
 
 impl Record {
-    pub(in crate::document) fn new(change: Change, roles: Roles) -> Self {
-        Self { added: change.added.into(), removed: change.removed.into(), roles }
+    pub(in crate::document) fn new(diff: Diff, roles: Roles) -> Self {
+        Self { added: diff.added.into(), removed: diff.removed.into(), roles }
     }
 
     /// The record of the change that has reverted this one.
-    pub(super) fn into_inverse(self, change: Change) -> Self {
-        Self::new(change, self.roles)
+    pub(super) fn into_inverse(self, diff: Diff) -> Self {
+        Self::new(diff, self.roles)
     }
 
     pub(super) fn bytes(&self) -> usize {

@@ -2,8 +2,7 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::{List, RowId};
-use crate::Shared;
+use super::{List, RowId, Shared};
 
 impl<T: Shared> List<T> {
     /// Gives the rows the order of `ids`. They had the `former` indices.

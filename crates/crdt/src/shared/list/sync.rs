@@ -6,9 +6,8 @@
 use alloc::vec::Vec;
 use core::mem;
 
-use super::List;
+use super::{List, Shared};
 use crate::{
-    Error, Shared,
     document::{
         Tree, Visit,
         chunks::Chunks,
@@ -21,6 +20,7 @@ use crate::{
         visit::{Kind, Step},
         writer::{Role, Writer},
     },
+    error::Error,
 };
 
 impl<T: Shared> Shared for List<T> {
@@ -50,7 +50,7 @@ impl<T: Shared> List<T> {
     fn write(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
         writer.declare(visit.label, Role::Row);
         let mut rows = Vec::new();
-        let outdated = if let Some(touched) = self.marks.touched(visit, writer.edit) {
+        let stale = if let Some(touched) = self.marks.touched(visit, writer.edit) {
             let present = touched.iter().filter_map(|node| self.row(node.dot));
             rows.extend(present.map(|row| (row.id, row.position.clone())));
             touched.iter().collect()
@@ -58,7 +58,7 @@ impl<T: Shared> List<T> {
             rows = lasting_positions(&self.order, &self.marks, visit, writer);
             visit.nodes(writer.tree.children())
         };
-        for node in outdated {
+        for node in stale {
             if self.find(node.dot).is_err() && visit.node(writer.tree, node.dot).is_some() {
                 writer.remove(node.dot);
             }
@@ -76,7 +76,7 @@ impl<T: Shared> List<T> {
 
     fn read(&mut self, visit: Visit<'_>, reader: &Reader<'_>) {
         let marks = mem::take(&mut self.marks);
-        let (is_whole, nodes) = reader.outdated(visit, &marks);
+        let (is_whole, nodes) = marks.stale(visit, reader);
         if is_whole {
             *self = Self::new();
         }

@@ -5,9 +5,8 @@ use core::mem;
 
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::{Entry, Map};
+use super::{Entry, Map, Shared};
 use crate::{
-    Error, Shared,
     document::{
         Visit,
         chunks::Chunks,
@@ -17,6 +16,7 @@ use crate::{
         visit::{Kind, Step},
         writer::{Role, Writer},
     },
+    error::Error,
     shared::value::{decode, encode_key},
 };
 
@@ -101,24 +101,24 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
     /// Reads all insertions first, so that a value is read once, however many its key has.
     fn read(&mut self, visit: Visit<'_>, reader: &Reader<'_>) {
         let marks = mem::take(&mut self.marks);
-        let (is_whole, nodes) = reader.outdated(visit, &marks);
+        let (is_whole, nodes) = marks.stale(visit, reader);
         if is_whole {
             self.entries = Chunks::new();
         }
         // The keys, each with whether its insertions have changed.
-        let mut outdated = Chunks::<(K, bool)>::new();
+        let mut stale = Chunks::<(K, bool)>::new();
         for node in nodes {
             let Some((key, has_changed)) = self.read_insertion(visit, reader, node) else {
                 reader.report_unreadable(node);
                 continue;
             };
-            let at = outdated.seek(&|(other, _)| *other < key);
-            match outdated.get_mut(at) {
+            let at = stale.seek(&|(other, _)| *other < key);
+            match stale.get_mut(at) {
                 Some((other, had_changed)) if *other == key => *had_changed |= has_changed,
-                _ => _ = outdated.insert(at, (key, has_changed)),
+                _ => _ = stale.insert(at, (key, has_changed)),
             }
         }
-        for (key, has_changed) in outdated.iter() {
+        for (key, has_changed) in stale.iter() {
             let Ok(at) = self.find(key) else { continue };
             let Some(entry) = self.entries.get_mut(at) else { continue };
             // Equal keys can differ, for example in case. All replicas show the same one.
