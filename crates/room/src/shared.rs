@@ -64,7 +64,7 @@ use frame::{Frame, Passing};
 use keeping::Keeping;
 pub use keeping::Kept;
 #[doc(hidden)]
-pub use keeping::{Errand, Keep, Store};
+pub use keeping::{Keep, Store, StoreRequest, StoreRequest as Errand};
 use passing::Queue;
 use people::People;
 use readings::Readings;

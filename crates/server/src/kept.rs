@@ -1,9 +1,9 @@
 //! Keeps the encrypted pieces of rooms, so that a page finds its room while nobody else is online. The messages are in
 //! [`protocol::kept`].
 //!
-//! [`route`] turns an HTTP request into a [`Visit`]. A store reads the room's [`index`], asks the [`rules`] for a plan,
-//! and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the nodes
-//! of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a back-up.
+//! [`route`] turns an HTTP request into a [`RoomRequest`]. A store reads the room's [`index`], asks the [`rules`] for a
+//! plan, and carries the plan out in one atomic step. A single server has its store in a [`file`](mod@file), and the
+//! nodes of a realm share a store in [`jetstream`]. [`transfer`] copies rooms between a store and a back-up.
 
 mod error;
 mod file;
@@ -31,7 +31,7 @@ pub(crate) use self::jetstream::{Settings, Shape};
 use self::memory::{Memory, Reservation};
 pub(crate) use self::route::routes;
 pub(crate) use self::rules::Limits;
-use self::rules::{Rules, Visit};
+use self::rules::{RoomRequest, Rules};
 pub(crate) use self::statistics::Statistics;
 pub(crate) use self::transfer::{back_up, restore};
 use crate::http::health::Readiness;
@@ -40,7 +40,7 @@ use crate::nats::login::NatsLogin;
 
 /// How many requests may wait for the store. Further requests are refused as busy. A store works this many off in well
 /// under a second.
-const WAITING_VISITS: usize = 1_024;
+const WAITING_REQUESTS: usize = 1_024;
 
 /// Where a server keeps rooms, and within which limits. Built by [`Cli::kept_rooms`](crate::cli::Cli::kept_rooms).
 #[derive(Clone, Debug)]
@@ -59,7 +59,7 @@ pub(crate) struct Opened {
 }
 
 enum Place {
-    File(file::Store),
+    File(file::FileStore),
     JetStream(Box<Settings>),
 }
 
@@ -71,7 +71,7 @@ impl Opened {
         login: NatsLogin,
     ) -> Result<Self, RoomsError> {
         let Some(nats) = nats else {
-            return Ok(Self { place: Place::File(file::Store::open(file)?), limits });
+            return Ok(Self { place: Place::File(file::FileStore::open(file)?), limits });
         };
         file::note::leave(&file);
         let shape = Shape { replicas, bytes: limits.store_bytes };
@@ -85,7 +85,7 @@ impl Opened {
         readiness: Readiness,
         stop: CancellationToken,
         tasks: &TaskTracker,
-    ) -> Keeper {
+    ) -> StoreHandle {
         let rules = Rules::new(self.limits);
         let has_file = matches!(self.place, Place::File(_));
         let statistics = Arc::new(Statistics::new(self.limits.store_bytes, has_file, readiness));
@@ -96,13 +96,13 @@ impl Opened {
                 Queue::JetStream(jetstream::start(*settings, rules, shared, stop, tasks))
             }
         };
-        Keeper { queue, memory: Arc::default(), statistics }
+        StoreHandle { queue, memory: Arc::default(), statistics }
     }
 }
 
 /// The handlers' access to a running store.
 #[derive(Clone)]
-pub(crate) struct Keeper {
+pub(crate) struct StoreHandle {
     queue: Queue,
     memory: Arc<Memory>,
     statistics: Arc<Statistics>,
@@ -115,15 +115,15 @@ enum Queue {
     JetStream(tokio::sync::mpsc::Sender<Job>),
 }
 
-impl Keeper {
+impl StoreHandle {
     pub(crate) fn statistics(&self) -> Arc<Statistics> {
         Arc::clone(&self.statistics)
     }
 
-    /// Has the store serve a visit. The reservation covers the response.
-    async fn exchange(&self, visit: Visit) -> Result<(Response, Reservation), Refusal> {
+    /// Has the store serve a request. The reservation covers the response.
+    async fn exchange(&self, request: RoomRequest) -> Result<(Response, Reservation), Refusal> {
         let (reply, answer) = oneshot::channel();
-        let job = Job { visit, reply };
+        let job = Job { request, reply };
         let is_queued = match &self.queue {
             Queue::File(jobs) => jobs.try_send(job).is_ok(),
             Queue::JetStream(jobs) => jobs.try_send(job).is_ok(),
@@ -135,17 +135,17 @@ impl Keeper {
     }
 }
 
-/// A visit that waits for its answer.
+/// A request that waits for its answer.
 struct Job {
-    visit: Visit,
+    request: RoomRequest,
     reply: oneshot::Sender<Result<(Response, Reservation), Refusal>>,
 }
 
 impl Job {
     /// Answers with a response whose lists are valid, or with a refusal alone.
     fn finish(self, rules: &Rules, outcome: Result<Response, Refusal>) {
-        rules.settle(&self.visit, outcome.as_ref().is_ok_and(|it| it.refusal.is_none()));
-        let memory = self.visit.into_memory();
+        rules.settle(&self.request, outcome.as_ref().is_ok_and(|it| it.refusal.is_none()));
+        let memory = self.request.into_memory();
         // A page that has left needs no answer.
         drop(self.reply.send(outcome.map(|response| (response, memory))));
     }

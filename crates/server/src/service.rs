@@ -36,7 +36,7 @@ use crate::http::public_url::PublicUrl;
 use crate::http::{headers, health};
 use crate::ice::servers::{self, Servers};
 use crate::ice::stun::Stun;
-use crate::kept::{self, Keeper, KeptRooms, RoomsError};
+use crate::kept::{self, KeptRooms, RoomsError, StoreHandle};
 use crate::metrics::Sources;
 use crate::net::addresses;
 use crate::net::listener::{BindError, listen};
@@ -263,14 +263,14 @@ impl Server {
         let bus = self.config.nats.clone().map(|nats| (nats, self.config.nats_login.clone()));
         let start = |it: Opened| it.start(bus.clone(), readiness.clone(), stopping.clone(), &tasks);
         let counter = self.counter.take().map(start);
-        let keeper =
+        let rooms =
             self.kept.take().map(|it| it.start(readiness.clone(), stopping.clone(), &tasks));
         if let Some((nats, login)) = bus {
             tasks.spawn(signalling::bus::serve(nats, login, Arc::clone(&realm), readiness.clone()));
         }
         if let Some((listener, _)) = self.metrics.take() {
             let (realm, tally, counter) = (Arc::clone(&realm), self.tally(), counter.clone());
-            let kept = keeper.as_ref().map(Keeper::statistics);
+            let kept = rooms.as_ref().map(StoreHandle::statistics);
             let router = metrics::routes(Sources { realm, tally, counter, kept });
             let router = router.merge(health::routes(readiness.clone()));
             // This port has its own permits, so that probes succeed while the public port is flooded.
@@ -278,7 +278,7 @@ impl Server {
         }
         self.start_acme(&stopping, &tasks);
         let counting = counter.map(|counter| self.counting(counter, Arc::clone(&realm)));
-        let router = self.router(Arc::clone(&realm), counting, keeper, &readiness, tasks.clone());
+        let router = self.router(Arc::clone(&realm), counting, rooms, &readiness, tasks.clone());
         let port = Port {
             tls: self.tls.clone(),
             headers: headers::Defaults::secure(self.wants_hsts()),
@@ -352,7 +352,7 @@ impl Server {
         &self,
         realm: Arc<Realm>,
         counting: Option<Counting>,
-        keeper: Option<Keeper>,
+        rooms: Option<StoreHandle>,
         readiness: &Readiness,
         tasks: TaskTracker,
     ) -> Router {
@@ -372,7 +372,7 @@ impl Server {
             self.stun.as_ref().map(Stun::address),
         );
         let probe = health::for_any_path(readiness.clone());
-        let kept = config.origins.guard(kept::routes(keeper));
+        let kept = config.origins.guard(kept::routes(rooms));
         let routes = Router::new()
             .route("/health", health::as_json())
             .route("/invite.json", get(invite::serve).with_state(invitation))

@@ -1,11 +1,11 @@
 //! Keeps a room's state on the device and on the server, so that it outlives its pages.
 //!
-//! Both are stores of pieces, and each has a [`keeper`]. The shell carries out their [`Errand`]s.
+//! Both are stores of pieces, and each has a [`client`]. The shell carries out their [`StoreRequest`]s.
 
-mod keeper;
+mod client;
+mod index;
 mod piece;
 mod schedule;
-mod shelf;
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -19,8 +19,8 @@ use super::error::{Error, Reports};
 use super::limits::{DEVICE_PACING, SERVER_PACING};
 use super::value::{State, Value};
 use crate::outbox::Outbox;
-pub(super) use keeper::Arrival;
-use keeper::Keeper;
+pub(super) use client::Arrival;
+use client::StoreClient;
 use piece::Sealer;
 
 /// Which store has all that this page shows, whoever has written it. Its `Display` is a short English phrase.
@@ -68,19 +68,19 @@ pub enum Store {
 
 /// A request that the shell must take to a store.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Errand {
+pub struct StoreRequest {
     /// The store.
     pub store: Store,
     /// The request.
     pub request: Request,
-    /// Whether the shell must hand in the answer or its absence. The next such errand for the store waits for that.
+    /// Whether the shell must hand in the answer or its absence. The next such request for the store waits for that.
     pub is_awaited: bool,
 }
 
 #[derive(Debug)]
 pub(super) struct Keeping<D> {
-    keepers: Vec<(Store, Keeper<D>)>,
-    errands: VecDeque<Errand>,
+    clients: Vec<(Store, StoreClient<D>)>,
+    requests: VecDeque<StoreRequest>,
     /// The stores whose first request has neither been answered nor failed.
     awaited: Vec<Store>,
     /// The stores that have not yet said what they have.
@@ -91,18 +91,18 @@ pub(super) struct Keeping<D> {
 
 impl<D: State> Keeping<D> {
     pub(super) fn new(keep: Keep, seed: &Secret, now: Instant) -> Self {
-        let keeper = |key, pacing| Keeper::new(Sealer::new(key, seed.clone()), pacing, now);
-        let mut keepers = Vec::new();
+        let client = |key, pacing| StoreClient::new(Sealer::new(key, seed.clone()), pacing, now);
+        let mut clients = Vec::new();
         if !matches!(keep, Keep::No) {
-            keepers.push((Store::Device, keeper(None, DEVICE_PACING)));
+            clients.push((Store::Device, client(None, DEVICE_PACING)));
         }
         if let Keep::Everywhere(key) = keep {
-            keepers.push((Store::Server, keeper(Some(key), SERVER_PACING)));
+            clients.push((Store::Server, client(Some(key), SERVER_PACING)));
         }
-        let awaited: Vec<_> = keepers.iter().map(|(store, _)| *store).collect();
+        let awaited: Vec<_> = clients.iter().map(|(store, _)| *store).collect();
         Self {
-            keepers,
-            errands: VecDeque::new(),
+            clients,
+            requests: VecDeque::new(),
             unheard: awaited.clone(),
             awaited,
             is_device_behind: false,
@@ -110,7 +110,7 @@ impl<D: State> Keeping<D> {
     }
 
     pub(super) fn kept(&self) -> Kept {
-        match self.keepers.iter().rev().find(|(_, keeper)| keeper.has_all()) {
+        match self.clients.iter().rev().find(|(_, client)| client.has_all()) {
             Some((Store::Server, _)) => Kept::OnServer,
             Some((Store::Device, _)) => Kept::OnDevice,
             None => Kept::Nowhere,
@@ -128,29 +128,33 @@ impl<D: State> Keeping<D> {
 
     /// Whether the device keeps the state, so that the saved session need not.
     pub(super) fn is_on_device(&self) -> bool {
-        !self.keepers.is_empty() && !self.awaits(Store::Device) && !self.is_device_behind
+        !self.clients.is_empty() && !self.awaits(Store::Device) && !self.is_device_behind
     }
 
     /// Queues a delta for every store but the one that it came from. It `is_own` if no other page can be expected
     /// to store it.
     pub(super) fn queue(&mut self, now: Instant, delta: &D, is_own: bool, from: Option<Store>) {
-        for (_, keeper) in self.keepers.iter_mut().filter(|(store, _)| Some(*store) != from) {
-            keeper.queue(now, delta, is_own);
+        for (_, client) in self.clients.iter_mut().filter(|(store, _)| Some(*store) != from) {
+            client.queue(now, delta, is_own);
         }
     }
 
     pub(super) fn look(&mut self, now: Instant, store: Store) {
-        self.keeper(store).into_iter().for_each(|keeper| keeper.look(now));
+        self.client(store).into_iter().for_each(|client| client.look(now));
     }
 
     /// Starts the requests that are due. The state has so many bytes.
     pub(super) fn advance(&mut self, now: Instant, at: RoomTime, bytes: usize, out: &mut Outbox) {
-        for (store, keeper) in &mut self.keepers {
-            match keeper.next_request() {
+        for (store, client) in &mut self.clients {
+            match client.next_request() {
                 Some(due) if due > now => out.wake_at(due),
                 Some(_) => {
-                    let request = keeper.request(now, at, bytes);
-                    self.errands.push_back(Errand { store: *store, request, is_awaited: true });
+                    let request = client.request(now, at, bytes);
+                    self.requests.push_back(StoreRequest {
+                        store: *store,
+                        request,
+                        is_awaited: true,
+                    });
                 }
                 None => {}
             }
@@ -159,15 +163,15 @@ impl<D: State> Keeping<D> {
 
     /// The page stops or is hidden, and may never see another answer.
     pub(super) fn stop(&mut self, reading: RoomTime) {
-        for (store, keeper) in &mut self.keepers {
-            let Some(request) = keeper.last_request(reading) else { continue };
+        for (store, client) in &mut self.clients {
+            let Some(request) = client.last_request(reading) else { continue };
             self.is_device_behind |= *store == Store::Device;
-            self.errands.push_back(Errand { store: *store, request, is_awaited: false });
+            self.requests.push_back(StoreRequest { store: *store, request, is_awaited: false });
         }
     }
 
-    pub(super) fn poll(&mut self) -> Option<Errand> {
-        self.errands.pop_front()
+    pub(super) fn poll(&mut self) -> Option<StoreRequest> {
+        self.requests.pop_front()
     }
 
     /// Takes the answer of a store, and reports what was wrong with it. A server that does not answer is no error.
@@ -183,9 +187,9 @@ impl<D: State> Keeping<D> {
         let refusal = response.as_ref().and_then(|it| it.refusal);
         let has_answered = !has_failed && !matches!(refusal, Some(Refusal::Busy | Refusal::Failed));
         self.unheard.retain(|it| !has_answered || *it != store);
-        let Some(keeper) = self.keeper(store) else { return Arrival::default() };
-        let arrival = keeper.receive::<V>(now, response);
-        let is_mended = arrival.has_written || keeper.has_all() && !has_failed && refusal.is_none();
+        let Some(client) = self.client(store) else { return Arrival::default() };
+        let arrival = client.receive::<V>(now, response);
+        let is_mended = arrival.has_written || client.has_all() && !has_failed && refusal.is_none();
         arrival.errors.iter().for_each(|&error| reports.report(error));
         match store {
             Store::Device if has_failed || arrival.has_lost => {
@@ -206,10 +210,10 @@ impl<D: State> Keeping<D> {
 
     /// The state could not take in what has arrived from a store.
     pub(super) fn disown(&mut self, store: Store) {
-        self.keeper(store).into_iter().for_each(Keeper::disown);
+        self.client(store).into_iter().for_each(StoreClient::disown);
     }
 
-    fn keeper(&mut self, store: Store) -> Option<&mut Keeper<D>> {
-        self.keepers.iter_mut().find(|(it, _)| *it == store).map(|(_, keeper)| keeper)
+    fn client(&mut self, store: Store) -> Option<&mut StoreClient<D>> {
+        self.clients.iter_mut().find(|(it, _)| *it == store).map(|(_, client)| client)
     }
 }

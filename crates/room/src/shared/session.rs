@@ -9,7 +9,7 @@ use protocol::time::Instant;
 
 use super::error::Error;
 use super::frame::{self, Passing};
-use super::keeping::{Arrival, Errand, Kept, Store};
+use super::keeping::{Arrival, Kept, Store, StoreRequest};
 use super::value::{Author, Direction, Edit, State, Value};
 use super::{PassingMessage, Shared, Source, limits};
 use crate::session::Session;
@@ -238,11 +238,16 @@ impl<T: State, M: PassingMessage, V: Value<Delta = T>> Session<Shared<T, M, V>> 
     }
 
     /// The next request for a store. The shell calls this whenever it has polled the outputs.
-    pub fn poll_errand(&mut self) -> Option<Errand> {
+    pub fn poll_request(&mut self) -> Option<StoreRequest> {
         self.parts_mut().0.keeping.poll()
     }
 
-    /// Takes the answer to an awaited errand; `None` if the store has failed or can't be reached.
+    /// The name of [`poll_request`](Self::poll_request) in version 0.1.5.
+    pub fn poll_errand(&mut self) -> Option<StoreRequest> {
+        self.poll_request()
+    }
+
+    /// Takes the answer to an awaited request; `None` if the store has failed or can't be reached.
     pub fn handle_response(&mut self, now: Instant, store: Store, response: Option<Response>) {
         self.act(now, |shared, _| {
             let was_on_device = shared.keeping.is_on_device();

@@ -120,7 +120,7 @@ faults_from!(
 );
 
 /// A store's file.
-pub(super) struct Store {
+pub(super) struct FileStore {
     path: PathBuf,
     /// `None` after a fault, because redb must then be opened again.
     database: Option<Database>,
@@ -128,7 +128,7 @@ pub(super) struct Store {
     is_checked: bool,
 }
 
-impl Store {
+impl FileStore {
     /// Opens the store, which is created if there is none. A full disk does not keep the server from
     /// starting: the store is opened when there is space.
     pub(super) fn open(path: PathBuf) -> Result<Self, RoomsError> {

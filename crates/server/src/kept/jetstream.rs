@@ -38,7 +38,7 @@ use super::index::RoomKey;
 use super::rules::Rules;
 use super::statistics::Warning;
 use super::time::{Time, system_s};
-use super::{Job, Statistics, WAITING_VISITS};
+use super::{Job, Statistics, WAITING_REQUESTS};
 use crate::nats::client::{NatsConfig, connect};
 use crate::nats::login::NatsLogin;
 
@@ -72,7 +72,7 @@ pub(super) fn start(
     stop: CancellationToken,
     tasks: &TaskTracker,
 ) -> mpsc::Sender<Job> {
-    let (sender, jobs) = mpsc::channel(WAITING_VISITS);
+    let (sender, jobs) = mpsc::channel(WAITING_REQUESTS);
     let tracker = tasks.clone();
     tasks.spawn(stop.run_until_cancelled_owned(async move {
         let Some(stream) = settings.connect().await else { return };
@@ -99,7 +99,7 @@ struct Node {
 
 impl Node {
     fn new(stream: Stream, rules: Rules, statistics: Arc<Statistics>) -> Self {
-        let turns = (0..WAITING_VISITS).map(|_| Mutex::default()).collect();
+        let turns = (0..WAITING_REQUESTS).map(|_| Mutex::default()).collect();
         let (served_s, failures, absences) = Default::default();
         Self { stream, rules, statistics, turns, served_s, failures, absences }
     }
@@ -114,7 +114,7 @@ impl Node {
 
     /// Serves each job in a task of its own, which goes on if the page leaves.
     async fn accept(self: &Arc<Self>, mut jobs: mpsc::Receiver<Job>, tasks: &TaskTracker) {
-        let places = Arc::new(Semaphore::new(WAITING_VISITS));
+        let places = Arc::new(Semaphore::new(WAITING_REQUESTS));
         while let Some(job) = jobs.recv().await {
             if !self.statistics.is_ready() || !self.stream.is_connected() {
                 job.finish(&self.rules, Err(Refusal::Failed));
@@ -131,8 +131,8 @@ impl Node {
     }
 
     async fn serve(&self, mut job: Job) {
-        let room = job.visit.room;
-        let mut exchange = Exchange::new(self, &mut job.visit);
+        let room = job.request.room;
+        let mut exchange = Exchange::new(self, &mut job.request);
         let outcome = timeout(EXCHANGE_TIMEOUT, exchange.run()).await.unwrap_or(Err(Fault::Slow));
         let garbage = exchange.into_garbage();
         job.finish(

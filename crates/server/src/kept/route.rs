@@ -14,9 +14,9 @@ use protocol::kept::{DecodeError, REQUEST_BYTES, Refusal, Request, Response};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use super::Keeper;
+use super::StoreHandle;
 use super::memory::Reservation;
-use super::rules::Visit;
+use super::rules::RoomRequest;
 
 /// How long a client may pause while it sends a body. The connection's lifetime bounds the whole body.
 const PAUSE_TIMEOUT: Duration = Duration::from_secs(20);
@@ -32,18 +32,18 @@ enum Problem {
     Slow,
 }
 
-/// Answers every request that it is given. Without a keeper, the answer is [`Refusal::Off`].
-pub(crate) fn routes(keeper: Option<Keeper>) -> Router {
-    Router::new().fallback(serve).with_state(keeper)
+/// Answers every request that it is given. Without a store, the answer is [`Refusal::Off`].
+pub(crate) fn routes(store: Option<StoreHandle>) -> Router {
+    Router::new().fallback(serve).with_state(store)
 }
 
 async fn serve(
-    State(keeper): State<Option<Keeper>>,
+    State(store): State<Option<StoreHandle>>,
     Extension(source): Extension<Source>,
     body: Body,
 ) -> HttpResponse {
-    let outcome = match &keeper {
-        Some(keeper) => exchange(keeper, source, body).await,
+    let outcome = match &store {
+        Some(store) => exchange(store, source, body).await,
         None => read(body, |_| Err(Refusal::Off)).await.and(Err(Problem::Refused(Refusal::Off))),
     };
     let (refusal, bytes) = match outcome {
@@ -60,22 +60,22 @@ async fn serve(
         }
         Err(Problem::Slow) => return StatusCode::REQUEST_TIMEOUT.into_response(),
     };
-    if let Some(keeper) = keeper {
-        keeper.statistics.count(refusal);
+    if let Some(store) = store {
+        store.statistics.count(refusal);
     }
     send(bytes)
 }
 
 /// Returns the refusal and the bytes of the store's response.
 async fn exchange(
-    keeper: &Keeper,
+    store: &StoreHandle,
     source: Source,
     body: Body,
 ) -> Result<(Option<Refusal>, Bytes), Problem> {
-    let mut memory = Reservation::new(&keeper.memory, source);
+    let mut memory = Reservation::new(&store.memory, source);
     let decoded = Request::decode(&read(body, |bytes| memory.resize(bytes)).await?);
     let (access, request) = decoded.map_err(Problem::Invalid)?;
-    let answer = keeper.exchange(Visit::new(&access, request, memory)).await;
+    let answer = store.exchange(RoomRequest::new(&access, request, memory)).await;
     let (response, memory) = answer.map_err(Problem::Refused)?;
     // Copying a large room takes milliseconds, for which the signalling must not wait.
     let encoded = spawn_blocking(move || {

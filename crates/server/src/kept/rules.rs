@@ -32,26 +32,26 @@ pub(crate) struct Limits {
     pub(crate) lifetime: Duration,
 }
 
-/// A request on its way through a store. A store may plan a visit more than once.
-pub(super) struct Visit {
+/// A request on its way through a store. A store may plan a request more than once.
+pub(super) struct RoomRequest {
     pub(super) room: RoomKey,
-    pub(super) request: Request,
+    pub(super) body: Request,
     /// The [`Entry::upload`] of the added piece.
     pub(super) upload: u64,
     memory: Reservation,
-    /// Whether a new room has been taken from the address's quota for this visit.
+    /// Whether a new room has been taken from the address's quota for this request.
     has_quota: bool,
-    /// What has been taken from the address's daily growth for this visit.
+    /// What has been taken from the address's daily growth for this request.
     taken_bytes: u64,
     /// By how much the last plan shrinks the room.
     freed_bytes: u64,
 }
 
-impl Visit {
-    pub(super) fn new(access: &[u8; 32], request: Request, memory: Reservation) -> Self {
+impl RoomRequest {
+    pub(super) fn new(access: &[u8; 32], body: Request, memory: Reservation) -> Self {
         Self {
             room: Sha256::digest(access).into(),
-            request,
+            body,
             upload: 0,
             memory,
             has_quota: false,
@@ -61,7 +61,7 @@ impl Visit {
     }
 
     pub(super) fn wants_change(&self) -> bool {
-        self.request.add.is_some() || !self.request.delete.is_empty()
+        self.body.add.is_some() || !self.body.delete.is_empty()
     }
 
     pub(super) fn into_memory(self) -> Reservation {
@@ -70,7 +70,7 @@ impl Visit {
 
     /// The room's pieces as the request wants them.
     fn apply_to(&self, before: &Index) -> Vec<Entry> {
-        let Request { add, delete, .. } = &self.request;
+        let Request { add, delete, .. } = &self.body;
         let mut deleted: BTreeSet<_> = delete.iter().collect();
         let mut pieces = before.pieces.clone();
         if let Some(Piece { id, bytes }) = add {
@@ -86,7 +86,7 @@ impl Visit {
 
     /// The pieces that the page lacks, and the ids that the page knows and the room lacks.
     fn compare_with(&self, room: &Index) -> (Vec<Entry>, Vec<PieceId>) {
-        let Request { known, add, .. } = &self.request;
+        let Request { known, add, .. } = &self.body;
         let pages: BTreeSet<_> = known.iter().chain(add.as_ref().map(|piece| &piece.id)).collect();
         let rooms: BTreeSet<_> = room.pieces.iter().map(|entry| &entry.id).collect();
         let unknown = room.pieces.iter().filter(|entry| !pages.contains(&entry.id));
@@ -98,7 +98,7 @@ impl Visit {
 
     /// Reserves memory for the request and for an answer with these pieces.
     fn reserve(&mut self, answer: &[Entry]) -> Result<(), Refusal> {
-        let added = self.request.add.as_ref().map_or(0, |piece| piece.bytes.len());
+        let added = self.body.add.as_ref().map_or(0, |piece| piece.bytes.len());
         self.memory.resize(added + answer.iter().map(|entry| entry.bytes).sum::<usize>())
     }
 }
@@ -112,11 +112,11 @@ pub(super) enum Space {
     ReadOnly,
 }
 
-/// What a store does for a visit.
+/// What a store does for a request.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Plan {
     /// `None` if nothing is written.
-    pub(super) change: Option<Change>,
+    pub(super) update: Option<RoomUpdate>,
     /// The pieces of the answer. The room has them both before and after the change.
     pub(super) unknown: Vec<Entry>,
     gone: Vec<PieceId>,
@@ -132,14 +132,14 @@ impl Plan {
 
 /// The difference between a room and its next version.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Change {
+pub(super) struct RoomUpdate {
     pub(super) index: Index,
     /// Whether the request's piece is new.
     pub(super) adds: bool,
     pub(super) deleted: Vec<Entry>,
 }
 
-impl Change {
+impl RoomUpdate {
     pub(super) fn between(before: &Index, index: Index) -> Self {
         let kept: BTreeSet<_> = index.pieces.iter().map(|entry| entry.id).collect();
         let deleted: Vec<_> =
@@ -174,32 +174,32 @@ impl Rules {
         surely > self.limits.lifetime + RENEWAL
     }
 
-    /// Plans a visit to the room `before`. Fails if there is no memory for the answer.
+    /// Plans a request to the room `before`. Fails if there is no memory for the answer.
     pub(super) fn plan(
         &self,
-        visit: &mut Visit,
+        request: &mut RoomRequest,
         before: &Index,
         space: Space,
         now: Time,
     ) -> Result<Plan, Refusal> {
-        let mut after = Index { renewed: now, pieces: visit.apply_to(before) };
-        let refusal = self.judge(visit, before, &after, space).err();
+        let mut after = Index { renewed: now, pieces: request.apply_to(before) };
+        let refusal = self.judge(request, before, &after, space).err();
         if refusal.is_some() {
             after.pieces.clone_from(&before.pieces);
         }
-        let (unknown, gone) = visit.compare_with(&after);
-        visit.reserve(&unknown)?;
+        let (unknown, gone) = request.compare_with(&after);
+        request.reserve(&unknown)?;
         let [_, perhaps] = now.since(before.renewed);
         let is_due = before.exists() && perhaps >= RENEWAL && space != Space::ReadOnly;
-        let change =
-            (after.pieces != before.pieces || is_due).then(|| Change::between(before, after));
-        Ok(Plan { change, unknown, gone, refusal })
+        let update =
+            (after.pieces != before.pieces || is_due).then(|| RoomUpdate::between(before, after));
+        Ok(Plan { update, unknown, gone, refusal })
     }
 
-    /// Ends a visit. Its address gets back what the change has freed, or what was taken for a change that was not made.
-    pub(super) fn settle(&self, visit: &Visit, is_done: bool) {
-        let bytes = if is_done { visit.freed_bytes } else { visit.taken_bytes };
-        self.growth().give_back(visit.memory.source(), bytes);
+    /// Ends a request. Its address gets back what the change has freed, or what was taken for a change that was not made.
+    pub(super) fn settle(&self, request: &RoomRequest, is_done: bool) {
+        let bytes = if is_done { request.freed_bytes } else { request.taken_bytes };
+        self.growth().give_back(request.memory.source(), bytes);
     }
 
     fn growth(&self) -> MutexGuard<'_, DailyGrowth> {
@@ -209,7 +209,7 @@ impl Rules {
     /// Checks the limits. A room may stay above a limit that the operator has lowered, as long as it does not grow.
     fn judge(
         &self,
-        visit: &mut Visit,
+        request: &mut RoomRequest,
         before: &Index,
         after: &Index,
         space: Space,
@@ -219,25 +219,25 @@ impl Rules {
             return Err(Refusal::RoomFull);
         }
         let (source, grown) =
-            (visit.memory.source(), after.charge().saturating_sub(before.charge()));
+            (request.memory.source(), after.charge().saturating_sub(before.charge()));
         let fits = match space {
             Space::Bytes(free) => grown <= free,
-            Space::ReadOnly => !visit.wants_change(),
+            Space::ReadOnly => !request.wants_change(),
         };
         if !fits {
             return Err(Refusal::StoreFull);
         }
-        self.growth().give_back(source, std::mem::take(&mut visit.taken_bytes));
+        self.growth().give_back(source, std::mem::take(&mut request.taken_bytes));
         if !self.growth().take(source, grown) {
             // Of the reasons that all pages know, this one says that the network must wait.
             return Err(Refusal::TooManyRooms);
         }
-        (visit.taken_bytes, visit.freed_bytes) =
+        (request.taken_bytes, request.freed_bytes) =
             (grown, before.charge().saturating_sub(after.charge()));
-        if after.exists() && !before.exists() && !visit.has_quota {
+        if after.exists() && !before.exists() && !request.has_quota {
             let mut new_rooms = self.new_rooms.lock().unwrap_or_else(PoisonError::into_inner);
             new_rooms.take(source).map_err(|_| Refusal::TooManyRooms)?;
-            visit.has_quota = true;
+            request.has_quota = true;
         }
         Ok(())
     }
@@ -265,12 +265,16 @@ pub(super) mod tests {
         Time { system_s: seconds, served_s: seconds }
     }
 
-    /// A visit to a room, which adds a piece with an id and a length.
-    pub(in crate::kept) fn visit(room: u8, add: Option<(u8, usize)>, delete: &[u8]) -> Visit {
+    /// A request to a room, which adds a piece with an id and a length.
+    pub(in crate::kept) fn request(
+        room: u8,
+        add: Option<(u8, usize)>,
+        delete: &[u8],
+    ) -> RoomRequest {
         let add = add.map(|(id, length)| Piece { id: [id; 16], bytes: vec![id; length] });
         let delete = delete.iter().map(|id| [*id; 16]).collect();
         let memory = Reservation::new(&Arc::default(), IpAddr::from([192, 0, 2, 1]).into());
-        Visit::new(&[room; 32], Request { known: Vec::new(), add, delete }, memory)
+        RoomRequest::new(&[room; 32], Request { known: Vec::new(), add, delete }, memory)
     }
 
     fn room(pieces: impl IntoIterator<Item = (u8, usize)>) -> Index {
@@ -278,15 +282,15 @@ pub(super) mod tests {
         Index { renewed: at(0), pieces: pieces.into_iter().map(entry).collect() }
     }
 
-    fn plan(mut visit: Visit, before: &Index, space: Space, now_s: u64) -> Plan {
-        Rules::new(LIMITS).plan(&mut visit, before, space, at(now_s)).unwrap()
+    fn plan(mut request: RoomRequest, before: &Index, space: Space, now_s: u64) -> Plan {
+        Rules::new(LIMITS).plan(&mut request, before, space, at(now_s)).unwrap()
     }
 
     #[test]
     fn a_read_writes_once_a_day_and_never_creates_a_room() {
         let renewed = |before: &Index, space, now_s| {
-            plan(visit(1, None, &[]), before, space, now_s)
-                .change
+            plan(request(1, None, &[]), before, space, now_s)
+                .update
                 .map(|it| it.index.renewed.served_s)
         };
         assert_eq!(renewed(&room([(1, 5)]), PLENTY, DAY_S - 1), None);
@@ -311,8 +315,8 @@ pub(super) mod tests {
                 Index { renewed: Time { system_s: written_s, served_s: 0 }, ..room([(1, 5)]) };
             let now = Time { system_s: judged_s, served_s: 10 * DAY_S };
             assert!(!rules.is_expired(&room, now), "{written_s} {judged_s}");
-            let plan = rules.plan(&mut visit(1, None, &[]), &room, PLENTY, now).unwrap();
-            assert_eq!(plan.change.unwrap().index.renewed, now);
+            let plan = rules.plan(&mut request(1, None, &[]), &room, PLENTY, now).unwrap();
+            assert_eq!(plan.update.unwrap().index.renewed, now);
         }
         assert!(!rules.is_expired(&room([(1, 5)]), Time { system_s: 0, served_s: u64::MAX }));
     }
@@ -321,23 +325,23 @@ pub(super) mod tests {
     fn a_room_with_the_most_pieces_can_only_be_compacted() {
         let mut full = room([(1, 5)]);
         full.pieces.extend(room([(2, 5); PIECES - 1]).pieces);
-        let refused = plan(visit(1, Some((3, 1)), &[]), &full, PLENTY, 0);
-        assert_eq!((refused.refusal, refused.change), (Some(Refusal::RoomFull), None));
+        let refused = plan(request(1, Some((3, 1)), &[]), &full, PLENTY, 0);
+        assert_eq!((refused.refusal, refused.update), (Some(Refusal::RoomFull), None));
         assert_eq!(refused.unknown, full.pieces);
-        assert_eq!(plan(visit(1, Some((3, 9)), &[1]), &full, PLENTY, 0).refusal, None);
+        assert_eq!(plan(request(1, Some((3, 9)), &[1]), &full, PLENTY, 0).refusal, None);
     }
 
     #[test]
     fn a_room_above_a_lowered_limit_may_stay_as_large_as_it_is() {
         let large = room([(1, 2 << 20)]);
         let refusal =
-            |length| plan(visit(1, Some((2, length)), &[1]), &large, Space::Bytes(0), 0).refusal;
+            |length| plan(request(1, Some((2, length)), &[1]), &large, Space::Bytes(0), 0).refusal;
         assert_eq!([2 << 20, (2 << 20) + 1].map(refusal), [None, Some(Refusal::RoomFull)]);
     }
 
     #[test]
     fn an_empty_piece_needs_space_too() {
-        let planned = plan(visit(1, Some((2, 0)), &[]), &room([(1, 5)]), Space::Bytes(0), 0);
+        let planned = plan(request(1, Some((2, 0)), &[]), &room([(1, 5)]), Space::Bytes(0), 0);
         assert_eq!(planned.refusal, Some(Refusal::StoreFull));
     }
 
@@ -347,23 +351,25 @@ pub(super) mod tests {
         for (is_done, refusal) in
             [(false, None), (true, None), (false, Some(Refusal::TooManyRooms))]
         {
-            let mut visit = visit(1, Some((2, 600)), &[]);
+            let mut request = request(1, Some((2, 600)), &[]);
             for _ in 0..2 {
                 assert_eq!(
-                    rules.plan(&mut visit, &room([(1, 5)]), PLENTY, at(0)).unwrap().refusal,
+                    rules.plan(&mut request, &room([(1, 5)]), PLENTY, at(0)).unwrap().refusal,
                     refusal
                 );
             }
-            rules.settle(&visit, is_done);
+            rules.settle(&request, is_done);
         }
     }
 
     #[test]
     fn a_visit_that_is_planned_again_takes_one_new_room() {
         let rules = Rules::new(Limits { address_rooms: 1, ..LIMITS });
-        let refusal =
-            |it: &mut Visit| rules.plan(it, &Index::default(), PLENTY, at(0)).unwrap().refusal;
-        let (mut first, mut second) = (visit(1, Some((1, 1)), &[]), visit(2, Some((1, 1)), &[]));
+        let refusal = |it: &mut RoomRequest| {
+            rules.plan(it, &Index::default(), PLENTY, at(0)).unwrap().refusal
+        };
+        let (mut first, mut second) =
+            (request(1, Some((1, 1)), &[]), request(2, Some((1, 1)), &[]));
         assert_eq!([refusal(&mut first), refusal(&mut first)], [None, None]);
         assert_eq!(refusal(&mut second), Some(Refusal::TooManyRooms));
     }

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use super::error::RoomsError;
-use super::file::{Backup, Snapshot, Store, note};
+use super::file::{Backup, FileStore, Snapshot, note};
 use super::index::Room;
 use super::jetstream::{Archive, Settings};
 use super::progress::Progress;
@@ -53,7 +53,7 @@ pub(crate) fn restore(
         let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
         Ok(format!("rooms restored to the stream {}: {rooms}", store.name()))
     } else {
-        let mut store = Store::open(file.to_owned())?;
+        let mut store = FileStore::open(file.to_owned())?;
         let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;
         Ok(format!("rooms restored to {}: {rooms}", file.display()))
     }

@@ -1,7 +1,7 @@
-//! The browser's side of kept rooms. The session decides what is stored, and a [`Courier`] carries it out.
+//! The browser's side of kept rooms. The session decides what is stored, and a [`StoreAdapter`] carries it out.
 
+mod adapter;
 mod cache;
-mod courier;
 mod database;
 mod record;
 mod server;
@@ -14,7 +14,7 @@ use super::key::RoomKey;
 use super::{person, saves};
 use crate::shell::storage::Memory;
 use crate::shell::{clock, random};
-pub(super) use courier::{Courier, News, token_in_use};
+pub(super) use adapter::{News, StoreAdapter, token_in_use};
 pub(super) use record::Record;
 
 /// The keys of the rooms of this application that the browser keeps, beginning with the one that was opened last.
@@ -37,7 +37,7 @@ pub async fn kept_rooms(application: &str) -> Result<Vec<RoomKey>, Error> {
 /// [`Error::Storage`] if the browser's storage can't be changed.
 pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
     let room = key.stored_as(application);
-    courier::dismiss_all(room);
+    adapter::dismiss_all(room);
     key.disown();
     saves::forget(room);
     person::forget(room);

@@ -254,21 +254,21 @@ mod tests {
     #[test]
     fn a_state_holds_keys_and_the_ids_of_people_and_exports_them() {
         #[derive(Shared, Debug, PartialEq, Serialize, Deserialize)]
-        struct Shelf {
+        struct Bookmarks {
             rooms: Set<RoomKey>,
             last: Register<RoomKey>,
             own: Map<PlayerId, Register<RoomKey>>,
         }
-        let (key, mut shelf) = (RoomKey::random(), Document::<Shelf>::default());
-        let fill = |it: &mut Shelf| {
+        let (key, mut document) = (RoomKey::random(), Document::<Bookmarks>::default());
+        let fill = |it: &mut Bookmarks| {
             it.rooms = Set::from_iter([key, RoomKey::strong(), new_invitation().into()]);
             it.own.entry(PlayerId::from_random(1)).set(key);
             Ok::<_, Error>(())
         };
-        shelf.edit(1, 1_000, fill).unwrap();
-        let json = serde_json::to_string(shelf.state()).unwrap();
+        document.edit(1, 1_000, fill).unwrap();
+        let json = serde_json::to_string(document.state()).unwrap();
         assert_eq!(json.matches(&format!("\"{key}\"")).count(), 2);
-        assert_eq!(&serde_json::from_str::<Shelf>(&json).unwrap(), shelf.state());
+        assert_eq!(&serde_json::from_str::<Bookmarks>(&json).unwrap(), document.state());
         assert!(serde_json::from_str::<RoomKey>("\"tea\"").is_err());
     }
 

@@ -22,7 +22,7 @@ use yew::Callback;
 
 use super::first_content::FirstContent;
 use super::handle::Access;
-use super::kept::{Courier, News};
+use super::kept::{News, StoreAdapter};
 use super::key::RoomKey;
 use super::listeners::Listeners;
 use super::members::{Member, members_of};
@@ -59,14 +59,14 @@ pub(super) struct Callbacks {
 }
 
 /// Keeps a page in its room. Dropping it says goodbye, and ends the session for all handles that are left.
-pub(super) struct Visit<V: Value + 'static, M: PassingMessage + 'static> {
+pub(super) struct PageGuard<V: Value + 'static, M: PassingMessage + 'static> {
     pub(super) page: Rc<Page<V, M>>,
     _lifecycle: [EventListener; 4],
     _visibility: EventListener,
     _responder: TabResponder,
 }
 
-impl<V: Value + 'static, M: PassingMessage + 'static> Visit<V, M> {
+impl<V: Value + 'static, M: PassingMessage + 'static> PageGuard<V, M> {
     pub(super) fn start(plan: &Plan, entry: Entry, callbacks: Callbacks) -> Self {
         let responder = TabResponder::of(entry.stored_as, entry.config.token.clone(), || ());
         let page = Rc::new_cyclic(|this| Page::new(this, plan, entry, callbacks));
@@ -86,7 +86,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Visit<V, M> {
     }
 }
 
-impl<V: Value + 'static, M: PassingMessage + 'static> Drop for Visit<V, M> {
+impl<V: Value + 'static, M: PassingMessage + 'static> Drop for PageGuard<V, M> {
     fn drop(&mut self) {
         self.page.end(Ending::Left);
         self.page.release();
@@ -124,7 +124,7 @@ pub(super) struct Page<V: Value, M> {
 struct Storage {
     slot: Slot,
     /// Only a kept room has one.
-    courier: Option<Rc<Courier>>,
+    adapter: Option<Rc<StoreAdapter>>,
 }
 
 impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
@@ -148,8 +148,13 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         };
         let warnings = Warnings::new(callbacks.on_error, callbacks.on_recovery);
         warnings.queue(matches!(setup.keep, Keep::Device).then_some(Error::ShortKey));
-        let courier = plan.is_kept.then(|| {
-            Courier::new(stored_as, (record, is_kept_member), access, handler(this, Self::hear))
+        let adapter = plan.is_kept.then(|| {
+            StoreAdapter::new(
+                stored_as,
+                (record, is_kept_member),
+                access,
+                handler(this, Self::hear),
+            )
         });
         let transport = Some(platform::transport(&config));
         let mut extras = Extras::default();
@@ -164,7 +169,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             engine: RefCell::new(Engine::new(session, transport)),
             is_editing: Cell::new(false),
             platform: RefCell::new(Platform::new(stored_as, keys, handler(this, Self::feed))),
-            storage: RefCell::new(Some(Storage { slot, courier })),
+            storage: RefCell::new(Some(Storage { slot, adapter })),
             alarm: RefCell::new(Alarm::new(task(this, |page| page.feed(Input::Tick.into())))),
             queue: RefCell::default(),
             frame: RefCell::default(),
@@ -272,14 +277,14 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
             let has_server = engine.session().room().has_server() && !engine.is_server_silent();
             if !self.has_server.replace(has_server) && has_server {
                 // A dead spot ends without an `online` event.
-                self.with_courier(|courier| courier.doubt_request());
+                self.with_adapter(|adapter| adapter.doubt_request());
                 engine.act(now, |session| session.look_at(now, Store::Server));
             }
         }
         self.alarm.borrow_mut().set(engine.next_wake(), clock::now());
         let session = engine.session_mut();
-        while let Some(errand) = session.poll_errand() {
-            self.with_courier(|courier| courier.run(errand));
+        while let Some(request) = session.poll_request() {
+            self.with_adapter(|adapter| adapter.run(request));
         }
         self.warnings.queue(core::iter::from_fn(|| session.poll_error()));
         self.warnings.queue_recoveries(core::iter::from_fn(|| session.poll_recovery()));
@@ -305,9 +310,9 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         }
     }
 
-    fn with_courier(&self, act: impl FnOnce(&Rc<Courier>)) {
-        if let Some(Storage { courier: Some(courier), .. }) = &*self.storage.borrow() {
-            act(courier);
+    fn with_adapter(&self, act: impl FnOnce(&Rc<StoreAdapter>)) {
+        if let Some(Storage { adapter: Some(adapter), .. }) = &*self.storage.borrow() {
+            act(adapter);
         }
     }
 
@@ -342,7 +347,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
 
     fn release(&self) {
         self.platform.borrow_mut().page_hides();
-        self.with_courier(|courier| courier.release());
+        self.with_adapter(|adapter| adapter.release());
     }
 
     /// The page is restored from the back/forward cache.
@@ -350,14 +355,14 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         for input in self.platform.borrow_mut().page_returns() {
             self.queue.borrow_mut().push(input.into());
         }
-        self.with_courier(|courier| courier.hold());
+        self.with_adapter(|adapter| adapter.hold());
         self.wake();
     }
 
     /// The tab is visible again, or the network is back.
     fn wake(&self) {
         self.feed(Input::Resumed.into());
-        self.with_courier(|courier| courier.doubt_request());
+        self.with_adapter(|adapter| adapter.doubt_request());
         for store in [Store::Device, Store::Server] {
             self.act(|session| session.look_at(clock::now(), store));
         }

@@ -15,7 +15,7 @@ use super::kept::last_room;
 use super::key::{RoomKey, new_invitation};
 use super::members::Member;
 use super::messages::Mailbox;
-use super::page::{Callbacks, Status, Visit};
+use super::page::{Callbacks, PageGuard, Status};
 use super::tab::{self, Plan};
 use crate::shell::web;
 
@@ -132,8 +132,8 @@ where
     M: PassingMessage + 'static,
 {
     let destination = use_destination(props, new_key);
-    let visit = use_visit::<V, M>(props, destination);
-    let Some(page) = visit.borrow().as_ref().map(|visit| Rc::clone(&visit.page)) else {
+    let guard = use_page::<V, M>(props, destination);
+    let Some(page) = guard.borrow().as_ref().map(|guard| Rc::clone(&guard.page)) else {
         return Html::default();
     };
     let Status { members, connection, kept, origin, is_loading: false } = page.status() else {
@@ -179,9 +179,12 @@ fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destin
     destination
 }
 
-/// The visit to a room, once it has begun. It ends with the component, or when the plan changes.
+/// The page, once it has entered its room. It leaves with the component, or when the plan changes.
 #[hook]
-fn use_visit<V, M>(props: &RoomProps, to: Option<Destination>) -> Rc<RefCell<Option<Visit<V, M>>>>
+fn use_page<V, M>(
+    props: &RoomProps,
+    to: Option<Destination>,
+) -> Rc<RefCell<Option<PageGuard<V, M>>>>
 where
     V: Value + 'static,
     M: PassingMessage + 'static,
@@ -198,8 +201,8 @@ where
         version: props.version,
         replacements: *replacements.borrow(),
     });
-    let visit = use_memo(plan.clone(), |_| RefCell::new(None));
-    let (slot, name) = (Rc::downgrade(&visit), props.member_name.clone());
+    let guard = use_memo(plan.clone(), |_| RefCell::new(None));
+    let (slot, name) = (Rc::downgrade(&guard), props.member_name.clone());
     let first_content = props.first_content.clone();
     use_effect_with(plan, move |plan| {
         let Some((plan, to)) = plan.clone().zip(to) else { return };
@@ -223,16 +226,16 @@ where
             let entry = tab::enter(&plan, &name).await;
             let Some(slot) = slot.upgrade() else { return };
             let callbacks = Callbacks { on_status: on_status.clone(), on_error, on_recovery };
-            let visit = Visit::start(&plan, entry, callbacks);
+            let guard = PageGuard::start(&plan, entry, callbacks);
             if to.is_damaged {
-                visit.page.end(Ending::Uninvited);
+                guard.page.end(Ending::Uninvited);
             } else if let Some(content) = &first_content {
-                visit.page.furnish(content);
+                guard.page.furnish(content);
             }
-            let connection = visit.page.status().connection;
-            slot.replace(Some(visit));
+            let connection = guard.page.status().connection;
+            slot.replace(Some(guard));
             on_status.emit(connection);
         });
     });
-    visit
+    guard
 }

@@ -15,16 +15,23 @@ pub(super) struct Schedule {
     not_before: Instant,
     /// The wait after the next failure.
     retry: Duration,
-    /// Whether a read has shown what the store lacks, and no request has failed since.
-    is_informed: bool,
-    /// Whether the last request was a read.
-    has_just_read: bool,
+    may: May,
+}
+
+/// What the next request may do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum May {
+    /// It is the first request, or follows a failure, so the page does not know what the store lacks.
+    OnlyRead,
+    /// The changes of other pages wait for a read, which may show that those pages have stored them.
+    WriteOwn,
+    /// It follows a read that was made for the waiting changes.
+    WriteAll,
 }
 
 impl Schedule {
     pub(super) const fn new(pacing: Pacing, now: Instant) -> Self {
-        let (is_informed, has_just_read) = (false, false);
-        Self { pacing, due: now, not_before: now, retry: FIRST_RETRY, is_informed, has_just_read }
+        Self { pacing, due: now, not_before: now, retry: FIRST_RETRY, may: May::OnlyRead }
     }
 
     pub(super) fn next(&self) -> Instant {
@@ -44,12 +51,16 @@ impl Schedule {
     }
 
     pub(super) const fn may_write(&self, is_own: bool) -> bool {
-        self.is_informed && (is_own || self.has_just_read || self.pacing.patience.is_zero())
+        match self.may {
+            May::OnlyRead => false,
+            May::WriteOwn => is_own || self.pacing.patience.is_zero(),
+            May::WriteAll => true,
+        }
     }
 
     pub(super) fn record_request(&mut self, now: Instant, is_write: bool, has_more: bool) {
-        self.due = if has_more { now } else { now + IDLE_INTERVAL };
-        self.has_just_read = has_more;
+        (self.due, self.may) =
+            if has_more { (now, May::WriteAll) } else { (now + IDLE_INTERVAL, May::WriteOwn) };
         if is_write {
             self.not_before = now + self.pacing.gap;
         }
@@ -57,18 +68,17 @@ impl Schedule {
 
     /// The store has answered. If it lacks nothing, there is nothing to do for a while.
     pub(super) fn record_answer(&mut self, now: Instant, has_more: bool, was_write: bool) {
-        self.is_informed = true;
         if was_write || !has_more {
             self.retry = FIRST_RETRY;
         }
-        if self.has_just_read && !has_more {
-            (self.due, self.has_just_read) = (now + IDLE_INTERVAL, false);
+        if self.may == May::WriteAll && !has_more {
+            (self.due, self.may) = (now + IDLE_INTERVAL, May::WriteOwn);
         }
     }
 
     /// The request may or may not have been carried out, so the next one is a read.
     pub(super) fn record_failure(&mut self, now: Instant) {
-        (self.due, self.not_before, self.is_informed) = (now, now + self.retry, false);
+        (self.due, self.not_before, self.may) = (now, now + self.retry, May::OnlyRead);
         self.retry = IDLE_INTERVAL.min(self.retry * 2);
     }
 }

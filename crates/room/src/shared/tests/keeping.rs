@@ -16,7 +16,7 @@ pub(super) const HOUR_MS: u64 = 3_600_000;
 
 /// A store as the server and the browser are to behave.
 #[derive(Clone, Default)]
-pub(super) struct Shelf {
+pub(super) struct MemoryStore {
     pub(super) pieces: BTreeMap<PieceId, Vec<u8>>,
     pub(super) refusal: Option<Refusal>,
     pub(super) is_down: bool,
@@ -24,7 +24,7 @@ pub(super) struct Shelf {
     requests: usize,
 }
 
-impl Shelf {
+impl MemoryStore {
     pub(super) fn answer(&mut self, Request { known, add, delete }: Request) -> Option<Response> {
         self.requests += 1;
         if self.is_down {
@@ -51,20 +51,20 @@ impl Shelf {
 pub(super) struct Tab<T: crdt::Shared = Words> {
     pub(super) session: Session<Shared<crdt::document::Tree, (), Edited<T>>>,
     pub(super) now: Instant,
-    pub(super) device: Shelf,
+    pub(super) device: MemoryStore,
 }
 
 impl<T: crdt::Shared> Tab<T> {
     /// Pages with a higher `number` were loaded so many hours later.
-    pub(super) fn open(number: u8, device: Shelf, server: &mut Shelf) -> Self {
+    pub(super) fn open(number: u8, device: MemoryStore, server: &mut MemoryStore) -> Self {
         Self::open_version(0, number, device, server)
     }
 
     pub(super) fn open_version(
         version: u32,
         number: u8,
-        device: Shelf,
-        server: &mut Shelf,
+        device: MemoryStore,
+        server: &mut MemoryStore,
     ) -> Self {
         let config =
             Config { secret: Secret([number; 32]), ..config(number.into(), Opening::Join) };
@@ -87,12 +87,14 @@ impl<T: crdt::Shared> Tab<T> {
         edited.unwrap();
     }
 
-    pub(super) fn pass(&mut self, span: Duration, server: &mut Shelf) {
+    pub(super) fn pass(&mut self, span: Duration, server: &mut MemoryStore) {
         let end = self.now + span;
         loop {
-            while let Some(Errand { store, request, is_awaited }) = self.session.poll_errand() {
-                let shelf = if store == Store::Device { &mut self.device } else { &mut *server };
-                let response = shelf.answer(request);
+            while let Some(StoreRequest { store, request, is_awaited }) =
+                self.session.poll_request()
+            {
+                let memory = if store == Store::Device { &mut self.device } else { &mut *server };
+                let response = memory.answer(request);
                 if is_awaited {
                     self.session.handle_response(self.now, store, response);
                 }
@@ -111,11 +113,11 @@ impl<T: crdt::Shared> Tab<T> {
 }
 
 impl Tab {
-    pub(super) fn new(number: u8, server: &mut Shelf) -> Self {
-        Self::open(number, Shelf::default(), server)
+    pub(super) fn new(number: u8, server: &mut MemoryStore) -> Self {
+        Self::open(number, MemoryStore::default(), server)
     }
 
-    pub(super) fn add(&mut self, word: &str, server: &mut Shelf) {
+    pub(super) fn add(&mut self, word: &str, server: &mut MemoryStore) {
         self.edit(|words| _ = words.push(word.into()));
         self.pass(SECOND, server);
     }
@@ -127,25 +129,25 @@ impl Tab {
 
 #[test]
 fn a_friend_finds_the_state_on_a_server_that_can_not_read_it() {
-    let server = &mut Shelf::default();
+    let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
     ana.edit(|words| _ = words.push("marmalade".into()));
     assert_eq!(ana.session.kept(), Kept::Nowhere);
     ana.pass(Duration::ZERO, server);
     assert_eq!(ana.session.kept(), Kept::OnServer);
     let has_word =
-        |it: &Shelf| it.pieces.values().any(|it| it.windows(9).any(|it| it == b"marmalade"));
+        |it: &MemoryStore| it.pieces.values().any(|it| it.windows(9).any(|it| it == b"marmalade"));
     assert_eq!((has_word(&ana.device), has_word(server)), (true, false));
 
     let ben = Tab::new(2, server);
     assert_eq!((ben.words(), ben.session.origin()), (vec!["marmalade"], Origin::Found));
-    let offline = &mut Shelf { is_down: true, ..Shelf::default() };
+    let offline = &mut MemoryStore { is_down: true, ..MemoryStore::default() };
     assert_eq!(Tab::<Words>::open(3, ben.device, offline).words(), ["marmalade"]);
 }
 
 #[test]
 fn changes_made_offline_wait_on_the_device_for_a_later_visit() {
-    let server = &mut Shelf { is_down: true, ..Shelf::default() };
+    let server = &mut MemoryStore { is_down: true, ..MemoryStore::default() };
     let mut ana = Tab::new(1, server);
     ana.add("tea", server);
     ana.pass(10 * IDLE_INTERVAL, server);
@@ -158,7 +160,7 @@ fn changes_made_offline_wait_on_the_device_for_a_later_visit() {
 
 #[test]
 fn a_visit_that_changes_nothing_writes_nothing() {
-    let server = &mut Shelf::default();
+    let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
     ["tea", "jam", "oil"].into_iter().for_each(|word| ana.add(word, server));
     ana.edit(|words| words.retain(|word| word.get() != "jam"));
@@ -172,12 +174,12 @@ fn a_visit_that_changes_nothing_writes_nothing() {
 #[test]
 fn a_server_that_has_lost_its_store_or_has_an_old_one_is_filled_again() {
     for is_open in [false, true] {
-        let server = &mut Shelf::default();
+        let server = &mut MemoryStore::default();
         let mut ana = Tab::new(1, server);
         ana.add("tea", server);
         let backup = server.clone();
         ana.add("jam", server);
-        for (number, old) in [(2, backup), (3, Shelf::default())] {
+        for (number, old) in [(2, backup), (3, MemoryStore::default())] {
             *server = old;
             if !is_open {
                 ana = Tab::open(number, ana.device, server);
@@ -191,7 +193,7 @@ fn a_server_that_has_lost_its_store_or_has_an_old_one_is_filled_again() {
 #[test]
 fn a_refusal_is_reported_once_and_loses_nothing() {
     for refusal in [Refusal::Off, Refusal::StoreFull, Refusal::RoomFull] {
-        let server = &mut Shelf { refusal: Some(refusal), ..Shelf::default() };
+        let server = &mut MemoryStore { refusal: Some(refusal), ..MemoryStore::default() };
         let mut ana = Tab::new(1, server);
         ana.add("tea", server);
         ana.pass(5 * IDLE_INTERVAL, server);
@@ -209,7 +211,7 @@ fn a_refusal_is_reported_once_and_loses_nothing() {
 #[test]
 fn a_device_that_fails_or_is_cleared_is_reported_and_filled_again() {
     for is_cleared in [false, true] {
-        let server = &mut Shelf::default();
+        let server = &mut MemoryStore::default();
         let mut ana = Tab::new(1, server);
         ana.add("tea", server);
         if is_cleared {
@@ -222,7 +224,7 @@ fn a_device_that_fails_or_is_cleared_is_reported_and_filled_again() {
         ana.device.is_down = false;
         ana.pass(IDLE_INTERVAL, server);
         assert_eq!(
-            Tab::<Words>::open(2, ana.device, &mut Shelf::default()).words(),
+            Tab::<Words>::open(2, ana.device, &mut MemoryStore::default()).words(),
             ["tea", "jam"]
         );
     }
@@ -230,7 +232,7 @@ fn a_device_that_fails_or_is_cleared_is_reported_and_filled_again() {
 
 #[test]
 fn a_forged_piece_is_ignored_and_reported() {
-    let server = &mut Shelf::default();
+    let server = &mut MemoryStore::default();
     Tab::new(1, server).add("tea", server);
     let mut forged = server.pieces.values().next().unwrap().clone();
     server.pieces.insert([1; 16], forged.clone());
@@ -242,8 +244,8 @@ fn a_forged_piece_is_ignored_and_reported() {
 
 #[test]
 fn a_piece_of_a_later_format_is_reported_and_survives_compaction() {
-    let server = &mut Shelf::default();
-    let device = Shelf { pieces: [([1; 16], vec![2; 40])].into(), ..Shelf::default() };
+    let server = &mut MemoryStore::default();
+    let device = MemoryStore { pieces: [([1; 16], vec![2; 40])].into(), ..MemoryStore::default() };
     let mut ana = Tab::open(1, device, server);
     (0..2 * LOOSE_PIECES).for_each(|_| ana.add("tea", server));
     assert_eq!(ana.errors(), [Error::Unreadable]);
@@ -254,7 +256,7 @@ fn a_piece_of_a_later_format_is_reported_and_survives_compaction() {
 
 #[test]
 fn saving_costs_about_as_much_as_the_changes_and_removed_data_leaves_the_stores() {
-    let server = &mut Shelf::default();
+    let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
     ana.add(&"x".repeat(500_000), server);
     (0..300).for_each(|number| ana.add(&number.to_string(), server));
@@ -269,7 +271,7 @@ fn saving_costs_about_as_much_as_the_changes_and_removed_data_leaves_the_stores(
 
 #[test]
 fn a_page_that_closes_hands_over_its_last_change() {
-    let server = &mut Shelf::default();
+    let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
     for word in ["tea", "jam"] {
         ana.edit(|words| _ = words.push(word.into()));
@@ -279,17 +281,20 @@ fn a_page_that_closes_hands_over_its_last_change() {
     ana.session.handle_input(ana.now, Input::Unloading);
     ana.pass(Duration::ZERO, server);
     assert_eq!(Tab::new(2, server).words(), ["tea", "jam"]);
-    assert_eq!(Tab::<Words>::open(3, ana.device, &mut Shelf::default()).words(), ["tea", "jam"]);
+    assert_eq!(
+        Tab::<Words>::open(3, ana.device, &mut MemoryStore::default()).words(),
+        ["tea", "jam"]
+    );
 }
 
 #[test]
 fn a_page_that_closes_keeps_what_it_has_just_received() {
-    let server = &mut Shelf::default();
+    let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
     Tab::new(2, server).add("tea", server);
     ana.edit(|words| _ = words.push("jam".into()));
     ana.pass(Duration::ZERO, server);
     ana.session.handle_input(ana.now, Input::Unloading);
     ana.pass(Duration::ZERO, server);
-    assert_eq!(Tab::<Words>::open(3, ana.device, &mut Shelf::default()).words().len(), 2);
+    assert_eq!(Tab::<Words>::open(3, ana.device, &mut MemoryStore::default()).words().len(), 2);
 }

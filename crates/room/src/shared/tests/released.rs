@@ -1,6 +1,6 @@
 //! Bytes that released versions have sent and stored, with one value in hexadecimal on each line of a file.
 
-use super::keeping::{Shelf, Tab};
+use super::keeping::{MemoryStore, Tab};
 use super::*;
 
 /// What member 1 of commit c16008af sent to its host: its subscription, a note, a count, and a passing message.
@@ -62,12 +62,12 @@ fn a_released_session_opens_with_its_state_and_its_members() {
 fn released_pieces_open_from_the_device_and_from_the_server() {
     for (device, server) in [(ON_DEVICE, ""), ("", ON_SERVER)] {
         let [device, mut server] = [device, server].map(|text| {
-            let mut shelf = Shelf::default();
+            let mut memory = MemoryStore::default();
             for line in lines(text) {
                 let (id, bytes) = line.split_first_chunk().unwrap();
-                shelf.pieces.insert(*id, bytes.into());
+                memory.pieces.insert(*id, bytes.into());
             }
-            shelf
+            memory
         });
         let mut tab: Tab = Tab::open(2, device, &mut server);
         assert_eq!((tab.session.poll_error(), tab.words()), (None, vec!["tea", "oil"]));

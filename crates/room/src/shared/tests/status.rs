@@ -5,13 +5,13 @@ use core::time::Duration;
 use proof::key::Secret;
 use protocol::kept::{Refusal, Request, Response};
 
-use super::keeping::{Shelf, Tab};
+use super::keeping::{MemoryStore, Tab};
 use super::*;
 use crate::shared::limits::IDLE_INTERVAL;
 
 impl Script {
     /// A newcomer to a kept room, which has found nobody.
-    fn lone_keeper() -> Self {
+    fn alone_in_kept_room() -> Self {
         let mut script = Self::new(config(0, Opening::Join), true);
         let keep = Keep::Everywhere(Secret([7; 32]));
         script.session.parts_mut().0.keeping = Keeping::new(keep, &Secret([1; 32]), script.now);
@@ -20,9 +20,9 @@ impl Script {
     }
 
     /// Lets ten seconds pass, in which the device takes everything.
-    fn run_errands(&mut self, mut server: impl FnMut(Request) -> Option<Response>) {
+    fn run_requests(&mut self, mut server: impl FnMut(Request) -> Option<Response>) {
         for _ in 0..10 {
-            while let Some(Errand { store, request, .. }) = self.session.poll_errand() {
+            while let Some(StoreRequest { store, request, .. }) = self.session.poll_request() {
                 let response = if store == Store::Server {
                     server(request)
                 } else {
@@ -41,15 +41,15 @@ fn refuse(refusal: Refusal) -> Option<Response> {
 
 #[test]
 fn a_friends_change_is_not_on_a_server_that_is_down() {
-    let (mut script, mut server) = (Script::lone_keeper(), Shelf::default());
-    script.run_errands(|it| server.answer(it));
+    let (mut script, mut server) = (Script::alone_in_kept_room(), MemoryStore::default());
+    script.run_requests(|it| server.answer(it));
     assert_eq!(script.session.kept(), Kept::OnServer);
     let link = script.connect_guest(2);
     script.delta(link, &note(1, 3));
     assert_eq!(script.session.kept(), Kept::Nowhere);
-    script.run_errands(|_| None);
+    script.run_requests(|_| None);
     assert_eq!(script.session.kept(), Kept::OnDevice);
-    script.run_errands(|it| server.answer(it));
+    script.run_requests(|it| server.answer(it));
     assert_eq!((script.session.kept(), server.pieces.len()), (Kept::OnServer, 1));
 }
 
@@ -57,10 +57,10 @@ fn a_friends_change_is_not_on_a_server_that_is_down() {
 fn only_an_answer_proves_that_a_room_is_missing() {
     for failure in [None, refuse(Refusal::Busy), refuse(Refusal::Failed)] {
         for answer in [Some(Response::default()), refuse(Refusal::Off)] {
-            let mut script = Script::lone_keeper();
-            script.run_errands(|_| failure.clone());
+            let mut script = Script::alone_in_kept_room();
+            script.run_requests(|_| failure.clone());
             assert_eq!(script.session.origin(), Origin::Searching);
-            script.run_errands(|_| answer.clone());
+            script.run_requests(|_| answer.clone());
             assert_eq!(script.session.origin(), Origin::Missing);
         }
     }
@@ -70,7 +70,7 @@ fn only_an_answer_proves_that_a_room_is_missing() {
 fn an_error_is_withdrawn_once_the_server_has_all_and_not_before() {
     // The first refusal hits a read. With the second, reads succeed and writes fail.
     for refusal in [Refusal::Off, Refusal::StoreFull] {
-        let server = &mut Shelf::default();
+        let server = &mut MemoryStore::default();
         let mut ana = Tab::new(1, server);
         server.refusal = Some(refusal);
         if refusal == Refusal::StoreFull {
@@ -87,7 +87,7 @@ fn an_error_is_withdrawn_once_the_server_has_all_and_not_before() {
 
 #[test]
 fn a_page_reads_and_writes_within_a_second_of_the_servers_return_even_if_one_more_request_fails() {
-    let (server, down) = (&mut Shelf::default(), &mut Shelf::default());
+    let (server, down) = (&mut MemoryStore::default(), &mut MemoryStore::default());
     down.is_down = true;
     let mut ana = Tab::new(1, server);
     ana.add("tea", down);
@@ -101,14 +101,14 @@ fn a_page_reads_and_writes_within_a_second_of_the_servers_return_even_if_one_mor
 
 #[test]
 fn a_page_that_is_hidden_writes_at_once_and_goes_on() {
-    let server = &mut Shelf::default();
+    let server = &mut MemoryStore::default();
     let mut ana = Tab::new(1, server);
     ana.edit(|words| _ = words.push("tea".into()));
     ana.edit(|words| _ = words.push("jam".into()));
     ana.session.store_at_once(ana.now);
     ana.pass(Duration::ZERO, server);
     assert_eq!(Tab::new(2, server).words(), ["tea", "jam"]);
-    let reopened: Tab = Tab::open(3, ana.device.clone(), &mut Shelf::default());
+    let reopened: Tab = Tab::open(3, ana.device.clone(), &mut MemoryStore::default());
     assert_eq!(reopened.words(), ["tea", "jam"]);
     ana.add("oil", server);
     assert_eq!((ana.session.kept(), ana.errors()), (Kept::OnServer, vec![]));

@@ -2,7 +2,7 @@
 
 use crdt::Register;
 
-use super::keeping::{HOUR_MS, Shelf, Tab, Words};
+use super::keeping::{HOUR_MS, MemoryStore, Tab, Words};
 use super::*;
 use crate::shared::limits::IDLE_INTERVAL;
 
@@ -21,9 +21,9 @@ struct Wide {
 fn of_two_pages_with_different_types_the_one_that_was_loaded_first_is_told_to_reload() {
     // A field is added, or else it is removed.
     for (narrow_number, wide_number) in [(1, 2), (2, 1)] {
-        let server = &mut Shelf::default();
-        let mut narrow = Tab::<Narrow>::open(narrow_number, Shelf::default(), server);
-        let mut wide = Tab::<Wide>::open(wide_number, Shelf::default(), server);
+        let server = &mut MemoryStore::default();
+        let mut narrow = Tab::<Narrow>::open(narrow_number, MemoryStore::default(), server);
+        let mut wide = Tab::<Wide>::open(wide_number, MemoryStore::default(), server);
         // The earlier page has slept for an hour, in which its instants stood still.
         narrow.session.set_wall_clock(narrow.now, 2 * HOUR_MS);
         wide.session.set_wall_clock(wide.now, 2 * HOUR_MS);
@@ -35,7 +35,7 @@ fn of_two_pages_with_different_types_the_one_that_was_loaded_first_is_told_to_re
         }
         let told = |number| Vec::from_iter((number == 1).then_some(Error::Outdated));
         assert_eq!((narrow.errors(), wide.errors()), (told(narrow_number), told(wide_number)));
-        let mut reloaded = Tab::<Wide>::open(3, narrow.device, &mut Shelf::default());
+        let mut reloaded = Tab::<Wide>::open(3, narrow.device, &mut MemoryStore::default());
         assert_eq!(reloaded.errors(), []);
         let state = reloaded.session.value();
         assert_eq!((state.title.get().as_str(), state.words.len()), ("c", 1));
@@ -45,10 +45,10 @@ fn of_two_pages_with_different_types_the_one_that_was_loaded_first_is_told_to_re
 #[test]
 fn the_page_with_the_lower_version_is_told_to_reload_whenever_it_was_loaded() {
     for (old_version, old_number, new_number) in [(0, 1, 2), (0, 2, 1), (1, 1, 2), (1, 2, 1)] {
-        let server = &mut Shelf::default();
+        let server = &mut MemoryStore::default();
         let mut old =
-            Tab::<Narrow>::open_version(old_version, old_number, Shelf::default(), server);
-        let mut new = Tab::<Wide>::open_version(2, new_number, Shelf::default(), server);
+            Tab::<Narrow>::open_version(old_version, old_number, MemoryStore::default(), server);
+        let mut new = Tab::<Wide>::open_version(2, new_number, MemoryStore::default(), server);
         for title in ["a", "b"] {
             old.edit(|state| state.title.set(title.into()));
             new.edit(|state| _ = state.words.push(title.into()));
@@ -59,7 +59,8 @@ fn the_page_with_the_lower_version_is_told_to_reload_whenever_it_was_loaded() {
         // The number counts even if the fields are the same, and a page that only reads leaves its number too.
         for (number, version, is_told) in [(3, 1, true), (4, 2, false), (5, 3, false), (6, 2, true)]
         {
-            let mut tab = Tab::<Wide>::open_version(version, number, Shelf::default(), server);
+            let mut tab =
+                Tab::<Wide>::open_version(version, number, MemoryStore::default(), server);
             assert_eq!(tab.errors() == [Error::Outdated], is_told, "{number}");
         }
     }

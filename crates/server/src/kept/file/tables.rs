@@ -10,7 +10,7 @@ use redb::{
 
 use super::Fault;
 use crate::kept::index::{Entry, FORMAT, Index, Room, RoomKey};
-use crate::kept::rules::{Change, Rules, Space, Visit};
+use crate::kept::rules::{RoomRequest, RoomUpdate, Rules, Space};
 use crate::kept::time::{TICK, Time, system_s};
 
 /// The numbers under [`FORMAT_KEY`], [`BYTES_KEY`] and [`SERVED_KEY`].
@@ -163,26 +163,26 @@ impl<'a> Tables<'a> {
         Ok(())
     }
 
-    /// Serves a visit. The answer holds only if the transaction is committed.
+    /// Serves a request. The answer holds only if the transaction is committed.
     pub(super) fn serve(
         &mut self,
-        visit: &mut Visit,
+        request: &mut RoomRequest,
         rules: &Rules,
         space: Space,
         system_s: u64,
     ) -> Result<Result<Response, Refusal>, Fault> {
-        let before = self.index(visit.room)?;
-        let plan = match rules.plan(visit, &before, space, self.now(system_s)) {
+        let before = self.index(request.room)?;
+        let plan = match rules.plan(request, &before, space, self.now(system_s)) {
             Ok(plan) => plan,
             Err(refusal) => return Ok(Err(refusal)),
         };
-        if let Some(change) = &plan.change {
-            if let Some(piece) = visit.request.add.as_ref().filter(|_| change.adds) {
-                self.pieces.insert((visit.room, piece.id), &*piece.bytes)?;
+        if let Some(update) = &plan.update {
+            if let Some(piece) = request.body.add.as_ref().filter(|_| update.adds) {
+                self.pieces.insert((request.room, piece.id), &*piece.bytes)?;
             }
-            self.replace(visit.room, &before, change)?;
+            self.replace(request.room, &before, update)?;
         }
-        let pieces = plan.unknown.iter().map(|entry| piece(&self.pieces, visit.room, entry));
+        let pieces = plan.unknown.iter().map(|entry| piece(&self.pieces, request.room, entry));
         let pieces = pieces.collect::<Result<_, _>>()?;
         Ok(Ok(plan.into_response(pieces)))
     }
@@ -205,7 +205,7 @@ impl<'a> Tables<'a> {
             }
         }
         for (room, index) in &expired {
-            self.replace(*room, index, &Change::between(index, Index::default()))?;
+            self.replace(*room, index, &RoomUpdate::between(index, Index::default()))?;
         }
         Ok((expired.len() as u64, next))
     }
@@ -228,21 +228,21 @@ impl<'a> Tables<'a> {
             self.pieces.insert((room.key, *id), &**bytes)?;
             after.pieces.push(Entry { id: *id, bytes: bytes.len(), upload: 0 });
         }
-        self.replace(room.key, &before, &Change::between(&before, after))?;
+        self.replace(room.key, &before, &RoomUpdate::between(&before, after))?;
         Ok(true)
     }
 
     /// Writes a room's next index, and removes the pieces that the index no longer has.
-    fn replace(&mut self, room: RoomKey, before: &Index, change: &Change) -> Result<(), Fault> {
-        for entry in &change.deleted {
+    fn replace(&mut self, room: RoomKey, before: &Index, update: &RoomUpdate) -> Result<(), Fault> {
+        for entry in &update.deleted {
             self.pieces.remove((room, entry.id))?;
         }
-        if change.index.exists() {
-            self.rooms.insert(room, &*change.index.encode())?;
+        if update.index.exists() {
+            self.rooms.insert(room, &*update.index.encode())?;
         } else {
             self.rooms.remove(room)?;
         }
-        self.bytes = (self.bytes + change.index.charge()).saturating_sub(before.charge());
+        self.bytes = (self.bytes + update.index.charge()).saturating_sub(before.charge());
         self.is_changed = true;
         Ok(())
     }
@@ -254,7 +254,7 @@ mod tests {
     use redb::backends::InMemoryBackend;
 
     use super::*;
-    use crate::kept::rules::tests::{DAY_S, LIMITS, visit};
+    use crate::kept::rules::tests::{DAY_S, LIMITS, request};
 
     fn database() -> Database {
         let database = Database::builder().create_with_backend(InMemoryBackend::new()).unwrap();
@@ -265,10 +265,10 @@ mod tests {
     #[test]
     fn rooms_that_nobody_opens_expire_and_leave_nothing() {
         let (database, rules) = (database(), Rules::new(LIMITS));
-        let serve = |visits: Vec<Visit>, now_s| {
+        let serve = |requests: Vec<RoomRequest>, now_s| {
             let all = |tables: &mut Tables<'_>| {
                 let serve = |mut it| tables.serve(&mut it, &rules, Space::Bytes(u64::MAX), now_s);
-                visits.into_iter().map(serve).collect::<Result<Vec<_>, _>>()
+                requests.into_iter().map(serve).collect::<Result<Vec<_>, _>>()
             };
             transact(&database, all).unwrap()
         };
@@ -280,16 +280,17 @@ mod tests {
             }
             expired
         };
-        serve((0..200).map(|room| visit(room, Some((1, 5)), &[])).collect(), 0);
+        serve((0..200).map(|room| request(room, Some((1, 5)), &[])).collect(), 0);
         assert_eq!(sweep(365 * DAY_S), 0, "the system's clock alone deletes nothing");
         let run_until = |days| {
             let ticks = |it: &Tables<'_>| 0..(days * DAY_S - it.served_s) / TICK.as_secs();
             transact(&database, |it| ticks(it).try_for_each(|_| it.tick())).unwrap();
             days * DAY_S
         };
-        serve(vec![visit(7, None, &[])], run_until(5));
+        serve(vec![request(7, None, &[])], run_until(5));
         assert_eq!([11, 12].map(|days| sweep(run_until(days))), [0, 199]);
-        let (answers, totals) = serve(vec![visit(7, None, &[]), visit(8, None, &[])], 12 * DAY_S);
+        let (answers, totals) =
+            serve(vec![request(7, None, &[]), request(8, None, &[])], 12 * DAY_S);
         let pieces: Vec<_> = answers.into_iter().map(|it| it.unwrap().pieces.len()).collect();
         assert_eq!((pieces, totals.rooms), (vec![1, 0], 1));
         assert_eq!(sweep(run_until(24)), 1);

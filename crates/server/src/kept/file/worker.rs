@@ -15,11 +15,11 @@ use tracing::{error, info};
 
 use super::disk::Disk;
 use super::tables::{Tables, transact, used_bytes};
-use super::{Fault, Store, catch_damage};
+use super::{Fault, FileStore, catch_damage};
 use crate::kept::index::RoomKey;
 use crate::kept::rules::{Rules, Space};
 use crate::kept::time::{TICK, system_s};
-use crate::kept::{Job, Statistics, WAITING_VISITS};
+use crate::kept::{Job, Statistics, WAITING_REQUESTS};
 
 /// The most requests in one transaction.
 const BATCH: usize = 256;
@@ -35,12 +35,12 @@ const PAUSE: Duration = Duration::from_secs(1);
 
 /// Starts the thread. It closes the store and ends when the last sender is dropped.
 pub(in crate::kept) fn start(
-    store: Store,
+    store: FileStore,
     rules: Rules,
     statistics: Arc<Statistics>,
     tasks: &TaskTracker,
 ) -> SyncSender<Job> {
-    let (sender, jobs) = sync_channel(WAITING_VISITS);
+    let (sender, jobs) = sync_channel(WAITING_REQUESTS);
     statistics.set_ready(store.database.is_some() && store.is_checked);
     let sweep = Sweep { due: Instant::now(), start: Bound::Unbounded };
     let disk = Disk::new(store.path.clone());
@@ -55,7 +55,7 @@ pub(in crate::kept) fn start(
 }
 
 struct Worker {
-    store: Store,
+    store: FileStore,
     disk: Disk,
     rules: Rules,
     statistics: Arc<Statistics>,
@@ -108,7 +108,7 @@ impl Worker {
     }
 
     fn serve(&mut self, mut jobs: Vec<Job>) {
-        let added = jobs.iter().filter_map(|job| job.visit.request.add.as_ref());
+        let added = jobs.iter().filter_map(|job| job.request.body.add.as_ref());
         self.look_at_disk(added.map(|piece| piece.bytes.len() as u64).sum());
         let mut answers = None;
         if self.trouble.as_ref().is_none_or(|trouble| trouble.at.elapsed() >= PAUSE) {
@@ -148,12 +148,12 @@ impl Worker {
         let (answers, has_grown) = self.transact(|tables, rules| {
             let at_first = tables.bytes();
             let mut answers = Vec::with_capacity(jobs.len());
-            for Job { visit, .. } in jobs {
+            for Job { request, .. } in jobs {
                 let grown = tables.bytes().saturating_sub(at_first);
                 let (on_disk, allowed) = (disk.saturating_sub(grown), rules.space(tables.bytes()));
                 let space =
                     if may_write { Space::Bytes(on_disk.min(allowed)) } else { Space::ReadOnly };
-                let answer = tables.serve(visit, rules, space, system_s)?;
+                let answer = tables.serve(request, rules, space, system_s)?;
                 let refusal = answer.as_ref().ok().and_then(|response| response.refusal);
                 is_lacking |= refusal == Some(Refusal::StoreFull) && on_disk < allowed;
                 answers.push(answer);

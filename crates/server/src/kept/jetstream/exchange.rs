@@ -1,4 +1,4 @@
-//! Serves one visit from the stream. If another node changes the room meanwhile, the visit is planned again.
+//! Serves one request from the stream. If another node changes the room meanwhile, the request is planned again.
 
 use protocol::kept::{Refusal, Response};
 use tracing::{debug, warn};
@@ -8,14 +8,14 @@ use super::fault::Fault;
 use super::reader::{ATTEMPTS, Reader};
 use super::stream::{Version, new_upload};
 use crate::kept::index::Entry;
-use crate::kept::rules::{Change, Space, Visit};
+use crate::kept::rules::{RoomRequest, RoomUpdate, Space};
 
 type Answer = Result<Response, Refusal>;
 
-/// A visit, and what its attempts have done so far.
+/// A request, and what its attempts have done so far.
 pub(super) struct Exchange<'a> {
     node: &'a Node,
-    visit: &'a mut Visit,
+    request: &'a mut RoomRequest,
     reader: Reader<'a>,
     is_uploaded: bool,
     /// The pieces whose content is in the stream, and which no index lists.
@@ -23,17 +23,17 @@ pub(super) struct Exchange<'a> {
 }
 
 impl<'a> Exchange<'a> {
-    pub(super) fn new(node: &'a Node, visit: &'a mut Visit) -> Self {
-        visit.upload = new_upload();
-        let reader = Reader::new(&node.stream, visit.room);
-        Self { node, visit, reader, is_uploaded: false, garbage: Vec::new() }
+    pub(super) fn new(node: &'a Node, request: &'a mut RoomRequest) -> Self {
+        request.upload = new_upload();
+        let reader = Reader::new(&node.stream, request.room);
+        Self { node, request, reader, is_uploaded: false, garbage: Vec::new() }
     }
 
     /// Returns the answer, once its change is in the stream.
     pub(super) async fn run(&mut self) -> Result<Answer, Fault> {
-        let (node, room) = (self.node, self.visit.room);
+        let (node, room) = (self.node, self.request.room);
         let _turn =
-            if self.visit.wants_change() { Some(node.turn(&room).lock().await) } else { None };
+            if self.request.wants_change() { Some(node.turn(&room).lock().await) } else { None };
         let bytes = node.statistics.bytes.get();
         let in_stream = node.stream.capacity().saturating_sub(bytes);
         let mut space = Space::Bytes(node.rules.space(bytes).min(in_stream));
@@ -58,31 +58,31 @@ impl<'a> Exchange<'a> {
         self.garbage
     }
 
-    /// Returns `None` if the visit must be planned again.
+    /// Returns `None` if the request must be planned again.
     async fn attempt(&mut self, space: Space) -> Result<Option<Answer>, Fault> {
         let (node, before) = (self.node, self.reader.index().await?);
         if before.is_damaged && space != Space::ReadOnly {
             return self.reader.mend(&before).await.map(|()| None);
         }
-        if before.sequence == 0 && !self.visit.request.known.is_empty() && node.absences.is_due() {
+        if before.sequence == 0 && !self.request.body.known.is_empty() && node.absences.is_due() {
             warn!(
                 "a room that a page has read is missing from the stream; it counts as gone, and the page fills it in"
             );
         }
-        let plan = match node.rules.plan(self.visit, &before.index, space, node.now()) {
+        let plan = match node.rules.plan(self.request, &before.index, space, node.now()) {
             Ok(plan) => plan,
             Err(refusal) => return Ok(Some(Err(refusal))),
         };
         // Reading comes first, so that nothing can fail after the change. A piece that is added again is read too,
         // because the answer confirms it.
-        let added = self.visit.request.add.as_ref().map(|piece| (piece.id, piece.bytes.len()));
+        let added = self.request.body.add.as_ref().map(|piece| (piece.id, piece.bytes.len()));
         let repeated = before.index.pieces.iter().filter(|it| Some((it.id, it.bytes)) == added);
         let wanted: Vec<_> = plan.unknown.iter().chain(repeated).copied().collect();
         if !self.reader.read(&wanted).await? {
             return Ok(None);
         }
-        if let Some(change) = &plan.change
-            && !self.write(&before, change).await?
+        if let Some(update) = &plan.update
+            && !self.write(&before, update).await?
         {
             return Ok(None);
         }
@@ -91,10 +91,10 @@ impl<'a> Exchange<'a> {
     }
 
     /// Makes a change. Returns `false` if the room is no longer as it was `before`.
-    async fn write(&mut self, before: &Version, change: &Change) -> Result<bool, Fault> {
+    async fn write(&mut self, before: &Version, update: &RoomUpdate) -> Result<bool, Fault> {
         let Node { stream, statistics, .. } = self.node;
-        let Visit { room, request, upload, .. } = &*self.visit;
-        if let Some(piece) = request.add.as_ref().filter(|_| change.adds && !self.is_uploaded) {
+        let RoomRequest { room, body, upload, .. } = &*self.request;
+        if let Some(piece) = body.add.as_ref().filter(|_| update.adds && !self.is_uploaded) {
             let entry = Entry { id: piece.id, bytes: piece.bytes.len(), upload: *upload };
             self.garbage = vec![entry];
             stream.upload(room, &entry, &piece.bytes).await?;
@@ -102,17 +102,17 @@ impl<'a> Exchange<'a> {
         }
         // After an error, the index may list the upload, which must then stay.
         let unlisted = std::mem::take(&mut self.garbage);
-        let replaced = stream.replace_index(room, before.sequence, &change.index).await;
+        let replaced = stream.replace_index(room, before.sequence, &update.index).await;
         let replaced = replaced.map(|sequence| sequence.is_some());
         match replaced {
             Ok(true) => {
-                self.garbage.extend(unlisted.into_iter().filter(|_| !change.adds));
-                self.garbage.extend(&change.deleted);
+                self.garbage.extend(unlisted.into_iter().filter(|_| !update.adds));
+                self.garbage.extend(&update.deleted);
                 statistics.set_full(false);
                 // This estimate holds until the node next asks for the stream's size.
                 statistics
                     .bytes
-                    .inc_by(change.index.charge().saturating_sub(before.index.charge()));
+                    .inc_by(update.index.charge().saturating_sub(before.index.charge()));
             }
             Ok(false) => self.garbage = unlisted,
             Err(_) => {}

@@ -11,7 +11,7 @@ use super::stream::{Stream, Version};
 use crate::kept::index::{Entry, RoomKey};
 
 /// How often work on a room begins anew. It does so only because another change has succeeded, and each node changes a
-/// room for one visit at a time.
+/// room for one request at a time.
 pub(super) const ATTEMPTS: usize = 64;
 
 /// How many pieces of one room are read at once. Other rooms then get their share of the node's reads.

@@ -40,8 +40,8 @@ thread_local! {
     static IS_BLOCKED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// The pieces of a room: those of the device, or the copies of those of the server.
-type Shelf = (RoomId, Store);
+/// Where pieces are: a room, and whether they are those of the device or the copies of those of the server.
+type Location = (RoomId, Store);
 
 /// The browser has refused, or has something else than what this file stores.
 pub(super) struct Failure;
@@ -89,12 +89,12 @@ pub(super) async fn forget(room: RoomId) -> Result<(), Failure> {
 }
 
 /// Carries out a request as a server would, in one transaction.
-pub(super) async fn exchange(shelf: Shelf, request: &Request) -> Result<Response, Failure> {
+pub(super) async fn exchange(location: Location, request: &Request) -> Result<Response, Failure> {
     let (transaction, pieces) = begin(PIECES).await?;
-    write(&pieces, shelf, request)?;
+    write(&pieces, location, request)?;
     let mut response = Response { gone: request.known.clone(), ..Response::default() };
     let mut reads = Vec::new();
-    for key in in_time(pieces.get_all_keys(Some(pieces_of(shelf)?.into()), None)?).await? {
+    for key in in_time(pieces.get_all_keys(Some(pieces_of(location)?.into()), None)?).await? {
         let id = piece_id(&key).ok_or(Failure)?;
         response.gone.retain(|it| *it != id);
         if !request.known.contains(&id) && request.add.as_ref().is_none_or(|it| it.id != id) {
@@ -110,15 +110,15 @@ pub(super) async fn exchange(shelf: Shelf, request: &Request) -> Result<Response
 }
 
 /// Hands the write of a request to the browser at once, which finishes it even if the page is gone by then.
-pub(super) fn write_at_once(shelf: Shelf, request: &Request) -> Result<(), Failure> {
+pub(super) fn write_at_once(location: Location, request: &Request) -> Result<(), Failure> {
     let (transaction, pieces) = begin_connected(PIECES)?;
-    write(&pieces, shelf, request)?;
+    write(&pieces, location, request)?;
     transaction.commit()?;
     Ok(())
 }
 
-fn write(pieces: &ObjectStore, shelf: Shelf, request: &Request) -> Result<(), Failure> {
-    let key = |id| JsValue::from(format!("{}{:032x}", prefix(shelf), u128::from_be_bytes(id)));
+fn write(pieces: &ObjectStore, location: Location, request: &Request) -> Result<(), Failure> {
+    let key = |id| JsValue::from(format!("{}{:032x}", prefix(location), u128::from_be_bytes(id)));
     if let Some(Piece { id, bytes }) = &request.add {
         pieces.put(&Uint8Array::from(&bytes[..]), Some(&key(*id)))?;
     }
@@ -128,12 +128,12 @@ fn write(pieces: &ObjectStore, shelf: Shelf, request: &Request) -> Result<(), Fa
     Ok(())
 }
 
-fn prefix((room, store): Shelf) -> String {
+fn prefix((room, store): Location) -> String {
     format!("{room}{}/", if store == Store::Server { ".server" } else { "" })
 }
 
-fn pieces_of(shelf: Shelf) -> Result<KeyRange, idb::Error> {
-    KeyRange::bound(&prefix(shelf).into(), &(prefix(shelf) + "~").into(), None, None)
+fn pieces_of(location: Location) -> Result<KeyRange, idb::Error> {
+    KeyRange::bound(&prefix(location).into(), &(prefix(location) + "~").into(), None, None)
 }
 
 fn piece_id(key: &JsValue) -> Option<PieceId> {

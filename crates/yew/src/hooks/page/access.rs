@@ -40,7 +40,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         if let Some(member) = Identity::load(self.stored_as) {
             Identity { profile, ..member }.save(self.stored_as);
         }
-        self.with_courier(|courier| courier.store_record(Some(name)));
+        self.with_adapter(|adapter| adapter.store_record(Some(name)));
     }
 }
 

@@ -1,4 +1,4 @@
-//! Takes the errands of one page to the device and to the server, and talks to the browser's other tabs in the room.
+//! Takes the requests of one page to the device and to the server, and talks to the browser's other tabs in the room.
 
 use core::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -6,7 +6,7 @@ use std::rc::{Rc, Weak};
 use protocol::id::RoomId;
 use protocol::kept::{Request, Response};
 use protocol::name::Name;
-use room::shared::{Errand, Error, Store};
+use room::shared::{Error, Store, StoreRequest};
 
 use super::cache::Cache;
 use super::database;
@@ -20,9 +20,9 @@ use crate::shell::{clock, web};
 const WRITTEN: &str = "written";
 const FORGOTTEN: &str = "forgotten ";
 
-/// What concerns the page of a [`Courier`].
+/// What concerns the page of a [`StoreAdapter`].
 pub(in crate::hooks) enum News {
-    /// The answer to an errand, or its absence.
+    /// The answer to a request, or its absence.
     Answer(Store, Option<Response>),
     /// Another tab has written to the device.
     Written,
@@ -31,55 +31,59 @@ pub(in crate::hooks) enum News {
     Failure(Error),
 }
 
-/// Takes the errands of one page to the device and to the server.
-pub(in crate::hooks) struct Courier {
+/// Takes the requests of one page to the device and to the server.
+pub(in crate::hooks) struct StoreAdapter {
     room: RoomId,
     /// `None` if the device has failed when the page entered.
     record: RefCell<Option<Record>>,
-    /// Whether the page is the member of the record, and not a further tab.
-    is_member: bool,
-    /// Whether the last errand to the device has failed; `None` before the first one.
-    has_failed: Cell<Option<bool>>,
-    /// When the last write to the device began; `None` once the application has forgotten the room.
-    written_ms: Cell<Option<u64>>,
+    /// The token of the record's member, if the page is that member and not a further tab.
+    token: Option<String>,
+    device: Cell<Device>,
+    writes: Cell<Writes>,
     access: Option<[u8; 32]>,
-    /// `None` before the first errand to the server, and during each.
+    /// `None` before the first request to the server, and during each.
     cache: Cell<Option<Cache>>,
-    /// The errand to the server that is under way.
+    /// The request to the server that is under way.
     exchange: RefCell<Weak<Exchange>>,
     tabs: Option<TabChannel>,
     tell: Rc<dyn Fn(News)>,
 }
 
-impl Courier {
+/// How the last request to the device has ended.
+#[derive(Clone, Copy, PartialEq)]
+enum Device {
+    Untried,
+    Working,
+    Failing,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Writes {
+    /// The last write to the device began at this time, in milliseconds since 1970.
+    Allowed { last_ms: u64 },
+    /// The application has forgotten the room.
+    Forbidden,
+}
+
+impl StoreAdapter {
     pub(in crate::hooks) fn new(
         room: RoomId,
         (record, is_member): (Option<Record>, bool),
         access: Option<[u8; 32]>,
         tell: Rc<dyn Fn(News)>,
     ) -> Rc<Self> {
-        let courier = Rc::new_cyclic(|this: &Weak<Self>| {
+        let adapter = Rc::new_cyclic(|this: &Weak<Self>| {
             let this = this.clone();
             let tabs = TabChannel::open(&channel(room), move |_, message| {
                 this.upgrade().inspect(|this| this.hear(&message));
             });
-            let (record, has_failed, written_ms) = (record.into(), None.into(), Some(0).into());
-            let (cache, exchange) = Default::default();
-            Self {
-                room,
-                record,
-                is_member,
-                has_failed,
-                written_ms,
-                access,
-                cache,
-                exchange,
-                tabs,
-                tell,
-            }
+            let token = record.as_ref().filter(|_| is_member).map(|it| it.token.clone());
+            let (device, writes) = (Device::Untried.into(), Writes::Allowed { last_ms: 0 }.into());
+            let (record, cache, exchange) = (record.into(), Cell::default(), RefCell::default());
+            Self { room, record, token, device, writes, access, cache, exchange, tabs, tell }
         });
-        courier.hold();
-        courier
+        adapter.hold();
+        adapter
     }
 
     fn hear(&self, message: &str) {
@@ -88,7 +92,8 @@ impl Courier {
         };
         (self.tell)(News::Forgotten);
         // What this page has written while the message was on its way may have come after the deletion.
-        if self.written_ms.take() >= Some(forgotten_ms) {
+        let writes = self.writes.replace(Writes::Forbidden);
+        if matches!(writes, Writes::Allowed { last_ms } if last_ms >= forgotten_ms) {
             let (room, tell) = (self.room, Rc::clone(&self.tell));
             web::spawn(async move {
                 if database::forget(room).await.is_err() {
@@ -100,36 +105,41 @@ impl Courier {
 
     /// Notes that a write to the device begins. Returns `false` if the room is forgotten, and must not be written.
     fn begin_write(&self) -> bool {
-        self.written_ms.update(|it| it.map(|_| clock::wall_millis()));
-        self.written_ms.get().is_some()
+        let is_allowed = self.writes.get() != Writes::Forbidden;
+        if is_allowed {
+            self.writes.set(Writes::Allowed { last_ms: clock::wall_millis() });
+        }
+        is_allowed
     }
 
     /// Lets a tab that opens know that it should ask whether the member is taken.
     pub(in crate::hooks) fn hold(&self) {
-        if let Some(record) = self.record.borrow().as_ref().filter(|_| self.is_member) {
-            Memory::Person.save(&mark(self.room), &record.token);
+        if let Some(token) = &self.token {
+            Memory::Person.save(&mark(self.room), token);
         }
     }
 
     pub(in crate::hooks) fn release(&self) {
-        if self.is_member {
+        if self.token.is_some() {
             Memory::Person.forget(&mark(self.room));
         }
     }
 
-    pub(in crate::hooks) fn run(self: &Rc<Self>, Errand { store, request, is_awaited }: Errand) {
+    pub(in crate::hooks) fn run(
+        self: &Rc<Self>,
+        StoreRequest { store, request, is_awaited }: StoreRequest,
+    ) {
         let this = Rc::clone(self);
-        match (store, &self.access) {
-            (Store::Server, &Some(access)) if is_awaited => web::spawn(async move {
+        match (store, self.access) {
+            (Store::Server, Some(access)) if is_awaited => web::spawn(async move {
                 let response = this.exchange_with_server(request, &access).await;
                 (this.tell)(News::Answer(store, response));
             }),
-            (Store::Server, Some(access)) => {
-                if let Ok(exchange) = Exchange::start(&request, access) {
+            (Store::Server, access) => {
+                if let Some(Ok(exchange)) = access.map(|it| Exchange::start(&request, &it)) {
                     web::spawn(async move { drop(exchange.answer().await) });
                 }
             }
-            (Store::Server, None) => {}
             (Store::Device, _) if is_awaited => web::spawn(async move {
                 let response = this.exchange_with_device(&request).await;
                 (this.tell)(News::Answer(store, response));
@@ -174,10 +184,11 @@ impl Courier {
             return None;
         }
         let response = database::exchange((self.room, Store::Device), request).await.ok();
-        let had_failed = self.has_failed.replace(Some(response.is_none()));
+        let before =
+            self.device.replace(if response.is_some() { Device::Working } else { Device::Failing });
         let response = response?;
         // The session reports only a failure of the pieces, and these could be read.
-        if had_failed.is_none() && self.record.borrow().is_none() {
+        if before == Device::Untried && self.record.borrow().is_none() {
             (self.tell)(News::Failure(Error::Storage));
         }
         if let Some((tabs, _)) = self.tabs.as_ref().zip(request.add.as_ref()) {
@@ -185,7 +196,7 @@ impl Courier {
         }
         // A store that was cleared is written from its first piece again.
         let is_first_piece = request.add.is_some() && request.known.len() == response.gone.len();
-        if had_failed == Some(true) || is_first_piece {
+        if before == Device::Failing || is_first_piece {
             self.store_record(None);
         }
         Some(response)
@@ -214,7 +225,7 @@ pub(in crate::hooks) fn token_in_use(room: RoomId) -> Option<String> {
     Memory::Person.load(&mark(room))
 }
 
-/// Tells the couriers of a room in all tabs that the application forgets the room.
+/// Tells the adapters of a room in all tabs that the application forgets the room.
 pub(super) fn dismiss_all(room: RoomId) {
     if let Some(tabs) = TabChannel::open(&channel(room), |_, _| ()) {
         tabs.send(&format!("{FORGOTTEN}{}", clock::wall_millis()));

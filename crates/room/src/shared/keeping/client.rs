@@ -3,7 +3,7 @@
 //! A store knows one request: add a piece, then delete some, and tell what has come and gone. Several pages may use it
 //! at once without a lock, because a page deletes only pieces whose content is in the piece that it adds.
 //!
-//! The keeper's invariant: all of the page's state is in the pieces on its shelf, in the request under way, or unsent.
+//! The client's invariant: all of the page's state is in the pieces of its index, in the request under way, or unsent.
 //! So a piece that has left the store becomes unsent again, unless a new piece has its content. That fills a store
 //! again which has lost its data.
 
@@ -13,17 +13,17 @@ use core::mem::take;
 use protocol::kept::{PIECES, Piece, PieceId, Refusal, Request, Response};
 use protocol::time::{Instant, RoomTime};
 
+use super::index::{Content, PieceIndex};
 use super::piece::{self, Sealer};
 use super::schedule::Schedule;
-use super::shelf::{Content, Shelf};
 use crate::shared::error::Error;
 use crate::shared::limits::Pacing;
 use crate::shared::value::{State, Value};
 
 #[derive(Debug)]
-pub(super) struct Keeper<D> {
+pub(super) struct StoreClient<D> {
     sealer: Sealer,
-    shelf: Shelf,
+    index: PieceIndex,
     schedule: Schedule,
     unsent: Unsent<D>,
     /// The request under way, and its write if it has one.
@@ -74,11 +74,11 @@ impl<D: State> Unsent<D> {
     }
 }
 
-impl<D: State> Keeper<D> {
+impl<D: State> StoreClient<D> {
     pub(super) fn new(sealer: Sealer, pacing: Pacing, now: Instant) -> Self {
         Self {
             sealer,
-            shelf: Shelf::default(),
+            index: PieceIndex::default(),
             schedule: Schedule::new(pacing, now),
             unsent: Unsent::default(),
             request: None,
@@ -107,14 +107,14 @@ impl<D: State> Keeper<D> {
     }
 
     pub(super) fn request(&mut self, now: Instant, reading: RoomTime, size: usize) -> Request {
-        let mut request = Request { known: self.shelf.ids(), ..Request::default() };
+        let mut request = Request { known: self.index.ids(), ..Request::default() };
         let mut write = None;
         if let (true, Some(delta)) =
             (self.schedule.may_write(self.unsent.is_own), &self.unsent.delta)
         {
-            let replaced = self.shelf.to_compact(size, self.is_full);
+            let replaced = self.index.to_compact(size, self.is_full);
             let mut joined = D::default();
-            for piece in replaced.iter().filter_map(|&id| self.shelf.delta::<D>(id)) {
+            for piece in replaced.iter().filter_map(|&id| self.index.delta::<D>(id)) {
                 joined.merge(&piece);
             }
             joined.merge(delta);
@@ -139,7 +139,7 @@ impl<D: State> Keeper<D> {
         }
         let delta = last.delta.filter(|_| self.has_read)?;
         let add = Some(self.sealer.seal(&piece::encode(reading, &delta)));
-        Some(Request { known: self.shelf.ids(), add, ..Request::default() })
+        Some(Request { known: self.index.ids(), add, ..Request::default() })
     }
 
     /// Takes the answer to the request under way; `None` if there was no answer.
@@ -153,8 +153,8 @@ impl<D: State> Keeper<D> {
         let is_done = response.as_ref().is_some_and(|it| it.refusal.is_none());
         match write {
             Some(Write { id, plain, replaced, .. }) if is_done => {
-                replaced.into_iter().for_each(|id| self.shelf.remove(id));
-                self.shelf.insert(id, Content::Merged(plain));
+                replaced.into_iter().for_each(|id| self.index.remove(id));
+                self.index.insert(id, Content::Merged(plain));
                 (self.is_full, arrival.has_written) = (false, true);
             }
             Some(Write { changes: Unsent { delta: Some(delta), is_own }, .. }) => {
@@ -178,7 +178,7 @@ impl<D: State> Keeper<D> {
 
     /// The state could not take the pieces in. They must never be replaced, because this page lacks their content.
     pub(super) fn disown(&mut self) {
-        self.shelf.ids().into_iter().for_each(|id| self.shelf.insert(id, Content::Unreadable));
+        self.index.ids().into_iter().for_each(|id| self.index.insert(id, Content::Unreadable));
     }
 
     fn take_in<V: Value<Delta = D>>(
@@ -190,11 +190,11 @@ impl<D: State> Keeper<D> {
     ) {
         let mut vanished = Unsent::default();
         for &id in gone {
-            self.shelf.delta(id).inspect(|delta| vanished.add(delta, true));
-            self.shelf.remove(id);
+            self.index.delta(id).inspect(|delta| vanished.add(delta, true));
+            self.index.remove(id);
         }
-        let room = PIECES.saturating_sub(self.shelf.ids().len());
-        pieces.into_iter().take(room).for_each(|piece| self.shelve(piece, arrival));
+        let room = PIECES.saturating_sub(self.index.ids().len());
+        pieces.into_iter().take(room).for_each(|piece| self.take_piece(piece, arrival));
         let mut lacking = |delta| match &mut arrival.delta {
             Some(arrived) => V::absorb(arrived, delta),
             None => Some(delta),
@@ -207,15 +207,15 @@ impl<D: State> Keeper<D> {
         }
     }
 
-    fn shelve(&mut self, piece: Piece, arrival: &mut Arrival<D>) {
+    fn take_piece(&mut self, piece: Piece, arrival: &mut Arrival<D>) {
         let id = piece.id;
         let Some(plain) = self.sealer.open(piece) else {
             arrival.errors.push(Error::Forged);
-            return self.shelf.insert(id, Content::Forged);
+            return self.index.insert(id, Content::Forged);
         };
         let Some((reading, delta)) = piece::decode::<D>(&plain) else {
             arrival.errors.push(Error::Unreadable);
-            return self.shelf.insert(id, Content::Unreadable);
+            return self.index.insert(id, Content::Unreadable);
         };
         (arrival.reading, arrival.bytes) =
             (arrival.reading.max(reading), arrival.bytes + plain.len());
@@ -223,6 +223,6 @@ impl<D: State> Keeper<D> {
             Some(arrived) => _ = arrived.merge(&delta),
             None => arrival.delta = Some(delta),
         }
-        self.shelf.insert(id, Content::Merged(plain));
+        self.index.insert(id, Content::Merged(plain));
     }
 }

@@ -21,9 +21,9 @@ pub(super) enum Content {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Shelf(Vec<(PieceId, Content)>);
+pub(super) struct PieceIndex(Vec<(PieceId, Content)>);
 
-impl Shelf {
+impl PieceIndex {
     pub(super) fn ids(&self) -> Vec<PieceId> {
         self.0.iter().map(|(id, _)| *id).collect()
     }
