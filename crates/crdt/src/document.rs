@@ -56,7 +56,7 @@ use self::{
     reader::{Reader, Scope},
     tree::Diff,
     visit::{Kind, Shape, Shared, Step},
-    writer::Writer,
+    writer::{Roles, Writer},
 };
 use crate::error::Error;
 
@@ -81,6 +81,7 @@ struct Untyped {
     unspent: Dot,
     /// Whose runs of rows an edit continues, if not those of its writer.
     author: Option<u64>,
+    is_outdated: bool,
     history: History,
 }
 
@@ -134,7 +135,12 @@ impl<T: Shared> Document<T> {
         let Self { state, untyped } = &mut *open.document;
         state.visit(Visit::root(Step::Stamp(&open.edit), false));
         let result = edit(state)?;
-        Ok((result, untyped.commit(&open.edit, limit, &mut |visit| state.visit(visit))?))
+        let mut writer = Writer::new(&untyped.tree, &open.edit);
+        writer.is_outdated = untyped.is_outdated;
+        state.visit(Visit::root(Step::Write(&writer), false));
+        unknown::write(state, &[Dot::ROOT], &writer);
+        let (delta, roles) = writer.finish()?;
+        Ok((result, untyped.commit(&delta, roles, limit)?))
     }
 
     /// Takes back the last edit of this document, and returns the delta of that, if there was an edit.
@@ -189,6 +195,13 @@ impl<T: Shared> Document<T> {
         self.untyped.author = Some(author);
     }
 
+    /// Says that the fields which `T` lacks are those of a later version, and not dropped ones. From
+    /// now on, an edit that could lose them fails with [`Error::Outdated`].
+    #[doc(hidden)]
+    pub fn mark_outdated(&mut self) {
+        self.untyped.is_outdated = true;
+    }
+
     /// A hash of the names and kinds of `T`'s fields, whatever their order and their types' names.
     #[doc(hidden)]
     pub fn fingerprint() -> u64 {
@@ -237,6 +250,7 @@ impl<T: Shared> Drop for OpenEdit<'_, T> {
         let Document { state, untyped } = &mut *self.document;
         untyped.unspent = self.edit.close();
         untyped.read(Scope::Edited(&self.edit), &mut |visit| state.visit(visit));
+        unknown::detach(state);
     }
 }
 
@@ -259,11 +273,8 @@ impl Untyped {
         Edit::new(writer, self.author.unwrap_or(writer), next)
     }
 
-    fn commit(&mut self, edit: &Arc<Edit>, limit: usize, view: View<'_>) -> Result<Tree, Error> {
-        let writer = Writer::new(&self.tree, edit);
-        view(Visit::root(Step::Write(&writer), false));
-        let (delta, roles) = writer.finish()?;
-        let (diff, news) = self.apply_own(&delta, limit)?;
+    fn commit(&mut self, delta: &Tree, roles: Roles, limit: usize) -> Result<Tree, Error> {
+        let (diff, news) = self.apply_own(delta, limit)?;
         if diff.is_news() {
             self.history.record_edit(Record::new(diff, roles));
         }
@@ -328,7 +339,8 @@ impl Untyped {
     }
 
     fn read(&self, scope: Scope<'_>, view: View<'_>) {
-        let reader = Reader { tree: &self.tree, scope, unreadable: &self.unreadable };
+        let reader =
+            Reader { tree: &self.tree, scope, unreadable: &self.unreadable, unknown: None };
         view(Visit::root(Step::Read(&reader), matches!(scope, Scope::All)));
     }
 }

@@ -22,6 +22,9 @@ pub enum Error {
     /// A value or key could not be encoded, or was not the same when decoded. `postcard` supports
     /// neither serde's `untagged`, `tag` and `flatten` nor `skip_serializing_if`.
     Encoding,
+    /// A replica with an earlier version of the state's type could have lost fields that it does
+    /// not know. Only `seesaw-room` tells a document that its type is outdated.
+    Outdated,
 }
 
 impl Display for Error {
@@ -36,6 +39,7 @@ impl Display for Error {
             Self::TooLarge => formatter.write_str("the state would exceed its limit"),
             Self::Gone => formatter.write_str("the row is not in the list"),
             Self::Encoding => formatter.write_str("a value can't be encoded and decoded again"),
+            Self::Outdated => formatter.write_str("the edit could lose fields of a newer version"),
         }
     }
 }

@@ -23,6 +23,8 @@ pub(crate) struct Reader<'a> {
     pub(crate) tree: &'a Tree,
     pub(crate) scope: Scope<'a>,
     pub(crate) unreadable: &'a RefCell<ByDot>,
+    /// Collects the nodes that the types of the rows and keys have no fields for.
+    pub(crate) unknown: Option<&'a RefCell<ByDot>>,
 }
 
 impl Reader<'_> {

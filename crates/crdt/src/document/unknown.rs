@@ -2,6 +2,10 @@
 //!
 //! A value that is taken out and inserted again gets new nodes. Without this, only the fields that
 //! this version knows would get them.
+//!
+//! That works only if the value becomes a new row or key of the same type. So a document that knows
+//! its type to be outdated refuses an edit that puts a part of such a value anywhere else, or that
+//! removes unknown nodes and adds others, which may be the row built anew from its plain values.
 
 use alloc::{sync::Arc, vec::Vec};
 use core::{any::type_name, cell::RefCell};
@@ -10,10 +14,11 @@ use super::{
     copy,
     dots::Dot,
     nodes::ByDot,
-    reader::Reader,
-    visit::{Kind, Shared, Step, Unknown, Visit},
+    reader::{Reader, Scope},
+    visit::{Kind, Shared, Step, Unknown, UnknownNodes, Visit},
     writer::Writer,
 };
+use crate::error::Error;
 
 /// Hands a value that was just read the nodes of its row or key that it does not show.
 pub(crate) fn attach<T: Shared>(value: &mut T, parents: &[Dot], reader: &Reader<'_>) {
@@ -24,23 +29,52 @@ pub(crate) fn attach<T: Shared>(value: &mut T, parents: &[Dot], reader: &Reader<
     });
     let nodes = find(parents, &known.into_inner(), reader);
     if nodes.len() > 0 {
-        let unknown = Unknown(Some(Arc::new((type_name::<T>(), nodes))));
+        if let Some(all) = reader.unknown {
+            nodes.iter().for_each(|node| _ = all.borrow_mut().insert(node.clone()));
+        }
+        let nodes = UnknownNodes { parent: parents[0], type_name: type_name::<T>(), nodes };
+        let unknown = Unknown(Some(Arc::new(nodes)));
         for_fields(value, &|_, _, held| held.clone_from(&unknown));
     }
 }
 
-/// Writes what a value has taken along below its new row or key. A field that comes from a value of
-/// another type brings nothing.
-pub(crate) fn write<T: Shared>(value: &mut T, parent: Dot, writer: &Writer<'_>) {
+/// Writes what a value has taken along, if its row or key is new and has the same type.
+pub(crate) fn write<T: Shared>(value: &mut T, parents: &[Dot], writer: &Writer<'_>) {
+    let is_new = parents[0] != Dot::ROOT && writer.tree.nodes().get(parents[0]).is_none();
     let first = RefCell::new(None);
-    for_fields(value, &|_, _, held| {
-        if let Some(held) = held.0.as_ref().filter(|held| held.0 == type_name::<T>()) {
+    for_fields(value, &|_, _, held| match &held.0 {
+        Some(held) if is_new && held.type_name == type_name::<T>() => {
             first.borrow_mut().get_or_insert_with(|| Arc::clone(held));
         }
+        Some(held) if writer.is_outdated && !parents.contains(&held.parent) => {
+            writer.fail(Error::Outdated);
+        }
+        _ => {}
     });
     if let Some(held) = first.into_inner() {
-        copy::write(writer, &held.1, Some(parent));
+        copy::write(writer, &held.nodes, Some(parents[0]));
+        held.nodes
+            .iter()
+            .for_each(|node| _ = writer.unknown_copied.borrow_mut().insert(node.clone()));
     }
+}
+
+/// Removes a row or key whose value is a `T`, and notes the unknown nodes at any depth below it.
+pub(crate) fn remove<T: Shared>(dot: Dot, visit: Visit<'_>, writer: &Writer<'_>) {
+    writer.remove(dot);
+    if writer.is_outdated {
+        let (unreadable, unknown) = (&RefCell::default(), Some(&writer.unknown_removed));
+        let reader = Reader { tree: writer.tree, scope: Scope::All, unreadable, unknown };
+        let (mut value, parents, mut visit) = (T::empty(), [dot], visit);
+        visit.step = Step::Read(&reader);
+        value.visit(visit.enter(&parents, true));
+        attach(&mut value, &parents, &reader);
+    }
+}
+
+/// The root never moves, so its fields hold nothing, not even after an edit has taken them from a row.
+pub(crate) fn detach(root: &mut impl Shared) {
+    for_fields(root, &|_, _, held| *held = Unknown::NONE);
 }
 
 fn for_fields(value: &mut impl Shared, act: &dyn Fn(u32, Kind, &mut Unknown)) {

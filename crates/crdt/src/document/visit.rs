@@ -82,10 +82,17 @@ pub(crate) enum Kind {
     Note = 7,
 }
 
-/// What the tree has in a row or key beyond the fields of its type. Each known field holds it, with
-/// the name of that type, so it goes wherever an edit takes the value.
+/// What the tree has in a row or key beyond the fields of its type. Each known field holds it, so it
+/// goes wherever an edit takes the value.
 #[derive(Clone, Default)]
-pub(crate) struct Unknown(pub(super) Option<Arc<(&'static str, ByDot)>>);
+pub(crate) struct Unknown(pub(super) Option<Arc<UnknownNodes>>);
+
+pub(super) struct UnknownNodes {
+    /// The row or key from which they were read, and the name of its type.
+    pub(super) parent: Dot,
+    pub(super) type_name: &'static str,
+    pub(super) nodes: ByDot,
+}
 
 impl Unknown {
     pub(crate) const NONE: Self = Self(None);

@@ -7,7 +7,7 @@ use super::{
     Tree,
     dots::{Dot, Span, mix},
     edit::Edit,
-    nodes::Node,
+    nodes::{ByDot, Node},
 };
 use crate::error::Error;
 
@@ -35,6 +35,11 @@ impl Roles {
 pub(crate) struct Writer<'a> {
     pub(crate) tree: &'a Tree,
     pub(crate) edit: &'a Arc<Edit>,
+    /// Whether the edit must not lose [unknown](super::unknown) nodes.
+    pub(super) is_outdated: bool,
+    /// The unknown nodes below the rows and keys that the edit removes, and those that it copies.
+    pub(super) unknown_removed: RefCell<ByDot>,
+    pub(super) unknown_copied: RefCell<ByDot>,
     delta: RefCell<Tree>,
     roles: RefCell<Roles>,
     error: Cell<Option<Error>>,
@@ -43,7 +48,8 @@ pub(crate) struct Writer<'a> {
 impl<'a> Writer<'a> {
     pub(crate) fn new(tree: &'a Tree, edit: &'a Arc<Edit>) -> Self {
         let error = Cell::new(edit.has_missed_row().then_some(Error::Gone));
-        Self { tree, edit, delta: RefCell::default(), roles: RefCell::default(), error }
+        let (is_outdated, unknown_removed, unknown_copied, delta, roles) = Default::default();
+        Self { tree, edit, is_outdated, unknown_removed, unknown_copied, delta, roles, error }
     }
 
     /// Makes the edit fail. The first error counts.
@@ -121,6 +127,10 @@ impl<'a> Writer<'a> {
         }
         let mut delta = self.delta.into_inner();
         if delta.nodes().len() > 0 {
+            let copied = self.unknown_copied.into_inner();
+            if self.unknown_removed.borrow().iter().any(|node| copied.get(node.dot).is_none()) {
+                return Err(Error::Outdated);
+            }
             // The dots that got no node are included, so that the writer's dots stay one span.
             let Dot { writer, number: end } = self.edit.unspent();
             delta.see(Span { writer, start: self.tree.seen().next_number(writer), end });

@@ -2,9 +2,9 @@
 
 use std::mem;
 
-use delta_crdt::{Counter, List, Map, Register, Set, Shared};
+use delta_crdt::{Counter, Error, List, Map, Register, Set, Shared};
 
-use super::Page;
+use super::{NO_LIMIT, Page};
 
 #[derive(Shared)]
 struct Board<C> {
@@ -12,9 +12,16 @@ struct Board<C> {
     done: List<C>,
     named: Map<u8, C>,
     log: List<Register<String>>,
+    archive: List<Archived<C>>,
+    pinned: C,
 }
 
-#[derive(Shared, Clone)]
+#[derive(Shared)]
+struct Archived<C> {
+    card: C,
+}
+
+#[derive(Shared, Clone, Default)]
 struct Old {
     title: Register<String>,
     tags: Set<u8>,
@@ -45,6 +52,12 @@ fn old_page() -> Page<Board<Old>> {
         new.edit(|board| (fill(&mut board.open[id]), fill(board.named.entry(0))));
         old.pull(&new);
     }
+    old
+}
+
+fn outdated_page() -> Page<Board<Old>> {
+    let mut old = old_page();
+    old.document.mark_outdated();
     old
 }
 
@@ -79,10 +92,66 @@ fn a_value_that_is_inserted_again_keeps_the_fields_that_its_page_does_not_know()
         |it| it.named = it.named.values().map(|card| (1, card.clone())).collect(),
     ];
     for change in moves {
-        let mut old = old_page();
-        old.edit(change);
-        assert_cards_are_whole(&old);
+        for mut old in [old_page(), outdated_page()] {
+            old.edit(change);
+            assert_cards_are_whole(&old);
+        }
     }
+}
+
+#[test]
+fn an_edit_that_would_lose_unknown_fields_fails_only_on_an_outdated_page() {
+    fn rebuilt(card: &Old) -> Old {
+        Old { title: card.title.get().clone().into(), tags: Set::new() }
+    }
+    let edits: [fn(&mut Board<Old>); 10] = [
+        |it| _ = it.done.push(rebuilt(&take(&mut it.open))),
+        |it| it.open = it.open.iter().map(|(_, card)| rebuilt(card)).collect(),
+        |it| _ = it.named.insert(0, Old::default()),
+        |it| it.named = Map::from_iter([(1, Old::default())]),
+        |it| _ = it.archive.push(Archived { card: take(&mut it.open) }),
+        |it| it.archive.extend(it.named.values().map(|card| Archived { card: card.clone() })),
+        |it| it.pinned = it.named.entry(0).clone(),
+        |it| *it.named.entry(0) = take(&mut it.open),
+        |it| it.open.iter_mut().for_each(|(_, card)| mem::swap(card, it.named.entry(0))),
+        |it| {
+            let (one, other) = (take(&mut it.open), it.named.remove(&0).unwrap_or_default());
+            it.done.push(Old { title: one.title, tags: other.tags });
+        },
+    ];
+    for (index, edit) in edits.into_iter().enumerate() {
+        let mut old = outdated_page();
+        assert_eq!(old.try_edit(NO_LIMIT, edit), Err(Error::Outdated), "{index}");
+        old.edit(|board| board.log.push("The page goes on.".into()));
+        assert_cards_are_whole(&old);
+        old_page().edit(edit);
+    }
+}
+
+#[test]
+fn an_outdated_page_notices_unknown_fields_below_a_removed_row_and_in_an_old_clone() {
+    let mut new = Page::<List<List<New>>>::new(1);
+    let column = new.edit(|it| it.push(List::from_iter([New::default()])));
+    let mut old = new.fork::<List<List<Old>>>(2);
+    old.document.mark_outdated();
+    for price in [1, 2] {
+        let clone = old.state()[column].clone();
+        new.edit(|it| it[column].iter_mut().for_each(|(_, card)| card.price.set(price)));
+        old.pull(&new);
+        let replaced = old.try_edit(NO_LIMIT, |it| *it = List::from_iter([clone]));
+        assert_eq!(replaced, Err(Error::Outdated));
+    }
+    old.edit(|it| it.remove(column).map(|cards| it.push(cards)));
+}
+
+#[test]
+fn an_outdated_page_overwrites_and_removes_rows_and_rebuilds_those_that_it_knows_whole() {
+    let mut old = outdated_page();
+    old.edit(|board| *board.named.entry(0) = Old { title: "tea".into(), tags: Set::new() });
+    assert_cards_are_whole(&old);
+    old.edit(|board| board.done.push(Old::default()));
+    old.edit(|board| board.archive.push(Archived { card: take(&mut board.done) }));
+    old.edit(|board| (board.open.clear(), board.named.clear()));
 }
 
 #[test]

@@ -31,7 +31,7 @@ pub enum Error {
     #[error("that row has been removed")]
     Gone,
     /// Another page has a higher version, or has the same version, another type of state, and was loaded later. This
-    /// page goes on.
+    /// page goes on, but an edit fails with this error if it could lose a field that this page does not know.
     #[error("there is a newer version of this page, so please reload it")]
     Outdated,
     /// Stored data does not fit this page's type. It is left as it is, for a page that can read it.
@@ -59,6 +59,7 @@ impl From<crdt::Error> for Error {
             crdt::Error::TooLarge => Self::StateTooLarge,
             crdt::Error::Encoding => Self::Encoding,
             crdt::Error::Gone => Self::Gone,
+            crdt::Error::Outdated => Self::Outdated,
             other => Self::Crdt(other),
         }
     }

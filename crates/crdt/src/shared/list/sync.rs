@@ -60,16 +60,14 @@ impl<T: Shared> List<T> {
         };
         for node in stale {
             if self.find(node.dot).is_err() && visit.node(writer.tree, node.dot).is_some() {
-                writer.remove(node.dot);
+                unknown::remove::<T>(node.dot, visit, writer);
             }
         }
         for (id, position) in rows {
             write_position(visit, writer, &position, self.is_sorted_anew);
             if let Some(row) = self.row_mut(id) {
                 row.value.visit(visit.enter(&[position.id()], false));
-                if visit.node(writer.tree, position.id()).is_none() {
-                    unknown::write(&mut row.value, position.id(), writer);
-                }
+                unknown::write(&mut row.value, &[position.id()], writer);
             }
         }
     }

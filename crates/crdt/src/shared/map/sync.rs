@@ -58,11 +58,11 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
                 Some(entry) if entry.dots[0] == node.dot => {
                     if !is_in_tree {
                         writer.add(node.dot, visit.parents[0], visit.label, &node.value);
-                        unknown::write(&mut entry.value, node.dot, writer);
                     }
+                    unknown::write(&mut entry.value, &entry.dots, writer);
                     entry.value.visit(visit.enter(&entry.dots, false));
                 }
-                None if is_in_tree => writer.remove(node.dot),
+                None if is_in_tree => unknown::remove::<V>(node.dot, visit, writer),
                 _ => {}
             }
         }
@@ -76,7 +76,7 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
             if self.entry_of(&key, node).is_some() {
                 kept.insert(node.clone());
             } else {
-                writer.remove(node.dot);
+                unknown::remove::<V>(node.dot, visit, writer);
             }
         }
         for Entry { key, dots, value } in self.entries.iter_mut() {
@@ -86,8 +86,8 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
                 let Some(bytes) = encode_key(key) else { return writer.fail(Error::Encoding) };
                 dots.push(writer.allocate());
                 writer.add(dots[0], visit.parents[0], visit.label, &bytes);
-                unknown::write(value, dots[0], writer);
             }
+            unknown::write(value, dots, writer);
             value.visit(visit.enter(dots, false));
         }
     }

@@ -1,6 +1,6 @@
 //! Which of two pages with different code is told to reload.
 
-use crdt::Register;
+use crdt::{List, Register};
 
 use super::keeping::{HOUR_MS, MemoryStore, Tab, Words};
 use super::*;
@@ -63,5 +63,23 @@ fn the_page_with_the_lower_version_is_told_to_reload_whenever_it_was_loaded() {
                 Tab::<Wide>::open_version(version, number, MemoryStore::default(), server);
             assert_eq!(tab.errors() == [Error::Outdated], is_told, "{number}");
         }
+    }
+}
+
+#[test]
+fn a_page_that_lacks_a_field_may_rebuild_its_row_only_if_that_page_is_the_newer_one() {
+    for (version, expected) in [(1, Err(Error::Outdated)), (3, Ok(()))] {
+        let server = &mut MemoryStore::default();
+        let mut wide = Tab::<List<Wide>>::open_version(2, 1, MemoryStore::default(), server);
+        let words = || Words::from_iter(["tea".into()]);
+        wide.edit(|rows| _ = rows.push(Wide { words: words(), title: "a".into() }));
+        wide.pass(SECOND, server);
+        let mut narrow =
+            Tab::<List<Narrow>>::open_version(version, 2, MemoryStore::default(), server);
+        let rebuilt = narrow.session.edit(narrow.now, &mut |rows| {
+            *rows = List::from_iter([Narrow { title: "a".into() }]);
+            Ok(())
+        });
+        assert_eq!(rebuilt, expected);
     }
 }

@@ -169,6 +169,7 @@ impl<T: Shared> Value for Edited<T> {
                 || replace(&mut self.has_replaced_note, true)
         };
         if is_outdated {
+            self.document.mark_outdated();
             report(Error::Outdated);
             return None;
         }
