@@ -26,7 +26,6 @@
 pub(crate) mod chunks;
 mod copy;
 pub(crate) mod dots;
-mod edit;
 mod history;
 pub(crate) mod marks;
 pub(crate) mod nodes;
@@ -50,13 +49,12 @@ pub use visit::Visit;
 
 use self::{
     dots::Dot,
-    edit::Edit,
     history::{Direction, History, Record},
     nodes::{ByDot, ByParent},
     reader::{Reader, Scope},
     tree::Diff,
     visit::{Kind, Shape, Shared, Step},
-    writer::{Roles, Writer},
+    writer::{Edit, Roles, Writer},
 };
 use crate::error::Error;
 

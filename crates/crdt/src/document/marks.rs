@@ -8,10 +8,10 @@ use alloc::{boxed::Box, sync::Arc, vec::Vec};
 
 use super::{
     dots::{Dot, Dots, Span},
-    edit::Edit,
     nodes::{ByDot, Node},
     reader::{Reader, Scope},
     visit::{Step, Visit},
+    writer::Edit,
 };
 
 /// The stamp of a collection, if it has one. A clone has none.

@@ -5,8 +5,8 @@ use core::cell::RefCell;
 
 use super::{
     Tree,
-    edit::Edit,
     nodes::{ByDot, ByParent, Node},
+    writer::Edit,
 };
 
 /// Where a state may differ from its tree.

@@ -10,10 +10,9 @@ use core::{
 use super::{
     Tree,
     dots::{Dot, mix},
-    edit::Edit,
     nodes::{ByDot, ByParent, Node},
     reader::Reader,
-    writer::Writer,
+    writer::{Edit, Writer},
 };
 
 /// A type that replicas edit in place: a [`Register`](crate::Register), [`Counter`](crate::Counter),

@@ -2,14 +2,51 @@
 
 use alloc::{sync::Arc, vec::Vec};
 use core::cell::{Cell, RefCell};
+use core::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 
 use super::{
     Tree,
     dots::{Dot, Span, mix},
-    edit::Edit,
     nodes::{ByDot, Node},
 };
 use crate::error::Error;
+
+/// One edit. Its address is its identity, and it hands out the dots.
+pub(crate) struct Edit {
+    writer: u64,
+    /// Whose runs of rows the edit continues.
+    pub(crate) author: u64,
+    /// `u32::MAX` when the edit has ended, or the writer has no number left.
+    next: AtomicU32,
+    has_missed_row: AtomicBool,
+}
+
+impl Edit {
+    pub(crate) fn new(writer: u64, author: u64, next: u32) -> Arc<Self> {
+        Arc::new(Self { writer, author, next: next.into(), has_missed_row: false.into() })
+    }
+
+    pub(crate) fn allocate(&self) -> Option<Dot> {
+        let number = self.next.fetch_update(Relaxed, Relaxed, |next| next.checked_add(1)).ok()?;
+        Some(Dot { writer: self.writer, number })
+    }
+
+    /// The first dot that was not handed out.
+    pub(crate) fn unspent(&self) -> Dot {
+        Dot { writer: self.writer, number: self.next.load(Relaxed) }
+    }
+
+    /// Ends the edit, and returns the first dot that it did not hand out.
+    pub(crate) fn close(&self) -> Dot {
+        Dot { writer: self.writer, number: self.next.swap(u32::MAX, Relaxed) }
+    }
+
+    /// Makes the edit fail with `Error::Gone`. Returns false if the edit has ended.
+    pub(crate) fn report_missed_row(&self) -> bool {
+        self.has_missed_row.store(true, Relaxed);
+        self.unspent().number < u32::MAX
+    }
+}
 
 /// What the nodes of a field are. The tree does not say so, but an undo must know it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +84,7 @@ pub(crate) struct Writer<'a> {
 
 impl<'a> Writer<'a> {
     pub(crate) fn new(tree: &'a Tree, edit: &'a Arc<Edit>) -> Self {
-        let error = Cell::new(edit.has_missed_row().then_some(Error::Gone));
+        let error = Cell::new(edit.has_missed_row.load(Relaxed).then_some(Error::Gone));
         let (is_outdated, unknown_removed, unknown_copied, delta, roles) = Default::default();
         Self { tree, edit, is_outdated, unknown_removed, unknown_copied, delta, roles, error }
     }

@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use proof::key::Secret;
-use protocol::kept::{Refusal, Request, Response};
+use protocol::kept::{Request, Response};
 use protocol::time::{Instant, RoomTime};
 
 use super::error::{Error, Reports};
@@ -20,7 +20,7 @@ use super::limits::{DEVICE_PACING, SERVER_PACING};
 use super::value::{State, Value};
 use crate::outbox::Outbox;
 pub(super) use client::Arrival;
-use client::StoreClient;
+use client::{Contact, StoreClient};
 use piece::Sealer;
 
 /// Which store has all that this page shows, whoever has written it. Its `Display` is a short English phrase.
@@ -81,10 +81,6 @@ pub struct StoreRequest {
 pub(super) struct Keeping<D> {
     clients: Vec<(Store, StoreClient<D>)>,
     requests: VecDeque<StoreRequest>,
-    /// The stores whose first request has neither been answered nor failed.
-    awaited: Vec<Store>,
-    /// The stores that have not yet said what they have.
-    unheard: Vec<Store>,
     /// Whether the device has failed, or the page has stopped before the device confirmed its last change.
     is_device_behind: bool,
 }
@@ -92,21 +88,15 @@ pub(super) struct Keeping<D> {
 impl<D: State> Keeping<D> {
     pub(super) fn new(keep: Keep, seed: &Secret, now: Instant) -> Self {
         let client = |key, pacing| StoreClient::new(Sealer::new(key, seed.clone()), pacing, now);
-        let mut clients = Vec::new();
-        if !matches!(keep, Keep::No) {
-            clients.push((Store::Device, client(None, DEVICE_PACING)));
-        }
-        if let Keep::Everywhere(key) = keep {
-            clients.push((Store::Server, client(Some(key), SERVER_PACING)));
-        }
-        let awaited: Vec<_> = clients.iter().map(|(store, _)| *store).collect();
-        Self {
-            clients,
-            requests: VecDeque::new(),
-            unheard: awaited.clone(),
-            awaited,
-            is_device_behind: false,
-        }
+        let device = (Store::Device, client(None, DEVICE_PACING));
+        let clients = match keep {
+            Keep::No => Vec::new(),
+            Keep::Device => [device].into(),
+            Keep::Everywhere(key) => {
+                [device, (Store::Server, client(Some(key), SERVER_PACING))].into()
+            }
+        };
+        Self { clients, requests: VecDeque::new(), is_device_behind: false }
     }
 
     pub(super) fn kept(&self) -> Kept {
@@ -119,11 +109,11 @@ impl<D: State> Keeping<D> {
 
     /// Whether the first answer of a store is still to come.
     pub(super) fn awaits(&self, store: Store) -> bool {
-        self.awaited.contains(&store)
+        self.clients.iter().any(|(it, client)| *it == store && client.contact == Contact::Awaited)
     }
 
     pub(super) fn have_all_answered(&self) -> bool {
-        self.unheard.is_empty()
+        self.clients.iter().all(|(_, client)| client.contact >= Contact::Answered)
     }
 
     /// Whether the device keeps the state, so that the saved session need not.
@@ -149,12 +139,8 @@ impl<D: State> Keeping<D> {
             match client.next_request() {
                 Some(due) if due > now => out.wake_at(due),
                 Some(_) => {
-                    let request = client.request(now, at, bytes);
-                    self.requests.push_back(StoreRequest {
-                        store: *store,
-                        request,
-                        is_awaited: true,
-                    });
+                    let (store, request) = (*store, client.request(now, at, bytes));
+                    self.requests.push_back(StoreRequest { store, request, is_awaited: true });
                 }
                 None => {}
             }
@@ -183,13 +169,10 @@ impl<D: State> Keeping<D> {
         reports: &mut Reports,
     ) -> Arrival<D> {
         let has_failed = response.is_none();
-        self.awaited.retain(|it| *it != store);
-        let refusal = response.as_ref().and_then(|it| it.refusal);
-        let has_answered = !has_failed && !matches!(refusal, Some(Refusal::Busy | Refusal::Failed));
-        self.unheard.retain(|it| !has_answered || *it != store);
+        let is_done = response.as_ref().is_some_and(|it| it.refusal.is_none());
         let Some(client) = self.client(store) else { return Arrival::default() };
         let arrival = client.receive::<V>(now, response);
-        let is_mended = arrival.has_written || client.has_all() && !has_failed && refusal.is_none();
+        let is_mended = arrival.has_written || is_done && client.has_all();
         arrival.errors.iter().for_each(|&error| reports.report(error));
         match store {
             Store::Device if has_failed || arrival.has_lost => {

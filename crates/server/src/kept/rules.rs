@@ -49,15 +49,8 @@ pub(super) struct RoomRequest {
 
 impl RoomRequest {
     pub(super) fn new(access: &[u8; 32], body: Request, memory: Reservation) -> Self {
-        Self {
-            room: Sha256::digest(access).into(),
-            body,
-            upload: 0,
-            memory,
-            has_quota: false,
-            taken_bytes: 0,
-            freed_bytes: 0,
-        }
+        let room = Sha256::digest(access).into();
+        Self { room, body, upload: 0, memory, has_quota: false, taken_bytes: 0, freed_bytes: 0 }
     }
 
     pub(super) fn wants_change(&self) -> bool {

@@ -49,11 +49,8 @@ pub async fn forget_room(application: &str, key: RoomKey) -> Result<(), Error> {
 
 /// The room that was opened last. A copy of its key serves while the database fails, which the room's page reports.
 pub(super) async fn last_room(application: &str) -> Option<RoomKey> {
-    match database::records().await {
-        Ok(records) => {
-            let own = records.into_iter().filter(|it| it.application == application);
-            own.max_by_key(|it| it.opened_ms)?.key.parse().ok()
-        }
+    match kept_rooms(application).await {
+        Ok(keys) => keys.first().copied(),
         Err(_) => Memory::Person.load(&last_room_key(application))?.parse().ok(),
     }
 }

@@ -61,9 +61,7 @@ pub(super) struct Callbacks {
 /// Keeps a page in its room. Dropping it says goodbye, and ends the session for all handles that are left.
 pub(super) struct PageGuard<V: Value + 'static, M: PassingMessage + 'static> {
     pub(super) page: Rc<Page<V, M>>,
-    _lifecycle: [EventListener; 4],
-    _visibility: EventListener,
-    _responder: TabResponder,
+    _listeners: ([EventListener; 4], EventListener, TabResponder),
 }
 
 impl<V: Value + 'static, M: PassingMessage + 'static> PageGuard<V, M> {
@@ -82,7 +80,7 @@ impl<V: Value + 'static, M: PassingMessage + 'static> PageGuard<V, M> {
                 store_at_once();
             }
         });
-        Self { page, _lifecycle: lifecycle, _visibility: visibility, _responder: responder }
+        Self { page, _listeners: (lifecycle, visibility, responder) }
     }
 }
 
@@ -136,26 +134,17 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         config.saved = earlier.own;
         let server = plan.key.server_keys(&plan.application);
         let (access, cipher) = server.map(|keys| (keys.access, keys.cipher)).unzip();
+        let keep = cipher.map_or(Keep::Device, Keep::Everywhere);
         let setup = Setup {
             loaded_ms: clock::loaded_millis(),
             was_creator: record.as_ref().is_some_and(|record| record.is_creator),
-            keep: if plan.is_kept {
-                cipher.map_or(Keep::Device, Keep::Everywhere)
-            } else {
-                Keep::No
-            },
+            keep: if plan.is_kept { keep } else { Keep::No },
             also_saved: earlier.others,
         };
         let warnings = Warnings::new(callbacks.on_error, callbacks.on_recovery);
         warnings.queue(matches!(setup.keep, Keep::Device).then_some(Error::ShortKey));
-        let adapter = plan.is_kept.then(|| {
-            StoreAdapter::new(
-                stored_as,
-                (record, is_kept_member),
-                access,
-                handler(this, Self::hear),
-            )
-        });
+        let (member, hear) = ((record, is_kept_member), handler(this, Self::hear));
+        let adapter = plan.is_kept.then(|| StoreAdapter::new(stored_as, member, access, hear));
         let transport = Some(platform::transport(&config));
         let mut extras = Extras::default();
         (extras.version, extras.person) = (plan.version, Some(person));

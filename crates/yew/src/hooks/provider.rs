@@ -15,7 +15,7 @@ use super::kept::last_room;
 use super::key::{RoomKey, new_invitation};
 use super::members::Member;
 use super::messages::Mailbox;
-use super::page::{Callbacks, PageGuard, Status};
+use super::page::{Callbacks, Page, PageGuard, Status};
 use super::tab::{self, Plan};
 use crate::shell::web;
 
@@ -109,19 +109,13 @@ where
     T: State + 'static,
     M: PassingMessage + 'static,
 {
-    let props = RoomProps {
+    let props = yew::props!(RoomProps {
         application: props.application.clone(),
-        keep: false,
-        strong_key: false,
-        reopen: false,
-        on_recovery: Callback::noop(),
-        version: 0,
-        first_content: None,
         room_key: props.invitation.map(RoomKey::from),
         member_name: props.member_name.clone(),
         on_error: props.on_error.clone(),
         children: props.children.clone(),
-    };
+    });
     use_provider::<<T as Shareable>::Value, M>(&props, || new_invitation().into())
 }
 
@@ -132,10 +126,8 @@ where
     M: PassingMessage + 'static,
 {
     let destination = use_destination(props, new_key);
-    let guard = use_page::<V, M>(props, destination);
-    let Some(page) = guard.borrow().as_ref().map(|guard| Rc::clone(&guard.page)) else {
-        return Html::default();
-    };
+    let page = use_page::<V, M>(props, destination);
+    let Some(page) = page else { return Html::default() };
     let Status { members, connection, kept, origin, is_loading: false } = page.status() else {
         return Html::default();
     };
@@ -181,10 +173,7 @@ fn use_destination(props: &RoomProps, new_key: fn() -> RoomKey) -> Option<Destin
 
 /// The page, once it has entered its room. It leaves with the component, or when the plan changes.
 #[hook]
-fn use_page<V, M>(
-    props: &RoomProps,
-    to: Option<Destination>,
-) -> Rc<RefCell<Option<PageGuard<V, M>>>>
+fn use_page<V, M>(props: &RoomProps, to: Option<Destination>) -> Option<Rc<Page<V, M>>>
 where
     V: Value + 'static,
     M: PassingMessage + 'static,
@@ -201,7 +190,7 @@ where
         version: props.version,
         replacements: *replacements.borrow(),
     });
-    let guard = use_memo(plan.clone(), |_| RefCell::new(None));
+    let guard = use_memo(plan.clone(), |_| RefCell::new(None::<PageGuard<V, M>>));
     let (slot, name) = (Rc::downgrade(&guard), props.member_name.clone());
     let first_content = props.first_content.clone();
     use_effect_with(plan, move |plan| {
@@ -237,5 +226,6 @@ where
             on_status.emit(connection);
         });
     });
-    guard
+    let guard = guard.borrow();
+    guard.as_ref().map(|guard| Rc::clone(&guard.page))
 }

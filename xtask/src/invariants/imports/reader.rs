@@ -111,6 +111,9 @@ impl Visitor {
         let mut at = 0;
         while at < tokens.len() {
             match &tokens[at] {
+                // A path from `$crate` is an import of the macro's caller.
+                TokenTree::Ident(it)
+                    if it == "crate" && at > 0 && tokens[at - 1].to_string() == "$" => {}
                 TokenTree::Ident(ident) => {
                     let (mut path, line) = (vec![ident.to_string()], ident.span().start().line);
                     while is_colon(at + 1) && is_colon(at + 2) {
@@ -127,13 +130,6 @@ impl Visitor {
                     self.add_path(&path, line);
                 }
                 TokenTree::Group(group) => self.add_tokens(group.stream()),
-                // A path from `$crate` is an import of the macro's caller.
-                TokenTree::Punct(punct)
-                    if punct.as_char() == '$'
-                        && tokens.get(at + 1).is_some_and(|it| it.to_string() == "crate") =>
-                {
-                    at += 1
-                }
                 _ => {}
             }
             at += 1;

@@ -28,10 +28,18 @@ pub(super) struct StoreClient<D> {
     unsent: Unsent<D>,
     /// The request under way, and its write if it has one.
     request: Option<Option<Write<D>>>,
-    /// Whether the store has ever told its pieces.
-    has_read: bool,
+    pub(super) contact: Contact,
     /// Whether the store has refused the last write because the room was full.
     is_full: bool,
+}
+
+/// How far the best request so far has come. An answer may be a lasting refusal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Contact {
+    Awaited,
+    Failed,
+    Answered,
+    Read,
 }
 
 /// The join of changes that the store may lack.
@@ -76,20 +84,16 @@ impl<D: State> Unsent<D> {
 
 impl<D: State> StoreClient<D> {
     pub(super) fn new(sealer: Sealer, pacing: Pacing, now: Instant) -> Self {
-        Self {
-            sealer,
-            index: PieceIndex::default(),
-            schedule: Schedule::new(pacing, now),
-            unsent: Unsent::default(),
-            request: None,
-            has_read: false,
-            is_full: false,
-        }
+        let (index, schedule, unsent) =
+            (PieceIndex::default(), Schedule::new(pacing, now), Unsent::default());
+        let contact = Contact::Awaited;
+        Self { sealer, index, schedule, unsent, request: None, contact, is_full: false }
     }
 
     /// Whether the store has confirmed all of the page's state.
     pub(super) fn has_all(&self) -> bool {
-        self.has_read && self.unsent.delta.is_none() && !matches!(self.request, Some(Some(_)))
+        let is_writing = matches!(self.request, Some(Some(_)));
+        self.contact == Contact::Read && self.unsent.delta.is_none() && !is_writing
     }
 
     pub(super) fn queue(&mut self, now: Instant, delta: &D, is_own: bool) {
@@ -137,7 +141,7 @@ impl<D: State> StoreClient<D> {
         for delta in writing.chain([&self.unsent]).filter_map(|it| it.delta.as_ref()) {
             last.add(delta, true);
         }
-        let delta = last.delta.filter(|_| self.has_read)?;
+        let delta = last.delta.filter(|_| self.contact == Contact::Read)?;
         let add = Some(self.sealer.seal(&piece::encode(reading, &delta)));
         Some(Request { known: self.index.ids(), add, ..Request::default() })
     }
@@ -149,6 +153,10 @@ impl<D: State> StoreClient<D> {
     {
         let mut arrival = Arrival::default();
         let Some(write) = self.request.take() else { return arrival };
+        self.contact = self.contact.max(match response.as_ref().map(|it| it.refusal) {
+            None | Some(Some(Refusal::Busy | Refusal::Failed)) => Contact::Failed,
+            Some(_) => Contact::Answered,
+        });
         let response = response.filter(|it| it.pieces.len().max(it.gone.len()) <= PIECES);
         let is_done = response.as_ref().is_some_and(|it| it.refusal.is_none());
         match write {
@@ -163,12 +171,12 @@ impl<D: State> StoreClient<D> {
             _ => {}
         }
         if let Some(Response { pieces, gone, refusal }) = response {
-            self.has_read |= is_done;
             self.is_full |= refusal == Some(Refusal::RoomFull);
             arrival.errors.extend(refusal.map(Error::NotKept));
             self.take_in::<V>(now, pieces, &gone, &mut arrival);
         }
         if is_done {
+            self.contact = Contact::Read;
             self.schedule.record_answer(now, self.unsent.delta.is_some(), arrival.has_written);
         } else {
             self.schedule.record_failure(now);

@@ -57,15 +57,14 @@ pub(super) struct Tab<T: crdt::Shared = Words> {
 impl<T: crdt::Shared> Tab<T> {
     /// Pages with a higher `number` were loaded so many hours later.
     pub(super) fn open(number: u8, device: MemoryStore, server: &mut MemoryStore) -> Self {
-        Self::open_version(0, number, device, server)
+        Self::start((0, number), device, server)
     }
 
-    pub(super) fn open_version(
-        version: u32,
-        number: u8,
-        device: MemoryStore,
-        server: &mut MemoryStore,
-    ) -> Self {
+    pub(super) fn open_version(version: u32, number: u8, server: &mut MemoryStore) -> Self {
+        Self::start((version, number), MemoryStore::default(), server)
+    }
+
+    fn start((version, number): (u32, u8), device: MemoryStore, server: &mut MemoryStore) -> Self {
         let config =
             Config { secret: Secret([number; 32]), ..config(number.into(), Opening::Join) };
         let keep = Keep::Everywhere(Secret([7; 32]));
@@ -117,6 +116,11 @@ impl Tab {
         Self::open(number, MemoryStore::default(), server)
     }
 
+    pub(super) fn reopen_offline(&self) -> Self {
+        let mut down = MemoryStore { is_down: true, ..MemoryStore::default() };
+        Self::open(9, self.device.clone(), &mut down)
+    }
+
     pub(super) fn add(&mut self, word: &str, server: &mut MemoryStore) {
         self.edit(|words| _ = words.push(word.into()));
         self.pass(SECOND, server);
@@ -141,8 +145,7 @@ fn a_friend_finds_the_state_on_a_server_that_can_not_read_it() {
 
     let ben = Tab::new(2, server);
     assert_eq!((ben.words(), ben.session.origin()), (vec!["marmalade"], Origin::Found));
-    let offline = &mut MemoryStore { is_down: true, ..MemoryStore::default() };
-    assert_eq!(Tab::<Words>::open(3, ben.device, offline).words(), ["marmalade"]);
+    assert_eq!(ben.reopen_offline().words(), ["marmalade"]);
 }
 
 #[test]
@@ -197,10 +200,8 @@ fn a_refusal_is_reported_once_and_loses_nothing() {
         let mut ana = Tab::new(1, server);
         ana.add("tea", server);
         ana.pass(5 * IDLE_INTERVAL, server);
-        assert_eq!(
-            (ana.errors(), ana.session.kept()),
-            (vec![Error::NotKept(refusal)], Kept::OnDevice)
-        );
+        assert_eq!(ana.errors(), [Error::NotKept(refusal)]);
+        assert_eq!(ana.session.kept(), Kept::OnDevice);
         assert!(server.requests < 30, "{}", server.requests);
         server.refusal = None;
         ana.pass(IDLE_INTERVAL, server);
@@ -223,10 +224,7 @@ fn a_device_that_fails_or_is_cleared_is_reported_and_filled_again() {
         assert_eq!((ana.errors(), ana.session.kept()), (vec![Error::Storage], Kept::OnServer));
         ana.device.is_down = false;
         ana.pass(IDLE_INTERVAL, server);
-        assert_eq!(
-            Tab::<Words>::open(2, ana.device, &mut MemoryStore::default()).words(),
-            ["tea", "jam"]
-        );
+        assert_eq!(ana.reopen_offline().words(), ["tea", "jam"]);
     }
 }
 
@@ -249,9 +247,8 @@ fn a_piece_of_a_later_format_is_reported_and_survives_compaction() {
     let mut ana = Tab::open(1, device, server);
     (0..2 * LOOSE_PIECES).for_each(|_| ana.add("tea", server));
     assert_eq!(ana.errors(), [Error::Unreadable]);
-    assert!(
-        ana.device.pieces.len() <= LOOSE_PIECES + 1 && ana.device.pieces.contains_key(&[1; 16])
-    );
+    let pieces = ana.device.pieces;
+    assert!(pieces.len() <= LOOSE_PIECES + 1 && pieces.contains_key(&[1; 16]));
 }
 
 #[test]
@@ -281,10 +278,7 @@ fn a_page_that_closes_hands_over_its_last_change() {
     ana.session.handle_input(ana.now, Input::Unloading);
     ana.pass(Duration::ZERO, server);
     assert_eq!(Tab::new(2, server).words(), ["tea", "jam"]);
-    assert_eq!(
-        Tab::<Words>::open(3, ana.device, &mut MemoryStore::default()).words(),
-        ["tea", "jam"]
-    );
+    assert_eq!(ana.reopen_offline().words(), ["tea", "jam"]);
 }
 
 #[test]
@@ -296,5 +290,5 @@ fn a_page_that_closes_keeps_what_it_has_just_received() {
     ana.pass(Duration::ZERO, server);
     ana.session.handle_input(ana.now, Input::Unloading);
     ana.pass(Duration::ZERO, server);
-    assert_eq!(Tab::<Words>::open(3, ana.device, &mut MemoryStore::default()).words().len(), 2);
+    assert_eq!(ana.reopen_offline().words().len(), 2);
 }

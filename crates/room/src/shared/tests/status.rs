@@ -23,10 +23,9 @@ impl Script {
     fn run_requests(&mut self, mut server: impl FnMut(Request) -> Option<Response>) {
         for _ in 0..10 {
             while let Some(StoreRequest { store, request, .. }) = self.session.poll_request() {
-                let response = if store == Store::Server {
-                    server(request)
-                } else {
-                    Some(Response::default())
+                let response = match store {
+                    Store::Server => server(request),
+                    Store::Device => Some(Response::default()),
                 };
                 self.session.handle_response(self.now, store, response);
             }
@@ -108,8 +107,7 @@ fn a_page_that_is_hidden_writes_at_once_and_goes_on() {
     ana.session.store_at_once(ana.now);
     ana.pass(Duration::ZERO, server);
     assert_eq!(Tab::new(2, server).words(), ["tea", "jam"]);
-    let reopened: Tab = Tab::open(3, ana.device.clone(), &mut MemoryStore::default());
-    assert_eq!(reopened.words(), ["tea", "jam"]);
+    assert_eq!(ana.reopen_offline().words(), ["tea", "jam"]);
     ana.add("oil", server);
     assert_eq!((ana.session.kept(), ana.errors()), (Kept::OnServer, vec![]));
 }

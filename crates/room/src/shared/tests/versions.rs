@@ -46,9 +46,8 @@ fn of_two_pages_with_different_types_the_one_that_was_loaded_first_is_told_to_re
 fn the_page_with_the_lower_version_is_told_to_reload_whenever_it_was_loaded() {
     for (old_version, old_number, new_number) in [(0, 1, 2), (0, 2, 1), (1, 1, 2), (1, 2, 1)] {
         let server = &mut MemoryStore::default();
-        let mut old =
-            Tab::<Narrow>::open_version(old_version, old_number, MemoryStore::default(), server);
-        let mut new = Tab::<Wide>::open_version(2, new_number, MemoryStore::default(), server);
+        let mut old = Tab::<Narrow>::open_version(old_version, old_number, server);
+        let mut new = Tab::<Wide>::open_version(2, new_number, server);
         for title in ["a", "b"] {
             old.edit(|state| state.title.set(title.into()));
             new.edit(|state| _ = state.words.push(title.into()));
@@ -59,8 +58,7 @@ fn the_page_with_the_lower_version_is_told_to_reload_whenever_it_was_loaded() {
         // The number counts even if the fields are the same, and a page that only reads leaves its number too.
         for (number, version, is_told) in [(3, 1, true), (4, 2, false), (5, 3, false), (6, 2, true)]
         {
-            let mut tab =
-                Tab::<Wide>::open_version(version, number, MemoryStore::default(), server);
+            let mut tab = Tab::<Wide>::open_version(version, number, server);
             assert_eq!(tab.errors() == [Error::Outdated], is_told, "{number}");
         }
     }
@@ -70,12 +68,11 @@ fn the_page_with_the_lower_version_is_told_to_reload_whenever_it_was_loaded() {
 fn a_page_that_lacks_a_field_may_rebuild_its_row_only_if_that_page_is_the_newer_one() {
     for (version, expected) in [(1, Err(Error::Outdated)), (3, Ok(()))] {
         let server = &mut MemoryStore::default();
-        let mut wide = Tab::<List<Wide>>::open_version(2, 1, MemoryStore::default(), server);
+        let mut wide = Tab::<List<Wide>>::open_version(2, 1, server);
         let words = || Words::from_iter(["tea".into()]);
         wide.edit(|rows| _ = rows.push(Wide { words: words(), title: "a".into() }));
         wide.pass(SECOND, server);
-        let mut narrow =
-            Tab::<List<Narrow>>::open_version(version, 2, MemoryStore::default(), server);
+        let mut narrow = Tab::<List<Narrow>>::open_version(version, 2, server);
         let rebuilt = narrow.session.edit(narrow.now, &mut |rows| {
             *rows = List::from_iter([Narrow { title: "a".into() }]);
             Ok(())
