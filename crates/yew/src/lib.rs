@@ -43,7 +43,7 @@
 //! The state is a struct with [`#[derive(Shared)]`](crdt::Shared), whose fields are [registers](crdt::Register),
 //! [counters](crdt::Counter), [sets](crdt::Set), [maps](crdt::Map) and [lists](crdt::List). Any member can write any
 //! part of it. Show the errors of [`on_error`](RoomProps::on_error) to your users. `docs/ROOMS.md` in the repository has
-//! a tutorial and the limits.
+//! a tutorial, and the crate's README has the limits.
 
 #[cfg(feature = "hooks")]
 mod hooks;
