@@ -18,7 +18,7 @@ pub(crate) fn dispatch(world: &mut impl Shell, faults: &mut Faults, event: Event
         Event::Press { .. }
         | Event::Look { .. }
         | Event::Misbehave { .. }
-        | Event::Errand { .. }
+        | Event::StoreRequest { .. }
         | Event::Check => {
             unreachable!("each kind of run handles {event:?} by itself")
         }

@@ -57,7 +57,7 @@ pub(crate) enum Event {
     ServerWake { ticket: u64 },
 
     /// A request reaches a store of a kept room, or the answer reaches its page.
-    Errand { trip: Box<Trip> },
+    StoreRequest { trip: Box<Trip> },
 
     /// A planned fault strikes, named by its index in the plan.
     Strike { fault: usize },
@@ -67,7 +67,7 @@ pub(crate) enum Event {
     Check,
 }
 
-/// An errand of the page that was loaded as the `life`th in a tab.
+/// A request of the page that was loaded as the `life`th in a tab.
 #[derive(Debug)]
 pub(crate) struct Trip {
     pub(crate) tab: TabId,

@@ -174,7 +174,7 @@ fn run_until_check(
     {
         match event {
             Event::Look { tab } => world.look(tab, world.scene().env.now() < busy_until),
-            Event::Errand { trip } => world.continue_trip(*trip),
+            Event::StoreRequest { trip } => world.continue_trip(*trip),
             Event::Check => return true,
             event => dispatch(world, faults, event),
         }

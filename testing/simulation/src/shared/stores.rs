@@ -10,7 +10,7 @@ use proof::key::Secret;
 use protocol::invitation::Invitation;
 use protocol::kept::{Piece, PieceId, Refusal, Request, Response};
 use protocol::time::Instant;
-use room::shared::{Errand, Keep, Setup, Store};
+use room::shared::{Keep, Setup, Store, StoreRequest};
 
 use super::ledger::{Modelled, Session};
 use crate::environment::Environment;
@@ -61,9 +61,9 @@ impl Stores {
         Setup { keep: Keep::Everywhere(KEY), ..Setup::default() }
     }
 
-    /// Sends an errand on its way. Those to the server take long enough for pages to compact at once.
-    pub(super) fn send(env: &mut Environment, (tab, life): (TabId, u16), errand: Errand) {
-        let Errand { store, request, is_awaited } = errand;
+    /// Sends a request on its way. Those to the server take long enough for pages to compact at once.
+    pub(super) fn send(env: &mut Environment, (tab, life): (TabId, u16), request: StoreRequest) {
+        let StoreRequest { store, request, is_awaited } = request;
         Self::travel(env, Trip { tab, life, store, leg: Leg::There { request, is_awaited } });
     }
 
@@ -72,7 +72,7 @@ impl Stores {
             Store::Device => Duration::from_millis(2),
             Store::Server => env.rng.millis(5, 400),
         };
-        env.queue.after(span, Event::Errand { trip: Box::new(trip) });
+        env.queue.after(span, Event::StoreRequest { trip: Box::new(trip) });
     }
 
     /// A store carries out a request, or fails to.

@@ -240,7 +240,7 @@ impl<T: Modelled> World<T> {
                 self.blame(tab, format!("got a message of {written} as one of {sender}"));
             }
         }
-        self.send_errands(tab);
+        self.send_requests(tab);
         while let Some(error) =
             self.scene.tabs[tab].session_mut().and_then(room::Session::poll_error)
         {

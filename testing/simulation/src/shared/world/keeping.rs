@@ -1,4 +1,4 @@
-//! Carries the errands of a kept room, and checks what its server holds.
+//! Carries the requests of a kept room, and checks what its server holds.
 
 use crdt::Lattice;
 use protocol::invitation::Invitation;
@@ -12,11 +12,11 @@ use crate::shared::ledger::{Modelled, Session, includes};
 use crate::shared::stores::Stores;
 
 impl<T: Modelled> World<T> {
-    pub(super) fn send_errands(&mut self, tab: TabId) {
+    pub(super) fn send_requests(&mut self, tab: TabId) {
         let Scene { env, tabs, .. } = &mut self.scene;
         let life = tabs[tab].lives();
-        while let Some(errand) = tabs[tab].session_mut().and_then(room::Session::poll_errand) {
-            Stores::send(env, (tab, life), errand);
+        while let Some(request) = tabs[tab].session_mut().and_then(room::Session::poll_request) {
+            Stores::send(env, (tab, life), request);
         }
     }
 
