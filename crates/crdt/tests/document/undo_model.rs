@@ -158,3 +158,9 @@ proptest! {
         run_together(Dice(seed));
     }
 }
+
+/// An edit assigns a map that has only one of the two insertions of a key.
+#[test]
+fn an_undo_brings_back_a_key_that_two_pages_had_inserted() {
+    run_alone(Dice(2_675_464_508_127_268_404));
+}

@@ -69,8 +69,17 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Shared> Map<K, V> {
     }
 
     fn write_all(&mut self, visit: Visit<'_>, writer: &Writer<'_>) {
-        let mut kept = ByDot::default();
-        for node in visit.nodes(writer.tree.children()) {
+        let (nodes, mut kept) = (visit.nodes(writer.tree.children()), ByDot::default());
+        // A value that lacks an insertion of its key is inserted afresh. If some insertions stayed,
+        // an undo would take them for later writes of others, and not bring the rest back.
+        for node in &nodes {
+            let at = decode::<K>(&node.value).and_then(|key| self.find(&key).ok());
+            let entry = at.and_then(|at| self.entries.get_mut(at));
+            if let Some(entry) = entry.filter(|it| it.dots.binary_search(&node.dot).is_err()) {
+                entry.dots.clear();
+            }
+        }
+        for node in nodes {
             // A key that this type can't read belongs to another version of the type, and stays.
             let Some(key) = decode(&node.value) else { continue };
             if self.entry_of(&key, node).is_some() {
