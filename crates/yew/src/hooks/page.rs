@@ -107,7 +107,7 @@ pub(super) struct Page<V: Value, M> {
     storage: RefCell<Option<Storage>>,
     alarm: RefCell<Alarm>,
     queue: RefCell<InputQueue<()>>,
-    /// The request for the next frame, once something may have changed.
+    /// The request for the next frame, once something has changed.
     frame: RefCell<Option<(Timeout, AnimationFrame)>>,
     shown_version: Cell<u64>,
     shown_status: RefCell<Option<Status>>,
@@ -232,7 +232,9 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
                     session.handle_response(clock::now(), store, response);
                 });
                 // The first rendering does not wait for a frame.
-                self.show_status();
+                if self.shown_status.borrow().as_ref().is_none_or(|it| it.is_loading) {
+                    self.show_status();
+                }
             }
             News::Written => self.act(|session| session.look_at(clock::now(), Store::Device)),
             News::Forgotten => {
@@ -280,10 +282,20 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         let messages: Vec<_> = core::iter::from_fn(|| session.poll_message()).collect();
         drop(engine);
         messages.iter().for_each(|message| self.receivers.tell(message));
-        self.frame.borrow_mut().get_or_insert_with(|| {
+        // A frame costs the browser more than an input does, and most inputs change nothing that is shown. During a
+        // stream of passing messages, one comparison a frame is cheaper than one for each message.
+        if self.frame.borrow().is_none() && (!messages.is_empty() || self.has_news()) {
             let draw = task(&self.this, Self::draw);
-            (Timeout::new(HIDDEN_FRAME_MS, draw.clone()), request_animation_frame(move |_| draw()))
-        });
+            let timeout = Timeout::new(HIDDEN_FRAME_MS, draw.clone());
+            self.frame.replace(Some((timeout, request_animation_frame(move |_| draw()))));
+        }
+    }
+
+    /// Whether the next frame has anything to tell the components.
+    fn has_news(&self) -> bool {
+        self.engine.borrow().session().version() != self.shown_version.get()
+            || self.warnings.are_waiting()
+            || self.shown_status.borrow().as_ref() != Some(&self.status())
     }
 
     fn carry_out(&self, task: Task<Event>) {

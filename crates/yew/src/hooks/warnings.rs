@@ -34,6 +34,10 @@ impl Warnings {
         self.on_error.emit(error);
     }
 
+    pub(super) fn are_waiting(&self) -> bool {
+        !self.waiting.borrow().is_empty()
+    }
+
     pub(super) fn flush(&self) {
         for (error, is_over) in self.waiting.take() {
             if is_over {
