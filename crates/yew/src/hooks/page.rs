@@ -172,6 +172,11 @@ impl<V: Value + 'static, M: PassingMessage + 'static> Page<V, M> {
         }
     }
 
+    /// The status as of the last frame. If the provider rendered a later one, it would miss a change back to this one.
+    pub(super) fn shown_status(&self) -> Status {
+        self.shown_status.borrow_mut().get_or_insert_with(|| self.status()).clone()
+    }
+
     /// The transport notices a dead socket some seconds before the session does.
     pub(super) fn status(&self) -> Status {
         let engine = self.engine.borrow();

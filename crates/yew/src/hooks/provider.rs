@@ -128,7 +128,8 @@ where
     let destination = use_destination(props, new_key);
     let page = use_page::<V, M>(props, destination);
     let Some(page) = page else { return Html::default() };
-    let Status { members, connection, kept, origin, is_loading: false } = page.status() else {
+    let Status { members, connection, kept, origin, is_loading: false } = page.shown_status()
+    else {
         return Html::default();
     };
     let children = provide::<Kept>(kept, provide::<Origin>(origin, props.children.clone()));

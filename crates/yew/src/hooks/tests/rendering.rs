@@ -46,3 +46,24 @@ async fn a_component_renders_once_a_frame_and_only_if_its_value_has_changed() {
     assert_eq!((page.text().await, renderings.get()), ("c Bo true".into(), 2));
     page.unmount().await;
 }
+
+#[wasm_bindgen_test]
+async fn a_status_that_the_provider_meets_between_two_frames_does_not_stay() {
+    let (key, mut child) = (RoomKey::random(), Html::default());
+    let room = |member_name: &'static str, child: &Html| {
+        html! { <Room<Shopping> application="list" room_key={key} {member_name}>{ child.clone() }</Room<Shopping>> }
+    };
+    let mut page = Mounted::<Shopping>::new(|probe, _| {
+        child = probe;
+        room("Ana", &child)
+    })
+    .await;
+    next_frame().await;
+    page.room().set_name("Bo").unwrap();
+    page.app.update(AppProps { content: room("any other property", &child) });
+    yew::scheduler::flush().await;
+    page.room().set_name("Ana").unwrap();
+    next_frame().await;
+    assert_eq!(page.view(|it| it.members[0].name.clone()), "Ana");
+    page.unmount().await;
+}
