@@ -24,7 +24,21 @@ const INTERCEPT: &str = "const [send, wait] = [fetch, setTimeout];
     };
     window.setTimeout = (act, ms) => wait(act, ms > 50000 ? 1e9 : ms);
     window.sockets = [];
-    window.WebSocket = class extends WebSocket { constructor(url) { super(url); sockets.push(this); } };";
+    window.WebSocket = class extends WebSocket {
+        constructor(url) {
+            super(url);
+            sockets.push(this);
+            this.addEventListener('open', () => { window.openedMs ??= performance.now(); });
+        }
+    };";
+
+/// Closes the sockets, and records how long after the first new socket the server has all changes.
+const CLOSE_SOCKETS: &str = "window.openedMs = null;
+    const status = document.querySelector('[role=status]');
+    new MutationObserver(() => {
+        if (status.textContent.includes('on the server')) window.storedAfterMs ??= performance.now() - openedMs;
+    }).observe(status, { subtree: true, childList: true, characterData: true });
+    sockets.forEach(it => it.close())";
 
 const LOSE_NEXT: &str =
     "window.next = ({ signal }) => new Promise((_, fail) => { signal.onabort = fail })";
@@ -56,10 +70,10 @@ fn a_failed_request_leaves_no_warning_and_a_lost_one_holds_nothing_back() -> Res
         ana.add("jam").await?;
         until_page(&ana, "!window.next").await?;
         ana.wait_for_status(ON_DEVICE).await?;
-        let closed = Instant::now();
-        run(&ana, "sockets.forEach(it => it.close())").await?;
+        run(&ana, CLOSE_SOCKETS).await?;
         ana.wait_for_status(ON_SERVER).await?;
-        print_measurement(&format!("a new socket and a lost write take {:.1?}", closed.elapsed()))?;
+        let ms: f64 = ana.browser().script("return storedAfterMs", Vec::new()).await?;
+        print_measurement(&format!("a lost write is stored {ms:.0} ms after the socket's return"))?;
 
         run(&ana, LOSE_NEXT).await?;
         ana.add("oil").await?;
