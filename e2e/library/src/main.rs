@@ -4,7 +4,7 @@
 use std::cell::Cell;
 
 use seesaw_yew::crdt::{List, Register, RowId, Shared};
-use seesaw_yew::{Connection, Kept, Room};
+use seesaw_yew::{Connection, Error, Kept, Refusal, Room};
 use seesaw_yew::{use_connection, use_kept, use_members, use_room, use_selector};
 use yew::prelude::*;
 
@@ -78,12 +78,16 @@ fn Items() -> Html {
     }
 }
 
+/// The store that has a change last.
+#[derive(Clone, PartialEq)]
+struct LastStore(Kept);
+
 #[component]
 fn Status() -> Html {
     let (connection, members, kept) = (use_connection(), use_members(), use_kept());
     let is_connected = matches!(connection, Connection::Connected { .. }) && members.len() > 1;
     // The attribute changes at each tick, and a text would cost a layout that the other page lacks.
-    let is_saving = kept != Kept::OnServer;
+    let is_saving = Some(LastStore(kept)) != use_context();
     html! {
         <p role="status" aria-busy={is_saving.to_string()}>{ if is_connected { "connected" } else { "" } }</p>
     }
@@ -105,7 +109,17 @@ fn Row(&RowProps { id }: &RowProps) -> Html {
 
 #[component]
 fn App() -> Html {
-    html! { <Room<Shopping> application="list" keep=true><Items /></Room<Shopping>> }
+    let last_store = use_state_eq(|| Kept::OnServer);
+    let (context, set_last_store) = (*last_store, last_store.setter());
+    let on_error = Callback::from(move |error| {
+        assert_eq!(error, Error::NotKept(Refusal::Off));
+        set_last_store.set(Kept::OnDevice);
+    });
+    html! {
+        <Room<Shopping> application="list" keep=true {on_error}>
+            <ContextProvider<LastStore> context={LastStore(context)}><Items /></ContextProvider<LastStore>>
+        </Room<Shopping>>
+    }
 }
 
 fn main() {

@@ -1,11 +1,11 @@
 //! Measures a kept list of our library beside one of Yjs, for `cargo xtask bench library`. The two pages are in the
-//! folder `library`, and take turns in the same browsers.
+//! folder `library`, and take turns in the same browsers. Ours is measured with `--keep-rooms` and without.
 
 // - **Ticks.** In each of five turns, a second page is connected. *The call* is timed in seven bursts of 40 ticks of
 //   random rows. Our page joins the ticks of a burst in its stores, while Yjs stores each tick. For *all that follows*,
 //   a checkbox is clicked 30 times, 107 ms apart. The figure is the processor time of the page's main thread until 0.6
-//   s after the last click, divided by 30. It includes rendering, sending and storing, and for our page also the writes
-//   to the server.
+//   s after the last click, divided by 30. It includes rendering, sending and storing, and with `--keep-rooms` also the
+//   writes to the server.
 // - **Opening.** Each page opens its long list 15 times from IndexedDB, with its code in the cache and no other page
 //   online. The time ends when the rows are in the document. The application's code starts in `main`, or after the
 //   imports.
@@ -110,11 +110,13 @@ fn main() -> Result<()> {
     Ok(())
 }
 
-/// Returns our side and that of Yjs, and the bytes that Yjs exchanges with a peer that returns.
-async fn measure(testbed: &Testbed) -> Result<([Side; 2], f64)> {
+/// Returns our sides with the server's store and without, and that of Yjs. The number is the bytes that Yjs exchanges
+/// with a peer that returns.
+async fn measure(testbed: &Testbed) -> Result<([Side; 3], f64)> {
     let store = format!("--keep-rooms={}", testbed.path("rooms.db").display());
-    let ours = example::serve(testbed, &[&store, "--no-stun"]).await?;
-    let mut sides = [ours, yjs::serve(testbed).await?]
+    let with_store = example::serve(testbed, &[&store, "--no-stun"]).await?;
+    let without_store = example::serve(testbed, &["--no-stun"]).await?;
+    let mut sides = [with_store, without_store, yjs::serve(testbed).await?]
         .map(|server| Side { home: server.address().to_owned(), ..Side::default() });
     let [ana, ben] = testbed.players(["Ana", "Ben"]).await?;
     ana.browser().add_preload_script(WATCH).await?;
@@ -270,11 +272,18 @@ fn asynchronous(body: &str) -> String {
     format!("return (async () => {{ {body} }})()")
 }
 
-fn print(sides: &[Side; 2], bytes_of_return: f64) {
+fn print(sides: &[Side; 3], bytes_of_return: f64) {
     let median = |samples: &[f64]| percentile(samples, 50);
     let row = |name: &str, figure: &dyn Fn(&Side) -> f64| {
-        let [ours, theirs] = sides.each_ref().map(figure);
-        json!([name, ours, theirs, ours / theirs])
+        let [with_store, without_store, theirs] = sides.each_ref().map(figure);
+        json!([
+            name,
+            with_store,
+            without_store,
+            theirs,
+            with_store / theirs,
+            without_store / theirs
+        ])
     };
     let tick = |name: &str, samples: fn(&List) -> &[f64]| {
         let micros = |side: &Side, list: usize| median(samples(&side.lists[list])) * 1_000.0;
@@ -292,10 +301,20 @@ fn print(sides: &[Side; 2], bytes_of_return: f64) {
     rows.extend([
         row("10,000 stored rows, from the page's start, in ms", &|it| median(&it.from_page_start)),
         row("10,000 stored rows, from the code's start, in ms", &|it| median(&it.from_code_start)),
-        json!(["10 rows from the server in a new browser, in ms", short, null, null]),
-        json!(["10,000 rows from the server in a new browser, in ms", long, null, null]),
+        json!(["10 rows from the server in a new browser, in ms", short, null, null, null, null]),
+        json!([
+            "10,000 rows from the server in a new browser, in ms",
+            long,
+            null,
+            null,
+            null,
+            null
+        ]),
         row("20 rows that are left of 100,000, in bytes", &|side| side.bytes_after_churn),
-        json!(["a peer returns with one tick, in bytes", null, bytes_of_return, null]),
+        json!(["a peer returns with one tick, in bytes", null, null, bytes_of_return, null, null]),
     ]);
-    print_table(&["a kept list", "seesaw-yew", "Yjs", "ratio"], &rows);
+    print_table(
+        &["a kept list", "--keep-rooms", "without", "Yjs", "ratio", "ratio without"],
+        &rows,
+    );
 }
