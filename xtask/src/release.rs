@@ -93,30 +93,32 @@ impl<'a> Release<'a> {
         Ok(serde_json::from_slice(&fs::read(kept)?)?)
     }
 
-    /// Builds the released `examples/shared-counter` twice into one folder, and returns the folder: `released.html`
-    /// has the released crates, and `today.html` has today's.
+    /// Builds each released example twice, and returns a folder with a folder for each: `released.html` has the
+    /// released crates, and `today.html` has today's.
     ///
     /// # Errors
-    /// The example does not compile with one of them.
-    pub(crate) fn example(&self, step: &Step) -> Result<PathBuf> {
+    /// An example does not compile with one of them.
+    pub(crate) fn examples(&self, step: &Step) -> Result<PathBuf> {
         let sources = self.unpack()?;
-        let example = sources.path().join("examples/shared-counter");
-        let build = |name: &str, root: &Path, site: &Path| {
-            let project = Project::copy(self.workspace, &example)?;
-            project.depend_on_path(&root.join("crates/yew"))?;
-            project.bundle(&project.compile(step)?, name, site)
+        let build = |name: &str, root: &Path, sites: &Path| {
+            ["shared-counter", "shopping-list"].into_iter().try_for_each(|example| {
+                let folder = sources.path().join("examples").join(example);
+                let project = Project::copy(self.workspace, &folder)?;
+                project.depend_on_path(&root.join("crates/yew"))?;
+                project.bundle(&project.compile(step)?, name, &sites.join(example))
+            })
         };
-        let kept = self.cache.join("example");
+        let kept = self.cache.join("examples");
         if !kept.exists() {
             let fresh = TempDir::new_in(&self.cache)?;
             build("released", sources.path(), fresh.path())?;
             fs::rename(fresh.keep(), &kept)?;
         }
-        let site = self.workspace.scratch().join("released-example");
-        files::copy_below(&kept, &site)?;
-        build("today", self.workspace.root(), &site)
-            .context("the released example does not compile with today's crates")?;
-        Ok(site)
+        let sites = self.workspace.scratch().join("released-examples");
+        files::copy_below(&kept, &sites)?;
+        build("today", self.workspace.root(), &sites)
+            .context("a released example does not compile with today's crates")?;
+        Ok(sites)
     }
 
     /// Documents the libraries of the product: the app's, and those in `crates/`.

@@ -95,8 +95,8 @@ const NEEDS: [(&str, &[&str], Provide); 13] = [
         Ok(())
     }),
     ("NATS", &["three_nodes"], |step, _, _| counterparts::obtain_nats(step).map(drop)),
-    ("the released example", &[OF_TWO_VERSIONS], |step, workspace, stories| {
-        stories.env("SEESAW_RELEASED_EXAMPLE", Release::find(workspace)?.example(step)?);
+    ("the released examples", &[OF_TWO_VERSIONS], |step, workspace, stories| {
+        stories.env("SEESAW_RELEASED_EXAMPLES", Release::find(workspace)?.examples(step)?);
         Ok(())
     }),
     ("the app's tests", &["web_tests::"], |step, workspace, stories| {

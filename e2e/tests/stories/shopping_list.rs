@@ -26,7 +26,7 @@ async fn serve(testbed: &Testbed) -> Result<Rc<Server>> {
 }
 
 /// Starts the Chromium of this person, for the first time or again.
-async fn start(testbed: &Testbed, name: &str) -> Result<ShoppingList> {
+pub(crate) async fn start(testbed: &Testbed, name: &str) -> Result<ShoppingList> {
     start_in(testbed, Engine::Chromium, name).await
 }
 
@@ -35,7 +35,7 @@ async fn start_in(testbed: &Testbed, engine: Engine, name: &str) -> Result<Shopp
 }
 
 /// The example shows an error until its cause has gone, or its reader closes it.
-async fn check_no_error(list: &ShoppingList) -> Result<()> {
+pub(crate) async fn check_no_error(list: &ShoppingList) -> Result<()> {
     let script = "return document.querySelector('[role=alert]')?.textContent";
     let error: Option<String> = list.browser().script(script, Vec::new()).await?;
     ensure!(error.is_none(), "{} is shown the error {error:?}", list.name());

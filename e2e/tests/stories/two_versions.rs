@@ -1,11 +1,13 @@
-//! The last release's `examples/shared-counter`, built with the released crates and with today's. Its site changes
-//! from one build to the other while tabs are open.
+//! The last release's examples, built with the released crates and with today's. Their sites change from one build to
+//! the other while tabs are open. This file has the counter.
+
+mod kept;
 
 use std::{env, fs, path::PathBuf};
 
 use anyhow::{Context, Result};
 use e2e::{
-    Player, Role, Testbed,
+    Build, Player, Role, Testbed,
     example::{enter, wait_for_all, wait_for_status},
     story,
     wait::until_page,
@@ -23,13 +25,18 @@ struct Site {
 }
 
 impl Site {
-    async fn serve(testbed: &Testbed, build: &str) -> Result<Self> {
-        let built = env::var_os("SEESAW_RELEASED_EXAMPLE").context("run this by `cargo xtask`")?;
+    async fn serve(
+        testbed: &Testbed,
+        example: &str,
+        build: &str,
+        options: &[&str],
+    ) -> Result<Self> {
+        let built = env::var_os("SEESAW_RELEASED_EXAMPLES").context("run this by `cargo xtask`")?;
         let folder = testbed.path("site");
-        copy_folder(built.as_ref(), &folder)?;
+        copy_folder(&PathBuf::from(built).join(example), &folder)?;
         let mut site = Self { folder, address: String::new() };
         site.deploy(build)?;
-        let server = testbed.start_server(&[format!("--dist={}", site.folder.display())]).await?;
+        let server = Build::Other(site.folder.clone()).serve(testbed, options).await?;
         site.address = server.address().to_owned();
         Ok(site)
     }
@@ -40,11 +47,15 @@ impl Site {
     }
 }
 
-/// Checks which build the page has loaded, and adds to the count there.
-async fn count(player: &Player, build: &str, times: usize) -> Result<()> {
+async fn check_build(player: &Player, build: &str) -> Result<()> {
     let is_loaded =
         format!("performance.getEntries().some(it => it.name.endsWith('/{build}_bg.wasm'))");
-    until_page(player, &is_loaded).await?;
+    until_page(player, &is_loaded).await
+}
+
+/// Checks which build the page has loaded, and adds to the count there.
+async fn count(player: &Player, build: &str, times: usize) -> Result<()> {
+    check_build(player, build).await?;
     for _ in 0..times {
         player.browser().click(Role::Button, "+").await?;
     }
@@ -53,7 +64,7 @@ async fn count(player: &Player, build: &str, times: usize) -> Result<()> {
 
 /// A guest of each build joins the host, and the two go on when the host is closed.
 async fn share_a_room(testbed: &Testbed, of_host: &str, other: &str) -> Result<()> {
-    let site = Site::serve(testbed, of_host).await?;
+    let site = Site::serve(testbed, "shared-counter", of_host, &[]).await?;
     let [ana, ben, cat] = &testbed.players(["Ana", "Ben", "Cat"]).await?;
     let invitation = enter(ana, &site.address).await?;
     count(ana, of_host, 3).await?;
@@ -87,7 +98,7 @@ fn a_released_page_joins_a_host_of_today() -> Result<()> {
 #[test]
 fn a_tab_that_saved_with_the_released_page_opens_with_todays() -> Result<()> {
     story(async |testbed| {
-        let site = Site::serve(testbed, RELEASED).await?;
+        let site = Site::serve(testbed, "shared-counter", RELEASED, &[]).await?;
         let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
         let invitation = enter(ana, &site.address).await?;
         count(ana, RELEASED, 3).await?;
