@@ -26,7 +26,8 @@ fn warming_up(player: &PlayerSnapshot) -> Rider {
 pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
     let words = use_words();
     let members = |team| snapshot.players.iter().filter(move |it| it.team == team);
-    let mut groups = if snapshot.teams.is_some() { Team::ALL.map(Some).into() } else { Vec::new() };
+    let has_teams = snapshot.settings.teams();
+    let mut groups = if has_teams { Team::ALL.map(Some).into() } else { Vec::new() };
     groups.extend(members(None).next().map(|_| None));
     // All groups have the same width and characters of one size, so the largest group decides.
     let largest = groups.iter().map(|&team| members(team).count()).max().unwrap_or(0).max(1);
@@ -35,7 +36,7 @@ pub(crate) fn Crowd(SnapshotProps { snapshot }: &SnapshotProps) -> Html {
     let style =
         format!("--columns: {}; --rows: {}", per_row * groups.len(), largest.div_ceil(per_row));
     let group = |&team: &Option<Team>| {
-        let heading = text::team(words, team).or(snapshot.teams.map(|_| words.also_watching()));
+        let heading = text::team(words, team).or(has_teams.then(|| words.also_watching()));
         html! {
             <div key={team.map_or(2, |it| it as u8)} data-team={team.map(|it| (it as u8).to_string())}>
                 { heading.map(|it| html! { <h2>{ it }</h2> }) }

@@ -62,7 +62,7 @@ pub(crate) fn Sheet(props: &SheetProps) -> Html {
 #[component]
 pub(crate) fn AboveSheets(ChildrenProps { children }: &ChildrenProps) -> Html {
     match use_open_sheet() {
-        Some(sheet) => create_portal(children.clone(), sheet),
+        Some(sheet) => into_sheet(sheet, children),
         None => children.clone(),
     }
 }
@@ -70,7 +70,19 @@ pub(crate) fn AboveSheets(ChildrenProps { children }: &ChildrenProps) -> Html {
 /// Shows its children in the open sheet, and only while one is open. It repeats what the sheet hides of the page.
 #[component]
 pub(crate) fn InOpenSheet(ChildrenProps { children }: &ChildrenProps) -> Html {
-    use_open_sheet().map(|sheet| create_portal(children.clone(), sheet)).unwrap_or_default()
+    use_open_sheet().map(|sheet| into_sheet(sheet, children)).unwrap_or_default()
+}
+
+/// A portal that Yew moves to another element loses its listeners, so each sheet gets a portal of its own.
+fn into_sheet(sheet: Element, children: &Html) -> Html {
+    let key = sheet.get_attribute("aria-label").unwrap_or_default();
+    html! { <Keyed {key}>{ create_portal(children.clone(), sheet) }</Keyed> }
+}
+
+/// Recreates its children when its key changes.
+#[component]
+fn Keyed(ChildrenProps { children }: &ChildrenProps) -> Html {
+    children.clone()
 }
 
 #[hook]
