@@ -82,7 +82,7 @@ jobs:
         uses: actions/upload-artifact@v7
         with:
           name: e2e-artifacts
-          path: e2e/artifacts
+          path: testing/e2e/artifacts
           if-no-files-found: ignore
 
   # With the newest Rust and the system's own settings of git, as a newcomer has them.

@@ -173,7 +173,7 @@ pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> R
     }
     let (mut command, mut left_out) = (command(program, THREADS), Vec::new());
     command
-        .current_dir(workspace.root().join("e2e"))
+        .current_dir(workspace.root().join("testing/e2e"))
         .args(words)
         .env("PATH", counterparts::path()?);
     setup.pass_to(&mut command);

@@ -12,16 +12,8 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use xtask_play::workspace::Workspace;
 
 /// The files and folders that tools make. A fresh clone lacks them, so no link may lead there.
-const GENERATED: [&str; 8] = [
-    ".git",
-    "target",
-    "dist",
-    "node_modules",
-    "__fuzz__",
-    "e2e/artifacts",
-    "fuzz/corpus",
-    "deploy/seesaw-server",
-];
+const GENERATED: [&str; 7] =
+    [".git", "target", "dist", "node_modules", "__fuzz__", "e2e/artifacts", "deploy/seesaw-server"];
 
 /// The beginning of the path of every decision record.
 const RECORDS: &str = "docs/adr/";

@@ -17,7 +17,7 @@ use zip::ZipArchive;
 const ZIP_VARIABLE: &str = "SEESAW_ZIP";
 
 /// The zip's path if the variable is not set.
-const DEFAULT_ZIP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../target/seesaw.zip");
+const DEFAULT_ZIP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../target/seesaw.zip");
 
 /// The path of the page.
 const PATH: &str = "/games/seesaw";

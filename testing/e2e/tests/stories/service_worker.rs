@@ -14,7 +14,7 @@ use e2e::{
 };
 
 /// The folder into which `cargo xtask` builds the app.
-const DIST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../dist");
+const DIST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
 
 /// The page's notice that a new version is ready.
 const NOTICE: &str = "A newer version of the game is ready.";

@@ -6,7 +6,7 @@ use anyhow::{Context, Result};
 
 use crate::{comparison::Build, process::Process, server::Server, testbed::Testbed};
 
-const PAGE: &str = include_str!("../library/yjs.html");
+const PAGE: &str = include_str!("../../../bench/library/yjs.html");
 
 /// The server lets browsers cache a file whose name ends like a hash, as the names from trunk do.
 const SCRIPT: &str = "yjs-0123456789abcdef.js";

@@ -16,7 +16,7 @@ const EMBED: &str = r#"<script src="SERVERembed.js"></script>"#;
 
 /// The script as a site has saved it from the server.
 const COPY: &str =
-    concat!("(() => {", include_str!("../../../crates/server/src/counter/embed.js"), "})();");
+    concat!("(() => {", include_str!("../../../../crates/server/src/counter/embed.js"), "})();");
 
 /// Loads the element's script only when the framework has rendered.
 const LATE_EMBED: &str = "<script>new MutationObserver((_, observer) => {

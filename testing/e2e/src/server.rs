@@ -24,7 +24,7 @@ const PATH_VARIABLE: &str = "SEESAW_SERVER";
 
 /// The path at which `cargo xtask play` and `cargo xtask test` build the binary, relative to this
 /// package.
-const DEFAULT_PATH: &str = "../target/debug/seesaw-server";
+const DEFAULT_PATH: &str = "../../target/debug/seesaw-server";
 
 /// A running server, which is killed when this is dropped.
 #[derive(Debug)]
