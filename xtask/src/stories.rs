@@ -197,7 +197,8 @@ pub(crate) fn prepare(workspace: &Workspace, setup: &Setup, words: &[&str]) -> R
 fn bundle_sites(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     let toolbox = tools::Toolbox::obtain(step, workspace, &[&tools::ESBUILD, &tools::FRAMEWORKS])?;
     let folder = workspace.scratch().join("sites");
-    let mut esbuild = toolbox.command("esbuild", "e2e/tests/sites/* --bundle --jsx=automatic")?;
+    let mut esbuild =
+        toolbox.command("esbuild", "testing/e2e/tests/sites/* --bundle --jsx=automatic")?;
     esbuild.current_dir(workspace.root()).arg(format!("--outdir={}", folder.display()));
     esbuild.env("NODE_PATH", toolbox.packages(&tools::FRAMEWORKS)?);
     run_quietly(step, esbuild).map(|_| folder)

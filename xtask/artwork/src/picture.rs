@@ -31,7 +31,7 @@ pub(crate) const PICTURES: [Picture; 5] = [
     icon("static/icons/maskable-512.png", 512, Margin::Background(MASKABLE_SAFE_ZONE)),
     icon("static/icons/apple-touch-180.png", 180, Margin::Background(APPLE_SAFE_ZONE)),
     Picture {
-        drawing: "tools/artwork/preview.svg",
+        drawing: "xtask/artwork/preview.svg",
         file: "static/preview.png",
         // The size that social networks and messengers show uncropped (<https://ogp.me>).
         width: 1_200,

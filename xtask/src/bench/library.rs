@@ -1,4 +1,4 @@
-//! Builds the two pages of `e2e/library`: a list with our library, and the same list with Yjs.
+//! Builds the two pages of `bench/library`: a list with our library, and the same list with Yjs.
 
 use std::{path::PathBuf, process::Command};
 
@@ -20,7 +20,7 @@ pub(super) fn build_for(step: &Step, workspace: &Workspace, program: &mut Comman
     let toolbox = Toolbox::obtain(step, workspace, &[&ESBUILD, &YJS])?;
     let (packages, bundle) = (toolbox.packages(&YJS)?, workspace.scratch().join("yjs.js"));
     let mut esbuild =
-        toolbox.command("esbuild", "e2e/library/yjs.js --bundle --minify --format=esm")?;
+        toolbox.command("esbuild", "bench/library/yjs.js --bundle --minify --format=esm")?;
     esbuild.current_dir(workspace.root()).env("NODE_PATH", packages);
     esbuild.arg(format!("--outfile={}", bundle.display()));
     run_quietly(step, esbuild)?;
@@ -33,7 +33,7 @@ pub(super) fn build_for(step: &Step, workspace: &Workspace, program: &mut Comman
 
 /// Returns the page's `dist` folder. The target folder is that of the examples, which have the same dependencies.
 fn build_ours(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
-    let project = Project::copy(workspace, &workspace.root().join("e2e/library"))?;
+    let project = Project::copy(workspace, &workspace.root().join("bench/library"))?;
     project.depend_on_path(&workspace.root().join("crates/yew"))?;
     let (scratch, toolbox) = (workspace.scratch(), Toolbox::obtain(step, workspace, &WITH_TRUNK)?);
     let dist = scratch.join("library");

@@ -12,8 +12,15 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use xtask_play::workspace::Workspace;
 
 /// The files and folders that tools make. A fresh clone lacks them, so no link may lead there.
-const GENERATED: [&str; 7] =
-    [".git", "target", "dist", "node_modules", "__fuzz__", "e2e/artifacts", "deploy/seesaw-server"];
+const GENERATED: [&str; 7] = [
+    ".git",
+    "target",
+    "dist",
+    "node_modules",
+    "__fuzz__",
+    "testing/e2e/artifacts",
+    "deploy/seesaw-server",
+];
 
 /// The beginning of the path of every decision record.
 const RECORDS: &str = "docs/adr/";
@@ -240,7 +247,7 @@ mod tests {
     #[test]
     fn generated_files_are_not_read_and_binary_files_have_no_text() {
         let root = tempfile::tempdir().unwrap();
-        for path in ["fuzz/target/a.md", "e2e/artifacts/a.md", "docs/a.png"] {
+        for path in ["testing/fuzz/target/a.md", "testing/e2e/artifacts/a.md", "docs/a.png"] {
             let file = root.path().join(path);
             fs::create_dir_all(file.parent().unwrap()).unwrap();
             fs::write(file, [0xff]).unwrap();
