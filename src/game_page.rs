@@ -240,7 +240,7 @@ impl GamePage {
                 let Some(playing) = self.entry.playing_mut() else { return false };
                 match &mut self.guards {
                     Some(guards) if playing.shown().must_confirm(&control) => {
-                        guards.ask_about(control)
+                        guards.ask_about(control);
                     }
                     _ => playing.control(control),
                 }

@@ -109,8 +109,8 @@ async fn check_podium(ana: &Player) -> Result<()> {
     ana.wait_for_announcement("You have 11 points").await?;
     // After a single round the podium compares the scores, 7 and 4.
     ana.wait_for_text("3 ahead of Ben").await?;
-    let is_on = "return [...document.querySelectorAll('label')]
-        .find(label => label.textContent.includes('Show reactions')).control.checked";
+    let is_on = "return [...document.querySelectorAll('.switch')]
+        .find(it => it.textContent.includes('Show reactions')).ariaPressed !== 'false'";
     ensure!(!ana.browser().script::<bool>(is_on, vec![]).await?, "the reactions are on");
     Ok(())
 }
