@@ -239,7 +239,7 @@ impl GamePage {
             Msg::Control(control) => {
                 let Some(playing) = self.entry.playing_mut() else { return false };
                 match &mut self.guards {
-                    Some(guards) if playing.shown().must_confirm(&control) => {
+                    Some(guards) if view_model::must_confirm(playing.shown(), &control) => {
                         guards.ask_about(control);
                     }
                     _ => playing.control(control),

@@ -8,6 +8,7 @@ mod awards;
 pub(crate) mod canvas;
 mod character;
 pub(crate) mod chart;
+mod confirmation;
 mod connection;
 mod cues;
 mod duel;
@@ -43,6 +44,7 @@ mod trial;
 
 pub(crate) use awards::{Award, awards};
 pub(crate) use character::{Character, Mood, Stroke};
+pub(crate) use confirmation::{is_needed_by_others, must_confirm};
 pub(crate) use connection::ConnectionQuality;
 pub(crate) use cues::{Cue, Cues};
 pub(crate) use duel::{Duellist, Seat, Seating, share_screen};

@@ -11,7 +11,7 @@ use crate::browser::back::BackGuard;
 use crate::browser::onward::OnwardKeys;
 use crate::browser::sleep::Sleep;
 use crate::memory::preferences;
-use crate::view_model::{Company, Page, Shown};
+use crate::view_model::{Company, Page, Shown, is_needed_by_others, must_confirm};
 
 /// The state that determines which buttons a page has, and where they are.
 #[derive(Clone, Copy, PartialEq)]
@@ -70,9 +70,9 @@ impl Guards {
     }
 
     pub(super) fn before_drawing(&mut self, page: Page, shown: Option<&Shown>, knock: Option<u32>) {
-        self.back.set_armed(shown.is_some_and(Shown::is_needed_by_others));
+        self.back.set_armed(shown.is_some_and(is_needed_by_others));
         // A question must not outlive its match, or its answer would hit the next match.
-        self.unconfirmed.take_if(|control| !shown.is_some_and(|it| it.must_confirm(control)));
+        self.unconfirmed.take_if(|control| !shown.is_some_and(|it| must_confirm(it, control)));
         let mut hands = self.hands.borrow_mut();
         let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
         hands.onward.show(page, if is_duel { || true } else { preferences::wants_extra_keys });

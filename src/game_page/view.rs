@@ -19,7 +19,7 @@ use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, GameMenu, Join, Lobby};
 use crate::text::{self, Failure, Remedy};
-use crate::view_model::{self, Company, Page, Recording, Shown};
+use crate::view_model::{self, Company, Page, Recording};
 
 impl GamePage {
     /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
@@ -129,7 +129,7 @@ impl GamePage {
         let (props, words) = (ctx.props(), ctx.props().language.words());
         let shown = self.entry.playing().map(Playing::shown);
         let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
-        let is_needed = shown.is_some_and(Shown::is_needed_by_others);
+        let is_needed = shown.is_some_and(view_model::is_needed_by_others);
         let on_leave = match is_needed {
             true => ctx.link().callback(|_| Msg::Control(Control::Leave)),
             false => props.on_leave.reform(|_| ()),

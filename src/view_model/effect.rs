@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, Event, RefusalReason, Snapshot, StartGate};
+use game::{Connection, Ending, Event, RefusalReason, Snapshot, StartGate};
 use protocol::delta::Colour;
 use protocol::gesture::Reaction;
 use protocol::id::{GameId, PlayerId};
@@ -121,32 +121,7 @@ impl Shown {
         }
     }
 
-    /// Whether leaving now would affect the match of other people.
-    #[must_use]
-    pub(crate) fn is_needed_by_others(&self) -> bool {
-        let Some(snapshot) = self.snapshot() else { return false };
-        // A page that is cut off does not know who is still there.
-        let is_informed = snapshot.connection == Connection::Connected { server: true };
-        let mut others = snapshot.players.iter().filter(|player| player.id != snapshot.me);
-        self.company != Company::Bots
-            && self.is_in_match()
-            && (snapshot.is_host() || snapshot.player(snapshot.me).is_some_and(|me| me.plays))
-            && others.any(|player| player.connected || !is_informed)
-    }
-
-    /// Whether the player must confirm a control, because a match runs and the control can't be taken back.
-    #[must_use]
-    pub(crate) fn must_confirm(&self, control: &Control) -> bool {
-        let hosted = self.snapshot().filter(|it| it.is_host() && self.is_in_match());
-        match *control {
-            Control::Leave => self.is_needed_by_others(),
-            Control::EndMatch | Control::ReplaceLink => hosted.is_some(),
-            Control::Remove(player) => hosted.is_some_and(|it| it.player(player).is_some()),
-            _ => false,
-        }
-    }
-
-    fn is_in_match(&self) -> bool {
+    pub(super) fn is_in_match(&self) -> bool {
         matches!(self.page().heading_of(), Page::Playing | Page::Result)
     }
 
@@ -347,27 +322,6 @@ mod tests {
         assert_eq!(names, ["", "Ana", "Ana", ""]);
     }
 
-    #[test]
-    fn what_can_not_be_taken_back_is_confirmed_during_a_match_and_only_then() {
-        let ben = PlayerId::from_random(1);
-        let lasting =
-            [Control::EndMatch, Control::Leave, Control::Remove(ben), Control::ReplaceLink];
-        for (phase, asks) in [
-            (Phase::Lobby, false),
-            (Phase::Countdown { left: Duration::from_secs(3) }, true),
-            (result().phase, true),
-            (Phase::Podium { winners: Vec::new() }, false),
-        ] {
-            let mut shown = Shown::default();
-            shown.show(Rc::new(Snapshot { me: PlayerId::from_random(0), ..guest(phase) }));
-            assert_eq!(lasting.each_ref().map(|it| shown.must_confirm(it)), [asks; 4]);
-            assert!(
-                !shown.must_confirm(&Control::Next)
-                    && !shown.must_confirm(&Control::CloseDoor(true))
-            );
-        }
-    }
-
     /// The effects of the last of these snapshots, after the others were shown.
     fn all_effects(snapshots: &[Snapshot], company: Company) -> Vec<Effect<'static>> {
         let (last, before) = snapshots.split_last().unwrap();
@@ -523,18 +477,5 @@ mod tests {
         let mut shown = Shown::default();
         shown.show(Rc::new(guest(Phase::Lobby)));
         assert_eq!(shown.effect_of_event(&refused), Some(Effect::LogRefusal(reason)));
-    }
-
-    #[test]
-    fn back_asks_only_if_other_people_are_affected() {
-        let asks = |company, is_ben_there| {
-            let (mut shown, mut game) = (Shown::new(company), snapshot(&[("Ana", 1), ("Ben", 1)]));
-            game.phase = Phase::Result { winners: Vec::new(), last: false };
-            game.players[1].connected = is_ben_there;
-            shown.show(Rc::new(game));
-            shown.is_needed_by_others()
-        };
-        assert!(asks(Company::Online, true) && asks(Company::Partner, true));
-        assert!(!asks(Company::Bots, true) && !asks(Company::Online, false));
     }
 }
