@@ -209,17 +209,22 @@ fn outcome(words: &Words, snapshot: &Snapshot) -> String {
 /// The most names in a list. A longer list names three and counts the rest, so that a heading stays short.
 const MOST_LISTED: usize = 4;
 
-/// Names as a list in a sentence.
+/// Names as a list in a sentence. A long list ends with the number of the others.
 fn listing(words: &Words, names: &[impl AsRef<str>]) -> String {
-    let told = if names.len() > MOST_LISTED { MOST_LISTED - 1 } else { names.len() };
-    let mut listed = String::new();
-    for (at, name) in names[..told].iter().enumerate() {
-        let between = if at + 1 == names.len() { words.and() } else { ", " };
-        listed += if at == 0 { "" } else { between };
-        listed += name.as_ref();
+    if names.len() <= MOST_LISTED {
+        return joined(names, words.and());
     }
-    if told < names.len() {
-        listed += &fill_in(words.and_others(), &[], &[(names.len() - told) as u64]);
+    let (told, others) = names.split_at(MOST_LISTED - 1);
+    joined(told, ", ") + &fill_in(words.and_others(), &[], &[others.len() as u64])
+}
+
+/// The items with commas between them, and with `before_last` in place of the last comma.
+fn joined(items: &[impl AsRef<str>], before_last: &str) -> String {
+    let mut listed = String::new();
+    for (at, item) in items.iter().enumerate() {
+        let between = if at + 1 == items.len() { before_last } else { ", " };
+        listed += if at == 0 { "" } else { between };
+        listed += item.as_ref();
     }
     listed
 }

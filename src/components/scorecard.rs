@@ -25,9 +25,9 @@ pub(crate) fn scorecard(words: &Words, snapshot: &Snapshot, card: &Scorecard) ->
             .collect(),
     };
     html! {
-        // With many rounds, a narrow screen scrolls the table sideways.
+        // If many rounds don't fit even in small type, the table scrolls sideways.
         <section class="scorecard" aria-label={words.scores_by_round()} tabindex="0"
-            style={format!("--rounds: {}", card.rounds().count())}>
+            data-teams={snapshot.teams.map(|_| "")} style={format!("--rounds: {}", card.rounds().count())}>
             <table>
                 <thead>
                     <tr>

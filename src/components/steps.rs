@@ -23,5 +23,6 @@ pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Html {
         }
     };
     let steps = text::steps(words, snapshot).into_iter().take(STEPS).map(step);
-    html! { <ol class="steps" role="list" aria-label={words.podium()}>{ for steps }</ol> }
+    let teams = snapshot.teams.map(|_| "");
+    html! { <ol class="steps" role="list" aria-label={words.podium()} data-teams={teams}>{ for steps }</ol> }
 }

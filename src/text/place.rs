@@ -5,7 +5,7 @@ use protocol::delta::{Colour, Team};
 use protocol::id::PlayerId;
 
 use super::number::{points, team_numbers};
-use super::{Words, fill, fill_in, listing, name};
+use super::{Words, fill, fill_in, joined, listing, name};
 use crate::view_model::{self, Gap, Place, Scorecard, TieBreak};
 
 /// How many players of a team are shown on its step.
@@ -67,7 +67,7 @@ pub(crate) fn came_close(
     let rounds: Vec<_> = scorecard.close_rounds(snapshot).iter().map(u8::to_string).collect();
     let has_won = view_model::has_won(snapshot, view_model::winners(snapshot), snapshot.me);
     let template = words.came_close()[usize::from(rounds.len() > 1)];
-    (!has_won && !rounds.is_empty()).then(|| fill(template, &[&listing(words, &rounds)]))
+    (!has_won && !rounds.is_empty()).then(|| fill(template, &[&joined(&rounds, words.and())]))
 }
 
 /// A player's distance to its nearest rival, "4 behind Ana", or what has decided a tie between them.
@@ -250,6 +250,10 @@ mod tests {
         assert_eq!(
             came_close(words, &snapshot, &card).unwrap(),
             "You came close in rounds 1 and 3"
+        );
+        assert_eq!(
+            came_close(words, &snapshot, &scorecard(&[&[35, 36][..]; 5])).unwrap(),
+            "You came close in rounds 1, 2, 3, 4 and 5"
         );
         snapshot.phase = Phase::Podium { winners: vec![snapshot.me] };
         assert_eq!(came_close(words, &snapshot, &card), None);
