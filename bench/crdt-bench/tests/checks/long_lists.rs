@@ -38,13 +38,14 @@ fn twenty_rows_that_are_left_of_100_000_take_under_4_kb() {
     assert!(document.tree().size() < 4_000, "{}", document.tree().size());
 }
 
+/// A row counts 8 bytes, and its position has a slot, a tag and an index. This author's tag takes one byte.
 #[test]
-fn a_position_takes_four_bytes_after_100_000_insertions_at_one_end() {
+fn an_index_takes_four_bytes_after_100_000_insertions_at_one_end() {
     for index in [0, usize::MAX] {
         let mut document = Document::default();
         edit(&mut document, 1, |list| {
             (0..100_000).for_each(|_| _ = list.insert(index, Register::default()));
         });
-        assert!(document.tree().size() <= 100_000 * (8 + 4), "{}", document.tree().size());
+        assert!(document.tree().size() <= 100_000 * (8 + 1 + 1 + 4), "{}", document.tree().size());
     }
 }
