@@ -130,9 +130,10 @@ impl GamePage {
         let shown = self.entry.playing().map(Playing::shown);
         let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
         let is_needed = shown.is_some_and(view_model::is_needed_by_others);
-        let on_leave = match is_needed {
-            true => ctx.link().callback(|_| Msg::Control(Control::Leave)),
-            false => props.on_leave.reform(|_| ()),
+        // A browser warns if a button submits a form that the same click has removed.
+        let (on_leave, kind) = match is_needed {
+            true => (ctx.link().callback(|_| Msg::Control(Control::Leave)), "submit"),
+            false => (props.on_leave.reform(|_| ()), "button"),
         };
         html! {
             <form class="exits" method="dialog">
@@ -142,7 +143,7 @@ impl GamePage {
                     </button>
                 }
                 if props.lobby.is_none() {
-                    <button class="alarm" onclick={on_leave}>{ words.leave() }</button>
+                    <button type={kind} class="alarm" onclick={on_leave}>{ words.leave() }</button>
                 }
             </form>
         }
