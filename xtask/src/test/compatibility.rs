@@ -1,4 +1,4 @@
-//! Checks that styles and scripts use only what the [oldest supported browsers](crate::floor) have, with stylelint
+//! Checks that styles and scripts use only what the browsers in `.browserslistrc` have, with stylelint
 //! and ESLint. Their settings in `xtask/browsers` name the exceptions.
 
 use anyhow::Result;
