@@ -242,14 +242,24 @@ impl Browser {
         }
     }
 
+    /// Lets pages copy a text after a click. The headless shell forbids that, unlike a person's browser.
+    pub async fn allow_copying(&self) -> Result<()> {
+        self.grant("clipboard-write").await
+    }
+
     /// The text on the clipboard.
     ///
     /// # Errors
     /// If nothing was copied yet.
     pub async fn clipboard(&self) -> Result<String> {
-        let grant = json!({ "permission": { "name": "clipboard-read" }, "setting": "granted" });
-        self.cdp()?.send_raw("Browser.setPermission", grant).await?;
+        self.grant("clipboard-read").await?;
         self.script("return navigator.clipboard.readText()", Vec::new()).await
+    }
+
+    async fn grant(&self, permission: &str) -> Result<()> {
+        let grant = json!({ "permission": { "name": permission }, "setting": "granted" });
+        self.cdp()?.send_raw("Browser.setPermission", grant).await?;
+        Ok(())
     }
 
     /// Sets the colour scheme that the system prefers.

@@ -4,7 +4,9 @@ use std::{env, path::Path};
 
 use anyhow::{Context, Result};
 use serde_json::json;
-use thirtyfour::{ChromeCapabilities, ChromiumLikeCapabilities, LoggingPrefsLogLevel};
+use thirtyfour::{
+    CapabilitiesHelper, ChromeCapabilities, ChromiumLikeCapabilities, LoggingPrefsLogLevel,
+};
 
 use super::{
     client::START_TIMEOUT,
@@ -79,6 +81,10 @@ fn capabilities(
     }
     if let Some(profile) = profile {
         capabilities.add_arg(&format!("--user-data-dir={}", profile.display()))?;
+        // With a given profile, the driver opens a first page in the headless shell only if it is told the browser's kind.
+        if env::var("CHROME").is_ok_and(|path| path.contains("headless-shell")) {
+            capabilities.set("browserName", "chrome-headless-shell")?;
+        }
     }
     if launcher.is_some() {
         capabilities.add_arg("--remote-debugging-pipe")?;

@@ -88,7 +88,11 @@ fn a_duplicate_does_not_take_the_player_of_a_busy_tab() -> Result<()> {
 /// If the first tab is then closed, its parked copy is the only way back to the player.
 #[test]
 fn a_duplicate_that_is_shown_while_it_starts_leaves_the_parked_player_alone() -> Result<()> {
-    const SHOW_WHEN_IT_ASKS: &str = "const tab = open(location.href);
+    // The headless shell never hides a tab by itself.
+    const SHOW_WHEN_IT_ASKS: &str = "Object.defineProperties(document,
+            { hidden: { value: true }, visibilityState: { value: 'hidden' } });
+        document.dispatchEvent(new Event('visibilitychange'));
+        const tab = open(location.href);
         const channel = tab.BroadcastChannel.prototype, post = channel.postMessage;
         channel.postMessage = function (question) {
             post.call(this, question);
@@ -97,7 +101,7 @@ fn a_duplicate_that_is_shown_while_it_starts_leaves_the_parked_player_alone() ->
     story(async |testbed| {
         let [_ana, ben] = testbed.game(["Ana", "Ben"]).await?;
         ben.browser().script::<()>(SHOW_WHEN_IT_ASKS, vec![]).await?;
-        until_page(&ben, "window.wasShown && document.hidden").await?;
+        until_page(&ben, "window.wasShown").await?;
         let is_parked: bool =
             ben.browser().script("return 'seesaw.parked' in localStorage", vec![]).await?;
         ensure!(is_parked, "the duplicate has removed the parked player");

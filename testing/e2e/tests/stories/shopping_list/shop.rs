@@ -99,6 +99,7 @@ fn a_shared_link_survives_a_messenger_and_a_new_list_leaves_the_old_one() -> Res
         let (ana, ben) = (start(testbed, "Ana").await?, start(testbed, "Ben").await?);
         let link = ana.open(server.address()).await?;
         ana.add("tea").await?;
+        ana.browser().allow_copying().await?;
         ana.browser().click(Role::Button, "Share").await?;
         ana.wait_for_text("The link is copied").await?;
         let escaped = ana.browser().clipboard().await?.replace('#', "%23");

@@ -16,8 +16,10 @@ use crate::shopping_list::{check_no_error, start};
 
 const EXAMPLE: &str = "shopping-list";
 
-const RELEASED_STORE: &str =
-    concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/server/tests/released/shopping-list/killed.gz");
+const RELEASED_STORE: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../../crates/server/tests/released/shopping-list/killed.gz"
+);
 
 /// The token of the kept member, which a page copies from the room's record. `localStorage` has it while the page is open.
 const MEMBER: &str = "Object.entries(localStorage).find(([key]) => key.endsWith('.member'))?.[1]";
