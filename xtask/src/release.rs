@@ -37,8 +37,8 @@ use xtask_play::{
 
 use crate::example::Project;
 
-/// The commit of version 0.1.5. Each release keeps the API of the releases before it.
-const COMMIT: &str = "e706e42b9fcd187e78419c26d808909f447b785b";
+/// The commit of version 0.1.6. Each release keeps the API of the releases before it.
+const COMMIT: &str = "c984f1059efa7856a1a3deea410972856d5a98bf";
 
 /// Makes the rustdoc of [`rust::rustdoc_of_hidden_items`] write JSON.
 pub(crate) const AS_JSON: &str = "--output-format=json";
