@@ -1,4 +1,4 @@
-//! The flags, variables and routes of versions 0.1.0 to 0.1.5, which the files in `tests/released` list.
+//! The flags, variables and routes of versions 0.1.0 to 0.1.6, which the files in `tests/released` list.
 
 use std::fs;
 
@@ -9,8 +9,11 @@ use server::{Config, CounterConfig};
 
 use crate::support::{TestServer, request};
 
-const OPTIONS: &str =
-    concat!(include_str!("../released/options.txt"), include_str!("../released/options-0.1.5.txt"));
+const OPTIONS: &str = concat!(
+    include_str!("../released/options.txt"),
+    include_str!("../released/options-0.1.5.txt"),
+    include_str!("../released/options-0.1.6.txt")
+);
 
 const ROUTES: &str =
     concat!(include_str!("../released/routes.txt"), include_str!("../released/routes-0.1.5.txt"));
