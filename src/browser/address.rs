@@ -171,11 +171,14 @@ pub(crate) fn is_local() -> bool {
     is_loopback(&browser::window().location().hostname().unwrap_or_default())
 }
 
+/// `host` is spelled as browsers do: in small letters, and an IP address in its shortest form.
 fn is_loopback(host: &str) -> bool {
-    host == "localhost"
+    let host = host.strip_suffix('.').unwrap_or(host);
+    let is_ipv4 = host.bytes().all(|byte| byte.is_ascii_digit() || byte == b'.');
+    matches!(host, "localhost" | "localhost.localdomain" | "ip6-localhost" | "ip6-loopback")
+        || matches!(host, "0.0.0.0" | "[::]" | "[::1]" | "[::ffff:7f00:1]")
         || host.ends_with(".localhost")
-        || host == "[::1]"
-        || host.starts_with("127.")
+        || (is_ipv4 && host.starts_with("127."))
 }
 
 /// Loads the page again.
@@ -207,10 +210,12 @@ mod tests {
 
     #[test]
     fn loopback_names_are_known() {
-        for host in ["localhost", "seesaw.localhost", "127.0.0.1", "[::1]"] {
+        let names = ["localhost", "localhost.", "a.localhost", "a.localhost.", "ip6-localhost."];
+        for host in names.into_iter().chain(["127.0.0.1", "127.0.1.1", "0.0.0.0", "[::1]", "[::]"])
+        {
             assert!(is_loopback(host), "{host}");
         }
-        for host in ["192.168.1.7", "seesaw.example", "localhost.example"] {
+        for host in ["192.168.1.7", "seesaw.example", "localhost.example", "127.example"] {
             assert!(!is_loopback(host), "{host}");
         }
     }

@@ -74,11 +74,13 @@ fn is_this_machine(client: IpAddr, host: &str) -> bool {
     client.to_canonical().is_loopback() && is_loopback_name(name)
 }
 
+/// Whether a name leads every machine to itself. No other site can register such a name.
 fn is_loopback_name(name: &str) -> bool {
-    let bare = name.strip_prefix('[').and_then(|name| name.strip_suffix(']')).unwrap_or(name);
-    name == "localhost"
+    let name = name.strip_suffix('.').unwrap_or(name).to_ascii_lowercase();
+    let address = name.trim_matches(['[', ']']).parse().map(|ip: IpAddr| ip.to_canonical());
+    matches!(&*name, "localhost" | "localhost.localdomain" | "ip6-localhost" | "ip6-loopback")
         || name.ends_with(".localhost")
-        || bare.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+        || address.is_ok_and(|ip| ip.is_loopback() || ip.is_unspecified())
 }
 
 #[cfg(test)]
@@ -90,7 +92,8 @@ mod tests {
         let ip = |text: &str| text.parse::<IpAddr>().expect("an address");
         let own =
             ["localhost:8080", "localhost", "127.0.0.1:80", "[::1]:80", "[::1]", "a.localhost"];
-        for host in own {
+        let rarer = ["localhost.:8080", "LocalHost", "ip6-localhost.", "0.0.0.0:80", "[::]:80"];
+        for host in own.into_iter().chain(rarer) {
             for client in ["127.0.0.1", "::1", "::ffff:127.0.0.1"] {
                 assert!(is_this_machine(ip(client), host), "{client} {host}");
             }
