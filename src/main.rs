@@ -6,8 +6,12 @@
 #[global_allocator]
 static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
 
-/// Mounts the app in a browser. A native build does nothing.
+/// Mounts the app in a browser. A native build says how to get there.
 fn main() {
     #[cfg(target_arch = "wasm32")]
     seesaw::mount();
+    #[cfg(not(target_arch = "wasm32"))]
+    println!(
+        "Seesaw runs in a browser. To build the game, serve it and open it, run:\n\n    cargo xtask play"
+    );
 }
