@@ -11,6 +11,7 @@ pub(crate) mod clipboard;
 pub(crate) mod crash;
 pub(crate) mod fingers;
 pub(crate) mod focus;
+pub(crate) mod game_server;
 pub(crate) mod gamepad;
 pub(crate) mod grace;
 pub(crate) mod key_sets;

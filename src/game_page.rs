@@ -10,6 +10,7 @@ mod challenge;
 mod controls;
 mod display;
 mod entry;
+mod failed;
 mod feedback;
 mod guards;
 mod knock;

@@ -6,11 +6,12 @@ use protocol::join_code::JoinCode;
 use transport::reception::{Answer, Knocker};
 use yew::prelude::*;
 
+use super::failed::Failed;
 use crate::browser::focus::PageFocus;
 use crate::browser::{clock, online, random};
 use crate::driver::ReceptionDriver;
 use crate::memory::last_game;
-use crate::pages::{Door, FailurePage, KnockingProps};
+use crate::pages::{Door, KnockingProps};
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
 
@@ -63,7 +64,7 @@ impl Component for KnockPage {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let KnockPageProps { code, profile, on_leave, .. } = ctx.props();
         if let Some(failure) = self.failure() {
-            return html! { <FailurePage {failure} on_remedy={ctx.link().callback(Msg::RemedyChosen)} /> };
+            return html! { <Failed {failure} on_remedy={ctx.link().callback(Msg::RemedyChosen)} /> };
         }
         let is_heard = self.knocker.side().answer() != Answer::NotYet;
         let on_cancel = on_leave.reform(|_| ());

@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::controls::{friends_label, reactions, sound_offer};
 use super::display::Unattended;
 use super::entry::{self, State};
+use super::failed::Failed;
 use super::playing::Playing;
 use super::reception::{self, Knock};
 use super::sharing::Invite;
@@ -17,7 +18,7 @@ use crate::browser::{self, address};
 use crate::components::{Lasting, NameForm, Preference, Preferences, Room, menu};
 use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
-use crate::pages::{Connecting, FailurePage, GameMenu, Join, Lobby};
+use crate::pages::{Connecting, GameMenu, Join, Lobby};
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::{self, Company, Page, Recording};
 
@@ -229,11 +230,7 @@ fn connecting(status: &'static str) -> Html {
     html! { <Connecting {status} /> }
 }
 
-fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {
-    if ctx.props().is_display {
-        // Nobody plays at a display, so it offers only a retry.
-        failure.remedies = &[Remedy::TryAgain];
-    }
+fn page_of_failure(ctx: &Context<GamePage>, failure: Failure) -> Html {
     let on_leave = ctx.props().on_leave.clone();
     let on_remedy = move |remedy| match remedy {
         // After a reload the tab enters the game again, as the same player.
@@ -242,5 +239,5 @@ fn page_of_failure(ctx: &Context<GamePage>, mut failure: Failure) -> Html {
         // These remedies are links.
         Remedy::Practise | Remedy::Duel => {}
     };
-    html! { <FailurePage {failure} {on_remedy} /> }
+    html! { <Failed {failure} is_display={ctx.props().is_display} {on_remedy} /> }
 }

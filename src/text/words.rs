@@ -106,7 +106,8 @@ catalogue::catalogue! {
         /// The site names no signalling server. The landing page shows the heading too.
         no_server: {
             "Playing with friends online needs a server",
-            "This site has none. You can race the bots here, or play a duel with two players on this device."
+            "This site has no game server. You can race the bots here, or play a duel with two players on this \
+             device."
         },
         /// The second part of the app's code can't be loaded.
         not_loaded: {

@@ -1,7 +1,7 @@
 //! The page that explains a failure, for each cause: what it says, and where it leads.
 
 use anyhow::{Result, ensure};
-use e2e::{Device, Player, Role, story};
+use e2e::{Device, Player, Role, StaticSite, story};
 
 #[test]
 fn a_link_to_a_game_without_a_host_is_explained() -> Result<()> {
@@ -51,6 +51,22 @@ fn an_unreachable_server_is_explained() -> Result<()> {
         failure.wait_for_text("It may have been stopped").await?;
         ensure!(failure.has_button("Try again").await?, "the page offers no way on");
         Ok(())
+    })
+}
+
+#[test]
+fn a_plain_file_server_is_not_taken_for_a_stopped_game_server() -> Result<()> {
+    const DIST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
+    story(async |testbed| {
+        testbed.set_home(testbed.keep(StaticSite::serve(DIST.as_ref()).await?).address());
+        let ana = testbed.player("Ana", Device::Desktop).await?;
+        ana.browser().ignore_console("404");
+        ana.open_landing_page().await?.enter_code("Ana", "R4CH3T").await?;
+        ana.failure().await?.wait_for_text("This site has no game server").await?;
+        ana.open_landing_page().await?.start_game("Ana").await?;
+        ana.failure().await?.wait_for_text("This site has no game server").await?;
+        ana.browser().click(Role::Link, "Practise").await?;
+        ana.round().await.map(drop)
     })
 }
 

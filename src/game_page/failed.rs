@@ -1,0 +1,35 @@
+//! The page of a game that has failed. If the server can't be reached, it asks whether the site has a server at all.
+
+use yew::prelude::*;
+
+use crate::browser::{self, game_server};
+use crate::components::use_words;
+use crate::pages::FailurePage;
+use crate::text::{self, Failure, Remedy};
+
+#[derive(PartialEq, Properties)]
+pub(super) struct FailedProps {
+    pub(super) failure: Failure,
+    #[prop_or_default]
+    pub(super) is_display: bool,
+    pub(super) on_remedy: Callback<Remedy>,
+}
+
+#[component]
+pub(super) fn Failed(FailedProps { failure, is_display, on_remedy }: &FailedProps) -> Html {
+    let words = use_words();
+    let is_unreachable = failure.problem == words.server_unreachable();
+    let is_missing = use_state_eq(|| false);
+    let setter = is_missing.setter();
+    use_effect_with(is_unreachable, move |_| {
+        if is_unreachable {
+            browser::spawn(async move { setter.set(game_server::is_missing().await) });
+        }
+    });
+    let mut failure = if is_unreachable && *is_missing { text::no_server(words) } else { *failure };
+    if *is_display {
+        // Nobody plays at a display, so it offers only a retry.
+        failure.remedies = &[Remedy::TryAgain];
+    }
+    html! { <FailurePage {failure} {on_remedy} /> }
+}
