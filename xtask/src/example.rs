@@ -12,7 +12,7 @@ use xtask_play::{
     files::{copy_below, files_below, has_extension, update},
     process::{capture, command, run_quietly},
     progress::Step,
-    tools::{self, Toolbox},
+    trunk,
     workspace::Workspace,
 };
 
@@ -55,13 +55,8 @@ pub(crate) fn build(step: &Step, workspace: &Workspace, example: Example) -> Res
     if fs::read_to_string(&stamp).unwrap_or_default() != hashes {
         let project = tempfile::tempdir()?;
         example.copy_out(workspace.root(), project.path(), &repository)?;
-        let tools = Toolbox::obtain(step, workspace, &tools::WITH_TRUNK)?;
-        let mut trunk = tools.command("trunk", "--skip-version-check build --release")?;
-        // Some systems set `NO_COLOR` to 1, but trunk accepts only true or false.
-        trunk
-            .current_dir(&project)
-            .env_remove("NO_COLOR")
-            .env("CARGO_TARGET_DIR", folder.join("target"));
+        let mut trunk = trunk::command(step, workspace, project.path())?;
+        trunk.args(["build", "--release"]).env("CARGO_TARGET_DIR", folder.join("target"));
         run_quietly(step, trunk)?;
         let lock = fs::read_to_string(project.path().join("Cargo.lock"))?;
         ensure!(!lock.contains(r#"name = "game""#), "the example depends on the game");
@@ -116,8 +111,7 @@ impl Example {
             ensure!(text.lines().count() <= lines, "{file} of {name} has more than {lines} lines");
             update(&project.join(file), text.replace(PATH_DEPENDENCY, &dependency).as_bytes())?;
         }
-        // The installed wasm-bindgen fits only the version in this file.
-        update(&project.join("Cargo.lock"), &fs::read(root.join("Cargo.lock"))?)
+        Ok(())
     }
 }
 

@@ -2,6 +2,7 @@
 //! programs run in an empty folder outside the repository.
 
 mod pebble;
+mod readme;
 
 use std::{
     path::{Path, PathBuf},
@@ -16,9 +17,7 @@ use xtask_play::{
     files::files_below,
     process::{capture, command, run_openly},
     program::{self, Build, ROUND, SERVER},
-    progress,
-    tools::{self, Toolbox},
-    trunk_hook,
+    progress, trunk_hook,
     workspace::{APP_IS_BUILT, Workspace},
 };
 
@@ -62,9 +61,9 @@ enum Way {
     Git,
     /// The same with the feature `without-game`; the game's files come from `--dist`
     WithoutGame,
-    /// `trunk serve`, on its usual ports
+    /// The README's `trunk serve`, on its usual ports
     TrunkServe,
-    /// `trunk build --release`, over plain HTTP
+    /// The README's `trunk build --release` and the server for its files, over plain HTTP
     TrunkBuild,
 }
 
@@ -193,10 +192,7 @@ impl Trial<'_> {
         for port in [trunk_hook::PORT, TRUNK_PORT] {
             ensure!(!is_open(port), "another program listens on port {port}");
         }
-        let mut trunk = self.trunk("serve --disable-address-lookup")?;
-        // Otherwise the lobby's link would lead the guest through the local network.
-        trunk.env("SEESAW_LISTEN", "127.0.0.1");
-        let mut trunk = Running::start(trunk, self.folder)?;
+        let mut trunk = Running::start(self.as_in_readme(readme::TRUNK_SERVE)?, self.folder)?;
         trunk.wait_for_line("listening on")?;
         trunk.wait_for_port(TRUNK_PORT)?;
         self.check_first_download()?;
@@ -223,22 +219,20 @@ impl Trial<'_> {
     }
 
     fn trunk_build(&self) -> Result<()> {
-        let mut trunk = self.trunk("build --release --dist")?;
-        trunk.arg(self.folder.join("app"));
-        run_openly(trunk)?;
-        let mut server = self.server(&self.setup.server);
-        server.args(["--dist", "app"]);
+        run_openly(self.as_in_readme(readme::TRUNK_BUILD)?)?;
+        let mut server = self.as_in_readme(readme::SERVE_DIST)?;
+        server.env("SEESAW_PORT", "0");
         self.play_on(server)
     }
 
-    fn trunk(&self, line: &str) -> Result<Command> {
-        let obtain = |step: &_| Toolbox::obtain(step, self.workspace, &tools::WITH_TRUNK);
-        let tools = progress::step("trunk", obtain)?;
-        let mut trunk = tools.command("trunk", &format!("--skip-version-check {line}"))?;
-        self.workspace.prepare(&mut trunk);
-        // Some systems set `NO_COLOR` to 1, but trunk accepts only true or false.
-        trunk.env_remove(APP_IS_BUILT).env_remove("NO_COLOR");
-        Ok(trunk)
+    /// The README's command with these `words`, except that it opens no browser.
+    fn as_in_readme(&self, words: &str) -> Result<Command> {
+        let mut cargo = self.workspace.cargo(&readme::cargo_line(words)?.replace(" --open", ""));
+        // Otherwise the lobby's link would lead the guest through the local network.
+        cargo.env("SEESAW_LISTEN", "127.0.0.1");
+        // Many systems set `NO_COLOR` to this value, which trunk itself refuses.
+        cargo.env("NO_COLOR", "1").env_remove(APP_IS_BUILT);
+        Ok(cargo)
     }
 
     /// Checks that an unpacked package is complete, and plays on its server.

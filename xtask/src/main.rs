@@ -8,7 +8,7 @@
 //! | `invariants` | the rules about dependencies and sources that the test command enforces |
 //! | `running`, `suite`, `table`, `report` | shared helpers |
 //!
-//! The commands `play` and `app`, and further helpers, are in the package [`xtask_play`].
+//! The commands `play`, `app` and `trunk`, and further helpers, are in the package [`xtask_play`].
 
 mod bench;
 mod browser;

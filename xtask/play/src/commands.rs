@@ -1,9 +1,11 @@
 //! The commands that this package runs by itself.
 
+use std::ffi::OsString;
+
 use anyhow::Result;
 use clap::Parser;
 
-use crate::{app, play, workspace::Workspace};
+use crate::{app, play, trunk, workspace::Workspace};
 
 /// A command that builds the game.
 #[derive(Parser)]
@@ -17,6 +19,13 @@ pub enum GameCommand {
         #[arg(long)]
         plain: bool,
     },
+    /// Install trunk and its tools, and run trunk on the game, or with `--config FOLDER` on another page
+    #[command(disable_help_flag = true)]
+    Trunk {
+        /// Trunk's arguments, such as `serve --open`
+        #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
+        words: Vec<OsString>,
+    },
 }
 
 impl GameCommand {
@@ -29,6 +38,7 @@ impl GameCommand {
             Self::Play(options) => play::run(options),
             Self::App { plain: false } => app::build(&Workspace::load()?),
             Self::App { plain: true } => app::build_plain(&Workspace::load()?),
+            Self::Trunk { words } => trunk::run(words),
         }
     }
 }

@@ -5,13 +5,14 @@
 //!
 //! | Modules | Purpose |
 //! | --- | --- |
-//! | `commands`, `play`, `trunk_hook` | the commands |
+//! | `commands`, `play`, `trunk`, `trunk_hook` | the commands |
 //! | `app`, `program` | the builds of the app and of the native programs |
 //! | `tools`, `rust`, `snap` | obtain the programs that the commands run |
-//! | `workspace`, `process`, `serve`, `poll`, `progress`, `files` | shared helpers |
+//! | `workspace`, `process`, `arguments`, `serve`, `poll`, `progress`, `files` | shared helpers |
 
 #[cfg(feature = "app")]
 pub mod app;
+mod arguments;
 #[cfg(feature = "app")]
 pub mod commands;
 pub mod files;
@@ -26,5 +27,7 @@ mod serve;
 pub mod snap;
 #[cfg(feature = "app")]
 pub mod tools;
+#[cfg(feature = "app")]
+pub mod trunk;
 pub mod trunk_hook;
 pub mod workspace;

@@ -1,11 +1,14 @@
 //! The program behind `cargo xtask`. It runs a [`GameCommand`] itself, and compiles the package `xtask` only for the
 //! other commands.
 
-use std::{env, process::Command};
+use std::env;
 
 use anyhow::{Context, Result};
 use clap::{Parser, Subcommand};
-use xtask_play::{commands::GameCommand, process::command};
+use xtask_play::{
+    commands::GameCommand,
+    process::{command, hand_over},
+};
 
 fn main() -> Result<()> {
     let name = env::args_os().nth(1).unwrap_or_default();
@@ -16,15 +19,4 @@ fn main() -> Result<()> {
     let mut xtask = command(cargo, "run --package xtask --");
     xtask.args(env::args_os().skip(1));
     hand_over(xtask).context("can't run cargo")
-}
-
-/// Replaces this process, so that signals reach the `program`.
-#[cfg(unix)]
-fn hand_over(mut program: Command) -> Result<()> {
-    Err(std::os::unix::process::CommandExt::exec(&mut program).into())
-}
-
-#[cfg(not(unix))]
-fn hand_over(mut program: Command) -> Result<()> {
-    std::process::exit(program.status()?.code().unwrap_or(1))
 }

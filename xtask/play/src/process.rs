@@ -105,6 +105,17 @@ pub fn run_openly(mut command: Command) -> Result<()> {
     Ok(())
 }
 
+/// Runs `command` in place of this process, so that signals reach it.
+///
+/// # Errors
+/// The program can't be started.
+pub fn hand_over(mut command: Command) -> Result<()> {
+    cfg_select! {
+        unix => Err(std::os::unix::process::CommandExt::exec(&mut command).into()),
+        _ => std::process::exit(command.status()?.code().unwrap_or(1)),
+    }
+}
+
 /// Runs `command` and returns its standard output alone.
 ///
 /// # Errors

@@ -86,13 +86,13 @@ impl Stopper {
 
 /// Sends SIGTERM. The error is ignored, because it only means that the process has already ended.
 #[cfg(unix)]
-fn terminate(id: u32) {
+pub(crate) fn terminate(id: u32) {
     use rustix::process::{Pid, Signal, kill_process};
     let id = i32::try_from(id).ok().and_then(Pid::from_raw);
     let _ended = id.map(|id| kill_process(id, Signal::TERM));
 }
 
 #[cfg(not(unix))]
-fn terminate(id: u32) {
+pub(crate) fn terminate(id: u32) {
     let _ended = crate::process::command("taskkill", &format!("/f /pid {id}")).output();
 }

@@ -208,6 +208,25 @@ impl Toolbox {
         Ok(Self { installed })
     }
 
+    /// Finds or installs [trunk and its tools](WITH_TRUNK), for a project with this version of wasm-bindgen.
+    pub(crate) fn for_trunk(
+        step: &Step,
+        workspace: &Workspace,
+        wasm_bindgen: String,
+    ) -> Result<Self> {
+        let mut installed = vec![
+            TRUNK.obtain(step, workspace)?,
+            WASM_BINDGEN.obtain_version(step, workspace, wasm_bindgen)?,
+        ];
+        match BINARYEN.obtain(step, workspace) {
+            Ok(binaryen) => installed.push(binaryen),
+            Err(error) => step.warn(format!(
+                "{error:#}\nOnly `--release` needs binaryen, and trunk then tries to download it from GitHub."
+            )),
+        }
+        Ok(Self { installed })
+    }
+
     /// Whether the optional `tool` is in the box.
     pub fn has(&self, tool: &Tool) -> bool {
         self.installed.iter().any(|installed| installed.name == tool.name)
@@ -258,8 +277,16 @@ impl Tool {
     }
 
     fn obtain(&self, step: &Step, workspace: &Workspace) -> Result<Installed> {
-        let (name, version) = (self.name, self.version(workspace)?);
-        let plugins = self.plugins(workspace)?;
+        self.obtain_version(step, workspace, self.version(workspace)?)
+    }
+
+    fn obtain_version(
+        &self,
+        step: &Step,
+        workspace: &Workspace,
+        version: String,
+    ) -> Result<Installed> {
+        let (name, plugins) = (self.name, self.plugins(workspace)?);
         if plugins.is_empty()
             && let Some(folder) = self.folder_on_path(&version)
         {

@@ -11,7 +11,7 @@ use std::{
     iter,
     net::{Ipv4Addr, TcpStream},
     path::PathBuf,
-    process::{Command, Stdio},
+    process::{self, Command, Stdio},
     thread,
     time::Duration,
 };
@@ -21,7 +21,7 @@ use clap::Parser;
 use sysinfo::{Pid, ProcessRefreshKind, ProcessStatus, ProcessesToUpdate, System, UpdateKind};
 
 use crate::{
-    poll,
+    arguments, poll,
     program::{self, Build, SERVER},
     serve::{self, Foreground},
     workspace::Workspace,
@@ -52,7 +52,13 @@ pub fn run(options: &Options) -> Result<()> {
     if let (Some(server), Some(trunk)) = (&options.server, options.trunk) {
         return guard(serve::command(server), Pid::from_u32(trunk));
     }
-    let Some(trunk) = serving_trunk() else { return Ok(()) };
+    let Some((trunk, words)) = serving_trunk() else { return Ok(()) };
+    if let Err(error) = check_port(&words) {
+        // Trunk goes on after a failed hook, and would pass each request on to itself.
+        eprintln!("Error: {error}");
+        serve::terminate(trunk.as_u32());
+        process::exit(1);
+    }
     // A server may already be running, from an earlier build or started by hand.
     if is_served()? {
         return Ok(());
@@ -65,6 +71,17 @@ pub fn run(options: &Options) -> Result<()> {
         Some(status) => bail!("the server failed ({status}); its last messages are above"),
         None => Ok(is_served()?.then_some(())),
     })
+}
+
+/// Refuses a command line with which trunk would take the server's port.
+pub(crate) fn check_port(words: &[OsString]) -> Result<()> {
+    let port = arguments::value(words, &["--port", "-p"], "TRUNK_SERVE_PORT");
+    ensure!(
+        !is_serve(words) || port != Some(PORT.to_string()),
+        "trunk can't serve on port {PORT}, because the signalling server needs that port: give trunk another \
+         `--port`, or none. The server shows the game at http://localhost:{PORT} too."
+    );
+    Ok(())
 }
 
 fn guard(mut server: Command, trunk: Pid) -> Result<()> {
@@ -89,8 +106,8 @@ fn is_running(system: &mut System, id: Pid) -> bool {
     system.process(id).is_some_and(|process| process.status() != ProcessStatus::Zombie)
 }
 
-/// The `trunk serve` that has started this process, if one has.
-fn serving_trunk() -> Option<Pid> {
+/// The `trunk serve` that has started this process, if one has, with its command line.
+fn serving_trunk() -> Option<(Pid, Vec<OsString>)> {
     let mut system = System::new();
     let commands = ProcessRefreshKind::nothing().with_cmd(UpdateKind::Always);
     system.refresh_processes_specifics(ProcessesToUpdate::All, true, commands);
@@ -98,7 +115,7 @@ fn serving_trunk() -> Option<Pid> {
     // This program's own name begins with "trunk" too.
     let mut ancestors = iter::successors(own, |process| system.process(process.parent()?)).skip(1);
     let trunk = ancestors.find(|process| process.name().to_string_lossy().starts_with("trunk"))?;
-    is_serve(trunk.cmd()).then(|| trunk.pid())
+    is_serve(trunk.cmd()).then(|| (trunk.pid(), trunk.cmd().to_vec()))
 }
 
 /// Whether trunk's command line names the command `serve`.
@@ -120,7 +137,7 @@ fn is_served() -> Result<bool> {
     ensure!(
         answered.is_ok() && response.contains(r#"{"origins":"#),
         "`trunk serve` needs port {PORT} for the signalling, but another program has it: stop that \
-         program, or run `cargo xtask play --port 0`"
+         program, or run `cargo xtask play`, which takes a free port"
     );
     Ok(true)
 }
@@ -128,10 +145,11 @@ fn is_served() -> Result<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::arguments::tests::words;
 
     #[test]
     fn only_the_command_serve_gets_a_server() {
-        let serves = |line: &str| is_serve(&line.split(' ').map(Into::into).collect::<Vec<_>>());
+        let serves = |line: &str| is_serve(&words(line));
         assert!(serves("trunk serve") && serves("/bin/trunk --config a.toml serve --dist build"));
         assert!(!serves("trunk build --dist serve") && !serves("trunk watch"));
     }
@@ -161,10 +179,28 @@ mod tests {
     }
 
     #[test]
-    fn trunk_passes_requests_on_to_the_servers_port() {
-        let config: toml::Table = include_str!("../../../Trunk.toml").parse().unwrap();
-        for proxy in config["proxy"].as_array().unwrap() {
-            assert!(proxy["backend"].as_str().unwrap().contains(&format!(":{PORT}/")), "{proxy}");
+    fn trunk_may_serve_on_any_port_but_the_servers() {
+        for line in ["trunk serve", "trunk serve --port 3000", "trunk serve -p 18080"] {
+            check_port(&words(line)).unwrap();
+        }
+        let error = check_port(&words("trunk serve --port 8080")).unwrap_err().to_string();
+        assert!(error.contains("another `--port`"), "{error}");
+    }
+
+    #[test]
+    fn trunk_passes_requests_on_to_the_servers_port_and_never_to_the_systems_proxy() {
+        let workspace = Workspace::load().unwrap();
+        let examples = fs_err::read_dir(workspace.root().join("examples")).unwrap();
+        let examples = examples.map(|entry| entry.unwrap().path()).filter(|path| path.is_dir());
+        for project in examples.chain([workspace.root().to_owned()]) {
+            let config = fs_err::read_to_string(project.join("Trunk.toml")).unwrap();
+            for proxy in config.parse::<toml::Table>().unwrap()["proxy"].as_array().unwrap() {
+                let backend = proxy["backend"].as_str().unwrap();
+                assert!(backend.contains(&format!(":{PORT}/")), "{proxy}");
+                // Trunk opens WebSockets directly in any case.
+                let is_direct = proxy.get("no_system_proxy") == Some(&true.into());
+                assert!(is_direct || backend.starts_with("ws:"), "{}: {proxy}", project.display());
+            }
         }
     }
 }

@@ -6,7 +6,8 @@ use anyhow::Result;
 use xtask_play::{
     process::run_quietly,
     progress::Step,
-    tools::{ESBUILD, Toolbox, WITH_TRUNK, YJS},
+    tools::{ESBUILD, Toolbox, YJS},
+    trunk,
     workspace::Workspace,
 };
 
@@ -35,10 +36,10 @@ pub(super) fn build_for(step: &Step, workspace: &Workspace, program: &mut Comman
 fn build_ours(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     let project = Project::copy(workspace, &workspace.root().join("bench/library"))?;
     project.depend_on_path(&workspace.root().join("crates/yew"))?;
-    let (scratch, toolbox) = (workspace.scratch(), Toolbox::obtain(step, workspace, &WITH_TRUNK)?);
+    let scratch = workspace.scratch();
     let dist = scratch.join("library");
-    let mut trunk = toolbox.command("trunk", "--skip-version-check build --release --dist")?;
-    trunk.arg(&dist).current_dir(project.folder()).env_remove("NO_COLOR");
+    let mut trunk = trunk::command(step, workspace, project.folder())?;
+    trunk.args(["build", "--release", "--dist"]).arg(&dist);
     trunk.env("CARGO_TARGET_DIR", scratch.join("example/target"));
     run_quietly(step, trunk).map(|_| dist)
 }

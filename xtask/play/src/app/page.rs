@@ -26,7 +26,7 @@ pub(super) struct Asset {
     attributes: Vec<(String, String)>,
 }
 
-/// The kinds of [trunk's assets](https://trunkrs.dev/assets/) that the page uses.
+/// The kinds of [trunk](https://trunk-rs.github.io/trunk/)'s assets that the page uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     /// A file or a folder that keeps its name.
