@@ -1,12 +1,13 @@
 //! Decides when a bot presses. It presses ← and → in turns at a pace that varies like a person's, and in a Party final
 //! it reacts to the traffic light.
 
+use core::ops::Range;
 use core::time::Duration;
 
 use game::{Direction, Session};
 use practice::Attention;
 use practice::random::Rng;
-use protocol::stage::{RoundId, Stage, StageRecord};
+use protocol::stage::{RoundId, StageRecord};
 use protocol::time::Instant;
 
 /// How far a pause between two presses differs from the mean at most, in percent.
@@ -22,7 +23,7 @@ pub(crate) struct Hands {
     rng: Rng,
     attention: Attention,
     last: Direction,
-    /// The latest round that the hands know of.
+    /// The round that the hands play.
     round: Option<RoundId>,
     press_at: Option<Instant>,
 }
@@ -46,14 +47,13 @@ impl Hands {
         session: &Session,
         now: Instant,
     ) -> Option<(RoundId, Direction, Instant)> {
-        let record = session.state().stage();
-        let Some(StageRecord { round, settings, stage: Stage::Round { starts_at, .. }, .. }) =
-            record
+        let Some((StageRecord { round, .. }, Range { start: starts_at, end: ends_at })) =
+            session.state().stage().zip(session.playing_time())
         else {
-            self.press_at = None;
+            // The same round may come back, after a moment in which another group's result was shown.
+            (self.round, self.press_at) = (None, None);
             return None;
         };
-        let ends_at = *starts_at + settings.round_length();
         if self.round.replace(*round) != Some(*round) {
             let starts = now + starts_at.saturating_since(session.game_time(now));
             let micros = u64::try_from(self.pause.as_micros()).unwrap_or(u64::MAX);
@@ -69,7 +69,7 @@ impl Hands {
                 self.press_at = None;
                 break;
             }
-            let since_start = session.game_time(at).saturating_since(*starts_at);
+            let since_start = session.game_time(at).saturating_since(starts_at);
             if let Some(wait) = session.lights().and_then(|it| self.attention.wait(it, since_start))
             {
                 self.press_at = Some(at + wait);
@@ -79,7 +79,7 @@ impl Hands {
             let percent = u32::try_from(percent).expect("it is about a hundred");
             self.press_at = Some(at + self.pause * percent / 100);
             // The session may have learned only now that the round begins later.
-            if session.game_time(at) >= *starts_at {
+            if session.game_time(at) >= starts_at {
                 self.last = match self.last {
                     Direction::Left => Direction::Right,
                     Direction::Right => Direction::Left,
@@ -93,10 +93,61 @@ impl Hands {
 
 #[cfg(test)]
 mod tests {
-    use game::{Control, limits};
+    use game::{Control, Input, limits};
     use practice::Clients;
+    use practice::clients::player;
+    use protocol::settings::Settings;
 
     use super::*;
+
+    #[test]
+    fn bots_press_for_their_whole_round_when_they_meet_a_group_that_began_later() {
+        let (second, pause) = (Duration::from_secs(1), Duration::from_millis(125));
+        for (earlier, later) in [([0, 1], [2, 3]), ([2, 3], [0, 1])] {
+            let mut clients = Clients::connected(4);
+            let settings = Settings::default().with_round_secs(60).with_pause_secs(None);
+            clients.control(0, Control::Settings(settings));
+            clients.control(0, Control::Start);
+            clients.pass(65 * second);
+            clients.part(&[2, 3]);
+            clients.pass(60 * second);
+            // The groups meet at the next dial of a host, which is then made to fall into the later countdown.
+            let mut trial = clients.clone();
+            trial.pass(10 * second);
+            trial.part(&[]);
+            let is_whole =
+                |it: &Clients| it.snapshot(0).players.iter().filter(|it| it.connected).count() == 4;
+            trial.pass_until("the groups meet", 50 * second, is_whole);
+            let meeting =
+                trial.now().saturating_since(clients.now()).as_millis() / pause.as_millis();
+
+            let (mut hands, mut made) = ([0; 4].map(|_| Hands::new(pause, Rng::new(1))), [0; 4]);
+            for step in 0..meeting + 8 * 70 {
+                for (group, _) in
+                    [(earlier, 0), (later, meeting - 4)].iter().filter(|it| it.1 == step)
+                {
+                    group.iter().for_each(|&bot| clients.control(bot, Control::Next));
+                }
+                if step == 8 * 10 {
+                    clients.part(&[]);
+                }
+                clients.pass(pause);
+                for (bot, hands) in hands.iter_mut().enumerate() {
+                    while let Some((_, direction, at)) =
+                        hands.press(clients.session(bot), clients.local(bot))
+                    {
+                        clients.input(bot, Input::Press { direction, at });
+                        made[bot] += 1;
+                    }
+                }
+            }
+            let snapshot = clients.snapshot(0);
+            let counted =
+                [0, 1, 2, 3].map(|bot| snapshot.player(player(bot)).unwrap().total_presses);
+            assert_eq!(counted, made);
+            assert!(made.iter().all(|presses| presses.abs_diff(8 * 60) < 10), "{made:?}");
+        }
+    }
 
     #[test]
     fn a_bot_whose_clock_was_behind_does_not_start_late() {
