@@ -82,8 +82,10 @@ pub enum Refusal {
     /// The room would pass its limit of pieces or of bytes.
     #[error("this room has reached the size that the server keeps for one room")]
     RoomFull,
-    /// The page's address has created its share of rooms for now.
-    #[error("too many new rooms have come from this network, so the server takes this one later")]
+    /// The page's address has added its share of rooms or of bytes for now.
+    #[error(
+        "this network has stored as much as the server allows for now, so the server takes this change later"
+    )]
     TooManyRooms,
     /// The store has reached its limit, or its disk is full.
     #[error("the server has no space left for rooms")]

@@ -88,7 +88,12 @@ pub(super) const GROWTH: [&str; 2] = ["--address-growth=50kB", "--proxied"];
 pub(super) async fn an_address_that_has_grown_enough_still_edits(node: &mut Node) {
     assert_eq!(node.put(1, piece(0, 40_000), &[]).await, None);
     for room in [1, 2] {
-        assert_eq!(node.put(room, piece(99, 20_000), &[]).await, Some(Refusal::TooManyRooms));
+        let refusal = node.put(room, piece(99, 20_000), &[]).await;
+        assert_eq!(refusal, Some(Refusal::TooManyRooms));
+        assert!(
+            refusal
+                .is_some_and(|it| it.to_string().contains("stored as much as the server allows"))
+        );
     }
     node.until_logged("--address-growth").await;
     for id in 0..10 {
