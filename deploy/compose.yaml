@@ -17,13 +17,15 @@ services:
     # Docker's default driver never deletes a log.
     logging: { driver: local }
     ports: ["80:80", "443:443", "443:443/udp"]
+    # Each variable that `seesaw-server --help` names can be set in `.env`. Three of them have a short name too.
+    env_file: [{ path: .env, required: false }]
     environment:
-      SEESAW_DOMAIN: ${DOMAIN:?set DOMAIN to the name that players open}
-      SEESAW_STATE: /counts
-      # `STORE=` in `.env` switches the world counter off.
-      SEESAW_STORE: ${STORE-/counts/counter}
-      # `KEEP_ROOMS=/counts/rooms` in `.env` keeps the rooms of applications.
-      SEESAW_KEEP_ROOMS: ${KEEP_ROOMS-}
+      SEESAW_DOMAIN: ${SEESAW_DOMAIN:-${DOMAIN:?set DOMAIN to the name that players open}}
+      SEESAW_STATE: ${SEESAW_STATE:-/counts}
+      # An empty value switches the world counter off.
+      SEESAW_STORE: ${STORE-${SEESAW_STORE-/counts/counter}}
+      # `/counts/rooms` keeps the rooms of applications.
+      SEESAW_KEEP_ROOMS: ${KEEP_ROOMS:-${SEESAW_KEEP_ROOMS-}}
     volumes: ["counts:/counts"]
     # A new volume belongs to root, who has no other right here than to listen on these ports.
     user: "0:0"

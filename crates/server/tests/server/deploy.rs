@@ -56,18 +56,33 @@ fn every_variable_that_a_file_sets_is_one_of_an_option() {
     assert!(found > 5, "{found}");
 }
 
+fn compose_value(name: &str) -> String {
+    let compose = deploy("compose.yaml");
+    let value = compose.lines().find_map(|line| line.trim().strip_prefix(name)?.strip_prefix(": "));
+    value.unwrap_or_else(|| panic!("there is no {name}")).to_owned()
+}
+
+/// The value of a variable in the container, if `.env` does not set it.
+pub(crate) fn compose_default(variable: &str) -> String {
+    compose_value(variable).trim_end_matches('}').rsplit('-').next().unwrap_or_default().to_owned()
+}
+
+#[test]
+fn the_compose_file_drops_no_variable_of_the_operator() {
+    assert!(compose_value("env_file").contains("path: .env"));
+    // What the file sets itself takes precedence over `env_file`.
+    for variable in words(&deploy("compose.yaml"), "SEESAW_") {
+        assert!(compose_value(&variable).contains(&format!("${{{variable}")), "{variable}");
+    }
+}
+
 /// The counts and the certificate must outlast the container.
 #[test]
 fn the_compose_file_keeps_the_state_in_its_volume_and_opens_the_ports_of_a_domain() {
-    let compose = deploy("compose.yaml");
-    let value = |name: &str| {
-        let value = compose.lines().find_map(|line| line.trim().strip_prefix(name));
-        value.unwrap_or_else(|| panic!("there is no {name}"))
-    };
-    let volume = value("volumes: [\"counts:").trim_end_matches(['"', ']']);
-    assert_eq!(value("SEESAW_STATE: "), volume);
-    assert!(value("SEESAW_STORE: ").contains(&format!("-{volume}/")));
-    assert_eq!(value("ports: "), r#"["80:80", "443:443", "443:443/udp"]"#);
+    let state = compose_default("SEESAW_STATE");
+    assert_eq!(compose_value("volumes"), format!(r#"["counts:{state}"]"#));
+    assert!(compose_default("SEESAW_STORE").starts_with(&format!("{state}/")));
+    assert_eq!(compose_value("ports"), r#"["80:80", "443:443", "443:443/udp"]"#);
     assert!(!deploy("Dockerfile").contains("SEESAW_PORT"), "it would replace the domain's port");
 }
 
