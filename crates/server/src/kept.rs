@@ -11,6 +11,7 @@ mod growth;
 mod index;
 mod jetstream;
 mod memory;
+mod pipe;
 mod progress;
 mod route;
 mod rules;

@@ -23,5 +23,9 @@ pub(crate) fn given(matches: &ArgMatches) -> Option<RoomsCommand> {
 /// Runs the command. The log has only warnings, such as why NATS can't be reached, because cron mails all output.
 pub(crate) fn run(command: &RoomsCommand) -> Result<(), RoomsError> {
     logs::start(Targets::new().with_target("server", Level::WARN));
-    command.run().map(|line| println!("{line}"))
+    let line = command.run()?;
+    if !line.is_empty() {
+        println!("{line}");
+    }
+    Ok(())
 }

@@ -16,13 +16,14 @@ use crate::kept::{KeptRooms, Limits, Shape};
 #[command(next_help_heading = "Kept rooms")]
 pub(super) struct KeptOptions {
     /// Keep the encrypted rooms of pages that ask for it, in this file, which is created if there is none; with
-    /// `--nats` the rooms are in JetStream, and the name is not used [default: no room is kept, and none with an empty
-    /// name]
+    /// `--nats` the rooms are in JetStream, and an existing file is marked as unused [default: no room is kept, and
+    /// none with an empty name]
     #[arg(long, value_name = "FILE", env = "SEESAW_KEEP_ROOMS",
           value_parser = OsStringValueParser::new().map(PathBuf::from))]
     keep_rooms: Option<PathBuf>,
 
-    /// For how many days a room is kept after a page has last opened it
+    /// For how many days a room is kept after a page has last opened it; only the time during which a server runs
+    /// counts
     #[arg(long, value_name = "DAYS", default_value_t = 180, value_parser = days, env = "SEESAW_KEEP_DAYS")]
     keep_days: u32,
 

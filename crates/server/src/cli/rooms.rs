@@ -29,7 +29,7 @@ pub enum RoomsCommand {
             default_value_if("nats", ArgPredicate::IsPresent, "nats")
         )]
         keep_rooms: PathBuf,
-        /// The new file
+        /// The new file, or `-` for standard output
         copy: PathBuf,
         /// The further options.
         #[command(flatten)]
@@ -56,7 +56,7 @@ pub struct RestoreOptions {
     /// The store, unless `--nats` is given; either store is created if there is none
     #[arg(long, value_name = "FILE", env = "SEESAW_KEEP_ROOMS", required_unless_present = "nats")]
     keep_rooms: Option<PathBuf>,
-    /// The back-up, or the file of another store
+    /// The back-up, the file of another store, or `-` for standard input
     copy: PathBuf,
     #[command(flatten)]
     nats: NatsOptions,
@@ -66,6 +66,7 @@ pub struct RestoreOptions {
 
 impl RoomsCommand {
     /// Carries the command out. Returns a line for the operator, and prints the progress of a long run to standard error.
+    /// The line is empty if the back-up itself went to standard output.
     ///
     /// # Errors
     ///

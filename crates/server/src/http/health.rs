@@ -87,7 +87,9 @@ impl Readiness {
         } else if self.0.not_keeping.load(Ordering::Relaxed) {
             Some("no room is kept: the store of `--keep-rooms` can't be used; see the log\n")
         } else if self.0.full.load(Ordering::Relaxed) {
-            Some("kept rooms can't grow: the disk of their store is full\n")
+            Some(
+                "kept rooms can't grow: the disk of their store is full, or the store confirms no change\n",
+            )
         } else if self.0.cut_off.load(Ordering::Relaxed) {
             Some(
                 "the other nodes are lost: only clients of this node reach each other; see the log\n",

@@ -17,6 +17,13 @@ impl RoomsError {
         Self { what, source: Box::new(cause) }
     }
 
+    pub(super) fn unrestorable(
+        backup: impl Display,
+        cause: impl Error + Send + Sync + 'static,
+    ) -> Self {
+        Self::new(format!("the rooms of {backup} can't be restored"), cause)
+    }
+
     pub(super) fn unusable(store: impl Display, cause: impl Error + Send + Sync + 'static) -> Self {
         Self::new(format!("the store of rooms {store} can't be used"), cause)
     }

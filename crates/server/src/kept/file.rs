@@ -45,6 +45,12 @@ enum Fault {
         "the file is damaged; put a back-up in its place, or remove it and let the pages fill a new one"
     )]
     Damaged(#[source] Option<Box<redb::Error>>),
+    #[error("this back-up is damaged; copy it again, or take an earlier one")]
+    DamagedBackup(#[source] Option<Box<redb::Error>>),
+    #[error(
+        "this back-up is damaged, or the file is something else; unpack it first if it is compressed"
+    )]
+    ForeignBackup,
     #[error(
         "the file exists already; name a new file, or give `--replace` to replace an earlier back-up"
     )]
@@ -72,6 +78,16 @@ enum Fault {
 impl Fault {
     fn at(self, path: &Path) -> RoomsError {
         RoomsError::unusable(path.display(), self)
+    }
+
+    /// As [`at`](Self::at), with the advice that suits a back-up.
+    fn at_backup(self, name: &Path) -> RoomsError {
+        let fault = match self {
+            Self::Damaged(cause) => Self::DamagedBackup(cause),
+            Self::Foreign => Self::ForeignBackup,
+            fault => fault,
+        };
+        RoomsError::unrestorable(name.display(), fault)
     }
 
     fn is_lack_of_space(&self) -> bool {

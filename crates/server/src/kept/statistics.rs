@@ -83,7 +83,7 @@ impl Statistics {
         self.readiness.set_keeping(is_ready);
     }
 
-    /// Sets whether the store's disk is full. The store can then still be used.
+    /// Sets whether the store's disk is full, or seems to be. The store can then still be read.
     pub(super) fn set_full(&self, is_full: bool) {
         self.readiness.set_full(is_full);
     }

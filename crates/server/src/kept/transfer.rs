@@ -7,6 +7,7 @@ use super::error::RoomsError;
 use super::file::{Backup, FileStore, Snapshot, note};
 use super::index::Room;
 use super::jetstream::{Archive, Settings};
+use super::pipe::Spool;
 use super::progress::Progress;
 
 /// Rooms are written when they have this many bytes together, or when they are [`BATCH_ROOMS`].
@@ -20,14 +21,16 @@ const BATCH_ROOMS: usize = 256;
 )]
 struct TooLarge;
 
-/// Returns a line for the operator.
+/// Returns a line for the operator, which is empty if the back-up has taken standard output.
 pub(crate) fn back_up(
     file: &Path,
     stream: Option<&Settings>,
     to: &Path,
     replaces: bool,
 ) -> Result<String, RoomsError> {
-    let backup = Backup::begin(to, file, replaces)?;
+    let spool = Spool::for_output(to, file)?;
+    let backup =
+        Backup::begin(&spool.as_ref().map_or_else(|| to.into(), Spool::path), file, replaces)?;
     let add = |rooms: &[Room]| backup.add(rooms);
     let rooms = if let Some(settings) = stream {
         let store = Archive::open(settings, false)?;
@@ -38,7 +41,10 @@ pub(crate) fn back_up(
         copy(store.rooms()?, store.bytes, add)?
     };
     backup.finish()?;
-    Ok(format!("rooms in {}: {rooms}", to.display()))
+    let Some(spool) = spool else { return Ok(format!("rooms in {}: {rooms}", to.display())) };
+    spool.send()?;
+    eprintln!("rooms in the back-up: {rooms}");
+    Ok(String::new())
 }
 
 /// Returns a line for the operator.
@@ -47,7 +53,9 @@ pub(crate) fn restore(
     stream: Option<&Settings>,
     from: &Path,
 ) -> Result<String, RoomsError> {
-    let backup = Snapshot::open(from)?;
+    let spool = Spool::of_input(from, file)?;
+    let backup =
+        Snapshot::open_backup(&spool.as_ref().map_or_else(|| from.into(), Spool::path), from)?;
     if let Some(settings) = stream {
         let store = Archive::open(settings, true)?;
         let rooms = copy(backup.rooms()?, backup.bytes, |rooms| store.add(rooms))?;

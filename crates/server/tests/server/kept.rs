@@ -6,6 +6,8 @@ mod faults;
 mod file;
 mod jetstream;
 mod ledger;
+#[cfg(unix)]
+mod recipes;
 mod regions;
 mod route;
 

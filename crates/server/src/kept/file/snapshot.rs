@@ -15,6 +15,8 @@ use crate::kept::progress::Progress;
 
 pub(in crate::kept) struct Snapshot {
     path: PathBuf,
+    /// What the operator has called the file, if it is a back-up.
+    backup_name: Option<PathBuf>,
     checked: ReadTransaction,
     _database: Database,
     /// Keeps a server from reusing the pages of the snapshot. `None` for the store of a crashed server.
@@ -26,6 +28,12 @@ pub(in crate::kept) struct Snapshot {
 impl Snapshot {
     pub(in crate::kept) fn open(path: &Path) -> Result<Self, RoomsError> {
         catch_damage(|| Self::check(path)).map_err(|fault| fault.at(path))
+    }
+
+    /// Opens a back-up that the operator has called `name`.
+    pub(in crate::kept) fn open_backup(path: &Path, name: &Path) -> Result<Self, RoomsError> {
+        let snapshot = catch_damage(|| Self::check(path)).map_err(|fault| fault.at_backup(name))?;
+        Ok(Self { backup_name: Some(name.to_owned()), ..snapshot })
     }
 
     fn check(path: &Path) -> Result<Self, Fault> {
@@ -47,14 +55,26 @@ impl Snapshot {
             return Err(Fault::Foreign);
         }
         let bytes = stored_bytes(&checked)?;
-        Ok(Self { path: path.to_owned(), checked, _database: database, pin, header, bytes })
+        Ok(Self {
+            path: path.to_owned(),
+            backup_name: None,
+            checked,
+            _database: database,
+            pin,
+            header,
+            bytes,
+        })
     }
 
     pub(in crate::kept) fn rooms(
         &self,
     ) -> Result<impl Iterator<Item = Result<Room, RoomsError>>, RoomsError> {
-        let rooms = read_rooms(&self.checked).map_err(|fault| fault.at(&self.path))?;
-        Ok(rooms.map(|room| self.check_unchanged().and(room).map_err(|fault| fault.at(&self.path))))
+        let explain = |fault: Fault| match &self.backup_name {
+            Some(name) => fault.at_backup(name),
+            None => fault.at(&self.path),
+        };
+        let rooms = read_rooms(&self.checked).map_err(explain)?;
+        Ok(rooms.map(move |room| self.check_unchanged().and(room).map_err(explain)))
     }
 
     /// Without a pin, a server that has started meanwhile may have overwritten what was read.

@@ -30,7 +30,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_hours(1);
 /// How long the thread waits for requests before it does its regular work.
 const LONGEST_WAIT: Duration = Duration::from_secs(1);
 
-/// For how long after a fault the store writes nothing. Meanwhile a refusal costs no attempt.
+/// For how long after a fault the store writes nothing.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// Starts the thread. It closes the store and ends when the last sender is dropped.
@@ -118,7 +118,8 @@ impl Worker {
                 answers = self.attempt(&mut jobs, false);
                 self.disk.set_lacking(answers.is_some());
             }
-        } else if self.store.database.is_some() {
+        } else if self.store.database.is_some() || self.lacks_space() {
+            // The write that failed may have been the store's own, and this opens the store again.
             answers = self.attempt(&mut jobs, false);
         }
         self.statistics.set_full(self.disk.is_full());

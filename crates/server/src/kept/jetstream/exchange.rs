@@ -47,6 +47,15 @@ impl<'a> Exchange<'a> {
                     node.statistics.set_full(true);
                     space = Space::ReadOnly;
                 }
+                // Newer versions of NATS answer no write while their disk is full.
+                Err(Fault::Unconfirmed) => {
+                    node.statistics.set_full(true);
+                    if self.request.wants_change() {
+                        return Err(Fault::Unconfirmed);
+                    }
+                    // Only the room's renewal has failed, and the room can still be read.
+                    space = Space::ReadOnly;
+                }
                 Err(fault) => return Err(fault),
             }
         }

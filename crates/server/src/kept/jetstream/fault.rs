@@ -2,7 +2,7 @@
 
 use std::error::Error;
 
-use async_nats::jetstream::context::{PublishError, RequestError};
+use async_nats::jetstream::context::{PublishError, PublishErrorKind, RequestError};
 use async_nats::jetstream::stream::RawMessageError;
 use async_nats::jetstream::{self, ErrorCode};
 
@@ -40,6 +40,8 @@ pub(super) enum Fault {
     Setup(usize, jetstream::Error),
     #[error("JetStream has no space: {0}")]
     Full(PublishError),
+    #[error("JetStream has not confirmed a change; its disk may be full, so see the log of NATS")]
+    Unconfirmed,
     #[error("the stream has reached its `max_bytes`")]
     AtLimit,
     #[error(
@@ -70,6 +72,7 @@ impl From<PublishError> for Fault {
                 | ErrorCode::STORAGE_RESOURCES_EXCEEDED
                 | ErrorCode::STREAM_STORE_FAILED,
             ) => Self::Full(error),
+            _ if error.kind() == PublishErrorKind::TimedOut => Self::Unconfirmed,
             _ => Self::Write(error),
         }
     }

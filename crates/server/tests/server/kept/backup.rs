@@ -112,8 +112,36 @@ async fn a_damaged_file_gives_an_error_and_the_last_back_up_stays() {
     folder.fails(&nightly, "damaged").await;
     assert!(folder.read("copy") == good);
     damage("copy");
-    folder.fails("restore --keep-rooms=new copy", "damaged").await;
+    folder.fails("restore --keep-rooms=new copy", "this back-up is damaged").await;
+    for length in [0, 5, 100, 4_096, good.len() / 2, good.len() - 1] {
+        fs::write(folder.path("copy"), &good[..length]).expect("it is writable");
+        folder.fails("restore --keep-rooms=new copy", "this back-up is damaged").await;
+    }
     assert_eq!(fs::read_dir(folder.path("")).expect("it exists").count(), 2);
+}
+
+#[cfg(unix)]
+#[tokio::test]
+async fn a_back_up_passes_through_standard_output_and_input() {
+    let folder = Folder::new();
+    let node = folder.start(&[]).await;
+    assert_eq!(node.put(1, piece(1, 300_000), &[]).await, None);
+    node.kill().await;
+    for (back_up, restore) in [
+        ("$back_up - > copy", "$restore copy"),
+        ("$back_up /dev/stdout | cat > copy", "cat copy | $restore /dev/stdin"),
+        ("TMPDIR=missing $back_up --replace - > copy", "TMPDIR=missing $restore - < copy"),
+        ("$back_up ./-", "$restore - && mv ./- copy"),
+    ] {
+        let variables = [("back_up", "back-up"), ("restore", "restore")]
+            .map(|(name, command)| (name, format!("seesaw-server rooms {command} {FILE}")));
+        let script = format!("{back_up} && rm rooms && {restore} && rm copy");
+        folder.shell(&script, variables).await.expect(&script);
+        assert_eq!(fs::read_dir(folder.path("")).expect("it exists").count(), 1, "{script}");
+        let node = folder.start(&[]).await;
+        assert!(node.read(1).await == [piece(1, 300_000)], "{script}");
+        node.kill().await;
+    }
 }
 
 #[tokio::test]

@@ -92,28 +92,66 @@ mod slow {
         }
     }
 
-    #[cfg(target_os = "linux")]
+    /// NATS 2.15 answers no write while its disk is full. A stream without acknowledgements does so in any version.
     #[tokio::test]
-    async fn a_full_disk_fails_the_readiness_and_the_space_of_deleted_rooms_is_used_again() {
-        use tokio::process::Command;
+    async fn writes_that_time_out_fail_the_readiness_until_one_is_confirmed() {
+        let Some(bus) = Bus::start("", "") else { return };
+        let node = bus.node(&[]).await;
+        assert_eq!(node.put(1, piece(1, 5), &[]).await, None);
+        for (no_ack, refusal, status) in [(true, Some(Refusal::Failed), 503), (false, None, 200)] {
+            let config = Config { no_ack, ..bus.info().await.config };
+            bus.context().await.update_stream(config).await.expect("the stream exists");
+            assert_eq!(node.put(2, piece(2, 5), &[]).await, refusal);
+            assert_eq!(node.read(1).await, [piece(1, 5)]);
+            assert_eq!(node.readiness().await, status);
+        }
+    }
 
-        use crate::support::{request, within};
-
-        let folder = tempfile::tempdir().expect("a temporary folder");
+    /// Starts a server on a disk of 24 MiB at `folder`. Also returns the path of another file on that disk.
+    #[cfg(target_os = "linux")]
+    async fn start_on_small_disk(folder: &std::path::Path) -> Option<(Node, String)> {
         let on_small_disk = |program| {
-            let mut command = Command::new("unshare");
+            let mut command = tokio::process::Command::new("unshare");
             let script = r#"mount -t tmpfs -o size=24m disk "$0" && cd "$0" && exec "$@""#;
-            command.args(["-rm", "sh", "-c", script]).arg(folder.path()).arg(program);
+            command.args(["-rm", "sh", "-c", script]).arg(folder).arg(program);
             command
         };
         if !on_small_disk("true").output().await.is_ok_and(|it| it.status.success()) {
-            return left_out::because("there are no mount namespaces");
+            left_out::because("there are no mount namespaces");
+            return None;
         }
         let program = on_small_disk(env!("CARGO_BIN_EXE_seesaw-server"));
         let node = Node::run(program, &["--keep-rooms=rooms"]).await;
         node.until_ready().await;
-
         let other = format!("/proc/{}/cwd/other", node.process.id().expect("it runs"));
+        Some((node, other))
+    }
+
+    #[cfg(target_os = "linux")]
+    #[tokio::test]
+    async fn a_small_store_is_read_while_its_disk_is_full() {
+        for rooms in 1..=4 {
+            let folder = tempfile::tempdir().expect("a temporary folder");
+            let Some((node, other)) = start_on_small_disk(folder.path()).await else { return };
+            for room in 1..=rooms {
+                assert_eq!(node.put(room, piece(1, 3_000), &[]).await, None);
+            }
+            std::fs::write(&other, vec![1; 25 << 20]).expect_err("the disk is smaller");
+            for _ in 0..3 {
+                assert!(node.read(1).await == [piece(1, 3_000)]);
+                assert_eq!(node.put(1, piece(2, 9_000), &[]).await, Some(Refusal::StoreFull));
+            }
+            assert_eq!(node.readiness().await, 503);
+        }
+    }
+
+    #[cfg(target_os = "linux")]
+    #[tokio::test]
+    async fn a_full_disk_fails_the_readiness_and_the_space_of_deleted_rooms_is_used_again() {
+        use crate::support::{request, within};
+
+        let folder = tempfile::tempdir().expect("a temporary folder");
+        let Some((node, other)) = start_on_small_disk(folder.path()).await else { return };
         std::fs::write(&other, vec![1; 25 << 20]).expect_err("the disk is smaller");
         within(async { while node.readiness().await != 503 {} }).await;
         std::fs::remove_file(other).expect("it exists");

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use futures_util::future::join_all;
 use protocol::kept::{PIECE_BYTES, Refusal};
 use tempfile::TempDir;
+use tokio::process::Command;
 
 use super::{Node, check_released_rooms, contract, piece};
 use crate::program::program;
@@ -32,7 +33,24 @@ impl Folder {
 
     /// Runs the program in the folder to its end. Returns its output, or its error.
     pub(super) async fn run(&self, words: &str) -> Result<String, String> {
-        let mut command = program(&words.split(' ').collect::<Vec<_>>());
+        self.finish(program(&words.split(' ').collect::<Vec<_>>())).await
+    }
+
+    /// As [`run`](Self::run), for a script that finds the program on its `PATH`.
+    #[cfg(unix)]
+    pub(super) async fn shell(
+        &self,
+        script: &str,
+        variables: impl IntoIterator<Item = (&str, String)>,
+    ) -> Result<String, String> {
+        let mut command = Command::new("sh");
+        command.arg("-c").arg(format!(r#"PATH="${{0%/*}}:$PATH"; {script}"#));
+        command.arg(env!("CARGO_BIN_EXE_seesaw-server")).envs(variables);
+        command.stdin(std::process::Stdio::null());
+        self.finish(command).await
+    }
+
+    async fn finish(&self, mut command: Command) -> Result<String, String> {
         let output = within(command.current_dir(self.0.path()).output()).await.expect("it starts");
         let text = |bytes| String::from_utf8(bytes).expect("it is text");
         if output.status.success() { Ok(text(output.stdout)) } else { Err(text(output.stderr)) }
@@ -225,8 +243,6 @@ mod slow {
     #[cfg(target_os = "linux")]
     #[tokio::test]
     async fn a_full_disk_refuses_changes_and_loses_nothing_until_there_is_space() {
-        use tokio::process::Command;
-
         let folder = Folder::new();
         // A limit for the size of files stands for a full disk. Its signal would end the program.
         let mut command = Command::new("sh");

@@ -1,0 +1,74 @@
+//! The commands of `docs/OPERATING.md` for back-ups, taken from that page. A temporary folder stands for the machine.
+
+use std::fs;
+
+use super::file::Folder;
+use super::jetstream::Bus;
+use super::{Node, piece};
+use crate::deploy::compose_default;
+
+const PAGE: &str = include_str!("../../../../../docs/OPERATING.md");
+
+/// How the page runs the program under compose.
+const COMPOSE: &str = "docker compose --file deploy/compose.yaml run --rm -T";
+
+/// The commands in the page's blocks that contain all these `words`.
+fn commands(words: &[&str]) -> Vec<String> {
+    let blocks: String = PAGE.split("```").filter_map(|block| block.strip_prefix("sh")).collect();
+    let blocks = blocks.replace("\\\n    ", "");
+    let lines = blocks.lines().filter(|line| words.iter().all(|word| line.contains(word)));
+    let found: Vec<_> = lines.map(str::to_owned).collect();
+    assert!(!found.is_empty(), "no command has {words:?}");
+    found
+}
+
+/// Moves the absolute paths of a command into `folder`.
+fn below(folder: &Folder, command: &str) -> String {
+    command.replace(" /", &format!(" {}", folder.path("").display()))
+}
+
+fn machine_with(folders: &[&str]) -> Folder {
+    let machine = Folder::new();
+    folders.iter().for_each(|it| fs::create_dir_all(machine.path(it)).expect("it is writable"));
+    machine
+}
+
+#[tokio::test]
+async fn the_commands_for_compose_find_the_stores_of_the_container() {
+    let machine = machine_with(&["counts", "backups", "var"]);
+    std::os::unix::fs::symlink("../backups", machine.path("var/backups")).expect("it is writable");
+    let [counter, rooms] = [&compose_default("SEESAW_STORE"), "/counts/rooms"]
+        .map(|store| machine.path(&store[1..]).display().to_string());
+    Node::start(&["--store", &counter, "--keep-rooms", &rooms]).await.kill().await;
+    for command in commands(&[COMPOSE]) {
+        let (_, arguments) = command.split_once(" server ").expect("it names the service");
+        let variables = [("SEESAW_STORE", counter.clone()), ("SEESAW_KEEP_ROOMS", rooms.clone())];
+        let script = below(&machine, &format!("seesaw-server {arguments}"));
+        machine.shell(&script, variables).await.expect(&command);
+    }
+    assert!(machine.path("counter.txt").exists() && machine.path("backups/seesaw-rooms").exists());
+}
+
+#[tokio::test]
+async fn the_nightly_back_up_of_a_file_fails_after_the_move_to_nats() {
+    let Some(bus) = Bus::start("", "") else { return };
+    let machine = machine_with(&["var/lib/seesaw", "var/backups"]);
+    let first = |words| {
+        below(&machine, &commands(&[words])[0])
+            .replace("nats.internal:4222", &bus.nats.address.to_string())
+    };
+    let start = async |line: String| Node::start(&Vec::from_iter(line.split(' ').skip(1))).await;
+    let single = start(below(&machine, "seesaw-server --keep-rooms /var/lib/seesaw/rooms")).await;
+    assert_eq!(single.put(1, piece(1, 5), &[]).await, None);
+    single.kill().await;
+
+    let nightly = first("back-up --keep-rooms");
+    for command in [&nightly, &first("restore --nats")] {
+        machine.shell(command, []).await.expect(command);
+    }
+    let node = start(first("seesaw-server --nats")).await;
+    assert_eq!(node.read(1).await, [piece(1, 5)]);
+    let error = machine.shell(&nightly, []).await.expect_err("the file is stale");
+    assert!(error.contains("give this command `--nats`"), "{error}");
+    machine.shell(&first("back-up --nats"), []).await.expect("it names the stream");
+}
