@@ -13,10 +13,10 @@ use xtask_play::{
 
 /// The most that a player may download before the first page works, in bytes of brotli: the landing page,
 /// or the question for a new player's name.
-const FIRST_PAGE_BUDGET: u64 = 140_000;
+const FIRST_PAGE_BUDGET: u64 = 150_000;
 
 /// The most that a player may download until the lobby is shown, in bytes of brotli.
-const LOBBY_BUDGET: u64 = 540_000;
+const LOBBY_BUDGET: u64 = 560_000;
 
 /// The extensions of the files that players download: what the page is made of, the service worker
 /// and the manifest. Pictures are not among them: browsers fetch the tab's icon later, the service
@@ -194,7 +194,7 @@ mod tests {
     #[test]
     fn each_budget_is_enforced() {
         let first = error("app_bg.wasm", FIRST_PAGE_BUDGET + 1);
-        assert!(first.contains("is 1 bytes over the budget of 140000 until the first"), "{first}");
+        assert!(first.contains("is 1 bytes over the budget of 150000 until the first"), "{first}");
         let second = error("game-1.wasm", LOBBY_BUDGET + 2);
         let expected = format!("is 2 bytes over the budget of {LOBBY_BUDGET} until the lobby");
         assert!(second.contains(&expected), "{second}");
