@@ -27,7 +27,7 @@ use self::second_part::SecondPart;
 use crate::browser::focus::PageFocus;
 use crate::browser::{address, random, shortcuts};
 use crate::components::Preference;
-use crate::memory::identity::{self, Identity};
+use crate::memory::identity::Identity;
 use crate::memory::{person, preferences, scores};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
 
@@ -66,6 +66,8 @@ enum Msg {
     Admitted(Invitation),
     /// The answer of the other tabs to a [`Newcomer`].
     OtherTab(Option<String>),
+    /// Another tab has stored something, such as the end of its lobby.
+    OtherTabChanged,
     /// The person goes on as the player of the other tab.
     ContinueHere,
     PreferenceChosen(Preference),
@@ -149,13 +151,11 @@ impl Component for App {
             Msg::LabMissing => self.content = Content::MissingLab,
             Msg::GameResumed(invitation) => {
                 address::go(&Route::Game(invitation));
-                self.resume(ctx);
+                self.follow_address(ctx);
+                self.take_over(ctx);
             }
             Msg::GameStarted(profile) => return self.go(ctx, &create_game(profile)),
-            Msg::ProfileChosen(profile) => {
-                person::remember(&profile);
-                self.suggestion = profile;
-            }
+            Msg::ProfileChosen(profile) => self.choose_profile(profile),
             Msg::LinkEntered(link, is_named) => {
                 return address::follow(&link) && self.arrive(ctx, is_named);
             }
@@ -169,10 +169,15 @@ impl Component for App {
             }
             Msg::Admitted(invitation) => {
                 address::replace(invitation, address::is_display());
-                self.resume(ctx);
+                self.arrive(ctx, true);
+                // A host who types the code of their own lobby wants a second player.
+                if newcomer::host_of_lobby(invitation.game).is_none() {
+                    self.take_over(ctx);
+                }
             }
             Msg::OtherTab(player) => {
-                return self.newcomer.as_mut().is_some_and(|it| it.hear(player));
+                let Some(newcomer) = &mut self.newcomer else { return false };
+                newcomer.hear(player);
             }
             Msg::ContinueHere => {
                 self.take_over(ctx);
@@ -180,7 +185,7 @@ impl Component for App {
             }
             Msg::PreferenceChosen(preference) => self.choose(ctx, preference),
             Msg::ForgetScores => scores::Scores::of(&self.suggestion.name).forget(),
-            Msg::LanguageSet => {}
+            Msg::LanguageSet | Msg::OtherTabChanged => {}
             Msg::Shortcut(shortcut) => {
                 let open = shortcut == Shortcut::Statistics && !self.statistics;
                 return core::mem::replace(&mut self.statistics, open) != open;
@@ -240,23 +245,26 @@ impl App {
         is_new
     }
 
-    /// Follows an address that the person has entered. If `is_named`, the join form is skipped, unless the game has a
-    /// parked player that the person may want to continue as.
+    /// Follows an address that the person has entered. If `is_named`, the join form is skipped, unless the person
+    /// may want to continue as the player of another tab.
     fn arrive(&mut self, ctx: &Context<Self>, is_named: bool) -> bool {
         self.is_named = is_named;
         if let Content::Join(game) = Content::of_page(is_named)
             && is_named
-            && identity::parked(game).is_none()
+            && !newcomer::must_choose(game, &person::suggestion().name)
         {
             enter_game(game, &Identity::fresh(Opening::Join, person::suggestion()));
         }
         self.follow_address(ctx)
     }
 
-    /// Enters the game in the address, as this browser's earlier player if there is one.
-    fn resume(&mut self, ctx: &Context<Self>) {
-        self.arrive(ctx, true);
-        self.take_over(ctx);
+    /// Remembers a choice in a form for the device, unless the choice is a second player's.
+    fn choose_profile(&mut self, profile: Profile) {
+        if let Some(newcomer) = self.newcomer.as_mut().filter(|it| it.second_player().is_some()) {
+            return newcomer.choose(profile.colour);
+        }
+        person::remember(&profile);
+        self.suggestion = profile;
     }
 
     fn take_over(&mut self, ctx: &Context<Self>) {
@@ -295,7 +303,12 @@ fn load_second_part(ctx: &Context<App>, delay_ms: u32) -> Timeout {
 
 fn newcomer(ctx: &Context<App>, content: Content) -> Option<Newcomer> {
     let Content::Join(game) = content else { return None };
-    Some(Newcomer::new(game, ctx.link().callback(Msg::OtherTab)))
+    let link = ctx.link();
+    Some(Newcomer::new(
+        game,
+        link.callback(Msg::OtherTab),
+        link.callback(|()| Msg::OtherTabChanged),
+    ))
 }
 
 /// Creates a game with a new invitation, and enters it. Returns the route at which this tab shows the game.

@@ -36,6 +36,7 @@ pub(crate) mod sound;
 pub(crate) mod vibration;
 pub(crate) mod wake_lock;
 
+use gloo::events::EventListener;
 use js_sys::JsString;
 pub use seesaw_yew::shell::storage;
 use seesaw_yew::shell::web::{SIGNALLING_META, call, document, has, listen, meta};
@@ -58,6 +59,11 @@ fn root() -> Element {
 fn mark_root(name: &str, is_marked: bool) {
     // This fails only for an invalid attribute name.
     let _ = root().toggle_attribute_with_force(name, is_marked);
+}
+
+/// Calls `on_change` when another tab writes to the storage that all tabs share, until the listener is dropped.
+pub(crate) fn when_storage_changes(on_change: impl Fn() + 'static) -> EventListener {
+    EventListener::new(&window(), "storage", move |_| on_change())
 }
 
 /// Gives the tab this title.

@@ -13,6 +13,7 @@ mod entry;
 mod failed;
 mod feedback;
 mod guards;
+mod hosted_lobby;
 mod knock;
 mod match_pages;
 mod notices;

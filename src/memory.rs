@@ -8,6 +8,7 @@ pub(crate) mod match_settings;
 pub(crate) mod person;
 pub(crate) mod preferences;
 pub(crate) mod scores;
+pub(crate) mod shared_notes;
 pub(crate) mod solo_result;
 mod suggested_name;
 

@@ -43,7 +43,9 @@ impl App {
         let device = Device {
             keys: if preferences.one_key { Keys::One } else { Keys::Arrows },
             lacks_server: !browser::has_signalling(),
-            suggested_name: Some(person::suggested_name()),
+            suggested_name: Some(
+                self.second_player().map_or_else(person::suggested_name, |it| it.name.clone()),
+            ),
         };
         html! {
             <ContextProvider<&'static Language> context={text::current_language()}>
@@ -166,25 +168,35 @@ impl App {
         }
     }
 
+    fn second_player(&self) -> Option<&Profile> {
+        self.newcomer.as_ref()?.second_player()
+    }
+
     /// The form that asks for a name, before joining the game in the address or before a knock.
     fn join(&self, ctx: &Context<Self>) -> Html {
         let words = text::current_language().words();
         let link = ctx.link();
-        let (hint, on_continue) = match self.newcomer.as_ref().and_then(Newcomer::other_tab) {
+        let other_tab = self.newcomer.as_ref().and_then(Newcomer::other_tab);
+        let hint = match other_tab {
             Some(OtherTab::HandsOver) => {
                 return html! { <Connecting status={words.loading_game()} /> };
             }
-            Some(OtherTab::HasPlayer) => {
-                (Some(words.in_another_tab()), Some(link.callback(|_| Msg::ContinueHere)))
-            }
-            Some(OtherTab::Closed) => (Some(words.other_tab_closed()), None),
-            None => (None, None),
+            Some(OtherTab::HostsLobby | OtherTab::Plays) => Some(words.in_another_tab()),
+            Some(OtherTab::Silent) => Some(words.played_before()),
+            Some(OtherTab::Closed) => Some(words.other_tab_closed()),
+            None => None,
         };
-        // A player who opens the link a second time mostly wants to go on.
-        let is_secondary = on_continue.is_some();
+        let (profile, label, on_continue) = match self.second_player() {
+            Some(second) => {
+                (second, words.join_as_another(), Some(link.callback(|_| Msg::ContinueHere)))
+            }
+            None => (&self.suggestion, words.join(), None),
+        };
+        // A host who opens the link of their own lobby is trying the game alone. Anybody else mostly wants to go on.
+        let continues_by_default = matches!(other_tab, Some(OtherTab::Silent | OtherTab::Plays));
         html! {
-            <Join title={words.join_the_game()} colour={self.suggestion.colour} {hint} {on_continue}>
-                <NameForm suggestion={self.suggestion.clone()} label={words.join()} {is_secondary}
+            <Join title={words.join_the_game()} colour={profile.colour} {hint} {on_continue} {continues_by_default}>
+                <NameForm suggestion={profile.clone()} {label} is_secondary={continues_by_default}
                     on_submit={link.callback(Msg::Named)} on_change={link.callback(Msg::ProfileChosen)}
                     on_link={link.callback(|link| Msg::LinkEntered(link, false))} />
             </Join>

@@ -10,11 +10,13 @@ use protocol::invitation::Invitation;
 use yew::Callback;
 
 use super::feedback;
+use super::hosted_lobby::HostedLobby;
 use super::records::Records;
 use crate::browser::address;
 use crate::driver::{self, BackendChoice, Driver};
 use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, TabResponder};
+use crate::memory::shared_notes::SECOND_PLAYERS;
 use crate::memory::{last_game, match_settings, person, preferences};
 use crate::view_model::{self, Company, Effect, FinishedRound, Page, Reach, Score, Shown};
 
@@ -30,6 +32,7 @@ pub(super) struct Playing {
     driver: Driver,
     shown: Shown,
     records: Records,
+    hosted_lobby: Option<HostedLobby>,
     /// Answers other tabs that ask for this player. A display has no player, and a practice exists in this tab only.
     _responder: Option<TabResponder>,
 }
@@ -60,7 +63,7 @@ impl Playing {
         let config = identity.clone().config(Invitation { game, ..invitation }, game, key);
         let driver = Driver::start(config, backend, feedback::ahead_of(callbacks.driver.clone()));
         let (shown, records) = (Shown::new(company), Records::default());
-        Box::new(Self { game, identity, driver, shown, records, _responder })
+        Box::new(Self { game, identity, driver, shown, records, hosted_lobby: None, _responder })
     }
 
     pub(super) const fn driver(&self) -> &Driver {
@@ -92,6 +95,12 @@ impl Playing {
         let hosts = |it: &Rc<Snapshot>| it.is_host() && !has_ended(it);
         if self.is_online_player() && self.shown.snapshot().map(hosts) != Some(hosts(new)) {
             last_game::set_hosting(&self.identity.token, hosts(new));
+        }
+        let hosts_lobby = self.is_online_player() && hosts(new) && Page::of(new) == Page::Lobby;
+        let name = &self.identity.profile.name;
+        self.hosted_lobby.take_if(|lobby| !hosts_lobby || lobby.host() != name);
+        if hosts_lobby {
+            self.hosted_lobby.get_or_insert_with(|| HostedLobby::announce(self.game, name));
         }
         self.shown.show(Rc::clone(new));
     }
@@ -142,11 +151,13 @@ impl Playing {
         })
     }
 
-    /// Passes a player's control to the session. A changed profile is stored for a reload, and for other games. A
-    /// host's settings are stored for its next game.
+    /// Passes a player's control to the session. A changed profile is stored for a reload, and for other games
+    /// unless it is a second player's. A host's settings are stored for its next game.
     pub(super) fn control(&mut self, control: Control) {
         if let (Control::Profile(profile), Company::Online) = (&control, self.shown.company()) {
-            person::remember_change(&self.identity.profile, profile);
+            if SECOND_PLAYERS.about(&self.identity.token).is_none() {
+                person::remember_change(&self.identity.profile, profile);
+            }
             self.identity.profile = profile.clone();
             self.identity.save(self.game);
         }
@@ -179,6 +190,8 @@ impl Playing {
     pub(super) fn hand_over(self) {
         // The session saves itself when its driver is dropped.
         drop(self.driver);
+        // The other tab writes a note of its own.
+        drop(self.hosted_lobby);
         other_tabs::hand_over(self.game, &self.identity.token);
     }
 }

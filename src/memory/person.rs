@@ -26,6 +26,14 @@ pub(crate) fn suggested_name() -> Name {
     suggested_name::besides(last_name().as_ref())
 }
 
+/// A profile for a second player at this device. Its name has none of the person's scores, and is not stored.
+#[must_use]
+pub(crate) fn second_player() -> Profile {
+    let own = suggestion();
+    let name = suggested_name::make_up(&|name| *name == own.name || suggested_name::is(name));
+    Profile::new(name, Colour::from(u8::from(own.colour) + 1))
+}
+
 fn last_name() -> Option<Name> {
     Name::clean(&Memory::Person.load(NAME_KEY)?).ok()
 }

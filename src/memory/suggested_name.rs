@@ -14,11 +14,22 @@ pub(super) fn besides(typed: Option<&Name>) -> Name {
     if let Some(name) = Memory::Person.load(KEY).and_then(|text| Name::clean(&text).ok()) {
         return name;
     }
-    let (words, bits) = (text::current_language().words(), random::bits());
-    let [one, other] = [bits, bits ^ 1].map(|bits| text::suggested_name(words, bits));
-    let name = if Some(&one) == typed { other } else { one };
+    let name = make_up(&|name| Some(name) == typed);
     Memory::Person.save(KEY, name.as_str());
     name
+}
+
+/// A random name that is not one of a few taken names.
+pub(super) fn make_up(is_taken: &dyn Fn(&Name) -> bool) -> Name {
+    let words = text::current_language().words();
+    let mut bits = random::bits();
+    loop {
+        let name = text::suggested_name(words, bits);
+        if !is_taken(&name) {
+            return name;
+        }
+        bits = bits.wrapping_add(1);
+    }
 }
 
 /// Whether the app has made this name up. Otherwise a person has typed it.

@@ -20,6 +20,9 @@ pub(crate) struct JoinProps {
     /// Goes on as the player of that tab.
     #[prop_or_default]
     pub(crate) on_continue: Option<Callback<MouseEvent>>,
+    /// Whether going on is the main button, above the form. Otherwise it follows the form.
+    #[prop_or_default]
+    pub(crate) continues_by_default: bool,
     /// The form for the name.
     pub(crate) children: Html,
 }
@@ -28,7 +31,15 @@ pub(crate) struct JoinProps {
 #[component]
 pub(crate) fn Join(props: &JoinProps) -> Html {
     let (words, keys) = (use_words(), use_keys());
-    let JoinProps { title, colour, dare, hint, on_continue, children } = props;
+    let JoinProps { title, colour, dare, hint, on_continue, continues_by_default, children } =
+        props;
+    let go_on = |is_main: bool| {
+        html! {
+            if let Some(onclick) = on_continue && is_main == *continues_by_default {
+                <button class={is_main.then_some("primary")} {onclick}>{ words.continue_here() }</button>
+            }
+        }
+    };
     html! {
         <Frame page={Page::Join}>
             <div class="hero">
@@ -43,10 +54,9 @@ pub(crate) fn Join(props: &JoinProps) -> Html {
             </div>
             <div class="actions">
                 <p class="hint" role="status">{ *hint }</p>
-                if let Some(onclick) = on_continue {
-                    <button class="primary" {onclick}>{ words.continue_here() }</button>
-                }
+                { go_on(true) }
                 { children.clone() }
+                { go_on(false) }
             </div>
         </Frame>
     }

@@ -62,12 +62,16 @@ catalogue::catalogue! {
         ],
         join_the_game: "Join the game",
         join: "Join",
-        /// Said to somebody who opens a game that another tab of this browser is in, or was in lately.
-        in_another_tab: "You have played in this game before. Continue here, or join as another player.",
+        /// In its place, if this browser has a player in the game.
+        join_as_another: "Join as another player",
+        /// Said to somebody who opens a game that another tab of this browser is in.
+        in_another_tab: "This game is open in another tab. If you continue here, that tab stops playing.",
+        /// The same if the other tab has not answered.
+        played_before: "You have played in this game before.",
         /// Said to somebody who wanted to continue, when the other tab does not answer.
         other_tab_closed: "The other tab has been closed. Join as a new player.",
         /// The button that goes on as the player of the other tab.
-        continue_here: "Continue here",
+        continue_here: "Continue here as the same player",
         start_a_new_game: "Start a new game",
         connecting: "Connecting",
         /// Shown while the second part of the app's code is loaded.

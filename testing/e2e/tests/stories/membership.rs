@@ -61,7 +61,7 @@ fn a_duplicated_tab_is_another_player() -> Result<()> {
     story(async |testbed| {
         let [ana, ben] = testbed.game(["Ana", "Ben"]).await?;
         ben.browser().duplicate_tab().await?;
-        ben.wait_for_text("Continue here, or join as another player.").await?;
+        ben.wait_for_text("This game is open in another tab.").await?;
         ben.inspect("7-second-tab").await?;
         let names = ["Ana", "Ben", "Benjamin"];
         ben.join_as("Benjamin").await?.wait_for_players(&names).await?;
@@ -81,7 +81,7 @@ fn a_duplicate_does_not_take_the_player_of_a_busy_tab() -> Result<()> {
         let [_ana, ben] = testbed.game(["Ana", "Ben"]).await?;
         ben.browser().script::<()>(ANSWER_LATE, vec![]).await?;
         ben.browser().duplicate_tab().await?;
-        ben.wait_for_text("Continue here, or join as another player.").await
+        ben.wait_for_text("This game is open in another tab.").await
     })
 }
 
@@ -116,15 +116,15 @@ fn a_player_goes_on_in_another_tab() -> Result<()> {
     story(async |testbed| {
         let [ana, ben] = testbed.game(["Ana", "Ben"]).await?;
         ben.browser().duplicate_tab().await?;
-        ben.browser().click(Role::Button, "Continue here").await?;
+        ben.browser().click(Role::Button, "Continue here as the same player").await?;
         for player in [&ben, &ana] {
             player.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         }
 
         ben.browser().duplicate_tab().await?;
-        ben.browser().find(Role::Button, "Continue here").await?;
+        ben.browser().find(Role::Button, "Continue here as the same player").await?;
         ben.browser().close_other_tabs().await?;
-        ben.browser().click(Role::Button, "Continue here").await?;
+        ben.browser().click(Role::Button, "Continue here as the same player").await?;
         for player in [&ben, &ana] {
             player.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
         }

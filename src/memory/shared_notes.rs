@@ -1,0 +1,58 @@
+//! Short notes about a game or a player, which all tabs of the browser can read.
+
+use crate::browser::storage::Memory;
+
+/// The most notes of one kind. A tab that is killed leaves its note behind, so a new note replaces the oldest.
+const MOST: usize = 16;
+
+/// One kind of note, with its key in the storage. The stored value has a line `SUBJECT TEXT` for each note.
+#[derive(Clone, Copy)]
+pub(crate) struct SharedNotes(&'static str);
+
+/// For each game whose lobby is hosted in a tab of this browser: the host's name.
+pub(crate) const HOSTED_LOBBIES: SharedNotes = SharedNotes("seesaw.hosted-lobbies");
+
+/// An empty note for the token of each player who has joined beside another player of this browser. Such a player's name
+/// and colour are not those of the device.
+pub(crate) const SECOND_PLAYERS: SharedNotes = SharedNotes("seesaw.second-players");
+
+impl SharedNotes {
+    pub(crate) fn about(self, subject: &str) -> Option<String> {
+        Memory::Person.load(self.0)?.lines().find_map(|line| text_of(line, subject)).map(Into::into)
+    }
+
+    /// Replaces the note about a subject, or removes it if `text` is `None`.
+    pub(crate) fn set(self, subject: &str, text: Option<&str>) {
+        let old = Memory::Person.load(self.0).unwrap_or_default();
+        let mut new = text.map(|text| format!("{subject} {text}\n")).unwrap_or_default();
+        for line in old.lines().filter(|line| text_of(line, subject).is_none()).take(MOST - 1) {
+            new.extend([line, "\n"]);
+        }
+        Memory::Person.save(self.0, &new);
+    }
+}
+
+fn text_of<'line>(line: &'line str, subject: &str) -> Option<&'line str> {
+    line.strip_prefix(subject)?.strip_prefix(' ')
+}
+
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+
+    use super::*;
+
+    wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+
+    #[wasm_bindgen_test]
+    fn each_subject_has_its_own_note_and_the_oldest_gives_way() {
+        let notes = SharedNotes("seesaw.test-notes");
+        (0..=MOST).for_each(|subject| notes.set(&subject.to_string(), Some("Ana B")));
+        notes.set("1", None);
+        notes.set("2", Some(""));
+        let expected = [None, None, Some(String::new()), Some("Ana B".into())];
+        assert_eq!(["0", "1", "2", "10"].map(|subject| notes.about(subject)), expected);
+        Memory::Person.forget(notes.0);
+    }
+}
