@@ -53,7 +53,7 @@ pub(crate) use name::{isolated, name};
 pub(crate) use number::{decimal, team_numbers};
 pub(crate) use pause::{lack, settings, twist_rule, waiting_in_pause};
 pub(crate) use place::{
-    Step, came_close, matches_won, ordinal, own_place, place_in_a_line, steps, team, team_scores,
+    Step, came_close, caption, matches_won, ordinal, own_place, place_in_a_line, steps, team,
 };
 pub(crate) use result::{
     against_best, award, best_before, caveats, challenged, ended_by, in_words, left_out, new_best,

@@ -40,6 +40,7 @@ mod shield;
 mod shortcut;
 mod sounds;
 mod statistics;
+mod text_width;
 mod trial;
 
 pub(crate) use awards::{Award, awards};
@@ -83,6 +84,7 @@ pub(crate) use shield::{Shield, Taps};
 pub(crate) use shortcut::{STATISTICS_KEY, Shortcut};
 pub(crate) use sounds::Note;
 pub(crate) use statistics::{Flow, Statistics, Traffic};
+pub(crate) use text_width::text_width;
 pub(crate) use trial::{Lesson, Press, Trial};
 
 /// Snapshots and statistics for the tests of other folders.

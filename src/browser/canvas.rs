@@ -21,7 +21,7 @@ use self::layout::Layout;
 use self::painter::Painter;
 use self::watch::Watch;
 use crate::browser::{self, motion};
-use crate::view_model::canvas::{Scene, Show};
+use crate::view_model::canvas::{Caption, Scene, Show};
 use crate::view_model::{Emphasis, Race};
 
 /// The global function `(name, left, right) => …` that a measuring script may define. In each frame, it is called once
@@ -43,6 +43,7 @@ struct State {
 /// A `canvas` element, and what is on it.
 struct Surface {
     canvas: HtmlCanvasElement,
+    caption: Caption,
     layout: Layout,
     /// `None` until the browser has granted a context for the present layout.
     painter: Option<Painter>,
@@ -116,7 +117,8 @@ impl Canvas {
         let State { show, now_ms, surface: Some(surface) } = &mut *self.0.borrow_mut() else {
             return;
         };
-        let scene = show.scene(&surface.layout.slots, *now_ms, motion::is_reduced());
+        let scene =
+            show.scene(&surface.layout.slots, surface.caption, *now_ms, motion::is_reduced());
         let Some(snapshot) = show.snapshot().filter(|_| scene != surface.painted) else { return };
         if surface.paint(&scene).is_some() {
             report(&scene, snapshot);
@@ -130,7 +132,7 @@ impl Canvas {
 
     /// To be called after each render of the page, with its canvas if it has one. The slots are the elements beside the
     /// canvas, and below those, that have the attribute `data-draws`.
-    pub(crate) fn draw_on(&self, canvas: Option<HtmlCanvasElement>) {
+    pub(crate) fn draw_on(&self, canvas: Option<HtmlCanvasElement>, caption: Caption) {
         let mut state = self.0.borrow_mut();
         if state.surface.as_ref().map(|it| &it.canvas) != canvas.as_ref() {
             state.surface = canvas.map(|canvas| Surface {
@@ -140,6 +142,7 @@ impl Canvas {
                     self.task(Self::start_over),
                 ),
                 canvas,
+                caption,
                 layout: Layout::default(),
                 painter: None,
                 painted: Scene::default(),

@@ -1,11 +1,11 @@
 //! The page's side of the [`Canvas`]: its element, and the elements that mark the places of its parts. These hold the
 //! numbers as text too, for screen readers.
 
-use game::PlayerSnapshot;
+use game::{PlayerSnapshot, Snapshot};
 use yew::prelude::*;
 
 pub(crate) use crate::browser::canvas::Canvas;
-use crate::text::Words;
+use crate::text::{self, Words};
 use crate::view_model::Balance;
 use crate::view_model::canvas::Drawable;
 
@@ -15,11 +15,23 @@ pub(crate) fn use_canvas(canvas: &Canvas) -> Html {
     let node = use_node_ref();
     use_effect_with(canvas.clone(), |canvas| {
         let canvas = canvas.clone();
-        move || canvas.draw_on(None)
+        move || canvas.draw_on(None, caption)
     });
     let (canvas, element) = (canvas.clone(), node.clone());
-    use_effect(move || canvas.draw_on(element.cast()));
+    use_effect(move || canvas.draw_on(element.cast(), caption));
     html! { <canvas ref={node} aria-hidden="true" /> }
+}
+
+fn caption(part: Drawable, snapshot: &Snapshot) -> Option<String> {
+    text::caption(text::current_language().words(), part, snapshot)
+}
+
+/// The place of a part that is a text; `None` if it has nothing to say.
+pub(crate) fn written(words: &Words, part: Drawable, snapshot: &Snapshot) -> Option<Html> {
+    let text = text::caption(words, part, snapshot)?;
+    Some(
+        html! { <span class="written" data-draws={part.to_string()}><span class="said">{ text }</span></span> },
+    )
 }
 
 /// The place of a large seesaw.

@@ -57,12 +57,10 @@ fn sides(words: &Words, snapshot: &Snapshot, race: Race) -> Html {
 fn side(words: &Words, snapshot: &Snapshot, team: Option<Team>, lanes: Vec<Html>) -> Html {
     let name = text::team(words, team).unwrap_or(words.scores());
     let list = html! { <ul class="scores" role="list" aria-label={name}>{ for lanes }</ul> };
-    let Some((team, teams)) = team.zip(snapshot.teams) else { return list };
-    let [own, other] = [teams[team as usize], teams[1 - team as usize]];
-    let [score, ..] = text::team_numbers(words, [own.per_head, other.per_head]);
+    let Some(team) = team else { return list };
     html! {
-        <section data-team={(team as usize).to_string()} data-leads={(own.won && !other.won).then_some("")}>
-            <h2>{ name }{ " " }<strong>{ score }</strong></h2>
+        <section data-team={(team as usize).to_string()}>
+            <h2>{ name }{ " " }{ canvas::written(words, Drawable::TeamScore(team), snapshot) }</h2>
             { list }
         </section>
     }

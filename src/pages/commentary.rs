@@ -6,8 +6,9 @@ use game::{Direction, Phase, Snapshot};
 use protocol::delta::Participation;
 use yew::prelude::*;
 
-use crate::components::keycaps;
+use crate::components::{canvas, keycaps};
 use crate::text::{self, Keys, Words};
+use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Lesson, Penalty};
 
 pub(super) fn commentary(words: &Words, keys: Keys, snapshot: &Snapshot, penalty: Penalty) -> Html {
@@ -51,11 +52,9 @@ fn playing(words: &Words, keys: Keys, snapshot: &Snapshot, is_swapped: bool) -> 
         let word = if side == Direction::Left { words.left() } else { words.right() };
         return html! { <strong>{ keycaps(text::arrow(side)) }{ " " }{ word }</strong> };
     }
-    let place =
-        text::team_scores(words, snapshot).or_else(|| text::place_in_a_line(words, snapshot));
-    match place {
+    match canvas::written(words, Drawable::Place, snapshot) {
         _ if is_swapped => html! { <strong>{ words.sides_swapped() }</strong> },
-        Some(place) if !view_model::is_blind(snapshot) => place.into(),
+        Some(place) if !view_model::is_blind(snapshot) => place,
         _ => keycaps(keys.choose(words.tagline())),
     }
 }

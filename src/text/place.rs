@@ -6,6 +6,7 @@ use protocol::id::PlayerId;
 
 use super::number::{points, team_numbers};
 use super::{Words, fill, fill_in, joined, listing, name};
+use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Gap, Place, Scorecard, TieBreak};
 
 /// How many players of a team are shown on its step.
@@ -119,9 +120,23 @@ pub(super) fn names(words: &Words, snapshot: &Snapshot, players: &[PlayerId]) ->
     players.iter().filter_map(|&id| Some(name(words, snapshot, snapshot.player(id)?))).collect()
 }
 
-/// The name of each team with its score in the running round; `None` without teams.
+/// The text of a part of a round's canvas, if it has one that depends on the language.
 #[must_use]
-pub(crate) fn team_scores(words: &Words, snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn caption(words: &Words, part: Drawable, snapshot: &Snapshot) -> Option<String> {
+    match part {
+        Drawable::Place => {
+            team_scores(words, snapshot).or_else(|| place_in_a_line(words, snapshot))
+        }
+        Drawable::TeamScore(team) => {
+            let per_head = snapshot.teams?.map(|team| team.per_head);
+            team_numbers(words, per_head).into_iter().nth(team as usize)
+        }
+        _ => None,
+    }
+}
+
+/// The name of each team with its score in the running round; `None` without teams.
+fn team_scores(words: &Words, snapshot: &Snapshot) -> Option<String> {
     let [left, right, _] = team_numbers(words, snapshot.teams?.map(|team| team.per_head));
     Some(format!("{} {left} · {} {right}", words.teams()[0], words.teams()[1]))
 }
@@ -297,5 +312,6 @@ mod tests {
         assert_eq!(own_place(words, &snapshot), None);
         let words = words_of("de");
         assert_eq!(team_scores(words, &snapshot).unwrap(), "Team Fuchs 4,5 · Team Eule 5");
+        assert_eq!(caption(words, Drawable::TeamScore(Team::Left), &snapshot).unwrap(), "4,5");
     }
 }

@@ -23,6 +23,9 @@ pub(crate) use scene::Scene;
 pub(crate) use shape::{Figure, Paint, Shape, Transform};
 pub(crate) use slot::{Area, Drawable, Manner, Slot};
 
+/// Writes the text of a part in the reader's language. Returns `None` if there is nothing to say.
+pub(crate) type Caption = fn(Drawable, &Snapshot) -> Option<String>;
+
 /// What is on the canvas, and how it moves.
 #[derive(Debug, Default)]
 pub(crate) struct Show {
@@ -56,7 +59,13 @@ impl Show {
     }
 
     /// The picture at this time. If the show `is_calm`, everything is at its target at once.
-    pub(crate) fn scene(&mut self, slots: &[Slot], now_ms: f64, is_calm: bool) -> Scene {
+    pub(crate) fn scene(
+        &mut self,
+        slots: &[Slot],
+        caption: Caption,
+        now_ms: f64,
+        is_calm: bool,
+    ) -> Scene {
         let Self { snapshot: Some(snapshot), emphasis, movements } = self else {
             return Scene::default();
         };
@@ -65,7 +74,8 @@ impl Show {
         }
         movements.begin_frame(now_ms);
         let scene = Scene::default();
-        let mut composition = Composition { snapshot, emphasis, movements, is_calm, scene };
+        let mut composition =
+            Composition { snapshot, emphasis, movements, caption, is_calm, scene };
         for slot in slots {
             composition.fill(slot);
         }

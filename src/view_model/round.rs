@@ -111,11 +111,15 @@ pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
 }
 
 /// Whether the document may show a new snapshot a little later than the canvas does. In a running round it may, unless
-/// there is something that a player must act on.
+/// there is something that a player must act on, or a hint about a score of 0 has become wrong.
 #[must_use]
 pub(crate) fn can_wait(old: &Snapshot, new: &Snapshot) -> bool {
     let is_playing = |it| Page::of(it) == Page::Playing;
-    is_playing(old) && is_playing(new) && show_the_same_time(old, new)
+    let has_score = |it: &Snapshot| it.player(it.me).is_some_and(|me| me.balanced > 0);
+    is_playing(old)
+        && is_playing(new)
+        && has_score(old) == has_score(new)
+        && show_the_same_time(old, new)
 }
 
 /// Whether the clock, and all that follows the clock, is the same in both snapshots.
@@ -499,5 +503,13 @@ mod tests {
         };
         assert!(look_alike(&connected(20), &mut connected(25)), "another round trip");
         assert!(!look_alike(&connected(20), &mut connected(900)), "the connection is slow now");
+    }
+
+    #[test]
+    fn the_hint_about_a_score_of_zero_does_not_outlast_the_first_score() {
+        let phase = Phase::Playing { left: Duration::from_secs(9) };
+        let [none, one, two] =
+            [0, 1, 2].map(|it| Snapshot { phase: phase.clone(), ..snapshot(&[("Ana", it)]) });
+        assert!(!can_wait(&none, &one) && can_wait(&one, &two));
     }
 }

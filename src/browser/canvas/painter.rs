@@ -39,6 +39,7 @@ impl Painter {
         let [weight, family] =
             ["font-weight", "font-family"].map(|it| style.get_property_value(it));
         context.set_font(&format!("{} {FONT_PX}px {}", weight.ok()?, family.ok()?));
+        context.set_text_align("center");
         context.set_line_cap("round");
         context.set_line_join("round");
         let palette = Palette::new(context.clone(), style);
@@ -88,10 +89,9 @@ impl Painter {
                 context.fill_with_path_2d(&path);
                 context.restore();
             }
-            Shape::Text { paint, ref text, is_centred } => {
+            Shape::Text { paint, ref text } => {
                 let at = at.moved(0.0, BASELINE).scaled(1.0 / FONT_PX);
                 self.go_to(at)?;
-                self.context.set_text_align(if is_centred { "center" } else { "left" });
                 if let Some(context) = self.stroking_halo(at, paint) {
                     context.stroke_text(text, 0.0, 0.0)?;
                 }

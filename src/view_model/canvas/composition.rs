@@ -5,6 +5,7 @@ use core::f64::consts::PI;
 use game::{PlayerSnapshot, Snapshot};
 use protocol::delta::Team;
 
+use super::Caption;
 use super::movement::{Motion, Movements};
 use super::scene::{Pose, Scene};
 use super::shape::{Paint, Shape, Transform};
@@ -13,11 +14,14 @@ use crate::view_model::character::{Character, Mood};
 use crate::view_model::duel::Duellist;
 use crate::view_model::emphasis::Emphasis;
 use crate::view_model::round::{Balance, Time, is_blind, is_swapped, pot_permille};
+use crate::view_model::text_width::text_width;
 
-/// The height of the slots of a lane, a seesaw and the pot, each in the units in which it is drawn.
+/// The height of the slots of the parts, each in the units in which it is drawn.
 const LANE_HEIGHT: f64 = 2.4;
 const SEESAW_HEIGHT: f64 = 6.1;
 const POT_HEIGHT: f64 = 2.6;
+const SCORE_HEIGHT: f64 = 1.2;
+const SENTENCE_HEIGHT: f64 = 2.3;
 
 /// The progress, in thousandths, from which a call-out no longer fits ahead of its racer.
 const NEAR_FINISH: u32 = 600;
@@ -27,6 +31,7 @@ pub(super) struct Composition<'a> {
     pub(super) snapshot: &'a Snapshot,
     pub(super) emphasis: &'a Emphasis,
     pub(super) movements: &'a mut Movements,
+    pub(super) caption: Caption,
     /// Whether the person has asked for reduced motion.
     pub(super) is_calm: bool,
     pub(super) scene: Scene,
@@ -42,9 +47,18 @@ impl Composition<'_> {
             Drawable::Duellist(id) => self.duellist(slot, snapshot.player(id)?),
             _ if is_blind(snapshot) => return None,
             Drawable::Lane(id) => self.lane(slot, snapshot.player(id)?),
-            Drawable::LaneScore(id) => self.lane_score(slot, snapshot.player(id)?),
+            Drawable::LaneScore(id) => {
+                let (at, width) = (middle(slot, SCORE_HEIGHT), width(slot, SCORE_HEIGHT));
+                self.racers_score(at, width, snapshot.player(id)?);
+            }
             Drawable::Field(team) => self.field(slot, team),
             Drawable::Score(id) => self.score(slot, snapshot.player(id)?),
+            Drawable::TeamScore(team) => self.team_score(slot, team)?,
+            Drawable::Place => {
+                let (at, text) =
+                    (middle(slot, SENTENCE_HEIGHT), (self.caption)(slot.part, snapshot)?);
+                self.scene.sentence(at, width(slot, SENTENCE_HEIGHT), &text);
+            }
             Drawable::Pot => {
                 let filled = f64::from(pot_permille(snapshot)) / 1_000.0;
                 self.scene.pot(middle(slot, POT_HEIGHT), snapshot.pot, filled);
@@ -93,7 +107,7 @@ impl Composition<'_> {
 
     fn lane(&mut self, slot: &Slot, player: &PlayerSnapshot) {
         let (at, covered) = self.place_in_lane(slot, player);
-        let whole = slot.area.width() / slot.area.height() * LANE_HEIGHT;
+        let whole = width(slot, LANE_HEIGHT);
         let trail =
             Shape::Trail { paint: Paint::Body(player.colour), length: covered, opacity: 0.55 };
         self.scene.add(at.stretched(whole, 0.55), trail);
@@ -108,9 +122,9 @@ impl Composition<'_> {
         }
         self.scene.seesaw(at.scaled(0.39), pose, Balance::default());
         if slot.manner == Manner::Usual {
-            let text = player.balanced.to_string();
-            let score = Shape::Text { paint: paint_of_score(player), text, is_centred: false };
-            self.scene.add(at.moved(2.24, -1.12).scaled(1.4), score);
+            let width = text_width(&player.balanced.to_string()) + 0.5;
+            let ahead = at.moved(2.05, -1.12).scaled(1.4).moved(width / 2.0, 0.0);
+            self.racers_score(ahead, width, player);
         }
         let pop = self.movements.follow(slot.part, Motion::Pop, slot.call.len() as f64);
         if !slot.call.is_empty() {
@@ -118,7 +132,7 @@ impl Composition<'_> {
             let foot = match (slot.manner, fits_ahead) {
                 (Manner::Large, true) => at.moved(2.6, -1.5).scaled(0.3),
                 (Manner::Large, false) => at.moved(-2.6, -1.5).scaled(0.3),
-                (_, true) => at.moved(6.5, -0.42).scaled(0.6),
+                (_, true) => at.moved(6.9, -0.42).scaled(0.6),
                 (_, false) => at.moved(-4.1, -0.72).scaled(0.6),
             };
             self.scene.call(foot, &slot.call, 1.0 - 0.7 * pop);
@@ -126,16 +140,27 @@ impl Composition<'_> {
     }
 
     /// The best score stands on gold. Between teams, the headings show who leads.
-    fn lane_score(&mut self, slot: &Slot, player: &PlayerSnapshot) {
+    fn racers_score(&mut self, at: Transform, width: f64, player: &PlayerSnapshot) {
         let Snapshot { players, teams, .. } = self.snapshot;
         let is_best =
             player.balanced > 0 && players.iter().all(|it| it.balanced <= player.balanced);
-        let (at, leads) = (middle(slot, 1.2), is_best && teams.is_none());
+        let leads = is_best && teams.is_none();
         if leads {
-            self.scene.bar(at, Paint::GOLD, 1.2 * slot.area.width() / slot.area.height(), 1.2);
+            self.scene.bar(at, Paint::GOLD, width, SCORE_HEIGHT);
         }
         let paint = if leads { Paint::FACE } else { paint_of_score(player) };
         self.scene.label(at, paint, player.balanced.to_string());
+    }
+
+    fn team_score(&mut self, slot: &Slot, team: Team) -> Option<()> {
+        let (teams, text) = (self.snapshot.teams?, (self.caption)(slot.part, self.snapshot)?);
+        let leads = teams[team as usize].won && !teams[1 - team as usize].won;
+        let (at, width) = (middle(slot, SCORE_HEIGHT), width(slot, SCORE_HEIGHT));
+        if leads {
+            self.scene.bar(at, Paint::GOLD, width, SCORE_HEIGHT);
+        }
+        self.scene.label_within(at, width, if leads { Paint::FACE } else { Paint::INK }, text);
+        Some(())
     }
 
     fn field(&mut self, slot: &Slot, team: Option<Team>) {
@@ -183,6 +208,11 @@ fn middle(Slot { area, manner, .. }: &Slot, height: f64) -> Transform {
     let (x, y) = (area.left.midpoint(area.right), area.top.midpoint(area.bottom));
     let at = Transform::at(x, y, area.height() / height);
     if *manner == Manner::UpsideDown { at.scaled(-1.0) } else { at }
+}
+
+/// The width of a slot, in the units in which it has this `height`.
+fn width(slot: &Slot, height: f64) -> f64 {
+    slot.area.width() / slot.area.height() * height
 }
 
 /// The point on which a large seesaw stands.

@@ -6,6 +6,7 @@ use protocol::id::PlayerId;
 use super::shape::{Figure, Paint, Shape, Transform};
 use crate::view_model::character::Character;
 use crate::view_model::round::Balance;
+use crate::view_model::text_width::text_width;
 
 const FULCRUM: &str = "M-1 0H1L0-1.65z";
 const JAR: &str = "M-.52-.96H.52A.93 1.24 0 0 1 1.45 .28A1.22 1.02 0 0 1 .23 1.3\
@@ -44,7 +45,23 @@ impl Scene {
     }
 
     pub(super) fn label(&mut self, at: Transform, paint: Paint, text: String) {
-        self.add(at, Shape::Text { paint, text, is_centred: true });
+        self.add(at, Shape::Text { paint, text });
+    }
+
+    /// A label that shrinks if it would be wider than `width`.
+    pub(super) fn label_within(&mut self, at: Transform, width: f64, paint: Paint, text: String) {
+        self.label(at.scaled((width / text_width(&text)).min(1.0)), paint, text);
+    }
+
+    /// A sentence in one line, or its two parts in two lines if it would be wider than `width`.
+    pub(super) fn sentence(&mut self, at: Transform, width: f64, text: &str) {
+        let lines: &[_] = match text.split_once(" · ") {
+            Some((first, second)) if text_width(text) > width => &[(-0.57, first), (0.53, second)],
+            _ => &[(0.0, text)],
+        };
+        for &(y, line) in lines {
+            self.label_within(at.moved(0.0, y), width, Paint::INK, line.into());
+        }
     }
 
     /// A seesaw that is 10 wide and stands on the origin. The weight on the side to press next has a ring.

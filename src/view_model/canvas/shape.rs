@@ -22,8 +22,8 @@ pub(crate) enum Shape {
     Bar { paint: Paint, width: f64, height: f64, radius: f64 },
     /// An SVG path. If there is a `level`, it is filled only below that.
     Outline { paint: Paint, path: &'static str, level: Option<f64> },
-    /// One line with a font size of 1, which begins at the origin unless it `is_centred`.
-    Text { paint: Paint, text: String, is_centred: bool },
+    /// One line with a font size of 1.
+    Text { paint: Paint, text: String },
     /// A band with a height of 1, above and to the left of the origin. It would fade out at a `length` of 1.
     Trail { paint: Paint, length: f64, opacity: f64 },
     /// A disc that fades towards its edge.

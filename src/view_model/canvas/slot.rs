@@ -19,6 +19,10 @@ pub(crate) enum Drawable {
     /// The seesaw of a player in a duel.
     Duellist(PlayerId),
     Score(PlayerId),
+    /// The average score of a team.
+    TeamScore(Team),
+    /// The sentence with this player's place, or with the scores of both teams.
+    Place,
     Pot,
     /// The bar of the time that is left.
     Sand,
@@ -29,14 +33,15 @@ impl Drawable {
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let (kind, number) = text.split_once(' ').unwrap_or((text, ""));
         let player = number.parse().ok().map(PlayerId::from_random);
+        let team = number.parse().ok().and_then(|at: usize| Team::ALL.get(at).copied());
         match kind {
             "lane" => player.map(Self::Lane),
             "lane-score" => player.map(Self::LaneScore),
-            "field" => Some(Self::Field(
-                number.parse().ok().and_then(|at: usize| Team::ALL.get(at).copied()),
-            )),
+            "field" => Some(Self::Field(team)),
             "seesaw" => Some(player.map_or(Self::Seesaw, Self::Duellist)),
             "score" => player.map(Self::Score),
+            "team-score" => team.map(Self::TeamScore),
+            "place" => Some(Self::Place),
             "pot" => Some(Self::Pot),
             "sand" => Some(Self::Sand),
             _ => None,
@@ -54,6 +59,8 @@ impl fmt::Display for Drawable {
             Self::Seesaw => out.write_str("seesaw"),
             Self::Duellist(player) => write!(out, "seesaw {}", player.to_bits()),
             Self::Score(player) => write!(out, "score {}", player.to_bits()),
+            Self::TeamScore(team) => write!(out, "team-score {}", team as usize),
+            Self::Place => out.write_str("place"),
             Self::Pot => out.write_str("pot"),
             Self::Sand => out.write_str("sand"),
         }
@@ -127,7 +134,7 @@ impl Slot {
                 [0.1, 0.1]
             }
             Drawable::Score(_) => [0.7, 0.7],
-            Drawable::Sand => [0.0, 0.0],
+            Drawable::Sand | Drawable::Place | Drawable::TeamScore(_) => [0.0, 0.0],
         }
         .map(|heights| heights * self.area.height());
         Area {
@@ -149,8 +156,8 @@ mod tests {
         let of_player = [Drawable::Lane, Drawable::LaneScore, Drawable::Duellist, Drawable::Score]
             .map(|it| it(player));
         let fields = [None, Some(Team::Left), Some(Team::Right)].map(Drawable::Field);
-        for part in
-            [&of_player[..], &fields, &[Drawable::Seesaw, Drawable::Pot, Drawable::Sand]].concat()
+        let single = [Drawable::Seesaw, Drawable::Place, Drawable::Pot, Drawable::Sand];
+        for part in [&of_player[..], &fields, &Team::ALL.map(Drawable::TeamScore), &single].concat()
         {
             assert_eq!(Drawable::parse(&part.to_string()), Some(part));
         }

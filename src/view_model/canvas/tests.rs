@@ -12,6 +12,10 @@ use crate::view_model::tests::snapshot;
 const ANA: PlayerId = PlayerId::from_random(0);
 const AREA: Area = Area { left: 500.0, top: 500.0, right: 600.0, bottom: 561.0 };
 
+const GAP: Caption = |_, round| {
+    Some(format!("2nd of 2 · {} behind Ben", round.players[1].balanced - round.players[0].balanced))
+};
+
 /// A round with three seconds left, in which Ana has made these presses.
 fn round(left: u32, right: u32, twist: Option<Twist>) -> Rc<Snapshot> {
     let mut round = snapshot(&[("Ana", left.min(right).into()), ("Ben", 9)]);
@@ -34,7 +38,7 @@ fn all_slots() -> [Slot; 5] {
 fn at_rest(snapshot: Rc<Snapshot>, slots: &[Slot]) -> Scene {
     let mut show = Show::default();
     show.advance(snapshot);
-    show.scene(slots, 0.0, false)
+    show.scene(slots, GAP, 0.0, false)
 }
 
 fn texts(scene: &Scene) -> Vec<&str> {
@@ -59,12 +63,13 @@ fn a_press_is_counted_in_its_first_frame_and_the_canvas_comes_to_rest_where_the_
     for is_calm in [false, true] {
         let (mut show, slots) = (Show::default(), all_slots());
         show.advance(round(3, 2, None));
-        show.scene(&slots, 0.0, is_calm);
+        show.scene(&slots, GAP, 0.0, is_calm);
         show.advance(round(4, 2, None));
-        let (first, last) = (show.scene(&slots, 10.0, is_calm), at_rest(round(4, 2, None), &slots));
+        let (first, last) =
+            (show.scene(&slots, GAP, 10.0, is_calm), at_rest(round(4, 2, None), &slots));
         assert_eq!((texts(&first), &*first.counted), (vec!["2", "11", "2", "4", "2"], &[ANA][..]));
         assert_eq!((first == last, show.is_moving()), (is_calm, !is_calm));
-        assert_eq!((show.scene(&slots, 400.0, is_calm), show.is_moving()), (last, false));
+        assert_eq!((show.scene(&slots, GAP, 400.0, is_calm), show.is_moving()), (last, false));
     }
 }
 
@@ -110,12 +115,32 @@ fn a_call_out_is_broken_between_words_and_a_phone_has_no_room_for_it() {
 
 #[test]
 fn only_the_best_score_stands_on_gold() {
-    let on_gold = [ANA, PlayerId::from_random(1)].map(|player| {
-        let scene = at_rest(round(2, 2, None), &[slot(Drawable::LaneScore(player))]);
-        let is_gold = |it: &Figure| matches!(it.shape, Shape::Bar { paint: Paint::GOLD, .. });
-        (texts(&scene).concat(), scene.figures.iter().any(is_gold))
-    });
-    assert_eq!(on_gold, [("2".into(), false), ("9".into(), true)]);
+    for part in [Drawable::Lane, Drawable::LaneScore] {
+        let on_gold = [ANA, PlayerId::from_random(1)].map(|player| {
+            let scene = at_rest(round(2, 2, None), &[slot(part(player))]);
+            let is_gold = |it: &Figure| matches!(it.shape, Shape::Bar { paint: Paint::GOLD, .. });
+            (texts(&scene).concat(), scene.figures.iter().any(is_gold))
+        });
+        assert_eq!(on_gold, [("2".into(), false), ("9".into(), true)]);
+    }
+}
+
+#[test]
+fn the_gap_to_a_rival_changes_in_the_same_frame_as_the_score() {
+    let wide = Slot { area: Area { right: 1_000.0, ..AREA }, ..slot(Drawable::Place) };
+    let (mut show, slots) = (Show::default(), [slot(Drawable::Score(ANA)), wide]);
+    for (score, expected) in
+        [(4, ["4", "2nd of 2 · 5 behind Ben"]), (6, ["6", "2nd of 2 · 3 behind Ben"])]
+    {
+        show.advance(round(score, score, None));
+        assert_eq!(texts(&show.scene(&slots, GAP, 0.0, false)), expected);
+    }
+}
+
+#[test]
+fn a_sentence_that_is_too_wide_takes_two_lines() {
+    let scene = at_rest(round(4, 4, None), &[slot(Drawable::Place)]);
+    assert_eq!(texts(&scene), ["2nd of 2", "5 behind Ben"]);
 }
 
 #[test]
