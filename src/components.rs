@@ -55,7 +55,7 @@ pub(crate) use facts::{awards, facts};
 pub(crate) use frame::Frame;
 pub(crate) use keycaps::keycaps;
 pub(crate) use lasting::Lasting;
-pub(crate) use line_up::line_up;
+pub(crate) use line_up::{line_up, pressed};
 pub(crate) use mark::character;
 pub(crate) use name_form::NameForm;
 pub(crate) use paddles::{Paddles, taps_beside_paddles};

@@ -50,14 +50,14 @@ pub(crate) use language::{
     Language, current_language, language_of_tag, languages, offer, set_language,
 };
 pub(crate) use name::{isolated, name};
-pub(crate) use number::{decimal, team_numbers};
+pub(crate) use number::{counts, decimal, team_numbers};
 pub(crate) use pause::{lack, settings, twist_rule, waiting_in_pause};
 pub(crate) use place::{
     Step, came_close, caption, matches_won, ordinal, own_place, place_in_a_line, steps, team,
 };
 pub(crate) use result::{
     against_best, award, best_before, caveats, challenged, ended_by, in_words, left_out, new_best,
-    why, won_alone,
+    pot_from_sums, why, won_alone,
 };
 pub(crate) use show::{feat, late_start, special, title};
 pub(crate) use standing::{coming_up, outlook, round_note};

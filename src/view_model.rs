@@ -74,7 +74,7 @@ pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};
 pub use recording::Recording;
 pub(crate) use round::{
     Balance, Time, can_wait, count, is_blind, is_running, is_swapped, look_alike, missing_side,
-    next_change, pot_permille, seconds, takes_presses,
+    next_change, pot_permille, seconds, sums, takes_presses,
 };
 pub(crate) use route::{
     DUEL_LINK, LAB_LINK, PRACTICE_LINK, Route, bots, challenge_fragment, display_link,

@@ -6,8 +6,8 @@ use yew::prelude::*;
 
 pub(crate) use crate::browser::canvas::Canvas;
 use crate::text::{self, Words};
-use crate::view_model::Balance;
 use crate::view_model::canvas::Drawable;
+use crate::view_model::{self, Balance};
 
 /// Returns the `canvas` element. It must be the first child of the element that contains all slots.
 #[hook]
@@ -48,12 +48,15 @@ pub(crate) fn score(player: &PlayerSnapshot) -> Html {
     }
 }
 
-/// The place of the pot.
-pub(crate) fn pot(words: &Words, count: u64) -> Html {
+/// The place of the pot, and beside it that of the two sums.
+pub(crate) fn pot(words: &Words, snapshot: &Snapshot) -> Html {
     html! {
         <div class="stake">
             <span class="label">{ words.pot() }{ " " }</span>
-            <div class="pot" data-draws={Drawable::Pot.to_string()}><strong class="said">{ count }</strong></div>
+            <div class="pot" data-draws={Drawable::Pot.to_string()}><strong class="said">{ snapshot.pot }</strong></div>
+            <div class="sums" data-draws={Drawable::Sums.to_string()}>
+                <span class="said">{ words.everybody() }{ " " }{ text::counts(view_model::sums(snapshot)) }</span>
+            </div>
         </div>
     }
 }
@@ -65,6 +68,5 @@ pub(crate) fn sand() -> Html {
 
 /// The presses of both sides.
 pub(crate) fn counts(balance: Balance) -> Html {
-    let [left, right] = balance.counts.unwrap_or_default();
-    html! { <span class="counts said">{ format!("←\u{202f}{left} →\u{202f}{right}") }</span> }
+    html! { <span class="counts said">{ text::counts(balance.counts.unwrap_or_default()) }</span> }
 }

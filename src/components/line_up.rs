@@ -1,9 +1,10 @@
-//! The scores of a round in large figures, below their characters. The pot pours to the winner.
+//! The scores of a round in large figures, between their characters and their counts. The pot pours to the winner.
 
-use game::Snapshot;
+use game::{PlayerSnapshot, Snapshot};
 use protocol::delta::Team;
 use yew::prelude::*;
 
+use super::keycaps::keycaps;
 use super::mark::{character, characters_of_team};
 use crate::text::{self, Words};
 use crate::view_model::{self, Mood, Row};
@@ -49,12 +50,18 @@ fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>, is_first: bool) -> 
                 { gain.map(|gain| html! { <b class="gain">{ format!("+{gain}") }</b> }) }
             </div>
             <strong>{ number }</strong>
+            { pressed(player) }
             <p>
                 { has_place.then(|| html! { <span class="tag">{ text::ordinal(words, player.rank) }</span> }) }
                 <span class="name">{ text::name(words, snapshot, player) }</span>
             </p>
         </li>
     }
+}
+
+/// The two counts that a player's score is the smaller of.
+pub(crate) fn pressed(player: &PlayerSnapshot) -> Html {
+    html! { <span class="pressed">{ keycaps(&text::counts([player.negative, player.positive])) }</span> }
 }
 
 /// Both teams, the better one first. Between teams there is no pot.

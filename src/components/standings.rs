@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::mark::character;
 use super::use_words;
 use crate::text::{self, Words};
-use crate::view_model::Mood;
+use crate::view_model::{self, Mood};
 
 /// A column after that of the player.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +44,16 @@ impl Column {
         }
     }
 
+    /// The sum of a column that counts a key. The scores have none, because they do not add up to the pot.
+    fn sum(self, snapshot: &Snapshot) -> Option<u64> {
+        let [left, right] = view_model::sums(snapshot);
+        match self {
+            Self::Left => Some(left),
+            Self::Right => Some(right),
+            _ => None,
+        }
+    }
+
     fn of(self, player: &PlayerSnapshot) -> u64 {
         match self {
             Self::Place => player.rank.into(),
@@ -72,7 +82,7 @@ pub(crate) struct ScoreTableProps {
     pub(crate) columns: &'static [Column],
 }
 
-/// A table with a row for each player who has a rank, sorted by rank, and the spectators below it.
+/// A table with a row for each player who has a rank, sorted by rank. The sums and the spectators follow.
 #[component]
 pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTableProps) -> Html {
     let words = use_words();
@@ -99,6 +109,14 @@ pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTab
             <table class="standings" aria-label={*label}>
                 <thead><tr><th scope="col">{ words.player() }</th>{ for columns.iter().map(heading) }</tr></thead>
                 <tbody>{ for ranked.into_iter().map(row) }</tbody>
+                if columns.contains(&Column::Left) {
+                    <tfoot>
+                        <tr>
+                            <th scope="row">{ words.everybody() }</th>
+                            { for columns.iter().map(|column| html! { <td>{ column.sum(snapshot) }</td> }) }
+                        </tr>
+                    </tfoot>
+                }
             </table>
             if !others.is_empty() {
                 <div class="watching">

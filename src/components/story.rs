@@ -7,6 +7,7 @@ use game::{Snapshot, TeamSnapshot};
 use protocol::delta::Team;
 use yew::prelude::*;
 
+use super::keycaps::keycaps;
 use super::mark::{character, characters_of_team};
 use super::reactions::floating;
 use super::room::Caveats;
@@ -21,18 +22,21 @@ pub(crate) struct VerdictProps {
     /// Something notable about the reader's round.
     #[prop_or_default]
     pub(crate) feat: Option<AttrValue>,
-    /// Warnings, which stand above the verdict.
+    /// Warnings, which stand above the remark.
     #[prop_or_default]
     pub(crate) children: Html,
 }
 
-/// One remark about the round, and the outlook for the match.
+/// The origin of the pot, one remark about the round, and the outlook for the match.
 #[component]
 pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) -> Html {
     let words = use_words();
     let note = text::round_note(words, snapshot).map(AttrValue::from).or_else(|| feat.clone());
     html! {
         <div class="verdict">
+            if let Some(line) = text::pot_from_sums(words, snapshot) {
+                <p class="pot-rule">{ keycaps(&line) }</p>
+            }
             { children.clone() }
             <Caveats />
             <p class="note">{ note }</p>

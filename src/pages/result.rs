@@ -84,6 +84,7 @@ fn round_details(words: &Words, snapshot: &Rc<Snapshot>, recording: &Recording) 
         <Sheet name={words.all_scores()} class="numbers" button_class="quiet">
             <p class="why" data-pot={snapshot.pot.to_string()}>{ text::why(words, snapshot, winners) }</p>
             <ScoreTable {snapshot} label={words.results()} columns={columns_of_result(snapshot, *last)} />
+            <p class="hint">{ text::pot_from_sums(words, snapshot) }</p>
             { facts(words, snapshot) }
             { round_chart(words, snapshot, recording) }
         </Sheet>

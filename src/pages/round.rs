@@ -125,7 +125,7 @@ fn title(words: &Words, snapshot: &Snapshot, team: Option<&str>) -> Html {
 fn stake(words: &Words, snapshot: &Snapshot) -> Html {
     html! {
         if !view_model::is_blind(snapshot) && snapshot.teams.is_none() {
-            { canvas::pot(words, snapshot.pot) }
+            { canvas::pot(words, snapshot) }
         }
     }
 }

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::parts::{how_to_go_on, rest};
 use crate::components::{
     Column, Frame, ScoreTable, Sheet, character, confetti_if, facts, keycaps, pace_beside_best,
-    recent_scores, round_chart, use_keys, use_words,
+    pressed, recent_scores, round_chart, use_keys, use_words,
 };
 use crate::text::{self, Words};
 use crate::view_model::{self, Achievement, Mood, Page, Progress, Recording};
@@ -61,6 +61,7 @@ pub(crate) fn SoloResult(props: &SoloResultProps) -> Html {
                         if let Achievement::NewBest(by) = achievement {
                             <b>{ format!("+{by}") }</b>
                         }
+                        { pressed(me) }
                         <span class="best">{ text::best_before(words, progress) }</span>
                     </p>
                 </div>

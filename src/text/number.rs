@@ -11,6 +11,12 @@ pub(crate) fn decimal(words: &Words, tenths: u64) -> String {
     fill_in("{1}{0}{2}", &[words.decimal()], &[tenths / 10, tenths % 10])
 }
 
+/// The presses of both sides, each after its arrow.
+#[must_use]
+pub(crate) fn counts(sides: [u64; 2]) -> String {
+    fill_in("←\u{202f}{0} →\u{202f}{1}", &[], &sides)
+}
+
 /// A number with the word "points".
 #[must_use]
 pub(super) fn points(words: &Words, number: u64) -> String {

@@ -7,7 +7,7 @@ use protocol::name::Name;
 use super::place::names;
 use super::{Words, fill, fill_in, isolated, listing, name, round_won};
 use crate::view_model::chart::Leader;
-use crate::view_model::{Achievement, Award, Best, Progress, Reach};
+use crate::view_model::{self, Achievement, Award, Best, Progress, Reach};
 
 /// The sentences for the details of a round: why its winners won, what they won, and how many presses came late.
 #[must_use]
@@ -20,6 +20,18 @@ pub(crate) fn why(words: &Words, snapshot: &Snapshot, winners: &[PlayerId]) -> S
         why = why + " " + &fill_in(words.late(), &[], &[snapshot.late]);
     }
     why
+}
+
+/// The line that says how the two sums make the pot. `None` between teams, who play for no pot.
+#[must_use]
+pub(crate) fn pot_from_sums(words: &Words, snapshot: &Snapshot) -> Option<String> {
+    let ([left, right], weight) = (view_model::sums(snapshot), snapshot.round_kind().weight());
+    let single = snapshot.pot / weight;
+    let template = match weight {
+        1 => words.sums_make_pot(),
+        _ => words.sums_make_final_pot()[usize::from(single > left.min(right))],
+    };
+    snapshot.teams.is_none().then(|| fill_in(template, &[], &[left, right, snapshot.pot, single]))
 }
 
 /// A sentence for each player whose presses are left out. `None` if there is none, as nearly always.
@@ -242,5 +254,23 @@ mod tests {
         assert!(
             caveats(words, &snapshot, &reach).unwrap().starts_with("The scores were corrected.")
         );
+    }
+
+    #[test]
+    fn the_line_about_the_pot_adds_up_in_a_final_too() {
+        let mut snapshot = snapshot(&[("Ana", 2), ("Ben", 4)]);
+        (snapshot.players[0].negative, snapshot.players[1].positive) = (4, 5);
+        snapshot.round = snapshot.settings.rounds();
+        for (is_party, pot, rule) in [
+            (false, 7, "The smaller sum is the pot: 7."),
+            (true, 14, "The final doubles the smaller sum: 14."),
+            (true, 60, "The final doubles an earlier, larger pot of 30 to 60."),
+        ] {
+            (snapshot.settings, snapshot.pot) = (snapshot.settings.with_party(is_party), pot);
+            let line = pot_from_sums(&Words::english(), &snapshot).unwrap();
+            assert_eq!(line, format!("Together ←\u{202f}8 and →\u{202f}7. {rule}"));
+        }
+        snapshot.teams = Some(Default::default());
+        assert_eq!(pot_from_sums(&Words::english(), &snapshot), None);
     }
 }

@@ -288,6 +288,15 @@ catalogue::catalogue! {
         several_win_round: "{0} win round {1}",
         /// The heading after a challenge; 0 is a name.
         one_wins: "{0} wins",
+        /// Before the sums of all players’ presses.
+        everybody: "Together",
+        /// 0 and 1 are the sums of ← and →, and 2 is the pot.
+        sums_make_pot: "Together ←\u{202f}{0} and →\u{202f}{1}. The smaller sum is the pot: {2}.",
+        /// The same in a final, and in a final that doubles the pot of an earlier round; 3 is that pot.
+        sums_make_final_pot: [
+            "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles the smaller sum: {2}.",
+            "Together ←\u{202f}{0} and →\u{202f}{1}. The final doubles an earlier, larger pot of {3} to {2}.",
+        ],
         /// Why a player won; 0 is the balanced count, 1 the count of ←, 2 of →, 3 the pot.
         one_takes_pot: "A score of {0} (←\u{202f}{1},\u{a0}→\u{202f}{2}) takes the pot of {3} as points.",
         /// Why several players won; 0 is the balanced count, 1 the pot.

@@ -188,6 +188,14 @@ pub(crate) fn missing_side(snapshot: &Snapshot) -> Option<Direction> {
     Some(if misses_right { Direction::Right } else { Direction::Left })
 }
 
+/// The ← and → presses of all players in the round: the two sums of the shared counter. They change places with swapped
+/// sides, as the counts on each seesaw do.
+#[must_use]
+pub(crate) fn sums(snapshot: &Snapshot) -> [u64; 2] {
+    let ([left, right], _) = Balance::sum(&snapshot.players);
+    if is_swapped(snapshot) { [right, left] } else { [left, right] }
+}
+
 /// The state of the seesaw.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Balance {

@@ -42,7 +42,7 @@ impl Layout {
                 _ => Manner::Usual,
             };
             let call = matches!(part, Drawable::Lane(_)).then(|| element.text_content()).flatten();
-            Some(Slot { part, area, manner, call: call.unwrap_or_default() })
+            Some(Slot { part, area, pixel_ratio, manner, call: call.unwrap_or_default() })
         };
         let elements = canvas.parent_element()?.query_selector_all("[data-draws]").ok()?;
         let slots =

@@ -13,15 +13,19 @@ use super::slot::{Area, Drawable, Manner, Slot};
 use crate::view_model::character::{Character, Mood};
 use crate::view_model::duel::Duellist;
 use crate::view_model::emphasis::Emphasis;
-use crate::view_model::round::{Balance, Time, is_blind, is_swapped, pot_permille};
+use crate::view_model::round::{Balance, Time, is_blind, is_swapped, pot_permille, sums};
 use crate::view_model::text_width::text_width;
 
 /// The height of the slots of the parts, each in the units in which it is drawn.
 const LANE_HEIGHT: f64 = 2.4;
 const SEESAW_HEIGHT: f64 = 6.1;
 const POT_HEIGHT: f64 = 2.6;
+const SUMS_HEIGHT: f64 = 2.9;
 const SCORE_HEIGHT: f64 = 1.2;
 const SENTENCE_HEIGHT: f64 = 2.3;
+
+/// The height of a lane, in CSS pixels, from which numbers on its weights are large enough to read: about 13 pixels.
+const NUMBERED_LANE_PX: f64 = 80.0;
 
 /// The progress, in thousandths, from which a call-out no longer fits ahead of its racer.
 const NEAR_FINISH: u32 = 600;
@@ -58,6 +62,13 @@ impl Composition<'_> {
                 let (at, text) =
                     (middle(slot, SENTENCE_HEIGHT), (self.caption)(slot.part, snapshot)?);
                 self.scene.sentence(at, width(slot, SENTENCE_HEIGHT), &text);
+            }
+            Drawable::Sums => {
+                self.scene.sums(
+                    middle(slot, SUMS_HEIGHT),
+                    width(slot, SUMS_HEIGHT),
+                    sums(snapshot),
+                );
             }
             Drawable::Pot => {
                 let filled = f64::from(pot_permille(snapshot)) / 1_000.0;
@@ -112,15 +123,17 @@ impl Composition<'_> {
             Shape::Trail { paint: Paint::Body(player.colour), length: covered, opacity: 0.55 };
         self.scene.add(at.stretched(whole, 0.55), trail);
         self.scene.counted.push(player.id);
-        let pose = self.pose(
-            slot.part,
-            Balance::of_player(player, self.snapshot),
-            Some(self.racer(player)),
-        );
+        let balance = Balance::of_player(player, self.snapshot);
+        let pose = self.pose(slot.part, balance, Some(self.racer(player)));
         if slot.manner == Manner::Compact {
             return self.scene.rider(at.scaled(0.5), pose);
         }
-        self.scene.seesaw(at.scaled(0.39), pose, Balance::default());
+        let has_numbers = slot.area.height() >= NUMBERED_LANE_PX * slot.pixel_ratio;
+        self.scene.seesaw(
+            at.scaled(0.39),
+            pose,
+            if has_numbers { balance } else { Balance::default() },
+        );
         if slot.manner == Manner::Usual {
             let width = text_width(&player.balanced.to_string()) + 0.5;
             let ahead = at.moved(2.05, -1.12).scaled(1.4).moved(width / 2.0, 0.0);

@@ -12,6 +12,9 @@ const FULCRUM: &str = "M-1 0H1L0-1.65z";
 const JAR: &str = "M-.52-.96H.52A.93 1.24 0 0 1 1.45 .28A1.22 1.02 0 0 1 .23 1.3\
     H-.23A1.22 1.02 0 0 1-1.45 .28A.93 1.24 0 0 1-.52-.96z";
 
+/// An arrow to the right. Our typeface has none.
+const ARROW: &str = "M-.38-.09H0V-.32L.4 0L0 .32V.09H-.38z";
+
 /// The letters in a line of a call-out.
 const CALL_LETTERS: usize = 11;
 
@@ -78,7 +81,12 @@ impl Scene {
             }
             self.add(weight.scaled(1.1), Shape::Disc(Paint::Token(token)));
             if let Some(counts) = balance.counts {
-                self.label(weight, Paint::Token("--on-side"), counts[at].to_string());
+                // The digits stay upright, because a browser rasterises them anew for each angle.
+                self.label(
+                    ground.moved_to(weight),
+                    Paint::Token("--on-side"),
+                    counts[at].to_string(),
+                );
             }
         }
         self.rider(pivot, pose);
@@ -98,6 +106,18 @@ impl Scene {
         let level = Some(1.03 - 1.99 * filled);
         self.add(at, Shape::Outline { paint: Paint::GOLD, path: JAR, level });
         self.label(at.moved(0.0, 0.225), Paint::FACE, count.to_string());
+    }
+
+    /// The sum of ← above the sum of →, each in the colour of its side. Together they are 2.9 high.
+    pub(super) fn sums(&mut self, at: Transform, width: f64, [left, right]: [u64; 2]) {
+        let paint = Paint::Token("--on-side");
+        for (sum, sign, token) in [(left, -1.0, "--left"), (right, 1.0, "--right")] {
+            let row = at.moved(0.0, 0.78 * sign);
+            self.bar(row, Paint::Token(token), width, 1.32);
+            let arrow = row.moved(0.7 - width / 2.0, 0.0).stretched(sign, 1.0);
+            self.add(arrow, Shape::Outline { paint, path: ARROW, level: None });
+            self.label_within(row.moved(0.45, 0.0), width - 1.4, paint, sum.to_string());
+        }
     }
 
     /// A sign with a few words, which stands on the origin and has grown to this part of its `size`.

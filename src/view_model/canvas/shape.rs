@@ -96,6 +96,12 @@ impl Transform {
         Self([a * x, b * x, c * y, d * y, e, f])
     }
 
+    /// These coordinates, moved to the whole pixel that is nearest to the origin of `other`.
+    pub(super) fn moved_to(self, Self([.., x, y]): Self) -> Self {
+        let [a, b, c, d, ..] = self.0;
+        Self([a, b, c, d, x.round(), y.round()])
+    }
+
     /// Turns clockwise.
     pub(super) fn turned(self, degrees: f64) -> Self {
         let ([a, b, c, d, e, f], (sin, cos)) = (self.0, degrees.to_radians().sin_cos());

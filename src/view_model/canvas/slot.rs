@@ -24,6 +24,8 @@ pub(crate) enum Drawable {
     /// The sentence with this player's place, or with the scores of both teams.
     Place,
     Pot,
+    /// The presses of all players on each side.
+    Sums,
     /// The bar of the time that is left.
     Sand,
 }
@@ -43,6 +45,7 @@ impl Drawable {
             "team-score" => team.map(Self::TeamScore),
             "place" => Some(Self::Place),
             "pot" => Some(Self::Pot),
+            "sums" => Some(Self::Sums),
             "sand" => Some(Self::Sand),
             _ => None,
         }
@@ -62,6 +65,7 @@ impl fmt::Display for Drawable {
             Self::TeamScore(team) => write!(out, "team-score {}", team as usize),
             Self::Place => out.write_str("place"),
             Self::Pot => out.write_str("pot"),
+            Self::Sums => out.write_str("sums"),
             Self::Sand => out.write_str("sand"),
         }
     }
@@ -73,7 +77,7 @@ pub(crate) enum Manner {
     Usual,
     /// A racer on a phone is only its character.
     Compact,
-    /// One of a few racers on a laptop is large, and its score has a place of its own.
+    /// One of a few racers in a laptop's window is large, and its score has a place of its own.
     Large,
     /// For the player at the far side of a tablet.
     UpsideDown,
@@ -103,6 +107,8 @@ impl Area {
 pub(crate) struct Slot {
     pub(crate) part: Drawable,
     pub(crate) area: Area,
+    /// The pixels of the screen in a CSS pixel.
+    pub(crate) pixel_ratio: f64,
     pub(crate) manner: Manner,
     /// The words beside a racer, such as "takes the lead". Mostly empty.
     pub(crate) call: String,
@@ -134,7 +140,9 @@ impl Slot {
                 [0.1, 0.1]
             }
             Drawable::Score(_) => [0.7, 0.7],
-            Drawable::Sand | Drawable::Place | Drawable::TeamScore(_) => [0.0, 0.0],
+            Drawable::Sand | Drawable::Sums | Drawable::Place | Drawable::TeamScore(_) => {
+                [0.0, 0.0]
+            }
         }
         .map(|heights| heights * self.area.height());
         Area {
@@ -156,7 +164,8 @@ mod tests {
         let of_player = [Drawable::Lane, Drawable::LaneScore, Drawable::Duellist, Drawable::Score]
             .map(|it| it(player));
         let fields = [None, Some(Team::Left), Some(Team::Right)].map(Drawable::Field);
-        let single = [Drawable::Seesaw, Drawable::Place, Drawable::Pot, Drawable::Sand];
+        let single =
+            [Drawable::Seesaw, Drawable::Place, Drawable::Pot, Drawable::Sums, Drawable::Sand];
         for part in [&of_player[..], &fields, &Team::ALL.map(Drawable::TeamScore), &single].concat()
         {
             assert_eq!(Drawable::parse(&part.to_string()), Some(part));
@@ -166,8 +175,13 @@ mod tests {
     #[test]
     fn a_canvas_lies_on_whole_pixels_and_never_widens_the_page() {
         let area = Area { left: 5.0, top: 50.5, right: 355.0, bottom: 150.5 };
-        let slot =
-            Slot { part: Drawable::Seesaw, area, manner: Manner::Usual, call: String::new() };
+        let slot = Slot {
+            part: Drawable::Seesaw,
+            area,
+            pixel_ratio: 1.0,
+            manner: Manner::Usual,
+            call: String::new(),
+        };
         let page = Area { right: 360.5, bottom: 640.0, ..Area::default() };
         let expected = Area { left: 0.0, top: 40.0, right: 360.0, bottom: 161.0 };
         assert_eq!(Slot::cover(&[slot], page), expected);

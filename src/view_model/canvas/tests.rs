@@ -27,7 +27,15 @@ fn round(left: u32, right: u32, twist: Option<Twist>) -> Rc<Snapshot> {
 }
 
 fn slot(part: Drawable) -> Slot {
-    Slot { part, area: AREA, manner: Manner::Usual, call: String::new() }
+    Slot { part, area: AREA, pixel_ratio: 1.0, manner: Manner::Usual, call: String::new() }
+}
+
+fn large_lane() -> Slot {
+    Slot {
+        area: Area { bottom: 600.0, ..AREA },
+        manner: Manner::Large,
+        ..slot(Drawable::Lane(ANA))
+    }
 }
 
 fn all_slots() -> [Slot; 5] {
@@ -84,8 +92,22 @@ fn the_heavier_weight_is_lower_and_changes_its_side_with_the_keys() {
 
 #[test]
 fn a_blind_finish_shows_no_number_even_before_the_page_has_drawn_its_curtain() {
-    let scene = at_rest(round(4, 2, Some(Twist::Blind)), &all_slots());
+    let more = [slot(Drawable::Sums), slot(Drawable::Place), large_lane()];
+    let scene = at_rest(round(4, 2, Some(Twist::Blind)), &[&all_slots()[..], &more].concat());
     assert!(texts(&scene).is_empty() && scene.counted.is_empty(), "{scene:?}");
+}
+
+#[test]
+fn the_sums_are_those_of_the_weights_also_with_swapped_sides() {
+    let [plain, swapped] = [None, Some(Twist::SwappedSides)]
+        .map(|twist| at_rest(round(4, 2, twist), &[large_lane(), slot(Drawable::Sums)]));
+    assert_eq!([texts(&plain), texts(&swapped)], [["4", "2", "13", "11"], ["2", "4", "11", "13"]]);
+}
+
+#[test]
+fn a_small_seesaw_has_no_numbers_however_sharp_the_screen_is() {
+    let lane = Slot { pixel_ratio: 2.0, ..large_lane() };
+    assert!(texts(&at_rest(round(4, 2, None), &[lane])).is_empty());
 }
 
 #[test]

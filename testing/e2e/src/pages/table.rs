@@ -16,7 +16,7 @@ pub(crate) async fn rows(browser: &Browser, name: &str) -> Result<Vec<BTreeMap<S
         const tables = [...document.querySelectorAll('table')];
         const table = tables.find(table => table.ariaLabel === arguments[0]);
         if (!table) return null;
-        const [head, ...rows] = [...table.rows];
+        const [head, ...rows] = [table.rows[0], ...table.tBodies[0].rows];
         const names = [...head.cells].map(cell => cell.getAttribute('aria-label') ?? text(cell));
         return rows.map(row =>
             Object.fromEntries([...row.cells].map((cell, column) => [names[column], text(cell)])))";
