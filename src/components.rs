@@ -66,7 +66,7 @@ pub(crate) use progress::{pace_beside_best, recent_scores};
 pub(crate) use qr_code::QrCode;
 pub(crate) use race::{is_announcing, racetrack};
 pub(crate) use reactions::{ReactionSheet, picture_of};
-pub(crate) use room::{Caveats, EarlyEnd, GameCode, Room, use_room};
+pub(crate) use room::{Caveats, EarlyEnd, GameCode, LostFocus, Room, use_room};
 pub(crate) use scorecard::scorecard;
 pub(crate) use seesaw::{PlainSeesaw, Rider};
 pub(crate) use settings::{OtherRules, SettingsForm, party_card};

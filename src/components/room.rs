@@ -5,6 +5,9 @@ use std::rc::Rc;
 use protocol::join_code::JoinCode;
 use yew::prelude::*;
 
+use super::lasting::Lasting;
+use super::use_words;
+
 /// The surroundings of a page.
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Room {
@@ -18,6 +21,8 @@ pub(crate) struct Room {
     pub(crate) caveats: Option<String>,
     /// Who has ended the last match early.
     pub(crate) early_end: Option<String>,
+    /// Whether this player's keys would count now, but go to another window.
+    pub(crate) presses_are_lost: bool,
 }
 
 /// The room that the game page provides. Outside of a game it is empty.
@@ -45,4 +50,12 @@ pub(crate) fn Caveats() -> Html {
 pub(crate) fn EarlyEnd() -> Html {
     let room = use_room();
     html! { <p class="early-end">{ room.early_end.clone() }</p> }
+}
+
+/// The warning over the paddles while another window has the keyboard.
+#[component]
+pub(crate) fn LostFocus() -> Html {
+    let (words, room) = (use_words(), use_room());
+    let warning = room.presses_are_lost.then(|| words.keys_go_elsewhere());
+    html! { <p class="elsewhere" role="alert"><Lasting {warning} /></p> }
 }

@@ -39,7 +39,7 @@ impl GamePage {
         let ended_by = self.entry.playing().and_then(|it| it.shown().ended_by());
         let early_end = ended_by.zip(snapshot).map(|(host, it)| text::ended_by(words, it, host));
         let notice = self.notices.latest_toast();
-        let room = Rc::new(Room { code, reception, notice, caveats, early_end });
+        let room = Rc::new(Room { code, reception, notice, caveats, early_end, presses_are_lost });
         html! {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
@@ -57,9 +57,6 @@ impl GamePage {
                     <Unattended has_failed={self.entry.has_failed()} wants_sounds={preferences::wants_sounds()}
                         on_choice={&props.on_preference} />
                 } else {
-                    <p class="elsewhere" role="alert">
-                        <Lasting warning={presses_are_lost.then(|| words.keys_go_elsewhere())} />
-                    </p>
                     { self.notices.view_announcement() }
                     if props.statistics {
                         <StatisticsPanel language={props.language} snapshot={snapshot.cloned()}

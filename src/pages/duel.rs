@@ -5,7 +5,9 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::prelude::*;
 
-use crate::components::{Canvas, Paddles, canvas, keycaps, use_canvas, use_keys, use_words};
+use crate::components::{
+    Canvas, LostFocus, Paddles, canvas, keycaps, use_canvas, use_keys, use_words,
+};
 use crate::text::{self, Keys, Words};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Duellist, Press, Seat};
@@ -46,6 +48,7 @@ pub(crate) fn Duel(DuelProps { snapshot, canvas, on_press }: &DuelProps) -> Html
                         }
                     </div>
                     { for Seat::ALL.map(|seat| half(words, keys, snapshot, seat, &on_press[seat as usize])) }
+                    <LostFocus />
                 </div>
             </main>
         </div>

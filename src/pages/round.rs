@@ -8,8 +8,8 @@ use yew::prelude::*;
 use super::commentary::commentary;
 use super::parts::trouble;
 use crate::components::{
-    Canvas, Clock, Paddles, TrafficLight, canvas, dots, is_announcing, keycaps, racetrack,
-    taps_beside_paddles, use_canvas, use_keys, use_words,
+    Canvas, Clock, LostFocus, Paddles, TrafficLight, canvas, dots, is_announcing, keycaps,
+    racetrack, taps_beside_paddles, use_canvas, use_keys, use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model::canvas::Drawable;
@@ -77,6 +77,7 @@ pub(crate) fn Round(
             { commentary(words, keys, snapshot, penalty) }
             if me.is_some() {
                 <Paddles {on_press} />
+                <LostFocus />
             }
         </div>
     };
