@@ -87,8 +87,8 @@ pub(crate) struct LinkButtonsProps {
     pub(crate) children: Html,
 }
 
-/// Buttons that copy a link and share it. The field with the link is shown only while it has the focus, as when the
-/// browser refuses to copy.
+/// Buttons that copy a link and share it. A phone shows the field with the link only while the field has the focus, as
+/// when the browser refuses to copy.
 #[component]
 pub(crate) fn LinkButtons(props: &LinkButtonsProps) -> Html {
     let words = use_words();
