@@ -23,6 +23,7 @@ mod preferences;
 mod progress;
 mod qr_code;
 mod race;
+mod reaction_pictures;
 mod reactions;
 mod room;
 mod scorecard;
@@ -65,7 +66,8 @@ pub(crate) use preferences::{
 pub(crate) use progress::{pace_beside_best, recent_scores};
 pub(crate) use qr_code::QrCode;
 pub(crate) use race::{is_announcing, racetrack};
-pub(crate) use reactions::{ReactionSheet, picture_of};
+pub(crate) use reaction_pictures::ReactionPictures;
+pub(crate) use reactions::ReactionSheet;
 pub(crate) use room::{Caveats, EarlyEnd, GameCode, LostFocus, Room, use_room};
 pub(crate) use scorecard::scorecard;
 pub(crate) use seesaw::{PlainSeesaw, Rider};

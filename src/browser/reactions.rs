@@ -2,6 +2,7 @@
 //! empty element in its sender's row, and removed when it has faded.
 
 use gloo::timers::callback::Timeout;
+use protocol::gesture::Reaction;
 use protocol::id::PlayerId;
 use web_sys::Element;
 
@@ -18,12 +19,26 @@ const OF_OTHERS: &str = "reactions";
 
 /// Shows `picture` in the element whose id is the player's id, or at the page's edge if that element is not visible.
 pub fn show(player: PlayerId, picture: &str) {
+    float(player, &|reaction| reaction.set_text_content(Some(picture)));
+}
+
+/// Like [`show`], with a copy of the page's drawing of a reaction.
+pub(crate) fn show_drawn(player: PlayerId, reaction: Reaction) {
+    let selector = format!("[data-reaction='{}']", u8::from(reaction));
+    if let Ok(Some(drawing)) = browser::document().query_selector(&selector)
+        && let Ok(copy) = drawing.clone_node_with_deep(true)
+    {
+        float(player, &|reaction| reaction.replace_children_with_node_1(&copy));
+    }
+}
+
+fn float(player: PlayerId, fill: &dyn Fn(&Element)) {
     let document = browser::document();
     let is_shown = |row: &Element| browser::has(row, "offsetParent");
     let own = document.get_element_by_id(&player.to_string()).filter(is_shown);
     let Some(row) = own.or_else(|| document.get_element_by_id(OF_OTHERS)) else { return };
     let Ok(reaction) = document.create_element("span") else { return };
-    reaction.set_text_content(Some(picture));
+    fill(&reaction);
     if row.child_element_count() >= OF_PLAYER
         && let Some(oldest) = row.first_element_child()
     {

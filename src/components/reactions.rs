@@ -2,21 +2,13 @@
 //! readers name the buttons, and do not read out what others send.
 
 use game::Control;
-use protocol::gesture::{REACTIONS, Reaction};
 use protocol::id::PlayerId;
 use yew::prelude::*;
 
 use super::icon::SMILE;
+use super::reaction_pictures::{self, picture};
 use super::sheet::Sheet;
 use super::use_words;
-
-/// The picture of each reaction.
-const PICTURES: [&str; REACTIONS as usize] = ["👏", "😂", "😮", "🔥", "😭", "❤️"];
-
-/// The picture of a reaction.
-pub(crate) fn picture_of(reaction: Reaction) -> &'static str {
-    PICTURES[usize::from(u8::from(reaction))]
-}
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct ReactionSheetProps {
@@ -31,12 +23,10 @@ pub(crate) fn ReactionSheet(
     ReactionSheetProps { switch, on_control }: &ReactionSheetProps,
 ) -> Html {
     let words = use_words();
-    let button = |(index, (picture, name)): (u8, (&&'static str, &&'static str))| {
-        let reaction = Reaction::try_from(index).ok()?;
+    let buttons = reaction_pictures::all().zip(words.reactions()).map(|(reaction, &name)| {
         let onclick = on_control.reform(move |_: MouseEvent| Control::React(reaction));
-        Some(html! { <button aria-label={*name} title={*name} {onclick}>{ *picture }</button> })
-    };
-    let buttons = (0..).zip(PICTURES.iter().zip(words.reactions())).filter_map(button);
+        html! { <button aria-label={name} title={name} {onclick}>{ picture(reaction) }</button> }
+    });
     html! {
         <Sheet name={words.react()} class="unfolds react" icon={SMILE}>
             <form class="reactions" method="dialog">{ for buttons }</form>

@@ -7,7 +7,6 @@ use protocol::gesture::Reaction;
 use protocol::id::PlayerId;
 
 use crate::browser::{self, page_lifecycle, reactions, sound, vibration};
-use crate::components::picture_of;
 use crate::driver::Callbacks;
 use crate::memory::preferences;
 use crate::text;
@@ -48,6 +47,6 @@ fn give(cue: Cue) {
 
 pub(super) fn show_reaction(player: PlayerId, reaction: Reaction) {
     if preferences::wants_reactions() {
-        reactions::show(player, picture_of(reaction));
+        reactions::show_drawn(player, reaction);
     }
 }

@@ -15,7 +15,7 @@ use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
 use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices, question};
 use crate::browser::{self, address};
-use crate::components::{Lasting, NameForm, Preference, Preferences, Room, menu};
+use crate::components::{Lasting, NameForm, Preference, Preferences, ReactionPictures, Room, menu};
 use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, GameMenu, Join, Lobby};
@@ -66,6 +66,7 @@ impl GamePage {
                     }
                     { self.notices.view_toasts() }
                 }
+                <ReactionPictures />
                 <span id="reactions" class="floating" aria-hidden="true" />
             </>
         }

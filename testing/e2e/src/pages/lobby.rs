@@ -123,6 +123,13 @@ impl Lobby<'_> {
         .await
     }
 
+    /// Waits until the drawing of the reaction with this number floats over a player.
+    pub async fn wait_for_reaction(self, name: &str, number: u8) -> Result<()> {
+        let drawing = format!("[data-player-name='{name}'] [data-reaction='{number}'] path");
+        let script = format!("return document.querySelector(`{drawing}`)?.getAttribute('d')");
+        self.read("the reaction", &script).await.map(drop)
+    }
+
     /// As the host: starts the match.
     pub async fn start(self) -> Result<()> {
         self.0.click(Role::Button, "Start now").await

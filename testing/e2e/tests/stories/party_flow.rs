@@ -71,7 +71,7 @@ fn players_see_each_other_in_the_lobby() -> Result<()> {
         ana.lobby().await?.wait_for_warm_up("Ben").await?;
         ben.browser().click(Role::Button, "React").await?;
         ben.browser().click(Role::Button, "Fire").await?;
-        ana.lobby().await?.wait_for_players(&["Ana", "🔥"]).await?;
+        ana.lobby().await?.wait_for_reaction("Ben", 3).await?;
         ana.lobby().await?.hand_over_to("Ben").await?;
         ben.wait_for_announcement("You are the host now").await?;
         ana.browser().find(Role::Button, "Ready").await.map(drop)

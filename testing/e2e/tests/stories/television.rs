@@ -123,7 +123,7 @@ fn a_television_joins_a_running_game_by_its_code_with_a_remote_control() -> Resu
 
         testbed.player("Ben", Device::Desktop).await?.join_game(&link).await?;
         ana.browser().click(Role::Button, "Fire").await?;
-        tv.lobby().await?.wait_for_players(&["🔥", "Ben"]).await?;
+        tv.lobby().await?.wait_for_reaction("Ana", 3).await?;
         ensure!(
             !tv.browser().script::<bool>(COVERS_NAME, vec![]).await?,
             "the reaction covers the name"
