@@ -29,7 +29,7 @@ impl App {
             (Content::Game { .. }, SecondPart::Loaded(_))
         );
         let preferences = PreferencesProps {
-            sounds: preferences::wants_sounds(),
+            sounds: Some(preferences::wants_sounds()),
             extra_keys: preferences::wants_extra_keys(),
             one_key: preferences::wants_one_key(),
             statistics: None,

@@ -32,7 +32,8 @@ pub(crate) fn menu(words: &Words, key: &'static str, content: Html) -> Html {
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct PreferencesProps {
-    pub(crate) sounds: bool,
+    /// Whether the sounds are on; `None` if the menu has their switch further up.
+    pub(crate) sounds: Option<bool>,
     pub(crate) extra_keys: bool,
     pub(crate) one_key: bool,
     /// Whether the statistics are open; `None` outside of a game.
@@ -59,7 +60,7 @@ pub(crate) fn Preferences(props: &PreferencesProps) -> Html {
     };
     let switches = html! {
         <div class="preferences">
-            { sound_switch(words, sounds, on_choice) }
+            { sounds.map(|is_on| sound_switch(words, is_on, on_choice)) }
             <Switch label={words.extra_keys()} icon={KEYS} is_on={extra_keys}
                 on_change={on_choice.reform(Preference::ExtraKeys)} />
             <Switch label={words.one_key()} icon={SPACE} is_on={one_key} on_change={on_choice.reform(Preference::OneKey)} />

@@ -15,7 +15,9 @@ use super::sharing::Invite;
 use super::statistics::StatisticsPanel;
 use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices, question};
 use crate::browser::{self, address};
-use crate::components::{Lasting, NameForm, Preference, Preferences, ReactionPictures, Room, menu};
+use crate::components::{
+    Lasting, NameForm, Preference, Preferences, ReactionPictures, Room, menu, sound_switch,
+};
 use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, GameMenu, Join, Lobby};
@@ -106,19 +108,32 @@ impl GamePage {
         let (props, page) = (ctx.props(), self.entry.page().heading_of());
         // A round has no time to search the storage whenever the page is drawn.
         let has_scores = |name: &_| page != Page::Playing && Scores::of(name).exist();
-        let preferences = html! {
-            <Preferences sounds={preferences::wants_sounds()} extra_keys={preferences::wants_extra_keys()}
-                one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference}
-                scores_of={self.entry.owner_of_scores().filter(has_scores)} on_forget={ctx.link().callback(|()| Msg::Entry(entry::Msg::ForgetScores))} />
+        let wants_sounds = preferences::wants_sounds();
+        let preferences = |sounds: Option<bool>| {
+            html! {
+                <Preferences {sounds} extra_keys={preferences::wants_extra_keys()}
+                    one_key={preferences::wants_one_key()} statistics={props.statistics} on_choice={&props.on_preference}
+                    scores_of={self.entry.owner_of_scores().filter(has_scores)} on_forget={ctx.link().callback(|()| Msg::Entry(entry::Msg::ForgetScores))} />
+            }
         };
         let entries = match self.entry.snapshot() {
-            _ if matches!(page, Page::Connecting | Page::Failure) => preferences,
+            _ if matches!(page, Page::Connecting | Page::Failure) => {
+                preferences(Some(wants_sounds))
+            }
             Some(snapshot) if props.game.is_some() => {
                 let on_control = ctx.link().callback(Msg::Control);
                 let (invitation, reaction_switch) = (self.invite(snapshot), reactions(ctx));
-                html! { <GameMenu {snapshot} {invitation} {reaction_switch} {on_control}>{ preferences }</GameMenu> }
+                // This menu is long, and whoever must mute a phone has no time to scroll.
+                html! {
+                    <>
+                        { sound_switch(words, wants_sounds, &props.on_preference) }
+                        <GameMenu {snapshot} {invitation} {reaction_switch} {on_control}>{ preferences(None) }</GameMenu>
+                    </>
+                }
             }
-            _ => html! { <>{ preferences }{ self.exits_on_this_device(ctx) }</> },
+            _ => {
+                html! { <>{ preferences(Some(wants_sounds)) }{ self.exits_on_this_device(ctx) }</> }
+            }
         };
         menu(words, page.name(), entries)
     }

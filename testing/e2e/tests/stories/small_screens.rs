@@ -138,3 +138,31 @@ fn a_phone_shows_named_rivals_that_do_not_hide_each_other() -> Result<()> {
         Ok(())
     })
 }
+
+#[test]
+fn a_phones_menu_begins_with_the_sounds_and_keeps_its_heading_in_view() -> Result<()> {
+    const SCROLL: &str = "document.querySelector('dialog[open]').scrollTop = arguments[0]";
+    story(async |testbed| {
+        let players @ [ana, _] = &[
+            testbed.player("Ana", Device::Phone).await?,
+            testbed.player("Ben", Device::Desktop).await?,
+        ];
+        let browser = ana.browser();
+        browser.set_viewport(Viewport { width: 390, height: 664, touch: true }).await?;
+        e2e::gather_in_lobby(players).await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        browser.open_menu().await?;
+        for (scroll, expected) in [(0, ["Close", "Sounds"]), (9_999, ["Close", "Leave"])] {
+            browser.script::<()>(SCROLL, vec![scroll.into()]).await?;
+            ensure!(browser.is_in_viewport(Role::Heading, "Menu").await?, "the heading is gone");
+            for button in ["Close", "Sounds", "Leave"] {
+                let is_seen = browser.is_in_viewport(Role::Button, button).await?;
+                ensure!(
+                    is_seen == expected.contains(&button),
+                    "at {scroll}, {button} is in view: {is_seen}"
+                );
+            }
+        }
+        Ok(())
+    })
+}
