@@ -9,6 +9,7 @@ pub(crate) mod back;
 pub(crate) mod canvas;
 pub(crate) mod clipboard;
 pub(crate) mod crash;
+pub(crate) mod dismissal;
 pub(crate) mod fingers;
 pub(crate) mod focus;
 pub(crate) mod game_server;

@@ -74,8 +74,26 @@ fn focused() -> Option<Element> {
     document.active_element().filter(|element| Some(element) != body.as_ref())
 }
 
-/// Gives the focus to a control.
-pub(crate) fn move_to(control: &HtmlElement) {
+/// Gives the focus to a control, and back to where it was when this is dropped.
+pub(crate) struct BorrowedFocus(Option<Element>);
+
+impl BorrowedFocus {
+    pub(crate) fn for_control(control: &HtmlElement) -> Self {
+        let lender = Self(focused());
+        move_to(control);
+        lender
+    }
+}
+
+impl Drop for BorrowedFocus {
+    fn drop(&mut self) {
+        if let Some(lender) = self.0.as_ref().and_then(JsCast::dyn_ref) {
+            move_to(lender);
+        }
+    }
+}
+
+fn move_to(control: &HtmlElement) {
     // It fails only for a hidden control, which needs no focus.
     let _ = control.focus();
 }

@@ -17,6 +17,10 @@ const ASLEEP: &str = "data-asleep";
 /// The events that show a busy pointer. An iPhone may report a tap by its end alone.
 pub(super) const TAP_EVENTS: [&str; 3] = ["pointerdown", "pointerup", "touchend"];
 
+pub(super) fn is_asleep() -> bool {
+    browser::root().has_attribute(ASLEEP)
+}
+
 /// Watches the pointers until it is dropped.
 pub(crate) struct Sleep {
     /// The time of the last tap in milliseconds.

@@ -5,7 +5,8 @@ use game::{Control, Snapshot};
 use yew::prelude::*;
 
 use super::reception::Knock;
-use crate::browser::focus;
+use crate::browser::focus::BorrowedFocus;
+use crate::browser::{dismissal, sheets};
 use crate::components::AboveSheets;
 use crate::text::{self, Words};
 
@@ -29,7 +30,7 @@ pub(super) fn confirm(
         _ => (words.leave_the_match().into(), words.stay(), words.leave()),
     };
     let answers = [(no, false), (yes, true)];
-    html! { <AboveSheets><Question {asked} {answers} {on_answer} takes_focus=true /></AboveSheets> }
+    html! { <AboveSheets><Question {asked} {answers} {on_answer} is_own=true /></AboveSheets> }
 }
 
 /// Asks the host whether to let somebody in.
@@ -39,7 +40,7 @@ pub(super) fn admit(words: &Words, knock: &Knock, on_answer: &Callback<bool>) ->
         asked += &format!(" (+{})", knock.more);
     }
     let answers = [(words.let_in(), true), (words.not_now(), false)];
-    html! { <AboveSheets><Question {asked} {answers} {on_answer} takes_focus=false /></AboveSheets> }
+    html! { <AboveSheets><Question {asked} {answers} {on_answer} is_own=false /></AboveSheets> }
 }
 
 #[derive(PartialEq, Properties)]
@@ -48,25 +49,46 @@ struct QuestionProps {
     /// The label and the meaning of each answer, the likelier one first.
     answers: [(&'static str, bool); 2],
     on_answer: Callback<bool>,
-    /// Whether the first answer gets the focus, because the player's own action has raised the question.
-    takes_focus: bool,
+    /// Whether the player's own action has raised the question. It then takes the focus, and a tap beside it answers
+    /// no. A knock comes unasked, so neither a tap on the page nor closing a sheet turns a friend away.
+    is_own: bool,
 }
 
-/// A question at the top of the page. It covers no paddle, and the game goes on.
+/// A question at the top of the page. It covers no paddle, and the game goes on. Escape answers no.
 #[component]
 fn Question(props: &QuestionProps) -> Html {
     let [(first, means_first), (second, means_second)] = props.answers;
-    let button = use_node_ref();
-    use_effect_with((button.clone(), props.takes_focus), |(button, takes_focus)| {
-        if *takes_focus && let Some(button) = button.cast() {
-            focus::move_to(&button);
-        }
+    let (question, button) = (use_node_ref(), use_node_ref());
+    use_effect_with((button.clone(), props.is_own), |(button, is_own)| {
+        let focus = button.cast().filter(|_| *is_own).map(|it| BorrowedFocus::for_control(&it));
+        || drop(focus)
     });
+    use_dismissal(&question, props.is_own, props.on_answer.reform(|()| false));
     html! {
-        <aside class="question" aria-label={props.asked.clone()}>
+        <aside ref={question} class="question" aria-label={props.asked.clone()}>
             <p role="alert">{ &props.asked }</p>
             <button ref={button} class="yes" onclick={props.on_answer.reform(move |_| means_first)}>{ first }</button>
             <button onclick={props.on_answer.reform(move |_| means_second)}>{ second }</button>
         </aside>
     }
+}
+
+#[hook]
+fn use_dismissal(question: &NodeRef, is_own: bool, on_dismiss: Callback<()>) {
+    let question = question.clone();
+    use_effect(move || {
+        let on_tap = on_dismiss.clone();
+        let taps = question
+            .cast()
+            .filter(|_| is_own)
+            .map(|it| dismissal::on_tap_beside(it, move || on_tap.emit(())));
+        let escape = dismissal::on_escape(move || {
+            let is_meant = is_own || sheets::open_sheet().is_none();
+            if is_meant {
+                on_dismiss.emit(());
+            }
+            is_meant
+        });
+        || drop((taps, escape))
+    });
 }

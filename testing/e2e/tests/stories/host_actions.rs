@@ -10,6 +10,10 @@ use e2e::{
 const INSTRUCTIONS: &str = "[...document.querySelectorAll('.instruction > p')]
     .map(it => +(getComputedStyle(it).visibility === 'visible')).join('')";
 
+const ESCAPE: &str = "\u{e00c}";
+const NO_QUESTION: &str = "!document.querySelector('.question')";
+const NO_SHEET: &str = "!document.querySelector('dialog[open]')";
+
 async fn ask_to_end(host: &Player) -> Result<()> {
     host.browser().click_in_menu(Role::Button, "End the match").await?;
     host.wait_for_text("End the match for everybody?").await
@@ -45,6 +49,53 @@ fn ending_a_match_asks_the_host_first_and_tells_the_guests() -> Result<()> {
         until_page(ben, &format!("{INSTRUCTIONS} === '10'")).await?;
         ben.inspect("7-lobby-after-an-early-end").await?;
         ana.wait_for_text("You ended the match").await
+    })
+}
+
+#[test]
+fn escape_or_a_click_beside_a_question_takes_it_back() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        let browser = ana.browser();
+        start_match(players, 3, round_length::LONGEST).await?;
+        ask_to_end(ana).await?;
+        browser.wait_for_focus(Role::Button, "Play on").await?;
+        browser.type_characters(ESCAPE).await?;
+        until_page(ana, NO_QUESTION).await?;
+        browser.wait_for_focus(Role::Button, "Menu").await?;
+
+        browser.open_menu().await?;
+        browser.click(Role::Button, "Replace the link").await?;
+        ana.wait_for_text("Replace the link for good?").await?;
+        browser.type_characters(ESCAPE).await?;
+        until_page(ana, &format!("{NO_QUESTION} && !{NO_SHEET}")).await?;
+
+        browser.click(Role::Button, "Leave").await?;
+        browser.wait_for_focus(Role::Button, "Stay").await?;
+        browser.wait_until_awake().await?;
+        browser.click_at(".play").await?;
+        until_page(ana, NO_QUESTION).await?;
+        ana.press_alternately(1).await?;
+        ben.round().await?.wait_for_presses("Ana", 2).await
+    })
+}
+
+#[test]
+fn a_knock_outlasts_a_click_beside_it_and_the_escape_from_a_sheet() -> Result<()> {
+    story(async |testbed| {
+        let [ana, ben] = &testbed.players(["Ana", "Ben"]).await?;
+        ana.start_game().await?;
+        ben.open_landing_page().await?.enter_code("Ben", &ana.lobby().await?.code().await?).await?;
+        ana.wait_for_text("Ben wants to join").await?;
+        ana.lobby().await?.open_settings().await?;
+        ana.browser().type_characters(ESCAPE).await?;
+        until_page(
+            ana,
+            &format!("{NO_SHEET} && document.querySelector('.question:not(dialog *)')"),
+        )
+        .await?;
+        ana.browser().type_characters(ESCAPE).await?;
+        ben.failure().await?.wait_for_heading("The host has not let you in").await
     })
 }
 
