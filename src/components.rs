@@ -17,6 +17,7 @@ mod keycaps;
 mod lasting;
 mod line_up;
 mod mark;
+mod name;
 mod name_form;
 mod paddles;
 mod preferences;

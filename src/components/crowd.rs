@@ -5,6 +5,7 @@ use protocol::delta::Team;
 use yew::prelude::*;
 
 use super::icon::{HOURGLASS, TICK, icon};
+use super::name::fitted_name;
 use super::reactions::floating;
 use super::seesaw::{PlainSeesaw, Rider};
 use super::{SnapshotProps, use_words};
@@ -69,7 +70,7 @@ fn member(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
                 { floating(id) }
             </div>
             <p>
-                <span class="name">{ text::name(words, snapshot, player) }</span>
+                { fitted_name(text::name(words, snapshot, player)) }
                 { ready.then(|| sign(TICK, words.is_ready())) }
                 { is_slow.then(|| sign(HOURGLASS, words.slow_connection())) }
             </p>

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::keycaps::keycaps;
 use super::mark::{character, characters_of_team};
+use super::name::fitted_name;
 use crate::text::{self, Words};
 use crate::view_model::{self, Mood, Row};
 
@@ -53,7 +54,7 @@ fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>, is_first: bool) -> 
             { pressed(player) }
             <p>
                 { has_place.then(|| html! { <span class="tag">{ text::ordinal(words, player.rank) }</span> }) }
-                <span class="name">{ text::name(words, snapshot, player) }</span>
+                { fitted_name(text::name(words, snapshot, player)) }
             </p>
         </li>
     }

@@ -5,6 +5,7 @@ use protocol::delta::Team;
 use yew::prelude::*;
 
 use super::canvas;
+use super::name::fitted_name;
 use crate::text::{self, Words};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Balance, Race};
@@ -95,7 +96,7 @@ fn lane(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot, race: Race)
         <li key={player.id.to_bits()} class="lane" data-colour={u8::from(player.colour).to_string()}
             data-me={is_me.then_some("")} data-player-name={player.name.to_string()}
             data-near={row.map(|_| "")} style={row.map(|it| format!("--row: {it}"))}>
-            <span class="name">{ text::name(words, snapshot, player) }</span>
+            { fitted_name(text::name(words, snapshot, player)) }
             if is_me {
                 <span class="said">{ words.you() }</span>
             }

@@ -5,6 +5,7 @@ use protocol::delta::Team;
 use yew::prelude::*;
 
 use super::mark::character;
+use super::name::fitted_name;
 use super::reactions::floating;
 use crate::text::{self, Words};
 use crate::view_model::{self, Entry, Mood, Row, Scorecard};
@@ -50,7 +51,7 @@ fn player(words: &Words, snapshot: &Snapshot, card: &Scorecard, row: &Row<'_>) -
             <th scope="row">
                 <div>
                     <div class="figure">{ character(player.colour, Mood::Calm) }{ floating(player.id) }</div>
-                    <span class="name">{ text::name(words, snapshot, player) }</span>
+                    { fitted_name(text::name(words, snapshot, player)) }
                 </div>
             </th>
             { cells(card.of_player(player.id), &|entry| entry.score.to_string()) }

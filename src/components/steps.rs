@@ -4,6 +4,7 @@ use game::Snapshot;
 use yew::prelude::*;
 
 use super::mark::character;
+use super::name::fitted_name;
 use crate::text::{self, Step, Words};
 use crate::view_model::Mood;
 
@@ -16,13 +17,14 @@ pub(crate) fn steps(words: &Words, snapshot: &Snapshot) -> Html {
         let mood = if place == 1 { Mood::Glad } else { Mood::Calm };
         html! {
             <li data-place={place.to_string()}>
-                <span class="name">{ name }</span>
+                { fitted_name(name) }
                 <span class="figure">{ for colours.into_iter().map(|colour| character(colour, mood)) }</span>
                 <span class="step"><span>{ place }</span><b>{ number }</b><small>{ tie_break }</small></span>
             </li>
         }
     };
     let steps = text::steps(words, snapshot).into_iter().take(STEPS).map(step);
+    let style = format!("--steps: {}", steps.len());
     let teams = snapshot.teams.map(|_| "");
-    html! { <ol class="steps" role="list" aria-label={words.podium()} data-teams={teams}>{ for steps }</ol> }
+    html! { <ol class="steps" role="list" aria-label={words.podium()} data-teams={teams} {style}>{ for steps }</ol> }
 }

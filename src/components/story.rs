@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use super::keycaps::keycaps;
 use super::mark::{character, characters_of_team};
+use super::name::fitted_name;
 use super::reactions::floating;
 use super::room::Caveats;
 use super::scorecard::scorecard;
@@ -83,7 +84,7 @@ fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>) -> Html {
             data-player-name={player.name.to_string()}>
             <span class="rank">{ place }</span>
             <div class="figure">{ character(player.colour, mood) }{ floating(player.id) }</div>
-            <span class="name">{ text::name(words, snapshot, player) }</span>
+            { fitted_name(text::name(words, snapshot, player)) }
             if let Some(gain) = gain {
                 <span class="gain">{ format!("+{gain}") }</span>
             }

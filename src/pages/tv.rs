@@ -9,13 +9,16 @@ use yew::prelude::*;
 use super::round::round_on_tv;
 use crate::components::{
     Canvas, Caveats, Crowd, EarlyEnd, GameCode, Lasting, QrCode, SharedLink, Verdict, awards,
-    confetti, dots, keycaps, line_up, scorecard, standing, steps, use_canvas, use_room, use_words,
+    confetti, dots, keycaps, line_up, standing, steps, use_canvas, use_room, use_words,
 };
 use crate::text::{self, Words};
 use crate::view_model::{self, Page, Scorecard};
 
 /// The awards beside the podium.
 const AWARDS: usize = 4;
+
+/// The room beside the podium, in rows of the list of players. An award takes two, and the players come first.
+const LIST_ROWS: usize = 10;
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct TvProps {
@@ -115,14 +118,21 @@ fn result(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
 }
 
 fn podium(words: &Words, snapshot: &Rc<Snapshot>, card: &Scorecard) -> Html {
+    let rows = snapshot.teams.map_or_else(|| view_model::ranking(snapshot).len(), |it| it.len());
+    // A single round has no scorecard. Its ranking lists the players who may have no step.
+    let has_list = !card.is_empty() || rows > 3;
+    let room = if has_list { (LIST_ROWS.saturating_sub(rows) / 2).min(AWARDS - 1) } else { AWARDS };
     let layout =
-        (view_model::awards(snapshot).is_empty() && card.is_empty()).then_some("without-honours");
+        (view_model::awards(snapshot).is_empty() && !has_list).then_some("without-honours");
     html! {
         <>
             <div class={classes!("title", layout)}><h1 tabindex="-1">{ text::who_won(words, snapshot) }</h1></div>
             { steps(words, snapshot) }
             <div class="verdict"><EarlyEnd /><Caveats /><p class="why">{ text::matches_won(words, snapshot) }</p></div>
-            <div class="honours">{ scorecard(words, snapshot, card) }{ awards(words, snapshot, AWARDS) }</div>
+            <div class="honours">
+                { has_list.then(|| standing(words, snapshot, card)) }
+                { awards(words, snapshot, room) }
+            </div>
             { confetti(snapshot) }
         </>
     }

@@ -80,7 +80,7 @@ fn gap(snapshot: &Snapshot, me: &PlayerSnapshot, rival: &PlayerSnapshot) -> Gap 
 }
 
 /// The number by which the players of a snapshot are compared.
-fn score(player: &PlayerSnapshot, snapshot: &Snapshot) -> u64 {
+pub(super) fn score(player: &PlayerSnapshot, snapshot: &Snapshot) -> u64 {
     if matches!(snapshot.phase, Phase::Podium { .. }) {
         match_score(snapshot, player)
     } else {

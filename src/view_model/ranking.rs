@@ -6,6 +6,7 @@ use game::{Direction, Phase, PlayerSnapshot, Snapshot};
 use protocol::delta::Team;
 
 use super::facts::{self, Best};
+use super::place;
 
 /// The most rows of the list.
 const ROWS: usize = 8;
@@ -27,13 +28,13 @@ pub(crate) struct Row<'snapshot> {
     pub(crate) is_near: bool,
 }
 
-/// The best players of a round by their scores, and this player in any case.
+/// The best players of a round, or on the podium those of the match, and this player in any case.
 pub(crate) fn ranking(snapshot: &Snapshot) -> Vec<Row<'_>> {
     let ranked = snapshot.players.iter().filter(|player| player.rank > 0);
     let rows = ranked.map(|player| Row {
         player,
         place: player.rank as usize,
-        number: player.balanced,
+        number: place::score(player, snapshot),
         gain: None,
         is_near: false,
     });

@@ -1,7 +1,9 @@
 //! A game on a big screen, which nobody touches.
 
 use anyhow::{Context, Result, ensure};
-use e2e::{Device, Role, Viewport, round_length, start_match, story, wait::until_page};
+use e2e::{
+    Device, Player, Role, Viewport, round_length, start_match, story, story_alone, wait::until_page,
+};
 
 /// A television.
 const SCREEN: Viewport = Viewport { width: 1920, height: 1080, touch: false };
@@ -40,6 +42,7 @@ fn a_television_shows_a_whole_match_untouched() -> Result<()> {
         tv.round().await?.wait_for_presses("Ana", 10).await?;
         ben.press_alternately(7).await?;
         until_page(&tv, "calls.has('Ben takes the lead')").await?;
+        tv.wait_for_paint(&[("[data-player-name=Ben] .track", "--gold")]).await?;
         until_page(&tv, "document.querySelector('.lane').dataset.playerName === 'Ana'").await?;
         tv.inspect("9-tv-round").await?;
         tv.result().await?.wait_for_heading("Ben wins round 1").await?;
@@ -130,4 +133,68 @@ fn a_television_joins_a_running_game_by_its_code_with_a_remote_control() -> Resu
         );
         Ok(())
     })
+}
+
+#[test]
+fn eight_players_find_their_whole_names_on_every_page_of_a_television() -> Result<()> {
+    const GUESTS: [&str; 7] = [
+        "Annemarie",
+        "Maximiliane-Wilhelma",
+        "Wolfeschlegelsteinha",
+        "MAMMA MIA WOW",
+        "Nimble Jackdaw",
+        "Александра",
+        "Jo",
+    ];
+    story_alone(async |testbed| {
+        let [ana, guests, tv] = testbed.players(["Ana", "Guests", "TV"]).await?;
+        let link = ana.start_game().await?;
+        tv.browser().set_viewport(SCREEN).await?;
+        tv.browser().open(&format!("{link}/tv")).await?;
+        for (before, name) in GUESTS.into_iter().enumerate() {
+            guests.browser().new_tab().await?;
+            guests.browser().open(&link).await?;
+            if before > 0 {
+                guests.wait_for_text("This game is open in another tab").await?;
+            }
+            guests.join_as(name).await?;
+            tv.lobby().await?.wait_for_number(before + 2).await?;
+            check_names(&tv, before + 2).await?;
+        }
+        start_match(std::slice::from_ref(&ana), 2, round_length::MANY_PRESSES).await?;
+        for onward in ["Next round", "To the podium"] {
+            ana.round().await?;
+            ana.press_alternately(1).await?;
+            tv.round().await?;
+            check_names(&tv, 8).await?;
+            tv.result().await?;
+            check_names(&tv, 8).await?;
+            ana.browser().click(Role::Button, onward).await?;
+        }
+        tv.podium().await?;
+        check_names(&tv, 8).await
+    })
+}
+
+/// Checks that this many players are named, and that no name is cut off, broken within a word, or outside of the page.
+async fn check_names(tv: &Player, players: usize) -> Result<()> {
+    const NAMES: &str = "const names = [...document.querySelectorAll('.name')].filter(it => it.offsetWidth > 0);
+        const end = document.querySelector('footer').getBoundingClientRect().top;
+        const isBroken = name => [...name.textContent.matchAll(/[^ -]+/g)].some(word => {
+            const range = new Range();
+            range.setStart(name.firstChild, word.index);
+            range.setEnd(name.firstChild, word.index + word[0].length);
+            return range.getClientRects().length > 1;
+        });
+        const isCut = name => name.scrollWidth > name.clientWidth || name.getBoundingClientRect().bottom > end;
+        const text = name => name.textContent;
+        return [new Set(names.map(text)).size, names.filter(it => isBroken(it) || isCut(it)).map(text)]";
+    until_page(tv, "document.fonts.status === 'loaded'").await?;
+    let (named, damaged): (usize, Vec<String>) = tv.browser().script(NAMES, vec![]).await?;
+    let page = tv.page().await?;
+    ensure!(
+        named == players && damaged.is_empty(),
+        "the {page} names {named} of {players} players, and damages {damaged:?}"
+    );
+    Ok(())
 }
