@@ -44,6 +44,7 @@ mod teams_and_twists;
 mod television;
 mod trust;
 mod turn;
+mod two_tabs;
 mod two_versions;
 mod unseen;
 mod web_tests;

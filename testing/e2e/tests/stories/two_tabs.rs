@@ -1,0 +1,198 @@
+//! One person tries the game alone, with its link in a second tab of the same browser.
+
+use anyhow::{Result, ensure};
+use e2e::{
+    Arrow::{Left, Right},
+    Device, Player, Role, Viewport, round_length, start_match, story, story_alone,
+    wait::{Poll, until, until_page},
+};
+
+const HALF_A_LAPTOP: Viewport = Viewport { width: 720, height: 770, touch: false };
+
+const ADD: &str = "Join as another player";
+const GO_ON: &str = "Continue here as the same player";
+
+/// Defines `read(selector)`: the numbers that a person sees in the selected elements, drawn or written.
+const READER: &str = "const context = CanvasRenderingContext2D.prototype, { clearRect, fillText } = context;
+    let drawn = [];
+    context.clearRect = function (...all) { drawn = []; clearRect.apply(this, all); };
+    context.fillText = function (text, ...place) {
+        const [{ e, f }, { x, y }] = [this.getTransform(), this.canvas.getBoundingClientRect()];
+        drawn.push({ text, x: x + e / devicePixelRatio, y: y + f / devicePixelRatio });
+        fillText.call(this, text, ...place);
+    };
+    window.read = selector => [...document.querySelectorAll(selector)].filter(it => it.offsetWidth > 1).flatMap(part => {
+        const { left, top, right, bottom } = part.getBoundingClientRect();
+        const inside = drawn.filter(({ x, y }) => x > left && x < right && y > top && y < bottom);
+        return (part.dataset.draws ? inside.map(it => it.text).join() : part.innerText).match(/\\d+/g) ?? [];
+    }).map(Number)";
+
+/// The first tab presses → 2 and ← 4 times, and the second → 5 and ← 4 times. The pages show ← before →.
+#[test]
+fn two_tabs_play_the_worked_example_by_the_main_buttons() -> Result<()> {
+    story_alone(async |testbed| {
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        let browser = ana.browser();
+        ana.start_game().await?;
+        open_second_tab(ana).await?;
+        press_main_button(ana, ADD).await?;
+        for _ in 0..2 {
+            ana.lobby().await?.wait_for_number(2).await?;
+            browser.set_viewport(HALF_A_LAPTOP).await?;
+            browser.script::<()>(READER, vec![]).await?;
+            browser.switch_tab().await?;
+        }
+        browser.switch_tab().await?;
+        press_main_button(ana, "Start now").await?;
+        for right in [2, 5] {
+            ana.round().await?;
+            ana.press(Right, right).await?;
+            ana.press(Left, 4).await?;
+            browser.switch_tab().await?;
+        }
+        for (own, rival) in [([4, 2], [4, 5]), ([4, 5], [4, 2])] {
+            wait_for_numbers(ana, ".play .seesaw", &own).await?;
+            wait_for_numbers(ana, ".lane:not([data-me]) .course", &rival).await?;
+            wait_for_numbers(ana, ".pot, .sums", &[7, 8, 7]).await?;
+            browser.switch_tab().await?;
+        }
+        ana.result().await?;
+        browser.click(Role::Button, "Pause").await?;
+        for _ in 0..2 {
+            ana.result().await?;
+            wait_for_numbers(ana, ".line-up :is(strong, .pressed)", &[4, 4, 5, 2, 4, 2]).await?;
+            wait_for_numbers(ana, ".pot-rule", &[8, 7, 7]).await?;
+            browser.click(Role::Button, "All scores").await?;
+            wait_for_numbers(ana, ".standings tfoot", &[8, 7]).await?;
+            browser.switch_tab().await?;
+        }
+        ana.inspect("5-all-scores").await
+    })
+}
+
+#[test]
+fn a_second_player_leaves_the_devices_name_and_records_alone() -> Result<()> {
+    const OF_DEVICE: &str = "return Object.entries(localStorage)
+        .filter(([key]) => /name|colour|best|owner/.test(key)).sort().join(' ')";
+    story(async |testbed| {
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        let browser = ana.browser();
+        ana.open_landing_page().await?;
+        browser.script::<()>("localStorage['seesaw.best.15.'] = 40", vec![]).await?;
+        let name = async || browser.find(Role::Textbox, "Your name").await?.value().await;
+        let own = name().await?;
+        browser.click(Role::Button, "Start a game").await?;
+        ana.lobby().await?;
+        let before: String = browser.script(OF_DEVICE, vec![]).await?;
+
+        open_second_tab(ana).await?;
+        wait_for_main_button(ana, ADD).await?;
+        ensure!(name().await? != own, "the second player is called {own} too");
+        browser.click(Role::Button, "Next character").await?;
+        ana.join_as("Ben").await?;
+        browser.reload().await?;
+        let lobby = ana.lobby().await?;
+        lobby.open_profile().await?;
+        lobby.change_name("Cid").await?;
+        lobby.wait_for_players(&[&own, "Cid"]).await?;
+        let after: String = browser.script(OF_DEVICE, vec![]).await?;
+        ensure!(after == before, "the device had {before}, and has {after}");
+        Ok(())
+    })
+}
+
+#[test]
+fn a_guest_and_a_host_in_a_match_go_on_by_default() -> Result<()> {
+    story(async |testbed| {
+        let players @ [ana, ben] = &testbed.game(["Ana", "Ben"]).await?;
+        open_second_tab(ben).await?;
+        press_main_button(ben, GO_ON).await?;
+        ben.lobby().await?.wait_for_players(&["Ana", "Ben"]).await?;
+
+        open_second_tab(ana).await?;
+        wait_for_main_button(ana, ADD).await?;
+        ana.browser().switch_tab().await?;
+        start_match(players, 1, round_length::LONGEST).await?;
+        ana.browser().switch_tab().await?;
+        press_main_button(ana, GO_ON).await?;
+        ana.round().await?;
+        ana.press(Left, 1).await?;
+        ben.round().await?.wait_for_presses("Ana", 1).await
+    })
+}
+
+#[test]
+fn the_own_code_offers_a_second_player_until_the_hosts_tab_is_closed() -> Result<()> {
+    story(async |testbed| {
+        let ana = &testbed.player("Ana", Device::Desktop).await?;
+        ana.start_game().await?;
+        let code = ana.lobby().await?.code().await?;
+        ana.lobby().await?.choose_more("Everybody with the link or the code").await?;
+        ana.browser().new_tab().await?;
+        ana.open_landing_page().await?.enter_code("Ana", &code).await?;
+        wait_for_main_button(ana, ADD).await?;
+        ana.browser().close_other_tabs().await?;
+        press_main_button(ana, GO_ON).await?;
+        ana.lobby().await?.wait_for_players(&["Ana"]).await
+    })
+}
+
+#[test]
+fn a_laptops_window_shows_the_link_and_its_warning_hides_no_count() -> Result<()> {
+    const SIZES: [(u32, u32); 3] = [(720, 770), (1366, 650), (1920, 1080)];
+    const LINK_IS_WHOLE: &str = "link.offsetWidth > 200 && link.scrollWidth <= link.clientWidth";
+    const LOSE_FOCUS: &str = "document.hasFocus = () => false; dispatchEvent(new Event('blur'))";
+    const COVERED: &str = "const over = document.querySelector('.elsewhere').getBoundingClientRect();
+        return [...document.querySelectorAll('[data-draws], .lane, .timer, .paddle')].filter(part => {
+            const { left, top, right, bottom } = part.getBoundingClientRect();
+            return left < over.right && right > over.left && top < over.bottom && bottom > over.top;
+        }).map(part => part.className)";
+    story(async |testbed| {
+        let players @ [ana, _] = &testbed.game(["Ana", "Ben"]).await?;
+        let windows = SIZES.map(|(width, height)| Viewport { width, height, touch: false });
+        for window in windows {
+            ana.browser().set_viewport(window).await?;
+            until_page(ana, LINK_IS_WHOLE).await?;
+        }
+        start_match(players, 1, round_length::LONGEST).await?;
+        ana.browser().script::<()>(LOSE_FOCUS, vec![]).await?;
+        ana.wait_for_text("Click here, or your keys don’t count").await?;
+        for window in windows {
+            ana.browser().set_viewport(window).await?;
+            let covered: Vec<String> = ana.browser().script(COVERED, vec![]).await?;
+            ensure!(
+                covered == ["paddle"; 2],
+                "at {} px the warning covers {covered:?}",
+                window.width
+            );
+        }
+        Ok(())
+    })
+}
+
+/// Pastes the page's address into a new tab, and waits until that tab has heard from the first.
+async fn open_second_tab(player: &Player) -> Result<()> {
+    let address = player.browser().address().await?;
+    player.browser().new_tab().await?;
+    player.browser().open(&address).await?;
+    player.wait_for_text("This game is open in another tab").await
+}
+
+async fn wait_for_main_button(player: &Player, label: &str) -> Result<()> {
+    let labels = "[...document.querySelectorAll('main .primary')].map(it => it.textContent).join()";
+    until_page(player, &format!("{labels} === '{label}'")).await
+}
+
+async fn press_main_button(player: &Player, label: &str) -> Result<()> {
+    wait_for_main_button(player, label).await?;
+    player.browser().click(Role::Button, label).await
+}
+
+async fn wait_for_numbers(player: &Player, selector: &str, numbers: &[u64]) -> Result<()> {
+    until(format!("{numbers:?} in {selector}"), async || {
+        let seen: Vec<u64> =
+            player.browser().script("return read(arguments[0])", vec![selector.into()]).await?;
+        Ok(Poll::ready_if(seen == numbers, format!("{seen:?}")))
+    })
+    .await
+}
