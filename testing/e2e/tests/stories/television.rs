@@ -139,7 +139,7 @@ fn a_television_joins_a_running_game_by_its_code_with_a_remote_control() -> Resu
 fn eight_players_find_their_whole_names_on_every_page_of_a_television() -> Result<()> {
     const GUESTS: [&str; 7] = [
         "Annemarie",
-        "Maximiliane-Wilhelma",
+        "Ben",
         "Wolfeschlegelsteinha",
         "MAMMA MIA WOW",
         "Nimble Jackdaw",
@@ -147,7 +147,7 @@ fn eight_players_find_their_whole_names_on_every_page_of_a_television() -> Resul
         "Jo",
     ];
     story_alone(async |testbed| {
-        let [ana, guests, tv] = testbed.players(["Ana", "Guests", "TV"]).await?;
+        let [ana, guests, tv] = testbed.players(["Anastasia-Wilhelmine", "Guests", "TV"]).await?;
         let link = ana.start_game().await?;
         tv.browser().set_viewport(SCREEN).await?;
         tv.browser().open(&format!("{link}/tv")).await?;
@@ -176,7 +176,7 @@ fn eight_players_find_their_whole_names_on_every_page_of_a_television() -> Resul
     })
 }
 
-/// Checks that this many players are named, and that no name is cut off, broken within a word, or outside of the page.
+/// Checks that this many players are named, and that no name is cut off, covered, or broken within a word.
 async fn check_names(tv: &Player, players: usize) -> Result<()> {
     const NAMES: &str = "const names = [...document.querySelectorAll('.name')].filter(it => it.offsetWidth > 0);
         const end = document.querySelector('footer').getBoundingClientRect().top;
@@ -187,8 +187,10 @@ async fn check_names(tv: &Player, players: usize) -> Result<()> {
             return range.getClientRects().length > 1;
         });
         const isCut = name => name.scrollWidth > name.clientWidth || name.getBoundingClientRect().bottom > end;
+        const isCovered = name => name.matches('.line-up *, .steps *')
+            && name.getBoundingClientRect().bottom > document.querySelector('.verdict').getBoundingClientRect().top;
         const text = name => name.textContent;
-        return [new Set(names.map(text)).size, names.filter(it => isBroken(it) || isCut(it)).map(text)]";
+        return [new Set(names.map(text)).size, names.filter(it => isBroken(it) || isCut(it) || isCovered(it)).map(text)]";
     until_page(tv, "document.fonts.status === 'loaded'").await?;
     let (named, damaged): (usize, Vec<String>) = tv.browser().script(NAMES, vec![]).await?;
     let page = tv.page().await?;
