@@ -9,8 +9,8 @@ use super::{Words, fill, fill_in, joined, listing, name};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Gap, Place, Scorecard, TieBreak};
 
-/// How many players of a team are shown on its step.
-const BEST: usize = 3;
+/// How many players of a team are shown on its step: all of them, if four play against four.
+const BEST: usize = 4;
 
 /// The winners of the matches so far, each with the number of matches won. `None` in the first match, and if nobody has
 /// won any.
@@ -285,6 +285,17 @@ mod tests {
             matches_won(words, &snapshot).unwrap(),
             "Matches won: Ben\u{a0}2 and Ana\u{a0}1"
         );
+    }
+
+    #[test]
+    fn a_team_of_four_stands_on_its_step_together() {
+        let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 3), ("Cid", 2), ("Dee", 1)]);
+        for player in &mut snapshot.players {
+            player.team = Some(Team::Left);
+        }
+        let winner = TeamSnapshot { per_head: 2_500_000, won: true, ..TeamSnapshot::default() };
+        snapshot.teams = Some([winner, TeamSnapshot::default()]);
+        assert_eq!(steps(&Words::english(), &snapshot)[0].colours.len(), 4);
     }
 
     #[test]
