@@ -1,15 +1,15 @@
-//! The loop between a session and its [`Transport`]. The browser's pages and the bots all run their sessions with it.
+//! The loop between a session and its [`Transport`]. Pages, bots and the simulation all run their sessions with it.
 
 use alloc::vec::Vec;
 
 use protocol::peer::Channel;
 use protocol::time::Instant;
 
-use crate::input::{Input, SocketId};
+use crate::input::{Input, LinkId, SocketId};
 use crate::output::{Command, Event, Output};
 use crate::room::Application;
 use crate::session::Session;
-use crate::transport::{self, Incoming, Transport};
+use crate::transport::{self, Incoming, Report, Transport};
 
 /// A session as an [`Engine`] drives it. The methods are those of [`Session`], but the events may be of any type.
 pub trait Driven {
@@ -19,11 +19,33 @@ pub trait Driven {
     /// See [`Session::handle_input`].
     fn handle_input(&mut self, now: Instant, input: Input);
 
+    /// See [`Room::handle_path_change`](crate::Room::handle_path_change). The default serves implementations that were
+    /// written without this method.
+    fn handle_path_change(&mut self, now: Instant, link: LinkId, is_relayed: bool) {
+        self.handle_input(now, Input::path_changed(link, is_relayed));
+    }
+
     /// See [`Session::poll_output`].
     fn poll_task(&mut self) -> Option<Task<Self::Event>>;
 
     /// See [`Session::next_wake`].
     fn next_wake(&self) -> Option<Instant>;
+}
+
+/// Something that has happened, and waits for an [`Engine`].
+#[derive(Debug, PartialEq)]
+#[allow(clippy::large_enum_variant, reason = "it is moved into the queue, and out of it")]
+pub enum Queued<A> {
+    /// It is for the transport.
+    Incoming(Incoming),
+    /// The page's user has done something that only the application understands.
+    Action(A),
+}
+
+impl<A> From<Input> for Queued<A> {
+    fn from(input: Input) -> Self {
+        Self::Incoming(input.into())
+    }
 }
 
 /// Something for the shell to do.
@@ -43,6 +65,25 @@ pub enum Task<E> {
     },
     /// Show this, if there is somewhere to show it.
     Event(E),
+}
+
+/// Something on its way between a session, its transport and the shell.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum Transfer<E> {
+    /// From the transport to the session.
+    Input(Input),
+    /// From the transport to the session: the peer of a link is heard on another path.
+    PathChanged {
+        /// The link.
+        link: LinkId,
+        /// Whether the path leads through the server's relay.
+        is_relayed: bool,
+    },
+    /// From the session to the transport.
+    Command(Command),
+    /// From the session or the transport to the shell.
+    Task(Task<E>),
 }
 
 /// A session with its transport.
@@ -78,23 +119,46 @@ impl<S: Driven> Engine<S> {
         act(&mut self.session)
     }
 
-    /// Passes commands and inputs between the session and the transport, until either has a task for the shell. The
-    /// session gets its next input only when the transport has all the commands that followed from the last one.
+    /// Passes commands and inputs between the session and the transport, until either has a task for the shell.
     pub fn poll_task(&mut self, now: Instant) -> Option<Task<S::Event>> {
-        let Some(transport) = &mut self.transport else { return self.session.poll_task() };
         loop {
-            match self.session.poll_task() {
-                Some(Task::Command(command)) => transport.carry_out(now, command),
-                Some(task) => return Some(task),
-                None => match transport.poll_output()? {
-                    transport::Output::Input(input) => self.session.handle_input(now, input),
-                    transport::Output::Command(command) => return Some(Task::Command(command)),
-                    transport::Output::Frame { socket, channel, bytes } => {
-                        return Some(Task::Frame { socket, channel, bytes });
-                    }
-                },
+            let transfer = self.poll_transfer()?;
+            if let Some(task) = self.complete(now, transfer) {
+                return Some(task);
             }
         }
+    }
+
+    /// The next transfer, for a shell that counts or checks each one before it [completes](Self::complete) it. The
+    /// session gets its next input only when the transport has all the commands that followed from the last one.
+    #[inline]
+    pub fn poll_transfer(&mut self) -> Option<Transfer<S::Event>> {
+        Some(match self.session.poll_task() {
+            Some(Task::Command(command)) => Transfer::Command(command),
+            Some(task) => Transfer::Task(task),
+            None => self.transport.as_mut()?.poll_report()?.into(),
+        })
+    }
+
+    /// Hands a transfer to the session or the transport, or returns it if it is a task for the shell.
+    #[inline]
+    pub fn complete(
+        &mut self,
+        now: Instant,
+        transfer: Transfer<S::Event>,
+    ) -> Option<Task<S::Event>> {
+        match transfer {
+            Transfer::Input(input) => self.session.handle_input(now, input),
+            Transfer::PathChanged { link, is_relayed } => {
+                self.session.handle_path_change(now, link, is_relayed);
+            }
+            Transfer::Command(command) => match &mut self.transport {
+                Some(transport) => transport.carry_out(now, command),
+                None => return Some(Task::Command(command)),
+            },
+            Transfer::Task(task) => return Some(task),
+        }
+        None
     }
 
     /// When the session or the transport next wants an [`Input::Tick`].
@@ -126,11 +190,31 @@ impl<S: Driven> Engine<S> {
     }
 }
 
+impl<E> From<Report> for Transfer<E> {
+    #[inline]
+    fn from(report: Report) -> Self {
+        use transport::Output;
+        match report {
+            Report::PathChanged { link, is_relayed } => Self::PathChanged { link, is_relayed },
+            Report::Output(Output::Input(input)) => Self::Input(input),
+            Report::Output(Output::Command(command)) => Self::Task(Task::Command(command)),
+            Report::Output(Output::Frame { socket, channel, bytes }) => {
+                Self::Task(Task::Frame { socket, channel, bytes })
+            }
+        }
+    }
+}
+
 impl<A: Application> Driven for Session<A> {
     type Event = Event;
 
     fn handle_input(&mut self, now: Instant, input: Input) {
         self.handle_input(now, input);
+    }
+
+    fn handle_path_change(&mut self, now: Instant, link: LinkId, is_relayed: bool) {
+        let (application, room) = self.parts_mut();
+        room.handle_path_change(application, now, link, is_relayed);
     }
 
     fn poll_task(&mut self) -> Option<Task<Event>> {

@@ -110,31 +110,10 @@ pub enum Input {
     Resumed,
 }
 
-/// The first byte of [`Input::path_changed`]. No message of a peer begins with it.
-const PATH_NOTICE: u8 = 0x7f;
-
 impl Input {
-    /// The peer of a link is now heard through the server's relay, or directly again. A relay holds messages back when
-    /// packets are lost, so the session waits longer for such a peer. A shell without a relay never needs this input.
-    ///
-    /// It has the form of a live message, so that a shell with an input type of its own can pass it on as one.
-    #[must_use]
-    pub fn path_changed(link: LinkId, is_relayed: bool) -> Self {
-        let bytes = Vec::from([PATH_NOTICE, is_relayed.into()]);
-        Self::Received { link, channel: Channel::Live, bytes }
-    }
-
     /// Whether this is a timer or a message, which a [deaf](crate::Deafness) page does not get.
     #[must_use]
     pub const fn shows_listening(&self) -> bool {
         matches!(self, Self::Tick | Self::Received { .. } | Self::Signalled { .. })
-    }
-}
-
-/// Decodes an [`Input::path_changed`] into whether the link is relayed. Returns `None` for any other message.
-pub(crate) const fn path_notice(channel: Channel, bytes: &[u8]) -> Option<bool> {
-    match (channel, bytes) {
-        (Channel::Live, &[PATH_NOTICE, relayed @ (0 | 1)]) => Some(relayed == 1),
-        _ => None,
     }
 }

@@ -66,6 +66,7 @@
 extern crate alloc;
 
 mod clock;
+mod compat;
 mod conditions;
 mod config;
 mod connections;

@@ -34,7 +34,7 @@ use crate::config::Config;
 use crate::connections::{self, Connections};
 use crate::election::{self, Election, Lost};
 use crate::identity::Identity;
-use crate::input::Input;
+use crate::input::{Input, LinkId};
 use crate::membership::{self, Membership};
 use crate::outbox::Outbox;
 use crate::output::Command;
@@ -47,8 +47,8 @@ use crate::terms::{self, Terms};
 pub use application::{Application, Change, Received, Step};
 pub use view::View;
 
-/// One page's connections, its knowledge of who is there and who hosts, and its estimate of the room's clock. A
-/// [`Session`](crate::Session) runs it together with an [`Application`].
+/// One page's connections, its knowledge of who is there and who hosts, and its estimate of the room's clock. A room
+/// and its [`Application`] together are a session.
 #[derive(Clone, Debug)]
 pub struct Room {
     identity: Identity,
@@ -67,7 +67,19 @@ pub struct Room {
 }
 
 impl Room {
-    pub(crate) fn new(
+    /// The two parts of a session; see [`Session::new`](crate::Session::new).
+    pub fn open<A: Application>(
+        config: Config,
+        id: ApplicationId,
+        now: Instant,
+        make: impl FnOnce(Option<&Saved>) -> A,
+    ) -> (Self, A) {
+        let start = Start::new(&config);
+        let mut app = make(start.saved.as_ref());
+        (Self::new(&mut app, config, id, start, now), app)
+    }
+
+    fn new(
         app: &mut dyn Application,
         config: Config,
         application: ApplicationId,
@@ -122,7 +134,8 @@ impl Room {
         self.identity.link_secret = secret;
     }
 
-    pub(crate) fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {
+    /// Takes in what happened at `now`. Times must not fall from one call to the next.
+    pub fn handle_input(&mut self, app: &mut dyn Application, now: Instant, input: Input) {
         if self.ending().is_some() {
             return;
         }
@@ -132,6 +145,46 @@ impl Room {
         if !(is_live && self.lost.is_empty() && app.can_wait(self)) {
             self.settle(app);
         }
+    }
+
+    /// The peer of a link is now heard through the server's relay, or directly again. A relay holds messages back when
+    /// packets are lost, so the room waits longer for such a peer.
+    pub fn handle_path_change(
+        &mut self,
+        app: &mut dyn Application,
+        now: Instant,
+        link: LinkId,
+        is_relayed: bool,
+    ) {
+        if self.ending().is_some() {
+            return;
+        }
+        // Like a tick, the change shows that this page listens.
+        self.handle_time(app, now, Some(&Input::Tick));
+        // A peer can cause changes at will, so they count against its allowance.
+        match self.peers.admit(now, link, &self.connections) {
+            Ok(()) => self.peers.set_relayed(link, is_relayed),
+            Err(reason) => self.refuse(app, link, reason),
+        }
+        if !(self.lost.is_empty() && app.can_wait(self)) {
+            self.settle(app);
+        }
+    }
+
+    /// Lets the page's user act; see [`Session::act`](crate::Session::act).
+    pub fn act<A: Application, T>(
+        &mut self,
+        app: &mut A,
+        now: Instant,
+        act: impl FnOnce(&mut A, &mut Self) -> T,
+    ) -> Option<T> {
+        if self.ending().is_some() {
+            return None;
+        }
+        self.handle_time(app, now, None);
+        let result = act(app, self);
+        self.settle(app);
+        Some(result)
     }
 
     fn route_input(&mut self, app: &mut dyn Application, input: Input) {
@@ -179,12 +232,7 @@ impl Room {
 
     /// If the page was deaf or has slept, the silence of its peers proves nothing. In a sleep its clock may have stood
     /// still too. There is no `input` if the page's user acts.
-    pub(crate) fn handle_time(
-        &mut self,
-        app: &mut dyn Application,
-        now: Instant,
-        input: Option<&Input>,
-    ) {
+    fn handle_time(&mut self, app: &mut dyn Application, now: Instant, input: Option<&Input>) {
         self.now = now;
         let waking = self.page.record_call(now, self.outbox.next_wake(), input);
         if !waking.deaf_for.is_zero() {

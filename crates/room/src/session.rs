@@ -6,7 +6,7 @@ use protocol::time::Instant;
 use crate::config::Config;
 use crate::input::Input;
 use crate::output::Output;
-use crate::persistence::{Saved, Start};
+use crate::persistence::Saved;
 use crate::room::{Application, Room};
 use crate::status::Connection;
 
@@ -26,28 +26,24 @@ impl<A: Application> Session<A> {
         now: Instant,
         make: impl FnOnce(Option<&Saved>) -> A,
     ) -> Self {
-        let start = Start::new(&config);
-        let mut application = make(start.saved.as_ref());
-        let room = Room::new(&mut application, config, id, start, now);
+        let (room, application) = Room::open(config, id, now, make);
         Self { room, application }
     }
 
     /// Takes in what happened at `now`. Times must not fall from one call to the next.
     #[inline]
     pub fn handle_input(&mut self, now: Instant, input: Input) {
-        self.room.handle_input(&mut self.application, now, input);
+        let Self { room, application } = self;
+        match input.as_path_change() {
+            Some((link, is_relayed)) => room.handle_path_change(application, now, link, is_relayed),
+            None => room.handle_input(application, now, input),
+        }
     }
 
     /// Lets the page's user act on the application or the room at `now`, and then does the work that follows from it.
     /// Returns `None` without calling `act` if the session has ended.
     pub fn act<T>(&mut self, now: Instant, act: impl FnOnce(&mut A, &mut Room) -> T) -> Option<T> {
-        if self.room.ending().is_some() {
-            return None;
-        }
-        self.room.handle_time(&mut self.application, now, None);
-        let result = act(&mut self.application, &mut self.room);
-        self.room.settle(&mut self.application);
-        Some(result)
+        self.room.act(&mut self.application, now, act)
     }
 
     /// The next output: a command that the shell must carry out, or an event that it may show. The shell calls this

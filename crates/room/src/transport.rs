@@ -5,8 +5,8 @@
 //! the link begins on the relay, moves to WebRTC when that opens, and returns to the relay when the direct path dies.
 //! With a peer or a server that knows no relay, commands and inputs pass through unchanged.
 //!
-//! The shell gives each command of the session to [`Transport::carry_out`], and each callback of the network to
-//! [`Transport::handle_input`]. After either call it takes the transport's [`Output`]s until there are none.
+//! The [engine](crate::engine) gives each command of the session to [`Transport::carry_out`], and each callback of the
+//! network to [`Transport::handle_input`]. After either call it takes the transport's reports until there are none.
 //!
 //! | file | owns |
 //! | --- | --- |
@@ -37,5 +37,6 @@ mod shell;
 mod socket;
 mod stream;
 
+pub(crate) use io::Report;
 pub use io::{Incoming, Output, WebRtc};
 pub use routing::Transport;

@@ -19,7 +19,7 @@ use super::unverified::Unverified;
 use super::verification::{self, Facts};
 use super::{Peer, Peers};
 use crate::connections::Connections;
-use crate::input::{LinkId, path_notice};
+use crate::input::LinkId;
 use crate::limits;
 use crate::outbox::Outbox;
 use crate::output::{Command, RefusalReason};
@@ -49,6 +49,12 @@ impl Peers {
         if contact.allowance.admit_any(now) { Ok(()) } else { Err(RefusalReason::Flood) }
     }
 
+    pub(crate) fn set_relayed(&mut self, id: LinkId, is_relayed: bool) {
+        if let Some(contact) = self.contacts.get_mut(&id) {
+            contact.set_relayed(is_relayed);
+        }
+    }
+
     /// Reads bytes that have just arrived, or that had to wait. Returns the message, unless it has to wait.
     pub(crate) fn read<'a>(
         &mut self,
@@ -60,10 +66,6 @@ impl Peers {
     ) -> Result<Option<Read<'a>>, RefusalReason> {
         let now = facts.now;
         let Some(contact) = self.contacts.get_mut(&id) else { return Ok(None) };
-        if let Some(is_relayed) = path_notice(channel, bytes) {
-            contact.set_relayed(is_relayed);
-            return Ok(None);
-        }
         let player = contact.peer_mut().map(|peer| {
             peer.liveness.record_message(now);
             peer.player()

@@ -104,7 +104,9 @@ impl Room {
         self.outbox.next_wake()
     }
 
-    pub(crate) fn connection(&self, app: &dyn Application) -> Connection {
+    /// How this player is connected to the room.
+    #[must_use]
+    pub fn connection(&self, app: &dyn Application) -> Connection {
         if let Some(ending) = self.ending() {
             return Connection::Ended(ending);
         }

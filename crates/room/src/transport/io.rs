@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::input::{Input, SocketId};
+use crate::input::{Input, LinkId, SocketId};
 use crate::output::Command;
 use protocol::peer::Channel;
 
@@ -55,6 +55,14 @@ pub enum Output {
         /// The message.
         bytes: Vec<u8>,
     },
+}
+
+/// What a transport has for its engine.
+#[derive(Debug)]
+#[allow(clippy::large_enum_variant, reason = "nearly all are outputs, which must not allocate")]
+pub(crate) enum Report {
+    Output(Output),
+    PathChanged { link: LinkId, is_relayed: bool },
 }
 
 /// Whether WebRTC works in a shell.

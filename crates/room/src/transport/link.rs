@@ -189,7 +189,7 @@ impl Link {
     /// Tells the session on which path the peer is heard, if that has changed.
     fn report_path(&mut self, is_relayed: bool, shell: &mut Shell) {
         if core::mem::replace(&mut self.is_heard_relayed, is_relayed) != is_relayed {
-            shell.report(Input::path_changed(self.id, is_relayed));
+            shell.report_path(self.id, is_relayed);
         }
     }
 

@@ -16,7 +16,7 @@ use protocol::transport::{Introduction, Record};
 
 use super::cipher::KeyPair;
 use super::clock::Clock;
-use super::io::{Incoming, Output, WebRtc};
+use super::io::{Incoming, Report, WebRtc};
 use super::limits;
 use super::link::{Context, Link};
 use super::opening::Opening;
@@ -137,8 +137,7 @@ impl Transport {
         self.clock.record(now, self.next_wake(), false);
     }
 
-    /// The next output. The shell calls it until there is none, after every command and input.
-    pub fn poll_output(&mut self) -> Option<Output> {
+    pub(crate) fn poll_report(&mut self) -> Option<Report> {
         self.shell.poll()
     }
 

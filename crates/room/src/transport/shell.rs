@@ -7,7 +7,7 @@ use crate::input::{Input, LinkId, SocketId};
 use crate::output::Command;
 use protocol::peer::Channel;
 
-use super::io::{Output, WebRtc};
+use super::io::{Output, Report, WebRtc};
 
 /// Ids from here on name sockets and peer connections that the transport opens itself. A session counts from 1.
 const FIRST_OWN_ID: u32 = 1 << 31;
@@ -16,7 +16,7 @@ const FIRST_OWN_ID: u32 = 1 << 31;
 #[derive(Debug)]
 pub(super) struct Shell {
     /// The outputs of one call: the shell drains the queue after each call.
-    outputs: VecDeque<Output>,
+    outputs: VecDeque<Report>,
     next_id: u32,
     pub(super) webrtc: WebRtc,
 }
@@ -40,19 +40,23 @@ impl Shell {
     }
 
     pub(super) fn command(&mut self, command: Command) {
-        self.outputs.push_back(Output::Command(command));
+        self.outputs.push_back(Report::Output(Output::Command(command)));
     }
 
     /// Gives the session an input.
     pub(super) fn report(&mut self, input: Input) {
-        self.outputs.push_back(Output::Input(input));
+        self.outputs.push_back(Report::Output(Output::Input(input)));
+    }
+
+    pub(super) fn report_path(&mut self, link: LinkId, is_relayed: bool) {
+        self.outputs.push_back(Report::PathChanged { link, is_relayed });
     }
 
     pub(super) fn frame(&mut self, socket: SocketId, channel: Channel, bytes: Vec<u8>) {
-        self.outputs.push_back(Output::Frame { socket, channel, bytes });
+        self.outputs.push_back(Report::Output(Output::Frame { socket, channel, bytes }));
     }
 
-    pub(super) fn poll(&mut self) -> Option<Output> {
+    pub(super) fn poll(&mut self) -> Option<Report> {
         self.outputs.pop_front()
     }
 

@@ -4,18 +4,9 @@ use std::collections::VecDeque;
 
 use protocol::peer::Channel;
 use room::Input;
+pub use room::engine::Queued;
 use room::limits::INPUT_QUEUE;
 use room::transport::Incoming;
-
-/// Something that has happened.
-#[derive(Debug, PartialEq)]
-#[allow(clippy::large_enum_variant, reason = "it is moved into the queue, and out of it")]
-pub enum Queued<A> {
-    /// It is for the transport.
-    Incoming(Incoming),
-    /// The page's user has done something that only the application understands.
-    Action(A),
-}
 
 /// Inputs in the order in which they happened, with at most [`INPUT_QUEUE`] messages of other players.
 #[derive(Debug)]
@@ -48,12 +39,6 @@ impl<A> InputQueue<A> {
     /// The oldest input.
     pub fn pop(&mut self) -> Option<Queued<A>> {
         self.0.pop_front()
-    }
-}
-
-impl<A> From<Input> for Queued<A> {
-    fn from(input: Input) -> Self {
-        Self::Incoming(input.into())
     }
 }
 
