@@ -6,16 +6,15 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use game::{
-    Command, Config, Connection, Control, Direction, Input, LinkId, Opening, Output, Phase,
-    Session, Snapshot, SocketId,
-};
+use game::{Action, Connection, Control, Direction, Phase, Session, Snapshot};
 use proof::hash::{Purpose, hash};
 use proof::key::{PublicKey, Secret};
 use protocol::id::{Address, GameId};
 use protocol::invitation::Invitation;
 use protocol::signalling::{Description, Envelope, Kind};
 use protocol::time::Instant;
+use room::engine::{Engine, Task};
+use room::{Command, Config, Input, LinkId, Opening, SocketId};
 
 const ADA: usize = 0;
 const BEN: usize = 1;
@@ -31,7 +30,7 @@ fn main() {
         [ADA, BEN].iter().all(|&player| is_connected(&relay.snapshot(player)))
     });
 
-    relay.input(ADA, Input::Control(Control::Start));
+    relay.act(ADA, Action::Control(Control::Start));
     relay.run_until(|relay| matches!(relay.snapshot(BEN).phase, Phase::Playing { .. }));
     relay.press(ADA, Direction::Right, 2);
     relay.press(ADA, Direction::Left, 4);
@@ -48,7 +47,7 @@ fn main() {
         );
     }
     assert_eq!(result.players, relay.snapshot(BEN).players, "both see the same result");
-    assert_eq!(result.players[0].id, relay.sessions[BEN].replica().player, "Ben has won");
+    assert_eq!(result.players[0].id, relay.engines[BEN].session().replica().player, "Ben has won");
     assert_eq!(result.players[0].points, 7, "min(2 + 5, 4 + 4)");
 }
 
@@ -58,7 +57,8 @@ type End = (usize, LinkId);
 /// Sessions, and whatever is on its way between them.
 struct Relay {
     now: Instant,
-    sessions: Vec<Session>,
+    /// Sessions in one process need no transport.
+    engines: Vec<Engine<Session>>,
     /// The key of each session. A real shell has the private key.
     keys: Vec<PublicKey>,
     inputs: VecDeque<(usize, Input)>,
@@ -72,7 +72,7 @@ impl Relay {
     fn new() -> Self {
         Self {
             now: Instant::from_micros(0),
-            sessions: Vec::new(),
+            engines: Vec::new(),
             keys: Vec::new(),
             inputs: VecDeque::new(),
             registered: BTreeMap::new(),
@@ -81,7 +81,7 @@ impl Relay {
     }
 
     fn open(&mut self, name: &str, opening: Opening) {
-        let index = self.sessions.len();
+        let index = self.engines.len();
         let config = Config {
             invitation: Invitation::public(GameId::from_random(1)),
             key: proof::ideal::key(index as u64),
@@ -95,22 +95,27 @@ impl Relay {
             secret: Secret(hash(Purpose::Ideal, &[name.as_bytes()])),
         };
         self.keys.push(config.key);
-        self.sessions.push(Session::new(config, self.now));
+        self.engines.push(Engine::new(Session::new(config, self.now), None));
         self.carry_out_commands(index);
     }
 
     fn snapshot(&self, index: usize) -> Snapshot {
-        self.sessions[index].snapshot(self.now)
+        self.engines[index].session().snapshot(self.now)
     }
 
     fn press(&mut self, index: usize, direction: Direction, times: usize) {
         for _ in 0..times {
-            self.input(index, Input::Press { direction, at: self.now });
+            self.act(index, Action::Press { direction, at: self.now });
         }
     }
 
+    fn act(&mut self, index: usize, action: Action) {
+        self.engines[index].act(self.now, |session| session.act(self.now, action));
+        self.carry_out_commands(index);
+    }
+
     fn input(&mut self, index: usize, input: Input) {
-        self.sessions[index].handle_input(self.now, input);
+        self.engines[index].handle_input(self.now, input.into());
         self.carry_out_commands(index);
     }
 
@@ -121,8 +126,8 @@ impl Relay {
                 self.input(index, input);
                 continue;
             }
-            let wakes = self.sessions.iter().enumerate();
-            let next = wakes.filter_map(|(index, session)| Some((session.next_wake()?, index)));
+            let wakes = self.engines.iter().enumerate();
+            let next = wakes.filter_map(|(index, engine)| Some((engine.next_wake()?, index)));
             let (at, index) = next.min().expect("a session that plays wants to be woken");
             self.now = self.now.max(at);
             self.input(index, Input::Tick);
@@ -130,8 +135,8 @@ impl Relay {
     }
 
     fn carry_out_commands(&mut self, index: usize) {
-        while let Some(output) = self.sessions[index].poll_output() {
-            if let Output::Command(command) = output {
+        while let Some(task) = self.engines[index].poll_task(self.now) {
+            if let Task::Command(command) = task {
                 self.carry_out(index, command);
             }
         }

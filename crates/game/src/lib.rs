@@ -1,18 +1,19 @@
 //! The rules of the game, its replicated state, and the session that keeps the players' copies of that state equal.
 //!
-//! The game runs in a [`room`], which connects the players and chooses their host. The types that a shell needs of the
-//! room are re-exported here.
+//! The game runs in a [`room`], which connects the players and chooses their host.
 //!
 //! The crate is sans-IO: it has no clock, randomness, socket or thread. The program around it is called its *shell*;
-//! the browser app, the bots and the simulation are shells. A shell gives a [`Session`] each [`Input`] with the time at
-//! which it happened, and then carries out the session's [`Output`]s until there are none:
+//! the browser app, the bots and the simulation are shells. A shell runs a [`Session`] in the room's engine. It hands in
+//! each [`room::Input`] and each [`Action`] with its time, and then carries out the engine's tasks until there are none:
 //!
 //! ```
-//! use game::{Config, Control, Input, Opening, Output, Session};
+//! use game::{Action, Config, Control, Opening, Session};
 //! use proof::key::Secret;
 //! use protocol::id::GameId;
 //! use protocol::invitation::Invitation;
 //! use protocol::time::Instant;
+//! use room::engine::{Engine, Task};
+//! use room::transport::{Transport, WebRtc};
 //!
 //! let config = Config {
 //!     invitation: Invitation::public(GameId::from_random(1)),
@@ -27,15 +28,17 @@
 //!     secret: Secret([4; 32]),
 //! };
 //! let now = Instant::from_micros(0);
-//! let mut session = Session::new(config, now);
-//! session.handle_input(now, Input::Control(Control::Start));
-//! while let Some(output) = session.poll_output() {
-//!     match output {
-//!         Output::Command(_command) => { /* carry it out */ }
-//!         Output::Event(_event) => { /* show it */ }
+//! let transport = Transport::new(&config, WebRtc::Available);
+//! let mut engine = Engine::new(Session::new(config, now), Some(transport));
+//! engine.act(now, |session| session.act(now, Action::Control(Control::Start)));
+//! while let Some(task) = engine.poll_task(now) {
+//!     match task {
+//!         Task::Command(_command) => { /* carry it out */ }
+//!         Task::Frame { .. } => { /* send it to the server's relay */ }
+//!         Task::Event(_event) => { /* show it */ }
 //!     }
 //! }
-//! let _next_tick = session.next_wake();
+//! let _next_tick = engine.next_wake();
 //! ```
 //!
 //! `examples/two_players.rs` joins two sessions in memory and plays a round.
@@ -47,23 +50,24 @@
 //! - [`Writer`]: how a replica proves its counts, so that nobody else can raise them.
 //! - [`guard`]: what a host accepts from a guest.
 //! - [`Session`]: who sends what to whom, and when; [`Clock`] is its estimate of the game's time.
-//! - [`Input`] and [`Output`]: the contract between a session and its shell.
+//! - [`Action`] and [`GameEvent`]: what a player does, and what a shell may show as it happens.
 //! - [`Snapshot`]: what there is to show at one instant.
 //! - [`limits`]: the bounds and the intervals.
+//! - [`Input`], [`Output`] and [`Event`]: the interface for programs that were written against an earlier release.
 #![no_std]
 
 extern crate alloc;
 
+mod action;
 mod belief;
 mod changes;
-mod connection;
+mod compat;
+mod event;
 pub mod guard;
-mod input;
 pub mod limits;
 mod match_numbers;
 #[doc(hidden)]
 pub mod mutants;
-mod output;
 mod pace;
 pub mod party;
 mod plausible;
@@ -73,10 +77,10 @@ mod snapshot;
 mod state;
 mod writer;
 
+pub use action::{Action, Control, Direction};
 pub use changes::{Changes, MergeOutcome};
-pub use connection::{Connection, Ending};
-pub use input::{Control, Direction, Input};
-pub use output::{Event, Output};
+pub use compat::{Event, Input, Output};
+pub use event::GameEvent;
 pub use pace::most_presses;
 #[doc(hidden)]
 pub use room::claims;
@@ -85,6 +89,9 @@ pub use room::{
     LinkStatistics, Opening, RefusalReason, SessionStatistics, SocketId, profile,
 };
 pub use session::Session;
-pub use snapshot::{Caveats, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate, TeamSnapshot};
+pub use snapshot::{
+    Caveats, Connection, Ending, LateStart, Phase, PlayerSnapshot, Snapshot, StartGate,
+    TeamSnapshot,
+};
 pub use state::GameState;
 pub use writer::Writer;

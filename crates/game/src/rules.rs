@@ -20,7 +20,7 @@ use protocol::delta::Team;
 use protocol::id::PlayerId;
 use protocol::settings::{Settings, Twist};
 
-use crate::input::Direction;
+use crate::action::Direction;
 
 /// A player's presses of a round, over all its incarnations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -11,11 +11,12 @@ use protocol::name::Name;
 use protocol::settings::Settings;
 use protocol::stage::RoundId;
 
-use crate::connection::Connection;
 use crate::rules::{Outcome, Tally};
 
+mod connection;
 mod party;
 
+pub use connection::{Connection, Ending};
 pub use party::LateStart;
 
 /// A snapshot of a session at one instant.

@@ -10,7 +10,7 @@ use protocol::delta::{Count, Delta, RoundDelta, Seal};
 use protocol::id::Replica;
 use protocol::stage::RoundId;
 
-use crate::input::Direction;
+use crate::action::Direction;
 use crate::pace;
 use crate::state::GameState;
 

@@ -15,9 +15,9 @@ use room::{
 
 use super::game::Game;
 use super::rounds::Rounds;
-use crate::input::Control;
+use crate::action::Control;
+use crate::event::GameEvent;
 use crate::limits;
-use crate::output::Event;
 
 impl Application for Game {
     fn state(&self) -> &RoomState {
@@ -183,7 +183,7 @@ impl Game {
         self.replication.send_digest(view.now, link, out);
         let beyond = self.state().remembered().checked_sub(limits::CROWDED);
         if !was_member && beyond.is_some_and(|it| it % PLAYERS == 0) && !self.state().is_full() {
-            self.report(room, Event::Crowded);
+            self.report(room, GameEvent::Crowded);
             self.handle_control(room, Control::CloseDoor(true));
         }
     }

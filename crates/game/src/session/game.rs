@@ -6,21 +6,22 @@ use protocol::delta::{Delta, Profile};
 use protocol::id::PlayerId;
 use protocol::stage::RoundId;
 use protocol::time::Instant;
-use room::{Ending, LinkId, Outbox, Room};
+use room::engine::Task;
+use room::{Ending, LinkId, Outbox, Output, Room};
 
 use super::replication::Replication;
 use super::rounds::{self, Rounds};
-use crate::input::{Control, Input};
+use crate::action::{Action, Control};
+use crate::event::GameEvent;
 use crate::limits;
-use crate::output::{Event, Output};
 
 /// The owners of the game.
 #[derive(Clone, Debug)]
-pub(super) struct Game {
+pub(crate) struct Game {
     pub(super) replication: Replication,
     pub(super) rounds: Rounds,
     /// The game's own events, and the outputs of the room that came before the last of them.
-    outputs: VecDeque<Output>,
+    tasks: VecDeque<Task<GameEvent>>,
 }
 
 impl Game {
@@ -29,33 +30,35 @@ impl Game {
         Self {
             replication: Replication::new(me, saved, now),
             rounds: Rounds::new(now),
-            outputs: VecDeque::new(),
+            tasks: VecDeque::new(),
         }
+    }
+
+    pub(super) fn act(&mut self, room: &mut Room, action: Action) {
+        match action {
+            Action::Press { direction, at } => {
+                self.play(room, |rounds, facts, _| rounds.press(direction, at, facts));
+            }
+            Action::Control(control) => self.handle_control(room, control),
+            Action::Busy(is_busy) => self.set_busy(is_busy),
+        }
+    }
+
+    pub(crate) const fn set_busy(&mut self, is_busy: bool) {
+        self.rounds.set_busy(is_busy);
     }
 
     #[inline]
-    pub(super) fn poll_output(&mut self, room: &mut Room) -> Option<Output> {
-        if !self.outputs.is_empty() {
-            return self.outputs.pop_front();
-        }
-        Some(room.outbox().poll()?.into())
+    pub(super) fn poll_task(&mut self, room: &mut Room) -> Option<Task<GameEvent>> {
+        if self.tasks.is_empty() { poll_room(room) } else { self.tasks.pop_front() }
     }
 
     /// Reports an event after the room's present outputs, unless [`limits::EVENTS`] events wait already.
-    pub(super) fn report(&mut self, room: &mut Room, event: Event) {
-        self.outputs.extend(core::iter::from_fn(|| room.outbox().poll().map(Output::from)));
-        let waiting = self.outputs.iter().filter(|output| matches!(output, Output::Event(_)));
+    pub(super) fn report(&mut self, room: &mut Room, event: GameEvent) {
+        self.tasks.extend(core::iter::from_fn(|| poll_room(room)));
+        let waiting = self.tasks.iter().filter(|task| matches!(task, Task::Event(_)));
         if waiting.count() < limits::EVENTS {
-            self.outputs.push_back(Output::Event(event));
-        }
-    }
-
-    /// Carries out a press or a control. Every other input belongs to the room.
-    pub(super) fn act(&mut self, room: &mut Room, input: Input) {
-        if let Input::Press { direction, at } = input {
-            self.play(room, |it, facts, _| it.press(direction, at, facts));
-        } else if let Input::Control(control) = input {
-            self.handle_control(room, control);
+            self.tasks.push_back(Task::Event(event));
         }
     }
 
@@ -162,7 +165,7 @@ impl Game {
             rounds::Event::VotedInCrowd => self.replication.compare_soon(),
             rounds::Event::Voted => room.send_presence_to_all(self),
             rounds::Event::Reacted(player, reaction) => {
-                self.report(room, Event::Reacted { player, reaction });
+                self.report(room, GameEvent::Reacted { player, reaction });
             }
         }
     }
@@ -173,4 +176,12 @@ impl Game {
             self.replication.merge_own(writer, &view, out);
         }
     }
+}
+
+#[inline]
+fn poll_room(room: &mut Room) -> Option<Task<GameEvent>> {
+    Some(match room.outbox().poll()? {
+        Output::Command(command) => Task::Command(command),
+        Output::Event(event) => Task::Event(GameEvent::Room(event)),
+    })
 }

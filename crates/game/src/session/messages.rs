@@ -10,8 +10,8 @@ use room::{Application as _, LinkId, RefusalReason, Relation, Room};
 
 use super::game::Game;
 use super::replication::{Origin, StartedOver};
+use crate::event::GameEvent;
 use crate::guard::Delivery;
-use crate::output::Event;
 
 /// `Err` has the reason for which an owner refuses a message.
 type Routed = Result<(), RefusalReason>;
@@ -95,7 +95,7 @@ impl Game {
     /// If a comparison has discarded this guest's state, pulls the host's state and merges this player's profile again.
     fn start_over_if(&mut self, room: &mut Room, host: LinkId, compared: Option<StartedOver>) {
         if let Some(started_over) = compared {
-            self.report(room, Event::StartedOver);
+            self.report(room, GameEvent::StartedOver);
             room.outbox().send(host, started_over.pull());
             room.restore_profile(self);
         }

@@ -26,7 +26,7 @@ use protocol::stage::{RoundId, StageRecord};
 use protocol::time::{GameTime, Instant};
 
 use super::replication::Replication;
-use crate::input::Direction;
+use crate::action::Direction;
 use crate::party::{self, Fouls, Lights};
 use crate::state::{GameState, Span};
 use crate::writer::Writer;

@@ -14,9 +14,9 @@ use room::Presence;
 use super::replication::Replication;
 use super::rounds::scores::{self, Scores};
 use super::rounds::{Rounds, stages};
-use crate::connection::Connection;
 use crate::party;
 use crate::rules::{self, Standing, Tally};
+use crate::snapshot::Connection;
 use crate::snapshot::{Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
 use crate::state::GameState;
 

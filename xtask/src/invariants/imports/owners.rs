@@ -66,7 +66,8 @@ impl Layers {
 
     fn check_file(&self, file: &Path, text: &str) -> syn::Result<Vec<String>> {
         let own = module_of(file);
-        if is_test_file(file) || own == ["crate"] {
+        // The released interface lies on top of all layers.
+        if is_test_file(file) || own == ["crate"] || own == ["crate", "compat"] {
             return Ok(Vec::new());
         }
         let is_above = |path: &[String]| self.height(path) > self.height(&own);

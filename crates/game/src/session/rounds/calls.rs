@@ -11,7 +11,7 @@ use protocol::stage::{Stage, StageRecord};
 
 use super::scores::Scores;
 use super::{Event, Facts, Rounds, stages};
-use crate::input::Control;
+use crate::action::Control;
 use crate::state::Span;
 use crate::{limits, party};
 use room::Outbox;

@@ -11,7 +11,7 @@ use protocol::stage::Stage;
 use protocol::time::Instant;
 
 use super::{Event, Facts, Rounds};
-use crate::input::Direction;
+use crate::action::Direction;
 use crate::limits;
 use room::LinkId;
 use room::Outbox;

@@ -2,7 +2,7 @@
 
 use protocol::time::Instant;
 
-use crate::input::Direction;
+use crate::action::Direction;
 
 /// Two pauses that differ by less than this are equal, in microseconds. Hands vary them by ten times as much.
 const TOLERANCE: u64 = 2_000;

@@ -13,7 +13,7 @@ use crate::session::rounds::Rounds;
 use crate::{Control, Direction, Event, Input, Opening, limits};
 
 fn may_call_by_itself(script: &mut Script) -> bool {
-    let (game, room) = script.session.0.parts_mut();
+    let crate::Session { game, room } = &mut script.session;
     game.with_rounds(room, Rounds::may_call_by_itself)
 }
 

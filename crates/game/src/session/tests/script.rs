@@ -43,12 +43,11 @@ impl Subject for Session {
     }
 
     fn room(&self) -> &Room {
-        self.0.room()
+        &self.room
     }
 
     fn parts(&mut self) -> (&mut dyn Application, &mut Room) {
-        let (game, room) = self.0.parts_mut();
-        (game, room)
+        (&mut self.game, &mut self.room)
     }
 
     fn first_entries() -> Delta {
@@ -92,6 +91,6 @@ impl Play for Script {
     }
 
     fn replication(&mut self) -> &mut Replication {
-        &mut self.session.0.parts_mut().0.replication
+        &mut self.session.game.replication
     }
 }

@@ -1,5 +1,5 @@
-//! The [room's transport](room::transport) with the game's inputs, which include presses and controls. This file only
-//! converts types.
+//! What only programs need that were written against an earlier release: the [room's transport](room::transport) with
+//! [`game::Input`], and former names.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -63,7 +63,45 @@ impl From<inner::Output> for Output {
     }
 }
 
-/// The transport of one session. See the [crate]'s example.
+/// The transport of one session, for a shell that has no [`Engine`](room::engine::Engine).
+///
+/// ```
+/// use game::{Config, Opening, Session};
+/// use protocol::time::Instant;
+/// use transport::{Output, Transport, WebRtc};
+/// # use protocol::{id::GameId, invitation::Invitation};
+/// # let config = Config {
+/// #     invitation: Invitation::public(GameId::from_random(1)),
+/// #     key: proof::ideal::key(2),
+/// #     incarnation: 0,
+/// #     token: "a secret of this tab".into(),
+/// #     profile: game::profile("Ada", 0).expect("the name is visible"),
+/// #     opening: Opening::Join,
+/// #     saved: None,
+/// #     saved_age: core::time::Duration::ZERO,
+/// #     seed: 3,
+/// #     secret: proof::key::Secret([4; 32]),
+/// # };
+///
+/// let now = Instant::from_micros(0);
+/// let mut transport = Transport::new(&config, WebRtc::Available);
+/// let mut session = Session::new(config, now);
+/// loop {
+///     while let Some(output) = session.poll_output() {
+///         if let game::Output::Command(command) = output {
+///             transport.carry_out(now, command);
+///         }
+///     }
+///     match transport.poll_output() {
+///         Some(Output::Input(input)) => session.handle_input(now, input),
+///         Some(Output::Command(_command)) => { /* carry it out */ }
+///         Some(Output::Frame { .. }) => { /* send it as a binary message */ }
+///         None => break,
+///     }
+/// }
+/// // What happens next goes to `transport.handle_input`, and so does the next tick.
+/// let _next_tick = session.next_wake().into_iter().chain(transport.next_wake()).min();
+/// ```
 #[derive(Debug)]
 pub struct Transport {
     inner: inner::Transport,
@@ -146,4 +184,19 @@ impl Transport {
     pub fn is_server_silent(&self) -> bool {
         self.inner.is_server_silent()
     }
+}
+
+/// The bounds and the intervals of a transport.
+pub mod limits {
+    pub use room::transport::limits::*;
+
+    /// The former name of [`AWAITED_DUPLICATES`].
+    #[deprecated(since = "0.1.4", note = "use `AWAITED_DUPLICATES`")]
+    pub const AWAITED_ECHOES: usize = AWAITED_DUPLICATES;
+}
+
+/// The former name of [`reception`](crate::reception).
+#[deprecated(since = "0.1.4", note = "use `transport::reception`")]
+pub mod door {
+    pub use crate::reception::*;
 }

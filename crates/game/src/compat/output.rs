@@ -1,10 +1,12 @@
-//! The outputs of a session: commands that its shell must carry out, and events that it may show.
+//! A session's outputs, with the events of the room and of the game in one flat type.
 
 use protocol::gesture::Reaction;
 use protocol::id::PlayerId;
 use protocol::name::Name;
 use protocol::peer::Refusal;
 use room::{Command, RefusalReason};
+
+use crate::event::GameEvent;
 
 /// A command or an event.
 #[derive(Clone, Debug, PartialEq)]
@@ -65,6 +67,17 @@ pub enum Event {
         /// The reason for the log.
         reason: RefusalReason,
     },
+}
+
+impl Event {
+    pub(super) fn flatten(event: GameEvent) -> Self {
+        match event {
+            GameEvent::Room(event) => event.into(),
+            GameEvent::Crowded => Self::Crowded,
+            GameEvent::Reacted { player, reaction } => Self::Reacted { player, reaction },
+            GameEvent::StartedOver => Self::StartedOver,
+        }
+    }
 }
 
 impl From<room::Output> for Output {

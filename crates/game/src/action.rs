@@ -1,0 +1,78 @@
+//! What a player can do. Everything else that happens to a session is an [input of the room](room::Input).
+
+use protocol::delta::Profile;
+use protocol::gesture::Reaction;
+use protocol::id::PlayerId;
+use protocol::settings::Settings;
+use protocol::time::Instant;
+
+/// Something that the player does, for [`Session::act`](crate::Session::act).
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Action {
+    /// The player pressed a key. In the lobby that is a warm-up, which all see and which scores nothing.
+    Press {
+        /// The key.
+        direction: Direction,
+        /// The time stamp of the key event. It decides whether the press was in time.
+        at: Instant,
+    },
+    /// The player used a control of the interface.
+    Control(Control),
+    /// The player turned to something else (`true`), or came back. When all others are ready, they wait for a busy host
+    /// without [a deadline](crate::limits::HOST_PATIENCE).
+    Busy(bool),
+}
+
+/// One of the two keys that count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    /// The ← key, a decrement.
+    Left,
+    /// The → key, an increment.
+    Right,
+}
+
+/// An intention of the player.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Control {
+    /// As the host: start the match. This needs another player who plays.
+    Start,
+    /// As the host: continue after a result, with the next round or the podium.
+    Next,
+    /// As the host, on the podium: play another match with these settings at once. If nobody is there to play
+    /// against, this leads to the lobby.
+    Rematch(Settings),
+    /// As the host: after a result or the podium, return to the lobby for a new match with the same
+    /// players.
+    ToLobby,
+    /// As the host: end the match now, with the podium. A round that runs does not count.
+    EndMatch,
+    /// In a pause (the lobby, a result, the podium): set whether this player is ready to go on. The pause ends when all
+    /// players are ready.
+    Ready(bool),
+    /// In a pause: keep the pause from ending by itself. Players who were ready have to vote again.
+    Hold,
+    /// As the host: another player hosts from now on.
+    HandOver(PlayerId),
+    /// As the host: refuse newcomers (`true`) or admit them again (`false`). Members can always return.
+    CloseDoor(bool),
+    /// As the host: the game's invitation gets another invite code, and old invitations admit nobody new. It is also
+    /// called [`Control::REPLACE_INVITATION`].
+    ReplaceLink,
+    /// Show a reaction to all. It is dropped during a round, and if there are too many.
+    React(Reaction),
+    /// As the host, in the lobby: change the settings of the match.
+    Settings(Settings),
+    /// As the host: remove a player, who cannot return.
+    Remove(PlayerId),
+    /// Change the player's own profile.
+    Profile(Profile),
+    /// Leave the game.
+    Leave,
+}
+
+impl Control {
+    /// The same as [`Control::ReplaceLink`]. Everywhere else in this crate a link is a connection to a peer.
+    pub const REPLACE_INVITATION: Self = Self::ReplaceLink;
+}

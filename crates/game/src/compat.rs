@@ -1,0 +1,94 @@
+//! The interface of a [`Session`] for programs that were written against an earlier release. It only converts types.
+//! `tests/released_example.rs` is such a program.
+
+mod input;
+mod output;
+
+use protocol::time::Instant;
+use room::engine::{Driven, Task};
+
+pub use self::input::Input;
+pub use self::output::{Event, Output};
+use crate::action::Action;
+use crate::session::Session;
+
+/// The interface with one type for all inputs. A new shell uses an [`Engine`](room::engine::Engine) instead.
+impl Session {
+    /// Takes in what happened at `now`. Times must not fall from one call to the next.
+    pub fn handle_input(&mut self, now: Instant, input: Input) {
+        match room::Input::try_from(input) {
+            Ok(input) => match input.as_path_change() {
+                Some((link, is_relayed)) => self.handle_path_change(now, link, is_relayed),
+                None => Driven::handle_input(self, now, input),
+            },
+            Err(Input::Press { direction, at }) => self.act(now, Action::Press { direction, at }),
+            Err(Input::Control(control)) => self.act(now, Action::Control(control)),
+            Err(_) => unreachable!("every other input belongs to the room"),
+        }
+    }
+
+    /// Like [`Action::Busy`], but it takes effect only with the next input.
+    pub const fn set_busy(&mut self, is_busy: bool) {
+        self.game.set_busy(is_busy);
+    }
+
+    /// The next output: a command that the shell must carry out, or an event that it may show. The shell calls this
+    /// until it gets `None`, after [`Session::new`] and after every input.
+    #[inline]
+    pub fn poll_output(&mut self) -> Option<Output> {
+        Some(match self.poll_task()? {
+            Task::Command(command) => Output::Command(command),
+            Task::Event(event) => Output::Event(Event::flatten(event)),
+            Task::Frame { .. } => unreachable!("only a transport makes frames"),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::format;
+
+    use protocol::gesture::Reaction;
+    use room::testing::Script;
+
+    use super::*;
+    use crate::action::{Control, Direction};
+
+    /// Asserts that `released` changes the session of a host, and that `today` changes it in the same way.
+    fn assert_same(released: impl Fn(&mut Script<Session>), today: impl Fn(&mut Script<Session>)) {
+        let after = |change: &dyn Fn(&mut Script<Session>)| {
+            let mut host = Script::host(2);
+            change(&mut host);
+            host.input(Input::Tick);
+            format!("{:?} {:?} {:?}", host.session, host.commands, host.events)
+        };
+        assert!(after(&released) != after(&|_| {}), "nothing has changed");
+        assert!(after(&released) == after(&today), "the changes differ");
+    }
+
+    #[test]
+    fn a_released_call_does_what_its_action_does() {
+        let (direction, react) =
+            (Direction::Left, || Control::React(Reaction::try_from(0).unwrap()));
+        assert_same(
+            |it| it.input(Input::Press { direction, at: it.now }),
+            |it| it.session.act(it.now, Action::Press { direction, at: it.now }),
+        );
+        assert_same(
+            |it| it.input(Input::Control(react())),
+            |it| it.session.act(it.now, Action::Control(react())),
+        );
+        assert_same(
+            |it| it.session.set_busy(true),
+            |it| it.session.act(it.now, Action::Busy(true)),
+        );
+    }
+
+    #[test]
+    fn a_released_change_of_path_is_not_taken_for_a_message() {
+        assert_same(
+            |it| it.input(Input::path_changed(it.link(1), true)),
+            |it| it.session.handle_path_change(it.now, it.link(1), true),
+        );
+    }
+}
