@@ -9,10 +9,12 @@ use std::env;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use game::{Command, Control, Direction, Input, Output, Session};
+use game::{Action, Command, Control, Direction, Session};
 use practice::Clients;
 use protocol::peer::{Bytes, Channel, Message, decode};
 use protocol::time::Instant;
+use room::Input;
+use room::engine::{Driven, Task};
 
 const GUEST: &str = "20 presses of a guest, from the key to the bytes";
 const HOST: &str = "20 presses of a guest, relayed by a host of 8";
@@ -53,23 +55,28 @@ impl Alone {
         Self { session, now, sent: Vec::with_capacity(100 * PRESSES) }
     }
 
-    /// Hands an input to the session after [`PAUSE`], and takes what it sends.
-    fn handle(&mut self, input: impl FnOnce(Instant) -> Input) {
+    /// Lets [`PAUSE`] pass.
+    fn later(&mut self) -> &mut Self {
         self.now = self.now + PAUSE;
-        self.handle_now(input);
+        self
     }
 
-    fn handle_now(&mut self, input: impl FnOnce(Instant) -> Input) {
-        self.session.handle_input(self.now, input(self.now));
-        while let Some(output) = self.session.poll_output() {
-            if let Output::Command(Command::Send { channel: Channel::Live, bytes, .. }) = output {
-                self.sent.push(bytes);
-            }
-        }
+    fn handle(&mut self, input: Input) {
+        Driven::handle_input(&mut self.session, self.now, input);
+        self.take_messages();
     }
 
     fn press(&mut self) {
-        self.handle(left);
+        self.session.act(self.now, Action::Press { direction: Direction::Left, at: self.now });
+        self.take_messages();
+    }
+
+    fn take_messages(&mut self) {
+        while let Some(task) = self.session.poll_task() {
+            if let Task::Command(Command::Send { channel: Channel::Live, bytes, .. }) = task {
+                self.sent.push(bytes);
+            }
+        }
     }
 
     /// The messages with counts among those that it has sent. The others are pings.
@@ -81,22 +88,18 @@ impl Alone {
     }
 }
 
-fn left(at: Instant) -> Input {
-    Input::Press { direction: Direction::Left, at }
-}
-
 fn press() -> u64 {
     let mut guest = Alone::new(&playing(2), 1);
     // The copy has no memory in reserve yet.
-    guest.press();
-    let allocations = measured(|| (0..PRESSES).for_each(|_| guest.press()));
+    guest.later().press();
+    let allocations = measured(|| (0..PRESSES).for_each(|_| guest.later().press()));
     assert_eq!(guest.counts().count(), 1 + PRESSES, "each press is sent at once");
     allocations
 }
 
 fn relay() -> u64 {
     let (mut host, presses) = host_and_presses(8, PRESSES);
-    let allocations = measured(|| presses.into_iter().for_each(|press| host.handle(|_| press)));
+    let allocations = measured(|| presses.into_iter().for_each(|press| host.later().handle(press)));
     assert_eq!(host.counts().count(), 6 * (1 + PRESSES), "each press is sent on at once");
     allocations
 }
@@ -105,18 +108,18 @@ fn relay_for_many(players: usize) -> u64 {
     let clients = playing(players);
     let press_of = |client| {
         let mut guest = Alone::new(&clients, client);
-        guest.press();
+        guest.later().press();
         let link = clients.link(0, client).expect("they are connected");
         let bytes = guest.counts().next().expect("each press is sent at once");
         Input::Received { link, channel: Channel::Live, bytes }
     };
     let presses: Vec<Input> = (1..players).map(press_of).collect();
     let mut host = Alone::new(&clients, 0);
-    host.handle(|_| Input::Tick);
+    host.later().handle(Input::Tick);
     let allocations = measured(|| {
-        presses.into_iter().for_each(|press| host.handle_now(|_| press));
+        presses.into_iter().for_each(|press| host.handle(press));
         // Its guests are in groups, which get their messages one after the other.
-        (0..3).for_each(|_| host.handle(|_| Input::Tick));
+        (0..3).for_each(|_| host.later().handle(Input::Tick));
     });
     assert!(host.sent.len() >= players - 1, "each guest gets the presses");
     allocations
@@ -126,12 +129,12 @@ fn relay_for_many(players: usize) -> u64 {
 fn host_and_presses(players: usize, presses: usize) -> (Alone, Vec<Input>) {
     let clients = playing(players);
     let (mut guest, mut host) = (Alone::new(&clients, 1), Alone::new(&clients, 0));
-    (0..=presses).for_each(|_| guest.press());
+    (0..=presses).for_each(|_| guest.later().press());
     let link = clients.link(0, 1).expect("they are connected");
     let mut presses =
         guest.counts().map(|bytes| Input::Received { link, channel: Channel::Live, bytes });
     let first = presses.next().expect("each press is sent at once");
-    host.handle(|_| first);
+    host.later().handle(first);
     (host, presses.collect())
 }
 
@@ -163,17 +166,17 @@ mod tests {
     const MANY: usize = 60;
 
     /// How often an input allocates memory, after a tick has done what was due at its time.
-    fn allocations(alone: &mut Alone, input: impl FnOnce(Instant) -> Input) -> u64 {
-        alone.handle(|_| Input::Tick);
-        measured(|| alone.handle_now(input))
+    fn allocations(alone: &mut Alone, input: impl FnOnce(&mut Alone)) -> u64 {
+        alone.later().handle(Input::Tick);
+        measured(|| input(alone))
     }
 
     #[test]
     fn a_press_allocates_nothing_from_the_key_to_the_bytes() {
         for (players, client) in [(2, 1), (8, 0)] {
             let mut alone = Alone::new(&playing(players), client);
-            alone.press();
-            assert_eq!([(); MANY].map(|()| allocations(&mut alone, left)), [0; MANY]);
+            alone.later().press();
+            assert_eq!([(); MANY].map(|()| allocations(&mut alone, Alone::press)), [0; MANY]);
             let recipients = if client == 0 { players - 1 } else { 1 };
             assert_eq!(alone.counts().count(), recipients * (1 + MANY));
         }
@@ -182,7 +185,8 @@ mod tests {
     #[test]
     fn a_host_of_eight_allocates_nothing_to_relay_a_press() {
         let (mut host, presses) = host_and_presses(8, MANY);
-        let counted = presses.into_iter().map(|press| allocations(&mut host, |_| press));
+        let counted =
+            presses.into_iter().map(|press| allocations(&mut host, |it| it.handle(press)));
         assert_eq!(counted.collect::<Vec<_>>(), [0; MANY]);
         assert_eq!(host.counts().count(), 6 * (1 + MANY));
     }

@@ -5,7 +5,7 @@ use protocol::invitation::Invitation;
 use protocol::limits::SIGNAL_LEASE;
 use protocol::relay;
 use protocol::signalling::KEY;
-use transport::WebRtc;
+use room::transport::WebRtc;
 use url::Url;
 
 /// The path of the signalling WebSocket, relative to the page that our own server serves.

@@ -11,26 +11,26 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use game::limits::{FINAL_PATIENCE, INPUT_QUEUE};
-use game::{Control, Ending, Input, Opening, Session};
+use game::{Action, Control, Ending, Opening, Session};
 use practice::random::Rng;
 use protocol::settings::Settings;
-use room::engine::Engine;
+use room::engine::{Engine, Queued};
 use room::transport::Transport;
-use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
+use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
-use transport::Incoming;
 
 use crate::address::GameAddress;
 use crate::clock::Clock;
 use crate::hands::Hands;
 use crate::identity::Identity;
+use crate::link::Inbox;
 use crate::network::Network;
 use crate::player::{Player, PlayerNews};
 use crate::recorder::Recorder;
 use crate::report::RoundReport;
 use crate::route::local_ip;
-use crate::traffic::Metered;
+use crate::traffic::Meter;
 
 /// How long to wait for the final counts to reach every bot after the first bot shows the result. The next round ends
 /// the wait early. Replicas that differ compare their states each second.
@@ -157,7 +157,7 @@ struct Crowd {
     has_joined: bool,
     names: Vec<String>,
     /// The queues of the bots that have started.
-    players: Vec<Sender<Incoming>>,
+    players: Vec<Inbox>,
     tasks: JoinSet<()>,
     /// The end of the channel that the bots write to.
     reporter: UnboundedSender<(usize, PlayerNews)>,
@@ -224,12 +224,12 @@ impl Crowd {
             let transport = Transport::new(&config, self.address.webrtc());
             let mut session = Session::new(config, self.clock.now());
             if let Some(Hosting { settings, .. }) = hosting {
-                let settings = Input::Control(Control::Settings(settings));
-                session.handle_input(self.clock.now(), settings);
+                session.act(self.clock.now(), Action::Control(Control::Settings(settings)));
             }
             let player = Player {
                 number,
-                engine: Engine::new(Metered::new(session), Some(transport)),
+                engine: Engine::new(session, Some(transport)),
+                meter: Meter::default(),
                 keys: identity.keys,
                 network: Network::new(Rc::clone(&self.address), self.ip, inputs.clone()),
                 inputs: queue,
@@ -352,7 +352,7 @@ impl Crowd {
             self.waiting.clear();
             for player in &self.players {
                 // A queue that is full belongs to a bot that is about to lose its links anyway.
-                let _ = player.try_send(Input::Control(Control::Leave).into());
+                let _ = player.try_send(Queued::Action(Action::Control(Control::Leave)));
             }
         }
     }

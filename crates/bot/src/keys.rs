@@ -1,8 +1,9 @@
 //! A player's key pair of Ed25519 (RFC 8032), which lives as long as the process.
 
 use ed25519_dalek::{Signature, Signer, SigningKey, VerifyingKey};
-use game::{Command, Input};
+use game::Command;
 use proof::key::{self, Check, PublicKey};
+use room::Input;
 
 /// A key pair.
 pub(crate) struct KeyPair(SigningKey);

@@ -3,13 +3,15 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use game::{Input, LinkId};
+use game::{Action, LinkId};
 use protocol::peer::Channel;
 use protocol::signalling::{Candidate, Description};
+use room::Input;
+use room::engine::Queued;
+use room::transport::Incoming;
 use tokio::net::UdpSocket;
 use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
 use tokio::time::{Instant, sleep_until, timeout};
-use transport::Incoming;
 
 use crate::peer::{Peer, PeerError, Polled};
 
@@ -18,6 +20,9 @@ const CLOSE_TIME: Duration = Duration::from_secs(1);
 
 /// The size of the receive buffer, which is larger than any packet within Ethernet's MTU.
 const PACKET_BYTES: usize = 2_048;
+
+/// Takes what happens to a player.
+pub(crate) type Inbox = Sender<Queued<Action>>;
 
 /// A command for a link's task.
 pub(crate) enum LinkCommand {
@@ -33,7 +38,7 @@ pub(crate) enum LinkCommand {
 pub(crate) fn open(
     id: LinkId,
     ip: IpAddr,
-    inputs: Sender<Incoming>,
+    inputs: Inbox,
 ) -> (UnboundedSender<LinkCommand>, impl Future<Output = ()>) {
     // The session bounds what it sends.
     let (sender, commands) = mpsc::unbounded_channel();
@@ -61,7 +66,7 @@ enum LinkError {
 struct Link {
     peer: Peer,
     socket: UdpSocket,
-    inputs: Sender<Incoming>,
+    inputs: Inbox,
 }
 
 /// The next event of a link.
@@ -72,7 +77,7 @@ enum Event {
 }
 
 impl Link {
-    async fn new(id: LinkId, ip: IpAddr, inputs: Sender<Incoming>) -> Result<Self, LinkError> {
+    async fn new(id: LinkId, ip: IpAddr, inputs: Inbox) -> Result<Self, LinkError> {
         let socket = UdpSocket::bind((ip, 0)).await?;
         let peer = Peer::new(id, socket.local_addr()?)?;
         Ok(Self { peer, socket, inputs })
@@ -155,6 +160,6 @@ impl Link {
 }
 
 /// Sends an input to the player, waiting for room in its queue. The input is dropped if the player has left.
-pub(crate) async fn report(inputs: &Sender<Incoming>, input: impl Into<Incoming>) {
-    let _ = inputs.send(input.into()).await;
+pub(crate) async fn report(inputs: &Inbox, input: impl Into<Incoming>) {
+    let _ = inputs.send(Queued::Incoming(input.into())).await;
 }

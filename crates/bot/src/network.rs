@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::rc::Rc;
 
-use game::{Command, Input, LinkId, SocketId};
+use game::{Command, LinkId, SocketId};
 use protocol::peer::Channel;
-use tokio::sync::mpsc::{Sender, UnboundedSender};
+use room::Input;
+use room::transport::Incoming;
+use tokio::sync::mpsc::UnboundedSender;
 use tokio::task::JoinSet;
-use transport::Incoming;
 
 use crate::address::GameAddress;
-use crate::link::{self, LinkCommand};
+use crate::link::{self, Inbox, LinkCommand};
 use crate::socket::{self, Socket};
 
 /// All open sockets and links of a player.
@@ -20,14 +21,14 @@ pub(crate) struct Network {
     address: Rc<GameAddress>,
     /// The local IP address at which other players reach this machine.
     ip: IpAddr,
-    inputs: Sender<Incoming>,
+    inputs: Inbox,
     sockets: BTreeMap<SocketId, Socket>,
     links: BTreeMap<LinkId, UnboundedSender<LinkCommand>>,
     tasks: JoinSet<()>,
 }
 
 impl Network {
-    pub(crate) fn new(address: Rc<GameAddress>, ip: IpAddr, inputs: Sender<Incoming>) -> Self {
+    pub(crate) fn new(address: Rc<GameAddress>, ip: IpAddr, inputs: Inbox) -> Self {
         let (sockets, links) = (BTreeMap::new(), BTreeMap::new());
         Self { address, ip, inputs, sockets, links, tasks: JoinSet::new() }
     }

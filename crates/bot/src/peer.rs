@@ -6,10 +6,11 @@
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use game::{Input, LinkId};
+use game::LinkId;
 use protocol::peer::Channel;
 use protocol::signalling;
 use protocol::transport::PACKET_BYTES;
+use room::Input;
 use str0m::change::{SdpAnswer, SdpOffer, SdpPendingOffer};
 use str0m::channel::{ChannelConfig, ChannelId, Reliability};
 use str0m::net::{Protocol, Receive, Transmit};

@@ -4,20 +4,20 @@ use std::cell::RefCell;
 use std::mem::replace;
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, Input, Phase, Session, Snapshot, StartGate, Writer};
+use game::{Action, Connection, Control, Ending, Phase, Session, Snapshot, StartGate, Writer};
 use protocol::delta::{COLOURS, Colour, Profile};
 use protocol::time::Instant;
-use room::engine::{Engine, Task};
+use room::Input;
+use room::engine::{Engine, Queued, Task};
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep_until;
-use transport::Incoming;
 
 use crate::clock::Clock;
 use crate::hands::Hands;
 use crate::keys::KeyPair;
 use crate::network::Network;
 use crate::recorder::{Recorder, is_settled};
-use crate::traffic::Metered;
+use crate::traffic::Meter;
 
 /// How many inputs a player handles before it takes a snapshot and lets other tasks run.
 const BATCH: usize = 64;
@@ -43,10 +43,11 @@ pub(crate) enum PlayerNews {
 pub(crate) struct Player {
     /// Its number among the bots of this process.
     pub(crate) number: usize,
-    pub(crate) engine: Engine<Metered>,
+    pub(crate) engine: Engine<Session>,
+    pub(crate) meter: Meter,
     pub(crate) keys: KeyPair,
     pub(crate) network: Network,
-    pub(crate) inputs: Receiver<Incoming>,
+    pub(crate) inputs: Receiver<Queued<Action>>,
     pub(crate) hands: Hands,
     pub(crate) clock: Clock,
     pub(crate) recorder: Rc<RefCell<Recorder>>,
@@ -67,7 +68,7 @@ impl Player {
             self.carry_out();
             let now = self.clock.now();
             let snapshot = self.session().snapshot(now);
-            self.engine.session_mut().follow_host(now);
+            self.meter.follow_host(self.engine.session(), now);
             self.look(now, &snapshot);
             if let Connection::Ended(ending) = snapshot.connection {
                 // The tasks of the network must not wait for room in the queue.
@@ -78,7 +79,7 @@ impl Player {
                 return;
             }
             if let Some(control) = self.wish(&snapshot) {
-                self.handle(Input::Control(control));
+                self.handle(Queued::Action(Action::Control(control)));
                 continue;
             }
             self.wait().await;
@@ -98,20 +99,19 @@ impl Player {
                     self.handle(input);
                 }
             }
-            () = sleep_until(self.clock.timer(wake)) => self.handle(Input::Tick),
+            () = sleep_until(self.clock.timer(wake)) => self.handle(Input::Tick.into()),
         }
         self.press();
     }
 
-    fn handle(&mut self, incoming: impl Into<Incoming>) {
-        let incoming = incoming.into();
-        self.network.before_input(&incoming);
+    fn handle(&mut self, queued: Queued<Action>) {
         let now = self.clock.now();
-        match incoming {
-            Incoming::Frame { socket, bytes } => {
-                self.engine.handle_input(now, room::transport::Incoming::Frame { socket, bytes });
+        match queued {
+            Queued::Incoming(incoming) => {
+                self.network.before_input(&incoming);
+                self.engine.handle_input(now, incoming);
             }
-            Incoming::Input(input) => self.feed(input),
+            Queued::Action(action) => self.engine.act(now, |session| session.act(now, action)),
         }
         self.carry_out();
     }
@@ -119,10 +119,10 @@ impl Player {
     fn press(&mut self) {
         // The time goes on between two presses, and the round may be over.
         while let Some((round, direction, at)) =
-            self.hands.press(&self.engine.session().session, self.clock.now())
+            self.hands.press(self.engine.session(), self.clock.now())
         {
             let before = self.session().writer(round).map(Writer::presses);
-            self.handle(Input::Press { direction, at });
+            self.handle(Queued::Action(Action::Press { direction, at }));
             // The report is about presses that get lost, not about those that the Party rules leave out.
             let is_party = self.session().state().stage().is_some_and(|it| it.settings.party());
             if !is_party || self.session().writer(round).map(Writer::presses) != before {
@@ -131,38 +131,31 @@ impl Player {
         }
     }
 
-    /// Hands the engine an input of the room, or a press or a control.
-    fn feed(&mut self, input: Input) {
-        let now = self.clock.now();
-        match room::Input::try_from(input) {
-            Ok(input) => self.engine.handle_input(now, input.into()),
-            Err(action) => self.engine.act(now, |it| it.session.handle_input(now, action)),
-        }
-    }
-
     /// Carries out the engine's tasks, until it has none.
     fn carry_out(&mut self) {
-        while let Some(task) = self.engine.poll_task(self.clock.now()) {
-            match task {
-                Task::Command(command) => match self.keys.answer(&command) {
-                    Some(answer) => self.feed(answer),
+        while let Some(transfer) = self.engine.poll_transfer() {
+            self.meter.count(&transfer);
+            match self.engine.complete(self.clock.now(), transfer) {
+                Some(Task::Command(command)) => match self.keys.answer(&command) {
+                    Some(answer) => self.engine.handle_input(self.clock.now(), answer.into()),
                     None => self.network.carry_out(command),
                 },
-                Task::Frame { socket, channel, bytes } => {
+                Some(Task::Frame { socket, channel, bytes }) => {
                     self.network.send_frame(socket, channel, bytes);
                 }
-                Task::Event(()) => {}
+                // The snapshot has everything that a bot wants to know.
+                Some(Task::Event(_)) | None => {}
             }
         }
     }
 
     const fn session(&self) -> &Session {
-        &self.engine.session().session
+        self.engine.session()
     }
 
     /// Records the snapshot, and sends any news to the crowd.
     fn look(&mut self, now: Instant, snapshot: &Snapshot) {
-        let traffic = self.engine.session().traffic();
+        let traffic = self.meter.traffic();
         self.recorder.borrow_mut().look(self.number, now, snapshot, traffic);
         let has_result =
             self.recorder.borrow_mut().look_at_results(self.number, self.session(), snapshot);

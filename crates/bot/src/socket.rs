@@ -4,20 +4,21 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use futures_util::{SinkExt, StreamExt};
-use game::{Input, SocketId};
+use game::SocketId;
 use protocol::limits::SIGNAL_BYTES;
 use protocol::peer::Channel;
 use protocol::signalling::{CLOSE_REPLACED, Envelope, Kind, Payload, SERIALIZATION};
+use room::Input;
+use room::transport::Incoming;
+use room::transport::limits::SOCKET_BACKLOG_BYTES;
 use tokio::net::TcpStream;
-use tokio::sync::mpsc::{self, Sender, UnboundedReceiver, UnboundedSender};
+use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream, connect_async_with_config};
-use transport::Incoming;
-use transport::limits::SOCKET_BACKLOG_BYTES;
 use url::Url;
 
-use crate::link::report;
+use crate::link::{Inbox, report};
 
 type Stream = WebSocketStream<MaybeTlsStream<TcpStream>>;
 
@@ -48,11 +49,7 @@ impl Socket {
 }
 
 /// Opens a socket. Messages that are sent before it is open wait until then.
-pub(crate) fn open(
-    id: SocketId,
-    url: Url,
-    inputs: Sender<Incoming>,
-) -> (Socket, impl Future<Output = ()>) {
+pub(crate) fn open(id: SocketId, url: Url, inputs: Inbox) -> (Socket, impl Future<Output = ()>) {
     let (sender, messages) = mpsc::unbounded_channel();
     let backlog = Rc::default();
     let socket = Socket { messages: sender, backlog: Rc::clone(&backlog) };
@@ -75,7 +72,7 @@ async fn run(
     id: SocketId,
     mut stream: Stream,
     (mut messages, backlog): (UnboundedReceiver<Message>, &Cell<usize>),
-    inputs: &Sender<Incoming>,
+    inputs: &Inbox,
 ) -> Option<Input> {
     let closed = Some(Input::SocketClosed { socket: id });
     loop {

@@ -2,10 +2,10 @@
 
 use std::ops::{AddAssign, Sub};
 
-use game::{Command, LeadershipRole, LinkId, Output, Session};
+use game::{Command, GameEvent, LeadershipRole, LinkId, Session};
 use protocol::time::Instant;
 use room::Input;
-use room::engine::{Driven, Task};
+use room::engine::Transfer;
 
 /// Messages, and the bytes in them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -37,53 +37,31 @@ pub(crate) struct HostTraffic {
     pub(crate) received: Traffic,
 }
 
-/// A player's session, and the count of its traffic with its host, summed over every link that has led to a host.
-pub(crate) struct Metered {
-    pub(crate) session: Session,
+/// Counts a player's traffic with its host, summed over every link that has led to a host.
+#[derive(Default)]
+pub(crate) struct Meter {
     host_link: Option<LinkId>,
     traffic: HostTraffic,
 }
 
-impl Driven for Metered {
-    /// The snapshot has everything that a bot wants to know.
-    type Event = ();
-
-    fn handle_input(&mut self, now: Instant, input: Input) {
-        if let Input::Received { link, bytes, .. } = &input
-            && self.host_link == Some(*link)
-        {
-            self.traffic.received += one(bytes);
-        }
-        self.session.handle_input(now, input.into());
-    }
-
-    fn poll_task(&mut self) -> Option<Task<()>> {
-        let Output::Command(command) = self.session.poll_output()? else {
-            return Some(Task::Event(()));
+impl Meter {
+    pub(crate) fn count(&mut self, transfer: &Transfer<GameEvent>) {
+        let HostTraffic { sent, received } = &mut self.traffic;
+        let (traffic, link, bytes) = match transfer {
+            Transfer::Input(Input::Received { link, bytes, .. }) => (received, link, bytes.len()),
+            Transfer::Command(Command::Send { link, bytes, .. }) => (sent, link, bytes.len()),
+            _ => return,
         };
-        if let Command::Send { link, bytes, .. } = &command
-            && self.host_link == Some(*link)
-        {
-            self.traffic.sent += one(bytes);
+        if self.host_link == Some(*link) {
+            *traffic += Traffic { messages: 1, bytes: bytes as u64 };
         }
-        Some(Task::Command(command))
-    }
-
-    fn next_wake(&self) -> Option<Instant> {
-        self.session.next_wake()
-    }
-}
-
-impl Metered {
-    pub(crate) fn new(session: Session) -> Self {
-        Self { session, host_link: None, traffic: HostTraffic::default() }
     }
 
     /// Finds out which link leads to the host now. The host itself has none.
-    pub(crate) fn follow_host(&mut self, now: Instant) {
+    pub(crate) fn follow_host(&mut self, session: &Session, now: Instant) {
         self.host_link = None;
-        if let LeadershipRole::Guest { host: Some(host) } = self.session.leadership().role {
-            let links = self.session.statistics(now).links;
+        if let LeadershipRole::Guest { host: Some(host) } = session.leadership().role {
+            let links = session.statistics(now).links;
             let link = links.iter().find(|link| link.peer == Some(host));
             self.host_link = link.map(|link| link.link);
         }
@@ -93,8 +71,4 @@ impl Metered {
     pub(crate) fn traffic(&self) -> Option<HostTraffic> {
         self.host_link.map(|_| self.traffic)
     }
-}
-
-fn one(message: &[u8]) -> Traffic {
-    Traffic { messages: 1, bytes: message.len() as u64 }
 }

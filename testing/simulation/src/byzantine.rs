@@ -17,7 +17,7 @@ mod lies;
 use core::time::Duration;
 use std::collections::{BTreeMap, BTreeSet};
 
-use game::{Input, LinkId, SocketId, Writer};
+use game::{LinkId, SocketId, Writer};
 use proof::chain::Element;
 use protocol::delta::{Delta, Digest, LiveCount, PlacedReplica, RoundDelta, Section};
 use protocol::gesture::{Gesture, REACTIONS, Reaction};
@@ -27,6 +27,7 @@ use protocol::peer::{self, Channel, Hello, Message, Refusal, Vote};
 use protocol::signalling::{Description, Envelope, Kind, Payload};
 use protocol::stage::{RoundId, Stage, StageRecord, Term};
 use protocol::time::GameTime;
+use room::Input;
 
 use crate::event::Delivery;
 use crate::ids::TabId;

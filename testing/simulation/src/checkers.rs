@@ -15,7 +15,7 @@ mod step;
 pub(crate) use agreement::Verdict;
 pub(crate) use input::BeforeInput;
 
-use game::{Event as Shown, LinkId};
+use game::{GameEvent, LinkId};
 use proof::key::Statement;
 use protocol::id::PlayerId;
 use protocol::peer::Channel;
@@ -131,7 +131,7 @@ impl Checkers {
         &mut self,
         scene: &Scene,
         tab: TabId,
-        event: &Shown,
+        event: &GameEvent,
     ) -> Result<(), Violation> {
         self.refusals.check(scene, tab, event)
     }

@@ -7,9 +7,10 @@ mod ends;
 use core::time::Duration;
 use std::collections::BTreeMap;
 
-use game::{Input, LinkId};
+use game::LinkId;
 use protocol::peer::Channel;
 use protocol::signalling::{Candidate, Description};
+use room::Input;
 
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};

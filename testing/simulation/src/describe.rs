@@ -1,19 +1,22 @@
 //! Lines of the log, for a person who reads a replay.
 
-use game::{Command, Input};
+use game::Command;
 use protocol::id::Address;
+use room::Input;
+use room::engine::Transfer;
 
 use crate::ids::TabId;
 use crate::scene::Scene;
 use crate::tab::Tab;
 
 /// An input of the session in a tab.
-pub(crate) fn input(tab: TabId, input: &Input) -> String {
+pub(crate) fn input(tab: TabId, input: &Transfer<impl core::fmt::Debug>) -> String {
     match input {
-        Input::Received { link, channel, bytes } => {
+        Transfer::Input(Input::Received { link, channel, bytes }) => {
             format!("{tab} ← {link:?} {channel:?} {:?}", message(bytes))
         }
-        input => format!("{tab} ← {input:?}"),
+        Transfer::Input(input) => format!("{tab} ← {input:?}"),
+        other => format!("{tab} ← {other:?}"),
     }
 }
 

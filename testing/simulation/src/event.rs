@@ -1,9 +1,9 @@
 //! The events of the simulated world, and the inputs of sessions that result from them.
 
-use game::Input;
 use protocol::kept::{Request, Response};
+use room::Input;
 use room::shared::Store;
-use transport::Incoming;
+use room::transport::Incoming;
 
 use crate::fault::Repair;
 use crate::ids::{EndId, SocketNo, TabId};

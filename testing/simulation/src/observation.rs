@@ -19,7 +19,7 @@ pub(crate) type Observer<'o> = &'o mut dyn FnMut(&Observation<'_>);
 pub enum Change {
     /// A page was opened in it: its session is new.
     Opened,
-    /// Its session handled one input, and the simulator carried out all resulting commands.
+    /// Its session handled one input, and has given all resulting commands.
     Stepped,
     /// As [`Self::Stepped`], with an input that may have released messages which waited for a
     /// verification. The session has then handled all of them.

@@ -1,6 +1,6 @@
 //! The ways in which a player's browser and network can reach other players.
 
-use game::Input;
+use room::Input;
 
 /// How a player's browser and network can reach other players.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

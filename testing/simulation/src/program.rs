@@ -6,18 +6,17 @@ use game::{Config, Session};
 use protocol::id::Replica;
 use protocol::time::Instant;
 use room::RoomState;
+use room::engine::Driven;
 
 use crate::counts::{Entry, counts_of};
 use crate::ledger::Ledger;
 
 /// A session that runs in a tab: that of the game, or one with a [shared state](crate::shared).
-pub(crate) trait Program: Debug {
+pub(crate) trait Program: Driven<Event: Debug> + Debug {
     /// The record of what the users have really done.
     type Ledger: Debug + Default;
 
     fn start(config: Config, now: Instant) -> Self;
-
-    fn next_wake(&self) -> Option<Instant>;
 
     fn is_host(&self) -> bool;
 
@@ -37,10 +36,6 @@ impl Program for Session {
 
     fn start(config: Config, now: Instant) -> Self {
         Self::new(config, now)
-    }
-
-    fn next_wake(&self) -> Option<Instant> {
-        self.next_wake()
     }
 
     fn is_host(&self) -> bool {

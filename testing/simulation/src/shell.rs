@@ -1,16 +1,20 @@
-//! The shell of each page: it stands between the session, its transport and the simulated browser.
+//! The shell of each page. It connects the [engine](room::engine) that real pages and bots run with the simulated
+//! browser, and shows the world each transfer.
 
 use core::time::Duration;
-use std::collections::VecDeque;
 
-use game::{Command, Input};
+use game::Action;
 use practice::IDEAL;
 use protocol::peer::Channel;
-use transport::{Incoming, Output};
+use room::engine::{Driven, Queued, Task, Transfer};
+use room::transport::Incoming;
+use room::{Command, Input, SocketId};
 
+use crate::describe;
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};
 use crate::ids::TabId;
+use crate::observation::Change;
 use crate::program::Program;
 use crate::scene::Scene;
 use crate::tab::Kept;
@@ -21,6 +25,9 @@ const SIGNATURE_US: u64 = 3_000;
 
 /// The most by which a timer goes off late, in microseconds: the clock of a worker, and its message to the page.
 const TIMER_LATE_US: u64 = 4_000;
+
+/// What the sessions of a world have to show.
+type EventOf<W> = <<W as Shell>::Program as Driven>::Event;
 
 /// A world whose pages run one kind of session. The world steps the sessions and checks them. The provided methods are
 /// the browser around each page.
@@ -40,49 +47,91 @@ pub(crate) trait Shell {
     /// Closes the page of a tab. Its session gets no further input.
     fn close_page(&mut self, tab: TabId);
 
-    /// The session in a tab handles an input. What its transport has for it next goes to `inputs`.
-    fn step_session(&mut self, tab: TabId, input: Input, inputs: &mut VecDeque<Input>);
+    /// The session in a tab handles an action of its user.
+    fn handle_action(&mut self, tab: TabId, action: Action);
+
+    /// The session in a tab handles what its transport has for it.
+    fn handle_transfer(&mut self, tab: TabId, transfer: Transfer<EventOf<Self>>) -> Change;
+
+    /// Checks a command on its way to the transport. A byzantine player may change the command.
+    fn check_command(&mut self, tab: TabId, command: &mut Command);
+
+    fn check_event(&mut self, tab: TabId, event: &EventOf<Self>);
+
+    /// Checks a session that has given all the outputs of a change.
+    fn check_session(&mut self, tab: TabId, change: Change);
 
     /// The page in a tab handles what has happened, even if it does not run.
     fn step(&mut self, tab: TabId, incoming: impl Into<Incoming>) {
         let now = self.scene().env.now();
         self.scene_mut().tabs[tab].handle_incoming(now, incoming.into());
-        let mut inputs = VecDeque::new();
-        self.drain_transport(tab, &mut inputs);
-        self.step_all(tab, inputs);
+        self.run_engine(tab, None);
     }
 
-    /// The session in a tab handles these inputs, and all that its transport has for it after that.
-    fn step_all(&mut self, tab: TabId, mut inputs: VecDeque<Input>) {
-        while let Some(input) = inputs.pop_front() {
-            self.step_session(tab, input, &mut inputs);
+    /// The page in a tab handles an action of its user, even if it does not run.
+    fn act(&mut self, tab: TabId, action: Action) {
+        if self.scene().tabs[tab].session().is_some() {
+            self.count_step(tab, || format!("{tab} ← {action:?}"));
+            self.handle_action(tab, action);
+            self.run_engine(tab, Some(Change::Stepped));
+        }
+    }
+
+    /// Runs the engine in a tab until it has nothing to do. `unchecked` is the last change of the session, as long as
+    /// the world has not checked it.
+    fn run_engine(&mut self, tab: TabId, mut unchecked: Option<Change>) {
+        while let Some(transfer) = self.scene_mut().tabs[tab].poll_transfer() {
+            match transfer {
+                Transfer::Command(mut command) => {
+                    self.scene_mut().env.note(|| describe::command(tab, &command));
+                    self.check_command(tab, &mut command);
+                    self.transmit(tab, command);
+                }
+                Transfer::Task(Task::Command(command)) => self.carry_out_in_browser(tab, command),
+                Transfer::Task(Task::Frame { socket, channel, bytes }) => {
+                    self.send_frame(tab, socket, channel, bytes);
+                }
+                Transfer::Task(Task::Event(event)) => {
+                    self.scene_mut().env.note(|| format!("{tab} shows {event:?}"));
+                    self.check_event(tab, &event);
+                }
+                input => {
+                    if let Some(change) = unchecked {
+                        self.check_session(tab, change);
+                    }
+                    self.count_step(tab, || describe::input(tab, &input));
+                    unchecked = Some(self.handle_transfer(tab, input));
+                }
+            }
+        }
+        if let Some(change) = unchecked {
+            self.check_session(tab, change);
         }
         self.set_alarm(tab);
     }
 
-    /// Hands a command to the transport in a tab.
-    fn transmit(&mut self, tab: TabId, command: Command, inputs: &mut VecDeque<Input>) {
-        let now = self.scene().env.now();
-        self.scene_mut().tabs[tab].transmit(now, command);
-        self.drain_transport(tab, inputs);
+    fn count_step(&mut self, tab: TabId, describe: impl FnOnce() -> String) {
+        let env = &mut self.scene_mut().env;
+        env.tally.steps += 1;
+        env.trace.mix(env.now().as_micros());
+        env.trace.mix(tab.index() as u64);
+        env.note(describe);
     }
 
-    fn drain_transport(&mut self, tab: TabId, inputs: &mut VecDeque<Input>) {
-        while let Some(output) = self.scene_mut().tabs[tab].poll_transport() {
-            match output {
-                Output::Input(input) => inputs.push_back(input),
-                Output::Command(command) => self.carry_out_in_browser(tab, command),
-                Output::Frame { socket, channel, bytes } => {
-                    let Scene { env, tabs, signalling, .. } = self.scene_mut();
-                    env.note(|| format!("{tab} ⇒ {socket:?} {channel:?} frame of {}", bytes.len()));
-                    if channel == Channel::Live {
-                        env.tally.relayed += 1;
-                        tabs[tab].note_relayed(env.now());
-                    }
-                    signalling.send_frame(env, tab, socket, bytes);
-                }
-            }
+    /// Hands a command to the transport in a tab.
+    fn transmit(&mut self, tab: TabId, command: Command) {
+        let now = self.scene().env.now();
+        self.scene_mut().tabs[tab].complete(now, Transfer::Command(command));
+    }
+
+    fn send_frame(&mut self, tab: TabId, socket: SocketId, channel: Channel, bytes: Vec<u8>) {
+        let Scene { env, tabs, signalling, .. } = self.scene_mut();
+        env.note(|| format!("{tab} ⇒ {socket:?} {channel:?} frame of {}", bytes.len()));
+        if channel == Channel::Live {
+            env.tally.relayed += 1;
+            tabs[tab].note_relayed(env.now());
         }
+        signalling.send_frame(env, tab, socket, bytes);
     }
 
     fn carry_out_in_browser(&mut self, tab: TabId, command: Command) {
@@ -107,6 +156,7 @@ pub(crate) trait Shell {
             Command::Save(bytes) => tabs[tab].save(bytes),
             command @ (Command::Sign { .. } | Command::Verify { .. }) => {
                 let Some(answer) = IDEAL.answer(tabs[tab].key(), &command) else { return };
+                let answer = answer.try_into().expect("a signature is an input of the room");
                 let (life, input) = (tabs[tab].lives(), Box::new(answer));
                 let after = Duration::from_micros(env.rng.below(SIGNATURE_US));
                 env.queue.after(after, Event::Signature { tab, life, input });
@@ -127,10 +177,16 @@ pub(crate) trait Shell {
     fn deliver(&mut self, delivery: impl Into<Option<Delivery>>) {
         let Some(Delivery { tab, incoming }) = delivery.into() else { return };
         if self.scene().tabs[tab].running().is_some() {
-            return self.step(tab, incoming);
+            self.step(tab, incoming);
+        } else {
+            self.keep(tab, Queued::Incoming(incoming));
         }
+    }
+
+    /// Keeps an input or an action until the page in a tab runs again.
+    fn keep(&mut self, tab: TabId, queued: Queued<Action>) {
         let tabs = self.scene().tabs.len();
-        match self.scene_mut().tabs[tab].keep(incoming, tabs) {
+        match self.scene_mut().tabs[tab].keep(queued, tabs) {
             Kept::Waiting(count) => {
                 let tally = &mut self.scene_mut().env.tally;
                 tally.inbox = tally.inbox.max(count);
@@ -146,8 +202,11 @@ pub(crate) trait Shell {
         if resumed {
             self.step(tab, Input::Resumed);
         }
-        for input in inbox {
-            self.step(tab, input);
+        for queued in inbox {
+            match queued {
+                Queued::Incoming(incoming) => self.step(tab, incoming),
+                Queued::Action(action) => self.act(tab, action),
+            }
         }
         self.step(tab, Input::Tick);
     }

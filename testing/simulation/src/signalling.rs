@@ -7,11 +7,12 @@ use std::collections::BTreeMap;
 
 use broker::relay::{Relay, RelayConfig, Verdict};
 use broker::{Broker, CloseReason};
-use game::{Input, SocketId};
+use game::SocketId;
 use protocol::id::Address;
 use protocol::limits;
 use protocol::signalling::{Envelope, Kind, Payload};
-use transport::Incoming;
+use room::Input;
+use room::transport::Incoming;
 
 use crate::environment::Environment;
 use crate::event::{Delivery, Event};

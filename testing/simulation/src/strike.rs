@@ -2,7 +2,8 @@
 
 use core::time::Duration;
 
-use game::{Control, Input};
+use game::{Action, Control};
+use room::Input;
 
 use crate::event::Delivery;
 use crate::fault::{Fault, FaultKind, Repair, Victim};
@@ -188,7 +189,7 @@ impl<W: Shell> Strike<'_, W> {
         }
         self.destroy(tab);
         self.world.scene_mut().tabs[tab].leave();
-        self.world.step(tab, Input::Control(Control::Leave));
+        self.world.act(tab, Action::Control(Control::Leave));
         self.world.close_page(tab);
         true
     }
@@ -212,7 +213,7 @@ impl<W: Shell> Strike<'_, W> {
             return false;
         }
         self.world.scene_mut().tabs[tab].order_removal();
-        self.world.step(host, Input::Control(Control::Remove(player)));
+        self.world.act(host, Action::Control(Control::Remove(player)));
         self.destroy(tab);
         true
     }

@@ -3,14 +3,15 @@
 
 use core::time::Duration;
 
-use game::{Command, Config, Input, Opening, Session};
+use game::{Action, Config, Opening, Session};
 use proof::hash::{Purpose, hash};
 use proof::key::{PublicKey, Secret};
 use protocol::delta::Participation;
 use protocol::id::{GameId, PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::time::Instant;
-use transport::{Incoming, Transport, WebRtc};
+use room::engine::{Engine, Queued, Transfer};
+use room::transport::{Incoming, Transport, WebRtc};
 
 use crate::counts::Entry;
 use crate::ids::TabId;
@@ -53,20 +54,13 @@ pub(crate) struct Tab<P = Session> {
 /// A page that is loaded.
 #[derive(Debug)]
 struct Page<P> {
-    session: P,
-    transport: Transport,
+    engine: Engine<P>,
     activity: Activity,
     /// Inputs that arrived while the page did not run.
-    inbox: Vec<Incoming>,
+    inbox: Vec<Queued<Action>>,
     alarm: Option<Alarm>,
     /// Since when its own state has its player as a member of the game.
     joined_at: Option<Moment>,
-}
-
-impl<P: Program> Page<P> {
-    fn next_wake(&self) -> Option<Instant> {
-        self.session.next_wake().into_iter().chain(self.transport.next_wake()).min()
-    }
 }
 
 /// The data that the last page saved for the next.
@@ -228,9 +222,9 @@ impl<P: Program> Tab<P> {
     ) {
         let webrtc =
             if self.reach == Reach::WithoutWebRtc { WebRtc::Missing } else { WebRtc::Available };
+        let transport = Transport::new(&config, webrtc);
         self.page = Some(Box::new(Page {
-            transport: Transport::new(&config, webrtc),
-            session: start(config, self.local(now)),
+            engine: Engine::new(start(config, self.local(now)), Some(transport)),
             activity: Activity::Running,
             inbox: Vec::new(),
             alarm: None,
@@ -245,40 +239,55 @@ impl<P: Program> Tab<P> {
 
     /// The session of the page, whether the page runs or not.
     pub(crate) fn session(&self) -> Option<&P> {
-        self.page.as_ref().map(|page| &page.session)
+        self.page.as_ref().map(|page| page.engine.session())
     }
 
     #[inline]
     pub(crate) fn session_mut(&mut self) -> Option<&mut P> {
-        self.page.as_mut().map(|page| &mut page.session)
+        self.page.as_mut().map(|page| page.engine.session_mut())
     }
 
     /// The session, if its page runs.
     pub(crate) fn running(&self) -> Option<&P> {
         let running = self.page.as_ref().filter(|page| page.activity == Activity::Running);
-        running.map(|page| &page.session)
+        running.map(|page| page.engine.session())
     }
 
     pub(crate) fn transport(&self) -> Option<&Transport> {
-        self.page.as_ref().map(|page| &page.transport)
+        self.page.as_ref()?.engine.transport()
     }
 
-    /// Hands the transport what has happened.
+    /// Hands the engine what has happened.
     pub(crate) fn handle_incoming(&mut self, now: Moment, incoming: Incoming) {
         let local = self.local(now);
         let is_lost =
             matches!(&incoming, Incoming::Input(input) if !self.reach.lets_through(input));
         if !is_lost && let Some(page) = &mut self.page {
-            page.transport.handle_input(local, incoming);
+            page.engine.handle_input(local, incoming);
         }
     }
 
-    /// Hands the transport a command of the session.
-    pub(crate) fn transmit(&mut self, now: Moment, command: Command) {
+    /// Lets the user act on the session, at the time of the tab's machine.
+    pub(crate) fn act<T>(
+        &mut self,
+        now: Moment,
+        act: impl FnOnce(&mut P, Instant) -> T,
+    ) -> Option<T> {
         let local = self.local(now);
-        if let Some(page) = &mut self.page {
-            page.transport.carry_out(local, command);
-        }
+        Some(self.page.as_mut()?.engine.act(local, |session| act(session, local)))
+    }
+
+    #[inline]
+    pub(crate) fn poll_transfer(&mut self) -> Option<Transfer<P::Event>> {
+        self.page.as_mut()?.engine.poll_transfer()
+    }
+
+    /// Completes a transfer between the session and its transport.
+    #[inline]
+    pub(crate) fn complete(&mut self, now: Moment, transfer: Transfer<P::Event>) {
+        let local = self.local(now);
+        let task = self.page.as_mut().and_then(|page| page.engine.complete(local, transfer));
+        assert!(task.is_none(), "the shell keeps its own tasks");
     }
 
     pub(crate) const fn note_relayed(&mut self, now: Moment) {
@@ -289,14 +298,10 @@ impl<P: Program> Tab<P> {
         self.relayed_at
     }
 
-    pub(crate) fn poll_transport(&mut self) -> Option<transport::Output> {
-        self.page.as_mut()?.transport.poll_output()
-    }
-
     /// Keeps the bytes that the page saved, together with the counts that it held then.
     pub(crate) fn save(&mut self, bytes: Vec<u8>) {
         let Some(page) = &self.page else { return };
-        self.saved = Some(Saved { bytes, counts: page.session.saved_counts() });
+        self.saved = Some(Saved { bytes, counts: page.engine.session().saved_counts() });
     }
 
     /// The counts that the last page saved, its own only.
@@ -307,7 +312,7 @@ impl<P: Program> Tab<P> {
     /// Notes the time at which the page's own state first has the player as a member.
     pub(crate) fn note_membership(&mut self, now: Moment) {
         let Some(page) = &mut self.page else { return };
-        if page.joined_at.is_none() && page.session.room_state().is_member(self.player) {
+        if page.joined_at.is_none() && page.engine.session().room_state().is_member(self.player) {
             page.joined_at = Some(now);
         }
     }
@@ -321,7 +326,7 @@ impl<P: Program> Tab<P> {
 /// Pages that do not run for a while.
 impl<P: Program> Tab<P> {
     /// Keeps an input until the page runs again, as its browser does. The run has so many `tabs`.
-    pub(crate) fn keep(&mut self, input: Incoming, tabs: usize) -> Kept {
+    pub(crate) fn keep(&mut self, input: Queued<Action>, tabs: usize) -> Kept {
         let Some(page) = &mut self.page else { return Kept::NoPage };
         if page.inbox.len() >= WAITING.max(WAITING_PER_TAB * tabs) {
             return Kept::Overflow;
@@ -348,11 +353,11 @@ impl<P: Program> Tab<P> {
 
     /// The page runs again. Returns the inputs that arrived meanwhile, with key
     /// presses first, as in browsers.
-    pub(crate) fn run_again(&mut self) -> Option<Vec<Incoming>> {
+    pub(crate) fn run_again(&mut self) -> Option<Vec<Queued<Action>>> {
         let page = self.page.as_mut()?;
         page.activity = Activity::Running;
         let mut inbox = core::mem::take(&mut page.inbox);
-        inbox.sort_by_key(|input| !matches!(input, Incoming::Input(Input::Press { .. })));
+        inbox.sort_by_key(|input| !matches!(input, Queued::Action(Action::Press { .. })));
         Some(inbox)
     }
 
@@ -364,7 +369,7 @@ impl<P: Program> Tab<P> {
         late: impl FnOnce() -> Duration,
     ) -> Option<Alarm> {
         let page = self.page.as_mut()?;
-        let Some(due) = page.next_wake() else {
+        let Some(due) = page.engine.next_wake() else {
             page.alarm = None;
             return None;
         };
@@ -389,7 +394,7 @@ impl<P: Program> Tab<P> {
 
     /// Whether the session wants to be woken later than now.
     pub(crate) fn wakes_later(&self, now: Moment) -> bool {
-        let due = self.page.as_ref().and_then(|page| page.next_wake());
+        let due = self.page.as_ref().and_then(|page| page.engine.next_wake());
         due.is_some_and(|due| self.clock.moment(due) > now)
     }
 }

@@ -2,7 +2,7 @@
 
 use core::fmt::{self, Write as _};
 
-use game::{Command, Output};
+use game::Command;
 
 use crate::time::Moment;
 
@@ -33,22 +33,27 @@ impl Trace {
         }
     }
 
-    /// Adds a command or an event to the hash.
-    pub(crate) fn mix_output(&mut self, output: &Output) {
+    /// Adds a command to the hash.
+    pub(crate) fn mix_command(&mut self, command: &Command) {
         // The frequent and the large ones are not formatted, which would take most of a run's time.
-        match output {
-            Output::Command(Command::Send { link, channel, bytes }) => {
+        match command {
+            Command::Send { link, channel, bytes } => {
                 self.mix(u64::from(link.0) << 16 | u64::from(channel.id()));
                 self.mix_bytes(bytes);
             }
-            Output::Command(Command::Save(bytes)) => self.mix_bytes(bytes),
-            Output::Command(Command::Sign { statement }) => self.mix_bytes(statement.as_bytes()),
-            Output::Command(Command::Verify { link, checks }) => {
+            Command::Save(bytes) => self.mix_bytes(bytes),
+            Command::Sign { statement } => self.mix_bytes(statement.as_bytes()),
+            Command::Verify { link, checks } => {
                 self.mix(link.0.into());
                 checks.iter().for_each(|check| self.mix_bytes(check.statement.as_bytes()));
             }
-            _ => write!(self, "{output:?}").expect("a hash takes any text"),
+            _ => self.mix_text(command),
         }
+    }
+
+    /// Adds the debug form of a value to the hash.
+    pub(crate) fn mix_text(&mut self, value: &dyn fmt::Debug) {
+        write!(self, "{value:?}").expect("a hash takes any text");
     }
 
     /// Whether a log is kept.

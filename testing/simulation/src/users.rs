@@ -5,7 +5,7 @@
 use core::time::Duration;
 
 use game::{
-    Connection, Control, Direction, Ending, Input, Phase as Shown, PlayerSnapshot, Session,
+    Action, Connection, Control, Direction, Ending, Phase as Shown, PlayerSnapshot, Session,
     Snapshot,
 };
 use protocol::delta::{Participation, Team};
@@ -74,7 +74,7 @@ pub(crate) struct NextPress {
 
 /// The reaction of a user to what the screen shows.
 #[derive(Debug)]
-pub(crate) enum Action {
+pub(crate) enum Decision {
     /// Uses a control of the page.
     Control(Control),
     /// Closes the page and opens it again after this span.
@@ -142,7 +142,12 @@ impl Users {
 
     /// A user presses a key, unless it has stopped playing that round. Returns the press and the
     /// next one.
-    pub(crate) fn press(&mut self, tab: &Tab, run: u32, now: Moment) -> Option<(Input, NextPress)> {
+    pub(crate) fn press(
+        &mut self,
+        tab: &Tab,
+        run: u32,
+        now: Moment,
+    ) -> Option<(Action, NextPress)> {
         let user = &mut self.users[tab.id().index()];
         if user.run != run || now > user.until || tab.has_left() {
             return None;
@@ -160,14 +165,14 @@ impl Users {
             let next = session.game_time(tab.local(now)).saturating_since(starts_at) + after;
             after += user.attention.wait(lights, next).unwrap_or_default();
         }
-        Some((Input::Press { direction, at: tab.local(now) }, NextPress { after, run }))
+        Some((Action::Press { direction, at: tab.local(now) }, NextPress { after, run }))
     }
 }
 
 /// Looking at the screen.
 impl Users {
     /// A user looks at its page and decides what to do.
-    pub(crate) fn look(&mut self, scene: &Scene, tab: TabId) -> Option<Action> {
+    pub(crate) fn look(&mut self, scene: &Scene, tab: TabId) -> Option<Decision> {
         let now = scene.env.now();
         let page = &scene.tabs[tab];
         let session = page.running()?;
@@ -176,17 +181,17 @@ impl Users {
             return self.try_again(page, snapshot().connection);
         }
         let control = self.decide(scene, tab, session, &snapshot())?;
-        Some(Action::Control(control))
+        Some(Decision::Control(control))
     }
 
     /// The session has ended. Some users reload the page: those who could not join, and some of
     /// those who were removed.
-    fn try_again(&mut self, page: &Tab, connection: Connection) -> Option<Action> {
+    fn try_again(&mut self, page: &Tab, connection: Connection) -> Option<Decision> {
         let Connection::Ended(ending) = connection else { return None };
         if page.is_byzantine() {
             // It goes on with its lies on a new page.
             let reloads = ending == Ending::Refused;
-            return reloads.then(|| Action::Reload { after: self.rng.millis(500, 2_000) });
+            return reloads.then(|| Decision::Reload { after: self.rng.millis(500, 2_000) });
         }
         let tries = match ending {
             Ending::ServerUnreachable
@@ -197,7 +202,7 @@ impl Users {
             Ending::Removed => self.rng.percent(20),
             _ => false,
         };
-        tries.then(|| Action::Reload { after: self.rng.millis(500, 2_000) })
+        tries.then(|| Decision::Reload { after: self.rng.millis(500, 2_000) })
     }
 
     /// The control that a user uses, if any.

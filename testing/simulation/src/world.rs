@@ -2,17 +2,19 @@
 //! runs the checkers after each step. [`simulation`](crate::simulation) and
 //! [`strike`](crate::strike) call its methods.
 
-use std::collections::VecDeque;
+use core::mem::take;
 
-use game::{Command, Input, Output, Session};
+use game::{Action, Command, GameEvent, Session};
 use protocol::peer::Message;
 use protocol::stage::Term;
+use room::Input;
+use room::engine::{Queued, Transfer};
 
 use crate::byzantine::{Act, ByzantinePlayers};
 use crate::checkers::{BeforeInput, Checkers, Verdict};
 use crate::describe;
 use crate::environment::Environment;
-use crate::event::{Delivery, Event};
+use crate::event::Event;
 use crate::ids::TabId;
 use crate::observation::{Change, Observation, Observer};
 use crate::plan::Plan;
@@ -21,7 +23,7 @@ use crate::scene::Scene;
 use crate::shell::Shell;
 use crate::tab::Tab;
 use crate::time::Moment;
-use crate::users::{Action, NextPress, Users};
+use crate::users::{Decision, NextPress, Users};
 use crate::violation::{Failure, Violation};
 use practice::random::Rng;
 
@@ -36,6 +38,8 @@ pub(crate) struct World<'o> {
     checkers: Checkers,
     /// For each tab, the last term in which it was asked to take over.
     handed_over_in: Vec<Option<Term>>,
+    /// The outputs of the session's change that has not been checked yet.
+    outputs: usize,
     observer: Option<Observer<'o>>,
 }
 
@@ -46,7 +50,7 @@ impl<'o> World<'o> {
         let byzantine = ByzantinePlayers::new(scene.env.rng.fork());
         let checkers = Checkers::new(scene.tabs.len());
         let handed_over_in = vec![None; scene.tabs.len()];
-        Self { scene, users, byzantine, checkers, handed_over_in, observer }
+        Self { scene, users, byzantine, checkers, handed_over_in, outputs: 0, observer }
     }
 
     /// Plans when each page is opened and each user first looks at it.
@@ -129,10 +133,7 @@ impl Shell for World<'_> {
         self.users.page_opened(tab);
         let checked = self.checkers.page_opened(&self.scene, tab);
         self.fail_on(checked);
-        let mut inputs = VecDeque::new();
-        self.settle(tab, &mut inputs);
-        self.observe(tab, Change::Opened);
-        self.step_all(tab, inputs);
+        self.run_engine(tab, Some(Change::Opened));
     }
 
     fn close_page(&mut self, tab: TabId) {
@@ -141,94 +142,74 @@ impl Shell for World<'_> {
         }
     }
 
-    fn step_session(&mut self, tab: TabId, input: Input, inputs: &mut VecDeque<Input>) {
+    fn handle_action(&mut self, tab: TabId, action: Action) {
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
         let Some(session) = tabs[tab].session() else { return };
-        let now = env.now();
-        env.tally.steps += 1;
-        env.trace.mix(now.as_micros());
-        env.trace.mix(tab.index() as u64);
-        env.note(|| describe::input(tab, &input));
-        let local = tabs[tab].local(now);
-        let before = BeforeInput::look(session, &input, local);
+        let before = BeforeInput::of_action(session, &action, tabs[tab].local(env.now()));
         if let Some((round, direction)) = before.due() {
             ledger.record(round, session.replica(), direction);
             env.tally.presses += 1;
         }
-        let former = if session.is_host() { None } else { session.state().host_term() };
-        let is_release = matches!(input, Input::Verified { .. });
-        let is_hand_over = is_hand_over(&input);
+        let former = followed_term(session);
+        tabs[tab].act(env.now(), |session, now| session.act(now, action));
+        self.compare(tab, &before);
+        self.note_take_over(tab, former, false);
+    }
+
+    fn handle_transfer(&mut self, tab: TabId, transfer: Transfer<GameEvent>) -> Change {
+        let session = self.scene.tabs[tab].session().expect("only an open page has transfers");
+        let (before, former) =
+            (BeforeInput::of_transfer(session, &transfer), followed_term(session));
+        let is_release = matches!(transfer, Transfer::Input(Input::Verified { .. }));
+        let is_hand_over = matches!(&transfer, Transfer::Input(input) if is_hand_over(input));
         if is_hand_over {
             self.handed_over_in[tab.index()] = former;
         }
         // The host's request may have waited behind a message whose signatures were verified.
-        let may_take_over = (is_hand_over || is_release)
-            && former.is_some_and(|term| self.handed_over_in[tab.index()] == Some(term));
-        let change = if is_release { Change::Released } else { Change::Stepped };
-        self.note_received(tab, &input);
-        if let Some(session) = self.scene.tabs[tab].session_mut() {
-            session.handle_input(local, input);
+        let was_asked = (is_hand_over || is_release) && self.handed_over_in[tab.index()] == former;
+        if let Transfer::Input(input) = &transfer {
+            self.note_received(tab, input);
         }
-        if let Some(session) = self.scene.tabs[tab].session() {
-            // A byzantine player's own lies can close its count.
-            let checked = if self.scene.tabs[tab].is_byzantine() {
-                Ok(())
-            } else {
-                before.compare(session, tab, local)
-            };
-            if may_take_over && session.is_host() {
-                self.scene.env.tally.handed_over += 1;
-                self.checkers.host_handed_over(now);
-            } else if session.is_host()
-                && former.is_some_and(|term| self.scene.can_reach_host(tab, term.host))
-            {
-                self.scene.env.tally.replaced += 1;
-            }
-            self.fail_on(checked);
-        }
-        self.settle(tab, inputs);
-        self.observe(tab, change);
+        self.scene.tabs[tab].complete(self.scene.env.now(), transfer);
+        self.compare(tab, &before);
+        self.note_take_over(tab, former, was_asked);
+        if is_release { Change::Released } else { Change::Stepped }
     }
-}
 
-/// Steps of sessions.
-impl World<'_> {
-    /// Checks the order of a message, and records its counts if an honest player sent it.
-    fn note_received(&mut self, tab: TabId, input: &Input) {
-        let Input::Received { link, channel, bytes } = input else { return };
-        let checked = self.checkers.receives(&self.scene, tab, *link, *channel, bytes);
+    fn check_command(&mut self, tab: TabId, command: &mut Command) {
+        self.outputs += 1;
+        self.scene.env.trace.mix_command(command);
+        match command {
+            Command::Send { link, channel, bytes } => {
+                let checked = self.checkers.sends(&self.scene, tab, *link, *channel, bytes);
+                self.fail_on(checked);
+                *bytes = self.byzantine.damage(&mut self.scene, tab, take(bytes).into_vec()).into();
+            }
+            Command::Sign { statement } => {
+                self.checkers.signs(self.scene.tabs[tab].player(), *statement);
+            }
+            _ => {}
+        }
+    }
+
+    fn check_event(&mut self, tab: TabId, event: &GameEvent) {
+        self.outputs += 1;
+        self.scene.env.trace.mix_text(event);
+        match event {
+            GameEvent::StartedOver => self.note_start_over(tab),
+            GameEvent::Room(room::Event::HostChanged { .. }) => {
+                self.scene.env.tally.host_changes += 1;
+            }
+            _ => {}
+        }
+        let checked = self.checkers.event(&self.scene, tab, event);
         self.fail_on(checked);
-        let Scene { tabs, ledger, .. } = &mut self.scene;
-        if let Some(session) = tabs[tab].session()
-            && session.linked_replica(*link).is_some_and(|it| !tabs.is_byzantine(it.player))
-        {
-            ledger.receive(tab, session, *link, bytes);
-        }
     }
 
-    /// Carries out the commands of a session after an input, and lets the checkers look at it.
-    fn settle(&mut self, tab: TabId, inputs: &mut VecDeque<Input>) {
-        let mut outputs = 0;
-        while let Some(output) = self.scene.tabs[tab].session_mut().and_then(Session::poll_output) {
-            outputs += 1;
-            self.scene.env.trace.mix_output(&output);
-            match output {
-                Output::Command(command) => self.carry_out(tab, command, inputs),
-                Output::Event(event) => {
-                    self.scene.env.note(|| format!("{tab} shows {event:?}"));
-                    match event {
-                        game::Event::StartedOver => self.note_start_over(tab),
-                        game::Event::HostChanged { .. } => self.scene.env.tally.host_changes += 1,
-                        _ => {}
-                    }
-                    let checked = self.checkers.event(&self.scene, tab, &event);
-                    self.fail_on(checked);
-                }
-            }
-        }
+    fn check_session(&mut self, tab: TabId, change: Change) {
         let wake = self.scene.tabs[tab].session().and_then(Session::next_wake);
         self.scene.env.trace.mix(wake.unwrap_or_default().as_micros());
-        let tally = &mut self.scene.env.tally;
+        let (tally, outputs) = (&mut self.scene.env.tally, take(&mut self.outputs));
         tally.outputs = tally.outputs.max(outputs);
         if outputs > OUTPUTS {
             self.fail(Violation::QueueOver { tab });
@@ -240,25 +221,44 @@ impl World<'_> {
         if let Some(press) = self.users.begin_round(&self.scene.tabs[tab], now) {
             self.plan_press(tab, &press);
         }
+        self.observe(tab, change);
+    }
+}
+
+/// Steps of sessions.
+impl World<'_> {
+    /// Compares a session with what it was before its last input.
+    fn compare(&mut self, tab: TabId, before: &BeforeInput) {
+        let page = &self.scene.tabs[tab];
+        // A byzantine player's own lies can close its count.
+        if let Some(session) = page.session().filter(|_| !page.is_byzantine()) {
+            self.fail_on(before.compare(session, tab, page.local(self.scene.env.now())));
+        }
     }
 
-    /// Checks a command of a session, and hands it on. What its transport has for the session goes to `inputs`.
-    fn carry_out(&mut self, tab: TabId, command: Command, inputs: &mut VecDeque<Input>) {
-        self.scene.env.note(|| describe::command(tab, &command));
-        let command = match command {
-            Command::Send { link, channel, bytes } => {
-                let checked = self.checkers.sends(&self.scene, tab, link, channel, &bytes);
-                self.fail_on(checked);
-                let bytes = self.byzantine.damage(&mut self.scene, tab, bytes.into_vec());
-                Command::Send { link, channel, bytes: bytes.into() }
-            }
-            Command::Sign { statement } => {
-                self.checkers.signs(self.scene.tabs[tab].player(), statement);
-                command
-            }
-            command => command,
-        };
-        self.transmit(tab, command, inputs);
+    /// Counts a change of the host, if a session hosts that followed the `former` term before its last input.
+    fn note_take_over(&mut self, tab: TabId, former: Option<Term>, was_asked: bool) {
+        let hosts = self.scene.tabs[tab].session().is_some_and(Session::is_host);
+        let Some(former) = former.filter(|_| hosts) else { return };
+        if was_asked {
+            self.scene.env.tally.handed_over += 1;
+            self.checkers.host_handed_over(self.scene.env.now());
+        } else if self.scene.can_reach_host(tab, former.host) {
+            self.scene.env.tally.replaced += 1;
+        }
+    }
+
+    /// Checks the order of a message, and records its counts if an honest player sent it.
+    fn note_received(&mut self, tab: TabId, input: &Input) {
+        let Input::Received { link, channel, bytes } = input else { return };
+        let checked = self.checkers.receives(&self.scene, tab, *link, *channel, bytes);
+        self.fail_on(checked);
+        let Scene { tabs, ledger, .. } = &mut self.scene;
+        if let Some(session) = tabs[tab].session()
+            && session.linked_replica(*link).is_some_and(|it| !tabs.is_byzantine(it.player))
+        {
+            ledger.receive(tab, session, *link, bytes);
+        }
     }
 
     /// A guest has given up its state for its host's. What only its group knew may be lost.
@@ -280,13 +280,14 @@ impl World<'_> {
     /// The user of a tab presses a key.
     pub(crate) fn press(&mut self, tab: TabId, run: u32) {
         let page = &self.scene.tabs[tab];
-        let (is_deaf, gets_keys) = (page.is_deaf(), page.gets_keys());
-        let Some((input, next)) = self.users.press(page, run, self.scene.env.now()) else { return };
+        let (is_at_once, gets_keys) =
+            (page.is_deaf() || page.running().is_some(), page.gets_keys());
+        let Some((press, next)) = self.users.press(page, run, self.scene.env.now()) else { return };
         self.plan_press(tab, &next);
-        if is_deaf {
-            self.step(tab, input);
+        if is_at_once {
+            self.act(tab, press);
         } else if gets_keys {
-            self.deliver(Delivery::new(tab, input));
+            self.keep(tab, Queued::Action(press));
         }
     }
 
@@ -295,8 +296,8 @@ impl World<'_> {
         let again = self.users.next_look();
         self.scene.env.queue.after(again, Event::Look { tab });
         match self.users.look(&self.scene, tab) {
-            Some(Action::Control(control)) => self.step(tab, Input::Control(control)),
-            Some(Action::Reload { after }) => {
+            Some(Decision::Control(control)) => self.act(tab, Action::Control(control)),
+            Some(Decision::Reload { after }) => {
                 self.scene.env.queue.after(after, Event::OpenPage { tab });
                 self.close_page(tab);
             }
@@ -317,12 +318,12 @@ impl World<'_> {
                 let env = &mut self.scene.env;
                 env.tally.fault(forgery.kind);
                 env.note(|| format!("BYZANTINE {tab}: {forgery:?}"));
-                let (link, channel, mut inputs) = (forgery.link, forgery.channel, VecDeque::new());
+                let (link, channel) = (forgery.link, forgery.channel);
                 for _ in 0..forgery.times {
                     let bytes = forgery.bytes.clone().into();
-                    self.transmit(tab, Command::Send { link, channel, bytes }, &mut inputs);
+                    self.transmit(tab, Command::Send { link, channel, bytes });
                 }
-                self.step_all(tab, inputs);
+                self.run_engine(tab, None);
             }
             Some(Act::Signal(delivery)) => {
                 let env = &mut self.scene.env;
@@ -376,6 +377,11 @@ impl World<'_> {
             }
         }
     }
+}
+
+/// The term of the host that a guest knows.
+fn followed_term(session: &Session) -> Option<Term> {
+    if session.is_host() { None } else { session.state().host_term() }
 }
 
 /// Whether a host asks for its place to be taken.

@@ -36,7 +36,7 @@ const ARROWS: &[(&str, &[&str])] = &[
         &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "broker"],
     ),
     ("session-tests", &["seesaw-proof", "seesaw-protocol", "game", "practice"]),
-    ("session-bench", &["seesaw-protocol", "game", "practice"]),
+    ("session-bench", &["seesaw-protocol", "seesaw-room", "game", "practice"]),
     (
         "simulation",
         &[
@@ -45,7 +45,6 @@ const ARROWS: &[(&str, &[&str])] = &[
             "seesaw-protocol",
             "seesaw-room",
             "game",
-            "transport",
             "broker",
             "practice",
         ],
@@ -53,18 +52,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("counter-simulation", &["seesaw-protocol", "counter", "counter-store", "practice"]),
     ("sim", &["simulation", "counter-simulation"]),
     ("server", &["left-out", "seesaw-protocol", "broker", "counter", "counter-store"]),
-    (
-        "bot",
-        &[
-            "seesaw-proof",
-            "seesaw-protocol",
-            "seesaw-room",
-            "game",
-            "transport",
-            "practice",
-            "server",
-        ],
-    ),
+    ("bot", &["seesaw-proof", "seesaw-protocol", "seesaw-room", "game", "practice", "server"]),
     (
         "seesaw",
         &[

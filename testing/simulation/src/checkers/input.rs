@@ -2,10 +2,12 @@
 //! and no count is closed before its end.
 
 use game::party::{self, Light};
-use game::{Direction, Input, Session, Writer};
+use game::{Action, Direction, GameEvent, Session, Writer};
 use protocol::settings::Twist;
 use protocol::stage::{RoundId, Stage};
 use protocol::time::{GameTime, Instant};
+use room::Input;
+use room::engine::Transfer;
 
 use crate::counts::counts_of;
 use crate::ids::TabId;
@@ -30,18 +32,23 @@ struct Press {
 }
 
 impl BeforeInput {
-    /// Looks at a session that is going to handle `input` at the local time `now`.
-    pub(crate) fn look(session: &Session, input: &Input, now: Instant) -> Self {
-        let press = match *input {
-            Input::Press { direction, at } => {
+    /// Looks at a session whose player is going to act at the local time `now`.
+    pub(crate) fn of_action(session: &Session, action: &Action, now: Instant) -> Self {
+        let press = match *action {
+            Action::Press { direction, at } => {
                 let due = due(session, direction, at.min(now));
                 Some(Press { due, total: total(session) })
             }
             _ => None,
         };
-        let is_message = matches!(input, Input::Received { .. } | Input::Verified { .. });
-        let open = if is_message { None } else { open_round(session) };
-        Self { open, press }
+        Self { open: open_round(session), press }
+    }
+
+    /// Looks at a session that is going to get something from its transport.
+    pub(crate) fn of_transfer(session: &Session, transfer: &Transfer<GameEvent>) -> Self {
+        let is_message =
+            matches!(transfer, Transfer::Input(Input::Received { .. } | Input::Verified { .. }));
+        Self { open: if is_message { None } else { open_round(session) }, press: None }
     }
 
     /// The round in which the input, which is a press, must count, and as which key.

@@ -1,6 +1,6 @@
 //! No honest player's message is refused with a consequence.
 
-use game::{Event as Shown, RefusalReason};
+use game::{GameEvent, RefusalReason};
 use protocol::peer::Refusal;
 
 use crate::ids::TabId;
@@ -18,9 +18,10 @@ impl RefusalChecker {
         &mut self,
         scene: &Scene,
         by: TabId,
-        event: &Shown,
+        event: &GameEvent,
     ) -> Result<(), Violation> {
-        let Shown::Refused { player: Some(player), reason, refusal } = event else {
+        let GameEvent::Room(room::Event::Refused { player: Some(player), reason, refusal }) = event
+        else {
             return Ok(());
         };
         let Some(sender) = scene.tabs.of_player(*player) else { return Ok(()) };

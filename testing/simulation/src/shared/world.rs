@@ -5,23 +5,24 @@ mod keeping;
 use core::fmt::Debug;
 use core::mem::take;
 use core::time::Duration;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
-use game::{Config, Control, Input};
+use game::{Action, Config, Control};
 use proof::ideal;
 use protocol::id::{PlayerId, Replica};
 use protocol::invitation::Invitation;
 use protocol::peer::Channel;
 use protocol::time::Instant;
+use room::engine::Transfer;
 use room::shared::{Error, Setup, Shared, State, Value};
-use room::{Application, Command, Connection, Ending, LinkId, Output, RefusalReason, RoomState};
+use room::{Application, Command, Connection, Ending, Input, LinkId, RefusalReason, RoomState};
 
 use super::ledger::{Ledger, Modelled, Session, includes};
 use super::months::Kept;
 use super::stores::Stores;
-use crate::describe;
 use crate::event::Event;
 use crate::ids::TabId;
+use crate::observation::Change;
 use crate::program::Program;
 use crate::scene::Scene;
 use crate::shell::Shell;
@@ -37,10 +38,6 @@ where
 
     fn start(config: Config, now: Instant) -> Self {
         Self::open(config, "simulation", &Setup::default(), now)
-    }
-
-    fn next_wake(&self) -> Option<Instant> {
-        self.next_wake()
     }
 
     fn is_host(&self) -> bool {
@@ -91,8 +88,7 @@ impl<T: Modelled> World<T> {
 
     /// The user of a tab makes an edit that the ledger does not record.
     pub(super) fn edit(&mut self, tab: TabId, edit: &mut dyn FnMut(&mut T)) {
-        let now = self.scene.tabs[tab].local(self.scene.env.now());
-        let edited = self.scene.tabs[tab].session_mut().map(|session| {
+        let edited = self.scene.tabs[tab].act(self.scene.env.now(), |session, now| {
             session.edit(now, &mut |state| {
                 edit(state);
                 Ok(())
@@ -152,22 +148,24 @@ impl<T: Modelled> World<T> {
         }
         env.queue.after(plan.players[tab.index()].pace, Event::Look { tab });
         let page = &mut tabs[tab];
-        let (now, me) = (page.local(env.now()), page.replica());
+        let me = page.replica();
         let takes_clicks = page.running().is_some() || page.is_deaf();
-        let Some(session) = page.session_mut().filter(|_| takes_clicks) else { return };
+        let Some(session) = page.session().filter(|_| takes_clicks) else { return };
         match session.room().ending() {
             Some(ending) => return self.blame(tab, format!("has ended: {ending}")),
             None if !is_busy || session.is_loading() => return,
             None => {}
         }
-        let done = if env.rng.percent(20) {
-            session.send(now, &me.player).map_err(|error| format!("refused its user: {error}"))
-        } else {
-            env.tally.presses += 1;
-            ledger.authors.insert(me);
-            T::change(&mut ledger.record, (session, now), &mut env.rng, self.longest_blob)
-        };
-        if let Err(what) = done {
+        let done = page.act(env.now(), |session, now| {
+            if env.rng.percent(20) {
+                session.send(now, &me.player).map_err(|error| format!("refused its user: {error}"))
+            } else {
+                env.tally.presses += 1;
+                ledger.authors.insert(me);
+                T::change(&mut ledger.record, (session, now), &mut env.rng, self.longest_blob)
+            }
+        });
+        if let Some(Err(what)) = done {
             self.blame(tab, what);
         }
         self.resume(tab);
@@ -210,47 +208,7 @@ impl<T: Modelled> World<T> {
 
     /// Carries out what a session wants after something other than an input.
     fn resume(&mut self, tab: TabId) {
-        let mut inputs = VecDeque::new();
-        self.settle(tab, &mut inputs);
-        self.step_all(tab, inputs);
-    }
-
-    /// Carries out the commands of a session, and checks its events, its messages and its state.
-    fn settle(&mut self, tab: TabId, inputs: &mut VecDeque<Input>) {
-        while let Some(output) =
-            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_output)
-        {
-            match output {
-                Output::Command(command) => {
-                    self.scene.env.note(|| describe::command(tab, &command));
-                    if let Command::Send { link, channel: Channel::Control, bytes } = &command {
-                        *self.sent.entry((tab, *link)).or_default() += bytes.len();
-                    }
-                    self.transmit(tab, command, inputs);
-                }
-                Output::Event(event) => self.check_event(tab, &event),
-            }
-        }
-        self.scene.tabs[tab].note_membership(self.scene.env.now());
-        let me = self.scene.tabs[tab].player();
-        while let Some((sender, written)) =
-            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_message)
-        {
-            if sender != written || sender == me {
-                self.blame(tab, format!("got a message of {written} as one of {sender}"));
-            }
-        }
-        self.send_requests(tab);
-        while let Some(error) =
-            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_error)
-        {
-            if self.stores.is_none() || !matches!(error, Error::Storage | Error::NotKept(_)) {
-                self.blame(tab, format!("reports: {error}"));
-            }
-        }
-        if let Err(what) = self.check_state(tab) {
-            self.blame(tab, what);
-        }
+        self.run_engine(tab, Some(Change::Stepped));
     }
 
     fn check_state(&mut self, tab: TabId) -> Result<(), String> {
@@ -268,22 +226,6 @@ impl<T: Modelled> World<T> {
             session.value().check(&ledger.record)?;
         }
         Ok(())
-    }
-
-    fn check_event(&mut self, tab: TabId, event: &room::Event) {
-        self.scene.env.note(|| format!("{tab} shows {event:?}"));
-        match event {
-            room::Event::HostChanged { .. } => self.scene.env.tally.host_changes += 1,
-            // A host that has slept, or two hosts that meet, cause these.
-            room::Event::Refused {
-                reason: RefusalReason::ClockJump | RefusalReason::HostOnly,
-                ..
-            } => self.scene.env.tally.refused += 1,
-            room::Event::Refused { reason, .. } => {
-                self.blame(tab, format!("refused an honest page: {reason}"));
-            }
-            _ => {}
-        }
     }
 }
 
@@ -324,23 +266,69 @@ impl<T: Modelled> Shell for World<T> {
         self.scene.tabs[tab].close();
     }
 
-    fn step_session(&mut self, tab: TabId, input: Input, inputs: &mut VecDeque<Input>) {
+    fn handle_action(&mut self, tab: TabId, action: Action) {
+        assert_eq!(
+            action,
+            Action::Control(Control::Leave),
+            "no other fault strikes a shared state"
+        );
+        self.scene.tabs[tab].act(self.scene.env.now(), |session, now| {
+            session.act(now, |shared, room| room.end(shared, Ending::Left));
+        });
+    }
+
+    fn handle_transfer(&mut self, tab: TabId, transfer: Transfer<room::Event>) -> Change {
         let Scene { env, tabs, ledger, .. } = &mut self.scene;
-        let now = tabs[tab].local(env.now());
-        let Some(session) = tabs[tab].session_mut() else { return };
-        env.tally.steps += 1;
-        env.trace.mix(env.now().as_micros());
-        env.note(|| describe::input(tab, &input));
-        if input == Input::Unloading && !session.is_loading() {
+        if matches!(transfer, Transfer::Input(Input::Unloading))
+            && let Some(session) = tabs[tab].session().filter(|it| !it.is_loading())
+        {
             self.left_behind[tab.index()] = Some(session.value().changes(&ledger.record, None));
         }
-        match room::Input::try_from(input) {
-            Ok(input) => session.handle_input(now, input),
-            Err(Input::Control(Control::Leave)) => {
-                session.act(now, |shared, room| room.end(shared, Ending::Left));
-            }
-            Err(input) => unreachable!("no fault and no user of a shared state makes {input:?}"),
+        tabs[tab].complete(env.now(), transfer);
+        Change::Stepped
+    }
+
+    fn check_command(&mut self, tab: TabId, command: &mut Command) {
+        if let Command::Send { link, channel: Channel::Control, bytes } = command {
+            *self.sent.entry((tab, *link)).or_default() += bytes.len();
         }
-        self.settle(tab, inputs);
+    }
+
+    fn check_event(&mut self, tab: TabId, event: &room::Event) {
+        match event {
+            room::Event::HostChanged { .. } => self.scene.env.tally.host_changes += 1,
+            // A host that has slept, or two hosts that meet, cause these.
+            room::Event::Refused {
+                reason: RefusalReason::ClockJump | RefusalReason::HostOnly,
+                ..
+            } => self.scene.env.tally.refused += 1,
+            room::Event::Refused { reason, .. } => {
+                self.blame(tab, format!("refused an honest page: {reason}"));
+            }
+            _ => {}
+        }
+    }
+
+    fn check_session(&mut self, tab: TabId, _: Change) {
+        self.scene.tabs[tab].note_membership(self.scene.env.now());
+        let me = self.scene.tabs[tab].player();
+        while let Some((sender, written)) =
+            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_message)
+        {
+            if sender != written || sender == me {
+                self.blame(tab, format!("got a message of {written} as one of {sender}"));
+            }
+        }
+        self.send_requests(tab);
+        while let Some(error) =
+            self.scene.tabs[tab].session_mut().and_then(room::Session::poll_error)
+        {
+            if self.stores.is_none() || !matches!(error, Error::Storage | Error::NotKept(_)) {
+                self.blame(tab, format!("reports: {error}"));
+            }
+        }
+        if let Err(what) = self.check_state(tab) {
+            self.blame(tab, what);
+        }
     }
 }
