@@ -1,6 +1,6 @@
 //! The component that runs a game in this tab: an online game, its display on a big screen, a practice or a duel.
 //!
-//! [`GamePage`] passes each snapshot and event of the session to the view model, which returns [`Effect`]s such as
+//! [`GamePage`] passes each view and event of the session to the view model, which returns [`Effect`]s such as
 //! "draw" or "record the score", and carries these out. Each part of its state has an owner in a child module. For example,
 //! `entry` gets the player into the game, `playing` holds the running session, and `reception` admits players who have
 //! the join code. `view` chooses the page to show.
@@ -29,7 +29,7 @@ mod way_back;
 
 use std::rc::Rc;
 
-use game::{Connection, Control, Ending, Event, Snapshot};
+use game::{Action, Connection, Control, Ending, GameEvent};
 use gloo::timers::callback::Timeout;
 use protocol::delta::Profile;
 use protocol::id::GameId;
@@ -47,7 +47,7 @@ use crate::components::Preference;
 use crate::driver;
 use crate::memory::{identity, solo_result};
 use crate::text;
-use crate::view_model::{self, Effect, Page, Reach};
+use crate::view_model::{self, Effect, GameView, Page};
 
 pub(crate) use knock::{KnockPage, KnockPageProps};
 pub(crate) use way_back::{WayBack, WayBackProps};
@@ -88,11 +88,10 @@ pub(crate) struct GamePageProps {
 
 /// The messages of a [`GamePage`]: from the driver, from the player, and for the owners of its state.
 pub(crate) enum Msg {
-    Snapshot(Rc<Snapshot>),
+    View(Rc<GameView>),
     /// New counts have waited long enough for the document.
     CountsDue,
-    Reach(Reach),
-    Event(Event),
+    Event(GameEvent),
     /// The player has used a control.
     Control(Control),
     /// A host who is alone in the lobby starts (`true`) or stops playing against bots.
@@ -132,8 +131,7 @@ impl Component for GamePage {
             on_identity_lost: ctx.props().on_identity_lost.clone(),
             playing: playing::Callbacks {
                 driver: driver::Callbacks {
-                    on_snapshot: link.callback(Msg::Snapshot),
-                    on_reach: link.callback(Msg::Reach),
+                    on_view: link.callback(Msg::View),
                     on_event: link.callback(Msg::Event),
                 },
                 on_player_requested: link.callback(|()| Msg::Entry(entry::Msg::PlayerRequested)),
@@ -218,7 +216,7 @@ impl GamePage {
     fn handle(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         let words = ctx.props().language.words();
         match msg {
-            Msg::Snapshot(new) => {
+            Msg::View(new) => {
                 let Some(playing) = self.entry.playing() else { return false };
                 let mut draw = false;
                 for effect in playing.shown().effects(&new) {
@@ -227,13 +225,6 @@ impl GamePage {
                 return draw;
             }
             Msg::CountsDue => self.counts_due = None,
-            Msg::Reach(reach) => {
-                let Some(playing) = self.entry.playing_mut() else { return false };
-                if let Some(effect) = playing.set_reach(reach) {
-                    self.carry_out(ctx, effect, None);
-                }
-                self.reception.follow(self.entry.playing());
-            }
             Msg::Event(event) => {
                 let effect = self.entry.playing().and_then(|it| it.shown().effect_of_event(&event));
                 return effect.is_some_and(|effect| self.carry_out(ctx, effect, None));
@@ -287,17 +278,17 @@ impl GamePage {
     fn play_meanwhile(&mut self, plays: bool) {
         self.plays_meanwhile = plays;
         if let Some(playing) = self.entry.playing() {
-            playing.driver().set_busy(plays);
+            playing.driver().act(Action::Busy(plays));
         }
     }
 
-    /// Carries out an effect of a new snapshot or of an event. Returns whether the page must be
+    /// Carries out an effect of a new view or of an event. Returns whether the page must be
     /// drawn again.
     fn carry_out(
         &mut self,
         ctx: &Context<Self>,
         effect: Effect<'_>,
-        new: Option<&Rc<Snapshot>>,
+        new: Option<&Rc<GameView>>,
     ) -> bool {
         let words = ctx.props().language.words();
         let Some(playing) = self.entry.playing_mut() else { return false };
@@ -307,11 +298,13 @@ impl GamePage {
             Effect::StartMatch => playing.control(Control::Start),
             Effect::Draw => {
                 let Some(new) = new else { return false };
-                let old = playing.shown().snapshot();
-                let can_wait = old.is_some_and(|old| view_model::can_wait(old, new));
+                let old = playing.shown().view().filter(|old| old.has_details_of(new));
+                let can_wait =
+                    old.is_some_and(|old| view_model::can_wait(&old.snapshot, &new.snapshot));
                 playing.show(new);
                 self.reception.follow(Some(playing));
-                if self.plays_meanwhile && !matches!(Page::of(new), Page::Lobby | Page::Connecting)
+                if self.plays_meanwhile
+                    && !matches!(Page::of(&new.snapshot), Page::Lobby | Page::Connecting)
                 {
                     self.play_meanwhile(false);
                 }

@@ -35,8 +35,9 @@ mod statistics;
 mod words;
 
 use game::party::Light;
-use game::{Connection, Direction, Event, Phase, PlayerSnapshot, RefusalReason, Snapshot};
+use game::{Connection, Direction, GameEvent, Phase, PlayerSnapshot, RefusalReason, Snapshot};
 use protocol::name::Name;
+use room::Event;
 
 use crate::view_model::{self, News};
 
@@ -147,7 +148,16 @@ pub(crate) fn trouble(words: &Words, snapshot: &Snapshot) -> Option<&'static str
 
 /// The sentence for an event, if the player should read of it.
 #[must_use]
-pub(crate) fn event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option<String> {
+pub(crate) fn event(words: &Words, event: &GameEvent, snapshot: &Snapshot) -> Option<String> {
+    match event {
+        GameEvent::Room(event) => room_event(words, event, snapshot),
+        GameEvent::StartedOver => Some(words.started_over().into()),
+        GameEvent::Crowded => Some(words.crowded().into()),
+        _ => None,
+    }
+}
+
+fn room_event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option<String> {
     let (template, name) = match event {
         Event::Joined { name } => (words.joined(), name),
         Event::Left { name } => (words.left_the_game(), name),
@@ -161,12 +171,10 @@ pub(crate) fn event(words: &Words, event: &Event, snapshot: &Snapshot) -> Option
         Event::HostChanged { host } => {
             return Some(fill(words.hosts(), &[&name(words, snapshot, snapshot.player(*host)?)]));
         }
-        Event::StartedOver => return Some(words.started_over().into()),
-        Event::Crowded => return Some(words.crowded().into()),
         Event::Refused { reason: RefusalReason::Outdated, .. } => {
             return Some(words.outdated().into());
         }
-        Event::Reacted { .. } | Event::Refused { .. } => return None,
+        Event::Refused { .. } => return None,
     };
     Some(fill(template, &[&isolated(name)]))
 }

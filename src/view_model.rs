@@ -1,8 +1,8 @@
 //! Decides what the pages show. It is plain Rust without the browser or Yew, so its tests run natively.
 //!
-//! The driver publishes a [`Snapshot`](game::Snapshot) of the session at most once a frame. The functions here derive
+//! The driver publishes a [`GameView`] of the session at most once a frame. The functions here derive
 //! from it the values that components display, such as the tilt of a seesaw. They also compare it with the previous
-//! snapshot to find its [`Effect`]s, such as an announcement when a round starts.
+//! view to find its [`Effect`]s, such as an announcement when a round starts.
 
 mod awards;
 pub(crate) mod canvas;
@@ -19,6 +19,7 @@ mod facts;
 mod fingers;
 mod finished_round;
 mod frame_schedule;
+mod game_view;
 mod goal;
 mod news;
 mod onward;
@@ -30,7 +31,6 @@ mod press_log;
 mod progress;
 mod race;
 mod ranking;
-mod reach;
 mod recording;
 mod rhythm;
 mod round;
@@ -57,6 +57,7 @@ pub(crate) use facts::{even_permille, fastest, is_faster_than_hands, most_even, 
 pub(crate) use fingers::{Fingers, Moment, Sighting, Stream};
 pub(crate) use finished_round::FinishedRound;
 pub(crate) use frame_schedule::FrameSchedule;
+pub(crate) use game_view::{GameView, Obstacle, Penalty, is_cut_off};
 pub(crate) use goal::{Goal, goal};
 pub(crate) use news::News;
 pub(crate) use onward::{NEW_PAGE_MS, Onward};
@@ -70,7 +71,6 @@ pub(crate) use press_log::{PlayedRound, PressLog};
 pub(crate) use progress::{Achievement, Progress, heavier_side, paces, recent_after};
 pub(crate) use race::Race;
 pub(crate) use ranking::{Feat, Row, better_first, feat, ranking, standing};
-pub(crate) use reach::{Obstacle, Penalty, Reach, is_cut_off};
 pub use recording::Recording;
 pub(crate) use round::{
     Balance, Time, can_wait, count, is_blind, is_running, is_swapped, look_alike, missing_side,

@@ -85,11 +85,6 @@ impl Canvas {
         Self(Rc::new(RefCell::new(State { show, ..State::default() })))
     }
 
-    /// The newest snapshot.
-    pub(crate) fn snapshot(&self) -> Option<Rc<Snapshot>> {
-        self.0.borrow().show.snapshot().cloned()
-    }
-
     /// The race so far, which says who has a lane.
     pub(crate) fn race(&self) -> Race {
         self.0.borrow().show.emphasis().race

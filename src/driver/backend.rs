@@ -1,15 +1,19 @@
 //! The backends that carry out a session's commands: the network of browsers, or the bots of a practice.
 
-use game::{Event, Input};
+use std::rc::Rc;
+
+use game::{Config, Direction, GameEvent, Opening};
 use practice::Practice;
 use protocol::id::{Address, GameId, PlayerId};
 use protocol::time::Instant;
+use room::Input;
 use room::engine::Task;
 use room::transport::Incoming;
 use seesaw_yew::shell::net;
 use seesaw_yew::shell::platform::Platform;
 
-use crate::browser;
+use crate::browser::keys::KeyPair;
+use crate::browser::{self, clock};
 use crate::memory::identity::Identity;
 
 /// Makes the key pair of the new player who will have this token, starts WebRTC and fetches the ICE servers. This is
@@ -34,6 +38,16 @@ pub(crate) fn prepare(game: GameId, token: String) {
     });
 }
 
+/// The backend that a session is to have: real peers, bots, or a second person.
+pub(crate) enum BackendChoice {
+    /// The network of browsers, in which the player has this key pair.
+    Browser(KeyPair),
+    /// Bots in this tab.
+    Practice(Practice),
+    /// A second person at this device, who has the first seat.
+    Duel(Practice),
+}
+
 /// The network or the practice in which a session plays.
 pub(crate) enum Backend {
     /// The network of browsers.
@@ -43,8 +57,27 @@ pub(crate) enum Backend {
 }
 
 impl Backend {
+    /// The network of browsers reports to `feed`.
+    pub(crate) fn new(
+        choice: BackendChoice,
+        config: &Config,
+        feed: impl Fn(Incoming) + 'static,
+    ) -> Self {
+        match choice {
+            BackendChoice::Practice(practice) | BackendChoice::Duel(practice) => {
+                Self::Practice(practice)
+            }
+            BackendChoice::Browser(keys) => {
+                if config.opening == Opening::Create {
+                    net::warm_up();
+                }
+                Self::Online(Box::new(Platform::new(config.invitation.game, keys, Rc::new(feed))))
+            }
+        }
+    }
+
     /// Carries out a task of the session. An event is handed back.
-    pub(crate) fn carry_out(&mut self, task: Task<Event>) -> Option<Event> {
+    pub(crate) fn carry_out(&mut self, task: Task<GameEvent>) -> Option<GameEvent> {
         match (self, task) {
             (Self::Online(platform), task) => return platform.carry_out(task),
             (Self::Practice(_), Task::Event(event)) => return Some(event),
@@ -58,20 +91,35 @@ impl Backend {
     pub(crate) fn before_input(&mut self, now: Instant, incoming: &Incoming) {
         match (self, incoming) {
             (Self::Online(platform), _) => platform.before_input(incoming),
-            (Self::Practice(practice), Incoming::Input(room::Input::Tick)) => practice.tick(now),
+            (Self::Practice(practice), Incoming::Input(Input::Tick)) => practice.tick(now),
             (Self::Practice(_), _) => {}
         }
     }
 
     /// The next input from the bots. The browser's network reports through callbacks instead.
-    pub(crate) fn poll_input(&mut self, now: Instant) -> Option<Input> {
-        if let Self::Practice(practice) = self { practice.poll_input(now) } else { None }
+    pub(crate) fn poll_input(&mut self) -> Option<Input> {
+        let Self::Practice(practice) = self else { return None };
+        let Ok(input) = practice.poll_input(clock::now())?.try_into() else {
+            unreachable!("the bots make no press and use no control for the player")
+        };
+        Some(input)
+    }
+
+    /// Takes a press of the second person of a duel.
+    pub(crate) fn press_for_partner(&mut self, direction: Direction, at: Instant) {
+        if let Self::Practice(duel) = self {
+            duel.press_for_partner(direction, at);
+        }
     }
 
     /// When the bots next need a tick, regardless of the session's timers.
     #[must_use]
     pub(crate) fn next_wake(&self) -> Option<Instant> {
         if let Self::Practice(practice) = self { practice.next_wake() } else { None }
+    }
+
+    pub(crate) fn online_mut(&mut self) -> Option<&mut Platform> {
+        if let Self::Online(platform) = self { Some(platform) } else { None }
     }
 
     /// The online backend; `None` in a practice or a duel.

@@ -1,28 +1,38 @@
 //! Carries out the [`FrameSchedule`] with the browser's animation frames and timers. While nothing changes, the page
 //! requests no frames.
+//!
+//! A hidden page has no frames, and its timers are slowed down. But its player must hear the countdown and read it in
+//! the tab's title, so an alarm refreshes a hidden page.
 
 use core::cell::{Cell, RefCell};
+use core::time::Duration;
 use std::rc::Rc;
 
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use protocol::time::Instant;
 
+use crate::browser::alarm::Alarm;
 use crate::browser::canvas::Canvas;
-use crate::browser::{clock, paddles};
+use crate::browser::{clock, paddles, page_lifecycle};
 use crate::view_model::FrameSchedule;
+
+/// The delay before a hidden page is refreshed, so that one view covers many changes.
+const HIDDEN_DELAY: Duration = Duration::from_millis(60);
 
 /// The frames of a page.
 pub(super) struct Screen {
     canvas: Canvas,
-    /// Gives the canvas and the page a new snapshot.
-    refresh: Box<dyn Fn()>,
+    /// Gives the canvas and the page a new view.
+    refresh: Rc<dyn Fn()>,
     schedule: RefCell<FrameSchedule>,
     frame: RefCell<Option<AnimationFrame>>,
     /// Rings when the last frame is finished, and then when the rest after that frame is over.
     pause: Cell<Option<Timeout>>,
     /// Rings when the shown time changes.
     timer: RefCell<Option<(Instant, Timeout)>>,
+    /// Rings when a hidden page is to be refreshed. It is created when the page is first hidden.
+    hidden_alarm: RefCell<Option<Alarm>>,
     frames: Cell<u64>,
 }
 
@@ -30,11 +40,12 @@ impl Screen {
     pub(super) fn new(refresh: impl Fn() + 'static) -> Rc<Self> {
         Rc::new(Self {
             canvas: Canvas::default(),
-            refresh: Box::new(refresh),
+            refresh: Rc::new(refresh),
             schedule: RefCell::default(),
             frame: RefCell::default(),
             pause: Cell::default(),
             timer: RefCell::default(),
+            hidden_alarm: RefCell::default(),
             frames: Cell::default(),
         })
     }
@@ -50,7 +61,14 @@ impl Screen {
 
     /// The page may have changed. It is drawn when the schedule allows.
     pub(super) fn draw_soon(self: &Rc<Self>) {
-        self.tell(FrameSchedule::change);
+        if page_lifecycle::is_visible() {
+            return self.tell(FrameSchedule::change);
+        }
+        let (refresh, now) = (Rc::clone(&self.refresh), clock::now());
+        let mut alarm = self.hidden_alarm.borrow_mut();
+        alarm
+            .get_or_insert_with(|| Alarm::new(move || refresh()))
+            .set(Some(now + HIDDEN_DELAY), now);
     }
 
     /// The page is drawn in the next frame, unless messages have been waiting for too long.
@@ -58,8 +76,13 @@ impl Screen {
         self.tell(|schedule| schedule.urgent_change(clock::now()));
     }
 
-    /// The page is drawn in the first frame after this instant, which replaces an earlier one.
+    /// Call this at each refresh. The page is drawn again in the first frame after this instant, which replaces an
+    /// earlier one.
     pub(super) fn draw_at(self: &Rc<Self>, then: Option<Instant>) {
+        if let Some(alarm) = self.hidden_alarm.borrow_mut().as_mut() {
+            alarm.rang();
+            alarm.set(then.filter(|_| !page_lifecycle::is_visible()), clock::now());
+        }
         let mut timer = self.timer.borrow_mut();
         if timer.as_ref().map(|(then, _)| *then) != then {
             let ring = self.task(|screen| {

@@ -10,28 +10,23 @@ use crate::browser::{self, page_lifecycle, reactions, sound, vibration};
 use crate::driver::Callbacks;
 use crate::memory::preferences;
 use crate::text;
-use crate::view_model::{self, Cue, Cues, Reach};
+use crate::view_model::{self, Cue, Cues, GameView};
 
-/// Returns callbacks that give the [`Cues`] of each snapshot, and then pass it on to the `page`.
+/// Returns callbacks that give the [`Cues`] of each view, and then pass it on to the `page`.
 ///
 /// The cues must not wait for Yew. After a slow render it leaves further updates to a timer, which takes a second in a
 /// hidden tab. There, the sounds and the tab's title are all that a player has of the countdown.
 pub(super) fn ahead_of(page: Callbacks) -> Callbacks {
-    let cues = Rc::new(RefCell::new(Cues::default()));
-    let told = Rc::clone(&cues);
-    let on_reach = page.on_reach.reform(move |reach: Reach| {
-        told.borrow_mut().set_undecided(reach.is_undecided);
-        reach
-    });
-    let on_snapshot = page.on_snapshot.reform(move |snapshot| {
-        cues.borrow_mut().follow(&snapshot).into_iter().for_each(give);
-        if view_model::is_running(&snapshot) && !page_lifecycle::is_visible() {
+    let cues = RefCell::new(Cues::default());
+    let on_view = page.on_view.reform(move |view: Rc<GameView>| {
+        cues.borrow_mut().follow(&view).into_iter().for_each(give);
+        if view_model::is_running(&view.snapshot) && !page_lifecycle::is_visible() {
             let words = text::current_language().words();
-            browser::set_title(&text::title(words, Some(&snapshot), None));
+            browser::set_title(&text::title(words, Some(&view.snapshot), None));
         }
-        snapshot
+        view
     });
-    Callbacks { on_snapshot, on_reach, ..page }
+    Callbacks { on_view, ..page }
 }
 
 fn give(cue: Cue) {

@@ -1,8 +1,5 @@
 //! Chooses among the pages of a match, of a duel and of a TV.
 
-use std::rc::Rc;
-
-use game::Snapshot;
 use yew::prelude::*;
 
 use super::controls::{friends_label, reactions};
@@ -11,26 +8,27 @@ use super::{GamePage, Msg, entry, sharing};
 use crate::browser::address;
 use crate::memory::person;
 use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
-use crate::view_model::{Company, FinishedRound, Page, Recording, Route};
+use crate::view_model::{Company, FinishedRound, GameView, Page, Recording, Route};
 
 pub(super) fn draw(
     game: &GamePage,
     ctx: &Context<GamePage>,
-    snapshot: &Rc<Snapshot>,
+    view: &GameView,
     playing: &Playing,
 ) -> Html {
     let words = ctx.props().language.words();
     let (shown, records, driver) = (playing.shown(), playing.records(), playing.driver());
-    let (props, reach, origin) = (ctx.props(), shown.reach(), game.surroundings.origin.as_deref());
+    let (props, snapshot, origin) =
+        (ctx.props(), &view.snapshot, game.surroundings.origin.as_deref());
     let on_control = ctx.link().callback(Msg::Control);
-    let scorecard = || reach.scorecard.clone();
+    let scorecard = || view.scorecard.clone();
     let reaction_switch = || props.game.map(|_| reactions(ctx));
     match shown.page() {
-        _ if props.is_display && reach.is_undecided => undecided_on_tv(words, snapshot),
+        _ if props.is_display && view.is_undecided => undecided_on_tv(words, snapshot),
         _ if props.is_display => html! {
             <Tv {snapshot} scorecard={scorecard()} canvas={driver.canvas()} link={sharing::game_link(snapshot.invitation, origin)} />
         },
-        Page::Result | Page::Podium if reach.is_undecided => {
+        Page::Result | Page::Podium if view.is_undecided => {
             html! { <Undecided {snapshot} {on_control} /> }
         }
         Page::Result if let Some(round) = playing.finished_round() => {
@@ -38,7 +36,7 @@ pub(super) fn draw(
         }
         Page::Result => html! {
             <RoundResult {snapshot} recording={records.recording().clone()} best={records.best()}
-                fouls={reach.penalty.fouls} scorecard={scorecard()} reaction_switch={reaction_switch()} {on_control} />
+                fouls={view.penalty.fouls} scorecard={scorecard()} reaction_switch={reaction_switch()} {on_control} />
         },
         Page::Podium => html! {
             <Podium {snapshot} scorecard={scorecard()} reaction_switch={reaction_switch()}
@@ -50,7 +48,7 @@ pub(super) fn draw(
         _ => {
             let is_solo = shown.company() == Company::Bots;
             html! {
-                <Round {snapshot} {is_solo} canvas={driver.canvas()} penalty={reach.penalty} on_press={driver.on_press()} />
+                <Round {snapshot} {is_solo} canvas={driver.canvas()} penalty={view.penalty} on_press={driver.on_press()} />
             }
         }
     }

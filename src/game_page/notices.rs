@@ -65,7 +65,7 @@ impl Notices {
         if matches!(news, News::RoundOver { .. }) {
             text.extend(playing.records().best().and_then(|it| text::new_best(words, it)));
         }
-        if let Some(caveats) = text::caveats(words, snapshot, playing.shown().reach())
+        if let Some(caveats) = playing.shown().view().and_then(|view| text::caveats(words, view))
             && news.names_winners()
         {
             text = format!("{caveats} {text}");

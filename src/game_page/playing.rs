@@ -18,7 +18,7 @@ use crate::memory::identity::{self, Identity};
 use crate::memory::other_tabs::{self, TabResponder};
 use crate::memory::shared_notes::SECOND_PLAYERS;
 use crate::memory::{last_game, match_settings, person, preferences};
-use crate::view_model::{self, Company, Effect, FinishedRound, Page, Reach, Score, Shown};
+use crate::view_model::{self, Company, FinishedRound, GameView, Page, Score, Shown};
 
 pub(super) struct Callbacks {
     pub(super) driver: driver::Callbacks,
@@ -29,7 +29,7 @@ pub(super) struct Callbacks {
 pub(super) struct Playing {
     game: GameId,
     identity: Identity,
-    driver: Driver,
+    driver: Rc<Driver>,
     shown: Shown,
     records: Records,
     hosted_lobby: Option<HostedLobby>,
@@ -66,7 +66,7 @@ impl Playing {
         Box::new(Self { game, identity, driver, shown, records, hosted_lobby: None, _responder })
     }
 
-    pub(super) const fn driver(&self) -> &Driver {
+    pub(super) const fn driver(&self) -> &Rc<Driver> {
         &self.driver
     }
 
@@ -86,8 +86,9 @@ impl Playing {
         &self.identity.profile
     }
 
-    /// This snapshot is shown from now on.
-    pub(super) fn show(&mut self, new: &Rc<Snapshot>) {
+    /// This view is shown from now on.
+    pub(super) fn show(&mut self, view: &Rc<GameView>) {
+        let new = &view.snapshot;
         self.records.observe(new);
         if self.shown.page() == Page::Lobby && Page::of(new) == Page::Countdown {
             preferences::close_sound_offer();
@@ -102,7 +103,7 @@ impl Playing {
         if hosts_lobby {
             self.hosted_lobby.get_or_insert_with(|| HostedLobby::announce(self.game, name));
         }
-        self.shown.show(Rc::clone(new));
+        self.shown.show(Rc::clone(view));
     }
 
     /// Lets the landing page lead back into a game from which the person navigates away.
@@ -118,10 +119,6 @@ impl Playing {
 
     fn is_online_player(&self) -> bool {
         self.shown.company() == Company::Online && !self.identity.profile.is_display()
-    }
-
-    pub(super) fn set_reach(&mut self, reach: Reach) -> Option<Effect<'static>> {
-        self.shown.set_reach(reach)
     }
 
     /// From now on an absent host is a failure.

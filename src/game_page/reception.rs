@@ -94,7 +94,8 @@ impl Reception {
             is_connected: snapshot.connection == (Connection::Connected { server: true }),
             is_in_round: Page::of(snapshot).heading_of() == Page::Playing,
         };
-        self.policy = match self.chosen.unwrap_or(self.is_display || shown.reach().has_display) {
+        let has_display = shown.view().is_some_and(|view| view.has_display);
+        self.policy = match self.chosen.unwrap_or(self.is_display || has_display) {
             _ if snapshot.door_closed => Policy::Closed,
             true => Policy::Open,
             false => Policy::Ask,

@@ -22,7 +22,7 @@ use crate::memory::scores::Scores;
 use crate::memory::{person, preferences};
 use crate::pages::{Connecting, GameMenu, Join, Lobby};
 use crate::text::{self, Failure, Remedy};
-use crate::view_model::{self, Company, Page, Recording};
+use crate::view_model::{self, Company, GameView, Page, Recording};
 
 impl GamePage {
     /// The whole page. A display has no menu, and its only overlaid message is the warning about a lost network.
@@ -36,8 +36,7 @@ impl GamePage {
         let presses_are_lost = !self.surroundings.has_focus
             && snapshot.is_some_and(|it| view_model::takes_presses(it));
         let (code, reception) = (self.reception.code(), self.reception.switch());
-        let caveats =
-            self.entry.playing().and_then(|it| text::caveats(words, snapshot?, it.shown().reach()));
+        let caveats = self.entry.playing().and_then(|it| text::caveats(words, it.shown().view()?));
         let ended_by = self.entry.playing().and_then(|it| it.shown().ended_by());
         let early_end = ended_by.zip(snapshot).map(|(host, it)| text::ended_by(words, it, host));
         let notice = self.notices.latest_toast();
@@ -181,9 +180,9 @@ impl GamePage {
                 };
             }
             State::Playing(playing) => {
-                return match playing.shown().snapshot() {
+                return match playing.shown().view() {
                     None => connecting(words.reaching_server()),
-                    Some(snapshot) => self.page(ctx, snapshot, playing),
+                    Some(view) => self.page(ctx, view, playing),
                 };
             }
             State::Finished(round) => {
@@ -199,9 +198,8 @@ impl GamePage {
     }
 
     /// The page of a running session.
-    fn page(&self, ctx: &Context<Self>, snapshot: &Rc<Snapshot>, playing: &Playing) -> Html {
-        let words = ctx.props().language.words();
-        let reach = playing.shown().reach();
+    fn page(&self, ctx: &Context<Self>, view: &GameView, playing: &Playing) -> Html {
+        let (words, snapshot) = (ctx.props().language.words(), &view.snapshot);
         let is_shared = ctx.props().is_display || playing.shown().company() == Company::Partner;
         match playing.shown().page() {
             Page::Lobby if !is_shared => html! {
@@ -215,21 +213,19 @@ impl GamePage {
                 html! { <Connecting status={words.awaiting_host()} {on_cancel} /> }
             }
             Page::Connecting => connecting(text::waiting_for(words, snapshot.connection)),
-            Page::Failure if reach.lacks_web_rtc(snapshot) => {
-                page_of_failure(ctx, text::no_web_rtc(words))
-            }
+            Page::Failure if view.lacks_web_rtc() => page_of_failure(ctx, text::no_web_rtc(words)),
             Page::Failure => page_of_failure(
                 ctx,
                 text::failure_of(
                     words,
                     snapshot.connection,
                     self.surroundings.is_online,
-                    reach.obstacle,
+                    view.obstacle,
                 ),
             ),
             // The player has left, and the landing page follows.
             Page::Landing => Html::default(),
-            _ => match_pages::draw(self, ctx, snapshot, playing),
+            _ => match_pages::draw(self, ctx, view, playing),
         }
     }
 

@@ -7,7 +7,7 @@ use protocol::name::Name;
 use super::place::names;
 use super::{Words, fill, fill_in, isolated, listing, name, round_won};
 use crate::view_model::chart::Leader;
-use crate::view_model::{self, Achievement, Award, Best, Progress, Reach};
+use crate::view_model::{self, Achievement, Award, Best, GameView, Progress};
 
 /// The sentences for the details of a round: why its winners won, what they won, and how many presses came late.
 #[must_use]
@@ -44,8 +44,9 @@ pub(crate) fn left_out(words: &Words, snapshot: &Snapshot) -> Option<String> {
 
 /// The sentences that tell of corrected rounds and of missing presses. `None` if there are neither, as nearly always.
 #[must_use]
-pub(crate) fn caveats(words: &Words, snapshot: &Snapshot, reach: &Reach) -> Option<String> {
-    let corrected = match &reach.corrected[..] {
+pub(crate) fn caveats(words: &Words, view: &GameView) -> Option<String> {
+    let snapshot = &*view.snapshot;
+    let corrected = match &view.corrected[..] {
         [] => None,
         [(round, outcome)] if snapshot.teams.is_none() => {
             let won = round_won(words, &names(words, snapshot, &outcome.winners), round.round_no);
@@ -53,7 +54,7 @@ pub(crate) fn caveats(words: &Words, snapshot: &Snapshot, reach: &Reach) -> Opti
         }
         _ => Some(words.corrected_scores().into()),
     };
-    let missing: Vec<_> = reach.missing.iter().map(|it| known_name(words, snapshot, it)).collect();
+    let missing: Vec<_> = view.missing.iter().map(|it| known_name(words, snapshot, it)).collect();
     let missing =
         (!missing.is_empty()).then(|| fill(words.presses_missing(), &[&listing(words, &missing)]));
     corrected.into_iter().chain(missing).reduce(|first, second| first + " " + &second)
@@ -242,18 +243,16 @@ mod tests {
     fn a_result_names_who_is_missing_and_what_was_corrected() {
         let words = &Words::english();
         let snapshot = snapshot(&[("Ana", 3), ("Ben", 4)]);
-        let mut reach = Reach::default();
-        assert_eq!(caveats(words, &snapshot, &reach), None);
-        reach.missing = vec![(PlayerId::from_random(9), Name::clean("Cleo").unwrap())];
+        let mut view = GameView::from(snapshot.clone());
+        assert_eq!(caveats(words, &view), None);
+        view.missing = vec![(PlayerId::from_random(9), Name::clean("Cleo").unwrap())];
         let outcome = game::rules::Outcome { winners: vec![PlayerId::from_random(1)], pot: 51 };
-        reach.corrected = vec![(snapshot.round_id(), outcome)];
+        view.corrected = vec![(snapshot.round_id(), outcome)];
         let expected =
             "Corrected: Ben wins round 1, and the pot is 51. The last presses of Cleo are missing.";
-        assert_eq!(caveats(words, &snapshot, &reach).unwrap(), expected);
-        reach.corrected.extend_from_within(..);
-        assert!(
-            caveats(words, &snapshot, &reach).unwrap().starts_with("The scores were corrected.")
-        );
+        assert_eq!(caveats(words, &view).unwrap(), expected);
+        view.corrected.extend_from_within(..);
+        assert!(caveats(words, &view).unwrap().starts_with("The scores were corrected."));
     }
 
     #[test]

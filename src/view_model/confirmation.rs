@@ -43,7 +43,7 @@ mod tests {
     fn hosted(company: Company, phase: Phase, is_ben_there: bool) -> Shown {
         let (mut shown, mut game) = (Shown::new(company), snapshot(&[("Ana", 1), ("Ben", 1)]));
         game.players[1].connected = is_ben_there;
-        shown.show(Rc::new(Snapshot { phase, ..game }));
+        shown.show(Rc::new(Snapshot { phase, ..game }.into()));
         shown
     }
 

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use game::Snapshot;
 
+use super::game_view::GameView;
 use super::news::news;
 use super::rhythm::{Feedback, Rhythm};
 use super::sounds::{Note, beat, notes};
@@ -20,21 +21,16 @@ pub(crate) enum Cue {
 pub(crate) struct Cues {
     last: Option<Rc<Snapshot>>,
     rhythm: Rhythm,
-    is_undecided: bool,
 }
 
 impl Cues {
-    /// Nobody is cheered while the result is undecided.
-    pub(crate) const fn set_undecided(&mut self, is_undecided: bool) {
-        self.is_undecided = is_undecided;
-    }
-
-    /// Takes the next snapshot, and returns its cues.
-    pub(crate) fn follow(&mut self, new: &Rc<Snapshot>) -> Vec<Cue> {
+    /// Takes the next view, and returns its cues. Nobody is cheered while the result is undecided.
+    pub(crate) fn follow(&mut self, view: &GameView) -> Vec<Cue> {
+        let new = &view.snapshot;
         let old = self.last.replace(Rc::clone(new));
         let old = old.as_deref();
         self.rhythm = self.rhythm.after(old, new);
-        let news = news(old, new).filter(|it| !(it.names_winners() && self.is_undecided));
+        let news = news(old, new).filter(|it| !(it.names_winners() && view.is_undecided));
         let tunes = news.map(notes).into_iter().chain(beat(old, new)).filter(|it| !it.is_empty());
         tunes.map(Cue::Play).chain(self.rhythm.feedback(old, new).map(Cue::Answer)).collect()
     }
@@ -51,8 +47,8 @@ mod tests {
     use crate::view_model::rhythm::tests::playing;
 
     fn first_cues(phase: Phase, is_undecided: bool) -> Vec<Cue> {
-        Cues { is_undecided, ..Cues::default() }
-            .follow(&Rc::new(Snapshot { phase, ..playing(0, 1, 0) }))
+        let snapshot = Snapshot { phase, ..playing(0, 1, 0) };
+        Cues::default().follow(&GameView { is_undecided, ..snapshot.into() })
     }
 
     #[test]
@@ -76,7 +72,7 @@ mod tests {
     fn a_balanced_press_is_answered_once() {
         let mut cues = Cues::default();
         let [_, pressed, later] = [playing(900, 1, 0), playing(800, 2, 0), playing(700, 2, 0)]
-            .map(|it| cues.follow(&Rc::new(it)));
+            .map(|it| cues.follow(&it.into()));
         assert!(matches!((&*pressed, &*later), ([Cue::Answer(_)], [])), "{pressed:?}, {later:?}");
     }
 }

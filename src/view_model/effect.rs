@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use game::{Connection, Ending, Event, RefusalReason, Snapshot, StartGate};
+use game::{Connection, Ending, GameEvent, RefusalReason, Snapshot, StartGate};
 use protocol::delta::Colour;
 use protocol::gesture::Reaction;
 use protocol::id::{GameId, PlayerId};
@@ -11,14 +11,15 @@ use protocol::invitation::Invitation;
 use protocol::name::Name;
 use protocol::settings::Settings;
 use protocol::stage::RoundId;
+use room::Event;
 
 use super::connection::ConnectionHistory;
 use super::duel::has_tried_both_sides;
 use super::early_end::was_ended_early;
+use super::game_view::GameView;
 use super::news::{News, news};
 use super::page::Page;
 use super::player::colour_to_take;
-use super::reach::Reach;
 
 /// Something that the game page does.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -41,7 +42,7 @@ pub(crate) enum Effect<'event> {
     /// Say for some seconds that an interrupted connection is complete again.
     SayConnectedAgain,
     /// Say for some seconds what has happened.
-    SayEvent(&'event Event),
+    SayEvent(&'event GameEvent),
     /// The game has a new link: put it into the page's address, and say so.
     ReplaceLink(Invitation),
     /// The player has left the game: keep its identity for a return by the link, and show the landing page.
@@ -74,12 +75,10 @@ pub(crate) enum Company {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Shown {
     company: Company,
-    /// The snapshot that is shown; `None` before the first.
-    snapshot: Option<Rc<Snapshot>>,
+    view: Option<Rc<GameView>>,
     connection: ConnectionHistory,
     /// The last round whose result was shown.
     scored: Option<RoundId>,
-    reach: Reach,
     /// Whether the page has waited so long that an absent host is a failure.
     is_out_of_patience: bool,
     /// Whether this player has been shown as the host of a new game, or beside another player.
@@ -103,7 +102,7 @@ impl Shown {
     /// The snapshot that is shown; `None` before the first.
     #[must_use]
     pub(crate) fn snapshot(&self) -> Option<&Rc<Snapshot>> {
-        self.snapshot.as_ref()
+        self.view().map(|view| &view.snapshot)
     }
 
     /// The page that is shown.
@@ -111,7 +110,7 @@ impl Shown {
     pub(crate) fn page(&self) -> Page {
         match self.snapshot() {
             None => Page::Connecting,
-            Some(snapshot) if self.reach.lacks_web_rtc(snapshot) => Page::Failure,
+            Some(_) if self.view().is_some_and(GameView::lacks_web_rtc) => Page::Failure,
             Some(snapshot)
                 if self.is_out_of_patience && snapshot.connection == Connection::HostAbsent =>
             {
@@ -136,29 +135,27 @@ impl Shown {
         self.is_out_of_patience = true;
     }
 
-    /// What is known of the paths to the others.
+    /// The view that is shown; `None` before the first.
     #[must_use]
-    pub(crate) const fn reach(&self) -> &Reach {
-        &self.reach
+    pub(crate) fn view(&self) -> Option<&GameView> {
+        self.view.as_deref()
     }
 
-    /// Stores the new `Reach`. Returns an announcement of the winners if the result has just become final, or
-    /// was corrected.
-    pub(crate) fn set_reach(&mut self, reach: Reach) -> Option<Effect<'static>> {
-        let before = core::mem::replace(&mut self.reach, reach);
-        let is_corrected = self.reach.corrected.iter().any(|it| !before.corrected.contains(it));
-        if !(before.is_undecided || is_corrected) || self.reach.is_undecided {
-            return None;
-        }
-        announce_winners(self.snapshot()?)
+    /// The announcement of the winners, if the result of a new view has just become final, or was corrected.
+    fn new_verdict(&self, new: &GameView) -> Option<Effect<'static>> {
+        let old = self.view().filter(|_| !new.is_undecided)?;
+        let is_corrected = old.snapshot.outcomes != new.snapshot.outcomes
+            || new.corrected.iter().any(|it| !old.corrected.contains(it));
+        if old.is_undecided || is_corrected { announce_winners(&new.snapshot) } else { None }
     }
 
-    /// The effects of a new snapshot.
+    /// The effects of a new view.
     #[must_use]
-    pub(crate) fn effects(&self, new: &Snapshot) -> Vec<Effect<'static>> {
-        let old = self.snapshot.as_deref();
+    pub(crate) fn effects(&self, view: &GameView) -> Vec<Effect<'static>> {
+        let (old, new) = (self.snapshot().map(Rc::as_ref), &*view.snapshot);
         if old == Some(new) {
-            return Vec::new();
+            let draw = (self.view() != Some(view)).then_some(Effect::Draw);
+            return draw.into_iter().chain(self.new_verdict(view)).collect();
         }
         let mut effects = Vec::new();
         if let Some(colour) = colour_to_take(new) {
@@ -180,14 +177,12 @@ impl Shown {
         if Page::of(new) == Page::Result && self.scored != Some(new.round_id()) {
             effects.push(Effect::RecordScore(score(new)));
         }
-        if let Some(news) =
-            news(old, new).filter(|it| !(it.names_winners() && self.reach.is_undecided))
-        {
+        if let Some(news) = news(old, new).filter(|it| !(it.names_winners() && view.is_undecided)) {
             effects.push(Effect::Announce(news));
         } else if old.is_some_and(|old| was_ended_early(old, new)) {
             effects.push(Effect::Announce(News::MatchEnded));
-        } else if !self.reach.is_undecided && old.is_some_and(|old| old.outcomes != new.outcomes) {
-            effects.extend(announce_winners(new));
+        } else {
+            effects.extend(self.new_verdict(view));
         }
         if old.is_some_and(|old| old.invitation != new.invitation) {
             effects.push(Effect::ReplaceLink(new.invitation));
@@ -201,18 +196,19 @@ impl Shown {
         effects
     }
 
-    /// To be called for each [`Effect::Draw`]: this snapshot is shown from now on.
-    pub(crate) fn show(&mut self, new: Rc<Snapshot>) {
+    /// To be called for each [`Effect::Draw`]: this view is shown from now on.
+    pub(crate) fn show(&mut self, view: Rc<GameView>) {
+        let new = &*view.snapshot;
         self.connection = self.connection.after(new.connection);
-        if Page::of(&new) == Page::Result {
+        if Page::of(new) == Page::Result {
             self.scored = Some(new.round_id());
         }
-        self.has_begun |= hosts_new_game(&new) || new.players.iter().any(|it| it.id != new.me);
-        if self.snapshot().is_some_and(|old| was_ended_early(old, &new)) {
+        self.has_begun |= hosts_new_game(new) || new.players.iter().any(|it| it.id != new.me);
+        if self.snapshot().is_some_and(|old| was_ended_early(old, new)) {
             let host = new.players.iter().find(|it| it.host);
             self.ended_by = host.map(|it| (it.id, it.name.clone()));
         }
-        self.snapshot = Some(new);
+        self.view = Some(view);
         if self.is_in_match() {
             self.ended_by = None;
         }
@@ -220,13 +216,18 @@ impl Shown {
 
     /// The effect of an event of the session, if it has one.
     #[must_use]
-    pub(crate) fn effect_of_event<'event>(&self, event: &'event Event) -> Option<Effect<'event>> {
+    pub(crate) fn effect_of_event<'event>(
+        &self,
+        event: &'event GameEvent,
+    ) -> Option<Effect<'event>> {
         match event {
-            Event::Refused { reason: RefusalReason::Outdated, .. } => Some(Effect::SayEvent(event)),
-            Event::Refused { reason, .. } => Some(Effect::LogRefusal(*reason)),
+            GameEvent::Room(Event::Refused { reason: RefusalReason::Outdated, .. }) => {
+                Some(Effect::SayEvent(event))
+            }
+            GameEvent::Room(Event::Refused { reason, .. }) => Some(Effect::LogRefusal(*reason)),
             // Before the first snapshot the page shows none of the players.
-            _ if self.snapshot.is_none() => None,
-            Event::Reacted { player, reaction } => Some(Effect::React(*player, *reaction)),
+            _ if self.view.is_none() => None,
+            GameEvent::Reacted { player, reaction } => Some(Effect::React(*player, *reaction)),
             event => Some(Effect::SayEvent(event)),
         }
     }
@@ -273,14 +274,13 @@ mod tests {
     #[test]
     fn an_absent_host_is_a_failure_only_after_a_calm_wait_and_until_it_comes() {
         let mut shown = Shown::default();
-        shown.show(Rc::new(Snapshot {
-            connection: Connection::HostAbsent,
-            ..guest(Phase::Unknown)
-        }));
+        shown.show(Rc::new(
+            Snapshot { connection: Connection::HostAbsent, ..guest(Phase::Unknown) }.into(),
+        ));
         assert_eq!(shown.page(), Page::Connecting);
         shown.end_patience();
         assert_eq!(shown.page(), Page::Failure);
-        shown.show(Rc::new(guest(Phase::Lobby)));
+        shown.show(Rc::new(guest(Phase::Lobby).into()));
         assert_eq!(shown.page(), Page::Lobby);
     }
 
@@ -291,19 +291,31 @@ mod tests {
     #[test]
     fn a_corrected_result_is_announced_with_its_new_winner() {
         let mut shown = Shown::default();
-        shown.show(Rc::new(result()));
+        shown.show(Rc::new(result().into()));
         let winners = vec![PlayerId::from_random(0)];
         let outcomes =
             vec![(result().round_id(), game::rules::Outcome { winners: winners.clone(), pot: 51 })];
-        let reach = Reach { corrected: outcomes.clone(), ..Reach::default() };
-        assert!(shown.set_reach(reach.clone()).is_some());
-        assert_eq!(shown.set_reach(reach), None);
-        let corrected = Snapshot { outcomes, ..guest(Phase::Result { winners, last: false }) };
+        let snapshot = Snapshot {
+            outcomes: outcomes.clone(),
+            ..guest(Phase::Result { winners, last: false })
+        };
+        let corrected = GameView { corrected: outcomes, ..snapshot.clone().into() };
         assert_eq!(
             shown.effects(&corrected),
             [Effect::Draw, Effect::Announce(News::RoundOver { won: false })]
         );
-        assert_eq!(shown.set_reach(Reach::default()), None);
+        shown.show(corrected.into());
+        assert_eq!(shown.effects(&snapshot.into()), [Effect::Draw]);
+    }
+
+    #[test]
+    fn a_result_is_announced_when_it_becomes_final_and_not_before() {
+        let won = Effect::Announce(News::RoundOver { won: true });
+        let undecided = Rc::new(GameView { is_undecided: true, ..result().into() });
+        let mut shown = Shown::default();
+        assert!(!shown.effects(&undecided).contains(&won));
+        shown.show(undecided);
+        assert_eq!(shown.effects(&result().into()), [Effect::Draw, won]);
     }
 
     #[test]
@@ -316,7 +328,7 @@ mod tests {
         );
         let mut shown = Shown::default();
         let names = [&playing, &lobby, &lobby, &playing].map(|snapshot| {
-            shown.show(Rc::new(snapshot.clone()));
+            shown.show(Rc::new(snapshot.clone().into()));
             shown.ended_by().map(|(_, name)| name.to_string()).unwrap_or_default()
         });
         assert_eq!(names, ["", "Ana", "Ana", ""]);
@@ -327,9 +339,9 @@ mod tests {
         let (last, before) = snapshots.split_last().unwrap();
         let mut shown = Shown::new(company);
         for snapshot in before {
-            shown.show(Rc::new(snapshot.clone()));
+            shown.show(Rc::new(snapshot.clone().into()));
         }
-        shown.effects(last)
+        shown.effects(&last.clone().into())
     }
 
     /// The effects in a game with people, apart from drawing.
@@ -454,10 +466,10 @@ mod tests {
 
     #[test]
     fn an_event_has_a_toast_once_a_snapshot_is_shown() {
-        let joined = Event::Joined { name: Name::clean("Cid").unwrap() };
+        let joined = GameEvent::Room(Event::Joined { name: Name::clean("Cid").unwrap() });
         let mut shown = Shown::default();
         assert_eq!(shown.effect_of_event(&joined), None);
-        shown.show(Rc::new(guest(Phase::Lobby)));
+        shown.show(Rc::new(guest(Phase::Lobby).into()));
         assert_eq!(shown.effect_of_event(&joined), Some(Effect::SayEvent(&joined)));
     }
 
@@ -465,17 +477,17 @@ mod tests {
     fn a_reaction_is_shown_and_has_no_toast() {
         let (player, reaction) = (PlayerId::from_random(1), Reaction::try_from(3).unwrap());
         let mut shown = Shown::default();
-        shown.show(Rc::new(guest(Phase::Lobby)));
+        shown.show(Rc::new(guest(Phase::Lobby).into()));
         let effect = Some(Effect::React(player, reaction));
-        assert_eq!(shown.effect_of_event(&Event::Reacted { player, reaction }), effect);
+        assert_eq!(shown.effect_of_event(&GameEvent::Reacted { player, reaction }), effect);
     }
 
     #[test]
     fn a_refusal_is_logged_and_has_no_toast() {
         let reason = RefusalReason::Full;
-        let refused = Event::Refused { player: None, refusal: None, reason };
+        let refused = GameEvent::Room(Event::Refused { player: None, refusal: None, reason });
         let mut shown = Shown::default();
-        shown.show(Rc::new(guest(Phase::Lobby)));
+        shown.show(Rc::new(guest(Phase::Lobby).into()));
         assert_eq!(shown.effect_of_event(&refused), Some(Effect::LogRefusal(reason)));
     }
 }

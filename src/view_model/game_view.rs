@@ -1,4 +1,6 @@
-//! What a page knows beyond the session's snapshot, mostly about whether it can reach the other players.
+//! All that the driver publishes of a game at one instant.
+
+use std::rc::Rc;
 
 use game::rules::Outcome;
 use game::{Connection, Phase, Snapshot};
@@ -9,9 +11,10 @@ use protocol::stage::RoundId;
 use super::page::Page;
 use super::scorecard::Scorecard;
 
-/// The state that the driver reports besides the snapshot.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Reach {
+/// The session's snapshot, and the details that only this app shows.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct GameView {
+    pub(crate) snapshot: Rc<Snapshot>,
     pub(crate) obstacle: Option<Obstacle>,
     /// Whether the result that is shown is not final, because some presses may still be on their way.
     pub(crate) is_undecided: bool,
@@ -47,12 +50,44 @@ pub(crate) enum Obstacle {
     OtherApplication,
 }
 
-impl Reach {
+impl From<Snapshot> for GameView {
+    fn from(snapshot: Snapshot) -> Self {
+        Self {
+            snapshot: Rc::new(snapshot),
+            obstacle: None,
+            is_undecided: false,
+            missing: Vec::new(),
+            corrected: Vec::new(),
+            has_display: false,
+            penalty: Penalty::default(),
+            scorecard: Scorecard::default(),
+        }
+    }
+}
+
+impl GameView {
+    /// Whether the two views differ in their snapshots at most.
+    pub(crate) fn has_details_of(&self, other: &Self) -> bool {
+        let Self {
+            snapshot: _,
+            obstacle,
+            is_undecided,
+            missing,
+            corrected,
+            has_display,
+            penalty,
+            scorecard,
+        } = other;
+        (self.obstacle, self.is_undecided) == (*obstacle, *is_undecided)
+            && (self.has_display, self.penalty) == (*has_display, *penalty)
+            && (&self.missing, &self.corrected, &self.scorecard) == (missing, corrected, scorecard)
+    }
+
     /// Whether the player waits in vain, because its browser can reach nobody.
-    pub(crate) fn lacks_web_rtc(&self, snapshot: &Snapshot) -> bool {
+    pub(crate) fn lacks_web_rtc(&self) -> bool {
         self.obstacle == Some(Obstacle::NoWebRtc)
-            && matches!(Page::of(snapshot), Page::Connecting | Page::Lobby | Page::Failure)
-            && is_alone(snapshot)
+            && matches!(Page::of(&self.snapshot), Page::Connecting | Page::Lobby | Page::Failure)
+            && is_alone(&self.snapshot)
     }
 }
 

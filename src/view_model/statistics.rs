@@ -1,8 +1,10 @@
 //! The statistics: what the driver counts and measures, and rates computed from it.
 
-use game::{LinkId, SessionStatistics};
+use game::{GameEvent, LinkId, SessionStatistics};
 use protocol::peer::Channel;
 use protocol::time::Instant;
+use room::engine::Transfer;
+use room::{Command, Input};
 
 /// The number of messages and of their bytes, in one direction on one channel, since the session
 /// started.
@@ -39,6 +41,19 @@ impl Flow {
 }
 
 impl Traffic {
+    /// Counts a transfer, if it is a message from the session or to the session.
+    pub(crate) fn count(&mut self, transfer: &Transfer<GameEvent>) {
+        match transfer {
+            Transfer::Command(Command::Send { channel, bytes, .. }) => {
+                self.sends(*channel, bytes.len());
+            }
+            Transfer::Input(Input::Received { channel, bytes, .. }) => {
+                self.receives(*channel, bytes.len());
+            }
+            _ => {}
+        }
+    }
+
     /// Counts a message that is sent.
     pub(crate) fn sends(&mut self, channel: Channel, bytes: usize) {
         self.sent[usize::from(channel.id())].count(bytes);

@@ -162,8 +162,18 @@ const ROWS: &[Row] = &[
         ],
     ),
     // These know neither the browser nor Yew.
-    ("text", &["catalogue", "crate::view_model", "game", "protocol", "transport::reception"]),
-    ("view_model", &["game", "protocol"]),
+    (
+        "text",
+        &[
+            "catalogue",
+            "crate::view_model",
+            "game",
+            "protocol",
+            "room::Event",
+            "transport::reception",
+        ],
+    ),
+    ("view_model", &["game", "protocol", "room"]),
 ];
 
 /// Compares the sources of the app with the table.
