@@ -20,13 +20,14 @@
 
 mod app;
 pub mod browser;
+mod compat;
 mod components;
 mod driver;
 mod game_page;
 mod memory;
-pub mod net;
 pub mod pages;
 mod text;
 mod view_model;
 
 pub use app::mount;
+pub use compat::net;

@@ -141,8 +141,19 @@ const ROWS: &[Row] = &[
             "seesaw_yew::shell::other_tabs",
         ],
     ),
-    // The released adapter to the shell's network. The app itself does not use it.
-    ("net", &["game", "protocol", "seesaw_yew::shell::net"]),
+    // The released interface. No other row names it, so the app itself can't use it.
+    (
+        "compat",
+        &[
+            "crate::components",
+            "crate::pages",
+            "crate::view_model",
+            "game",
+            "protocol",
+            "seesaw_yew::shell::net",
+            "yew::prelude",
+        ],
+    ),
     // The browser's interfaces outside of the network.
     (
         "browser",
@@ -308,6 +319,13 @@ mod tests {
                     use web_sys::HtmlInputElement;\n\
                     fn view(page: Page) -> Html { html! { <p>{ crate::text::words() }</p> } }";
         assert_eq!(violations("components/view.rs", code), Vec::<String>::new());
+    }
+
+    #[test]
+    fn a_released_item_may_be_exported_at_its_old_path_but_not_used() {
+        assert_eq!(violations("pages.rs", "pub use crate::compat::pages::lobby;").len(), 0);
+        assert_eq!(violations("pages.rs", "use crate::compat::pages::lobby;").len(), 1);
+        assert_eq!(violations("pages.rs", "pub use crate::driver::Driver;").len(), 1);
     }
 
     #[test]

@@ -50,6 +50,14 @@ pub(super) fn is_test_file(file: &Path) -> bool {
     module_of(file).iter().any(|name| name == "tests")
 }
 
+/// Whether this is a `pub use crate::compat::…`, which only keeps a released item at its old path.
+fn is_released_path(item: &ItemUse) -> bool {
+    let (Visibility::Public(_), UseTree::Path(root)) = (&item.vis, &item.tree) else {
+        return false;
+    };
+    root.ident == "crate" && matches!(&*root.tree, UseTree::Path(it) if it.ident == "compat")
+}
+
 /// Collects imports from the syntax tree of a file.
 struct Visitor {
     /// The crates that the file can name.
@@ -158,6 +166,9 @@ impl<'ast> Visit<'ast> for Visitor {
     }
 
     fn visit_item_use(&mut self, item: &'ast ItemUse) {
+        if is_released_path(item) {
+            return;
+        }
         let line = item.use_token.span.start().line;
         self.add_tree(&mut Vec::new(), &item.tree, line);
     }

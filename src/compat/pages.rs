@@ -5,8 +5,8 @@ use std::rc::Rc;
 use game::{Control, Direction, Snapshot};
 use yew::prelude::*;
 
-use super::{GameMenu, Lobby, Podium, Round, RoundResult};
 use crate::components::{Canvas, Invitation, SharedLink};
+use crate::pages::{GameMenu, Lobby, Podium, Round, RoundResult};
 use crate::view_model::{self, Best, Emphasis, Recording};
 
 /// The lobby. `sounds` and `reactions` are the switches for those preferences. `on_press` receives the direction of the
