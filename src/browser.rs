@@ -1,5 +1,6 @@
 //! Thin wrappers around the Web APIs that the app uses, one file for each, such as the clipboard or the wake lock. Those
-//! that any room needs, such as the network, are in [`shell`](seesaw_yew::shell). Other modules use `web_sys` only for the types of elements and events.
+//! that any room needs, such as the network, are in [`shell`](seesaw_yew::shell). Keys, fingers and gamepads are in
+//! `input`. Other modules use `web_sys` only for the types of elements and events.
 //!
 //! A function that starts a listener or a timer returns a value, and dropping that value stops it. A task that
 //! [`spawn`] starts can't be cancelled.
@@ -9,30 +10,18 @@ pub(crate) mod back;
 pub(crate) mod canvas;
 pub(crate) mod clipboard;
 pub(crate) mod crash;
-pub(crate) mod dismissal;
-pub(crate) mod fingers;
 pub(crate) mod focus;
 pub(crate) mod game_server;
-pub(crate) mod gamepad;
 pub(crate) mod grace;
-pub(crate) mod key_sets;
-pub mod keyboard;
 pub(crate) mod lab;
 pub(crate) mod language;
 pub(crate) mod motion;
-pub(crate) mod one_key;
 pub(crate) mod online;
-pub(crate) mod onward;
-pub(crate) mod paddles;
 pub(crate) mod reachable_origin;
 pub mod reactions;
-mod remote;
-mod rest;
 pub(crate) mod service_worker;
 pub(crate) mod share_sheet;
 pub(crate) mod sheets;
-pub(crate) mod shortcuts;
-pub(crate) mod sleep;
 pub(crate) mod sound;
 pub(crate) mod vibration;
 pub(crate) mod wake_lock;
@@ -40,11 +29,15 @@ pub(crate) mod wake_lock;
 use gloo::events::EventListener;
 use js_sys::JsString;
 pub use seesaw_yew::shell::storage;
-use seesaw_yew::shell::web::{SIGNALLING_META, call, document, has, listen, meta};
-pub(crate) use seesaw_yew::shell::web::{fetch, log, property, spawn, window};
+use seesaw_yew::shell::web::{SIGNALLING_META, call, meta};
+pub(crate) use seesaw_yew::shell::web::{
+    document, fetch, has, listen, log, property, spawn, window,
+};
 pub(crate) use seesaw_yew::shell::{alarm, clock, keys, page_lifecycle, random};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Element;
+
+pub use crate::compat::keyboard;
 
 /// The `html` element.
 ///
@@ -52,12 +45,12 @@ use web_sys::Element;
 ///
 /// Outside a browser's window.
 #[must_use]
-fn root() -> Element {
+pub(crate) fn root() -> Element {
     document().document_element().expect("a document has a root")
 }
 
 /// Sets or removes an attribute of the `html` element, for the style sheet.
-fn mark_root(name: &str, is_marked: bool) {
+pub(crate) fn mark_root(name: &str, is_marked: bool) {
     // This fails only for an invalid attribute name.
     let _ = root().toggle_attribute_with_force(name, is_marked);
 }

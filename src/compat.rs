@@ -3,3 +3,5 @@
 
 pub mod net;
 pub(crate) mod pages;
+
+pub use crate::input::keyboard;

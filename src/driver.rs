@@ -6,7 +6,6 @@
 //! host who switches tabs does not stall the game. `screen` decides when the page gets a new view.
 
 mod backend;
-mod presses;
 mod reception;
 mod screen;
 mod view;
@@ -24,12 +23,12 @@ use seesaw_yew::shell::queue::InputQueue;
 use yew::Callback;
 
 use self::backend::Backend;
-use self::presses::PressListeners;
 use self::screen::Screen;
 use crate::browser::alarm::Alarm;
 use crate::browser::canvas::Canvas;
 use crate::browser::wake_lock::WakeLock;
 use crate::browser::{clock, page_lifecycle};
+use crate::input::presses::PressListeners;
 use crate::view_model::{self, GameView, Press, Seat, Statistics, Traffic};
 
 pub(crate) use backend::{BackendChoice, prepare, warm_up};

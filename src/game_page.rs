@@ -7,12 +7,12 @@
 
 mod bots;
 mod challenge;
+mod confirmation;
 mod controls;
 mod display;
 mod entry;
 mod failed;
 mod feedback;
-mod guards;
 mod hosted_lobby;
 mod knock;
 mod match_pages;
@@ -35,8 +35,8 @@ use protocol::delta::Profile;
 use protocol::id::GameId;
 use yew::prelude::*;
 
+use self::confirmation::Confirmation;
 use self::entry::Entry;
-use self::guards::Guards;
 use self::notices::Notices;
 use self::playing::Playing;
 use self::reception::Reception;
@@ -45,6 +45,7 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{self, address};
 use crate::components::Preference;
 use crate::driver;
+use crate::input::cooldown::Cooldown;
 use crate::memory::{identity, solo_result};
 use crate::text;
 use crate::view_model::{self, Effect, GameView, Page};
@@ -111,8 +112,9 @@ pub(crate) struct GamePage {
     reception: Reception,
     notices: Notices,
     surroundings: Surroundings,
-    /// `None` on a display, which nobody touches.
-    guards: Option<Guards>,
+    /// This and `confirmation` are `None` on a display, which nobody touches.
+    cooldown: Option<Cooldown>,
+    confirmation: Option<Confirmation>,
     page_focus: PageFocus,
     /// Set while the document lags behind the canvas.
     counts_due: Option<Timeout>,
@@ -138,34 +140,29 @@ impl Component for GamePage {
             },
         };
         let entry = Entry::new(game, is_display, callbacks);
-        let mut guards =
-            (!is_display).then(|| Guards::new(link.callback(|()| Msg::Control(Control::Leave))));
-        if let Some(guards) = &mut guards {
-            guards.before_drawing(entry.page(), None, None);
-        }
-        Self {
+        let on_back = link.callback(|()| Msg::Control(Control::Leave));
+        let confirmation = (!is_display).then(|| Confirmation::new(on_back));
+        let mut page = Self {
+            cooldown: (!is_display).then(Cooldown::new),
             surroundings: Surroundings::new(game.is_some(), link.callback(Msg::Surroundings)),
             entry,
             reception: Reception::new(is_display, &link.callback(Msg::Reception)),
             notices: Notices::new(link.callback(Msg::Notices)),
-            guards,
+            confirmation,
             page_focus: PageFocus::default(),
             counts_due: None,
             plays_meanwhile: false,
-        }
+        };
+        page.before_drawing();
+        page
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         self.page_focus.before_drawing();
         let must_draw = self.handle(ctx, msg);
         // Not in `rendered`: on a slow device, Yew lets taps reach the new buttons before it calls that.
-        if let Some(guards) = &mut self.guards
-            && must_draw
-            && !self.plays_meanwhile
-        {
-            let page = self.entry.page();
-            let knock = self.reception.question(page).map(|it| it.number);
-            guards.before_drawing(page, self.entry.playing().map(Playing::shown), knock);
+        if must_draw && !self.plays_meanwhile {
+            self.before_drawing();
         }
         must_draw
     }
@@ -231,9 +228,9 @@ impl GamePage {
             }
             Msg::Control(control) => {
                 let Some(playing) = self.entry.playing_mut() else { return false };
-                match &mut self.guards {
-                    Some(guards) if view_model::must_confirm(playing.shown(), &control) => {
-                        guards.ask_about(control);
+                match &mut self.confirmation {
+                    Some(confirmation) if view_model::must_confirm(playing.shown(), &control) => {
+                        confirmation.ask_about(control);
                     }
                     _ => playing.control(control),
                 }
@@ -244,7 +241,7 @@ impl GamePage {
                 self.notices.toast(text::fill_in(words.your_score(), &[], &[score]).into());
             }
             Msg::Confirm(is_meant) => {
-                let control = self.guards.as_mut().and_then(Guards::end_question);
+                let control = self.confirmation.as_mut().and_then(Confirmation::end_question);
                 if let Some((control, playing)) =
                     control.filter(|_| is_meant).zip(self.entry.playing_mut())
                 {
@@ -266,6 +263,17 @@ impl GamePage {
             Msg::Surroundings(msg) => return self.surroundings.update(msg),
         }
         true
+    }
+
+    fn before_drawing(&mut self) {
+        let (Some(confirmation), Some(cooldown)) = (&mut self.confirmation, &mut self.cooldown)
+        else {
+            return;
+        };
+        let (page, shown) = (self.entry.page(), self.entry.playing().map(Playing::shown));
+        let knock = self.reception.question(page).map(|it| it.number);
+        confirmation.before_drawing(shown);
+        cooldown.before_drawing(page, shown, knock, confirmation.unconfirmed().is_some());
     }
 
     /// Whether the session has ended because it could not reach the server.

@@ -5,11 +5,12 @@
 //!
 //! | module | job |
 //! | --- | --- |
-//! | [`browser`] | wraps the Web APIs that only the game uses, such as the keyboard and the canvas |
+//! | `input` | turns keys, fingers and gamepads into presses |
+//! | [`browser`] | wraps the other Web APIs that only the game uses, such as the clipboard and the canvas |
 //! | [`shell`](seesaw_yew::shell), of `seesaw-yew` | has what any room needs: the network, the keys, the alarm and the tab's identity |
 //! | `driver` | feeds a [`game::Session`] with keys, time and messages, and carries out its commands |
 //! | `memory` | stores the player's identity and preferences in the browser |
-//! | `game_page` | passes the session's snapshots to the view model, and carries out the effects that it returns |
+//! | `game_page` | passes the driver's views to the view model, and carries out the effects that it returns |
 //! | `view_model` | computes in plain Rust what to show of a [`game::Snapshot`] |
 //! | `text` | supplies every text in the reader's language |
 //! | [`pages`], `components` | render the result as Yew components |
@@ -24,6 +25,7 @@ mod compat;
 mod components;
 mod driver;
 mod game_page;
+mod input;
 mod memory;
 pub mod pages;
 mod text;

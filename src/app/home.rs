@@ -5,8 +5,9 @@ use std::rc::Rc;
 use protocol::delta::Colour;
 use yew::prelude::*;
 
-use crate::browser::one_key::OneKey;
-use crate::browser::{focus, key_sets};
+use crate::browser::focus;
+use crate::input::key_sets;
+use crate::input::one_key::OneKey;
 use crate::memory::preferences;
 use crate::pages::Landing;
 use crate::view_model::{Lesson, Press, Trial};

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::icon::{LEFT, RIGHT, icon};
 use super::use_words;
-use crate::browser::fingers;
+use crate::input::fingers;
 use crate::view_model::{Fingers, Sighting};
 
 #[derive(PartialEq, Properties)]

@@ -14,7 +14,8 @@ use protocol::time::Instant;
 
 use crate::browser::alarm::Alarm;
 use crate::browser::canvas::Canvas;
-use crate::browser::{clock, paddles, page_lifecycle};
+use crate::browser::{clock, page_lifecycle};
+use crate::input::paddles;
 use crate::view_model::FrameSchedule;
 
 /// The delay before a hidden page is refreshed, so that one view covers many changes.

@@ -6,8 +6,9 @@ use yew::prelude::*;
 
 use super::reception::Knock;
 use crate::browser::focus::BorrowedFocus;
-use crate::browser::{dismissal, sheets};
+use crate::browser::sheets;
 use crate::components::AboveSheets;
+use crate::input::dismissal;
 use crate::text::{self, Words};
 
 /// Asks whether the player means a control. The first answer changes nothing.

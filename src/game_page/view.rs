@@ -93,7 +93,7 @@ impl GamePage {
     /// The question whether the player means a control, or else whether somebody who knocks is let in.
     fn question(&self, ctx: &Context<Self>) -> Option<Html> {
         let (words, link) = (ctx.props().language.words(), ctx.link());
-        if let Some(control) = self.guards.as_ref()?.unconfirmed() {
+        if let Some(control) = self.confirmation.as_ref()?.unconfirmed() {
             let on_answer = link.callback(Msg::Confirm);
             return Some(question::confirm(words, self.entry.snapshot()?, control, &on_answer));
         }

@@ -39,6 +39,7 @@ const ROWS: &[Row] = &[
             "crate::driver::prepare",
             "crate::driver::warm_up",
             "crate::game_page",
+            "crate::input",
             "crate::memory",
             "crate::pages",
             "crate::text",
@@ -58,6 +59,7 @@ const ROWS: &[Row] = &[
             "crate::browser",
             "crate::components",
             "crate::driver",
+            "crate::input",
             "crate::memory",
             "crate::pages",
             "crate::text",
@@ -88,7 +90,7 @@ const ROWS: &[Row] = &[
     (
         "components",
         &[
-            "crate::browser::fingers",
+            "crate::input::fingers",
             "crate::browser::grace",
             "crate::browser::sheets",
             "crate::browser::canvas",
@@ -114,6 +116,7 @@ const ROWS: &[Row] = &[
         "driver",
         &[
             "crate::browser",
+            "crate::input",
             "crate::memory",
             "crate::view_model",
             "game",
@@ -146,6 +149,7 @@ const ROWS: &[Row] = &[
         "compat",
         &[
             "crate::components",
+            "crate::input::keyboard",
             "crate::pages",
             "crate::view_model",
             "game",
@@ -154,12 +158,26 @@ const ROWS: &[Row] = &[
             "yew::prelude",
         ],
     ),
+    (
+        "input",
+        &[
+            "crate::browser",
+            "crate::memory::preferences",
+            "crate::view_model",
+            "game",
+            "gloo::events",
+            "gloo::timers",
+            "js_sys",
+            "wasm_bindgen",
+            "web_sys",
+            "yew::Callback",
+        ],
+    ),
     // The browser's interfaces outside of the network.
     (
         "browser",
         &[
             "crate::view_model",
-            "game::Direction",
             "game::Snapshot",
             "gloo::events",
             "gloo::render",
@@ -184,6 +202,7 @@ const ROWS: &[Row] = &[
             "transport::reception",
         ],
     ),
+    ("input/cooldown/rules", &["crate::view_model", "game"]),
     ("view_model", &["game", "protocol", "room"]),
 ];
 
@@ -221,12 +240,12 @@ fn dependencies(workspace: &Workspace) -> Vec<String> {
 fn compare(rows: &[Row], sources: &[(String, Vec<Import>)]) -> Vec<String> {
     let mut violations = Vec::new();
     for (file, imports) in sources {
-        let name = row_name(file);
+        let name = row_name(rows, file);
         let Some((_, allowed)) = rows.iter().find(|(row, _)| *row == name) else {
             violations.push(format!("src/{file}: {name} is not in the table of imports"));
             continue;
         };
-        let own = ["crate", name].join("::");
+        let own = format!("crate::{}", name.replace('/', "::"));
         let allowed: Vec<&str> = allowed.iter().chain(EVERYWHERE).copied().chain([&*own]).collect();
         for Import { path, line } in imports {
             if !allowed.iter().any(|entry| covers(entry, path)) {
@@ -236,7 +255,7 @@ fn compare(rows: &[Row], sources: &[(String, Vec<Import>)]) -> Vec<String> {
         }
     }
     for (name, allowed) in rows {
-        let of_row = sources.iter().filter(|(file, _)| row_name(file) == *name);
+        let of_row = sources.iter().filter(|(file, _)| row_name(rows, file) == *name);
         let imports: Vec<&Import> = of_row.clone().flat_map(|(_, imports)| imports).collect();
         if of_row.count() == 0 {
             violations.push(format!("src/{name} is in the table of imports, but does not exist"));
@@ -253,9 +272,11 @@ fn compare(rows: &[Row], sources: &[(String, Vec<Import>)]) -> Vec<String> {
     violations
 }
 
-/// The top-level module of a file in `src/`: `net` for both `net.rs` and `net/socket.rs`.
-fn row_name(file: &str) -> &str {
-    file.split(['/', '\\', '.']).next().unwrap_or(file)
+/// The row of a file in `src/`: the innermost module around it that has a row, or else its top-level module.
+fn row_name<'a>(rows: &[Row], file: &'a str) -> &'a str {
+    let path: Vec<&str> = file.split(['/', '\\', '.']).collect();
+    let is_around = |row: &&str| path.starts_with(&row.split('/').collect::<Vec<_>>());
+    rows.iter().map(|row| row.0).filter(is_around).max_by_key(|row| row.len()).unwrap_or(path[0])
 }
 
 /// Whether an entry of the table allows a path: whether it is the path or one of its parents.
@@ -326,6 +347,13 @@ mod tests {
         assert_eq!(violations("pages.rs", "pub use crate::compat::pages::lobby;").len(), 0);
         assert_eq!(violations("pages.rs", "use crate::compat::pages::lobby;").len(), 1);
         assert_eq!(violations("pages.rs", "pub use crate::driver::Driver;").len(), 1);
+    }
+
+    #[test]
+    fn the_rules_of_the_cooldown_stay_plain_rust_within_their_folder() {
+        let code = "use web_sys::Event;";
+        assert_eq!(violations("input/cooldown/keys.rs", code).len(), 0);
+        assert_eq!(violations("input/cooldown/rules/shields.rs", code).len(), 1);
     }
 
     #[test]

@@ -1,9 +1,9 @@
 //! The parts of the window in which taps have counted in a round. They take no taps until the player has
-//! [rested](super::onward).
+//! [rested](super).
 
 use std::collections::VecDeque;
 
-use super::onward::REST_MS;
+use super::REST_MS;
 
 /// How far a shield reaches beyond its paddle, in pixels. That closes the gap between the two paddles.
 const MARGIN: f64 = 8.0;

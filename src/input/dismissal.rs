@@ -5,7 +5,9 @@ use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
 
-use crate::browser::{self, keyboard, sleep};
+use super::cooldown::pointer_pause;
+use super::keyboard;
+use crate::browser;
 
 /// Calls `dismiss` for Escape, until the listener is dropped. If it returns `true`, the key closes nothing else.
 pub(crate) fn on_escape(dismiss: impl Fn() -> bool + 'static) -> EventListener {
@@ -23,7 +25,9 @@ pub(crate) fn on_escape(dismiss: impl Fn() -> bool + 'static) -> EventListener {
 pub(crate) fn on_tap_beside(question: Element, dismiss: impl Fn() + 'static) -> EventListener {
     listen("pointerup", move |event| {
         let target = event.target();
-        if !sleep::is_asleep() && !question.contains(target.as_ref().and_then(JsCast::dyn_ref)) {
+        if !pointer_pause::is_paused()
+            && !question.contains(target.as_ref().and_then(JsCast::dyn_ref))
+        {
             dismiss();
         }
     })

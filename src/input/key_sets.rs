@@ -6,7 +6,7 @@ use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, KeyboardEvent};
 
-use crate::browser::keyboard::Keyboard;
+use super::keyboard::Keyboard;
 use crate::view_model::{Press, Seat};
 
 /// Listens for presses on the landing page. While a control has the focus, the arrow keys move the focus instead, for

@@ -11,7 +11,8 @@ use gloo::timers::callback::Interval;
 use js_sys::Array;
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::browser::{self, clock, paddles};
+use super::paddles;
+use crate::browser::{self, clock};
 use crate::view_model::{Press, Seat};
 
 /// The time between two readings. A press takes at least 50 ms.

@@ -3,7 +3,8 @@
 use gloo::events::{EventListener, EventListenerOptions};
 use web_sys::Event;
 
-use crate::browser::{self, keyboard, remote};
+use super::{keyboard, remote_control};
+use crate::browser;
 use crate::view_model::Shortcut;
 
 /// Calls `on_shortcut` for each shortcut key, and `on_gesture` for each key and each touch, until the listeners are
@@ -17,7 +18,7 @@ pub(crate) fn listen(
     let keydown = move |event: &Event| {
         on_gesture();
         let Some(event) = keyboard::key_for_the_page(event) else { return };
-        remote::steer(event);
+        remote_control::steer(event);
         if let Some(shortcut) = Shortcut::of_key(&event.key(), event.repeat()) {
             on_shortcut(shortcut);
         }

@@ -6,10 +6,10 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::Callback;
 
-use crate::browser::gamepad::Gamepads;
-use crate::browser::key_sets;
-use crate::browser::keyboard::Keyboard;
-use crate::browser::one_key::OneKey;
+use super::gamepad::Gamepads;
+use super::key_sets;
+use super::keyboard::Keyboard;
+use super::one_key::OneKey;
 use crate::memory::preferences;
 use crate::view_model::{self, Press, Seat, Seating};
 

@@ -1,4 +1,4 @@
-//! Shows the rest that [`Onward`] waits for after a round, and shields the places where taps have counted meanwhile.
+//! Shows the rest that the [`Rules`] wait for after a round, and shields the places where taps have counted meanwhile.
 
 use core::cell::RefCell;
 use std::rc::{Rc, Weak};
@@ -8,9 +8,10 @@ use gloo::timers::callback::Timeout;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, PointerEvent};
 
-use crate::browser::sleep::TAP_EVENTS;
+use super::pointer_pause::TAP_EVENTS;
+use super::rules::{Rules, Shield, Taps};
 use crate::browser::{self, clock};
-use crate::view_model::{Onward, Page, Shield, Taps};
+use crate::view_model::Page;
 
 /// The attribute of the root element by which the style sheet shows the rest.
 const RESTING: &str = "data-resting";
@@ -19,7 +20,7 @@ const RESTING: &str = "data-resting";
 const STEP_MS: u32 = 40;
 
 /// Watches the pointers until it is dropped.
-pub(super) struct Rest {
+pub(super) struct Overlay {
     this: Weak<Self>,
     state: RefCell<State>,
     _listeners: [EventListener; 3],
@@ -27,13 +28,13 @@ pub(super) struct Rest {
 
 #[derive(Default)]
 struct State {
-    onward: Onward,
+    rules: Rules,
     taps: Taps,
     shields: Vec<ShieldElement>,
     _next_step: Option<Timeout>,
 }
 
-impl Rest {
+impl Overlay {
     pub(super) fn new() -> Rc<Self> {
         Rc::new_cyclic(|this: &Weak<Self>| {
             let _listeners = TAP_EVENTS.map(|kind| {
@@ -49,12 +50,12 @@ impl Rest {
     /// page.
     pub(super) fn show(&self, page: Page) -> bool {
         let (mut state, now_ms) = (self.state.borrow_mut(), clock::time_stamp());
-        if state.onward.page() == Some(page) {
+        if state.rules.page() == Some(page) {
             return false;
         }
-        let was_in_round = state.onward.is_in_round();
-        state.onward.page_appears(page, now_ms);
-        if was_in_round && !state.onward.is_in_round() {
+        let was_in_round = state.rules.is_in_round();
+        state.rules.page_appears(page, now_ms);
+        if was_in_round && !state.rules.is_in_round() {
             let shields = core::mem::take(&mut state.taps).shields(paddles(), now_ms);
             state.shields = shields.into_iter().filter_map(ShieldElement::new).collect();
         }
@@ -63,10 +64,10 @@ impl Rest {
         true
     }
 
-    /// Tells [`Onward`] of an input, and shows what that does to the rest.
-    pub(super) fn tell<T>(&self, input: impl FnOnce(&mut Onward) -> T) -> T {
-        let answer = input(&mut self.state.borrow_mut().onward);
-        if !self.state.borrow().onward.is_in_round() {
+    /// Tells the [`Rules`] of an input, and shows what that does to the rest.
+    pub(super) fn tell<T>(&self, input: impl FnOnce(&mut Rules) -> T) -> T {
+        let answer = input(&mut self.state.borrow_mut().rules);
+        if !self.state.borrow().rules.is_in_round() {
             self.draw();
         }
         answer
@@ -79,7 +80,7 @@ impl Rest {
         };
         let is_in = |selector| matches!(target.closest(selector), Ok(Some(_)));
         let at_ms = clock::time_stamp();
-        if self.state.borrow().onward.is_in_round() {
+        if self.state.borrow().rules.is_in_round() {
             let touch = event.dyn_ref::<PointerEvent>().filter(|it| it.pointer_type() == "touch");
             let beside = match touch {
                 _ if is_in(".paddle") => None,
@@ -90,14 +91,14 @@ impl Rest {
         } else if !is_in(".shield") {
             return;
         }
-        self.tell(|onward| onward.hit(at_ms));
+        self.tell(|rules| rules.hit(at_ms));
     }
 
     /// Shows how far the rest is, again and again until it is over.
     fn draw(&self) {
         let mut state = self.state.borrow_mut();
-        let matters = state.onward.is_offered() || !state.shields.is_empty();
-        let rest = state.onward.rest(clock::time_stamp()).filter(|_| matters);
+        let matters = state.rules.is_offered() || !state.shields.is_empty();
+        let rest = state.rules.rest(clock::time_stamp()).filter(|_| matters);
         browser::mark_root(RESTING, rest.is_some());
         let Some(part) = rest else {
             state.shields.clear();
@@ -113,7 +114,7 @@ impl Rest {
     }
 }
 
-impl Drop for Rest {
+impl Drop for Overlay {
     fn drop(&mut self) {
         browser::mark_root(RESTING, false);
     }

@@ -8,7 +8,8 @@ use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, KeyboardEvent};
 
-use crate::browser::{self, keyboard, paddles};
+use super::{keyboard, paddles};
+use crate::browser;
 use crate::view_model::Press;
 
 type Handler = dyn Fn(&RefCell<State>, &Event);

@@ -9,7 +9,7 @@ use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, KeyboardEvent};
 
-use crate::browser::paddles;
+use super::paddles;
 
 /// The parts of a `keydown` event that matter here.
 #[derive(Clone, Debug, PartialEq, Eq)]

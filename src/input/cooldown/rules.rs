@@ -3,20 +3,22 @@
 //! Whatever counted in the round goes on only after a rest of [`REST_MS`]. All other input works as soon as the page is
 //! [`NEW_PAGE_MS`] old. A page that has seen its rest stays open, at whatever pace the player presses then.
 
+mod shields;
+
 use game::Direction;
 
-use super::page::Page;
-use super::trial::Press;
+pub(super) use self::shields::{Shield, Taps};
+use crate::view_model::{Page, Press};
 
 /// A new page takes no input for this many milliseconds, which a person needs to notice it.
 pub(crate) const NEW_PAGE_MS: u32 = 700;
 
 /// The length of the rest in milliseconds. A player may hesitate for a second when the page changes.
-pub(super) const REST_MS: f64 = 2_000.0;
+const REST_MS: f64 = 2_000.0;
 
 /// Decides whether an input goes on. Times are in milliseconds.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Onward {
+pub(crate) struct Rules {
     /// The page, and when it appeared.
     page: Option<(Page, f64)>,
     /// The time of the last input of a kind that counts in a round.
@@ -27,7 +29,7 @@ pub(crate) struct Onward {
     begun: Option<Direction>,
 }
 
-impl Onward {
+impl Rules {
     /// The page that is shown.
     pub(crate) fn page(&self) -> Option<Page> {
         self.page.map(|(page, _)| page)
@@ -103,11 +105,11 @@ mod tests {
     ];
 
     /// Plays a round and half a minute more in a rhythm. Returns whether `key` ever says that the player goes on.
-    fn goes_on(gaps_ms: &[u32], mut key: impl FnMut(&mut Onward, Press) -> bool) -> bool {
-        let (mut onward, mut at_ms) = (Onward::default(), 0.0);
-        onward.page_appears(Page::Playing, 0.0);
+    fn goes_on(gaps_ms: &[u32], mut key: impl FnMut(&mut Rules, Press) -> bool) -> bool {
+        let (mut rules, mut at_ms) = (Rules::default(), 0.0);
+        rules.page_appears(Page::Playing, 0.0);
         for (&gap_ms, side) in gaps_ms.iter().cycle().zip([Left, Right].into_iter().cycle()) {
-            if key(&mut onward, (side, at_ms)) {
+            if key(&mut rules, (side, at_ms)) {
                 return true;
             }
             if at_ms > 3.0 * END_MS {
@@ -115,7 +117,7 @@ mod tests {
             }
             for (page, from_ms) in [(Page::Result, END_MS), (Page::Podium, 2.0 * END_MS)] {
                 if (at_ms..at_ms + f64::from(gap_ms)).contains(&from_ms) {
-                    onward.page_appears(page, from_ms);
+                    rules.page_appears(page, from_ms);
                 }
             }
             at_ms += f64::from(gap_ms);
@@ -124,66 +126,66 @@ mod tests {
     }
 
     /// A result that appears right after the last press of a player who has once stopped for a long time.
-    fn result() -> Onward {
-        let mut onward = Onward::default();
-        onward.page_appears(Page::Playing, -9_000.0);
-        onward.press((Left, -8_000.0));
-        onward.press((Right, 0.0));
-        onward.page_appears(Page::Result, 0.0);
-        onward
+    fn result() -> Rules {
+        let mut rules = Rules::default();
+        rules.page_appears(Page::Playing, -9_000.0);
+        rules.press((Left, -8_000.0));
+        rules.press((Right, 0.0));
+        rules.page_appears(Page::Result, 0.0);
+        rules
     }
 
     #[test]
     fn keys_that_run_on_start_nothing_in_any_rhythm_without_a_rest() {
         for gaps_ms in RHYTHMS {
-            assert!(!goes_on(gaps_ms, Onward::press), "the sides with gaps of {gaps_ms:?}");
-            let confirm = |onward: &mut Onward, (_, at_ms)| onward.confirm(at_ms, true);
+            assert!(!goes_on(gaps_ms, Rules::press), "the sides with gaps of {gaps_ms:?}");
+            let confirm = |rules: &mut Rules, (_, at_ms)| rules.confirm(at_ms, true);
             assert!(!goes_on(gaps_ms, confirm), "the one key with gaps of {gaps_ms:?}");
         }
     }
 
     #[test]
     fn the_rest_takes_two_seconds_whatever_the_gaps_of_the_round_and_a_press_begins_it_again() {
-        let mut onward = result();
-        let rest = |onward: &Onward| [1_000.0, 2_000.0, 3_500.0].map(|at| onward.rest(at));
-        assert_eq!(rest(&onward), [Some(0.5), None, None]);
-        assert!(!onward.press((Left, 1_400.0)) && !onward.press((Right, 1_500.0)));
-        assert_eq!(rest(&onward), [Some(0.0), Some(0.25), None]);
+        let mut rules = result();
+        let rest = |rules: &Rules| [1_000.0, 2_000.0, 3_500.0].map(|at| rules.rest(at));
+        assert_eq!(rest(&rules), [Some(0.5), None, None]);
+        assert!(!rules.press((Left, 1_400.0)) && !rules.press((Right, 1_500.0)));
+        assert_eq!(rest(&rules), [Some(0.0), Some(0.25), None]);
     }
 
     #[test]
     fn after_the_rest_both_sides_go_on_once_at_any_pace() {
         for gap_ms in [50.0, 1_500.0, 5_000.0] {
-            let mut onward = result();
+            let mut rules = result();
             let presses = [(Right, 0.0), (Right, 1.0), (Left, 2.0), (Right, 3.0)];
-            let answers = presses.map(|(side, gaps)| onward.press((side, 2_000.0 + gaps * gap_ms)));
+            let answers = presses.map(|(side, gaps)| rules.press((side, 2_000.0 + gaps * gap_ms)));
             assert_eq!(answers, [false, false, true, false], "gaps of {gap_ms} ms");
-            assert_eq!(onward.rest(2_000.0 + 3.0 * gap_ms), None);
+            assert_eq!(rules.rest(2_000.0 + 3.0 * gap_ms), None);
         }
     }
 
     #[test]
     fn enter_works_once_the_page_is_noticed_however_often_it_or_a_side_was_hit() {
-        let mut onward = result();
+        let mut rules = result();
         let answers = [300.0, 699.0, 700.0].map(|at_ms| {
-            onward.press((Left, at_ms));
-            onward.confirm(at_ms, false)
+            rules.press((Left, at_ms));
+            rules.confirm(at_ms, false)
         });
         assert_eq!(answers, [false, false, true]);
     }
 
     #[test]
     fn the_one_key_needs_the_rest() {
-        let mut onward = result();
-        let answers = [800.0, 2_300.0, 4_300.0].map(|at_ms| onward.confirm(at_ms, true));
+        let mut rules = result();
+        let answers = [800.0, 2_300.0, 4_300.0].map(|at_ms| rules.confirm(at_ms, true));
         assert_eq!(answers, [false, false, true]);
     }
 
     #[test]
-    fn a_player_who_wakes_up_as_the_round_ends_skips_nothing() {
-        let mut onward = result();
-        onward.page_appears(Page::Podium, 9_000.0);
+    fn a_player_who_end_up_as_the_round_ends_skips_nothing() {
+        let mut rules = result();
+        rules.page_appears(Page::Podium, 9_000.0);
         let presses = [(Left, 9_500.0), (Right, 9_800.0), (Left, 10_100.0)];
-        assert_eq!(presses.map(|it| onward.press(it)), [false; 3]);
+        assert_eq!(presses.map(|it| rules.press(it)), [false; 3]);
     }
 }

@@ -6,28 +6,28 @@ use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlElement};
 
-use crate::browser::gamepad::Gamepads;
-use crate::browser::keyboard::{self, Keyboard};
-use crate::browser::rest::Rest;
+use super::overlay::Overlay;
 use crate::browser::{self, clock};
+use crate::input::gamepad::Gamepads;
+use crate::input::keyboard::{self, Keyboard};
 use crate::view_model::Page;
 
 /// The button that continues. A player who is ready stays so, however often it presses.
 const BUTTON: &str = "main [aria-keyshortcuts=Enter]:not([aria-pressed=true])";
 
 /// Listens until it is dropped.
-pub(crate) struct OnwardKeys {
-    rest: Rc<Rest>,
+pub(crate) struct ContinueKeys {
+    overlay: Rc<Overlay>,
     /// Listens to both sides from the start of a round until the page that offers to go on is gone.
     _sides: Option<(Keyboard, Gamepads)>,
     _enter: EventListener,
 }
 
-impl OnwardKeys {
+impl ContinueKeys {
     /// `one_key` returns whether Enter and Space count in a round.
     pub(crate) fn new(one_key: fn() -> bool) -> Self {
-        let rest = Rest::new();
-        let listener = Rc::clone(&rest);
+        let overlay = Overlay::new();
+        let listener = Rc::clone(&overlay);
         let keydown = move |event: &Event| {
             // A control that has the focus gets the key, unless the key was taken as a press.
             let is_free = || {
@@ -35,7 +35,7 @@ impl OnwardKeys {
                     || find(":is(a, button, input, select, textarea):focus").is_none()
             };
             if is_confirmation(event)
-                && listener.tell(|onward| onward.confirm(event.time_stamp(), one_key()))
+                && listener.tell(|rules| rules.confirm(event.time_stamp(), one_key()))
                 && is_free()
                 && go_on()
             {
@@ -45,25 +45,25 @@ impl OnwardKeys {
         let options = EventListenerOptions::enable_prevent_default();
         let _enter =
             EventListener::new_with_options(&browser::window(), "keydown", options, keydown);
-        Self { rest, _sides: None, _enter }
+        Self { overlay, _sides: None, _enter }
     }
 
     /// Call this before a page is drawn. `extra_keys` returns whether A, D and gamepads play.
     pub(crate) fn show(&mut self, page: Page, extra_keys: fn() -> bool) {
-        if !self.rest.show(page) {
+        if !self.overlay.show(page) {
             return;
         }
         let listens = matches!(page, Page::Playing | Page::Tally | Page::Result | Page::Podium);
         self._sides = listens.then(|| {
-            let rest = Rc::clone(&self.rest);
+            let overlay = Rc::clone(&self.overlay);
             let press = move |press| {
-                if rest.tell(|onward| onward.press(press)) {
+                if overlay.tell(|rules| rules.press(press)) {
                     go_on();
                 }
             };
-            let rest = Rc::clone(&self.rest);
+            let overlay = Rc::clone(&self.overlay);
             let confirm = move || {
-                if rest.tell(|onward| onward.confirm(clock::time_stamp(), false)) {
+                if overlay.tell(|rules| rules.confirm(clock::time_stamp(), false)) {
                     go_on();
                 }
             };

@@ -1,0 +1,40 @@
+//! Holds back the controls that can't be taken back during a match, such as Back, until the player confirms them.
+
+use game::Control;
+use yew::Callback;
+
+use crate::browser::back::BackGuard;
+use crate::view_model::{Shown, is_needed_by_others, must_confirm};
+
+pub(super) struct Confirmation {
+    back: BackGuard,
+    /// A control that the player has used, and has not yet confirmed or cancelled.
+    unconfirmed: Option<Control>,
+}
+
+impl Confirmation {
+    pub(super) fn new(on_back: Callback<()>) -> Self {
+        let back = BackGuard::new(move || on_back.emit(()));
+        Self { back, unconfirmed: None }
+    }
+
+    pub(super) const fn unconfirmed(&self) -> Option<&Control> {
+        self.unconfirmed.as_ref()
+    }
+
+    /// Holds a control back until the player has answered the question about it.
+    pub(super) fn ask_about(&mut self, control: Control) {
+        self.unconfirmed = Some(control);
+    }
+
+    /// Ends the question, and returns the control that it was about.
+    pub(super) const fn end_question(&mut self) -> Option<Control> {
+        self.unconfirmed.take()
+    }
+
+    pub(super) fn before_drawing(&mut self, shown: Option<&Shown>) {
+        self.back.set_armed(shown.is_some_and(is_needed_by_others));
+        // A question must not outlive its match, or its answer would hit the next match.
+        self.unconfirmed.take_if(|control| !shown.is_some_and(|it| must_confirm(it, control)));
+    }
+}

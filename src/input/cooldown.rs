@@ -1,0 +1,84 @@
+//! The *cooldown* keeps a round's last presses and taps from hitting the next page's buttons.
+//!
+//! | module | job |
+//! | --- | --- |
+//! | [`rules`] | decides in plain Rust whether an input is meant for the new page |
+//! | [`keys`] | lets keys and gamepads press the button that continues, once the rules allow it |
+//! | [`overlay`] | shows the remaining time, and covers the places where taps have counted |
+//! | [`pointer_pause`] | makes controls that have just appeared or moved ignore pointers for a moment |
+
+mod keys;
+mod overlay;
+pub(super) mod pointer_pause;
+mod rules;
+
+use core::cell::RefCell;
+use std::rc::{Rc, Weak};
+
+use game::StartGate;
+
+use self::keys::ContinueKeys;
+use self::pointer_pause::PointerPause;
+use crate::memory::preferences;
+use crate::view_model::{Company, Page, Shown};
+
+/// The cooldown of a player's page.
+pub(crate) struct Cooldown {
+    listeners: Rc<RefCell<Listeners>>,
+    controls: Option<Controls>,
+}
+
+/// The state that determines which buttons a page has, and where they are.
+#[derive(Clone, Copy, PartialEq)]
+struct Controls {
+    page: Page,
+    start: Option<StartGate>,
+    has_pause: bool,
+    /// The knock that is asked about.
+    knock: Option<u32>,
+    has_question: bool,
+}
+
+struct Listeners {
+    pointers: PointerPause,
+    keys: ContinueKeys,
+}
+
+thread_local! {
+    /// The window has one set of listeners, also while a practice is shown in front of a lobby.
+    static LISTENERS: RefCell<Weak<RefCell<Listeners>>> = const { RefCell::new(Weak::new()) };
+}
+
+impl Cooldown {
+    pub(crate) fn new() -> Self {
+        let listeners = LISTENERS.with_borrow(Weak::upgrade).unwrap_or_else(|| {
+            let keys = ContinueKeys::new(preferences::wants_one_key);
+            Rc::new(RefCell::new(Listeners { pointers: PointerPause::new(), keys }))
+        });
+        LISTENERS.set(Rc::downgrade(&listeners));
+        Self { listeners, controls: None }
+    }
+
+    /// `knock` and `has_question` say which questions will lie above the page.
+    pub(crate) fn before_drawing(
+        &mut self,
+        page: Page,
+        shown: Option<&Shown>,
+        knock: Option<u32>,
+        has_question: bool,
+    ) {
+        let mut listeners = self.listeners.borrow_mut();
+        let is_duel = shown.is_some_and(|it| it.company() == Company::Partner);
+        listeners.keys.show(page, if is_duel { || true } else { preferences::wants_extra_keys });
+        let page = page.heading_of();
+        let snapshot = shown.and_then(Shown::snapshot);
+        let has_pause = snapshot.is_some_and(|snapshot| snapshot.next_in.is_some());
+        let start = snapshot.map(|snapshot| snapshot.start);
+        let now = Controls { page, start, has_pause, knock, has_question };
+        if let Some(before) = self.controls.replace(now).filter(|&before| before != now) {
+            listeners.pointers.controls_change(
+                before.page != page && (before.page == Page::Playing || page == Page::Podium),
+            );
+        }
+    }
+}
