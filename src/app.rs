@@ -28,8 +28,8 @@ use crate::browser::focus::PageFocus;
 use crate::browser::{address, random};
 use crate::components::Preference;
 use crate::input::shortcuts;
-use crate::memory::identity::Identity;
-use crate::memory::{person, preferences, scores};
+use crate::storage::identity::Identity;
+use crate::storage::{person, preferences, scores};
 use crate::view_model::{Page, Pasted, Route, Shortcut};
 
 pub use mount::mount;

@@ -5,3 +5,4 @@ pub mod net;
 pub(crate) mod pages;
 
 pub use crate::input::keyboard;
+pub use crate::view_model::Highlights as Emphasis;

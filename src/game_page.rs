@@ -23,9 +23,9 @@ mod reception;
 mod records;
 mod sharing;
 mod statistics;
-mod surroundings;
 mod view;
 mod way_back;
+mod window_state;
 
 use std::rc::Rc;
 
@@ -40,13 +40,13 @@ use self::entry::Entry;
 use self::notices::Notices;
 use self::playing::Playing;
 use self::reception::Reception;
-use self::surroundings::Surroundings;
+use self::window_state::WindowState;
 use crate::browser::focus::PageFocus;
 use crate::browser::{self, address};
 use crate::components::Preference;
 use crate::driver;
 use crate::input::cooldown::Cooldown;
-use crate::memory::{identity, solo_result};
+use crate::storage::{identity, solo_result};
 use crate::text;
 use crate::view_model::{self, Effect, GameView, Page};
 
@@ -104,14 +104,14 @@ pub(crate) enum Msg {
     Entry(entry::Msg),
     Reception(reception::Msg),
     Notices(notices::Msg),
-    Surroundings(surroundings::Msg),
+    WindowState(window_state::Msg),
 }
 
 pub(crate) struct GamePage {
     entry: Entry,
     reception: Reception,
     notices: Notices,
-    surroundings: Surroundings,
+    window_state: WindowState,
     /// This and `confirmation` are `None` on a display, which nobody touches.
     cooldown: Option<Cooldown>,
     confirmation: Option<Confirmation>,
@@ -144,7 +144,7 @@ impl Component for GamePage {
         let confirmation = (!is_display).then(|| Confirmation::new(on_back));
         let mut page = Self {
             cooldown: (!is_display).then(Cooldown::new),
-            surroundings: Surroundings::new(game.is_some(), link.callback(Msg::Surroundings)),
+            window_state: WindowState::new(game.is_some(), link.callback(Msg::WindowState)),
             entry,
             reception: Reception::new(is_display, &link.callback(Msg::Reception)),
             notices: Notices::new(link.callback(Msg::Notices)),
@@ -257,10 +257,10 @@ impl GamePage {
             Msg::Reception(msg) => return self.reception.update(msg, self.entry.playing()),
             Msg::Notices(msg) => self.notices.update(msg),
             // The session gave up for lack of a network, so the page tries again as its button would.
-            Msg::Surroundings(surroundings::Msg::Online(true)) if self.lacks_server() => {
+            Msg::WindowState(window_state::Msg::Online(true)) if self.lacks_server() => {
                 address::reload();
             }
-            Msg::Surroundings(msg) => return self.surroundings.update(msg),
+            Msg::WindowState(msg) => return self.window_state.update(msg),
         }
         true
     }

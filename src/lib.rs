@@ -9,7 +9,7 @@
 //! | [`browser`] | wraps the other Web APIs that only the game uses, such as the clipboard and the canvas |
 //! | [`shell`](seesaw_yew::shell), of `seesaw-yew` | has what any room needs: the network, the keys, the alarm and the tab's identity |
 //! | `driver` | feeds a [`game::Session`] with keys, time and messages, and carries out its commands |
-//! | `memory` | stores the player's identity and preferences in the browser |
+//! | `storage` | stores the player's identity and preferences in the browser |
 //! | `game_page` | passes the driver's views to the view model, and carries out the effects that it returns |
 //! | `view_model` | computes in plain Rust what to show of a [`game::Snapshot`] |
 //! | `text` | supplies every text in the reader's language |
@@ -26,8 +26,8 @@ mod components;
 mod driver;
 mod game_page;
 mod input;
-mod memory;
 pub mod pages;
+mod storage;
 mod text;
 mod view_model;
 

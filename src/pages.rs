@@ -17,9 +17,10 @@ mod solo_result;
 mod tv;
 mod undecided;
 
+pub use crate::compat::Emphasis;
 pub use crate::compat::pages::{game_menu, lobby, podium, result, round};
 pub use crate::components::SharedLink;
-pub use crate::view_model::{Best, Emphasis, Recording};
+pub use crate::view_model::{Best, Recording};
 pub(crate) use connecting::{Connecting, Door};
 pub use connecting::{Knocking, KnockingProps};
 pub(crate) use duel::Duel;

@@ -5,7 +5,7 @@ use protocol::invitation::Invitation;
 use protocol::join_code::JoinCode;
 
 use crate::browser::{self, address};
-use crate::memory::identity::Identity;
+use crate::storage::identity::Identity;
 use crate::view_model::Route;
 
 /// The content of the window.

@@ -8,9 +8,9 @@ use yew::prelude::*;
 use crate::browser::focus;
 use crate::input::key_sets;
 use crate::input::one_key::OneKey;
-use crate::memory::preferences;
 use crate::pages::Landing;
-use crate::view_model::{Lesson, Press, Trial};
+use crate::storage::preferences;
+use crate::view_model::{FirstPresses, Lesson, Press};
 
 /// The properties of [`Home`]. Those passed on to [`Landing`] are described there.
 #[derive(PartialEq, Properties)]
@@ -27,11 +27,11 @@ pub(super) struct HomeProps {
 /// The landing page with its keys and its counts.
 #[component]
 pub(super) fn Home(props: &HomeProps) -> Html {
-    let (trial, redraw) = (use_mut_ref(Trial::default), use_force_update());
+    let (first_presses, redraw) = (use_mut_ref(FirstPresses::default), use_force_update());
     let on_press = use_callback((), {
-        let (trial, on_play) = (trial.clone(), props.on_play.clone());
+        let (first_presses, on_play) = (first_presses.clone(), props.on_play.clone());
         move |(direction, _): Press, ()| {
-            let before = trial.replace_with(|trial| trial.after(direction));
+            let before = first_presses.replace_with(|first_presses| first_presses.after(direction));
             if before.after(direction).lesson() != Lesson::Learned {
                 redraw.force_update();
             } else if before.lesson() != Lesson::Learned {
@@ -48,9 +48,9 @@ pub(super) fn Home(props: &HomeProps) -> Html {
         let one_key = OneKey::listen(Rc::default(), preferences::wants_one_key, press);
         move || drop((keys, one_key))
     });
-    let trial = *trial.borrow();
+    let first_presses = *first_presses.borrow();
     html! {
-        <Landing {trial} colour={props.colour} best={props.best} way_back={props.way_back.clone()}
+        <Landing {first_presses} colour={props.colour} best={props.best} way_back={props.way_back.clone()}
             form={props.form.clone()} tv={props.tv.clone()} {on_press} />
     }
 }

@@ -7,7 +7,7 @@ use gloo::timers::callback::Timeout;
 
 use super::{App, Msg};
 use crate::browser::{self, address, crash};
-use crate::memory::{preferences, solo_result};
+use crate::storage::{preferences, solo_result};
 use crate::text;
 
 /// How long the first page waits for the texts of its language, in milliseconds.

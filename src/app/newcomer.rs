@@ -11,10 +11,10 @@ use yew::Callback;
 use super::second_part::SecondPart;
 use crate::browser::{self, random};
 use crate::driver::warm_up;
-use crate::memory::identity::{self, Identity};
-use crate::memory::other_tabs::{self, Probe, Takeover};
-use crate::memory::person;
-use crate::memory::shared_notes::{HOSTED_LOBBIES, SECOND_PLAYERS};
+use crate::storage::identity::{self, Identity};
+use crate::storage::other_tabs::{self, Probe, Takeover};
+use crate::storage::person;
+use crate::storage::shared_notes::{HOSTED_LOBBIES, SECOND_PLAYERS};
 
 /// What is known of a player in another tab.
 #[derive(Clone, Copy, PartialEq, Eq)]

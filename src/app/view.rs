@@ -15,9 +15,9 @@ use super::{App, Msg};
 use crate::browser::{self, address};
 use crate::components::{Device, NameForm, PreferencesProps, StartForm, TvChoiceProps, menu};
 use crate::game_page::{GamePageProps, KnockPageProps, WayBackProps};
-use crate::memory::scores::Scores;
-use crate::memory::{person, preferences};
 use crate::pages::{Connecting, FailurePage, Join};
+use crate::storage::scores::Scores;
+use crate::storage::{person, preferences};
 use crate::text::{self, Keys, Language, Remedy};
 use crate::view_model::Route;
 

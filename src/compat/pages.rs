@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::components::{Canvas, Invitation, SharedLink};
 use crate::pages::{GameMenu, Lobby, Podium, Round, RoundResult};
-use crate::view_model::{self, Best, Emphasis, Recording};
+use crate::view_model::{self, Best, Highlights, Recording};
 
 /// The lobby. `sounds` and `reactions` are the switches for those preferences. `on_press` receives the direction of the
 /// touched paddle, and the event's time stamp in milliseconds.
@@ -29,11 +29,11 @@ pub fn lobby(
 /// A round, from the countdown to the tally. `on_press` is the same as in [`lobby`].
 pub fn round(
     snapshot: &Snapshot,
-    emphasis: Emphasis,
+    highlights: Highlights,
     on_press: &Callback<(Direction, f64)>,
 ) -> Html {
     let snapshot = Rc::new(snapshot.clone());
-    let canvas = Canvas::still(Rc::clone(&snapshot), emphasis);
+    let canvas = Canvas::still(Rc::clone(&snapshot), highlights);
     html! { <Round {snapshot} {canvas} {on_press} /> }
 }
 

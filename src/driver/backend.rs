@@ -14,7 +14,7 @@ use seesaw_yew::shell::platform::Platform;
 
 use crate::browser::keys::KeyPair;
 use crate::browser::{self, clock};
-use crate::memory::identity::Identity;
+use crate::storage::identity::Identity;
 
 /// Makes the key pair of the new player who will have this token, starts WebRTC and fetches the ICE servers. This is
 /// small enough for the app's first part, so it runs while the second part is loaded.

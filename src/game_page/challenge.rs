@@ -6,7 +6,7 @@ use protocol::settings::Settings;
 
 use super::bots;
 use crate::browser::address;
-use crate::memory::scores::Scores;
+use crate::storage::scores::Scores;
 use crate::text;
 use crate::view_model::{PlayedRound, Route};
 

@@ -4,8 +4,9 @@ use yew::prelude::*;
 
 use super::{GamePage, GamePageProps};
 use crate::browser;
-use crate::components::{Preference, Switch, icon};
-use crate::memory::preferences;
+use crate::components::icon;
+use crate::components::{Preference, Switch};
+use crate::storage::preferences;
 use crate::text::Words;
 
 /// The offer to turn the sounds on, while it is due.

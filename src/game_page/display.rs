@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::browser::{address, sound};
 use crate::components::{Preference, sound_switch, use_wake_lock, use_words};
-use crate::memory::preferences;
+use crate::storage::preferences;
 
 /// The interval for polling whether sound is allowed, in milliseconds. The browser's own event would fire in the middle
 /// of a click, and the rest of that click would then turn the sound off again.

@@ -17,10 +17,10 @@ use super::playing::{self, Playing};
 use crate::browser::keys::KeyPair;
 use crate::browser::{self, address, clock, page_lifecycle, random};
 use crate::driver::BackendChoice;
-use crate::memory::identity::{self, Identity};
-use crate::memory::other_tabs::{self, Probe};
-use crate::memory::scores::Scores;
-use crate::memory::{last_game, person, solo_result};
+use crate::storage::identity::{self, Identity};
+use crate::storage::other_tabs::{self, Probe};
+use crate::storage::scores::Scores;
+use crate::storage::{last_game, person, solo_result};
 use crate::text;
 use crate::view_model::{Company, FinishedRound, Page, Route, Seat};
 

@@ -8,7 +8,7 @@ use protocol::id::PlayerId;
 
 use crate::browser::{self, page_lifecycle, reactions, sound, vibration};
 use crate::driver::Callbacks;
-use crate::memory::preferences;
+use crate::storage::preferences;
 use crate::text;
 use crate::view_model::{self, Cue, Cues, GameView};
 

@@ -5,7 +5,7 @@ use protocol::id::GameId;
 use protocol::name::Name;
 
 use crate::browser::page_lifecycle;
-use crate::memory::shared_notes::HOSTED_LOBBIES;
+use crate::storage::shared_notes::HOSTED_LOBBIES;
 
 /// The note for the other tabs. It is removed when this is dropped, and when the page is closed.
 pub(super) struct HostedLobby {

@@ -10,8 +10,8 @@ use super::failed::Failed;
 use crate::browser::focus::PageFocus;
 use crate::browser::{clock, online, random};
 use crate::driver::ReceptionDriver;
-use crate::memory::last_game;
 use crate::pages::{Door, KnockingProps};
+use crate::storage::last_game;
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::Page;
 

@@ -6,8 +6,8 @@ use super::controls::{friends_label, reactions};
 use super::playing::Playing;
 use super::{GamePage, Msg, entry, sharing};
 use crate::browser::address;
-use crate::memory::person;
 use crate::pages::{Duel, Podium, Round, RoundResult, SoloResult, Tv, Undecided, undecided_on_tv};
+use crate::storage::person;
 use crate::view_model::{Company, FinishedRound, GameView, Page, Recording, Route};
 
 pub(super) fn draw(
@@ -19,7 +19,7 @@ pub(super) fn draw(
     let words = ctx.props().language.words();
     let (shown, records, driver) = (playing.shown(), playing.records(), playing.driver());
     let (props, snapshot, origin) =
-        (ctx.props(), &view.snapshot, game.surroundings.origin.as_deref());
+        (ctx.props(), &view.snapshot, game.window_state.origin.as_deref());
     let on_control = ctx.link().callback(Msg::Control);
     let scorecard = || view.scorecard.clone();
     let reaction_switch = || props.game.map(|_| reactions(ctx));
@@ -75,7 +75,7 @@ pub(super) fn solo_result(
 fn challenge(game: &GamePage, packed: Option<&str>) -> Html {
     html! {
         if let Some(packed) = packed {
-            <sharing::Challenge url={address::link_to_challenge(packed, game.surroundings.origin.as_deref())} />
+            <sharing::Challenge url={address::link_to_challenge(packed, game.window_state.origin.as_deref())} />
         }
     }
 }

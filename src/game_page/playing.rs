@@ -14,10 +14,10 @@ use super::hosted_lobby::HostedLobby;
 use super::records::Records;
 use crate::browser::address;
 use crate::driver::{self, BackendChoice, Driver};
-use crate::memory::identity::{self, Identity};
-use crate::memory::other_tabs::{self, TabResponder};
-use crate::memory::shared_notes::SECOND_PLAYERS;
-use crate::memory::{last_game, match_settings, person, preferences};
+use crate::storage::identity::{self, Identity};
+use crate::storage::other_tabs::{self, TabResponder};
+use crate::storage::shared_notes::SECOND_PLAYERS;
+use crate::storage::{last_game, match_settings, person, preferences};
 use crate::view_model::{self, Company, FinishedRound, GameView, Page, Score, Shown};
 
 pub(super) struct Callbacks {

@@ -8,7 +8,7 @@ use yew::Callback;
 use super::playing::Playing;
 use crate::browser::{clock, random};
 use crate::driver::ReceptionDriver;
-use crate::memory::identity;
+use crate::storage::identity;
 use crate::text;
 use crate::view_model::{Company, Page};
 

@@ -6,7 +6,7 @@ use practice::Ghost;
 use protocol::delta::Profile;
 
 use super::challenge;
-use crate::memory::scores::Scores;
+use crate::storage::scores::Scores;
 use crate::view_model::{self, Best, PressLog, Progress, Recording, Score};
 
 /// The records of one game.

@@ -16,11 +16,11 @@ use super::statistics::StatisticsPanel;
 use super::{GamePage, GamePageProps, Msg, WaitingLobby, match_pages, notices, question};
 use crate::browser::{self, address};
 use crate::components::{
-    Lasting, NameForm, Preference, Preferences, ReactionPictures, Room, menu, sound_switch,
+    DelayedWarning, NameForm, Preference, Preferences, ReactionPictures, Room, menu, sound_switch,
 };
-use crate::memory::scores::Scores;
-use crate::memory::{person, preferences};
 use crate::pages::{Connecting, GameMenu, Join, Lobby};
+use crate::storage::scores::Scores;
+use crate::storage::{person, preferences};
 use crate::text::{self, Failure, Remedy};
 use crate::view_model::{self, Company, GameView, Page, Recording};
 
@@ -32,8 +32,8 @@ impl GamePage {
             return self.practice_meanwhile(ctx);
         }
         let (props, snapshot) = (ctx.props(), self.entry.snapshot());
-        let is_offline = !self.surroundings.is_online && props.game.is_some();
-        let presses_are_lost = !self.surroundings.has_focus
+        let is_offline = !self.window_state.is_online && props.game.is_some();
+        let presses_are_lost = !self.window_state.has_focus
             && snapshot.is_some_and(|it| view_model::takes_presses(it));
         let (code, reception) = (self.reception.code(), self.reception.switch());
         let caveats = self.entry.playing().and_then(|it| text::caveats(words, it.shown().view()?));
@@ -45,7 +45,7 @@ impl GamePage {
             <>
                 // While this warning is shown, the style sheet hides what the page says about the host.
                 <p class={classes!("offline", props.is_display.then_some("on-tv"))} role="status">
-                    <Lasting warning={is_offline.then(|| words.no_network())} />
+                    <DelayedWarning warning={is_offline.then(|| words.no_network())} />
                 </p>
                 { self.question(ctx).unwrap_or_default() }
                 <ContextProvider<Rc<Room>> context={room}>
@@ -189,9 +189,9 @@ impl GamePage {
                 return match_pages::solo_result(self, ctx, round, Recording::default());
             }
             State::Keyless => {
-                text::failure(words, Ending::ServerUnreachable, self.surroundings.is_online)
+                text::failure(words, Ending::ServerUnreachable, self.window_state.is_online)
             }
-            State::Elsewhere => text::failure(words, Ending::Replaced, self.surroundings.is_online),
+            State::Elsewhere => text::failure(words, Ending::Replaced, self.window_state.is_online),
             State::Unreadable => text::unreadable_challenge(words),
         };
         page_of_failure(ctx, failure)
@@ -207,7 +207,7 @@ impl GamePage {
                     reaction_switch={reactions(ctx)} on_control={ctx.link().callback(Msg::Control)}
                     on_press={playing.driver().on_press()} on_bots={ctx.link().callback(|_| Msg::Meanwhile(true))} />
             },
-            Page::Connecting if !self.surroundings.is_online => connecting(words.no_network()),
+            Page::Connecting if !self.window_state.is_online => connecting(words.no_network()),
             Page::Connecting if snapshot.connection == Connection::HostAbsent => {
                 let on_cancel = ctx.props().on_leave.reform(|_| ());
                 html! { <Connecting status={words.awaiting_host()} {on_cancel} /> }
@@ -219,7 +219,7 @@ impl GamePage {
                 text::failure_of(
                     words,
                     snapshot.connection,
-                    self.surroundings.is_online,
+                    self.window_state.is_online,
                     view.obstacle,
                 ),
             ),
@@ -230,7 +230,7 @@ impl GamePage {
     }
 
     fn invite(&self, snapshot: &Snapshot) -> Html {
-        let origin = self.surroundings.origin.clone();
+        let origin = self.window_state.origin.clone();
         html! { <Invite invitation={snapshot.invitation} {origin} is_closed={snapshot.door_closed} /> }
     }
 }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::browser::{clock, random};
 use crate::driver::ReceptionDriver;
-use crate::memory::last_game;
+use crate::storage::last_game;
 use crate::text::Language;
 
 #[derive(PartialEq, Properties)]

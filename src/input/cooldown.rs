@@ -19,7 +19,7 @@ use game::StartGate;
 
 use self::keys::ContinueKeys;
 use self::pointer_pause::PointerPause;
-use crate::memory::preferences;
+use crate::storage::preferences;
 use crate::view_model::{Company, Page, Shown};
 
 /// The cooldown of a player's page.

@@ -10,7 +10,7 @@ use super::gamepad::Gamepads;
 use super::key_sets;
 use super::keyboard::Keyboard;
 use super::one_key::OneKey;
-use crate::memory::preferences;
+use crate::storage::preferences;
 use crate::view_model::{self, Press, Seat, Seating};
 
 /// Listens until it is dropped.

@@ -6,7 +6,8 @@ use game::{Direction, Phase, Snapshot};
 use protocol::delta::Participation;
 use yew::prelude::*;
 
-use crate::components::{canvas, keycaps};
+use crate::components::canvas;
+use crate::components::keycaps;
 use crate::text::{self, Keys, Words};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Lesson, Penalty};

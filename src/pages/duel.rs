@@ -5,9 +5,8 @@ use std::rc::Rc;
 use game::{Phase, Snapshot};
 use yew::prelude::*;
 
-use crate::components::{
-    Canvas, LostFocus, Paddles, canvas, keycaps, use_canvas, use_keys, use_words,
-};
+use crate::components::canvas;
+use crate::components::{Canvas, LostFocus, Paddles, keycaps, use_canvas, use_keys, use_words};
 use crate::text::{self, Keys, Words};
 use crate::view_model::canvas::Drawable;
 use crate::view_model::{self, Duellist, Press, Seat};

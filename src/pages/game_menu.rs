@@ -8,7 +8,8 @@ use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use super::parts::{end_match, profile};
-use crate::components::{GameCode, NameForm, Sheet, Switch, WhoMayJoin, group, icon, use_words};
+use crate::components::icon;
+use crate::components::{GameCode, NameForm, Sheet, Switch, WhoMayJoin, group, use_words};
 use crate::text::{self, Words};
 use crate::view_model::{self, Page, taken_colours};
 

@@ -5,12 +5,12 @@ use yew::prelude::*;
 
 use crate::components::{Frame, Paddles, PlainSeesaw, Rider, Sheet, keycaps, use_keys, use_words};
 use crate::text;
-use crate::view_model::{DUEL_LINK, LAB_LINK, Lesson, Mood, Page, Press, Trial};
+use crate::view_model::{DUEL_LINK, FirstPresses, LAB_LINK, Lesson, Mood, Page, Press};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct LandingProps {
     /// The presses so far.
-    pub(crate) trial: Trial,
+    pub(crate) first_presses: FirstPresses,
     /// The person's character.
     pub(crate) colour: Colour,
     /// The person's best score.
@@ -28,19 +28,19 @@ pub(crate) struct LandingProps {
 #[component]
 pub(crate) fn Landing(props: &LandingProps) -> Html {
     let (words, keys) = (use_words(), use_keys());
-    let &LandingProps { trial, colour, best, .. } = props;
+    let &LandingProps { first_presses, colour, best, .. } = props;
     let is_in_form = use_state_eq(|| false);
     let on_focus = |is_in| {
         let is_in_form = is_in_form.setter();
         move |_: FocusEvent| is_in_form.set(is_in)
     };
-    let lesson = trial.lesson();
+    let lesson = first_presses.lesson();
     let mood = if matches!(lesson, Lesson::ScoreStaysZero(_)) { Mood::Worried } else { Mood::Glad };
     html! {
         <Frame page={Page::Landing}>
             <div class="hero" data-tried={(lesson != Lesson::Rule).then_some("")}>
                 <h1 tabindex="-1">{ words.title() }</h1>
-                <PlainSeesaw balance={trial.balance()} rider={Rider { colour, mood, presses: trial.presses() }} />
+                <PlainSeesaw balance={first_presses.balance()} rider={Rider { colour, mood, presses: first_presses.presses() }} />
                 <p class="tagline" role="status">
                     if *is_in_form {
                         <span class="for-keys">{ keycaps(keys.choose(words.leave_the_form())) }</span>

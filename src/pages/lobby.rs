@@ -7,9 +7,10 @@ use protocol::delta::{Profile, Team};
 use yew::prelude::*;
 
 use super::parts::{MainAction, Waiting, profile, rest, trouble};
+use crate::components::icon;
 use crate::components::{
     Crowd, EarlyEnd, Frame, GameCode, Paddles, ReactionSheet, SettingsForm, Sheet, WhoMayJoin,
-    icon, keycaps, party_card, show_sheet, use_keys, use_words,
+    keycaps, party_card, show_sheet, use_keys, use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model::{self, Balance, Page, Press};

@@ -7,14 +7,14 @@ use protocol::delta::{Participation, Profile};
 use yew::prelude::*;
 
 use crate::components::{
-    ControlProps, InOpenSheet, Lasting, SnapshotProps, keycaps, use_keys, use_words,
+    ControlProps, DelayedWarning, InOpenSheet, SnapshotProps, keycaps, use_keys, use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model;
 
 /// A message about the connection, if something is wrong with it.
 pub(super) fn trouble(words: &Words, snapshot: &Snapshot) -> Html {
-    html! { <p class="trouble" role="status"><Lasting warning={text::trouble(words, snapshot)} /></p> }
+    html! { <p class="trouble" role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p> }
 }
 
 /// This player's current profile; `None` before it is in the game.

@@ -7,9 +7,10 @@ use yew::prelude::*;
 
 use super::commentary::commentary;
 use super::parts::trouble;
+use crate::components::canvas;
 use crate::components::{
-    Canvas, Clock, LostFocus, Paddles, TrafficLight, canvas, dots, is_announcing, keycaps,
-    racetrack, taps_beside_paddles, use_canvas, use_keys, use_words,
+    Canvas, Clock, LostFocus, Paddles, TrafficLight, dots, is_announcing, keycaps, racetrack,
+    taps_beside_paddles, use_canvas, use_keys, use_words,
 };
 use crate::text::{self, Keys, Words};
 use crate::view_model::canvas::Drawable;

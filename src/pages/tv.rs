@@ -8,8 +8,8 @@ use yew::prelude::*;
 
 use super::round::round_on_tv;
 use crate::components::{
-    Canvas, Caveats, Crowd, EarlyEnd, GameCode, Lasting, QrCode, SharedLink, Verdict, awards,
-    confetti, dots, keycaps, line_up, standing, steps, use_canvas, use_room, use_words,
+    Canvas, Caveats, Crowd, DelayedWarning, EarlyEnd, GameCode, QrCode, SharedLink, Verdict,
+    awards, confetti, dots, keycaps, line_up, standing, steps, use_canvas, use_room, use_words,
 };
 use crate::text::{self, Words};
 use crate::view_model::{self, Page, Scorecard};
@@ -55,7 +55,7 @@ pub(crate) fn Tv(TvProps { snapshot, canvas, link, scorecard }: &TvProps) -> Htm
             <footer>
                 <p class="waiting">{ line }</p>
                 if page != Page::Lobby && !can_be_joined(snapshot) {
-                    <p role="status"><Lasting warning={text::trouble(words, snapshot)} /></p>
+                    <p role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
                 } else if page != Page::Lobby && !snapshot.door_closed {
                     <p class="way-in">{ link.site() }{ " " }<GameCode /></p>
                 }
@@ -76,7 +76,7 @@ fn lobby(words: &Words, snapshot: &Rc<Snapshot>, link: &SharedLink, has_code: bo
                 <div>
                     <h1 tabindex="-1">{ words.title() }</h1>
                     if !can_be_joined(snapshot) {
-                        <p class="how" role="status"><Lasting warning={text::trouble(words, snapshot)} /></p>
+                        <p class="how" role="status"><DelayedWarning warning={text::trouble(words, snapshot)} /></p>
                     } else if snapshot.door_closed {
                         <p class="how">{ words.door_is_closed() }</p>
                     } else {

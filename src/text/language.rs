@@ -1,7 +1,7 @@
 //! The languages of the interface, and the one that is in use.
 //!
 //! English is part of the app. The page offers the others: each is a catalogue in a file of its own,
-//! which a browser fetches only when its reader needs it. Fetching is `memory::preferences`' job.
+//! which a browser fetches only when its reader needs it. Fetching is `storage::preferences`' job.
 //!
 //! The language is a property of the whole page, like its theme. The root component hands it to the others.
 

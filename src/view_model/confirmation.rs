@@ -35,7 +35,7 @@ mod tests {
     use protocol::id::PlayerId;
 
     use super::*;
-    use crate::view_model::player::tests::snapshot;
+    use crate::view_model::shared::player::tests::snapshot;
 
     const RESULT: Phase = Phase::Result { winners: Vec::new(), last: false };
 

@@ -5,9 +5,9 @@ use std::rc::Rc;
 use game::Snapshot;
 
 use super::game_view::GameView;
-use super::news::news;
-use super::rhythm::{Feedback, Rhythm};
-use super::sounds::{Note, beat, notes};
+use super::round::news::news;
+use super::round::rhythm::{Feedback, Rhythm};
+use super::round::sounds::{Note, beat, notes};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Cue {
@@ -44,7 +44,7 @@ mod tests {
 
     use super::*;
     use crate::view_model::News;
-    use crate::view_model::rhythm::tests::playing;
+    use crate::view_model::round::rhythm::tests::playing;
 
     fn first_cues(phase: Phase, is_undecided: bool) -> Vec<Cue> {
         let snapshot = Snapshot { phase, ..playing(0, 1, 0) };

@@ -13,13 +13,13 @@ use protocol::settings::Settings;
 use protocol::stage::RoundId;
 use room::Event;
 
-use super::connection::ConnectionHistory;
-use super::duel::has_tried_both_sides;
-use super::early_end::was_ended_early;
 use super::game_view::GameView;
-use super::news::{News, news};
-use super::page::Page;
-use super::player::colour_to_take;
+use super::results::early_end::was_ended_early;
+use super::round::duel::has_tried_both_sides;
+use super::round::news::{News, news};
+use super::shared::connection::ConnectionHistory;
+use super::shared::page::Page;
+use super::shared::player::colour_to_take;
 
 /// Something that the game page does.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -259,7 +259,7 @@ mod tests {
     use core::time::Duration;
 
     use super::*;
-    use crate::view_model::player::tests::snapshot;
+    use crate::view_model::shared::player::tests::snapshot;
     use game::Phase;
     use protocol::name::Name;
 

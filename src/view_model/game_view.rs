@@ -8,8 +8,8 @@ use protocol::id::PlayerId;
 use protocol::name::Name;
 use protocol::stage::RoundId;
 
-use super::page::Page;
-use super::scorecard::Scorecard;
+use super::results::scorecard::Scorecard;
+use super::shared::page::Page;
 
 /// The session's snapshot, and the details that only this app shows.
 #[derive(Clone, Debug, PartialEq)]

@@ -14,7 +14,7 @@
 // 6. In `crates/game/src/session/rounds/calls.rs`, make the host switch the match to the setting's default when a guest
 //    lacks the feature. To switch, the host announces the current stage of the match again, with the default value. The
 //    host must not decide this before the guest's first `Pull` message has arrived (step 5).
-// 7. Add the setting to the form in `src/components/settings.rs`, and to the simulated matches in
+// 7. Add the setting to the form in `src/components/lobby/settings.rs`, and to the simulated matches in
 //    `testing/simulation/src/plan.rs`. If the setting changes who wins, add it to `crates/game/src/rules.rs` too.
 // 8. Test the setting with a newcomer, with an older guest and with a change of host. Then run `cargo xtask sim`.
 

@@ -40,7 +40,7 @@ const ROWS: &[Row] = &[
             "crate::driver::warm_up",
             "crate::game_page",
             "crate::input",
-            "crate::memory",
+            "crate::storage",
             "crate::pages",
             "crate::text",
             "crate::view_model",
@@ -52,7 +52,7 @@ const ROWS: &[Row] = &[
             "yew",
         ],
     ),
-    // The controller of a game. It reaches the browser through `browser` and `memory`.
+    // The controller of a game. It reaches the browser through `browser` and `storage`.
     (
         "game_page",
         &[
@@ -60,7 +60,7 @@ const ROWS: &[Row] = &[
             "crate::components",
             "crate::driver",
             "crate::input",
-            "crate::memory",
+            "crate::storage",
             "crate::pages",
             "crate::text",
             "crate::view_model",
@@ -111,13 +111,13 @@ const ROWS: &[Row] = &[
             "yew::prelude",
         ],
     ),
-    // Feeds the session. It reaches the browser through `browser`, `memory` and the shell.
+    // Feeds the session. It reaches the browser through `browser`, `storage` and the shell.
     (
         "driver",
         &[
             "crate::browser",
             "crate::input",
-            "crate::memory",
+            "crate::storage",
             "crate::view_model",
             "game",
             "gloo::events",
@@ -132,7 +132,7 @@ const ROWS: &[Row] = &[
         ],
     ),
     (
-        "memory",
+        "storage",
         &[
             "crate::browser",
             "crate::text",
@@ -162,7 +162,7 @@ const ROWS: &[Row] = &[
         "input",
         &[
             "crate::browser",
-            "crate::memory::preferences",
+            "crate::storage::preferences",
             "crate::view_model",
             "game",
             "gloo::events",

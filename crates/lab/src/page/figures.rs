@@ -79,7 +79,7 @@ mod tests {
     /// The lab is a module of its own, and can't call the app's code.
     #[test]
     fn the_characters_are_those_of_the_game() {
-        let game = include_str!("../../../../src/view_model/character.rs");
+        let game = include_str!("../../../../src/view_model/shared/character.rs");
         let shapes = CHARACTERS
             .into_iter()
             .flat_map(|(_, shape, face)| [format!("{shape:?}"), format!("{face:?}")]);

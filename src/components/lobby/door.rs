@@ -1,0 +1,52 @@
+//! The host's choice of who may join.
+
+use game::Control;
+use yew::prelude::*;
+
+use crate::components::{ControlProps, use_room, use_words};
+
+/// The choices, in the order of their texts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Admission {
+    Everybody,
+    AskAboutCode,
+    Nobody,
+}
+
+/// One choice between an open game, a host who is asked and a closed game, and the button that replaces the link.
+#[component]
+pub(crate) fn WhoMayJoin(ControlProps { snapshot, on_control }: &ControlProps) -> Html {
+    let (words, room) = (use_words(), use_room());
+    let chosen = match room.reception {
+        _ if snapshot.door_closed => Admission::Nobody,
+        Some((true, _)) => Admission::Everybody,
+        _ => Admission::AskAboutCode,
+    };
+    let radio = |admission: Admission| {
+        let (on_control, reception) = (on_control.clone(), room.reception.clone());
+        // The browser also fires `click` when an arrow key selects a radio button.
+        let onclick = move |_| {
+            if let Some((_, on_open)) =
+                reception.as_ref().filter(|_| admission != Admission::Nobody)
+            {
+                on_open.emit(admission == Admission::Everybody);
+            }
+            on_control.emit(Control::CloseDoor(admission == Admission::Nobody));
+        };
+        // Until the host holds the game's code, nobody can join by it.
+        let disabled = admission == Admission::Everybody && room.reception.is_none();
+        html! {
+            <label>
+                <input type="radio" name="admission" checked={admission == chosen} {disabled} {onclick} />
+                <span>{ words.admissions()[admission as usize] }</span>
+            </label>
+        }
+    };
+    html! {
+        <fieldset class="group door">
+            <legend>{ words.who_may_join() }</legend>
+            { for [Admission::Everybody, Admission::AskAboutCode, Admission::Nobody].map(radio) }
+            <button onclick={on_control.reform(|_| Control::ReplaceLink)}>{ words.replace_link() }</button>
+        </fieldset>
+    }
+}

@@ -1,0 +1,150 @@
+//! The table of players, at the end of a round and of a match.
+
+use core::cmp::Reverse;
+use std::rc::Rc;
+
+use game::{Phase, PlayerSnapshot, Snapshot};
+use protocol::delta::Participation;
+use yew::prelude::*;
+
+use crate::components::shared::mark::character;
+use crate::components::use_words;
+use crate::text::{self, Words};
+use crate::view_model::{self, Mood};
+
+/// A column after that of the player.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Column {
+    Place,
+    Right,
+    Left,
+    Balanced,
+    /// The balanced presses of the whole match.
+    Total,
+    Points,
+}
+
+impl Column {
+    /// The visible heading. The narrow columns that count a key show its arrow.
+    fn sign(self, words: &Words) -> &'static str {
+        match self {
+            Self::Right => "→",
+            Self::Left => "←",
+            other => other.heading(words),
+        }
+    }
+
+    fn heading(self, words: &Words) -> &'static str {
+        match self {
+            Self::Place => words.place(),
+            Self::Right => words.right(),
+            Self::Left => words.left(),
+            Self::Balanced | Self::Total => words.score(),
+            Self::Points => words.points(),
+        }
+    }
+
+    /// The sum of a column that counts a key. The scores have none, because they do not add up to the pot.
+    fn sum(self, snapshot: &Snapshot) -> Option<u64> {
+        let [left, right] = view_model::sums(snapshot);
+        match self {
+            Self::Left => Some(left),
+            Self::Right => Some(right),
+            _ => None,
+        }
+    }
+
+    fn of(self, player: &PlayerSnapshot) -> u64 {
+        match self {
+            Self::Place => player.rank.into(),
+            Self::Right => player.positive,
+            Self::Left => player.negative,
+            Self::Balanced => player.balanced,
+            Self::Total => player.total_balanced,
+            Self::Points => player.points,
+        }
+    }
+}
+
+/// The columns of a round's result. Points are left out between teams, where they decide nothing, and after the last
+/// round, where they would reveal the winner before the podium.
+pub(crate) fn columns_of_result(snapshot: &Snapshot, last: bool) -> &'static [Column] {
+    let columns = &[Column::Left, Column::Right, Column::Balanced, Column::Points];
+    let tells_too_much = last && snapshot.settings.rounds() > 1;
+    if snapshot.teams.is_some() || tells_too_much { &columns[..3] } else { columns }
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct ScoreTableProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    /// The name of the table for screen readers.
+    pub(crate) label: &'static str,
+    pub(crate) columns: &'static [Column],
+}
+
+/// A table with a row for each player who has a rank, sorted by rank. The sums and the spectators follow.
+#[component]
+pub(crate) fn ScoreTable(ScoreTableProps { snapshot, label, columns }: &ScoreTableProps) -> Html {
+    let words = use_words();
+    let is_over = matches!(snapshot.phase, Phase::Podium { .. });
+    let heading = |column: &Column| {
+        html! { <th scope="col" aria-label={column.heading(words)}>{ column.sign(words) }</th> }
+    };
+    let (mut ranked, mut others): (Vec<_>, Vec<_>) =
+        snapshot.players.iter().partition(|player| player.rank > 0);
+    if snapshot.teams.is_some() && is_over {
+        ranked.sort_by_key(|player| Reverse(player.total_balanced));
+    }
+    others.retain(|player| player.connected);
+    let row = |player: &PlayerSnapshot| {
+        html! {
+            <tr key={player.id.to_bits()} data-me={(player.id == snapshot.me).then_some("")}>
+                <th scope="row">{ who(words, player, snapshot) }</th>
+                { for columns.iter().map(|column| html! { <td>{ column.of(player) }</td> }) }
+            </tr>
+        }
+    };
+    html! {
+        <>
+            <table class="standings" aria-label={*label}>
+                <thead><tr><th scope="col">{ words.player() }</th>{ for columns.iter().map(heading) }</tr></thead>
+                <tbody>{ for ranked.into_iter().map(row) }</tbody>
+                if columns.contains(&Column::Left) {
+                    <tfoot>
+                        <tr>
+                            <th scope="row">{ words.everybody() }</th>
+                            { for columns.iter().map(|column| html! { <td>{ column.sum(snapshot) }</td> }) }
+                        </tr>
+                    </tfoot>
+                }
+            </table>
+            if !others.is_empty() {
+                <div class="watching">
+                    // On the podium, players without a rank may wait for the next match. A tag marks the spectators.
+                    <span>{ (!is_over).then(|| words.also_watching()) }</span>
+                    { for others.into_iter().map(|player| who(words, player, snapshot)) }
+                </div>
+            }
+        </>
+    }
+}
+
+/// A player's character, name and team.
+fn who(words: &Words, player: &PlayerSnapshot, snapshot: &Snapshot) -> Html {
+    let is_over = matches!(snapshot.phase, Phase::Podium { .. });
+    html! {
+        <div>
+            { character(player.colour, Mood::Calm) }
+            <span class="name">{ text::name(words, snapshot, player) }</span>
+            if player.id == snapshot.me {
+                <span class="tag you">{ words.you() }</span>
+            }
+            if is_over && player.rank == 0 && player.participation == Participation::Spectator {
+                <span class="tag">{ words.watching() }</span>
+            }
+            if let Some(team) = text::team(words, player.team) {
+                <span class="tag">{ team }</span>
+            }
+        </div>
+    }
+}

@@ -1,0 +1,112 @@
+//! The story between two rounds, which phones and TVs tell alike: how the round went, what it means for the match, and
+//! the standing.
+
+use std::rc::Rc;
+
+use game::{Snapshot, TeamSnapshot};
+use protocol::delta::Team;
+use yew::prelude::*;
+
+use super::scorecard::scorecard;
+use crate::components::shared::keycaps::keycaps;
+use crate::components::shared::mark::{character, characters_of_team};
+use crate::components::shared::name::fitted_name;
+use crate::components::shared::reactions::floating;
+use crate::components::shared::room::Caveats;
+use crate::components::use_words;
+use crate::text::{self, Words};
+use crate::view_model::{self, Mood, Row, Scorecard};
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct VerdictProps {
+    pub(crate) snapshot: Rc<Snapshot>,
+    /// Something notable about the reader's round.
+    #[prop_or_default]
+    pub(crate) feat: Option<AttrValue>,
+    /// Warnings, which stand above the remark.
+    #[prop_or_default]
+    pub(crate) children: Html,
+}
+
+/// The origin of the pot, one remark about the round, and the outlook for the match.
+#[component]
+pub(crate) fn Verdict(VerdictProps { snapshot, feat, children }: &VerdictProps) -> Html {
+    let words = use_words();
+    let note = text::round_note(words, snapshot).map(AttrValue::from).or_else(|| feat.clone());
+    html! {
+        <div class="verdict">
+            if let Some(line) = text::pot_from_sums(words, snapshot) {
+                <p class="pot-rule">{ keycaps(&line) }</p>
+            }
+            { children.clone() }
+            <Caveats />
+            <p class="note">{ note }</p>
+            <p class="outlook">{ text::outlook(words, snapshot) }</p>
+            <p class="hint">{ text::left_out(words, snapshot) }</p>
+        </div>
+    }
+}
+
+/// The ranking on a result page: the players or teams in the match so far. After the last round it shows scores and no
+/// points, because the podium follows.
+pub(crate) fn standing(words: &Words, snapshot: &Snapshot, card: &Scorecard) -> Html {
+    if !card.is_empty() {
+        return scorecard(words, snapshot, card);
+    }
+    let after_round = |template| text::fill_in(template, &[], &[snapshot.round.into()]);
+    let goes_on = snapshot.next_round_kind().is_some();
+    let players = |rows: &[Row<'_>]| rows.iter().map(|row| player(words, snapshot, row)).collect();
+    let (title, rows): (String, Html) = match (snapshot.teams, view_model::standing(snapshot)) {
+        (Some(both), _) if goes_on => (
+            after_round(words.match_after()),
+            teams(words, snapshot, both.map(|it| it.match_per_head)),
+        ),
+        (Some(both), _) => {
+            (words.score().into(), teams(words, snapshot, both.map(|it: TeamSnapshot| it.per_head)))
+        }
+        (None, Some(rows)) => (after_round(words.points_after()), players(&rows)),
+        (None, None) => (words.score().into(), players(&view_model::ranking(snapshot))),
+    };
+    html! {
+        <section class="ranking">
+            <div class="heading"><h2>{ title }</h2><p>{ text::coming_up(words, snapshot) }</p></div>
+            <ol role="list">{ rows }</ol>
+        </section>
+    }
+}
+
+fn player(words: &Words, snapshot: &Snapshot, row: &Row<'_>) -> Html {
+    let &Row { player, place, number, gain, is_near } = row;
+    let mood = if place == 1 && number > 0 { Mood::Glad } else { Mood::Calm };
+    html! {
+        <li key={player.id.to_bits()} data-colour={u8::from(player.colour).to_string()}
+            data-me={(player.id == snapshot.me).then_some("")} data-near={is_near.then_some("")}
+            data-player-name={player.name.to_string()}>
+            <span class="rank">{ place }</span>
+            <div class="figure">{ character(player.colour, mood) }{ floating(player.id) }</div>
+            { fitted_name(text::name(words, snapshot, player)) }
+            if let Some(gain) = gain {
+                <span class="gain">{ format!("+{gain}") }</span>
+            }
+            <strong>{ number }</strong>
+        </li>
+    }
+}
+
+/// The rows of both teams, the better one first.
+fn teams(words: &Words, snapshot: &Snapshot, per_head: [u64; 2]) -> Html {
+    let numbers = text::team_numbers(words, per_head);
+    let own = snapshot.player(snapshot.me).and_then(|me| me.team);
+    let row = |team: Team| {
+        let at = team as usize;
+        let characters = characters_of_team(snapshot, team, per_head[at] > per_head[1 - at]);
+        html! {
+            <li key={at} data-team={at.to_string()} data-me={(own == Some(team)).then_some("")} data-near="">
+                <span class="name">{ words.teams()[at] }</span>
+                <div class="figure">{ characters }</div>
+                <strong>{ &numbers[at] }</strong>
+            </li>
+        }
+    };
+    view_model::better_first(per_head).into_iter().map(row).collect()
+}

@@ -1,0 +1,64 @@
+//! The clock of a round, its light, and the place of the round in its match.
+
+use game::Snapshot;
+use game::party::Light;
+use yew::prelude::*;
+
+use crate::components::use_words;
+use crate::view_model::Time;
+
+/// The timer is highlighted when at most this many seconds are left.
+const LAST: u64 = 3;
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct ClockProps {
+    pub(crate) time: Time,
+}
+
+/// The seconds of the countdown or the round in large digits, or that the round is being counted.
+#[component]
+pub(crate) fn Clock(ClockProps { time }: &ClockProps) -> Html {
+    let words = use_words();
+    let (label, seconds, is_running) = match *time {
+        Time::UntilStart(seconds) => (words.countdown(), seconds, false),
+        Time::Left(seconds) => (words.time_left(), seconds, true),
+        Time::Up => {
+            return html! { <p class="timer waiting" role="status">{ words.counting() }</p> };
+        }
+    };
+    html! {
+        <div class="timer" data-last={(seconds <= LAST).then_some("")} data-running={is_running.then_some("")}>
+            if is_running {
+                <span class="label" aria-hidden="true">{ words.seconds() }</span>
+            }
+            <div class="digits" role="timer" aria-label={label}>{ seconds }</div>
+        </div>
+    }
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct TrafficLightProps {
+    pub(crate) light: Light,
+    /// Whether this player's presses do not count yet, whatever the light shows.
+    #[prop_or_default]
+    pub(crate) must_wait: bool,
+}
+
+/// The light of a final: a band with a word, and a tint over the page. The live region announces its changes.
+#[component]
+pub(crate) fn TrafficLight(&TrafficLightProps { light, must_wait }: &TrafficLightProps) -> Html {
+    let words = use_words();
+    let (colour, word) = match light {
+        Light::Green if must_wait => ("green", words.wait()),
+        Light::Green => ("green", words.go()),
+        Light::Amber => ("amber", words.watch_out()),
+        Light::Red => ("red", words.stop()),
+    };
+    html! { <p class="light" data-light={colour}><i /><i /><i />{ word }</p> }
+}
+
+/// A dot for each round, filled up to the present one.
+pub(crate) fn dots(snapshot: &Snapshot) -> Html {
+    let dot = |round| html! { <i data-done={(round <= snapshot.round).then_some("")} /> };
+    html! { <span class="dots">{ for (1..=snapshot.settings.rounds()).map(dot) }</span> }
+}

@@ -1,0 +1,13 @@
+//! A player's name in a place that may be too narrow for it.
+
+use yew::prelude::*;
+
+use crate::view_model::text_width;
+
+/// A name, with its width and that of its longest word. From these the style sheet computes a size at which it stays whole.
+pub(crate) fn fitted_name(name: String) -> Html {
+    let word =
+        name.split_inclusive([' ', '-']).map(|it| text_width(it.trim_end())).fold(1.0, f64::max);
+    let style = format!("--whole: {}; --word: {word}", text_width(&name).max(word));
+    html! { <span class="name" {style}>{ name }</span> }
+}

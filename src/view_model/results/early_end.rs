@@ -1,0 +1,83 @@
+//! The end of a match that its host calls before the last round has a result.
+
+use game::{Control, Phase, Snapshot};
+
+use crate::view_model::shared::page::Page;
+
+/// Whether two snapshots in a row show that the host has ended the match early. A page that has missed the rest of a
+/// match can't tell how the match ended, and claims nothing.
+pub(crate) fn was_ended_early(before: &Snapshot, after: &Snapshot) -> bool {
+    let was_running = Page::of(before).heading_of() == Page::Playing
+        || matches!(before.phase, Phase::Result { last: false, .. });
+    let rounds = after.settings.rounds();
+    was_running
+        && match after.phase {
+            Phase::Podium { .. } => {
+                after.match_no == before.match_no
+                    && after.outcomes.iter().all(|(round, _)| round.round_no < rounds)
+            }
+            Phase::Lobby => {
+                after.match_no.checked_sub(1) == Some(before.match_no)
+                    && is_first_round(before)
+                    && after.wins == before.wins
+            }
+            _ => false,
+        }
+}
+
+/// The control that must follow another. A match that ends in its first round leads on to the lobby, because the podium
+/// would be empty.
+pub(crate) fn follow_up(control: &Control, snapshot: &Snapshot) -> Option<Control> {
+    (*control == Control::EndMatch && is_first_round(snapshot)).then_some(Control::ToLobby)
+}
+
+fn is_first_round(snapshot: &Snapshot) -> bool {
+    snapshot.round == 1 && Page::of(snapshot).heading_of() == Page::Playing
+}
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use game::rules::Outcome;
+    use protocol::stage::RoundId;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    const PLAYING: Phase = Phase::Playing { left: Duration::from_secs(3) };
+    const PODIUM: Phase = Phase::Podium { winners: Vec::new() };
+
+    /// A match of three rounds, of which some have a result.
+    fn at(phase: Phase, round: u8, results: u8) -> Snapshot {
+        let outcome =
+            |round_no| (RoundId { match_no: 1, round_no }, Outcome { winners: Vec::new(), pot: 0 });
+        let outcomes = (1..=results).map(outcome).collect();
+        Snapshot { phase, round, outcomes, ..snapshot(&[("Ana", 0), ("Ben", 0)]) }
+    }
+
+    #[test]
+    fn a_match_that_is_ended_in_any_round_or_between_two_has_ended_early() {
+        let lobby = Snapshot { match_no: 2, ..at(Phase::Lobby, 0, 0) };
+        let result = Phase::Result { winners: Vec::new(), last: false };
+        assert!(was_ended_early(&at(PLAYING, 1, 0), &lobby));
+        assert!(was_ended_early(&at(PLAYING, 3, 2), &at(PODIUM, 3, 2)));
+        assert!(was_ended_early(&at(result, 2, 2), &at(PODIUM, 2, 2)));
+    }
+
+    #[test]
+    fn a_page_that_slept_through_a_whole_match_blames_nobody() {
+        let playing = at(PLAYING, 1, 0);
+        let lobby = Snapshot { match_no: 2, wins: vec![(playing.me, 1)], ..at(Phase::Lobby, 0, 0) };
+        assert!(!was_ended_early(&playing, &at(PODIUM, 3, 3)));
+        assert!(!was_ended_early(&playing, &lobby));
+    }
+
+    #[test]
+    fn only_the_end_of_a_first_round_leads_to_the_lobby() {
+        let result = Phase::Result { winners: Vec::new(), last: false };
+        let snapshots = [at(PLAYING, 1, 0), at(result, 1, 1), at(PLAYING, 2, 1)];
+        let follow_ups = snapshots.map(|it| follow_up(&Control::EndMatch, &it));
+        assert_eq!(follow_ups, [Some(Control::ToLobby), None, None]);
+    }
+}

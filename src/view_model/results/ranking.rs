@@ -1,0 +1,170 @@
+//! The short ranking on a result page, and the one remark that the page makes about the reader's round.
+
+use core::cmp::Reverse;
+
+use game::{Direction, Phase, PlayerSnapshot, Snapshot};
+use protocol::delta::Team;
+
+use super::facts::{self, Best};
+use crate::view_model::shared::place;
+
+/// The most rows of the list.
+const ROWS: usize = 8;
+
+/// The minimum number of unmatched presses that a player is told about.
+const WASTED: u64 = 5;
+
+/// A row of the list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Row<'snapshot> {
+    pub(crate) player: &'snapshot PlayerSnapshot,
+    /// The place from 1, which equal players share.
+    pub(crate) place: usize,
+    /// The number that orders the list: the player's score or its points.
+    pub(crate) number: u64,
+    /// The points that the round has brought, in a list of points.
+    pub(crate) gain: Option<u64>,
+    /// Whether this is one of the three rows that a phone shows: the leader's, this player's and the nearest rival's.
+    pub(crate) is_near: bool,
+}
+
+/// The best players of a round, or on the podium those of the match, and this player in any case.
+pub(crate) fn ranking(snapshot: &Snapshot) -> Vec<Row<'_>> {
+    let ranked = snapshot.players.iter().filter(|player| player.rank > 0);
+    let rows = ranked.map(|player| Row {
+        player,
+        place: player.rank as usize,
+        number: place::score(player, snapshot),
+        gain: None,
+        is_near: false,
+    });
+    shortened(rows.collect(), snapshot)
+}
+
+/// The best players of the match by their points, and this player in any case. `None` between teams, where points
+/// decide nothing, and after the last round, where they would give away the podium.
+pub(crate) fn standing(snapshot: &Snapshot) -> Option<Vec<Row<'_>>> {
+    if snapshot.teams.is_some() || !matches!(snapshot.phase, Phase::Result { last: false, .. }) {
+        return None;
+    }
+    let key = |player: &PlayerSnapshot| Reverse((player.points, player.total_balanced));
+    let mut players: Vec<_> = snapshot.players.iter().zip(snapshot.shares()).collect();
+    players.retain(|(player, _)| player.rank > 0 || player.points > 0);
+    players.sort_by_key(|(player, _)| key(player));
+    let rows = players.iter().map(|&(player, gain)| Row {
+        player,
+        place: 1 + players.partition_point(|(other, _)| key(other) < key(player)),
+        number: player.points,
+        gain: (gain > 0).then_some(gain),
+        is_near: false,
+    });
+    Some(shortened(rows.collect(), snapshot))
+}
+
+/// The two teams in the order of their scores.
+pub(crate) const fn better_first([left, right]: [u64; 2]) -> [Team; 2] {
+    if right > left { [Team::Right, Team::Left] } else { Team::ALL }
+}
+
+/// At most [`ROWS`] rows, among them this player's and the one above it.
+fn shortened<'a>(mut rows: Vec<Row<'a>>, snapshot: &Snapshot) -> Vec<Row<'a>> {
+    let mine = rows.iter().position(|row| row.player.id == snapshot.me).unwrap_or(0).max(2);
+    for (at, row) in rows.iter_mut().enumerate() {
+        row.is_near = at == 0 || at + 1 == mine || at == mine;
+    }
+    let others = if mine < ROWS { ROWS } else { ROWS - 2 };
+    let shown = (0..).zip(rows).filter(|(at, row)| *at < others || row.is_near);
+    shown.map(|(_, row)| row).collect()
+}
+
+/// A notable fact about a player's round.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Feat {
+    /// Presses on red.
+    Fouls(u32),
+    /// This person has never scored as much.
+    NewBest,
+    /// This many presses of one key had no counterpart.
+    Wasted(Direction, u64),
+    /// The score is higher by this than in the first round.
+    Improved(u64),
+    /// Nobody pressed as often.
+    Fastest,
+    /// Both counts are equal.
+    Even,
+    /// Tenths of presses a second.
+    Pace(u64),
+}
+
+/// The most notable thing about a player's round; `None` if it has not pressed.
+pub(crate) fn feat(
+    snapshot: &Snapshot,
+    player: &PlayerSnapshot,
+    best: Option<Best>,
+    fouls: u32,
+) -> Option<Feat> {
+    let presses = facts::presses(player);
+    let first = player.total_balanced.saturating_sub(player.balanced);
+    let is_outdone =
+        |other: &PlayerSnapshot| other.id == player.id || facts::presses(other) < presses;
+    Some(match player.value.unsigned_abs() {
+        _ if fouls > 0 => Feat::Fouls(fouls),
+        _ if presses == 0 => return None,
+        _ if best.is_some_and(|best| best.new) => Feat::NewBest,
+        wasted @ WASTED.. if player.value > 0 => Feat::Wasted(Direction::Right, wasted),
+        wasted @ WASTED.. => Feat::Wasted(Direction::Left, wasted),
+        _ if snapshot.round == 2 && (1..player.balanced).contains(&first) => {
+            Feat::Improved(player.balanced - first)
+        }
+        _ if player.rank > 1 && snapshot.players.iter().all(is_outdone) => Feat::Fastest,
+        0 => Feat::Even,
+        _ => Feat::Pace(facts::pace_tenths(player, snapshot.round_length())),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use protocol::id::PlayerId;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    #[test]
+    fn a_phone_shows_the_winner_the_nearest_rival_and_its_own_player() {
+        let mut snapshot = snapshot(&(0..20).map(|at| ("Ana", 99 - at)).collect::<Vec<_>>());
+        for (me, near) in [(0, [0, 1, 2]), (2, [0, 1, 2]), (7, [0, 6, 7]), (15, [0, 14, 15])] {
+            snapshot.me = PlayerId::from_random(me);
+            let rows = ranking(&snapshot);
+            let shown = rows.iter().filter(|row| row.is_near).map(|row| row.player.id.to_bits());
+            assert_eq!((shown.collect::<Vec<_>>(), rows.len()), (near.to_vec(), ROWS));
+        }
+    }
+
+    #[test]
+    fn the_standing_is_ordered_by_points_and_then_by_scores_as_the_podium_is() {
+        let mut snapshot = snapshot(&[("Ana", 9), ("Ben", 5), ("Cid", 5), ("Dan", 0)]);
+        snapshot.phase = Phase::Result { winners: vec![snapshot.me], last: false };
+        (snapshot.pot, snapshot.players[0].points) = (19, 19);
+        // Dan has won the first round, and watches this one.
+        (snapshot.players[3].rank, snapshot.players[3].points) = (0, 30);
+        let rows = standing(&snapshot).unwrap();
+        let rows = rows.iter().map(|row| (row.place, row.player.name.as_str(), row.gain));
+        let expected = [(1, "Dan", None), (2, "Ana", Some(19)), (3, "Ben", None), (3, "Cid", None)];
+        assert_eq!(rows.collect::<Vec<_>>(), expected);
+        snapshot.phase = Phase::Result { winners: Vec::new(), last: true };
+        assert_eq!(standing(&snapshot), None);
+    }
+
+    #[test]
+    fn what_is_said_of_a_player_follows_from_its_counts() {
+        let mut snapshot = snapshot(&[("Ana", 30), ("Ben", 20)]);
+        let bens = |snapshot: &Snapshot| feat(snapshot, &snapshot.players[1], None, 0);
+        assert_eq!(bens(&snapshot), Some(Feat::Even));
+        (snapshot.round, snapshot.players[1].total_balanced) = (2, 31);
+        assert_eq!(bens(&snapshot), Some(Feat::Improved(9)));
+        (snapshot.players[1].negative, snapshot.players[1].value) = (27, -7);
+        assert_eq!(bens(&snapshot), Some(Feat::Wasted(Direction::Left, 7)));
+        (snapshot.players[1].negative, snapshot.players[1].positive) = (0, 0);
+        assert_eq!(bens(&snapshot), None);
+    }
+}

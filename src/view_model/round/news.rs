@@ -1,0 +1,203 @@
+//! The moments of a game that a screen reader announces and that have sounds. Single presses are not among them,
+//! because they come sixty times a second.
+
+use core::time::Duration;
+
+use game::party::Light;
+use game::{Phase, Snapshot};
+use protocol::id::PlayerId;
+
+use super::numbers::light;
+use crate::view_model::{count, has_won, is_swapped};
+
+/// The time left when a screen reader announces that the round is soon over.
+const SOON_OVER: Duration = Duration::from_secs(5);
+
+/// A moment of the game that is announced.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum News {
+    /// The countdown shows 3, 2 or 1.
+    Count(u64),
+    /// Presses count from now on.
+    Go,
+    /// The round runs, but this player leads the match and starts later.
+    StartsLate,
+    /// Five seconds are left.
+    SoonOver,
+    /// The keys have changed their meaning.
+    SidesSwapped,
+    /// The light of a final has changed.
+    Light(Light),
+    /// Presses no longer count.
+    TimeUp,
+    /// The round has a result.
+    RoundOver {
+        /// Whether this player is among the winners.
+        won: bool,
+    },
+    /// The match is over.
+    MatchOver {
+        /// Whether this player is among the winners.
+        won: bool,
+    },
+    /// The host has ended the match early, and no winner is named.
+    MatchEnded,
+    /// A countdown to the end of the pause has started.
+    PauseEnds,
+}
+
+impl News {
+    /// Whether it tells who has won.
+    pub(crate) const fn names_winners(self) -> bool {
+        matches!(self, Self::RoundOver { .. } | Self::MatchOver { .. })
+    }
+}
+
+/// The news between two snapshots, if any.
+#[must_use]
+pub(crate) fn news(before: Option<&Snapshot>, after: &Snapshot) -> Option<News> {
+    use Phase::{Countdown, Lobby, Playing, Podium, Result, Tally};
+    // A big screen celebrates whoever wins.
+    let is_display = after.player(after.me).is_none();
+    let won = |winners: &[PlayerId]| {
+        has_won(after, winners, after.me) || (is_display && !winners.is_empty())
+    };
+    match (before.map_or(&Phase::Unknown, |before| &before.phase), &after.phase) {
+        (Countdown { left: was }, Countdown { left }) if count(*was) == count(*left) => None,
+        (_, Countdown { left }) => Some(News::Count(count(*left))),
+        (Playing { .. }, Playing { .. })
+            if is_swapped(after) && !before.is_some_and(is_swapped) =>
+        {
+            Some(News::SidesSwapped)
+        }
+        (Playing { .. }, Playing { .. }) if before.and_then(light) != light(after) => {
+            light(after).map(News::Light)
+        }
+        (Playing { .. }, Playing { .. }) if after.starts_late => None,
+        (_, Playing { .. }) if after.starts_late => Some(News::StartsLate),
+        (Playing { .. }, Playing { .. }) if before.is_some_and(|before| before.starts_late) => {
+            Some(News::Go)
+        }
+        (Playing { left: was }, Playing { left }) => {
+            (*was > SOON_OVER && *left <= SOON_OVER).then_some(News::SoonOver)
+        }
+        (_, Playing { .. }) => Some(News::Go),
+        (Playing { .. }, Tally { .. }) => Some(News::TimeUp),
+        (Result { .. }, Result { .. }) | (Podium { .. }, Podium { .. }) | (Lobby, Lobby) => {
+            let had_no_end = before.is_some_and(|before| before.next_in.is_none());
+            (had_no_end && after.next_in.is_some()).then_some(News::PauseEnds)
+        }
+        (_, Result { winners, .. }) => Some(News::RoundOver { won: won(winners) }),
+        (_, Podium { winners }) => Some(News::MatchOver { won: won(winners) }),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view_model::shared::player::tests::snapshot;
+    use protocol::settings::Twist;
+
+    fn turns(phases: &[Phase]) -> Vec<News> {
+        let snapshot = |phase: &Phase| Snapshot { phase: phase.clone(), ..snapshot(&[("Ana", 0)]) };
+        phases
+            .windows(2)
+            .filter_map(|pair| news(Some(&snapshot(&pair[0])), &snapshot(&pair[1])))
+            .collect()
+    }
+
+    fn countdown(millis: u64) -> Phase {
+        Phase::Countdown { left: Duration::from_millis(millis) }
+    }
+
+    fn playing(millis: u64) -> Phase {
+        Phase::Playing { left: Duration::from_millis(millis) }
+    }
+
+    #[test]
+    fn a_player_who_starts_late_goes_later() {
+        let at = |phase, starts_late| Snapshot { phase, starts_late, ..snapshot(&[("Ana", 0)]) };
+        let snapshots =
+            [at(countdown(5), true), at(playing(14_990), true), at(playing(11_990), false)];
+        assert_eq!(news(Some(&snapshots[0]), &snapshots[1]), Some(News::StartsLate));
+        assert_eq!(news(Some(&snapshots[1]), &snapshots[2]), Some(News::Go));
+    }
+
+    #[test]
+    fn each_turn_of_a_match_is_news_once() {
+        let (ana, ben) = (PlayerId::from_random(0), PlayerId::from_random(1));
+        let result = Phase::Result { winners: vec![ben], last: true };
+        let podium = Phase::Podium { winners: vec![ana, ben] };
+        let tally = Phase::Tally { waiting_for: Vec::new() };
+        let phases = [
+            Phase::Lobby,
+            countdown(3_400),
+            countdown(2_990),
+            countdown(1_990),
+            countdown(990),
+            countdown(10),
+            playing(14_990),
+            playing(5_010),
+            playing(4_990),
+            playing(10),
+            tally.clone(),
+            tally,
+            result.clone(),
+            result,
+            podium.clone(),
+            podium,
+            Phase::Lobby,
+        ];
+        let expected = [
+            News::Count(3),
+            News::Count(2),
+            News::Count(1),
+            News::Go,
+            News::SoonOver,
+            News::TimeUp,
+            News::RoundOver { won: false },
+            News::MatchOver { won: true },
+        ];
+        assert_eq!(turns(&phases), expected);
+    }
+
+    #[test]
+    fn a_round_of_five_seconds_is_not_soon_over_at_its_start() {
+        assert_eq!(turns(&[countdown(5), playing(4_995), playing(4_000)]), [News::Go]);
+    }
+
+    #[test]
+    fn a_change_of_sides_is_news_once() {
+        let at = |millis| {
+            let mut snapshot = snapshot(&[("Ana", 0)]);
+            snapshot.settings = snapshot.settings.with_twist(Some(Twist::SwappedSides));
+            Snapshot { phase: playing(millis), ..snapshot }
+        };
+        let [before, turned, after] = [7_510, 7_490, 7_470].map(at);
+        assert_eq!(news(Some(&before), &turned), Some(News::SidesSwapped));
+        assert_eq!(news(Some(&turned), &after), None);
+    }
+
+    #[test]
+    fn a_page_that_opens_during_a_round_says_that_it_runs() {
+        let after = Snapshot { phase: playing(9_000), ..snapshot(&[("Ana", 0)]) };
+        assert_eq!(news(None, &after), Some(News::Go));
+        assert_eq!(news(None, &snapshot(&[("Ana", 0)])), None);
+    }
+
+    #[test]
+    fn a_pause_that_gets_an_end_is_news_once() {
+        let waiting = Snapshot { phase: Phase::Lobby, ..snapshot(&[("Ana", 0)]) };
+        let at = |secs| Snapshot { next_in: Some(Duration::from_secs(secs)), ..waiting.clone() };
+        assert_eq!(news(Some(&waiting), &at(10)), Some(News::PauseEnds));
+        assert_eq!(news(Some(&at(10)), &at(9)), None);
+        assert_eq!(news(Some(&at(9)), &waiting), None);
+    }
+
+    #[test]
+    fn turns_that_a_hidden_page_missed_are_left_out() {
+        let result = Phase::Result { winners: Vec::new(), last: false };
+        assert_eq!(turns(&[countdown(900), result]), [News::RoundOver { won: false }]);
+    }
+}

@@ -1,0 +1,523 @@
+//! The numbers of a running round: for the countdown, the clock, the seesaw and the bars.
+
+use core::time::Duration;
+
+use game::party::Light;
+use game::{Direction, Phase, PlayerSnapshot, Snapshot, TeamSnapshot};
+use protocol::settings::Twist;
+
+use crate::view_model::{ConnectionQuality, Page};
+
+/// The greatest tilt of the seesaw, in hundredths of a degree: the plank's end touches the ground.
+const STEEPEST: i64 = 1_600;
+
+/// The lean at which half of [`STEEPEST`] is reached, in presses. With this value a lean of one can
+/// be seen, and twenty differ from ten.
+const HALF_TILT: i64 = 6;
+
+/// The score per second of a fast player: ten presses a second, which few players reach.
+pub(super) const FAST_PACE: u64 = 5;
+
+/// The first number of a countdown. The host calls the start a little earlier than that, so that
+/// all players know of it in time.
+const COUNT_FROM: u64 = 3;
+
+/// The time at the end of a round in which a blind finish hides the scores.
+const BLIND: Duration = Duration::from_secs(5);
+
+/// The `|P − N|` at which a player is told which side to press.
+const LOPSIDED: i64 = 6;
+
+/// The number that a countdown shows: 3, 2 or 1.
+#[must_use]
+pub(crate) fn count(left: Duration) -> u64 {
+    seconds(left).min(COUNT_FROM)
+}
+
+/// The seconds left, rounded up, so that the last second is 1.
+#[must_use]
+pub(crate) fn seconds(left: Duration) -> u64 {
+    left.as_secs() + u64::from(left.subsec_nanos() > 0)
+}
+
+/// What the clock of a round shows, in whole seconds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Time {
+    UntilStart(u64),
+    Left(u64),
+    Up,
+}
+
+impl Time {
+    pub(crate) fn of(snapshot: &Snapshot) -> Self {
+        match snapshot.phase {
+            Phase::Countdown { left } => Self::UntilStart(count(left)),
+            Phase::Playing { left } => Self::Left(seconds(left)),
+            _ => Self::Up,
+        }
+    }
+
+    /// The part of a round of this length that is left when the clock shows its next second, in thousandths.
+    pub(crate) fn remaining_permille(self, length: Duration) -> u32 {
+        match self {
+            Self::UntilStart(_) => 1_000,
+            Self::Left(seconds) => permille(seconds.saturating_sub(1), length.as_secs()),
+            Self::Up => 0,
+        }
+    }
+}
+
+/// The time that the page's clock shows: of the countdown, the round or the pause. `None` if no clock
+/// runs.
+fn time_left(snapshot: &Snapshot) -> Option<Duration> {
+    match snapshot.phase {
+        Phase::Countdown { left } | Phase::Playing { left } => Some(left),
+        _ => snapshot.next_in,
+    }
+}
+
+/// The time until the page changes without any input, because the clock ticks, the light changes or the sides swap.
+/// `None` if no clock runs.
+#[must_use]
+pub(crate) fn next_change(snapshot: &Snapshot) -> Option<Duration> {
+    let left = time_left(snapshot).filter(|left| !left.is_zero())?;
+    let second = Duration::from_secs(seconds(left).saturating_sub(1));
+    let half_time = snapshot.round_length() / 2;
+    let swaps = snapshot.settings.twist() == Some(Twist::SwappedSides)
+        && matches!(snapshot.phase, Phase::Playing { .. })
+        && (second..left).contains(&half_time);
+    let next = left.saturating_sub(if swaps { half_time } else { second });
+    Some(snapshot.light().map_or(next, |signal| signal.left.min(next)))
+}
+
+/// Whether a page looks the same with both snapshots. The clock shows only whole seconds. Round-trip times change
+/// several times a second, but show only as good or slow; if that rating is unchanged, the old time is copied to `new`.
+#[must_use]
+pub(crate) fn look_alike(old: &Snapshot, new: &mut Snapshot) -> bool {
+    let (old_time, new_time) = (time_left(old), time_left(new));
+    if !show_the_same_time(old, new) {
+        return false;
+    }
+    for (player, old) in new.players.iter_mut().zip(&old.players) {
+        if ConnectionQuality::of(player) == ConnectionQuality::of(old) {
+            player.round_trip = old.round_trip;
+        }
+    }
+    // Compare with the old time swapped in. Cloning the snapshot instead would copy every player's name.
+    set_time(&mut new.phase, old_time);
+    let are_equal = *new == *old;
+    set_time(&mut new.phase, new_time);
+    are_equal
+}
+
+/// Whether the document may show a new snapshot a little later than the canvas does. In a running round it may, unless
+/// there is something that a player must act on, or a hint about a score of 0 has become wrong.
+#[must_use]
+pub(crate) fn can_wait(old: &Snapshot, new: &Snapshot) -> bool {
+    let is_playing = |it| Page::of(it) == Page::Playing;
+    let has_score = |it: &Snapshot| it.player(it.me).is_some_and(|me| me.balanced > 0);
+    is_playing(old)
+        && is_playing(new)
+        && has_score(old) == has_score(new)
+        && show_the_same_time(old, new)
+}
+
+/// Whether the clock, and all that follows the clock, is the same in both snapshots.
+fn show_the_same_time(old: &Snapshot, new: &Snapshot) -> bool {
+    let timed = |it: &Snapshot| {
+        (time_left(it).map(seconds), is_swapped(it), light(it), it.late_start().is_some())
+    };
+    timed(old) == timed(new)
+}
+
+/// Sets the time left in a countdown or a round. A pause needs no change, because its time is in whole seconds.
+fn set_time(phase: &mut Phase, time: Option<Duration>) {
+    if let (Phase::Countdown { left } | Phase::Playing { left }, Some(time)) = (phase, time) {
+        *left = time;
+    }
+}
+
+/// The colour of the light, while a final is played.
+pub(super) fn light(snapshot: &Snapshot) -> Option<Light> {
+    snapshot.light().map(|signal| signal.light)
+}
+
+/// Whether a round runs, or its countdown.
+#[must_use]
+pub(crate) fn is_running(snapshot: &Snapshot) -> bool {
+    matches!(snapshot.phase, Phase::Countdown { .. } | Phase::Playing { .. })
+}
+
+/// Whether this player's presses count now, or will when the countdown ends.
+#[must_use]
+pub(crate) fn takes_presses(snapshot: &Snapshot) -> bool {
+    is_running(snapshot) && snapshot.player(snapshot.me).is_some_and(|me| me.plays)
+}
+
+/// Whether a blind finish hides the scores now.
+#[must_use]
+pub(crate) fn is_blind(snapshot: &Snapshot) -> bool {
+    is_twisted(snapshot, Twist::Blind, BLIND)
+}
+
+/// Whether the keys have changed their meaning in this round.
+#[must_use]
+pub(crate) fn is_swapped(snapshot: &Snapshot) -> bool {
+    is_twisted(snapshot, Twist::SwappedSides, snapshot.round_length() / 2)
+}
+
+/// Whether the match has this twist, and the round is within its `last` stretch, in which the twist applies.
+fn is_twisted(snapshot: &Snapshot, twist: Twist, last: Duration) -> bool {
+    let is_late = match snapshot.phase {
+        Phase::Playing { left } => left <= last,
+        Phase::Tally { .. } => true,
+        _ => false,
+    };
+    is_late && snapshot.settings.twist() == Some(twist)
+}
+
+/// The key that this player has neglected in the running round, if it leans far to one side.
+#[must_use]
+pub(crate) fn missing_side(snapshot: &Snapshot) -> Option<Direction> {
+    let me = snapshot.player(snapshot.me).filter(|me| me.plays)?;
+    let is_playing = matches!(snapshot.phase, Phase::Playing { .. });
+    if !is_playing || me.value.abs() < LOPSIDED {
+        return None;
+    }
+    let misses_right = (me.value < 0) != is_swapped(snapshot);
+    Some(if misses_right { Direction::Right } else { Direction::Left })
+}
+
+/// The ← and → presses of all players in the round: the two sums of the shared counter. They change places with swapped
+/// sides, as the counts on each seesaw do.
+#[must_use]
+pub(crate) fn sums(snapshot: &Snapshot) -> [u64; 2] {
+    let ([left, right], _) = Balance::sum(&snapshot.players);
+    if is_swapped(snapshot) { [right, left] } else { [left, right] }
+}
+
+/// The state of the seesaw.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Balance {
+    /// Clockwise, in hundredths of a degree.
+    pub(crate) tilt: i32,
+    /// The number of ← and → presses; `None` before the first press of a warm-up, in a blind
+    /// finish, and outside of a game.
+    pub(crate) counts: Option<[u64; 2]>,
+    /// The lighter side, which this player must press next; `None` in balance and for spectators.
+    pub(crate) press: Option<&'static str>,
+}
+
+impl Balance {
+    /// The balance of this player. A spectator sees that of all players together, or that of the teams' average
+    /// scores.
+    #[must_use]
+    pub(crate) fn of(snapshot: &Snapshot) -> Self {
+        let own = snapshot.player(snapshot.me).filter(|me| me.plays);
+        let players = own.map_or(snapshot.players.as_slice(), core::slice::from_ref);
+        let (mut sides, mut lean) = Self::sum(players);
+        let press = own.and(side_to_press(if is_swapped(snapshot) { -lean } else { lean }));
+        if let Some(teams) = &snapshot.teams
+            && own.is_none()
+            && !is_blind(snapshot)
+        {
+            (sides, lean) = Self::of_teams(teams);
+        } else if is_swapped(snapshot) {
+            // The plank has turned over, so that ← still adds to the weight on the left.
+            sides.reverse();
+            lean = -lean;
+        }
+        let counts = (!is_blind(snapshot)).then_some(sides);
+        Self { tilt: tilt(lean), counts, press }
+    }
+
+    /// The balance of a player in its lane. It turns over with swapped sides, as the player's own seesaw does.
+    #[must_use]
+    pub(crate) fn of_player(player: &PlayerSnapshot, snapshot: &Snapshot) -> Self {
+        let (mut sides, mut lean) = Self::sum(core::slice::from_ref(player));
+        if is_swapped(snapshot) {
+            sides.reverse();
+            lean = -lean;
+        }
+        Self { tilt: tilt(lean), counts: Some(sides), press: None }
+    }
+
+    /// The balance of this player's warm-up in the lobby. There are no counts before the first press.
+    #[must_use]
+    pub(crate) fn of_warm_up((positive, negative): (u32, u32)) -> Self {
+        let lean = i64::from(positive) - i64::from(negative);
+        let counts = Some([negative, positive].map(u64::from)).filter(|counts| *counts != [0; 2]);
+        Self { tilt: tilt(lean), counts, press: side_to_press(lean) }
+    }
+
+    /// The ← and → presses of these players, and their value.
+    fn sum(players: &[PlayerSnapshot]) -> ([u64; 2], i64) {
+        let (mut left, mut right, mut lean) = (0_u64, 0_u64, 0_i64);
+        for player in players {
+            left = left.saturating_add(player.negative);
+            right = right.saturating_add(player.positive);
+            lean = lean.saturating_add(player.value);
+        }
+        ([left, right], lean)
+    }
+
+    /// The average scores of two teams, and the lead of the right one.
+    fn of_teams(teams: &[TeamSnapshot; 2]) -> ([u64; 2], i64) {
+        let [left, right] = teams.map(|team| team.per_head / 1_000_000);
+        let lean = i64::try_from(right.abs_diff(left)).unwrap_or(i64::MAX);
+        ([left, right], if right < left { -lean } else { lean })
+    }
+}
+
+/// The lighter side; none in balance.
+fn side_to_press(lean: i64) -> Option<&'static str> {
+    match lean {
+        0 => None,
+        1.. => Some("left"),
+        _ => Some("right"),
+    }
+}
+
+fn tilt(lean: i64) -> i32 {
+    // Beyond a million the tilt no longer changes, and the product can't overflow.
+    let lean = lean.clamp(-1_000_000, 1_000_000);
+    let tilt = STEEPEST * lean / (lean.abs() + HALF_TILT);
+    i32::try_from(tilt).expect("the tilt is less than `STEEPEST`")
+}
+
+/// Each player's share of a full pot: the score of a fast player. It grows by an eighth when a player exceeds it.
+fn full_share(snapshot: &Snapshot) -> u64 {
+    let most = snapshot.players.iter().map(|player| player.balanced).max().unwrap_or(0);
+    let mut full = FAST_PACE * snapshot.round_length().as_secs();
+    while full < most {
+        full = full.saturating_add(full / 8);
+    }
+    full
+}
+
+/// How full the pot is, in thousandths.
+#[must_use]
+pub(crate) fn pot_permille(snapshot: &Snapshot) -> u32 {
+    let players = snapshot.players.iter().filter(|player| player.plays).count() as u64;
+    let whole = players * snapshot.round_kind().weight();
+    permille(snapshot.pot, whole.saturating_mul(full_share(snapshot)))
+}
+
+/// A span in milliseconds, in 64 bits: WebAssembly has no division of `u128`, and the function for it takes a
+/// kilobyte.
+pub(super) fn millis(span: Duration) -> u64 {
+    u64::try_from(span.as_millis()).unwrap_or(u64::MAX)
+}
+
+/// A part of a whole in thousandths, at most all of them.
+#[must_use]
+pub(crate) fn permille(part: u64, whole: u64) -> u32 {
+    let permille = part.saturating_mul(1_000) / whole.max(1);
+    u32::try_from(permille.min(1_000)).expect("a thousand is small")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view_model::shared::player::tests::snapshot;
+
+    #[test]
+    fn the_last_second_is_one() {
+        let millis = |millis| seconds(Duration::from_millis(millis));
+        assert_eq!([millis(15_000), millis(14_999), millis(14_000), millis(1)], [15, 15, 14, 1]);
+        assert_eq!(millis(0), 0);
+    }
+
+    #[test]
+    fn presses_are_taken_of_players_in_a_round_and_its_countdown() {
+        let mut snapshot = snapshot(&[("Ana", 0)]);
+        assert!(!takes_presses(&snapshot), "it is the lobby");
+        let left = Duration::from_secs(1);
+        for phase in [Phase::Countdown { left }, Phase::Playing { left }] {
+            snapshot.phase = phase;
+            assert!(takes_presses(&snapshot));
+        }
+        snapshot.players[0].plays = false;
+        assert!(!takes_presses(&snapshot), "Ana watches");
+    }
+
+    #[test]
+    fn a_countdown_starts_with_three() {
+        let millis = |millis| count(Duration::from_millis(millis));
+        assert_eq!([millis(3_300), millis(2_001), millis(2_000), millis(1)], [3, 3, 2, 1]);
+    }
+
+    #[test]
+    fn the_seesaw_tilts_to_the_heavier_side_up_to_a_bound() {
+        let tilt = |lean| i64::from(tilt(lean));
+        assert_eq!(tilt(0), 0);
+        assert!(tilt(1) > 100 && tilt(-1) < -100, "a degree can be seen");
+        assert!(tilt(20) > tilt(10));
+        assert!(tilt(i64::MAX) < STEEPEST && tilt(i64::MIN) > -STEEPEST);
+    }
+
+    #[test]
+    fn a_spectator_sees_the_balance_of_all_players_and_no_side_to_press() {
+        let mut snapshot = snapshot(&[("Ana", 0), ("Ben", 2), ("Cid", 3)]);
+        snapshot.players[0].plays = false;
+        snapshot.players[1].value = HALF_TILT;
+        let Balance { tilt, counts, press } = Balance::of(&snapshot);
+        assert_eq!(i64::from(tilt), STEEPEST / 2);
+        assert_eq!((counts, press), (Some([5, 5]), None));
+    }
+
+    #[test]
+    fn the_lighter_side_is_the_one_to_press() {
+        let press = |value| {
+            let mut snapshot = snapshot(&[("Ana", 3), ("Ben", 9)]);
+            snapshot.players[0].value = value;
+            let balance = Balance::of(&snapshot);
+            assert_eq!(balance.counts, Some([3, 3]), "this player's own");
+            balance.press
+        };
+        assert_eq!([press(-1), press(0), press(1)], [Some("right"), None, Some("left")]);
+    }
+
+    /// A round of fifteen seconds with this twist and `left` milliseconds left, in which this player has
+    /// pressed → seven times more than ←.
+    fn twisted(twist: Twist, left: u64) -> Snapshot {
+        let mut snapshot = snapshot(&[("Ana", 3), ("Ben", 9)]);
+        (snapshot.players[0].positive, snapshot.players[0].value) = (10, 7);
+        snapshot.settings = snapshot.settings.with_twist(Some(twist));
+        Snapshot { phase: Phase::Playing { left: Duration::from_millis(left) }, ..snapshot }
+    }
+
+    #[test]
+    fn a_player_who_leans_far_to_one_side_misses_the_other() {
+        let mut round = twisted(Twist::Blind, 9_000);
+        assert_eq!(missing_side(&round), Some(Direction::Left));
+        round.players[0].value = -7;
+        assert_eq!(missing_side(&round), Some(Direction::Right));
+        round.players[0].value = 2;
+        assert_eq!(missing_side(&round), None);
+        assert_eq!(missing_side(&snapshot(&[("Ana", 3)])), None, "nothing counts in the lobby");
+    }
+
+    #[test]
+    fn the_plank_turns_over_when_the_sides_are_swapped() {
+        let [before, after] = [7_501, 7_500].map(|left| twisted(Twist::SwappedSides, left));
+        let balance = Balance::of(&before);
+        assert_eq!((balance.counts, balance.press), (Some([3, 10]), Some("left")));
+        let turned = Balance::of(&after);
+        assert_eq!((turned.counts, turned.press), (Some([10, 3]), Some("right")));
+        assert_eq!(turned.tilt, -balance.tilt);
+        assert_eq!(missing_side(&after), Some(Direction::Right));
+    }
+
+    #[test]
+    fn a_blind_finish_hides_the_counts_in_the_last_five_seconds() {
+        let counts = |left| Balance::of(&twisted(Twist::Blind, left)).counts;
+        assert_eq!([counts(5_001), counts(5_000)], [Some([3, 10]), None]);
+        assert!(!is_blind(&twisted(Twist::HeadStart, 1)));
+    }
+
+    #[test]
+    fn a_spectator_sees_two_teams_on_one_plank() {
+        let mut round = twisted(Twist::HeadStart, 9_000);
+        let team = |per_head| TeamSnapshot { per_head, ..TeamSnapshot::default() };
+        round.teams = Some([team(12_500_000), team(6_000_000)]);
+        let balance = Balance::of(&round);
+        assert_eq!((balance.counts, balance.press), (Some([3, 10]), Some("left")), "its own");
+        round.players[0].plays = false;
+        let balance = Balance::of(&round);
+        assert_eq!((balance.counts, balance.press), (Some([12, 6]), None));
+        assert!(balance.tilt < 0, "the left team is heavier");
+        round.settings = round.settings.with_twist(Some(Twist::Blind));
+        round.phase = Phase::Playing { left: BLIND };
+        let balance = Balance::of(&round);
+        assert_eq!(
+            (balance.counts, balance.tilt > 0),
+            (None, true),
+            "the plank shows everybody's presses"
+        );
+    }
+
+    #[test]
+    fn the_scale_stays_until_a_player_exceeds_it() {
+        let full = |balanced| full_share(&snapshot(&[("Ana", 0), ("Ben", balanced)]));
+        assert_eq!(full(0), 75);
+        assert_eq!(full(75), 75);
+        assert_eq!(full(76), 84);
+        assert_eq!(full(u64::MAX), u64::MAX);
+    }
+
+    #[test]
+    fn a_bar_is_at_most_full() {
+        assert_eq!(permille(15, 75), 200);
+        assert_eq!(permille(0, 0), 0);
+        assert_eq!(permille(u64::MAX, 1), 1_000);
+    }
+
+    #[test]
+    fn the_bar_of_the_clock_heads_for_the_next_second() {
+        let remaining =
+            |millis| Time::of(&playing(millis)).remaining_permille(Duration::from_secs(10));
+        assert_eq!([remaining(10_000), remaining(9_001), remaining(9_000)], [900, 900, 800]);
+        assert_eq!([remaining(1), remaining(0)], [0, 0]);
+    }
+
+    fn playing(millis: u64) -> Snapshot {
+        Snapshot { phase: Phase::Playing { left: Duration::from_millis(millis) }, ..snapshot(&[]) }
+    }
+
+    #[test]
+    fn a_second_ends_when_the_clock_changes() {
+        let next = |millis| next_change(&playing(millis)).unwrap().as_millis();
+        assert_eq!([next(2_500), next(2_001), next(2_000), next(1)], [500, 1, 1_000, 1]);
+        assert_eq!(next_change(&snapshot(&[])), None, "no clock runs in the lobby");
+    }
+
+    #[test]
+    fn swapped_sides_are_shown_at_half_time_within_a_second() {
+        let round = |left| twisted(Twist::SwappedSides, left);
+        let next = |left| next_change(&round(left)).unwrap().as_millis();
+        assert_eq!([next(8_000), next(7_900), next(7_500), next(7_200)], [500, 400, 500, 200]);
+        assert!(!look_alike(&round(7_501), &mut round(7_500)));
+        assert!(look_alike(&round(7_900), &mut round(7_501)));
+    }
+
+    #[test]
+    fn counts_can_wait_for_the_document_but_the_clock_and_the_light_can_not() {
+        assert!(can_wait(&playing(2_900), &Snapshot { pot: 9, ..playing(2_100) }));
+        assert!(!can_wait(&playing(2_100), &playing(2_000)));
+        assert!(!can_wait(&snapshot(&[]), &snapshot(&[("Ana", 0)])), "a lobby has no canvas");
+        let settings = snapshot(&[]).settings.with_party(true);
+        let of_final = |left| Snapshot { settings, round: settings.rounds(), ..playing(left) };
+        let amber = 15_000 - millis(of_final(15_000).light().unwrap().left);
+        assert_eq!(next_change(&of_final(amber + 1)), Some(Duration::from_millis(1)));
+        assert!(!can_wait(&of_final(amber + 1), &of_final(amber)));
+    }
+
+    #[test]
+    fn a_page_looks_the_same_within_a_second_unless_something_else_changes() {
+        assert!(look_alike(&playing(2_900), &mut playing(2_100)));
+        assert!(!look_alike(&playing(2_100), &mut playing(2_000)), "another second");
+        let mut changed = Snapshot { pot: 9, ..playing(2_100) };
+        assert!(!look_alike(&playing(2_900), &mut changed));
+        assert_eq!(changed.phase, playing(2_100).phase, "the log of presses needs the exact time");
+        let counting = Phase::Countdown { left: Duration::from_millis(2_900) };
+        assert!(!look_alike(&Snapshot { phase: counting, ..playing(0) }, &mut playing(2_900)));
+        assert!(look_alike(&snapshot(&[("Ana", 1)]), &mut snapshot(&[("Ana", 1)])));
+        assert!(!look_alike(&snapshot(&[("Ana", 1)]), &mut snapshot(&[("Ana", 2)])));
+        let connected = |millis| {
+            let mut snapshot = snapshot(&[("Ana", 1)]);
+            snapshot.players[0].round_trip = Some(Duration::from_millis(millis));
+            snapshot
+        };
+        assert!(look_alike(&connected(20), &mut connected(25)), "another round trip");
+        assert!(!look_alike(&connected(20), &mut connected(900)), "the connection is slow now");
+    }
+
+    #[test]
+    fn the_hint_about_a_score_of_zero_does_not_outlast_the_first_score() {
+        let phase = Phase::Playing { left: Duration::from_secs(9) };
+        let [none, one, two] =
+            [0, 1, 2].map(|it| Snapshot { phase: phase.clone(), ..snapshot(&[("Ana", it)]) });
+        assert!(!can_wait(&none, &one) && can_wait(&one, &two));
+    }
+}

@@ -1,0 +1,136 @@
+//! The sounds of the game: a few notes for each notable moment.
+
+use game::party::Light;
+use game::{Phase, Snapshot};
+
+use super::news::News;
+use super::numbers::seconds;
+
+/// A tone.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Note {
+    /// The pitch.
+    pub(crate) hertz: f32,
+    /// The delay from the start of the sound to this note.
+    pub(crate) at_secs: f64,
+    /// The time in which it fades out.
+    pub(crate) fades_in_secs: f64,
+}
+
+const fn note(hertz: f32, at_secs: f64, fades_in_secs: f64) -> Note {
+    Note { hertz, at_secs, fades_in_secs }
+}
+
+/// The countdown: an A.
+const TICK: &[Note] = &[note(440.0, 0.0, 0.15)];
+
+/// The start: the A above, and longer.
+const GO: &[Note] = &[note(880.0, 0.0, 0.5)];
+
+/// The keys change their meaning: up and down a fifth.
+const SWAP: &[Note] = &[note(587.3, 0.0, 0.15), note(880.0, 0.1, 0.15), note(587.3, 0.2, 0.3)];
+
+/// The end of a round: down a fifth.
+const END: &[Note] = &[note(440.0, 0.0, 0.3), note(293.7, 0.15, 0.6)];
+
+/// A win: up a major chord.
+const WIN: &[Note] = &[
+    note(523.3, 0.0, 0.3),
+    note(659.3, 0.12, 0.3),
+    note(784.0, 0.24, 0.3),
+    note(1046.5, 0.36, 0.8),
+];
+
+/// The fanfare of a match: a note for the third and the second step, and a call when the winner's appears.
+const FANFARE: &[Note] = &[
+    note(392.0, 0.0, 0.4),
+    note(440.0, 0.7, 0.4),
+    note(523.3, 1.6, 0.15),
+    note(523.3, 1.75, 0.15),
+    note(523.3, 1.9, 0.15),
+    note(784.0, 2.05, 0.4),
+    note(659.3, 2.35, 0.2),
+    note(784.0, 2.5, 1.2),
+    note(1046.5, 2.5, 1.2),
+];
+
+/// The light turns amber: three quick warnings.
+const WARNING: &[Note] = &[note(740.0, 0.0, 0.1), note(740.0, 0.15, 0.1), note(740.0, 0.3, 0.1)];
+
+/// The light turns red: two low notes that clash.
+const STOP: &[Note] = &[note(196.0, 0.0, 0.6), note(207.7, 0.0, 0.6)];
+
+/// One second of drumbeat for each third of a round: two, three and four beats, each at a higher pitch.
+const BEATS: [&[Note]; 3] = [
+    &[note(130.8, 0.0, 0.15), note(130.8, 0.5, 0.15)],
+    &[note(146.8, 0.0, 0.12), note(146.8, 0.333, 0.12), note(146.8, 0.667, 0.12)],
+    &[note(196.0, 0.0, 0.1), note(196.0, 0.25, 0.1), note(196.0, 0.5, 0.1), note(196.0, 0.75, 0.1)],
+];
+
+/// The note of a balanced press, indexed by balanced presses per second. The notes climb a pentatonic scale, in which
+/// any two sound well together.
+pub(super) static POPS: [Note; 8] = [
+    note(523.3, 0.0, 0.05),
+    note(587.3, 0.0, 0.05),
+    note(659.3, 0.0, 0.05),
+    note(784.0, 0.0, 0.05),
+    note(880.0, 0.0, 0.05),
+    note(1046.5, 0.0, 0.05),
+    note(1174.7, 0.0, 0.05),
+    note(1318.5, 0.0, 0.05),
+];
+
+/// Another player is overtaken: up an octave.
+pub(super) const OVERTAKING: &[Note] = &[note(1046.5, 0.0, 0.05), note(2093.0, 0.05, 0.12)];
+
+/// The notes for a piece of news; empty if it has no sound.
+#[must_use]
+pub(crate) fn notes(news: News) -> &'static [Note] {
+    match news {
+        News::Count(_) | News::SoonOver => TICK,
+        News::Go | News::Light(Light::Green) => GO,
+        News::Light(Light::Amber) => WARNING,
+        News::Light(Light::Red) => STOP,
+        News::SidesSwapped => SWAP,
+        News::TimeUp => END,
+        News::RoundOver { won: true } => WIN,
+        News::MatchOver { won: true } => FANFARE,
+        News::RoundOver { won: false }
+        | News::MatchOver { won: false }
+        | News::StartsLate
+        | News::MatchEnded
+        | News::PauseEnds => &[],
+    }
+}
+
+/// The beats of the second that has begun between two snapshots of a round, if one has. Their pace rises.
+#[must_use]
+pub(crate) fn beat(before: Option<&Snapshot>, after: &Snapshot) -> Option<&'static [Note]> {
+    let (Phase::Playing { left: was }, Phase::Playing { left }) = (&before?.phase, &after.phase)
+    else {
+        return None;
+    };
+    let thirds_left = seconds(*left).saturating_sub(1) * 3 / after.round_length().as_secs();
+    let beats = BEATS.iter().rev().nth(usize::try_from(thirds_left).ok()?)?;
+    (seconds(*was) != seconds(*left)).then_some(beats)
+}
+
+#[cfg(test)]
+mod tests {
+    use core::time::Duration;
+
+    use super::*;
+    use crate::view_model::tests::snapshot;
+
+    #[test]
+    fn the_pace_rises_through_a_round() {
+        let at = |millis| Snapshot {
+            phase: Phase::Playing { left: Duration::from_millis(millis) },
+            ..snapshot(&[("Ana", 0)])
+        };
+        let beats =
+            |secs: u64| beat(Some(&at(secs * 1_000 + 1)), &at(secs * 1_000)).map(<[_]>::len);
+        assert_eq!([14, 11, 10, 6, 5, 1].map(beats), [2, 2, 3, 3, 4, 4].map(Some));
+        assert_eq!(beat(Some(&at(4_900)), &at(4_800)), None);
+    }
+}
