@@ -143,8 +143,10 @@ impl<T: Shared> Document<T> {
 
     /// Takes back the last edit of this document, and returns the delta of that, if there was an edit.
     ///
-    /// - What others have written since stays. An edit that they have replaced entirely is skipped.
-    /// - A new row or key into which others have written stays, with the values of its registers.
+    /// - A new row goes, with all that others have written into it. A redo brings both back.
+    /// - All else that others have written stays. An edit that they have replaced entirely is skipped.
+    /// - A new key into which others have written stays, with the values of its registers. That edit
+    ///   is not skipped, so the delta can be empty.
     /// - A removed row returns to its place with all its fields, but with a new id.
     ///
     /// A document remembers its last edit, and up to 1,000 edits within 4 MiB of memory. They are
@@ -298,7 +300,10 @@ impl Untyped {
                 self.history.record_reversal(direction, diff, &copies);
                 return Ok(Some(news));
             }
-            self.history.pop(direction);
+            // The user still sees this edit, and would not expect an earlier edit to go in its place.
+            if self.history.pop(direction).is_some_and(|it| it.has_key_in_use(&self.tree)) {
+                return Ok(Some(news));
+            }
         }
         Ok(None)
     }

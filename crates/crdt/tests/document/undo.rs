@@ -1,8 +1,9 @@
 //! Undo and redo, by example.
 
 use delta_crdt::{Counter, Error, List, Map, Register};
+use serde_json::json;
 
-use super::{Page, Shopping, item, shopping, texts};
+use super::{Item, Page, Shopping, item, shopping, texts};
 
 #[test]
 fn a_removed_row_returns_to_its_place_and_earlier_steps_find_it() {
@@ -39,13 +40,65 @@ fn a_row_returns_between_rows_that_differ_from_it_only_in_their_ids() {
 }
 
 #[test]
-fn a_new_row_stays_if_another_has_written_into_it_but_not_if_it_was_only_moved() {
-    let (mut ana, [tea, milk]) = shopping(["tea", "milk"]);
+fn the_last_row_goes_although_another_has_ticked_it_and_returns_with_the_tick() {
+    let mut ana = Page::<Shopping>::new(1);
+    let [_, eggs, tea] =
+        ["milk", "eggs", "tea"].map(|it| ana.edit(|list| list.items.push(item(it))));
     let mut ben: Page<Shopping> = ana.fork(2);
-    ben.edit(|list| (list.items[tea].is_done.set(true), list.items.move_to(milk, 0)));
+    ben.edit(|list| [eggs, tea].map(|id| list.items[id].is_done.set(true)));
+    ben.edit(|list| list.items.move_to(tea, 0));
+    ana.pull(&ben);
+    for _ in 0..2 {
+        ana.undo();
+        ben.merge(&ana.delta);
+        assert_eq!(texts(ben.state()), ["milk", "eggs"]);
+        ana.redo();
+        ben.merge(&ana.delta);
+        let ticks = Vec::from_iter(ben.state().items.iter().map(|(_, it)| *it.is_done.get()));
+        assert_eq!(texts(ben.state()), ["tea", "milk", "eggs"]);
+        assert_eq!(ticks, [true, false, true]);
+    }
+}
+
+#[test]
+fn a_new_row_goes_with_the_new_keys_above_and_below_it() {
+    type Polls = Map<u8, List<Map<u8, Counter>>>;
+    let mut ana = Page::<Polls>::new(1);
+    let row = ana.edit(|polls| polls.entry(0).push(Map::from_iter([(7, 1.into())])));
+    let mut ben = ana.fork::<Polls>(2);
+    ben.edit(|polls| polls.entry(0)[row].entry(7).add(10));
     ana.pull(&ben);
     ana.undo();
-    assert_eq!((texts(ana.state()), *ana.state().items[tea].is_done.get()), (vec!["tea"], true));
+    ben.merge(&ana.delta);
+    assert!(ana.state().is_empty() && ana.tree() == ben.tree());
+    ana.redo();
+    assert_eq!(json!(ana.state()), json!({ "0": [{ "7": 11 }] }));
+}
+
+#[test]
+fn a_new_key_stays_for_the_row_of_another() {
+    let mut ana = Page::<Map<u8, Shopping>>::new(1);
+    let tea = ana.edit(|shops| shops.entry(0).items.push(item("tea")));
+    let mut ben = ana.fork::<Map<u8, Shopping>>(2);
+    ben.edit(|shops| shops.entry(0).items[tea].is_done.set(true));
+    ben.edit(|shops| shops.entry(0).items.push(item("jam")));
+    ana.pull(&ben);
+    ana.undo();
+    assert_eq!(ana.state().get(&0).map(texts), Some(vec!["jam"]));
+}
+
+#[test]
+fn no_earlier_key_goes_in_place_of_a_key_that_stays() {
+    let mut ana = Page::<Map<u8, Item>>::new(1);
+    ana.edit(|items| items.insert(0, item("milk")));
+    ana.edit(|items| items.insert(1, item("tea")));
+    let mut ben = ana.fork::<Map<u8, Item>>(2);
+    ben.edit(|items| items.entry(1).is_done.set(true));
+    ana.pull(&ben);
+    assert!(ana.undo() && ana.delta.is_empty());
+    assert_eq!(ana.state(), ben.state());
+    assert!(ana.undo());
+    assert_eq!(Vec::from_iter(ana.state().keys()), [&1]);
 }
 
 #[test]

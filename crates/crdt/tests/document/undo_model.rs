@@ -104,6 +104,10 @@ fn apply(
 }
 
 fn edit_row(list: &mut List<Row>, fresh: usize, dice: &mut Dice) -> Option<(usize, Operation)> {
+    if dice.below(8) == 0 {
+        list.push(Row { name: fresh.into(), ..Row::default() });
+        return Some((fresh, Operation::Restore(Plain::default())));
+    }
     let id = dice.row(list);
     let row = list.get_mut(id)?;
     let (name, from, tag) = (*row.name.get(), *row.value.get(), row.tags.iter().next().copied());
@@ -117,14 +121,17 @@ fn edit_row(list: &mut List<Row>, fresh: usize, dice: &mut Dice) -> Option<(usiz
     Some((name, operation))
 }
 
-/// Ana edits and undoes, while Ben edits the same rows.
+/// Ana edits and undoes, while Ben edits the same rows. Both add rows.
 fn run_together(mut dice: Dice) {
+    const FIRST_ROWS: usize = 4;
     let mut ben = Page::<List<Row>>::new(1 + 2 * dice.below(2) as u64);
-    ben.edit(|list| list.extend((0..4).map(|name| Row { name: name.into(), ..Row::default() })));
+    ben.edit(|list| {
+        list.extend((0..FIRST_ROWS).map(|name| Row { name: name.into(), ..Row::default() }))
+    });
     let mut ana = ben.fork::<List<Row>>(2);
-    let mut rows = BTreeMap::from_iter((0..4).map(|name| (name, Plain::default())));
+    let mut rows = BTreeMap::from_iter((0..FIRST_ROWS).map(|name| (name, Plain::default())));
     let mut inverses = Vec::new();
-    for fresh in 1..80 {
+    for fresh in FIRST_ROWS..80 {
         let turn = dice.below(3);
         if turn == 0 {
             let mut latest = std::iter::from_fn(|| inverses.pop());
@@ -141,7 +148,11 @@ fn run_together(mut dice: Dice) {
             let tags = tags.iter().copied().collect();
             (*name.get(), Plain { value: *value.get(), count: count.value(), tags })
         });
-        assert_eq!(Vec::from_iter(shown), Vec::from_iter(rows.clone()));
+        // A row that was added while another one was away may be on either side of it.
+        let (mut shown, mut added): (Vec<_>, Vec<_>) = shown.partition(|it| it.0 < FIRST_ROWS);
+        added.sort_by_key(|it| it.0);
+        shown.append(&mut added);
+        assert_eq!(shown, Vec::from_iter(rows.clone()));
     }
 }
 

@@ -80,8 +80,8 @@ impl<T: Shared + 'static> RoomHandle<T> {
         })
     }
 
-    /// Takes back the last edit of this page, for everybody. Returns whether there was one. What others have written
-    /// since stays, and [`Document::undo`](room::crdt::document::Document::undo) has the rules. A reload forgets the edits.
+    /// Takes back the last edit of this page, for everybody. Returns whether there was one. A reload forgets the edits.
+    /// [`Document::undo`](room::crdt::document::Document::undo) says what becomes of the changes that others have made since.
     ///
     /// # Errors
     ///

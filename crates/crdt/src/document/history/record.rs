@@ -1,6 +1,7 @@
 //! What one edit did to the tree, and the delta that takes it back.
 
 use alloc::{boxed::Box, vec::Vec};
+use core::iter::successors;
 
 use crate::document::{
     Tree,
@@ -54,6 +55,7 @@ impl Record {
     }
 
     /// Removes what the edit added, and copies what it removed, except where others have written.
+    /// An added row goes in any case.
     pub(in crate::document) fn revert(&self, writer: &Writer<'_>) -> Copies {
         let tree = writer.tree;
         let (in_use, mut taken) = (self.in_use(tree), Places::default());
@@ -92,16 +94,22 @@ impl Record {
         copy::write(writer, &returning, None)
     }
 
-    /// The added rows and keys into which others have written. A move of the row does not count.
+    /// Whether a key that the edit added must stay for what others have written into it.
+    pub(in crate::document) fn has_key_in_use(&self, tree: &Tree) -> bool {
+        self.in_use(tree).spans().next().is_some()
+    }
+
+    /// The added keys into which others have written. What goes with an added row does not count.
     fn in_use(&self, tree: &Tree) -> Dots {
         let (mut own, mut in_use) = (Dots::default(), Dots::default());
         self.added.iter().for_each(|node| own.insert(Span::of(node.dot)));
+        let own_parent =
+            |it: &Node| tree.nodes().get(it.parent).filter(|_| own.contains(it.parent));
         let children = own.spans().flat_map(|span| tree.children().below(span));
         for child in children.filter(|it| !own.contains(it.dot) && it.label != Kind::Move as u32) {
-            let mut dot = child.parent;
-            while own.contains(dot) && !in_use.contains(dot) {
-                in_use.insert(Span::of(dot));
-                dot = tree.nodes().get(dot).map_or(Dot::ROOT, |node| node.parent);
+            let above = || successors(own_parent(child), |node| own_parent(node));
+            if above().all(|node| self.roles.of(node.label) != Role::Row) {
+                above().for_each(|node| in_use.insert(Span::of(node.dot)));
             }
         }
         in_use
