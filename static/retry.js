@@ -29,4 +29,16 @@
   };
   // The event for a missing file does not bubble, so it is captured.
   addEventListener('error', reloadSheet, true);
+
+  /**
+   * A first visit during an upload can leave half of the app in the browser's own cache. The service worker mends
+   * that for the next visit, but an app that does not start can't install the worker.
+   * @param {unknown} error
+   */
+  const mendCache = async (error) => {
+    const isCutOff = error instanceof SyntaxError || error instanceof WebAssembly.CompileError;
+    if (isCutOff) await navigator.serviceWorker?.register('sw.js');
+  };
+  addEventListener('error', ({ error }) => mendCache(error).catch(console.debug));
+  addEventListener('unhandledrejection', ({ reason }) => mendCache(reason).catch(console.debug));
 }
