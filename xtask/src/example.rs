@@ -38,7 +38,7 @@ pub(crate) const SHARED_COUNTER: Example =
 /// The application that the tutorial builds.
 pub(crate) const SHOPPING_LIST: Example = Example {
     name: "shopping-list",
-    lines: 200,
+    lines: 230,
     assets: &["icon.svg", "manifest.webmanifest", "offline.js"],
 };
 
