@@ -7,6 +7,7 @@ mod clocks;
 mod console;
 mod counter_sites;
 mod dark_modes;
+mod deployments;
 mod devices;
 mod failure_page;
 mod faults;

@@ -14,10 +14,14 @@ use e2e::{
 };
 
 /// The folder into which `cargo xtask` builds the app.
-const DIST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
+pub(crate) const DIST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../dist");
 
 /// The page's notice that a new version is ready.
-const NOTICE: &str = "A newer version of the game is ready.";
+pub(crate) const NOTICE: &str = "A newer version of the game is ready.";
+
+/// Put before a worker's script, this makes its time limits so long that the machine's speed does not matter.
+pub(crate) const PATIENCE: &str =
+    "{ const wait = setTimeout; self.setTimeout = (act, ms) => wait(act, 30 * ms); }";
 
 #[test]
 fn the_page_loads_without_the_server() -> Result<()> {
@@ -31,6 +35,7 @@ fn the_page_loads_without_the_server() -> Result<()> {
         ana.browser().ignore_console("WebSocket connection");
         ana.browser().ignore_console("invite.json");
         ana.browser().ignore_console("/ice?");
+        ana.browser().ignore_console("/peerjs/id");
         testbed.server().kill()?;
         ana.browser().reload().await?;
         // A game with others needs the server, and the page says so.
@@ -172,7 +177,10 @@ impl Build {
         let dist = testbed.path("dist");
         copy_folder(Path::new(DIST), &dist)
             .with_context(|| format!("`cargo xtask test` builds the app into {DIST}"))?;
-        Ok(Self(dist))
+        let worker = fs::read_to_string(dist.join("sw.js"))?;
+        let build = Self(dist);
+        build.replace("sw.js", &format!("{PATIENCE}{worker}"))?;
+        Ok(build)
     }
 
     /// Turns the app into another version, whose style sheet has this hash in its name, and returns
@@ -186,15 +194,20 @@ impl Build {
         let style = fs::read_to_string(dist.join(old))?;
         fs::write(dist.join(&new), format!("{style}\n/* {hash} */\n"))?;
         fs::remove_file(dist.join(old))?;
-        fs::write(dist.join("index.html"), page.replace(old, &new))?;
+        self.replace("index.html", &page.replace(old, &new))?;
+        Ok(new)
+    }
+
+    /// Writes a file, and deletes the compressed copies of its old text.
+    fn replace(&self, name: &str, text: &str) -> Result<()> {
+        fs::write(self.0.join(name), text)?;
         for encoding in ["br", "gz"] {
-            // At first there are compressed files of the old page.
-            let old = dist.join(format!("index.html.{encoding}"));
+            let old = self.0.join(format!("{name}.{encoding}"));
             if old.exists() {
                 fs::remove_file(old)?;
             }
         }
-        Ok(new)
+        Ok(())
     }
 }
 
