@@ -94,15 +94,20 @@ fn Items() -> Html {
 }
 
 #[component]
-fn Undo() -> Html {
+fn UndoAndRedo() -> Html {
     let (room, watched) = (use_room::<Shopping>(), use_room::<Shopping>());
-    let can_undo = use_selector(move |_: &Shopping| watched.can_undo());
-    let undo = move |_| {
-        if let Err(error) = room.undo() {
+    let can = use_selector(move |_: &Shopping| (watched.can_undo(), watched.can_redo()));
+    let step = Callback::from(move |is_undo| {
+        if let Err(error) = if is_undo { room.undo() } else { room.redo() } {
             room.report(error);
         }
-    };
-    html! { if can_undo { <button onclick={undo}>{ "Undo" }</button> } }
+    });
+    html! {
+        <>
+            <button disabled={!can.0} onclick={step.reform(|_| true)}>{ "Undo" }</button>
+            <button disabled={!can.1} onclick={step.reform(|_| false)}>{ "Redo" }</button>
+        </>
+    }
 }
 
 /// Offers the page's address to other apps, or else copies it. Returns a note for the user.
@@ -120,34 +125,60 @@ async fn share() -> Option<String> {
     }
 }
 
+fn open(key: RoomKey) {
+    _ = window().map(|it| it.location().set_hash(&key.to_string()));
+}
+
 #[component]
 fn Actions() -> Html {
-    let (room, note, previous) = (use_room::<Shopping>(), use_state(|| None), use_state(|| None));
-    let set_note = note.setter();
-    let share = move |_| {
-        let set_note = set_note.clone();
-        spawn_local(async move { set_note.set(share().await) });
-    };
-    use_effect_with((room, previous.setter()), |(room, previous)| {
-        let (room, previous) = (room.clone(), previous.clone());
-        spawn_local(async move {
-            match kept_rooms("shopping-list").await {
-                Ok(keys) => previous.set(keys.into_iter().find(|key| *key != room.key())),
-                Err(error) => room.report(error),
-            }
-        });
+    let note = use_state(|| None);
+    let share = use_callback(note.setter(), |_, note| {
+        let note = note.clone();
+        spawn_local(async move { note.set(share().await) });
     });
-    let open = |key: RoomKey| _ = window().map(|it| it.location().set_hash(&key.to_string()));
     html! {
         <footer>
             <button onclick={share}>{ "Share" }</button>
-            <button onclick={move |_| open(RoomKey::strong())}>{ "New list" }</button>
-            if let Some(key) = *previous {
-                <button onclick={move |_| open(key)}>{ "Previous list" }</button>
-            }
-            <Undo />
+            <button onclick={|_| open(RoomKey::strong())}>{ "New list" }</button>
+            <UndoAndRedo />
             if let Some(note) = &*note { <output>{ note }</output> }
         </footer>
+    }
+}
+
+/// The kept lists, and a field for a link, because an installed page has no address bar.
+#[component]
+fn Lists() -> Html {
+    let (room, keys, is_wrong) = (use_room::<Shopping>(), use_state(Vec::new), use_state(|| false));
+    use_effect_with((room.clone(), keys.setter()), |(room, keys)| {
+        let (room, keys, kept) = (room.clone(), keys.clone(), kept_rooms("shopping-list"));
+        spawn_local(async move { kept.await.map_or_else(|it| room.report(it), |it| keys.set(it)) });
+    });
+    let field = use_node_ref();
+    let (input, set_wrong) = (field.clone(), is_wrong.setter());
+    let enter = Callback::from(move |event: SubmitEvent| {
+        event.prevent_default();
+        let Some(input) = input.cast::<HtmlInputElement>() else { return };
+        // A messenger may have escaped the `#`, or added words. A list's key has 26 or 28 characters.
+        let text = input.value().replace("%25", "%").replace("%23", "#");
+        let words = text.rsplit(|it: char| !it.is_ascii_alphanumeric());
+        let key = words.filter(|it| it.len() >= 26).find_map(|it| it.parse().ok());
+        set_wrong.set(key.map(open).is_none());
+    });
+    html! {
+        <nav aria-label="Your lists">
+            for key in keys.iter() {
+                <a href={format!("#{key}")} aria-current={(*key == room.key()).then_some("page")}>
+                    { "List " }{ &key.to_string()[2..6] }
+                </a>
+            }
+            <form onsubmit={enter}>
+                <label for="link">{ "Link to a list" }</label>
+                <input id="link" ref={field} autocomplete="off" inputmode="url" />
+                <button>{ "Open" }</button>
+            </form>
+            if *is_wrong { <p role="alert">{ "This is not the whole link of a list." }</p> }
+        </nav>
     }
 }
 
@@ -186,6 +217,7 @@ fn App() -> Html {
             }
             <main><NewItem /><Items /></main>
             <Actions />
+            <Lists />
         </Room<Shopping>>
     }
 }

@@ -46,6 +46,13 @@ fn a_phone_and_a_desktop_edit_one_list_that_passes_inspection() -> Result<()> {
         ben.press(WORD, "Remove").await?;
         ana.browser().click(Role::Button, "Undo").await?;
         ben.wait_for_items(&["✓ tea", SENTENCE, "milk"]).await?;
+        ana.add("oil").await?;
+        ben.browser().click(Role::Checkbox, "oil").await?;
+        ana.wait_for_items(&["✓ tea", SENTENCE, "milk", "✓ oil"]).await?;
+        ana.browser().click(Role::Button, "Undo").await?;
+        ben.wait_for_items(&["✓ tea", SENTENCE, "milk"]).await?;
+        ana.browser().click(Role::Button, "Redo").await?;
+        ben.wait_for_items(&["✓ tea", SENTENCE, "milk", "✓ oil"]).await?;
 
         ana.browser().open("about:blank").await?;
         ana.browser().open(&link[..link.len() - 1]).await?;

@@ -2,9 +2,9 @@
 
 use std::fs;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use e2e::{
-    FlakyProxy, Role,
+    Device, Engine, FlakyProxy, Role,
     shopping_list::{ON_DEVICE, ON_SERVER, ShoppingList},
     story,
     wait::{Poll, until, until_page},
@@ -93,7 +93,7 @@ fn in_a_subfolder_a_deployment_reaches_the_next_visit_and_then_opens_offline() -
 }
 
 #[test]
-fn a_shared_link_survives_a_messenger_and_a_new_list_leaves_the_old_one() -> Result<()> {
+fn a_shared_link_survives_a_messenger_and_new_lists_leave_the_old_one() -> Result<()> {
     story(async |testbed| {
         let server = serve(testbed).await?;
         let (ana, ben) = (start(testbed, "Ana").await?, start(testbed, "Ben").await?);
@@ -106,11 +106,47 @@ fn a_shared_link_survives_a_messenger_and_a_new_list_leaves_the_old_one() -> Res
         ensure!(ben.open(&escaped).await? == link, "the address was not mended");
         ben.wait_for_items(&["tea"]).await?;
 
-        ana.browser().click(Role::Button, "New list").await?;
-        ana.wait_for_text("Nothing to buy").await?;
-        ana.add("nails").await?;
-        ana.browser().click(Role::Button, "Previous list").await?;
-        ana.wait_for_items(&["tea"]).await?;
+        let mut lists = vec![(link, "tea")];
+        for item in ["nails", "paint"] {
+            ana.browser().click(Role::Button, "New list").await?;
+            ana.wait_for_text("Nothing to buy").await?;
+            ana.add(item).await?;
+            lists.push((ana.browser().address().await?, item));
+        }
+        for (link, item) in lists {
+            let (_, key) = link.split_once('#').context("the link has no key")?;
+            ana.browser().click(Role::Link, &format!("List {}", &key[2..6])).await?;
+            ana.wait_for_items(&[item]).await?;
+        }
         check_no_error(&ana).await
+    })
+}
+
+#[test]
+fn a_page_with_an_empty_storage_opens_a_pasted_link() -> Result<()> {
+    story(async |testbed| {
+        let server = serve(testbed).await?;
+        let link = prepare(&visit(testbed, "Ana", server.address()).await?).await?;
+        let phone = testbed.player_with_profile(Engine::Chromium, "Ben", Device::Phone).await?;
+        let ben = ShoppingList(phone);
+        let own = ben.open(server.address()).await?;
+        let paste = async |text: &str| {
+            ben.browser().fill(Role::Textbox, "Link to a list", text).await?;
+            ben.browser().click(Role::Button, "Open").await
+        };
+        let (_, key) = link.split_once('#').context("the link has no key")?;
+        let in_words = format!("List #1 ({link}?from=chat). #food");
+        for text in [&link, &in_words, &link.replace('#', "%23"), &key.to_uppercase()] {
+            paste(text).await?;
+            ben.wait_for_items(&["tea"]).await?;
+            paste(&own).await?;
+            ben.wait_for_text("Nothing to buy").await?;
+        }
+        // The folder's name has the form of an invitation.
+        paste("https://example.org/shoppinglist/").await?;
+        paste(&link[..link.len() - 1]).await?;
+        ben.wait_for_error("not the whole link").await?;
+        ensure!(ben.browser().address().await? == own, "a damaged link has led somewhere");
+        ben.inspect("shopping-list-pasted").await
     })
 }
