@@ -6,7 +6,8 @@ use serde_json::json;
 
 use super::{Page, sent};
 
-#[derive(Shared, Serialize, Deserialize)]
+#[derive(Shared, Default, Serialize, Deserialize)]
+#[serde(default)]
 struct Poll {
     title: Register<Option<String>>,
     visits: Counter,
@@ -33,4 +34,12 @@ fn a_state_is_ordinary_json_which_replaces_another_state() {
         assert_eq!(json!(page.state()), poll(number));
         assert_eq!(json!(sent(page.state())), poll(number), "a binary format works too");
     }
+}
+
+#[test]
+fn fields_that_an_export_lacks_are_imported_empty() {
+    let mut page = Page::<List<Poll>>::new(1);
+    page.edit(|polls| *polls = serde_json::from_str(r#"[{ "visits": 3 }]"#).unwrap());
+    let poll = json!({ "title": null, "visits": 3, "options": [], "by_name": {}, "by_seat": {} });
+    assert_eq!(json!(page.state()), json!([poll]));
 }
