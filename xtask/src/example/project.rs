@@ -81,7 +81,8 @@ impl<'a> Project<'a> {
         Ok(target.join(WASM_TARGET).join(format!("debug/{}.wasm", self.name)))
     }
 
-    /// Writes the page `NAME.html` into `site`, with the files by which it runs `wasm`.
+    /// Writes the page `NAME.html` into `site`, with the files by which it runs `wasm`. The page has no other files,
+    /// and so no service worker.
     ///
     /// # Errors
     /// The example's page names no program, or a file can't be written.
@@ -91,6 +92,10 @@ impl<'a> Project<'a> {
         let link = page.lines().find(|line| line.contains(r#"data-trunk rel="rust""#));
         let script = format!("<script type=module>import run from './{name}.js'; run()</script>");
         let page = page.replace(link.context("the example's page names no program")?, &script);
+        let names_asset = |line: &str| line.contains("<link") || line.contains("serviceWorker");
+        let page = Vec::from_iter(page.lines().filter(|line| !names_asset(line))).join("\n");
+        // Without an icon, browsers ask for `favicon.ico`.
+        let page = page.replace("</head>", r#"<link rel="icon" href="data:,"></head>"#);
         Ok(fs::write(site.join(format!("{name}.html")), page)?)
     }
 
