@@ -1,4 +1,4 @@
-//! The released shopping list, whose room is kept under a key of 26 characters.
+//! The released shopping list, whose room is kept in the browsers and on the server.
 
 use std::{fs::File, io};
 
@@ -16,10 +16,8 @@ use crate::shopping_list::{check_no_error, start};
 
 const EXAMPLE: &str = "shopping-list";
 
-const RELEASED_STORE: &str = concat!(
-    env!("CARGO_MANIFEST_DIR"),
-    "/../../crates/server/tests/released/shopping-list/killed.gz"
-);
+const RELEASED_STORES: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../../crates/server/tests/released/shopping-list");
 
 /// The token of the kept member, which a page copies from the room's record. `localStorage` has it while the page is open.
 const MEMBER: &str = "Object.entries(localStorage).find(([key]) => key.endsWith('.member'))?.[1]";
@@ -114,13 +112,20 @@ fn the_database_of_each_build_opens_whole_with_the_other() -> Result<()> {
 
 #[test]
 fn a_released_store_opens_with_all_its_rows() -> Result<()> {
+    let rows = ["marmalade", "crème fraîche", "✓ porridge", "緑茶 🍵"];
+    open_store("killed.gz", "d1qyky7fg6cga00g2jkdavsvxd", &rows)?;
+    let rows = ["oats", "flour", "✓ yeast", "salt", "jalapeños", "豆腐", "limes 🍋"];
+    open_store("checked-key.gz", "u3me8hd09c7bckb7fb89qp53n0vr", &rows)
+}
+
+fn open_store(file: &str, key: &str, rows: &[&str]) -> Result<()> {
     story(async |testbed| {
-        let fixture = File::open(RELEASED_STORE)?;
+        let fixture = File::open(format!("{RELEASED_STORES}/{file}"))?;
         io::copy(&mut GzDecoder::new(fixture), &mut File::create(testbed.path("rooms"))?)?;
         let site = serve_with_store(testbed).await?;
-        let link = format!("{}#d1qyky7fg6cga00g2jkdavsvxd", site.address);
+        let link = format!("{}#{key}", site.address);
         let ana = visit(testbed, &site, ("Ana", TODAY), &link).await?;
-        ana.wait_for_items(&["marmalade", "crème fraîche", "✓ porridge", "緑茶 🍵"]).await?;
+        ana.wait_for_items(rows).await?;
         check_no_error(&ana).await
     })
 }
