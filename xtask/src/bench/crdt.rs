@@ -51,7 +51,8 @@ struct Estimate {
     point_estimate: f64,
 }
 
-/// Measures everything, and prints the tables.
+/// Measures everything, and prints the tables. Returns those of the times, because `counts.json` records the
+/// instructions.
 ///
 /// # Errors
 /// The measurements can't be built, or they fail.
@@ -64,9 +65,9 @@ pub(super) fn measure(workspace: &Workspace) -> Result<Vec<Table>> {
     let tables = vec![
         table("replicas", "ns", &COUNTERS, &counters),
         table("threads", "ns", &CONCURRENT, &concurrent),
-        table("replicas", "instructions", &COUNTERS, &instructions),
     ];
     report::print(&tables);
+    report::print(&[table("replicas", "instructions", &COUNTERS, &instructions)]);
     Ok(tables)
 }
 
