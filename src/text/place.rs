@@ -291,10 +291,10 @@ mod tests {
     fn a_team_of_four_stands_on_its_step_together() {
         let mut snapshot = snapshot(&[("Ana", 4), ("Ben", 3), ("Cid", 2), ("Dee", 1)]);
         for player in &mut snapshot.players {
-            player.team = Some(Team::Left);
+            player.team = Some(Team::Right);
         }
         let winner = TeamSnapshot { per_head: 2_500_000, won: true, ..TeamSnapshot::default() };
-        snapshot.teams = Some([winner, TeamSnapshot::default()]);
+        snapshot.teams = Some([TeamSnapshot::default(), winner]);
         assert_eq!(steps(&Words::english(), &snapshot)[0].colours.len(), 4);
     }
 
