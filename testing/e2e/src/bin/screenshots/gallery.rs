@@ -26,7 +26,7 @@ const SCHEMES: [(&str, ColorScheme); 2] =
 /// The images of the README: a state, the index of its viewport and of its colour scheme, and the
 /// file.
 const README_IMAGES: [(&str, usize, usize, &str); 3] = [
-    ("20-practice-playing", 3, 1, "round.webp"),
+    ("47-round-of-three", 3, 1, "round.webp"),
     ("47-round-of-three", 1, 0, "round-on-a-phone.webp"),
     ("48-result-of-three", 1, 1, "result-on-a-phone.webp"),
 ];

@@ -63,7 +63,7 @@ async fn tally(gallery: &Gallery, players: &[Rc<Player>; 4]) -> Result<()> {
     start_clocks(players).await
 }
 
-/// The first round of a match of three, for the README's pictures of a phone.
+/// The first round of a match of three, for the README's pictures.
 pub(crate) async fn one_round(testbed: &Testbed, gallery: &Gallery) -> Result<()> {
     let all @ [host, guest, third] = &players(testbed, ["Amelia", "Benjamin", "Chloé"]).await?;
     gather_in_lobby(all).await?;
