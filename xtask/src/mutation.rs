@@ -1,171 +1,153 @@
-//! Mutation testing of `crdt`, `room` and `game`: changes the code in one place at a time, and looks for a test that
-//! fails. `xtask/survivors.toml` explains each mutant that survives.
-//!
-//! `cargo-mutants` builds the tests anew for each mutant, which would take days here. This command builds them
-//! once, and runs only the tests that reach a mutant.
+//! Mutation testing with [cargo-mutants](https://mutants.rs): it changes the code in one place at a time, and looks for
+//! a test that fails. Its settings are in `.cargo/mutants.toml`.
 
-// Write a test that fails for a survivor, or explain why no test can. `cargo xtask test` runs no mutants.
+// Write a test that fails for each survivor, or explain in `xtask/survivors.toml` why no test can.
 //
-//     cargo xtask mutate room/src/election        # those whose file or name contains this text
-//     cargo xtask mutate --quick --unexplained    # while you write tests for survivors
+//     cargo xtask mutate --quick --in-diff main    # the lines that differ from this commit
+//     cargo xtask mutate room/src/election         # the mutants whose file or name contains this text
+//     cargo xtask mutate --quick -- --iterate      # the mutants that the last run has not caught
 
-mod build;
-mod operators;
-mod schema;
-mod sources;
-mod trials;
-
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    path::Path,
-    sync::Mutex,
-    time::Duration,
-};
+use std::{collections::BTreeMap, process::Command};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use fs_err as fs;
-use xtask_play::{progress::step, workspace::Workspace};
+use xtask_play::{
+    files::update,
+    process::{capture, command},
+    progress::step,
+    tools::{CARGO_MUTANTS, Toolbox},
+    workspace::Workspace,
+};
 
-use self::{sources::Source, trials::Test};
-
-/// The file that explains the survivors.
 const SURVIVORS: &str = "xtask/survivors.toml";
+
+const MUTATED: &str = "--package delta-crdt --package seesaw-room --package game";
+
+/// The packages whose tests may catch a mutant.
+const TESTED: &str =
+    "delta-crdt seesaw-room game transport practice session-tests session-bench simulation";
+
+/// Property tests try the same cases in every run, and stop at the first failure.
+const PROPTEST: [(&str, &str); 3] = [
+    ("PROPTEST_RNG_SEED", "1"),
+    ("PROPTEST_MAX_SHRINK_ITERS", "0"),
+    ("PROPTEST_DISABLE_FAILURE_PERSISTENCE", "1"),
+];
 
 #[derive(Args)]
 pub(crate) struct Options {
     /// Try only the mutants whose file or name contains one of these texts
     filters: Vec<String>,
-    /// Leave out the tests that take more than a second. Explained mutants never get these tests
+    /// Try only the mutants in the lines that `git diff COMMIT` shows
+    #[arg(long, value_name = "COMMIT", num_args = 0..=1, default_missing_value = "HEAD")]
+    in_diff: Option<String>,
+    /// Run only the tests of the mutant's own package, without optimisation
     #[arg(long)]
     quick: bool,
     /// Leave out the mutants that xtask/survivors.toml explains
     #[arg(long)]
     unexplained: bool,
+    /// Options of cargo-mutants, such as --list
+    #[arg(last = true)]
+    options: Vec<String>,
 }
 
-/// A mutant that is to be tried.
-struct Candidate {
-    number: usize,
-    name: String,
-    line: usize,
-    is_explained: bool,
-}
-
-/// Tries the mutants, and prints those that survive without an explanation.
+/// Tries the mutants.
 ///
 /// # Errors
-/// There is such a mutant; the tests don't compile, or fail without a mutant.
+/// A mutant survives without a reason, a reason has no mutant, or the tests fail without a mutant.
 pub(crate) fn run(options: &Options) -> Result<()> {
     let workspace = Workspace::load()?;
-    let folder = workspace.scratch().join("mutation");
-    let sources = Source::read_all(workspace.root())?;
+    let tools = step("cargo-mutants", |step| Toolbox::obtain(step, &workspace, &[&CARGO_MUTANTS]))?;
+    let cargo_mutants = |line: &str| -> Result<Command> {
+        let mut mutants = tools.command("cargo-mutants", &format!("mutants {MUTATED} {line}"))?;
+        workspace.prepare(&mut mutants);
+        Ok(mutants)
+    };
     let explained = explained(&fs::read_to_string(workspace.root().join(SURVIVORS))?)?;
-    let build =
-        step("build the mutants", |step| build::build(step, &workspace, &folder, &sources))?;
-    let longest = if options.quick { trials::QUICK } else { Duration::MAX };
-    let tests = step("run each test", |step| Test::survey(step, &build.programs, longest))?;
-    let mut candidates = Vec::new();
-    for source in &sources {
-        for (number, mutant) in source.mutants().filter(|(it, _)| !build.unviable.contains(it)) {
-            let name = source.full_name(mutant);
-            let is_explained = explained.contains(&name);
-            candidates.push(Candidate { number, name, line: mutant.line, is_explained });
-        }
+    let all = capture(cargo_mutants("--list --colors=never")?)?;
+    let stale = without(explained.lines(), &all).join("\n");
+    ensure!(stale.is_empty(), "{SURVIVORS} explains mutants that no longer exist:\n{stale}");
+
+    let mut mutants = cargo_mutants("--output")?;
+    fs::create_dir_all(workspace.scratch())?;
+    mutants.arg(workspace.scratch()).envs(PROPTEST).args(options.arguments(&all, &explained)?);
+    if let Some(commit) = &options.in_diff {
+        let mut git =
+            command("git", "diff --no-color --no-ext-diff --src-prefix=a/ --dst-prefix=b/");
+        git.arg(commit).current_dir(workspace.root());
+        let diff = workspace.scratch().join("mutants.diff");
+        update(&diff, capture(git)?.as_bytes())?;
+        mutants.arg("--in-diff").arg(diff);
     }
-    candidates.retain(|candidate| options.selects(candidate));
-    let killers = Killers::load(&folder.join("killers.json"));
-    let verdicts = step("try each mutant", |step| {
-        trials::on_all_cores(step, &candidates, |candidate| {
-            let is_quick = options.quick || candidate.is_explained;
-            let tests = tests.iter().filter(|test| test.is_quick() || !is_quick);
-            let is_killed = killers.kill(candidate, tests.collect())?;
-            let Candidate { name, line, .. } = candidate;
-            match (is_killed, candidate.is_explained) {
-                (false, false) => println!("survives: {name} (line {line})"),
-                (true, true) => println!("killed, and needs no explanation: {name}"),
-                _ => {}
-            }
-            Ok((is_killed, candidate.is_explained))
-        })
-    })?;
-    let count = |verdict| verdicts.iter().filter(|&&it| it == verdict).count();
-    let (explained, unexplained) = (count((false, true)), count((false, false)));
-    let (all, killed) = (verdicts.len(), verdicts.len() - explained - unexplained);
-    println!("{all} mutants: {killed} killed, {explained} explained, {unexplained} unexplained");
-    ensure!(unexplained == 0, "write a test for each survivor, or explain it in {SURVIVORS}");
+    let status = mutants.args(&options.options).status()?;
+    if status.success() {
+        return Ok(());
+    }
+    // Status 2 means that a mutant has survived. Status 3 means that a mutant made a test hang, which counts as caught.
+    ensure!(matches!(status.code(), Some(2 | 3)), "cargo-mutants failed ({status})");
+    let missed = fs::read_to_string(workspace.scratch().join("mutants.out/missed.txt"))?;
+    let open = without(missed.lines(), &explained).join("\n");
+    ensure!(open.is_empty(), "write a test for each, or explain it in {SURVIVORS}:\n{open}");
+    println!("{SURVIVORS} explains every survivor.");
     Ok(())
 }
 
 impl Options {
-    fn selects(&self, candidate: &Candidate) -> bool {
-        let is_named = self.filters.iter().any(|text| candidate.name.contains(text));
-        (is_named || self.filters.is_empty()) && !(self.unexplained && candidate.is_explained)
-    }
-}
-
-/// The short form, for the test command: checks that every mutant which [`SURVIVORS`] explains exists.
-///
-/// # Errors
-/// One does not, or a file can't be read.
-pub(crate) fn check_document(workspace: &Workspace) -> Result<()> {
-    let mut stale = explained(&fs::read_to_string(workspace.root().join(SURVIVORS))?)?;
-    for source in Source::read_all(workspace.root())? {
-        for (_, mutant) in source.mutants() {
-            stale.remove(&source.full_name(mutant));
+    /// The arguments that select the tests, and the mutants among `all`.
+    fn arguments(&self, all: &str, explained: &str) -> Result<Vec<String>> {
+        let mut arguments = if self.quick {
+            vec!["--profile=dev".to_owned()]
+        } else {
+            // Unlike `--test-package`, this also applies to the run without a mutant, which sets the time limit.
+            TESTED.split(' ').map(|package| format!("--cargo-arg=--package={package}")).collect()
+        };
+        for text in &self.filters {
+            ensure!(all.contains(text), "no mutant has `{text}` in its file or name");
+            arguments.push(format!("--re={}", regex_syntax::escape(text)));
         }
+        if !self.filters.is_empty() {
+            // cargo-mutants does not apply `--re` to the mutants that delete a field.
+            let named = all.lines().filter(|it| self.filters.iter().any(|text| it.contains(text)));
+            arguments.extend(named.map(|mutant| format!("--file={}", file_and_name(mutant).0)));
+            arguments.dedup();
+        }
+        for (file, name) in explained.lines().filter(|_| self.unexplained).map(file_and_name) {
+            arguments.push(format!("--exclude-re=^{file}:.* {}$", regex_syntax::escape(name)));
+        }
+        Ok(arguments)
     }
-    let stale = Vec::from_iter(stale).join("\n");
-    ensure!(
-        stale.is_empty(),
-        "{SURVIVORS} explains mutants of code that has changed. Remove them, and run \
-         `cargo xtask mutate FILE`:\n{stale}"
-    );
-    Ok(())
 }
 
-/// The full names of the mutants in the text of [`SURVIVORS`].
-fn explained(survivors: &str) -> Result<BTreeSet<String>> {
-    let files: BTreeMap<String, BTreeMap<String, String>> =
+/// A line `FILE: NAME` for each reason in the text of [`SURVIVORS`].
+fn explained(survivors: &str) -> Result<String> {
+    let files: BTreeMap<String, BTreeMap<String, Vec<String>>> =
         toml::from_str(survivors).with_context(|| format!("can't read {SURVIVORS}"))?;
-    let mut names = BTreeSet::new();
-    for (file, reasons) in files {
-        for (name, reason) in reasons {
-            ensure!(!reason.trim().is_empty(), "{SURVIVORS} gives no reason for {name}");
-            names.insert(format!("{file}: {name}"));
+    let mut lines = String::new();
+    for (file, names) in files {
+        for (name, reasons) in names {
+            ensure!(reasons.iter().all(|it| !it.trim().is_empty()), "`{name}` lacks a reason");
+            lines += &format!("{file}: {name}\n").repeat(reasons.len());
         }
     }
-    Ok(names)
+    Ok(lines)
 }
 
-/// The name of the test that last killed each mutant, by the mutant's name. It is saved in a file for the next run.
-struct Killers {
-    file: Box<Path>,
-    by_mutant: Mutex<BTreeMap<String, String>>,
+/// Takes a mutant apart, and leaves out its line and column, which every edit changes.
+fn file_and_name(mutant: &str) -> (&str, &str) {
+    let (place, name) = mutant.split_once(": ").unwrap_or_default();
+    (place.split(':').next().unwrap_or(place), name)
 }
 
-impl Killers {
-    fn load(file: &Path) -> Self {
-        let saved = fs::read(file).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
-        Self { file: file.into(), by_mutant: Mutex::new(saved.unwrap_or_default()) }
-    }
-
-    /// Runs tests until one kills the mutant, and returns whether one did. Its last killer runs first.
-    fn kill(&self, mutant: &Candidate, mut tests: Vec<&Test>) -> Result<bool> {
-        let lock = || self.by_mutant.lock().expect("no thread panics while it has the lock");
-        let last = lock().get(&mutant.name).cloned();
-        tests.retain(|test| test.reaches(mutant.number));
-        tests.sort_by_key(|test| Some(&test.name) != last.as_ref());
-        for test in tests {
-            if test.kills(mutant.number)? {
-                let mut by_mutant = lock();
-                by_mutant.insert(mutant.name.clone(), test.name.clone());
-                fs::write(&self.file, serde_json::to_vec_pretty(&*by_mutant)?)?;
-                return Ok(true);
-            }
-        }
-        Ok(false)
-    }
+/// The mutants that remain when each line of `others` cancels one mutant of the same file and name.
+fn without<'a>(mutants: impl Iterator<Item = &'a str>, others: &str) -> Vec<&'a str> {
+    let mut others: Vec<_> = others.lines().map(file_and_name).collect();
+    let remains = |mutant: &&str| {
+        let same = others.iter().position(|other| *other == file_and_name(mutant));
+        same.map(|at| others.swap_remove(at)).is_none()
+    };
+    mutants.filter(remains).collect()
 }
 
 #[cfg(test)]
@@ -173,14 +155,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_survivor_is_named_by_its_table_and_its_key() {
-        let names = explained("['a.rs']\n'f: return 1' = 'It does anyway.'").unwrap();
-        assert_eq!(names, BTreeSet::from(["a.rs: f: return 1".to_owned()]));
+    fn a_reason_explains_one_survivor_of_its_file_in_whichever_line() {
+        let explained = explained("['a.rs']\n'delete ! in A::f' = ['It is unused.']").unwrap();
+        let missed =
+            ["b.rs:1:2", "a.rs:3:4", "a.rs:5:6"].map(|at| format!("{at}: delete ! in A::f"));
+        assert_eq!(without(missed.join("\n").lines(), &explained), [&missed[0], &missed[2]]);
     }
 
     #[test]
     fn a_survivor_needs_a_file_and_a_reason() {
-        assert!(explained("'f: return 1' = 'It does anyway.'").is_err());
-        assert!(explained("['a.rs']\n'f: return 1' = ' '").is_err());
+        assert!(explained("'delete ! in f' = ['It is unused.']").is_err());
+        assert!(explained("['a.rs']\n'delete ! in f' = [' ']").is_err());
+        assert!(explained(include_str!("../survivors.toml")).is_ok());
     }
 }

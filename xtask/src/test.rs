@@ -34,7 +34,7 @@ use crate::{
     e2e::Setup,
     installations, invariants,
     lighthouse::{self, Speed},
-    load, mutation, sim, size, stories,
+    load, sim, size, stories,
     suite::Suite,
 };
 
@@ -130,7 +130,6 @@ fn check_text(suite: &mut Suite<'_>, workspace: &Workspace) {
     let rustfmt = suite.quiet("rustfmt is installed", rust::ensure_lint_tools);
     suite.cargo("format", &[&rustfmt], "fmt --all --check");
     suite.quiet("invariants", |_| invariants::check(workspace));
-    suite.quiet("explained mutants", |_| mutation::check_document(workspace));
 }
 
 fn check_scripts(suite: &mut Suite<'_>, workspace: &Workspace) {

@@ -13,7 +13,6 @@ mod state;
 mod terms;
 
 use alloc::vec::Vec;
-use std::sync::LazyLock;
 
 use protocol::application::ApplicationId;
 use protocol::delta::Delta;
@@ -191,9 +190,7 @@ const NO_CONDITIONS: &Conditions = &Conditions {
     invite_codes: None,
 };
 
-/// This is no constant, because no function is `const` in the build of `cargo xtask mutate`.
-static TERMS: LazyLock<Terms> =
-    LazyLock::new(|| Terms::new(crate::limits::TERMS, Instant::from_micros(0)));
+static TERMS: Terms = Terms::new(crate::limits::TERMS, Instant::from_micros(0));
 
 impl Owners {
     pub(crate) fn membership(&mut self) -> (&mut membership::Membership, membership::Facts<'_>) {
@@ -206,7 +203,7 @@ impl Owners {
 
     pub(crate) fn election_facts(&self) -> election::Facts<'_> {
         let Self { now, identity, clock, connections, peers, membership, state, .. } = self;
-        let (room, me, conditions, terms) = (identity.room, identity.me, NO_CONDITIONS, &*TERMS);
+        let (room, me, conditions, terms) = (identity.room, identity.me, NO_CONDITIONS, &TERMS);
         election::Facts {
             now: *now,
             room,

@@ -90,6 +90,13 @@ pub const CARGO_DENY: Tool = Tool {
     programs: &["cargo-deny"],
 };
 
+/// Changes the code in one place at a time, and runs the tests.
+pub const CARGO_MUTANTS: Tool = Tool {
+    name: "cargo-mutants",
+    source: Source::Crates("cargo-mutants", "--locked"),
+    programs: &["cargo-mutants"],
+};
+
 /// Lists the public API of a crate.
 pub const CARGO_PUBLIC_API: Tool = Tool {
     name: "cargo-public-api",
@@ -539,6 +546,7 @@ mod tests {
         for tool in SHRINKING.into_iter().chain(WITH_TRUNK).chain([
             &GECKODRIVER,
             &CARGO_DENY,
+            &CARGO_MUTANTS,
             &CARGO_PUBLIC_API,
             &LIGHTHOUSE,
             &BIOME,

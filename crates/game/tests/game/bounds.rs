@@ -149,7 +149,7 @@ fn a_press_of_an_incarnation_over_the_bound_is_not_counted() {
     assert_eq!(state.counts(ROUND).count(), INCARNATIONS);
 }
 
-/// A single case of the property above, quick enough for `cargo xtask mutate --quick`.
+/// A single case of the property above.
 #[test]
 fn a_replica_that_hears_too_much_backwards_holds_the_same() {
     let (entries, mut forwards, mut backwards) =
