@@ -47,13 +47,13 @@ jobs:
           key: cargo-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
           restore-keys: cargo-${{ runner.os }}-
 
-      # The versions of the tools are in these two files. An entry that is restored under an older
+      # The versions of the tools are in these files. An entry that is restored under an older
       # key still helps: tools of other versions in it are ignored.
       - name: Cache the build tools
         uses: actions/cache@v5
         with:
           path: ${{ env.SEESAW_CACHE }}
-          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.toml', 'Cargo.lock') }}
+          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.toml', 'Cargo.lock', 'xtask/npm/*/package-lock.json') }}
           restore-keys: tools-${{ runner.os }}-
 
       # Chrome and the driver of its version. The Chromium of the runner's image is of another one.

@@ -7,7 +7,7 @@
 //! | --- | --- |
 //! | `commands`, `play`, `trunk`, `trunk_hook` | the commands |
 //! | `app`, `program` | the builds of the app and of the native programs |
-//! | `tools`, `rust`, `snap` | obtain the programs that the commands run |
+//! | `tools`, `npm`, `rust`, `snap` | obtain the programs that the commands run |
 //! | `workspace`, `process`, `arguments`, `serve`, `poll`, `progress`, `files` | shared helpers |
 
 #[cfg(feature = "app")]
@@ -16,6 +16,8 @@ mod arguments;
 #[cfg(feature = "app")]
 pub mod commands;
 pub mod files;
+#[cfg(feature = "app")]
+mod npm;
 #[cfg(feature = "app")]
 pub mod play;
 pub mod poll;

@@ -18,12 +18,12 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use etcetera::base_strategy::{BaseStrategy as _, choose_native_strategy};
 use fs_err as fs;
-use toml::Table;
 use which::{which, which_in};
 
 use crate::{
+    npm::Project,
     process::{capture, command, run_quietly},
-    progress::{Skip, Step},
+    progress::Step,
     snap::is_snap,
     workspace::Workspace,
 };
@@ -33,7 +33,7 @@ use crate::{
 pub struct Tool {
     name: &'static str,
     source: Source,
-    /// The programs that the commands run.
+    /// The programs to look for on `PATH`. A tool with plugins names none, because it must be installed beside them.
     programs: &'static [&'static str],
 }
 
@@ -42,8 +42,8 @@ pub struct Tool {
 enum Source {
     /// The Rust package registry: the name of the crate, and flags for `cargo install`.
     Crates(&'static str, &'static str),
-    /// npm, under the tool's own name, with the packages that it must find beside it: its plugins.
-    Npm(&'static [&'static str]),
+    /// npm, under the tool's own name: the folder in `xtask/npm` whose packages are installed together.
+    Npm(&'static str),
 }
 
 /// Bundles the app without xtask. It is built without the features that download tools and check for updates.
@@ -62,12 +62,10 @@ const WASM_BINDGEN: Tool = Tool {
 };
 
 /// Contains wasm-opt, which makes the app a quarter smaller.
-pub const BINARYEN: Tool =
-    Tool { name: "binaryen", source: Source::Npm(&[]), programs: &["wasm-opt"] };
+pub const BINARYEN: Tool = Tool::npm("binaryen", "binaryen", &["wasm-opt"]);
 
 /// Minifies JavaScript and CSS.
-pub const ESBUILD: Tool =
-    Tool { name: "esbuild", source: Source::Npm(&[]), programs: &["esbuild"] };
+pub const ESBUILD: Tool = Tool::npm("esbuild", "esbuild", &["esbuild"]);
 
 /// Cuts the app's WebAssembly in two.
 pub const WASM_SPLIT: Tool = Tool {
@@ -105,60 +103,37 @@ pub const CARGO_PUBLIC_API: Tool = Tool {
 };
 
 /// Audits a page.
-pub const LIGHTHOUSE: Tool =
-    Tool { name: "lighthouse", source: Source::Npm(&[]), programs: &["lighthouse"] };
+pub const LIGHTHOUSE: Tool = Tool::npm("lighthouse", "lighthouse", &["lighthouse"]);
 
 /// Lints JavaScript.
-pub const BIOME: Tool =
-    Tool { name: "@biomejs/biome", source: Source::Npm(&[]), programs: &["biome"] };
+pub const BIOME: Tool = Tool::npm("@biomejs/biome", "linters", &["biome"]);
 
 /// Checks the types that JavaScript states in its comments.
-pub const TYPESCRIPT: Tool =
-    Tool { name: "typescript", source: Source::Npm(&[]), programs: &["tsc"] };
+pub const TYPESCRIPT: Tool = Tool::npm("typescript", "linters", &["tsc"]);
 
-/// Checks styles against the supported browsers. The plugin has an undeclared dependency on `tslib`.
-pub const STYLELINT: Tool = Tool {
-    name: "stylelint",
-    source: Source::Npm(&["stylelint-browser-compat", "tslib"]),
-    programs: &["stylelint"],
-};
+/// Checks styles against the supported browsers.
+pub const STYLELINT: Tool = Tool::npm("stylelint", "linters", &[]);
 
 /// Checks scripts against the supported browsers.
-pub const ESLINT: Tool = Tool {
-    name: "eslint",
-    source: Source::Npm(&["eslint-plugin-compat", "eslint-plugin-es-x", "eslint-plugin-html"]),
-    programs: &["eslint"],
-};
+pub const ESLINT: Tool = Tool::npm("eslint", "linters", &[]);
 
 /// A script that checks the accessibility of the page that it is loaded into.
-const AXE_CORE: Tool = Tool { name: "axe-core", source: Source::Npm(&[]), programs: &[] };
+const AXE_CORE: Tool = Tool::npm("axe-core", "axe-core", &[]);
 
 /// The extension that darkens pages, as a script to be loaded into a page.
-const DARK_READER: Tool = Tool { name: "darkreader", source: Source::Npm(&[]), programs: &[] };
+const DARK_READER: Tool = Tool::npm("darkreader", "stories", &[]);
 
 /// The official signalling server, which our app must work with.
-const PEER_SERVER: Tool = Tool { name: "peer", source: Source::Npm(&[]), programs: &["peerjs"] };
+const PEER_SERVER: Tool = Tool::npm("peer", "stories", &["peerjs"]);
 
 /// The official client, which must work with our server: a script to be loaded into a page.
-const PEERJS: Tool = Tool { name: "peerjs", source: Source::Npm(&[]), programs: &[] };
+const PEERJS: Tool = Tool::npm("peerjs", "stories", &[]);
 
 /// The frameworks in which `<seesaw-counter>` must work.
-pub const FRAMEWORKS: Tool = Tool {
-    name: "react",
-    source: Source::Npm(&[
-        "react-dom",
-        "react-router",
-        "vue",
-        "vue-router",
-        "preact",
-        "@hotwired/turbo",
-    ]),
-    programs: &[],
-};
+pub const FRAMEWORKS: Tool = Tool::npm("react", "stories", &[]);
 
 /// The library beside which ours is measured, with its network and its store.
-pub const YJS: Tool =
-    Tool { name: "yjs", source: Source::Npm(&["y-indexeddb", "y-webrtc"]), programs: &[] };
+pub const YJS: Tool = Tool::npm("yjs", "yjs", &[]);
 
 /// The tools that make the released app small. It can be built without them.
 pub const SHRINKING: [&Tool; 3] = [&BINARYEN, &ESBUILD, &WASM_SPLIT];
@@ -278,6 +253,14 @@ impl Toolbox {
 }
 
 impl Tool {
+    const fn npm(
+        name: &'static str,
+        folder: &'static str,
+        programs: &'static [&'static str],
+    ) -> Self {
+        Self { name, source: Source::Npm(folder), programs }
+    }
+
     /// Whether the app can be built without it.
     fn is_optional(&self) -> bool {
         SHRINKING.iter().any(|tool| tool.name == self.name)
@@ -293,44 +276,27 @@ impl Tool {
         workspace: &Workspace,
         version: String,
     ) -> Result<Installed> {
-        let (name, plugins) = (self.name, self.plugins(workspace)?);
-        if plugins.is_empty()
-            && let Some(folder) = self.folder_on_path(&version)
-        {
-            return Ok(Installed { name, version, folder });
-        }
-        let home = iter::once(format!("{name}-{version}")).chain(plugins.iter().cloned());
-        let home = cache()?.join(home.collect::<Vec<_>>().join("+"));
-        if !self.is_in(&home) {
-            step.begin(&format!("installing {name} {version}"));
-            match self.source {
-                Source::Crates(package, flags) => self
-                    .install_from_conda_forge(step, &version, &home)
-                    .or_else(|_| install_prebuilt(step, workspace, package, &version, &home))
-                    .or_else(|_| self.compile(step, package, &version, flags, &home)),
-                Source::Npm(_) => npm_install(step, name, &version, &plugins, &home),
+        let name = self.name;
+        let folder = match (self.folder_on_path(&version), &self.source) {
+            (Some(folder), _) => folder,
+            (None, Source::Crates(package, flags)) => {
+                let home = cache()?.join(format!("{name}-{version}"));
+                if !self.is_in(&home) {
+                    step.begin(&format!("installing {name} {version}"));
+                    let by_hand = format!("cargo install {package} --version {version} {flags}");
+                    self.install_from_conda_forge(step, &version, &home)
+                        .or_else(|_| install_prebuilt(step, workspace, package, &version, &home))
+                        .or_else(|_| self.compile(step, package, &version, flags, &home))
+                        .with_context(|| format!("can't install {name}: run `{by_hand}`"))?;
+                    step.outcome(&format!("{name} {version} installed"));
+                }
+                home.join("bin")
             }
-            .with_context(|| format!("can't install {name}: run `{}`", self.by_hand(&version)))?;
-            step.outcome(&format!("{name} {version} installed"));
-        }
-        Ok(Installed { name, version, folder: self.programs_below(&home) })
-    }
-
-    /// Its plugins, each as `NAME@VERSION`.
-    fn plugins(&self, workspace: &Workspace) -> Result<Vec<String>> {
-        let Source::Npm(plugins) = self.source else { return Ok(Vec::new()) };
-        let pinned = |plugin: &&str| Ok(format!("{plugin}@{}", workspace.tool_version(plugin)?));
-        plugins.iter().map(pinned).collect()
-    }
-
-    /// The command by which a person puts the tool on `PATH`.
-    fn by_hand(&self, version: &str) -> String {
-        match self.source {
-            Source::Crates(package, flags) => {
-                format!("cargo install {package} --version {version} {flags}").trim().to_owned()
-            }
-            Source::Npm(_) => format!("npm install --global {}@{version}", self.name),
-        }
+            (None, Source::Npm(folder)) => Project::read(workspace, folder)?
+                .install(step, &cache()?)
+                .with_context(|| format!("can't install {name} {version}"))?,
+        };
+        Ok(Installed { name, version, folder })
     }
 
     /// The optimisation level at which the tool is compiled. Level 0 compiles in half the time, so level 1 is used only
@@ -366,21 +332,16 @@ impl Tool {
         run_quietly(step, cargo).map(drop)
     }
 
-    /// The pinned version. wasm-opt is pinned in `Trunk.toml`, where trunk reads it
-    /// too; wasm-bindgen must have the version of the library, which is in `Cargo.lock`.
+    /// The pinned version. wasm-bindgen must have the version of the library, which is in `Cargo.lock`.
     fn version(&self, workspace: &Workspace) -> Result<String> {
-        match self.name {
-            "binaryen" => {
-                // Binaryen's version is a single number, but its npm package uses three.
-                let version = wasm_opt_version(workspace)?;
-                Ok(format!("{}.0.0", version.replace("version_", "")))
-            }
-            "wasm-bindgen" => {
+        match self.source {
+            Source::Npm(folder) => Project::read(workspace, folder)?.version(self.name),
+            Source::Crates(..) if self.name == WASM_BINDGEN.name => {
                 let id = capture(workspace.cargo("pkgid wasm-bindgen"))?;
                 let version = id.trim().rsplit_once('@').map(|(_, version)| version.to_owned());
                 version.with_context(|| format!("no version in cargo's {id}"))
             }
-            name => workspace.tool_version(name),
+            Source::Crates(..) => workspace.tool_version(self.name),
         }
     }
 
@@ -395,23 +356,9 @@ impl Tool {
         self.programs.iter().all(is_pinned).then_some(folder)
     }
 
-    /// Whether an installation below `home` is complete. It checks the files that are written last: cargo's programs,
-    /// or npm's list of packages.
+    /// Whether the installation of a crate below `home` is complete. Its programs are written last.
     fn is_in(&self, home: &Path) -> bool {
-        match self.source {
-            Source::Npm(_) => home.join("node_modules/.package-lock.json").is_file(),
-            Source::Crates(..) => {
-                let folder = self.programs_below(home);
-                self.programs.iter().all(|program| which_in(program, Some(&folder), ".").is_ok())
-            }
-        }
-    }
-
-    fn programs_below(&self, home: &Path) -> PathBuf {
-        home.join(match self.source {
-            Source::Crates(..) => "bin",
-            Source::Npm(_) => "node_modules/.bin",
-        })
+        self.programs.iter().all(|program| which_in(program, Some(home.join("bin")), ".").is_ok())
     }
 }
 
@@ -465,12 +412,6 @@ pub fn cache() -> Result<PathBuf> {
     Ok(std::path::absolute(cache.join("tools"))?)
 }
 
-fn wasm_opt_version(workspace: &Workspace) -> Result<String> {
-    let file: Table = fs::read_to_string(workspace.root().join("Trunk.toml"))?.parse()?;
-    let value = file.get("tools").and_then(|tools| tools.get("wasm_opt")?.as_str());
-    Ok(value.context("Trunk.toml lacks the version of wasm-opt")?.to_owned())
-}
-
 /// Whether `text`, the answer to `--version`, names this version.
 fn states(text: &str, version: &str) -> bool {
     let mut words = text.split_whitespace();
@@ -519,23 +460,6 @@ fn obtain_binstall(step: &Step, workspace: &Workspace) -> Result<PathBuf> {
     Ok(program)
 }
 
-fn npm_install(
-    step: &Step,
-    package: &str,
-    version: &str,
-    plugins: &[String],
-    home: &Path,
-) -> Result<()> {
-    // On Windows it is a script, which is found only with its extension.
-    let npm =
-        which("npm").map_err(|_| Skip("npm is missing: install Node.js 20 or newer".to_owned()))?;
-    fs::create_dir_all(home)?;
-    let options = "--no-audit --no-fund --ignore-scripts --fetch-retries=1";
-    let mut npm = command(npm, &format!("install {package}@{version} {options} --prefix"));
-    npm.arg(home).args(plugins);
-    run_quietly(step, npm).map(drop)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -563,8 +487,14 @@ mod tests {
             let version = tool.version(&workspace).unwrap();
             let numbers = version.split('.').filter(|number| number.parse::<u32>().is_ok());
             assert_eq!(numbers.count(), 3, "{} {version}", tool.name);
-            tool.plugins(&workspace).unwrap();
         }
+    }
+
+    #[test]
+    fn trunk_asks_for_the_wasm_opt_that_is_installed() {
+        let version = BINARYEN.version(&Workspace::load().unwrap()).unwrap();
+        let line = format!("wasm_opt = \"version_{}\"", version.trim_end_matches(".0.0"));
+        assert!(include_str!("../../../Trunk.toml").contains(&line), "Trunk.toml lacks {line}");
     }
 
     #[test]
@@ -579,10 +509,7 @@ mod tests {
     #[test]
     fn an_interrupted_installation_does_not_count() {
         let home = tempfile::tempdir().unwrap();
-        fs::create_dir_all(home.path().join("node_modules/esbuild")).unwrap();
-        assert!(!ESBUILD.is_in(home.path()));
-        fs::write(home.path().join("node_modules/.package-lock.json"), "{}").unwrap();
-        assert!(ESBUILD.is_in(home.path()));
+        fs::create_dir_all(home.path().join("bin")).unwrap();
         assert!(!GECKODRIVER.is_in(home.path()), "no program");
     }
 }
