@@ -1,5 +1,5 @@
-//! Measures a kept list of our library beside one of Yjs, for `cargo xtask bench library`. The two pages are in the
-//! folder `library`, and take turns in the same browsers. Ours is measured with `--keep-rooms` and without.
+//! Measures a kept list of our library beside one of Yjs, for `cargo xtask bench library`. The two pages are in
+//! `bench/library`, and take turns in the same browsers. Ours is measured with `--keep-rooms` and without.
 
 // - **Ticks.** In each of five turns, a second page is connected. *The call* is timed in seven bursts of 40 ticks of
 //   random rows. Our page joins the ticks of a burst in its stores, while Yjs stores each tick. For *all that follows*,
